@@ -22,6 +22,8 @@ export async function runChild(role: string | undefined, setupJson = '{}'): Prom
       return serveRpc((await import('./baseline/client.ts')).baselineClientFunctions);
     case 'counted-slots':
       return (await import('./scenarios/instructions/slots.ts')).runCountedSlots(setup);
+    case 'counted-timers':
+      return (await import('./scenarios/instructions/timers.ts')).runCountedTimers(setup);
     case 'log-thread':
       return (await import('./baseline/log-thread.ts')).runWriteLoop();
     case 'large-state-replica':

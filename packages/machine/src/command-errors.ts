@@ -1,20 +1,23 @@
 /**
  * Turns the failure of a command into its result, and records the failure so that replicas can
- * compare it. The simulator's state machine uses the same functions. Also reports failed hooks.
+ * compare it. The simulator's state machine uses the same functions. Also describes failed timers
+ * and migrations.
  */
 import { types } from 'node:util';
 import {
+  ApplicationError,
   type BatchResults,
   CommandExceptionError,
+  RslError,
   type Slot,
   StateMachineFailedError,
 } from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';
-import { backlogFullError } from './effects/outbox.ts';
 import { applicationErrorOf, type MachineCodec, resultKinds } from './machine-codec.ts';
 import { notActiveError } from './release/active-features.ts';
 import { StoreFaultError } from './state/transactions.ts';
 import { UnsupportedValueError } from './state/view.ts';
+import { backlogFullError } from './work/limits.ts';
 
 type ResultEncoder = Pick<MachineCodec, 'encodeResult'>;
 
@@ -38,8 +41,12 @@ export function pushNotActive(feature: string, codec: ResultEncoder, results: Ba
   results.push(codec.encodeResult(resultKinds.notActive, feature), error);
 }
 
-/** Fails a command that has not run, because too many effects named `effect` are pending. */
-export function pushBacklogFull(effect: string, codec: ResultEncoder, results: BatchResults): void {
+/** Fails a command that was undone, because the backlog of `effect`, or else of timers, is full. */
+export function pushBacklogFull(
+  effect: string | null,
+  codec: ResultEncoder,
+  results: BatchResults,
+): void {
   const error = backlogFullError(effect);
   results.recordError(error.code);
   results.push(codec.encodeResult(resultKinds.backlogFull, effect), error);
@@ -78,18 +85,28 @@ export function pushException(
   results.push(codec.encodeResult(resultKinds.exception, { command, slot }), error);
 }
 
-/**
- * Runs a hook, or the migration to the version `source`. Turns an exception into the error that
- * stops the replica, which names the hook or migration.
- */
-export function stopOnException<T>(source: string | number, slot: Slot, run: () => T): T {
+/** Turns an exception into the error that stops the replica. `source` names what `run` does. */
+export function stopOnException(source: string, slot: Slot, run: () => void): void {
   try {
-    return run();
+    run();
   } catch (exception) {
-    if (types.isNativeError(exception) && exception instanceof StoreFaultError) throw exception;
-    const kind = typeof source === 'number' ? 'migration to version' : 'hook';
-    throw new StateMachineFailedError(slot, exception, `the ${kind} ${source}`);
+    if (isStoreFault(exception)) throw exception;
+    throw new StateMachineFailedError(slot, exception, source);
   }
+}
+
+export const isStoreFault = (exception: unknown): boolean =>
+  types.isNativeError(exception) && exception instanceof StoreFaultError;
+
+/** Names the error of work that is set aside, in the same way on all replicas. Never throws. */
+export function errorCodeOf(exception: unknown): string {
+  try {
+    if (exception instanceof RslError || exception instanceof ApplicationError)
+      return String(exception.code);
+  } catch {
+    // A revoked proxy, or a getter.
+  }
+  return errorNameOf(exception) ?? 'Error';
 }
 
 /** Returns an Error's name, or undefined for other values and if reading the name throws. */

@@ -3,12 +3,13 @@ import type { SessionId, Slot, SlotContext } from '@rsl/core';
 import type { CommandContext, MachineContext } from './definition.ts';
 
 /** The parts of a context that belong to the machine instead of the slot. */
-export type ContextServices = Pick<MachineContext<Record<string, unknown>>, 'effects'>;
+export type ContextServices = Pick<HookContext, 'effects' | 'timers'>;
+export type HookContext = MachineContext<Record<string, unknown>, Record<string, unknown>>;
 
 /** Creates a command's context. It must be a plain object, because handlers may spread it. */
 export function createCommandContext(
   { requestSnapshot, slot, timeMs, version }: SlotContext,
-  { effects }: ContextServices,
+  { effects, timers }: ContextServices,
   offset: number,
   session: SessionId | undefined,
 ): CommandContext {
@@ -20,6 +21,7 @@ export function createCommandContext(
     slot,
     version,
     effects,
+    timers,
     requestSnapshot,
     offset,
     session,
@@ -27,18 +29,13 @@ export function createCommandContext(
 }
 
 /**
- * Gives each hook a separate stream of random numbers. During an upgrade, replicas run different
- * releases of the application, which may define different hooks. With a shared stream, a hook would
- * then get different numbers on different replicas.
+ * Gives each call of a hook within a slot its own stream of random numbers: `sessionEnded` uses 1,
+ * 3, 5 and so on.
  */
-const hookStreams = { beginSlot: 1, endSlot: 2, timeReset: 3, sessionEnded: 4, migrate: 5 };
-/**
- * Gives each call of a hook within a slot its own stream: `sessionEnded` uses 4, 12, 20 and so on.
- * Must exceed every value in `hookStreams`.
- */
-const streamStride = 8;
+const hookStreams = { sessionEnded: 1, migrate: 2 };
+const streamStride = 2;
 
-export type HookName = keyof typeof hookStreams;
+type HookName = keyof typeof hookStreams;
 
 /** Creates a hook's context. `index` distinguishes repeated calls of the hook within one slot. */
 export function createHookContext(
@@ -46,7 +43,7 @@ export function createHookContext(
   services: ContextServices,
   hook: HookName,
   index: number,
-): MachineContext<Record<string, unknown>> {
+): HookContext {
   const random = lazyRandom(slot, -(hookStreams[hook] + streamStride * index), timeMs);
   const now = new Date(timeMs);
   return { now, timeMs, random, slot, version, requestSnapshot, ...services };

@@ -27,12 +27,13 @@ import type {
   Schema,
   WatchCalls,
 } from './definition.ts';
-import type { EffectReplica, EffectRunner, RunEffectsOptions } from './effects/effect-runner.ts';
-import { effect, type EffectHandlers, type Effects } from './effects/effect.ts';
 import { nameBytesMax } from './handler-table.ts';
 import type { Invocation } from './machine-codec.ts';
 import { RunningMachine } from './running-machine.ts';
 import type { ChangeFeed } from './state/read-sets.ts';
+import type { EffectReplica, EffectRunner, RunEffectsOptions } from './work/effect-runner.ts';
+import { effect, type EffectHandlers, type Effects } from './work/effect.ts';
+import type { SetAside, SetAsideReplica } from './work/set-aside.ts';
 
 /**
  * A machine's definition. `S` is its state, `C` and `Q` are its command and query functions, and
@@ -78,10 +79,13 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
   /** Returns the queries as functions. Throws if `replica` runs a different instance. */
   queries(replica: Pick<Replica, 'barrier'>): Q;
   /**
-   * Runs the pending effects whenever `replica` leads, until it stops. `startNode` calls this
-   * method for you. Throws RSL_INVALID_OPTION if a function is missing, or on a second call.
+   * Runs the pending effects whenever `replica` leads, until it stops, and logs the work that is
+   * set aside. `startNode` calls this method for you. Throws RSL_INVALID_OPTION if a function is
+   * missing, or on a second call.
    */
   runEffects(replica: EffectReplica, options: RunEffectsOptions): EffectRunner;
+  /** Returns the functions that list, retry and drop the work that is set aside. */
+  setAside(replica: SetAsideReplica): SetAside;
 }
 
 /** The command functions of a machine, as in `Commands<typeof bank>`. */
@@ -106,15 +110,17 @@ export type State<M> = M extends Machine<infer S> ? S : never;
  * @typeParam Q - The handlers of the queries.
  * @typeParam V - The schemas.
  * @typeParam E - The payloads of the effects.
+ * @typeParam T - The arguments of the timers.
  */
 export function defineMachine<
   S,
-  C extends CommandHandlers<S, V, E>,
+  C extends CommandHandlers<S, V, E, T>,
   Q extends QueryHandlers<S>,
   V extends Readonly<Record<string, Schema>> = Record<never, never>,
   E = Record<never, never>,
+  T = Record<never, never>,
 >(
-  definition: MachineDefinition<S, C, Q, V, E>,
+  definition: MachineDefinition<S, C, Q, V, E, T>,
 ): Machine<S, CommandCalls<C, V>, string extends keyof Q ? Record<never, never> : QueryCalls<Q>, E>;
 export function defineMachine(definition: AnyDefinition): Machine {
   checkDefinition(definition);
@@ -135,17 +141,13 @@ const optionNames: OptionNames<AnyDefinition> = {
   commands: false,
   queries: false,
   effects: false,
-  effectStore: true,
+  timers: false,
+  workStore: true,
   version: false,
   roles: false,
   freesMemory: false,
   migrate: false,
-  beginSlot: true,
-  endSlot: true,
-  wakeAtMs: true,
-  backlog: true,
   sessionEnded: true,
-  timeReset: true,
   open: false,
   savepoints: false,
   commit: true,
@@ -175,6 +177,8 @@ function checkDefinition(definition: AnyDefinition): void {
   }
   checkVersions(definition);
   checkEffects(definition);
+  checkTimers(definition);
+  checkWorkStore(definition);
   checkRoles(definition);
   checkFreesMemory(definition);
   checkStorage(definition);
@@ -243,7 +247,7 @@ function checkVersions(definition: AnyDefinition): void {
   }
 }
 
-function checkEffects({ effects = {}, effectStore, open }: AnyDefinition): void {
+function checkEffects({ effects = {} }: AnyDefinition): void {
   checkTable('effects', effects, 'effect()');
   for (const [name, declared] of Object.entries(effects)) {
     checkName(`effects.${name}`, name);
@@ -256,21 +260,39 @@ function checkEffects({ effects = {}, effectStore, open }: AnyDefinition): void 
     }
     effect(declared);
   }
-  if (effectStore !== undefined && open === undefined)
-    throw new InvalidOptionError('effectStore', 'is only for a machine with `open`');
-  if (effectStore !== undefined || open === undefined || Object.keys(effects).length === 0) return;
+}
+
+function checkTimers({ commands, timers = {} }: AnyDefinition): void {
+  checkTable('timers', timers, 'timer()');
+  for (const [name, declared] of Object.entries(timers)) {
+    if (declared?.kind !== 'timer') {
+      const reason = 'expected timer(). The command of the same name is what the timer runs';
+      throw new InvalidOptionError(`timers.${name}`, reason);
+    }
+    checkHandlerExists(`timers.${name}`, name, Object.keys(commands));
+  }
+}
+
+function checkWorkStore({ effects, open, sessionEnded, timers, workStore }: AnyDefinition): void {
+  if (workStore !== undefined && open === undefined)
+    throw new InvalidOptionError('workStore', 'is only for a machine with `open`');
+  const hasWork = Object.keys({ ...effects, ...timers }).length > 0 || sessionEnded !== undefined;
+  if (workStore !== undefined || open === undefined || !hasWork) return;
   const reason =
-    'is required with `open` and `effects`, because a restart does not execute the stored slots ' +
-    'again, and would lose their effects; see docs/guide/effects.md';
-  throw new InvalidOptionError('effectStore', reason);
+    'is required with `open` and any of `effects`, `timers` and `sessionEnded`, because a ' +
+    'restart does not execute the stored slots again, and would lose their work; see ' +
+    'docs/guide/effects.md';
+  throw new InvalidOptionError('workStore', reason);
 }
 
 function checkRoles({ commands, queries = {}, roles = {} }: AnyDefinition): void {
   checkTable('roles', roles, 'role');
   for (const [name, role] of Object.entries(roles)) {
     checkHandlerExists(`roles.${name}`, name, Object.keys({ ...commands, ...queries }));
-    if (role === undefined || !allRoles.includes(role))
-      throw new InvalidOptionError(`roles.${name}`, `expected one of ${allRoles.join(', ')}`);
+    if (role === 'internal' && Object.hasOwn(queries, name))
+      throw new InvalidOptionError(`roles.${name}`, 'only a command can be internal, not a query');
+    if (role !== 'internal' && (role === undefined || !allRoles.includes(role)))
+      throw new InvalidOptionError(`roles.${name}`, `expected ${allRoles.join(', ')} or internal`);
     if (role === 'read-only' && Object.hasOwn(commands, name))
       throw new InvalidOptionError(`roles.${name}`, 'a command needs the role read-write or admin');
   }

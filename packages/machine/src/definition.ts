@@ -8,13 +8,15 @@ import type {
   Slot,
   StoredPosition,
 } from '@rsl/core';
-import type { EffectRecorders, Effects, EffectStore } from './effects/effect.ts';
+import type { EffectRecorders, Effects } from './work/effect.ts';
+import type { WorkStore } from './work/pending-work.ts';
+import type { Timer, Timers } from './work/timer.ts';
 
 /**
- * Describes the executing slot to a hook such as `beginSlot`, in the same way on every replica. `E`
- * maps the names of the machine's effects to their payloads.
+ * Describes the executing slot to `sessionEnded` or a migration, in the same way on every replica.
+ * `E` and `T` map the names of the machine's effects and timers to their payloads and arguments.
  */
-export interface MachineContext<E = unknown> {
+export interface MachineContext<E = unknown, T = unknown> {
   /** Replicated time: the leader's clock when it proposed the slot. Use it in place of `Date`. */
   readonly now: Date;
   /** `now` in Unix milliseconds. It never decreases, unless `replica.resetTime()` is called. */
@@ -29,15 +31,17 @@ export interface MachineContext<E = unknown> {
   readonly version: number;
   /** One function for each of `effects`. If the command then throws, its effects are discarded. */
   readonly effects: EffectRecorders<E>;
+  /** Schedules the commands in `timers`. If the command then throws, that is undone too. */
+  readonly timers: Timers<T>;
   /** Makes every replica save a snapshot of the state at the end of this slot. */
   readonly requestSnapshot: () => void;
 }
 
 /** The third argument of a command's handler. */
-export interface CommandContext<E = unknown> extends MachineContext<E> {
+export interface CommandContext<E = unknown, T = unknown> extends MachineContext<E, T> {
   /** The command's index within its slot. `(slot, offset)` orders all commands. */
   readonly offset: number;
-  /** The session that sent the command. Commands of remote clients always have one. */
+  /** The session that sent the command. Remote clients always have one, and timers never. */
   readonly session: SessionId | undefined;
 }
 
@@ -61,15 +65,17 @@ export type SchemaResult<Output> =
     };
 
 /** The command handlers for state `S` and schemas `V`. `args` is the validated argument. */
-export type CommandHandlers<S, V, E = unknown> = {
+export type CommandHandlers<S, V, E = unknown, T = unknown> = {
   /** If a command has no schema, annotate the type of `args` in its handler. */
-  readonly [name: string]: (state: S, args: never, context: CommandContext<E>) => unknown;
+  readonly [name: string]: (state: S, args: never, context: CommandContext<E, T>) => unknown;
 } & {
   readonly [K in keyof V]: (
     state: S,
     args: V[K] extends Schema<unknown, infer Output> ? Output : never,
-    context: CommandContext<E>,
+    context: CommandContext<E, T>,
   ) => unknown;
+} & {
+  readonly [K in keyof T]: (state: S, args: T[K], context: CommandContext<E, T>) => unknown;
 };
 
 /** The handlers of queries. */
@@ -120,9 +126,9 @@ export interface Savepoints<S> {
  * on its arguments. Every function except `open`, `load` and `close` must also be synchronous.
  *
  * `S` is the type of the state. `C`, `Q` and `V` are the types of `commands`, `queries` and
- * `schemas`, and `E` holds the payload types of `effects`.
+ * `schemas`. `E` holds the payload types of `effects`, and `T` the argument types of `timers`.
  */
-export interface MachineDefinition<S, C, Q, V, E = unknown> {
+export interface MachineDefinition<S, C, Q, V, E = unknown, T = unknown> {
   /**
    * Creates the initial state, at version 1. Every call must return the same data, which the
    * library copies. Once a group has run, a node refuses to start if the data has changed, except
@@ -137,7 +143,7 @@ export interface MachineDefinition<S, C, Q, V, E = unknown> {
   /**
    * The functions that change the state: `(state, args, context) => result`. Throw an
    * ApplicationError to give the caller an error. Each call is a transaction: if it throws, its
-   * changes and its effects are undone.
+   * changes, effects and timers are undone.
    */
   readonly commands: C & Synchronous<C>;
   /** The functions that read the state: `(state, args) => result`. They cannot change it. */
@@ -146,8 +152,13 @@ export interface MachineDefinition<S, C, Q, V, E = unknown> {
    * The side effects that commands and hooks can record, as in `{ sendEmail: effect<Email>() }`.
    */
   readonly effects?: Effects<E>;
-  /** Where a machine with both `open` and `effects` keeps its pending effects. */
-  readonly effectStore?: (state: S) => EffectStore;
+  /** The commands that handlers can schedule, as in `{ release: timer<string>() }`. */
+  readonly timers?: { readonly [K in keyof T]: Timer<T[K]> };
+  /**
+   * Where a machine with `open` keeps its pending work. Required with `effects`, `timers` or
+   * `sessionEnded`.
+   */
+  readonly workStore?: (state: S) => WorkStore;
   /**
    * The application version of this code: 1 to 65,535, and 1 by default. Raise it when you change
    * what a command or hook does, or add a migration. See docs/guide/upgrades.md.
@@ -155,10 +166,13 @@ export interface MachineDefinition<S, C, Q, V, E = unknown> {
   readonly version?: number;
   /**
    * The role that a remote client needs for a command or query, as in `{ reset: 'admin' }`. By
-   * default a command needs `read-write`, and a query `read-only`. Local calls are not checked.
+   * default a command needs `read-write`, and a query `read-only`. No client may call a command
+   * that is `internal`, such as one that is meant for a timer. Local calls are not checked.
    */
   readonly roles?: {
-    readonly [K in NoInfer<keyof C | (string extends keyof Q ? never : keyof Q)>]?: Role;
+    readonly [K in NoInfer<keyof C | (string extends keyof Q ? never : keyof Q)>]?:
+      | Role
+      | 'internal';
   };
   /**
    * The commands that free memory, as in `['remove', 'clear']`. While a member is running out of
@@ -171,36 +185,16 @@ export interface MachineDefinition<S, C, Q, V, E = unknown> {
    * A node also runs migrations at startup, on states that it then discards, to check them.
    */
   readonly migrate?: Readonly<
-    Record<number, (state: S, context: MachineContext<NoInfer<E>>) => NotPromise>
+    Record<number, (state: S, context: MachineContext<NoInfer<E>, NoInfer<T>>) => NotPromise>
   >;
-  /** Runs before a slot's commands, even in a slot with none. An exception stops the replica. */
-  readonly beginSlot?: (state: S, context: MachineContext<NoInfer<E>>) => NotPromise;
-  /** Runs last in each slot, after `sessionEnded`. An exception stops the replica. */
-  readonly endSlot?: (state: S, context: MachineContext<NoInfer<E>>) => NotPromise;
   /**
-   * Returns the time of the next timer in Unix milliseconds, if there is one. The leader proposes a
-   * slot at that time, so that `beginSlot` runs even if nobody sends a command. While the time
-   * is in the past, further slots follow. A machine that stays due without making progress gets a
-   * backoff and the alarm `timer-stuck`.
+   * Runs when a session is closed or expires, so that state tied to it can be deleted. A call that
+   * throws is undone and set aside, as a timer is.
    */
-  readonly wakeAtMs?: (state: S) => number | undefined;
-  /**
-   * Returns the number of items that timers have yet to process. A number that falls shows
-   * progress while `wakeAtMs` stays the same. By default, any collection in the state that shrinks
-   * and any count that falls shows progress. Define it if the items are elsewhere, as on disk.
-   */
-  readonly backlog?: (state: S) => number;
-  /** Runs when a session is closed or expires, so that state tied to it can be deleted. */
   readonly sessionEnded?: (
     state: S,
     session: SessionId,
-    context: MachineContext<NoInfer<E>>,
-  ) => NotPromise;
-  /** Runs when an operator has moved replicated time back. Shift stored deadlines here. */
-  readonly timeReset?: (
-    state: S,
-    previousTimeMs: number,
-    context: MachineContext<NoInfer<E>>,
+    context: MachineContext<NoInfer<E>, NoInfer<T>>,
   ) => NotPromise;
   /**
    * Opens a state that is kept on disk. Requires `savepoints`, `commit`, `save` and `load`. Returns
@@ -252,6 +246,7 @@ export type AnyDefinition = MachineDefinition<
   Readonly<Record<string, (state: unknown, args: unknown, context: CommandContext) => unknown>>,
   Readonly<Record<string, (state: unknown, args: unknown) => unknown>>,
   Readonly<Record<string, Schema>>,
+  Record<string, unknown>,
   Record<string, unknown>
 >;
 

@@ -17,6 +17,8 @@ export interface Handler {
   readonly schema: Schema | undefined;
   /** The role that a remote client needs, if the definition names one. */
   readonly role: Role | undefined;
+  /** True if no remote client may call the handler. */
+  readonly isInternal: boolean;
   readonly freesMemory: boolean;
   /** True if the handler is known not to read its argument. */
   readonly ignoresArgument: boolean;
@@ -66,12 +68,14 @@ export class HandlerTable {
     const roles = new Map(Object.entries(definition.roles ?? {}));
     for (const [name, run] of Object.entries<Handler['run']>(handlers)) {
       const parameterCount = parameterCountOf(run);
+      const role = roles.get(name);
       const handler: Handler = {
         name,
         nameBytes: Buffer.from(name),
         run: run.bind(handlers), // So that one handler can call another through `this`.
         schema: schemas.get(name),
-        role: roles.get(name),
+        role: role === 'internal' ? undefined : role,
+        isInternal: role === 'internal',
         freesMemory: definition.freesMemory?.includes(name) === true,
         ignoresArgument: !schemas.has(name) && parameterCount <= 1,
         ignoresContext: parameterCount <= 2,

@@ -29,7 +29,20 @@ export type {
   Watch,
   WatchCalls,
 } from './definition.ts';
-export type { EffectReplica, EffectRunner, RunEffectsOptions } from './effects/effect-runner.ts';
+export type { Invocation } from './machine-codec.ts';
+export type {
+  TestEffect,
+  TestMachine,
+  TestMachineOptions,
+  TestSession,
+  TestTimer,
+} from './testing/api.ts';
+export { testMachine } from './testing/test-machine.ts';
+export type { ChangeFeed, ReadSet } from './state/read-sets.ts';
+export { copyOf } from './state/view.ts';
+export { type FrozenMap, SnapshotMap } from './snapshot-map/snapshot-map.ts';
+export { machineCodec } from './machine-codec.ts';
+export type { EffectReplica, EffectRunner, RunEffectsOptions } from './work/effect-runner.ts';
 export {
   type Effect,
   effect,
@@ -38,12 +51,12 @@ export {
   type EffectOptions,
   type EffectRecorders,
   type Effects,
-  type EffectStore,
-} from './effects/effect.ts';
-export type { Invocation } from './machine-codec.ts';
-export type { TestEffect, TestMachine, TestMachineOptions, TestSession } from './testing/api.ts';
-export { testMachine } from './testing/test-machine.ts';
-export type { ChangeFeed, ReadSet } from './state/read-sets.ts';
-export { copyOf } from './state/view.ts';
-export { type FrozenMap, SnapshotMap } from './snapshot-map/snapshot-map.ts';
-export { machineCodec } from './machine-codec.ts';
+} from './work/effect.ts';
+export type { WorkStore } from './work/pending-work.ts';
+export type {
+  ListSetAsideOptions,
+  SetAside,
+  SetAsideReplica,
+  SetAsideWork,
+} from './work/set-aside.ts';
+export { type Schedulers, type Timer, timer, type TimerId, type Timers } from './work/timer.ts';

@@ -3,16 +3,11 @@ export { callNameOf } from './call-format.ts';
 export { callsByName, createCallProxy } from './calls.ts';
 export { NondeterminismError } from './determinism.ts';
 export { pushException, pushDecodeError } from './command-errors.ts';
-export {
-  Completion,
-  decodeEffect,
-  encodeCompletion,
-  isCompletion,
-  payloadOf,
-} from './effects/effect-codec.ts';
-export { checkEffectHandlers } from './effects/effect-runner.ts';
-export { outboxOf } from './effects/outbox.ts';
 export { MachineCodec, resultKinds } from './machine-codec.ts';
 export { CallCoalescer } from './multicalls/call-coalescer.ts';
 export { propertyPath } from './values/contents.ts';
 export { StateLoader } from './values/state-codec.ts';
+export { checkEffectHandlers } from './work/effect-runner.ts';
+export { workOf } from './work/pending-work.ts';
+export { encodeReport, isReport, Report, updateKinds } from './work/work-commands.ts';
+export { decodeRecord, isSetAside, payloadOf } from './work/work-item.ts';

@@ -4,8 +4,7 @@
  * - A call is its name, followed by the tokens of its argument.
  * - A result is one of `resultKinds`, followed by the tokens of a value.
  * - A multicall holds many calls, and its result holds their results; see multicalls/.
- * - A completion is the library's own command, which removes side effects; see effects/.
- * - A follow-up is a call that a side effect's function has made; see effects/.
+ * - A report updates pending work, and a follow-up is a call from a side effect; see work/.
  */
 import {
   ApplicationError,
@@ -35,12 +34,12 @@ import {
 import { RecentFailures } from './multicalls/recent-failures.ts';
 import { type LabeledValues, readValueList } from './multicalls/value-lists.ts';
 import type { Invocation } from './definition.ts';
-import { Completion, FollowUp } from './effects/effect-codec.ts';
-import { backlogFullError } from './effects/outbox.ts';
 import type { HandlerTable } from './handler-table.ts';
 import { type ActiveFeatures, notActiveError } from './release/active-features.ts';
 import { RemoteValidator } from './remote-validator.ts';
 import { validateArgument } from './schemas.ts';
+import { backlogFullError } from './work/limits.ts';
+import { FollowUp, Report } from './work/work-commands.ts';
 
 export type { Invocation };
 
@@ -51,7 +50,7 @@ export const resultKinds = {
   unreadable: 3, // The command could not be decoded.
   unsupportedResult: 4, // The value says why the result could not be encoded.
   notActive: 5, // The value names the command that the group does not have.
-  backlogFull: 6, // The value names the effect whose backlog has refused the command.
+  backlogFull: 6, // The value names the effect whose backlog is full, or is null for timers.
   unsupportedValue: 7, // The value says what the command could not store. It was undone.
 } as const;
 
@@ -117,20 +116,16 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
 
   decodeCommands(bytes: Uint8Array): Invocation[] {
     const decoded = this.decodeAny(bytes, 0, bytes.length);
-    if (decoded instanceof Completion) return [];
+    if (decoded instanceof Report) return [];
     if (!Array.isArray(decoded)) return [{ name: decoded.name, args: decoded.args }];
     return decoded.flatMap(({ isUndecodable, label, values }) =>
       label === refusedLabel || isUndecodable ? [] : values.map((args) => ({ name: label, args })),
     );
   }
 
-  decodeAny(
-    bytes: Uint8Array,
-    start: number,
-    end: number,
-  ): Invocation | CoalescedCalls | Completion {
+  decodeAny(bytes: Uint8Array, start: number, end: number): Invocation | CoalescedCalls | Report {
     const tokens = unpackCall(bytes, start, end);
-    if (tokens[0] === false) return new Completion(tokens);
+    if (tokens[0] === false) return new Report(tokens);
     if (tokens[0] === null) return new FollowUp(readCall(tokens.slice(1)));
     return (tokens[0] === multicallHeader ? readMulticall : readCall)(tokens);
   }
@@ -216,7 +211,8 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     if (kind === resultKinds.unreadable) throw commandUnreadableError();
     if (kind === resultKinds.notActive) throw notActiveError(String(value));
     if (kind === resultKinds.unsupportedValue) throw unsupportedResultError(String(value));
-    if (kind === resultKinds.backlogFull) throw backlogFullError(String(value));
+    if (kind === resultKinds.backlogFull)
+      throw backlogFullError(value === null ? null : String(value));
     const { command, slot } = (value ?? {}) as Record<string, unknown>;
     if (kind === resultKinds.exception && typeof command === 'string' && typeof slot === 'number')
       throw new CommandExceptionError(command, slot);

@@ -86,7 +86,8 @@ export class RemoteValidator {
   /** True if `#rewrite` would accept these calls as they are, and note nothing about them. */
   #passesUnchanged({ isUndecodable, label, values }: SimilarCalls, gate: CallGate): boolean {
     const handler = label === refusedLabel ? undefined : this.#commands.find(label);
-    if (handler === undefined || isUndecodable || handler.schema !== undefined) return false;
+    if (handler === undefined || isUndecodable) return false;
+    if (handler.schema !== undefined || handler.isInternal) return false;
     // `checkArgument` looks only at objects. The values have the same shape, so one stands for all.
     if (handler.ignoresArgument && typeof values[0] === 'object') return false;
     const isRefused = gate.refusalOf(handler.role, handler.freesMemory) !== undefined;
@@ -134,6 +135,10 @@ export class RemoteValidator {
 
   /** Returns the schema's output, if any. `tokens` are those of the call, or of a similar one. */
   #validateArgument(handler: Handler, args: unknown, tokens: readonly unknown[]): unknown {
+    if (handler.isInternal) {
+      const message = `the command ${handler.name} is internal, so no client may call it`;
+      throw new RslError('RSL_PERMISSION_DENIED', message);
+    }
     checkArgument(handler, args);
     if (handler.schema === undefined) return args;
     return applySchemaWithinLimits(handler, args, tokens);

@@ -3,10 +3,11 @@
  * batch is either a single call of a handler or a *multicall*, which holds many calls.
  */
 import {
+  type Alarm,
   ApplicationError,
+  type Backlogs,
   type Batch,
   type BatchResults,
-  type EffectBacklog,
   type Heap,
   InvalidOptionError,
   QueryFailedError,
@@ -22,7 +23,6 @@ import {
 import { type MulticallTarget, checkInteger } from '@rsl/core/internal';
 import { coreModuleUrl } from '@rsl/core/protocol';
 import { copyValue } from './values/value-codec.ts';
-import { estimateBacklog } from './backlog-estimate.ts';
 import { type CoalescedCalls, isMulticall, refusedLabel } from './multicalls/multicall-format.ts';
 import { MulticallResults } from './multicalls/multicall-results.ts';
 import { CallCoalescer } from './multicalls/call-coalescer.ts';
@@ -36,22 +36,9 @@ import {
   pushNotActive,
   stopOnException,
 } from './command-errors.ts';
-import {
-  type ContextServices,
-  createCommandContext,
-  createHookContext,
-  type HookName,
-} from './context.ts';
-import type { AnyDefinition, MachineContext, QueryCallOptions } from './definition.ts';
+import { createCommandContext, createHookContext } from './context.ts';
+import type { AnyDefinition, QueryCallOptions } from './definition.ts';
 import { runDeterministically } from './determinism.ts';
-import { Completion, FollowUp, isCompletion, isFollowUp } from './effects/effect-codec.ts';
-import {
-  type EffectReplica,
-  type EffectRunner,
-  LeaderEffectRunner,
-  type RunEffectsOptions,
-} from './effects/effect-runner.ts';
-import { Outbox } from './effects/outbox.ts';
 import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
 import {
   checkChangedInPlace,
@@ -70,31 +57,36 @@ import {
 } from './machine-codec.ts';
 import { notActiveError } from './release/active-features.ts';
 import { MachineRelease } from './release/machine-release.ts';
-import { missingCodeError } from './release/manifest.ts';
+import { missingCodeError, sessionHookEntry } from './release/manifest.ts';
 import type { RemoteValidator } from './remote-validator.ts';
-import { mix, mixValue } from './state/checksum.ts';
 import { ReadSets } from './state/read-sets.ts';
 import { Tracker } from './state/tracker.ts';
 import { StoreTransactions, type Transactions } from './state/transactions.ts';
 import { copyOf } from './state/view.ts';
 import { StateStorage } from './storage/state-storage.ts';
 import { checkSynchronous } from './synchronous.ts';
+import { TransactionRunner } from './transaction-runner.ts';
+import {
+  type EffectReplica,
+  type EffectRunner,
+  LeaderEffectRunner,
+  type RunEffectsOptions,
+} from './work/effect-runner.ts';
+import { headroom, tooManyFailedSessionsError } from './work/limits.ts';
+import { PendingWork, sessionHook } from './work/pending-work.ts';
+import { createSetAside, type SetAside, type SetAsideReplica } from './work/set-aside.ts';
+import { type Origin, StagedWork } from './work/staged-work.ts';
+import { TimerRunner } from './work/timer-runner.ts';
+import { WorkAlarms } from './work/work-alarms.ts';
+import { FollowUp, isFollowUp, isReport, Report } from './work/work-commands.ts';
+import { decodeRecord } from './work/work-item.ts';
 
-type HookContext = MachineContext<Record<string, unknown>>;
 type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
 
 /** Decoding a larger slot can take longer than a heartbeat interval. */
 const slowSlotBytes = 128 * 1024;
 const callFailed = Symbol('call failed');
-/** The checksum of a transaction without writes and without a result. */
-const unchangedChecksum = mixValue(0, undefined);
 const emptyBytes = new Uint8Array(0);
-const hookEntries = {
-  beginSlot: 'hook beginSlot',
-  endSlot: 'hook endSlot',
-  sessionEnded: 'hook sessionEnded',
-  timeReset: 'hook timeReset',
-};
 
 export class RunningMachine implements StateMachine {
   /** Identifies the copy of @rsl/core that created this machine. */
@@ -103,7 +95,7 @@ export class RunningMachine implements StateMachine {
   readonly codec: MachineCodec;
   readonly release: MachineRelease;
   readonly changes: ReadSets;
-  readonly outbox: Outbox;
+  readonly work: PendingWork;
   /** Defined only if the definition has `open`, which means that the state is stored on disk. */
   declare readonly open?: () => Promise<StoredPosition>;
   /** Defined only if the definition has `close`. */
@@ -120,14 +112,14 @@ export class RunningMachine implements StateMachine {
   /** True if clocks and random sources throw in commands and hooks. */
   readonly #isChecked: boolean;
   readonly #validator: RemoteValidator;
-  readonly #services: ContextServices;
+  readonly #timers: TimerRunner;
+  readonly #alarms: WorkAlarms;
   readonly #storage: StateStorage;
-  readonly #transactions: Transactions;
+  readonly #state: Transactions;
+  readonly #transactions: TransactionRunner;
   /** Exactly one of these is defined: the owner of a state in memory, or a state on disk. */
   readonly #tracker: Tracker | undefined;
   readonly #store: object | undefined;
-  /** The slot that `release.slotChecksum` belongs to. */
-  #checksumSlot: Slot = 0;
   /** The application version to which the state has been migrated. */
   #stateVersion = 1;
   /** True until the state that `state()` created has become the group's, or has been replaced. */
@@ -160,37 +152,40 @@ export class RunningMachine implements StateMachine {
     this.codec = new MachineCodec(this.#commands, this.release.active);
     this.#validator = this.codec.validator as RemoteValidator;
     this.changes = new ReadSets({ isTracked: definition.open === undefined });
-    this.outbox = new Outbox(definition, () => {
-      if (!this.#isMutatingState) throw lateEffectError();
-    });
-    this.#services = { effects: this.outbox.recorders };
+    this.work = new PendingWork(definition);
+    this.#alarms = new WorkAlarms(this.work);
     const { savepoints } = definition;
     if (savepoints === undefined) {
       const create = (): unknown => this.#runChecked('state', () => definition.state());
       const state = createState(create);
-      this.#transactions = this.#tracker = new Tracker(state, this.changes);
+      this.#state = this.#tracker = new Tracker(state, this.changes);
       checkRepeatable(state, create);
     } else {
       // Opening a database may read the clock without affecting the replicated data.
       this.#store = createStore(() => definition.state());
-      this.#transactions = new StoreTransactions(this.#store, savepoints);
+      this.#state = new StoreTransactions(this.#store, savepoints);
     }
-    const parts = { outbox: this.outbox, tracker: this.#tracker, store: this.#store };
+    this.#transactions = new TransactionRunner(this.#state, new StagedWork(definition, this.work));
+    this.#timers = new TimerRunner(this.work, this.#transactions, {
+      commandOf: (name, batch) => this.#timerCommandOf(name, batch),
+      sessionEnded: (state, session, slot) => this.#callSessionEnded(state, session, slot),
+    });
+    const parts = { work: this.work, tracker: this.#tracker, store: this.#store };
     this.#storage = new StateStorage(definition, isChecked, parts);
     if (definition.open !== undefined) this.open = () => this.#open();
     if (definition.close !== undefined) this.close = () => this.#storage.close();
-    const roles = new Map(Object.entries(definition.roles ?? {}));
-    if (roles.size === 0) return;
-    this.queryRole = (query) => roles.get(callNameOf(query));
+    if (Object.keys(definition.roles ?? {}).length === 0) return;
+    this.queryRole = (query) => this.#queries.find(callNameOf(query))?.role;
     this.commandRole = (command) => {
-      if (!isMulticall(command, 0, command.length)) return roles.get(callNameOf(command));
+      if (!isMulticall(command, 0, command.length))
+        return this.#commands.find(callNameOf(command))?.role;
       const needsAdmin = this.#validator.handlersOf(command).some(({ role }) => role === 'admin');
       return needsAdmin ? 'admin' : undefined;
     };
   }
 
   get state(): unknown {
-    return this.#store ?? this.#transactions.read(copyOf);
+    return this.#store ?? this.#state.read(copyOf);
   }
 
   replaceState(edit: (state: unknown) => void): void {
@@ -201,12 +196,6 @@ export class RunningMachine implements StateMachine {
 
   #runChecked<T>(name: string, run: () => T): T {
     return this.#isChecked ? runDeterministically(name, run) : run();
-  }
-
-  #addToChecksum({ slot }: SlotContext, checksum: number): void {
-    const { release } = this;
-    release.slotChecksum = mix(slot === this.#checksumSlot ? release.slotChecksum : 0, checksum);
-    this.#checksumSlot = slot;
   }
 
   get stateVersion(): number {
@@ -239,9 +228,10 @@ export class RunningMachine implements StateMachine {
     checkInteger('open().version', version, 1, this.version);
     this.#stateVersion = version;
     this.#slot = slot;
-    this.#lastBatchSlot = this.#checksumSlot = 0;
-    const storedEffects = this.#definition.effectStore?.(this.#store).values() ?? [];
-    this.outbox.load(storedEffects, { isStored: true });
+    this.#lastBatchSlot = 0;
+    const records = this.#definition.workStore?.(this.#store).values() ?? [];
+    this.work.load(Array.from(records, decodeRecord), { isStored: true });
+    this.#alarms.update();
     return { slot, version, history };
   }
 
@@ -268,7 +258,7 @@ export class RunningMachine implements StateMachine {
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
     // Only unknown names are refused here. The group's manifest says which commands are active.
-    if (isMulticall(bytes, start, end) || isCompletion(bytes, start, end)) return 1;
+    if (isMulticall(bytes, start, end) || isReport(bytes, start, end)) return 1;
     if (isFollowUp(bytes, start, end)) return 1;
     return this.#commands.findEncoded(bytes, start, end) && 1;
   }
@@ -276,9 +266,8 @@ export class RunningMachine implements StateMachine {
   freesMemory(command: Uint8Array): boolean {
     if (isMulticall(command, 0, command.length))
       return this.#validator.handlersOf(command).every(({ freesMemory }) => freesMemory);
-    if (isCompletion(command, 0, command.length)) return true;
-    if (isFollowUp(command, 0, command.length))
-      return this.codec.decodeCommands(command).some((c) => this.#commands.get(c.name).freesMemory);
+    // These two drain the pending effects.
+    if (isReport(command, 0, command.length) || isFollowUp(command, 0, command.length)) return true;
     return this.#commands.findEncoded(command, 0, command.length)?.freesMemory === true;
   }
 
@@ -286,16 +275,17 @@ export class RunningMachine implements StateMachine {
     if (batch.slot <= this.#lastBatchSlot) throw reusedInstanceError(batch.slot);
     this.#lastBatchSlot = batch.slot;
     if (batch.bytes.length > slowSlotBytes) batch.warnOfSlowExecution?.();
-    this.#migrate(batch);
-    this.#runHook('beginSlot', batch, /* index */ 0, this.#definition.beginSlot);
     this.#isMutatingState = true;
+    this.#callCount = this.#endedSessionCount = 0;
+    // Timers wait for the slot after a migration, because a skip could not foresee those it adds.
+    const runsTimers = this.#stateVersion === batch.version;
+    this.#migrate(batch);
+    if (runsTimers) this.#timers.runDue(batch);
     const { count } = batch;
-    this.#callCount = 0;
     this.codec.failures.beginSlot();
     for (let i = 0; i < count; i += 1) this.#executeCommand(batch, i, results);
     this.#isMutatingState = false;
     this.#slot = batch.slot;
-    this.#endedSessionCount = 0;
   }
 
   get lastBatchCommands(): number {
@@ -305,60 +295,44 @@ export class RunningMachine implements StateMachine {
   #migrate(slot: SlotContext): void {
     while (this.#stateVersion < slot.version) {
       const version = this.#stateVersion + 1;
-      this.#runHook('migrate', slot, version, this.#definition.migrate?.[version]);
+      stopOnException(`the migration to version ${version}`, slot.slot, () =>
+        this.#runMigration(version, slot),
+      );
       this.#stateVersion = version;
     }
     if (this.#isInitialState) this.#isInitialState = !this.release.tryConformInitialState();
   }
 
-  /** Runs `hook` if the group has it. `index` distinguishes repeated calls within one slot. */
-  #runHook(
-    name: HookName,
-    slot: SlotContext,
-    index: number,
-    hook: ((state: unknown, context: HookContext & StoredPosition) => unknown) | undefined,
-  ): void {
-    const { inactiveHooks, lastSlots } = this.release;
-    if (hook === undefined || inactiveHooks.includes(name)) return;
-    lastSlots.set(name === 'migrate' ? `migration ${index}` : hookEntries[name], slot.slot);
-    const context = createHookContext(slot, this.#services, name, index);
-    const isChecked = this.#isChecked || (this.#isRehearsalCopy && name === 'migrate');
-    this.#isMutatingState = true;
-    stopOnException(name === 'migrate' ? index : name, slot.slot, () => {
-      const state = this.#transactions.begin();
-      try {
-        const run = (): unknown => hook.call(this.#definition, state, context);
-        const result = checkSynchronous(name, isChecked ? runDeterministically(name, run) : run());
-        if (name === 'migrate') checkChangedInPlace(`migrate.${index}`, state, result);
-        const checksum = this.#transactions.commit(undefined);
-        // A release may add a hook that does nothing.
-        if (checksum !== unchangedChecksum) this.#addToChecksum(slot, checksum);
-      } catch (exception) {
-        this.#rollBack(exception);
-        throw exception;
-      }
+  #runMigration(version: number, slot: SlotContext): void {
+    const migration = this.#definition.migrate?.[version];
+    if (migration === undefined) return;
+    this.release.lastSlots.set(`migration ${version}`, slot.slot);
+    const context = createHookContext(slot, this.#transactions.staged.services, 'migrate', version);
+    this.#transactions.run('migration', slot, (state) => {
+      const run = (): unknown => migration.call(this.#definition, state, context);
+      const isChecked = this.#isChecked || this.#isRehearsalCopy;
+      const result = isChecked ? runDeterministically('migrate', run) : run();
+      checkChangedInPlace(`migrate.${version}`, state, checkSynchronous('migrate', result));
     });
-    if (this.outbox.hasStaged) this.outbox.commitStaged(null, slot);
-    this.#isMutatingState = false;
   }
 
   #executeCommand(batch: Batch, i: number, results: BatchResults): void {
-    let decoded: Invocation | CoalescedCalls | Completion;
+    let decoded: Invocation | CoalescedCalls | Report;
     try {
       decoded = this.#decodeCommand(batch.bytes, batch.start(i), batch.end(i));
     } catch (exception) {
       return this.#failUndecodable(exception, results);
     }
     if (Array.isArray(decoded)) return this.#executeMulticall(decoded, batch, i, results);
-    if (decoded instanceof Completion) {
+    if (decoded instanceof Report) {
       this.#callCount += 1;
-      this.outbox.complete(decoded.keys);
-      return results.push(emptyBytes);
+      const applied = decoded.updates.filter((update) => this.work.apply(update, batch.timeMs));
+      return results.push(this.codec.encodeResult(resultKinds.value, applied.length));
     }
     const handler = this.#activeHandlerOf(decoded.name, batch);
     if (handler === undefined) return this.#refuseCall(decoded.name, results);
-    const isFromEffect = decoded instanceof FollowUp;
-    const result = this.#executeCall(handler, decoded.args, batch, i, results, isFromEffect);
+    const origin = decoded instanceof FollowUp ? 'follow-up' : 'call';
+    const result = this.#executeCall(handler, decoded.args, batch, i, results, origin);
     if (result === callFailed) return;
     const isWanted = results.isWanted(i);
     results.push(isWanted ? this.codec.encodeResult(resultKinds.value, result) : emptyBytes);
@@ -441,29 +415,20 @@ export class RunningMachine implements StateMachine {
     batch: Batch,
     i: number,
     results: BatchResults,
-    isFromEffect = false,
+    origin: Origin = 'call',
   ) {
-    const { outbox } = this;
-    const fullBacklog = outbox.isFull ? outbox.findFullBacklog(handler, isFromEffect) : undefined;
-    if (fullBacklog !== undefined) {
-      this.#callCount += 1;
-      pushBacklogFull(fullBacklog, this.codec, results);
-      return callFailed;
-    }
-    const state = this.#transactions.begin();
+    const state = this.#transactions.begin(origin, batch);
     try {
-      const result = checkSynchronous(
-        handler.name,
-        this.#runCommand(handler, state, args, batch, i),
-      );
-      this.#addToChecksum(batch, this.#transactions.commit(result));
-      if (outbox.hasStaged) outbox.commitStaged(handler.name, batch);
+      const result = this.#runCommand(handler, state, args, batch, i);
+      this.#transactions.commit(checkSynchronous(handler.name, result));
       return result;
     } catch (exception) {
       // Encode an ApplicationError first, because its data may be a part of the state.
       const refusal = encodeApplicationError(exception, results.isWanted(i), this.codec);
-      this.#rollBack(exception);
-      if (refusal === undefined)
+      this.#transactions.rollBack(exception);
+      const { fullBacklog } = this.#transactions.staged;
+      if (fullBacklog !== undefined) pushBacklogFull(fullBacklog, this.codec, results);
+      else if (refusal === undefined)
         pushException(exception, handler.name, batch.slot, this.codec, results);
       else {
         results.recordError(refusal.code);
@@ -473,87 +438,102 @@ export class RunningMachine implements StateMachine {
     }
   }
 
-  #rollBack(exception: unknown): void {
-    this.outbox.discardStaged();
-    this.#transactions.rollBack(exception);
-  }
-
-  #runCommand(handler: Handler, state: object, args: unknown, batch: Batch, i: number): unknown {
+  /** `i` is the command's index in the batch, or undefined for a timer. */
+  #runCommand(handler: Handler, state: object, args: unknown, batch: Batch, i?: number): unknown {
     const offset = this.#callCount;
     this.#callCount += 1;
     // Do not create an unused context, which often takes longer than running the handler.
     if (handler.ignoresContext && !this.#isChecked)
       return (handler.run as ContextFreeHandler)(state, args);
-    const context = createCommandContext(batch, this.#services, offset, batch.session(i));
+    const session = i === undefined ? undefined : batch.session(i);
+    const context = createCommandContext(
+      batch,
+      this.#transactions.staged.services,
+      offset,
+      session,
+    );
     return this.#isChecked
       ? runDeterministically(`the command ${handler.name}`, () => handler.run(state, args, context))
       : handler.run(state, args, context);
   }
 
-  wakeAtMs(): number | undefined {
-    const definition = this.#definition;
-    if (!this.#storage.isReadable) return undefined;
-    if (definition.wakeAtMs === undefined || this.release.inactiveHooks.includes('wakeAtMs'))
-      return undefined;
-    if (this.outbox.isOverrun) return undefined;
-    const read = (state: object) =>
-      this.#runChecked('wakeAtMs', () => definition.wakeAtMs?.(state));
-    return stopOnException('wakeAtMs', this.#slot, () => this.#transactions.read(read));
+  endSlot(slot: SlotContext): void {
+    this.release.slotChecksum = this.#transactions.endSlot();
+    this.#alarms.update(slot.timeMs);
+    if (this.#definition.commit !== undefined)
+      stopOnException('the hook commit', slot.slot, () => this.#storage.commit(slot));
   }
 
-  backlog(): readonly number[] {
-    const { backlog } = this.#definition;
-    // A state on disk may keep any amount of work where the estimate cannot see it.
-    const read = (state: object): number[] =>
-      backlog === undefined
-        ? [this.#store === undefined ? 0 : Infinity, ...estimateBacklog(state)]
-        : [backlog.call(this.#definition, state)];
-    return stopOnException('backlog', this.#slot, () => this.#transactions.read(read));
+  // ---- pending work
+
+  wakeAtMs(): number | undefined {
+    return this.#storage.isReadable ? this.work.nextTimer()?.dueAtMs : undefined;
+  }
+
+  #timerCommandOf(name: string, batch: Batch): (state: object, args: unknown) => void {
+    const handler = this.#activeHandlerOf(name, batch);
+    return (state, args) => {
+      if (handler === undefined) throw notActiveError(`command ${name}`);
+      checkSynchronous(name, this.#runCommand(handler, state, args, batch));
+    };
   }
 
   sessionEnded(session: SessionId, slot: SlotContext): void {
-    if (this.#definition.sessionEnded === undefined) return;
-    this.#runHook('sessionEnded', slot, this.#endedSessionCount, (state, context) =>
-      this.#definition.sessionEnded?.(state, session, context),
-    );
-    this.#endedSessionCount += 1;
+    this.#isMutatingState = true;
+    if (this.#hasSessionHook) this.#timers.endSession(session, slot);
+    this.#isMutatingState = false;
   }
 
-  endSlot(slot: SlotContext): void {
-    this.#runHook('endSlot', slot, /* index */ 0, this.#definition.endSlot);
-    this.#addToChecksum(slot, this.outbox.checksumOf(slot.slot));
-    this.#transactions.endSlot();
-    if (this.#definition.commit !== undefined)
-      stopOnException('commit', slot.slot, () => this.#storage.commit(slot));
+  get #hasSessionHook(): boolean {
+    return this.#definition.sessionEnded !== undefined && this.release.active.has(sessionHookEntry);
   }
 
-  timeReset(previousTimeMs: number, slot: SlotContext): void {
-    this.#migrate(slot);
-    const hook = (state: unknown, context: HookContext): unknown =>
-      this.#definition.timeReset?.(state, previousTimeMs, context);
-    this.#runHook('timeReset', slot, /* index */ 0, this.#definition.timeReset && hook);
-    // Record the slot here too. A slot that an operator has skipped can still reset the time, and
-    // `execute` is not called for it.
+  #callSessionEnded(state: object, session: SessionId, slot: SlotContext): void {
+    this.release.lastSlots.set(sessionHookEntry, slot.slot);
+    const index = (this.#endedSessionCount += 1);
+    const context = createHookContext(slot, this.#transactions.staged.services, sessionHook, index);
+    const run = (): unknown => this.#definition.sessionEnded?.(state, session, context);
+    checkSynchronous(sessionHook, this.#runChecked(sessionHook, run));
+  }
+
+  /** A state on disk commits this with the next slot. A restart before that skips again. */
+  slotSkipped(endedSessions: readonly SessionId[], slot: SlotContext): void {
+    const sessions = this.#hasSessionHook ? endedSessions : [];
+    this.#timers.skip(sessions, /* hasTimers */ this.#stateVersion === slot.version, slot);
     this.#slot = slot.slot;
-    this.#storage.uncommittedPosition = this.#definition.commit && slot;
+    this.#alarms.update(slot.timeMs);
   }
 
-  // ---- effects
+  timeReset(previousTimeMs: number, { timeMs }: SlotContext): void {
+    this.work.shiftTimers(timeMs - previousTimeMs);
+  }
+
+  sessionRefusal(): RslError | undefined {
+    const count = this.work.timers.get(sessionHook)?.setAside ?? 0;
+    return count < headroom.count ? undefined : tooManyFailedSessionsError(count);
+  }
 
   runEffects(replica: EffectReplica, options: RunEffectsOptions): EffectRunner {
-    const { outbox } = this;
-    if (outbox.onAdded !== undefined)
+    const { work } = this;
+    if (work.listener !== undefined)
       throw new InvalidOptionError('replica', 'already runs the effects of this instance');
     const commands = this.commands({
       propose: (call, callOptions) => replica.propose(new FollowUp(call), callOptions),
     });
     const { effects = {} } = this.#definition;
-    const machine = { outbox, commands, effects };
-    return new LeaderEffectRunner(replica, machine, options);
+    return new LeaderEffectRunner(replica, { work, commands, effects }, options);
   }
 
-  effectBacklogs(): readonly EffectBacklog[] {
-    return this.outbox.describeBacklogs();
+  setAside(replica: SetAsideReplica): SetAside {
+    return createSetAside(replica, () => this.work);
+  }
+
+  backlogs(): Backlogs {
+    return this.work.describe();
+  }
+
+  get alarms(): readonly Alarm[] {
+    return this.#alarms.list;
   }
 
   // ---- queries
@@ -600,7 +580,7 @@ export class RunningMachine implements StateMachine {
     // A new query may need the migrated state.
     if (this.#stateVersion < this.version && !this.release.active.has(`query ${name}`))
       throw notActiveError(`query ${name}`, `it still runs version ${this.#stateVersion}`);
-    return this.#transactions.read((state) => {
+    return this.#state.read((state) => {
       let result: unknown;
       try {
         result = checkSynchronous(name, run(state, args));
@@ -630,8 +610,7 @@ export class RunningMachine implements StateMachine {
   // ---- snapshots
 
   save(_version: number, heap?: Heap): ReturnType<StateMachine['save']> {
-    const header = { version: this.#stateVersion, slot: this.#slot, effects: this.outbox.save() };
-    return this.#storage.save(header, heap);
+    return this.#storage.save({ version: this.#stateVersion, slot: this.#slot }, heap);
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
@@ -639,16 +618,11 @@ export class RunningMachine implements StateMachine {
     this.#slot = slot;
     this.#isMutatingState = false;
     this.#isInitialState = false;
-    this.#lastBatchSlot = this.#checksumSlot = 0;
+    this.#lastBatchSlot = 0;
     this.#stateVersion = version;
+    this.#alarms.update();
   }
 }
-
-const lateEffectError = (): Error =>
-  new RslError(
-    'RSL_INVALID_MACHINE',
-    'an effect was recorded after its command or hook had returned; record it earlier',
-  );
 
 const reusedInstanceError = (slot: Slot): Error =>
   new RslError(

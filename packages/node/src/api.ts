@@ -20,7 +20,15 @@ import type {
   StateMachine,
 } from '@rsl/core';
 import type { ClientListener, LogStore, SnapshotStore, Transport } from '@rsl/core/protocol';
-import type { Commands, EffectsOf, Invocation, Machine, Queries, WatchCalls } from '@rsl/machine';
+import type {
+  Commands,
+  EffectsOf,
+  Invocation,
+  Machine,
+  Queries,
+  SetAside,
+  WatchCalls,
+} from '@rsl/machine';
 import type { ClientServer, Users } from '@rsl/client';
 import type { FileLogOptions } from '@rsl/log-file';
 import type { FileSnapshotsOptions, Snapshots, SnapshotsOptions } from '@rsl/snapshot';
@@ -193,6 +201,8 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
    * `for await (const seats of node.watch.seats(show, { signal }))`. See `Watch`.
    */
   readonly watch: WatchCalls<QueriesOf<M>>;
+  /** Lists, retries and drops the timers and side effects that have failed and are set aside. */
+  readonly setAside: SetAside;
   /** Lists and changes the members of the group. */
   readonly members: Members;
   /** Saves, fetches, lists and reads the snapshots of this node. */

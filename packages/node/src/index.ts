@@ -56,6 +56,7 @@ export {
   type StopMessage,
   type StoredPosition,
   StreamBehindError,
+  type TimerBacklog,
   TransferError,
 } from '@rsl/core';
 // Every type is needed, because the declarations of an application's machine may refer to it.
@@ -76,9 +77,9 @@ export {
   type EffectRecorders,
   type Effects,
   type EffectsOf,
-  type EffectStore,
   type FrozenMap,
   type Invocation,
+  type ListSetAsideOptions,
   type Machine,
   type MachineContext,
   type MachineDefinition,
@@ -88,7 +89,10 @@ export {
   type QueryCalls,
   type QueryHandlers,
   type Savepoints,
+  type Schedulers,
   type Schema,
+  type SetAside,
+  type SetAsideWork,
   SnapshotMap,
   type State,
   type TestEffect,
@@ -96,9 +100,15 @@ export {
   testMachine,
   type TestMachineOptions,
   type TestSession,
+  type TestTimer,
+  type Timer,
+  timer,
+  type TimerId,
+  type Timers,
   type Watch,
   type WatchCalls,
   type Watches,
+  type WorkStore,
 } from '@rsl/machine';
 export type { Snapshots } from '@rsl/snapshot';
 export type { RestoredBackup, UpgradeProblem, UpgradeReport } from '@rsl/snapshot/offline';

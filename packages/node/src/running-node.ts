@@ -18,7 +18,7 @@ import type {
   Session,
   SessionOptions,
 } from '@rsl/core';
-import type { EffectRunner, Invocation, MachineInstance } from '@rsl/machine';
+import type { EffectRunner, Invocation, MachineInstance, SetAside } from '@rsl/machine';
 import { InvalidOptionError } from '@rsl/core';
 import { checkOptionNames } from '@rsl/core/internal';
 import type { ClientServer, Users } from '@rsl/client';
@@ -54,6 +54,12 @@ export interface NodeParts {
 }
 
 const noMethods = Object.freeze({});
+/** Only a machine from `defineMachine` sets work aside. */
+const nothingSetAside: SetAside = {
+  list: async () => [],
+  retry: async () => 0,
+  drop: async () => 0,
+};
 /** Longer than the default of other calls, because the other members may still be starting. */
 const createGroupTimeoutMs = 60_000;
 
@@ -76,6 +82,7 @@ export class RunningNode extends NodeEventEmitter {
   readonly commands: unknown;
   readonly queries: unknown;
   readonly watch: unknown;
+  readonly setAside: SetAside;
   readonly members: Members;
   readonly snapshots: Snapshots;
   readonly replica: NodeReplica;
@@ -97,8 +104,8 @@ export class RunningNode extends NodeEventEmitter {
     this.commands = instance?.commands(replica) ?? noMethods;
     this.queries = instance?.queries(replica) ?? noMethods;
     this.watch = instance ? localWatches(replica, instance, { clock, logger }) : noMethods;
-    this.#effectRunner =
-      effects && instance?.runEffects(replica, { handlers: effects, clock, logger });
+    this.#effectRunner = instance?.runEffects(replica, { handlers: effects ?? {}, clock, logger });
+    this.setAside = instance?.setAside(replica) ?? nothingSetAside;
     this.members = createMembers(replica, configChange);
     this.snapshots = snapshots;
     this.replica = replica;

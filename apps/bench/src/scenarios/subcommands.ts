@@ -98,7 +98,11 @@ function addThroughputScenarios(add: AddScenario): void {
       4,
     );
   add('instructions', 'Checks the number of CPU instructions per slot.').addOption(
-    choiceOption('--api <kind>', 'propose raw bytes or typed commands', ['bytes', 'typed']),
+    choiceOption('--api <kind>', 'raw bytes, typed commands or timers', [
+      'bytes',
+      'typed',
+      'timers',
+    ]),
   );
   const pipelining = add('pipelining', 'Measures throughput with 1 to 64 slots in flight.');
   pipelining.option('--seconds <n>', 'duration of each measurement', parseSeconds, 3);

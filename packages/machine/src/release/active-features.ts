@@ -27,7 +27,7 @@ export class ActiveFeatures {
   /** True if the next proposal must be audited. */
   needsAudit = false;
 
-  /** True if a feature, or a hook such as `hook endSlot`, is active. */
+  /** True if a feature, or a hook such as `hook sessionEnded`, is active. */
   has(entry: string): boolean {
     return this.#active?.has(entry) ?? true;
   }

@@ -13,16 +13,10 @@ import {
 } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import type { AnyDefinition } from '../definition.ts';
-import type { Outbox } from '../effects/outbox.ts';
 import type { HandlerTable } from '../handler-table.ts';
+import { type PendingWork, sessionHook } from '../work/pending-work.ts';
 import { ActiveFeatures } from './active-features.ts';
-import {
-  DefinitionManifest,
-  incompatible,
-  offlineContext,
-  stateHooks,
-  upgradeGuide,
-} from './manifest.ts';
+import { DefinitionManifest, incompatible, offlineContext, upgradeGuide } from './manifest.ts';
 
 type RehearsalCopy = StateMachine & { readonly release: MachineRelease };
 
@@ -30,7 +24,7 @@ type RehearsalCopy = StateMachine & { readonly release: MachineRelease };
 export interface ReleasedMachine extends Pick<StateMachine, 'save'> {
   /** Lets `edit` change a copy of a state in memory, which then replaces the state. */
   replaceState(edit: (state: unknown) => void): void;
-  readonly outbox: Outbox;
+  readonly work: PendingWork;
   /** The application version to which the state has been migrated. */
   readonly stateVersion: number;
   /** Returns a new instance with an initial state, for which every feature is active. */
@@ -50,8 +44,6 @@ export class MachineRelease implements Release {
   readonly active = new ActiveFeatures();
   /** The last slot in which each hook and migration ran, by its name in a manifest. */
   readonly lastSlots = new Map<string, Slot>();
-  /** The hooks that the definition has, but that the group does not run yet. */
-  inactiveHooks: readonly string[] = [];
   slotChecksum = 0;
 
   constructor(machine: ReleasedMachine, definition: AnyDefinition, commands: HandlerTable) {
@@ -69,12 +61,9 @@ export class MachineRelease implements Release {
     const { active } = this;
     if (manifest !== undefined) this.#own.check(manifest, applicationVersion);
     active.setManifest(manifest);
-    this.#machine.outbox.onManifest(manifest);
+    this.#machine.work.onManifest(manifest);
     for (const name of this.#commands.names)
       this.#commands.get(name).isActive = active.has(`command ${name}`);
-    this.inactiveHooks = stateHooks.filter(
-      (name) => this.#definition[name] !== undefined && !active.has(`hook ${name}`),
-    );
   }
 
   onBlockedFeatures(reasons: ReadonlyMap<string, string>): void {
@@ -116,15 +105,15 @@ export class MachineRelease implements Release {
   }
 
   async rehearseUpgrade({ heap, logger, slot, timeMs }: RehearsalContext): Promise<void> {
-    this.#checkPendingEffects();
+    this.#checkPendingWork();
     // A second `state()` could overwrite a state on disk. A replica without slots has no data.
     if (this.#definition.open !== undefined || slot === 0) return;
     const version = this.#definition.version ?? 1;
-    if (this.#machine.stateVersion === version && this.inactiveHooks.length === 0) return;
+    if (this.#machine.stateVersion === version) return;
     const copy = this.#machine.createRehearsalCopy();
     try {
       if (!(await this.#tryLoadCopy(copy, { heap, logger }))) return;
-      await rehearse(copy, createEmptyBatch(slot + 1, timeMs, version), this.inactiveHooks);
+      await rehearse(copy, createEmptyBatch(slot + 1, timeMs, version));
     } finally {
       await copy.close?.();
     }
@@ -145,24 +134,26 @@ export class MachineRelease implements Release {
     }
   }
 
-  #checkPendingEffects(): void {
-    for (const { name, pending } of this.#machine.outbox.describeBacklogs()) {
-      if (pending === 0 || Object.hasOwn(this.#definition.effects ?? {}, name)) continue;
-      const problem = `this code lacks the effect ${name}, of which ${pending} are pending`;
-      throw incompatible(problem, 'keep it until none is pending; its function may do nothing');
-    }
+  #checkPendingWork(): void {
+    const { commands, effects = {} } = this.#definition;
+    const backlogs = this.#machine.work.describe();
+    const lacking = [
+      ...backlogs.effects.filter(({ name }) => !Object.hasOwn(effects, name)),
+      ...backlogs.timers.filter(({ name }) => !Object.hasOwn(commands, name)),
+    ].find(({ name, pending }) => pending > 0 && name !== sessionHook);
+    if (lacking === undefined) return;
+    const kind = 'failures' in lacking ? 'effect' : 'timer';
+    const { name, pending } = lacking;
+    const problem = `this code lacks the ${kind} ${name}, of which ${pending} are pending`;
+    throw incompatible(problem, 'keep it until none is pending; its function may do nothing');
   }
 }
 
 /** Runs what the group would run first after adopting the release of `copy`. */
-async function rehearse(copy: RehearsalCopy, batch: Batch, newHooks: readonly string[]) {
+async function rehearse(copy: RehearsalCopy, batch: Batch): Promise<void> {
   try {
     copy.execute(batch, { isWanted: () => false, push: () => {}, recordError: () => {} });
-    if (newHooks.includes('timeReset')) copy.timeReset?.(batch.timeMs, batch);
-    if (newHooks.includes('sessionEnded')) copy.sessionEnded?.('1.0', batch);
     copy.endSlot?.(batch);
-    if (newHooks.includes('wakeAtMs')) copy.release.lastSlots.set('hook wakeAtMs', batch.slot);
-    copy.wakeAtMs?.();
     for await (const _discarded of copy.save(batch.version));
   } catch (error) {
     // That error's advice is for a slot that has been decided.

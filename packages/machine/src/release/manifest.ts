@@ -3,7 +3,7 @@
  * manifest are stored in logs and snapshots, so their text must never change.
  *
  * - Features: `command add`, `query total`, `effect sendEmail 10000`.
- * - Requirements: `hook endSlot`, `migration 2`, and `field state.total: number #1x2y3z` for each
+ * - Requirements: `hook save`, `migration 2`, and `field state.total: number #1x2y3z` for each
  *   field of the initial state, as the migrations up to the manifest's version leave it.
  * - A later release of this package may add the requirement `encoding 2`. The group then adopts it
  *   like any other, once all voters have it. Without it, the encoding has version 1.
@@ -13,10 +13,11 @@ import { newerFormatError } from '@rsl/core/protocol';
 import { runDeterministically } from '../determinism.ts';
 import { createHookContext } from '../context.ts';
 import type { AnyDefinition } from '../definition.ts';
-import { effectFeaturesOf } from '../effects/outbox.ts';
 import { checkChangedInPlace } from '../initial-state.ts';
 import { checkSynchronous } from '../synchronous.ts';
 import { copyValue } from '../values/value-codec.ts';
+import { effectFeaturesOf } from '../work/pending-work.ts';
+import { createServices } from '../work/staged-work.ts';
 import {
   conformFields,
   describeFields,
@@ -25,21 +26,13 @@ import {
   findChanges,
 } from './state-fields.ts';
 
-/** The hooks that can change the state, or cause slots that do. */
-export const stateHooks = [
-  'beginSlot',
-  'endSlot',
-  'sessionEnded',
-  'timeReset',
-  'wakeAtMs',
-] as const;
-
+export const sessionHookEntry = 'hook sessionEnded';
 export const upgradeGuide = 'see docs/guide/upgrades.md';
 /** The version of the encoding of values, calls, results, effects and saved states. */
 const encodingVersion = 1;
 const fieldPrefix = 'field ';
 const customSave = 'hook save';
-const effectStore = 'hook effectStore';
+const workStore = 'hook workStore';
 
 /** Returns the entries of one kind, such as `field`, without that prefix. */
 const namesOf = (entries: readonly string[], kind: string): string[] =>
@@ -78,9 +71,9 @@ export class DefinitionManifest {
     const definition = this.#definition;
     const migrations = Object.keys(definition.migrate ?? {}).filter((n) => Number(n) <= version);
     return [
-      ...stateHooks.filter((name) => definition[name] !== undefined).map((name) => `hook ${name}`),
+      ...(definition.sessionEnded === undefined ? [] : [sessionHookEntry]),
       ...(definition.save === undefined ? [] : [customSave]),
-      ...(definition.effectStore === undefined ? [] : [effectStore]),
+      ...(definition.workStore === undefined ? [] : [workStore]),
       ...migrations.map((n) => `migration ${n}`),
     ];
   }
@@ -98,9 +91,12 @@ export class DefinitionManifest {
         'this code moves the state between memory and disk',
         'a release cannot do that',
       );
-    if (missing === effectStore) {
-      const problem = 'this code lacks `effectStore`, and would lose any effects that are stored';
-      throw incompatible(problem, 'restore it, even if the machine has no `effects` any more');
+    if (missing === workStore) {
+      const problem = 'this code lacks `workStore`, and would lose any work that is stored';
+      throw incompatible(
+        problem,
+        'restore it, even if the machine has no timers or effects any more',
+      );
     }
     if (missing?.startsWith('hook') === true) {
       const advice = 'restore it. To retire it, raise `version`, and return early from then on';
@@ -176,10 +172,11 @@ export class DefinitionManifest {
 
   #migrate(initial: unknown, from: number, to: number): unknown {
     let state = initial;
-    const ignore = (): void => {};
-    const names = Object.keys(this.#definition.effects ?? {});
-    const effects = Object.fromEntries(names.map((name) => [name, ignore]));
-    const services = { effects };
+    const services = createServices(this.#definition, {
+      record: () => {},
+      schedule: () => 0,
+      cancel: () => false,
+    });
     for (const [key, migration] of Object.entries(this.#definition.migrate ?? {})) {
       const version = Number(key);
       if (version <= from || version > to) continue;

@@ -12,7 +12,6 @@ import {
   type StoredPosition,
 } from '@rsl/core';
 import type { AnyDefinition } from '../definition.ts';
-import type { Outbox } from '../effects/outbox.ts';
 import { cellBuilder } from '../state/cell-builder.ts';
 import { SaveSource } from '../state/save-source.ts';
 import type { Tracker } from '../state/tracker.ts';
@@ -24,6 +23,8 @@ import {
   StateLoader,
   type VersionedState,
 } from '../values/state-codec.ts';
+import type { PendingWork } from '../work/pending-work.ts';
+import { decodeRecord, type WorkRecord } from '../work/work-item.ts';
 import { isAsync, type Items, ItemStream } from './item-stream.ts';
 
 /** While a snapshot of up to this size is loaded, the old state stays in memory. */
@@ -42,8 +43,8 @@ interface CustomState {
 }
 
 export interface StoredParts {
-  /** The pending effects, which are loaded and committed together with the state. */
-  readonly outbox: Outbox;
+  /** Is saved, loaded and committed together with the state. */
+  readonly work: PendingWork;
   /** Owns a state in memory. */
   readonly tracker: Tracker | undefined;
   /** What `state()` has returned for a state on disk. */
@@ -81,19 +82,15 @@ export class StateStorage {
 
   commit({ history, slot, version }: StoredPosition): void {
     this.uncommittedPosition = undefined;
-    const { outbox } = this.#state;
-    const store = outbox.hasUnstored && this.#definition.effectStore?.(this.#state.store);
-    if (store) outbox.writeTo(store);
+    this.#state.work.writeTo(() => this.#definition.workStore?.(this.#state.store));
     const result = this.#definition.commit?.(this.#state.store, { slot, version, history });
     checkSynchronous('commit', result);
   }
 
-  save(
-    { slot, ...header }: SnapshotHeader & { readonly slot: Slot },
-    heap?: Heap,
-  ): ReturnType<StateMachine['save']> {
+  save({ slot, version }: Required<SnapshotHeader>, heap?: Heap): ReturnType<StateMachine['save']> {
     if (this.#closing !== undefined) throw closedError();
-    const { tracker } = this.#state;
+    const { tracker, work } = this.#state;
+    const header = { version, work: work.save() };
     if (tracker !== undefined)
       return saveState(
         { ...header, state: tracker.root },
@@ -140,7 +137,9 @@ export class StateStorage {
   async #load(chunks: AsyncIterator<Uint8Array>): Promise<SnapshotHeader> {
     const { tracker } = this.#state;
     const isPlain = tracker !== undefined;
-    const loader = new StateLoader(isPlain ? cellBuilder : undefined);
+    const records: WorkRecord[] = [];
+    const onWork = (record: Uint8Array): void => void records.push(decodeRecord(record));
+    const loader = new StateLoader(isPlain ? cellBuilder : undefined, onWork);
     for (let bytes = 0; loader.loaded === undefined; ) {
       const { done, value } = await chunks.next();
       if (done === true) throw foreignSnapshotError();
@@ -149,7 +148,7 @@ export class StateStorage {
       loader.add(value);
     }
     const { state, ...header } = loader.loaded;
-    const { effects = [], slot, version } = header;
+    const { slot, version } = header;
     if ((slot === undefined) !== isPlain) throw saveMismatchError(slot !== undefined);
     if (slot === undefined) {
       await checkEnd(loader, chunks);
@@ -164,7 +163,7 @@ export class StateStorage {
       const onProgress = (): void => this.commit(incomplete);
       await this.#callLoad(readItems(state as CustomState, loader, chunks, onProgress), version);
     }
-    this.#state.outbox.load(effects);
+    this.#state.work.load(records);
     if (slot !== undefined) this.commit({ slot, version });
     this.#isIncomplete = false;
     return header;
@@ -192,6 +191,7 @@ export class StateStorage {
     if (this.#isIncomplete) return;
     this.#isIncomplete = true;
     this.#state.tracker?.replace({});
+    this.#state.work.load([]);
   }
 
   /** Calls the machine's `close` once, after every save and load has let go of the state. */

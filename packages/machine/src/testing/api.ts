@@ -1,6 +1,8 @@
 /** The types of `testMachine`, which runs a machine in a unit test. */
 import type { SessionId } from '@rsl/core';
 import type { Commands, EffectsOf, Machine, Queries, State } from '../define-machine.ts';
+import type { SetAside } from '../work/set-aside.ts';
+import type { TimerId } from '../work/timer.ts';
 
 /** Options for `testMachine`. `S` is the machine's state. */
 export interface TestMachineOptions<S = unknown> {
@@ -18,6 +20,16 @@ export type TestEffect<M> =
     ? { [K in keyof E]: { readonly name: K; readonly payload: E[K]; readonly id: string } }[keyof E]
     : never;
 
+/** A pending timer. */
+export interface TestTimer {
+  readonly id: TimerId;
+  /** The name of its command. */
+  readonly name: string;
+  readonly args: unknown;
+  /** In Unix milliseconds. */
+  readonly dueAtMs: number;
+}
+
 /** A session of a `TestMachine`. It does not expire. */
 export interface TestSession<M> {
   readonly id: SessionId;
@@ -30,15 +42,15 @@ export interface TestSession<M> {
 /**
  * Machine `M`, running alone in a unit test.
  *
- * If a hook throws, or a timer is stuck, the call rejects with RSL_STATE_MACHINE_FAILED or
- * RSL_INVALID_MACHINE. All later calls except `close` reject with the same error, so that a test
- * which expects a command to fail cannot hide the mistake.
+ * If a timer or `sessionEnded` throws, it is set aside, as on a node. So that a test cannot miss
+ * that, the call in which it ran rejects with RSL_STATE_MACHINE_FAILED, whose `cause` is the
+ * exception. The machine remains usable.
  */
 export interface TestMachine<M> extends AsyncDisposable {
   /**
-   * Each call executes at once, in a slot of its own. It still returns a promise, because these
-   * functions have the types, results and errors of `node.commands`. You can therefore pass them to
-   * application code that is written for a node.
+   * Each call executes at once, in a slot of its own, after any timers that are due. It still
+   * returns a promise, because these functions have the types, results and errors of
+   * `node.commands`. You can therefore pass them to application code that is written for a node.
    */
   readonly commands: Commands<M>;
   /** Like `node.queries`. */
@@ -49,13 +61,17 @@ export interface TestMachine<M> extends AsyncDisposable {
   readonly timeMs: number;
   /** Copies of the pending effects, oldest first. */
   readonly effects: TestEffect<M>[];
+  /** Copies of the pending timers, in the order of their times. */
+  readonly timers: TestTimer[];
+  /** Like `node.setAside`. A timer that is retried runs with the next command or `advanceTime`. */
+  readonly setAside: SetAside;
   /**
-   * Moves the time forward by `ms`. As a leader does, it runs a slot whenever `wakeAtMs` is due, so
-   * each timer sees its own time. Pass 0 to run only the timers that are already due. Rejects with
-   * RSL_INVALID_MACHINE if a timer stays due without progress, or after 100,000 slots.
+   * Moves the time forward by `ms`, and runs the timers that fall due, each at its own time. Pass 0
+   * to run only those that are already due. If a timer throws, the time stops there. Rejects with
+   * RSL_INVALID_MACHINE after 100,000 slots.
    */
   advanceTime(ms: number): Promise<void>;
-  /** Moves the time back to `timeMs`, and runs the `timeReset` hook; see `Replica.resetTime`. */
+  /** Moves the time back to `timeMs`, and the delayed timers with it; see `Replica.resetTime`. */
   resetTime(timeMs: number): Promise<void>;
   /**
    * Makes one attempt at each pending effect, one at a time and oldest first. `handlers` is the
@@ -69,7 +85,7 @@ export interface TestMachine<M> extends AsyncDisposable {
   openSession(): Promise<TestSession<M>>;
   /**
    * Saves a snapshot, closes the machine, and loads the snapshot into a new instance. The time, the
-   * pending effects and the sessions remain. Other calls are refused until it has finished.
+   * pending work and the sessions remain. Other calls are refused until it has finished.
    */
   restart(): Promise<void>;
   /** Runs the machine's `close` hook, if it has one. Later calls reject with RSL_CLOSED. */

@@ -3,9 +3,10 @@
  * makes, in the same order, but needs no log, clock or peers.
  */
 import { InvalidOptionError, RslError, type SessionId, type Slot } from '@rsl/core';
-import { TimerMonitor } from '@rsl/core/internal';
+import { messageOf } from '@rsl/core/protocol';
 import type { Machine } from '../define-machine.ts';
 import { RunningMachine } from '../running-machine.ts';
+import type { WorkItem } from '../work/work-item.ts';
 import type { TestMachineOptions } from './api.ts';
 
 export interface SlotContent {
@@ -28,7 +29,8 @@ const timerSlotsMax = 100_000;
 
 export class SlotExecutor {
   readonly machine: RunningMachine;
-  readonly #timers: TimerMonitor;
+  /** The first timer or hook that the current slot has set aside. */
+  #setAsideError: RslError | undefined;
   /** The first mistake that was found in the machine. No slot executes after it. */
   #failure: { readonly error: unknown } | undefined;
   /** The last executed slot. */
@@ -43,7 +45,11 @@ export class SlotExecutor {
     }
     this.machine = machine;
     this.timeMs = timeMs;
-    this.#timers = new TimerMonitor(machine);
+    machine.work.listener = {
+      onEffectAdded() {},
+      onLoaded() {},
+      onFailed: (item, cause) => void (this.#setAsideError ??= setAsideError(item, cause)),
+    };
   }
 
   throwIfFailed(): void {
@@ -51,38 +57,32 @@ export class SlotExecutor {
   }
 
   execute(content: SlotContent): SlotResult {
-    const result = this.#guard(() => this.#execute(content));
-    this.#timers.reset();
-    return result;
+    if (content.previousTimeMs === undefined) this.advanceTo(this.timeMs);
+    return this.#guard(content);
   }
 
   /** Runs a slot at each time up to `untilMs` at which a timer is due. */
   advanceTo(untilMs: number): void {
-    const timers = this.#timers;
-    timers.reset();
-    for (let count = 0; ; count += 1) {
-      const wakeAtMs = this.#guard(() => timers.wakeAtMs) ?? Infinity;
-      if (wakeAtMs > untilMs) break;
-      if (timers.isStuck) throw stuckTimerError(this.machine.wakeAtMs(), this.timeMs, count);
-      if (count === timerSlotsMax) throw tooManyTimersError(untilMs - this.timeMs);
-      const previousTimeMs = this.timeMs;
-      this.timeMs = Math.max(previousTimeMs, wakeAtMs);
-      const execute = (): void => void this.#execute({});
-      this.#guard(() => timers.observeEmptySlot(previousTimeMs, this.timeMs, execute));
+    for (let count = 0, wakeAtMs; (wakeAtMs = this.machine.wakeAtMs() ?? Infinity) <= untilMs; ) {
+      if (count++ === timerSlotsMax) throw tooManyTimersError(untilMs - this.timeMs);
+      this.timeMs = Math.max(this.timeMs, wakeAtMs);
+      this.#guard({});
     }
     this.timeMs = untilMs;
   }
 
-  /** Calls the machine. An exception would stop a replica, so it is remembered as the failure. */
-  #guard<T>(run: () => T): T {
-    let result: T | undefined;
+  /** Executes a slot. An exception would stop a replica, so it is remembered as the failure. */
+  #guard(content: SlotContent): SlotResult {
+    let result: SlotResult;
+    this.#setAsideError = undefined;
     try {
-      result = run();
+      result = this.#execute(content);
     } catch (error) {
       this.#failure ??= { error };
+      throw error;
     }
-    this.throwIfFailed();
-    return result as T;
+    if (this.#setAsideError !== undefined) throw this.#setAsideError;
+    return result;
   }
 
   #execute({ command, endedSession, previousTimeMs, session }: SlotContent): SlotResult {
@@ -104,22 +104,21 @@ export class SlotExecutor {
     );
     if (endedSession !== undefined) machine.sessionEnded(endedSession, context);
     machine.endSlot(context);
-    machine.wakeAtMs(); // A leader calls it after every slot, and stops if it throws.
     return result;
   }
 }
 
-const stuckTimerError = (wakeAtMs: unknown, timeMs: number, slots: number): RslError =>
+const setAsideError = ({ kind, name }: WorkItem, cause: unknown): RslError =>
   new RslError(
-    'RSL_INVALID_MACHINE',
-    `a timer is stuck: after ${slots} slots, wakeAtMs returns ${String(wakeAtMs)}, which is ` +
-      `still due at the time ${timeMs}. Return Unix milliseconds, and make beginSlot remove or ` +
-      'postpone what is due, or define `backlog` if the machine does make progress',
+    'RSL_STATE_MACHINE_FAILED',
+    `the ${kind === 'timer' ? 'timer' : 'hook'} ${name} threw, and is set aside: ` +
+      messageOf(cause),
+    { cause },
   );
 
 const tooManyTimersError = (remainingMs: number): RslError =>
   new RslError(
     'RSL_INVALID_MACHINE',
-    `timers have caused ${timerSlotsMax} slots in one call of advanceTime, and ${remainingMs} ms ` +
-      'remain. If the machine is meant to wake that often, advance the time in smaller steps',
+    `timers have caused ${timerSlotsMax} slots in one call, and ${remainingMs} ms remain. ` +
+      'Either a timer keeps scheduling itself without a delay, or the time needs smaller steps',
   );

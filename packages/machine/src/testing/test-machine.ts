@@ -11,15 +11,18 @@ import { abortedError, commandTooLargeError } from '@rsl/core/protocol';
 import { callsByName } from '../calls.ts';
 import type { Machine, State } from '../define-machine.ts';
 import type { Invocation, QueryCallOptions } from '../definition.ts';
+import { checkEffectHandlers } from '../work/effect-runner.ts';
+import type { EffectHandlers } from '../work/effect.ts';
+import { createSetAside, type SetAside, type SetAsideReplica } from '../work/set-aside.ts';
 import {
-  effectIdsOf,
-  encodeCompletion,
-  payloadOf,
-  type PendingEffect,
-} from '../effects/effect-codec.ts';
-import { checkEffectHandlers } from '../effects/effect-runner.ts';
-import type { EffectHandlers } from '../effects/effect.ts';
-import type { TestMachine, TestMachineOptions } from './api.ts';
+  encodeReport,
+  FollowUp,
+  type Update,
+  updateKinds,
+  updatesPerReportMax,
+} from '../work/work-commands.ts';
+import { effectIdsOf, isSetAside, payloadOf, type WorkItem } from '../work/work-item.ts';
+import type { TestMachine, TestMachineOptions, TestTimer } from './api.ts';
 import { SlotExecutor } from './slot-executor.ts';
 
 type Calls = Record<string, (args: unknown, options?: QueryCallOptions) => Promise<unknown>>;
@@ -32,8 +35,6 @@ const optionNames: OptionNames<TestMachineOptions> = {
 const defaultTimeMs = Date.UTC(2030, 0, 1);
 /** The latest time that a `Date` can hold. */
 const timeMsMax = 8.64e15;
-/** A command holds a limited number of values. */
-const completedKeysMax = 256;
 const idOf = effectIdsOf('test');
 
 /**
@@ -75,11 +76,10 @@ function checkArguments(machine: Machine, options: TestMachineOptions): void {
 class TestedMachine {
   readonly commands: object;
   readonly queries: object;
+  readonly setAside: SetAside;
   readonly #definition: Machine;
   readonly #options: TestMachineOptions;
   readonly #openSessions = new Set<SessionId>();
-  /** The number of attempts at each pending effect, by its key. A restart resets them. */
-  readonly #attempts = new Map<string, number>();
   readonly #closed = new AbortController();
   #executor: SlotExecutor;
   #restarting: Promise<void> | undefined;
@@ -93,6 +93,13 @@ class TestedMachine {
     this.commands = this.#commandsIn(undefined);
     const names = Object.keys(this.#executor.machine.queries({ barrier: async () => 0 }));
     this.queries = callsByName(names, (call, callOptions) => this.#query(call, callOptions));
+    const replica: SetAsideReplica = {
+      limits: defaultLimits,
+      barrier: async () => this.#ready().slot,
+      proposeMany: ([command], listener) =>
+        listener.result(0, this.#ready().execute({ command: command as Uint8Array }).bytes),
+    };
+    this.setAside = createSetAside(replica, () => this.#executor.machine.work);
   }
 
   async start(): Promise<void> {
@@ -127,14 +134,14 @@ class TestedMachine {
 
   // ---- commands, queries and sessions
 
-  #commandsIn(session: SessionId | undefined): object {
+  #commandsIn(session: SessionId | undefined, { isFollowUp = false } = {}): object {
     const propose = async (call: Invocation, options?: CallOptions): Promise<unknown> => {
       const executor = this.#ready();
       checkCallOptions(options);
       if (session !== undefined && !this.#openSessions.has(session))
         throw new RslError('RSL_SESSION_EXPIRED', 'the session has ended; open a new one');
       const { codec } = executor.machine;
-      const command = codec.encodeCommand(call);
+      const command = codec.encodeCommand(isFollowUp ? new FollowUp(call) : call);
       const { commandBytesMax } = defaultLimits;
       if (command.length > commandBytesMax)
         throw commandTooLargeError(command.length, commandBytesMax);
@@ -162,8 +169,10 @@ class TestedMachine {
     this.#openSessions.add(id);
     const close = async (): Promise<void> => {
       if (!this.#openSessions.has(id) || this.#closed.signal.aborted) return;
-      this.#ready().execute({ endedSession: id });
+      const current = this.#ready();
+      current.advanceTo(current.timeMs);
       this.#openSessions.delete(id);
+      current.execute({ endedSession: id });
     };
     return { id, commands: this.#commandsIn(id), close };
   }
@@ -187,14 +196,26 @@ class TestedMachine {
     executor.execute({ previousTimeMs });
   }
 
-  // ---- effects
+  // ---- timers and effects
 
-  get #pending(): ReadonlyMap<string, PendingEffect> {
-    return this.#executor.machine.outbox.pending;
+  #pending(kind: WorkItem['kind']): WorkItem[] {
+    const { items } = this.#executor.machine.work;
+    return [...items.values()].filter((item) => item.kind === kind && !isSetAside(item));
+  }
+
+  get timers(): TestTimer[] {
+    return this.#pending('timer')
+      .map((item) => ({
+        id: item.id,
+        name: item.name,
+        args: payloadOf(item),
+        dueAtMs: item.dueAtMs,
+      }))
+      .sort((a, b) => a.dueAtMs - b.dueAtMs);
   }
 
   get effects(): object[] {
-    return Array.from(this.#pending.values(), (effect) => ({
+    return this.#pending('effect').map((effect) => ({
       name: effect.name,
       payload: payloadOf(effect),
       id: idOf(effect),
@@ -205,46 +226,41 @@ class TestedMachine {
     this.#ready();
     checkEffectHandlers(this.#definition.effects, handlers);
     const errors: unknown[] = [];
-    // Iterate over a copy, because the handlers' commands may record effects without end.
-    const effects = [...this.#pending.values()];
-    for (const effect of effects) {
-      const { key, name, timeMs: recordedAtMs } = effect;
-      if (!this.#pending.has(key)) continue;
-      const attempt = (this.#attempts.get(key) ?? 0) + 1;
-      this.#attempts.set(key, attempt);
+    const commands = this.#commandsIn(undefined, { isFollowUp: true });
+    for (const effect of this.#pending('effect')) {
+      const { id, name, status, timeMs: recordedAtMs } = effect;
+      if (!this.#executor.machine.work.items.has(id)) continue;
+      const attempt = status.started + 1;
       const { signal } = this.#closed;
-      const context = { id: idOf(effect), attempt, recordedAtMs, signal, commands: this.commands };
+      const context = { id: idOf(effect), attempt, recordedAtMs, signal, commands };
+      let outcome: number = updateKinds.succeeded;
       try {
         await handlers[name]?.(payloadOf(effect), context);
       } catch (error) {
         errors.push(error);
-        continue;
+        outcome = updateKinds.failed;
       }
-      this.#complete([key]);
+      this.#report([[outcome, id, attempt]]);
     }
     if (errors.length > 0) throw errors[0];
   }
 
   async completeEffects(effects?: readonly { readonly id: string }[]): Promise<void> {
-    if (effects === undefined) return this.#complete([...this.#pending.keys()]);
-    if (!Array.isArray(effects))
+    if (effects !== undefined && !Array.isArray(effects))
       throw new InvalidOptionError('effects', 'expected an array of items from `effects`');
-    const keysById = new Map([...this.#pending].map(([key, effect]) => [idOf(effect), key]));
-    const keys = effects.map((effect, i) => {
-      const key = keysById.get(effect?.id);
-      if (key !== undefined) return key;
+    const ids = new Map(this.#pending('effect').map((effect) => [idOf(effect), effect.id]));
+    const chosen = effects?.map((effect, i) => {
+      const id = ids.get(effect?.id);
+      if (id !== undefined) return id;
       throw new InvalidOptionError(`effects.${i}`, 'is not pending; pass an item from `effects`');
     });
-    this.#complete(keys);
+    this.#report((chosen ?? [...ids.values()]).map((id) => [updateKinds.succeeded, id, 0]));
   }
 
-  #complete(keys: readonly string[]): void {
+  #report(updates: readonly Update[]): void {
     const executor = this.#ready();
-    for (let i = 0; i < keys.length; i += completedKeysMax) {
-      const command = encodeCompletion(keys.slice(i, i + completedKeysMax));
-      executor.execute({ command });
-    }
-    for (const key of keys) this.#attempts.delete(key);
+    for (let i = 0; i < updates.length; i += updatesPerReportMax)
+      executor.execute({ command: encodeReport(updates.slice(i, i + updatesPerReportMax)) });
   }
 
   // ---- lifecycle
@@ -271,7 +287,6 @@ class TestedMachine {
       this.#restartFailure = { error };
       throw error;
     }
-    this.#attempts.clear();
   }
 
   async close(): Promise<void> {

@@ -5,7 +5,7 @@
  * state follows. The library's fields are never stored in the state, where a key that a client
  * chooses could be taken for one of them.
  *
- * If side effects are pending, parts that hold them come first: the format, then encoded effects.
+ * If the machine has had timers or effects, parts with their records come first, after the format.
  *
  * If the machine's own `save` streams its items, each item follows the state as a part of its own,
  * and a part of length 0 ends the items.
@@ -19,7 +19,7 @@ import { LiveSource, readValue, tokensOf } from './value-codec.ts';
 import { type ObjectBuilder, ValueReader } from './value-reader.ts';
 import { type ObjectSource, ValueWriter } from './value-writer.ts';
 
-const formats = { plainState: 1, customSave: 2, effects: 3 } as const;
+const formats = { plainState: 1, customSave: 2, work: 3 } as const;
 const lengthBytes = 4;
 /**
  * A part ends when it reaches this *weight*, which is `ValueWriter`'s estimate of the bytes
@@ -38,8 +38,6 @@ export interface VersionedState {
   readonly version: number;
   /** The last executed slot. Present only if `state` comes from the machine's own `save`. */
   readonly slot?: number;
-  /** The encoded pending effects. */
-  readonly effects?: readonly Uint8Array[];
 }
 
 /** Supplies the objects of a state as they were when it was created. */
@@ -61,13 +59,13 @@ const openLiveSource = (): PausableSource =>
  * that are held outside the heap.
  */
 export function* saveState(
-  { effects = [], state, version, slot }: VersionedState,
+  { state, version, slot, work = [] }: VersionedState & { readonly work?: Iterable<Uint8Array> },
   openSource = openLiveSource,
   stepWeight = workBetweenPauses,
 ): Generator<Uint8Array, void, void> {
   const source = openSource();
   const parts: Uint8Array[] = [];
-  const effectParts = encodeEffectParts(effects); // Yields nothing after its first use.
+  const workParts = encodeWorkParts(work); // Yields nothing after its first use.
   const header =
     slot === undefined ? [formats.plainState, version] : [formats.customSave, version, slot];
   const writer = new ValueWriter(header, source, 'state');
@@ -85,13 +83,13 @@ export function* saveState(
       writer.weight = 0;
       writer.names.clear();
       if (!source.mayPause) continue;
-      yield* effectParts;
+      yield* workParts;
       yield* parts.splice(0);
     }
   } finally {
     source.close();
   }
-  yield* effectParts;
+  yield* workParts;
   yield* parts;
 }
 
@@ -106,12 +104,16 @@ function toPart(
   return part;
 }
 
-function* encodeEffectParts(effects: readonly Uint8Array[]): Generator<Uint8Array, void, void> {
-  for (let start = 0, end = 0; start < effects.length; start = end) {
-    for (let bytes = 0; end < effects.length && bytes < partWeight; end += 1)
-      bytes += (effects[end] as Uint8Array).length;
-    yield toPart([formats.effects, ...effects.slice(start, end)]);
+function* encodeWorkParts(records: Iterable<Uint8Array>): Generator<Uint8Array, void, void> {
+  let part: Uint8Array[] = [];
+  let bytes = 0;
+  for (const record of records) {
+    part.push(record);
+    if ((bytes += record.length) < partWeight) continue;
+    yield toPart([formats.work, ...part]);
+    [part, bytes] = [[], 0];
   }
+  if (part.length > 0) yield toPart([formats.work, ...part]);
 }
 
 /** Encodes a streamed item. The part is in Node's shared pool, so copy it before passing it on. */
@@ -129,11 +131,13 @@ export class StateLoader {
   readonly #chunks: Uint8Array[] = [];
   #bufferedBytes = 0;
   #header: Omit<VersionedState, 'state'> | undefined;
-  readonly #effects: Uint8Array[] = [];
+  readonly #onWork: ((record: Uint8Array) => void) | undefined;
   /** True once `takeItems` has reached the end of the streamed items. */
   hasAllItems = false;
 
-  constructor(builder?: ObjectBuilder) {
+  /** `onWork` receives each record of pending work. */
+  constructor(builder?: ObjectBuilder, onWork?: (record: Uint8Array) => void) {
+    this.#onWork = onWork;
     this.#reader = new ValueReader(/* isArgument */ false, builder);
   }
 
@@ -190,22 +194,19 @@ export class StateLoader {
     } catch (cause) {
       throw foreignSnapshotError({ cause });
     }
-    if (tokens[0] === formats.effects) return this.#readEffects(tokens.slice(1));
+    if (tokens[0] === formats.work) return this.#readWork(tokens.slice(1));
     const [format, version, slot] = tokens as [unknown, number, number];
     const hasSlot = format === formats.customSave && Number.isSafeInteger(slot);
     if ((!hasSlot && format !== formats.plainState) || !Number.isSafeInteger(version))
       throw foreignSnapshotError();
     this.#header = hasSlot ? { version, slot } : { version };
-    if (this.#effects.length > 0) this.#header = { ...this.#header, effects: this.#effects };
     this.#reader.read(tokens, hasSlot ? 3 : 2);
   }
 
-  #readEffects(tokens: readonly unknown[]): void {
-    for (const token of tokens) {
-      if (!(token instanceof Uint8Array)) throw foreignSnapshotError();
-      // Copy the token, because decoding the next part may overwrite it.
-      this.#effects.push(new Uint8Array(token));
-    }
+  #readWork(tokens: readonly unknown[]): void {
+    if (!tokens.every((token) => token instanceof Uint8Array)) throw foreignSnapshotError();
+    // Copy all tokens first, because decoding one of them may overwrite the others.
+    for (const record of tokens.map((token) => Buffer.from(token))) this.#onWork?.(record);
   }
 
   /** Returns the state. Throws if it is incomplete, or if any bytes are left. */

@@ -11,6 +11,7 @@ import { RslError } from '@rsl/core';
 import { childCommand, largeOldSpaceFlag, programPath } from '../../child.ts';
 import type { Verdict } from '../../verdict.ts';
 import type { Api, CountedSlots } from './slots.ts';
+import type { CountedTimers } from './timers.ts';
 
 /** About 5% above the counts that were measured on `limitsPlatform`. */
 const limits: Record<Api, number> = { bytes: 192_000, typed: 223_000 };
@@ -19,11 +20,13 @@ const limitsPlatform = 'Node 20 on x64';
 const warmUpSlots = 12_000;
 /** Enough for several collections of the young generation, so that one more matters little. */
 const countedSlots = 3_000;
+const timersRatioMax = 3;
 /** Three replicas cannot decide a slot with fewer instructions. */
 const plausibleInstructionsMin = 10_000;
 
-export async function run({ api }: { readonly api: Api }): Promise<Verdict> {
-  const profile = await profileSlots({ api, warmUpSlots, countedSlots });
+export async function run({ api }: { readonly api: Api | 'timers' }): Promise<Verdict> {
+  if (api === 'timers') return runTimers();
+  const profile = await profileChild('counted-slots', { api, warmUpSlots, countedSlots });
   const instructionsPerSlot = parseInstructionsPerSlot(profile, countedSlots);
   const platform = `Node ${Number.parseInt(process.versions.node, 10)} on ${process.arch}`;
   const limit = platform === limitsPlatform ? limits[api] : undefined;
@@ -36,8 +39,19 @@ export async function run({ api }: { readonly api: Api }): Promise<Verdict> {
   return { isCorrect: !isOverLimit, isFast: true };
 }
 
-/** Runs the slots in a child process under Callgrind, and returns Callgrind's output. */
-async function profileSlots(setup: CountedSlots): Promise<string> {
+/** Compares the cost of scheduling and canceling a timer among few and among many. */
+async function runTimers(): Promise<Verdict> {
+  const count = async (pending: number): Promise<number> => {
+    const profile = await profileChild('counted-timers', { pending, replaced: 10 * countedSlots });
+    return Math.round(parseInstructionsPerSlot(profile, countedSlots) / 10);
+  };
+  const [among1k, among1m] = [await count(1_000), await count(1_000_000)];
+  console.log(JSON.stringify({ api: 'timers', among1k, among1m, ratioMax: timersRatioMax }));
+  return { isCorrect: among1m <= timersRatioMax * among1k, isFast: true };
+}
+
+/** Runs a child process under Callgrind, and returns Callgrind's output. */
+async function profileChild(role: string, setup: CountedSlots | CountedTimers): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'rsl-instructions-'));
   const file = join(directory, 'callgrind.out');
   const callgrind = ['--quiet', '--tool=callgrind', `--callgrind-out-file=${file}`];
@@ -45,7 +59,7 @@ async function profileSlots(setup: CountedSlots): Promise<string> {
   callgrind.push('--smc-check=all-non-file', '--instr-atstart=no');
   // With `--predictable`, V8 compiles and collects garbage on the main thread, at repeatable times.
   const node = [process.execPath, '--predictable', largeOldSpaceFlag];
-  const child = [programPath(), childCommand, 'counted-slots', JSON.stringify(setup)];
+  const child = [programPath(), childCommand, role, JSON.stringify(setup)];
   try {
     await promisify(execFile)('valgrind', [...callgrind, ...node, ...child]);
     return await readFile(file, 'utf8');

@@ -157,6 +157,6 @@ function whileTimePasses<T>(clock: SteppedClock, work: Promise<T>): Promise<T> {
 }
 
 /** Switches the instrumentation of the Callgrind that runs this process. */
-function setCounting(state: 'on' | 'off'): void {
+export function setCounting(state: 'on' | 'off'): void {
   execFileSync('vgdb', [`--pid=${process.pid}`, 'instrumentation', state], { stdio: 'pipe' });
 }

@@ -1,11 +1,14 @@
 /** Declares a machine's side effects, and types the functions that record them and run them. */
+import { InvalidOptionError } from '@rsl/core';
 import { checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import { highestBacklogMax } from './limits.ts';
 
 /** Options for `effect`. A deploy may change any of them. */
-export interface EffectOptions {
+export interface EffectOptions<Payload = unknown> {
   /**
-   * While this many effects of the kind are pending, or 64 MiB of them, the commands that recorded
-   * them fail with RSL_EFFECT_BACKLOG_FULL before they start. 1 to 1,000,000, default 10,000.
+   * While calls have this many effects of the kind pending, or 64 MiB of them, a call that records
+   * another is undone, and fails with RSL_EFFECT_BACKLOG_FULL. Timers may have as many pending, and
+   * then wait. 1 to 1,000,000, default 10,000.
    */
   readonly backlogMax?: number;
   /** How many effects of the kind run at a time: 1 to 10,000, default 16. */
@@ -14,10 +17,17 @@ export interface EffectOptions {
   readonly timeoutMs?: number;
   /** The wait after a failed attempt doubles from 100 ms up to this limit. Default: 60,000. */
   readonly backoffMsMax?: number;
+  /**
+   * Returns an effect's destination, such as a customer or a host. The effects of one destination
+   * take at most a quarter of `concurrencyMax`, rounded up. It runs only on the leader.
+   */
+  key?(payload: Payload): string | number | bigint;
 }
 
 /** A kind of side effect, as `effect` declares it. */
-export interface Effect<Payload = unknown> extends Required<EffectOptions> {
+export interface Effect<Payload = unknown>
+  extends Required<Omit<EffectOptions, 'key'>>,
+    Pick<EffectOptions<Payload>, 'key'> {
   /** Never present. It only carries the type. */
   readonly payload?: Payload;
 }
@@ -38,13 +48,13 @@ export interface EffectContext<C = unknown> {
    * `0-9a-z.-`.
    */
   readonly id: string;
-  /** Counts from 1, and starts over on a new leader. */
+  /** Counts from 1, across leaders. A first attempt goes uncounted if its leader crashes. */
   readonly attempt: number;
   /** The replicated time at which the effect was recorded, in Unix milliseconds. */
   readonly recordedAtMs: number;
   /** Aborts after `timeoutMs`, and when this node stops leading or closes. That is a failure. */
   readonly signal: AbortSignal;
-  /** Commands with which the function can store its outcome, even while a backlog is full. */
+  /** Commands with which the function can store its outcome, even if a backlog or heap is full. */
   readonly commands: C;
 }
 
@@ -53,29 +63,12 @@ export type EffectHandlers<E, C = unknown> = {
   readonly [K in keyof E]: (payload: E[K], context: EffectContext<C>) => unknown;
 };
 
-/**
- * Where a machine with `open` keeps its pending effects, such as a table of its database. The
- * library writes to it just before `commit`, so the writes commit together with the slot.
- */
-export interface EffectStore {
-  /** Returns all stored values, in any order. Called after `open`. */
-  values(): Iterable<Uint8Array>;
-  /** Stores a value, replacing any with the same key. */
-  set(key: string, value: Uint8Array): unknown;
-  /** Removes a value, if there is one. */
-  delete(key: string): unknown;
-  /** Removes all values. */
-  clear(): unknown;
-}
-
-/** The highest `backlogMax`. Part of the protocol, since it applies while voters disagree. */
-export const highestBacklogMax = 1_000_000;
-
 const optionNames: OptionNames<EffectOptions> = {
   backlogMax: true,
   concurrencyMax: true,
   timeoutMs: true,
   backoffMsMax: true,
+  key: true,
 };
 
 /**
@@ -84,13 +77,16 @@ const optionNames: OptionNames<EffectOptions> = {
  * replicated state, and the leader runs it at least once; see docs/guide/effects.md. This is the
  * transactional outbox pattern. Throws RSL_INVALID_OPTION.
  */
-export function effect<Payload = void>(options: EffectOptions = {}): Effect<Payload> {
+export function effect<Payload = void>(options: EffectOptions<Payload> = {}): Effect<Payload> {
   checkOptionNames(options, optionNames);
   const { backlogMax = 10_000, backoffMsMax = 60_000 } = options;
-  const { concurrencyMax = 16, timeoutMs = 30_000 } = options;
+  const { concurrencyMax = 16, key, timeoutMs = 30_000 } = options;
   checkInteger('backlogMax', backlogMax, 1, highestBacklogMax);
   checkInteger('concurrencyMax', concurrencyMax, 1, 10_000);
   checkInteger('timeoutMs', timeoutMs, 1, 2 ** 31 - 1);
   checkInteger('backoffMsMax', backoffMsMax, 1, 2 ** 31 - 1);
-  return Object.freeze({ backlogMax, concurrencyMax, timeoutMs, backoffMsMax });
+  if (key !== undefined && typeof key !== 'function')
+    throw new InvalidOptionError('key', 'expected a function, as in (mail) => mail.customer');
+  const limits = { backlogMax, concurrencyMax, timeoutMs, backoffMsMax };
+  return Object.freeze(key === undefined ? limits : { ...limits, key });
 }

@@ -1,0 +1,438 @@
+/**
+ * Runs a machine's pending effects while its replica leads, and reports their outcomes to the log.
+ *
+ * Attempts start only right after a linearizable read barrier, or after a report of their start has
+ * executed. The replica has then executed every success that was decided earlier, so neither a
+ * replay nor a new leader repeats a completed effect, and a leader without a quorum starts none.
+ *
+ * The first attempt at an effect that was recorded under this leader needs only the barrier. Every
+ * other start is reported, so that the next leader knows of it if this process dies.
+ */
+import { type Clock, InvalidOptionError, type Logger, type Replica, RslError } from '@rsl/core';
+import { checkOptionNames, resolveLogger, systemClock } from '@rsl/core/internal';
+import { ExceptionLogLimit } from '@rsl/core/protocol';
+import type { Invocation } from '../definition.ts';
+import type { Effect, EffectContext, Effects } from './effect.ts';
+import { type Job, JobQueue } from './job-queue.ts';
+import type { PendingWork } from './pending-work.ts';
+import { pause, Reporter } from './reporter.ts';
+import { isGuilty, isSuspect, Trials } from './suspects.ts';
+import { updateKinds } from './work-commands.ts';
+import { effectIdsOf, isSetAside, payloadOf, type WorkItem } from './work-item.ts';
+
+/** The part of a replica that is needed to run effects. */
+export interface EffectReplica
+  extends Pick<Replica, 'barrier' | 'ended' | 'limits' | 'proposeMany' | 'status'> {
+  /** Proposes the commands that an effect's function calls. */
+  readonly propose: Replica<Invocation, unknown>['propose'];
+  /** Adds a listener, as `Replica.on` does. */
+  on(event: 'leading' | 'following', listener: () => void): unknown;
+}
+
+/** Options for `MachineInstance.runEffects`. */
+export interface RunEffectsOptions {
+  /** One function for each of the machine's `effects`. */
+  readonly handlers: object;
+  readonly logger?: Logger;
+  readonly clock?: Clock | undefined;
+}
+
+/** Runs effects until its replica stops. */
+export interface EffectRunner {
+  /**
+   * Starts no more attempts. If any are running or not yet reported, returns a promise that waits
+   * up to 1 s for them, so that the next leader need not repeat them. It then aborts the others,
+   * and waits up to 0.5 s more to report that, so that the close is not taken for a crash.
+   */
+  drain(): Promise<void> | undefined;
+}
+
+type Handler = (payload: unknown, context: EffectContext) => unknown;
+
+interface RunnerMachine {
+  readonly work: PendingWork;
+  /** The value of `EffectContext.commands`. */
+  readonly commands: object;
+  readonly effects: Effects<Record<string, unknown>>;
+}
+
+interface Attempt {
+  readonly job: Job;
+  readonly queue: JobQueue;
+  readonly controller: AbortController;
+  readonly timeoutAtMs: number;
+}
+
+/** One kind of effect. */
+interface Kind extends Effect {
+  readonly handler: Handler;
+  /** In the order of their timeouts. An aborted attempt stays until it settles or times out. */
+  readonly running: Set<Attempt>;
+}
+
+/** The effects that wait for this replica, during one period in which it leads. */
+interface Leadership {
+  readonly queues: ReadonlyMap<string, JobQueue>;
+  readonly trials: Trials;
+  /** An earlier leader may have tried the effects with lower IDs. */
+  readonly firstOwnId: number;
+  /** `starting` while jobs wait for their barrier or report, and `trial` while suspects run. */
+  phase: 'open' | 'starting' | 'trial';
+}
+
+const tickMs = 50;
+const backoffMsMin = 100;
+const drainMs = 1_000;
+const reportAbortsMs = 500;
+/** No attempt starts while this many updates are unreported. A crash repeats their effects. */
+const unreportedMax = 256;
+const guiltyMessage = 'two leaders died while this effect ran alone';
+
+/** Throws RSL_INVALID_OPTION unless `handlers` has exactly one function for each effect. */
+export function checkEffectHandlers(effects: object, handlers: unknown = {}): void {
+  const names = Object.keys(effects);
+  // `checkOptionNames` would expect an AbortSignal in place of the handler of an effect `signal`.
+  const given = 'signal' in effects ? { ...(handlers as object), signal: undefined } : handlers;
+  checkOptionNames(given, Object.fromEntries(names.map((n) => [n, true])), 'effects.');
+  for (const name of names) {
+    if (typeof Reflect.get(handlers as object, name) === 'function') continue;
+    const reason = 'expected the function that runs this effect, because any node may come to lead';
+    throw new InvalidOptionError(`effects.${name}`, reason);
+  }
+}
+
+export class LeaderEffectRunner implements EffectRunner {
+  readonly #replica: EffectReplica;
+  readonly #work: PendingWork;
+  readonly #commands: unknown;
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  readonly #idOf: (effect: WorkItem) => string;
+  readonly #kinds = new Map<string, Kind>();
+  readonly #reporter: Reporter;
+  readonly #logLimit = new ExceptionLogLimit();
+  /** A new object each time that the replica begins to lead, and undefined while it does not. */
+  #election: object | undefined;
+  /** Defined once the replica has executed what the earlier leaders have reported. */
+  #leadership: Leadership | undefined;
+  #isUpdateDeferred = false;
+  #stopTicks: (() => void) | undefined;
+  #draining: { readonly untilMs: number; readonly resolves: (() => void)[] } | undefined;
+
+  constructor(
+    replica: EffectReplica,
+    machine: RunnerMachine,
+    { clock = systemClock, handlers, logger }: RunEffectsOptions,
+  ) {
+    checkEffectHandlers(machine.effects, handlers);
+    const { group, self, state } = replica.status();
+    this.#replica = replica;
+    this.#work = machine.work;
+    this.#commands = machine.commands;
+    this.#clock = clock;
+    this.#logger = logger ?? resolveLogger(undefined, group, self);
+    this.#idOf = effectIdsOf(group);
+    this.#reporter = new Reporter(replica, clock, () => this.#deferUpdate());
+    for (const [name, effect] of Object.entries(machine.effects)) {
+      const handler = (Reflect.get(handlers, name) as Handler).bind(handlers);
+      this.#kinds.set(name, { ...effect, handler, running: new Set() });
+    }
+    this.#work.listener = {
+      onEffectAdded: (effect) => this.#enqueue([effect]),
+      onFailed: (item, err) => this.#onTimerFailed(item, err),
+      onLoaded: () => this.#election !== undefined && void this.#takeOver(),
+    };
+    replica.on('leading', () => this.#election === undefined && void this.#takeOver());
+    replica.on('following', () => this.#stopLeading('this node no longer leads'));
+    replica.ended.addEventListener('abort', () => this.#onEnded());
+    if (state === 'leader') void this.#takeOver();
+  }
+
+  // ---- leadership
+
+  async #takeOver(): Promise<void> {
+    const election = (this.#election = {});
+    this.#leadership = undefined;
+    await this.#reporter.flush();
+    if (this.#kinds.size > 0) await this.#awaitBarrier(() => this.#election === election);
+    if (this.#election !== election || this.#replica.ended.aborted) return;
+    const onKeyFailed = (effect: WorkItem, err: unknown): void =>
+      this.#warn('effect-key-failed', effect, { err }, "a side effect's `key` function threw");
+    const queues = new Map<string, JobQueue>();
+    for (const [name, kind] of this.#kinds) queues.set(name, new JobQueue(kind, onKeyFailed));
+    const { items, nextId } = this.#work;
+    this.#leadership = { queues, trials: new Trials(), firstOwnId: nextId, phase: 'open' };
+    const runningIds = new Set(this.#attempts.map(({ job }) => job.effect.id));
+    const effects: WorkItem[] = [];
+    for (const item of items.values())
+      if (this.#isPendingEffect(item) && !runningIds.has(item.id)) effects.push(item);
+    this.#enqueue(effects);
+  }
+
+  async #awaitBarrier(isNeeded: () => boolean): Promise<void> {
+    const replica = this.#replica;
+    while (isNeeded() && !replica.ended.aborted) {
+      try {
+        return void (await replica.barrier('linearizable'));
+      } catch {
+        await pause(this.#clock, replica.ended);
+      }
+    }
+  }
+
+  #stopLeading(reason: string): void {
+    this.#election = this.#leadership = undefined;
+    const error = new RslError('RSL_ABORTED', `${reason}; the next leader runs the effect again`);
+    for (const attempt of this.#attempts) this.#abort(attempt, error);
+  }
+
+  #onEnded(): void {
+    this.#stopLeading('this node has stopped');
+    for (const { running } of this.#kinds.values()) running.clear();
+    this.#update();
+  }
+
+  drain(): Promise<void> | undefined {
+    const draining = (this.#draining ??= { untilMs: this.#clock.nowMs() + drainMs, resolves: [] });
+    if (!this.#isBusy) return undefined;
+    this.#deferUpdate();
+    return new Promise((resolve) => void draining.resolves.push(resolve));
+  }
+
+  #updateDrain(nowMs: number): void {
+    if (this.#draining === undefined) return;
+    const { resolves, untilMs } = this.#draining;
+    if (nowMs >= untilMs) this.#stopLeading('this node is closing');
+    const hasReported = this.#reporter.size === 0 || nowMs >= untilMs + reportAbortsMs;
+    if (nowMs >= untilMs ? hasReported : !this.#isBusy)
+      for (const resolve of resolves.splice(0)) resolve();
+  }
+
+  get #attempts(): Attempt[] {
+    return [...this.#kinds.values()].flatMap(({ running }) => [...running]);
+  }
+
+  get #isRunning(): boolean {
+    for (const { running } of this.#kinds.values()) if (running.size > 0) return true;
+    return false;
+  }
+
+  get #isBusy(): boolean {
+    return !this.#replica.ended.aborted && (this.#isRunning || this.#reporter.size > 0);
+  }
+
+  // ---- choosing what runs
+
+  #isPendingEffect(item: WorkItem | undefined): boolean {
+    return item?.kind === 'effect' && !isSetAside(item);
+  }
+
+  #enqueue(effects: readonly WorkItem[]): void {
+    const leadership = this.#leadership;
+    if (leadership === undefined) return;
+    const dueAtMs = this.#clock.nowMs();
+    const suspects: Job[] = [];
+    for (const effect of effects) {
+      const queue = leadership.queues.get(effect.name);
+      const attempt = effect.status.started + 1;
+      const job = { effect, attempt, dueAtMs, hasHung: false, quotas: undefined, position: 0 };
+      if (queue === undefined) this.#warnOfUnknown(effect);
+      else if (isGuilty(effect)) this.#setAside(effect);
+      else if (isSuspect(effect)) suspects.push(job);
+      else queue.add(job);
+    }
+    if (suspects.length > 0) leadership.trials.add(suspects, (name) => this.#kindOf(name));
+    this.#deferUpdate();
+  }
+
+  #kindOf(name: string): Kind {
+    return this.#kinds.get(name) as Kind;
+  }
+
+  /** Leaves the slot that is executing, and lets several events share one update. */
+  #deferUpdate(): void {
+    if (this.#isUpdateDeferred) return;
+    this.#isUpdateDeferred = true;
+    this.#clock.defer(() => {
+      this.#isUpdateDeferred = false;
+      this.#update();
+    });
+  }
+
+  /** Does whatever is due, and keeps the timer running for as long as there is work. */
+  readonly #update = (): void => {
+    const nowMs = this.#clock.nowMs();
+    for (const kind of this.#kinds.values()) this.#expireAttempts(kind, nowMs);
+    this.#updateDrain(nowMs);
+    const leadership = this.#draining === undefined ? this.#leadership : undefined;
+    let hasQueued = false;
+    if (leadership !== undefined) {
+      this.#reportMessages();
+      this.#startDueJobs(leadership, nowMs);
+      const { queues, trials } = leadership;
+      hasQueued = !trials.isEmpty || [...queues.values()].some(({ dueAtMs }) => dueAtMs < Infinity);
+    }
+    if (hasQueued || this.#isBusy) this.#stopTicks ??= this.#clock.everyMs(tickMs, this.#update);
+    else {
+      this.#stopTicks?.();
+      this.#stopTicks = undefined;
+    }
+  };
+
+  #startDueJobs(leadership: Leadership, nowMs: number): void {
+    const { queues, trials } = leadership;
+    if (leadership.phase === 'trial' && !this.#isRunning) {
+      trials.onEnded(nowMs);
+      leadership.phase = 'open';
+    }
+    if (leadership.phase !== 'open' || this.#reporter.size >= unreportedMax) return;
+    const jobs = trials.tryReserve(nowMs)
+      ? []
+      : [...queues].flatMap(([name, queue]) => {
+          const { concurrencyMax, running } = this.#kindOf(name);
+          return queue.take(concurrencyMax - running.size, nowMs);
+        });
+    if (jobs.length > 0) void this.#start(leadership, jobs, 'open');
+    else if (!this.#isRunning && !trials.isEmpty)
+      void this.#start(leadership, trials.take(nowMs), 'trial');
+  }
+
+  // ---- attempts
+
+  async #start(leadership: Leadership, jobs: Job[], phase: 'open' | 'trial'): Promise<void> {
+    leadership.phase = 'starting';
+    const isSolo = phase === 'trial' && jobs.length === 1;
+    const isReported = ({ attempt, effect }: Job): boolean =>
+      attempt > 1 || effect.id < leadership.firstOwnId;
+    const kind = isSolo ? updateKinds.startedSolo : updateKinds.started;
+    const reported = jobs.filter(isReported);
+    for (const { attempt, effect } of reported) this.#reporter.add([kind, effect.id, attempt]);
+    const isLeading = (): boolean => this.#leadership === leadership;
+    await (reported.length > 0 ? this.#reporter.flush() : this.#awaitBarrier(isLeading));
+    for (const job of jobs) {
+      const { attempt, effect } = job;
+      const queue = leadership.queues.get(effect.name) as JobQueue;
+      const mayStart = isLeading() && this.#draining === undefined;
+      if (mayStart && this.#isPendingEffect(this.#work.items.get(effect.id))) {
+        if (isSolo) this.#warnOfSuspect(effect, attempt);
+        void this.#attempt(job, queue);
+        continue;
+      }
+      queue.release(job);
+      if (isReported(job)) this.#reporter.add([updateKinds.failed, effect.id, attempt]);
+    }
+    leadership.phase = phase;
+    this.#update();
+  }
+
+  async #attempt(job: Job, queue: JobQueue): Promise<void> {
+    const { effect } = job;
+    const kind = this.#kindOf(effect.name);
+    const controller = new AbortController();
+    const attempt = { job, queue, controller, timeoutAtMs: this.#clock.nowMs() + kind.timeoutMs };
+    kind.running.add(attempt);
+    const context = {
+      id: this.#idOf(effect),
+      attempt: job.attempt,
+      recordedAtMs: effect.timeMs,
+      signal: controller.signal,
+      commands: this.#commands,
+    };
+    // Make an exception a rejection, so that it is handled after the other attempts have started.
+    const run = async (): Promise<unknown> => kind.handler(payloadOf(effect), context);
+    try {
+      await run();
+      // The function may have returned because of the abort, without having done its work.
+      controller.signal.throwIfAborted();
+      kind.running.delete(attempt);
+      queue.release(job);
+      this.#reporter.add([updateKinds.succeeded, effect.id, job.attempt]);
+    } catch (error) {
+      if (!controller.signal.aborted) this.#reportFailure(job);
+      if (kind.running.has(attempt)) this.#retry(attempt, error, /* hasHung */ false);
+    }
+    this.#deferUpdate();
+  }
+
+  #reportFailure({ attempt, effect }: Job): void {
+    this.#reporter.add([updateKinds.failed, effect.id, attempt]);
+  }
+
+  #abort({ controller, job }: Attempt, error: RslError): void {
+    if (controller.signal.aborted) return;
+    this.#reportFailure(job);
+    controller.abort(error);
+  }
+
+  #expireAttempts({ running, timeoutMs }: Kind, nowMs: number): void {
+    for (const attempt of running) {
+      if (attempt.timeoutAtMs > nowMs) return;
+      const message = `the effect did not finish within its timeoutMs of ${timeoutMs}`;
+      const error = new RslError('RSL_ABORTED', message);
+      this.#retry(attempt, error, /* hasHung */ true);
+      this.#abort(attempt, error);
+    }
+  }
+
+  #retry(failed: Attempt, err: unknown, hasHung: boolean): void {
+    const { attempt, effect } = failed.job;
+    const { backoffMsMax, running } = this.#kindOf(effect.name);
+    running.delete(failed);
+    failed.queue.release(failed.job);
+    const queue = this.#leadership?.queues.get(effect.name);
+    if (queue === undefined) return;
+    const retryInMs = Math.min(backoffMsMax, backoffMsMin * 2 ** (attempt - 1));
+    const dueAtMs = this.#clock.nowMs() + retryInMs;
+    queue.add({ effect, attempt: attempt + 1, dueAtMs, hasHung, quotas: undefined, position: 0 });
+    this.#work.backlogOf('effect', effect.name).failures += 1;
+    this.#warn('effect-failed', effect, { attempt, retryInMs, err }, 'a side effect failed');
+  }
+
+  // ---- work that is set aside, and the log
+
+  #setAside(effect: WorkItem): void {
+    this.#reporter.add([updateKinds.setAside, effect.id, guiltyMessage]);
+    const fields = { event: 'effect-set-aside', effect: effect.name, id: this.#idOf(effect) };
+    const message = `setting a side effect aside, because ${guiltyMessage}`;
+    this.#logger.error({ ...fields, setAsideId: effect.id }, message);
+  }
+
+  #onTimerFailed({ id, name }: WorkItem, err: unknown): void {
+    this.#deferUpdate();
+    if (!this.#logLimit.tryLog(`timer ${name}`, this.#clock.nowMs())) return;
+    const fields = { event: 'timer-set-aside', command: name, setAsideId: id, err };
+    this.#logger.error(fields, 'a timer or sessionEnded failed, and is set aside');
+  }
+
+  /** Replicates this replica's messages of errors, so that they outlast it. */
+  #reportMessages(): void {
+    const { localMessages } = this.#work;
+    // A character takes at most three bytes.
+    const lengthMax = Math.floor((this.#replica.limits.commandBytesMax - 24) / 3);
+    for (const [id, message] of localMessages) {
+      if (message.isReported) continue;
+      message.isReported = true;
+      this.#reporter.add([updateKinds.described, id, message.text.slice(0, lengthMax)]);
+    }
+  }
+
+  #warnOfSuspect(effect: WorkItem, attempt: number): void {
+    this.#logger.warn(
+      { event: 'effect-suspected', effect: effect.name, id: this.#idOf(effect), attempt },
+      'running a side effect alone, because leaders have died while it ran',
+    );
+  }
+
+  /** A start refuses such code, but a snapshot from a peer can bring the effect later. */
+  #warnOfUnknown(effect: WorkItem): void {
+    const message =
+      "a pending side effect cannot run, because the leader's code lacks it; deploy a release " +
+      'that has it, or transfer the leadership';
+    this.#warn('effect-unknown', effect, {}, message);
+  }
+
+  #warn(event: string, effect: WorkItem, fields: object, message: string): void {
+    if (!this.#logLimit.tryLog(effect.name, this.#clock.nowMs())) return;
+    this.#logger.warn({ event, effect: effect.name, id: this.#idOf(effect), ...fields }, message);
+  }
+}

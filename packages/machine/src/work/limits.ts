@@ -1,0 +1,66 @@
+/**
+ * The limits on pending work. They decide which commands execute, so they are part of the protocol,
+ * and depend only on replicated counts.
+ *
+ * Work from calls and work from timers are counted apart, so that timers never cause a call to be
+ * refused. Work that is set aside still counts.
+ */
+import { RslError } from '@rsl/core';
+
+const mebibyte = 1024 * 1024;
+
+/** An amount of work: the number of items, and the size of their payloads. */
+export interface Usage {
+  count: number;
+  bytes: number;
+}
+
+export const hasReached = (usage: Usage, limit: Usage, share = 1): boolean =>
+  usage.count >= share * limit.count || usage.bytes >= share * limit.bytes;
+
+export const sumOf = (a: Usage, b: Usage): Usage => ({
+  count: a.count + b.count,
+  bytes: a.bytes + b.bytes,
+});
+
+/** The size at which the backlog of one kind of effect is full, whatever its `backlogMax`. */
+export const backlogBytesMax = 64 * mebibyte;
+/** The highest `backlogMax`. It applies while the voters disagree. */
+export const highestBacklogMax = 1_000_000;
+/** The timers that calls have scheduled, or that have taken the place of those. */
+export const timersMax: Usage = { count: 2_000_000, bytes: 256 * mebibyte };
+/**
+ * A full heap refuses calls, but not timers, `sessionEnded` or the calls of effects, because those
+ * drain the work. They may add only this much beyond what calls could, which fits a small heap.
+ */
+export const headroom: Usage = { count: 100_000, bytes: 16 * mebibyte };
+/** A timer may always replace itself with one whose payload has its own size, or at most this. */
+export const successorBytes = 256;
+/** One slot runs at most this many timers, so that commands and heartbeats get their turn. */
+export const timerBatchMax: Usage = { count: 128, bytes: mebibyte };
+/** Only this many of the items that are set aside keep the message of their error. */
+export const messagesMax = 1_000;
+
+/** `effect` names the effect whose backlog is full, or is null if too many timers are pending. */
+export const backlogFullError = (effect: string | null): RslError =>
+  effect === null
+    ? new RslError(
+        'RSL_TIMER_BACKLOG_FULL',
+        `too many timers are pending, so the command was undone. Calls may schedule ` +
+          `${timersMax.count}, and timers may add as many as calls have, plus ${headroom.count}; ` +
+          'retry later, or cancel timers, or drop those that are set aside',
+      )
+    : new RslError(
+        'RSL_EFFECT_BACKLOG_FULL',
+        `too many effects of the kind ${effect.slice(0, 100)} are pending, so the command was ` +
+          "undone; retry with backoff, and look in the leader's log for why they fail or are " +
+          "slow. An effect's function must use its context's `commands`, not the node's, or the " +
+          'backlog may never drain',
+      );
+
+export const tooManyFailedSessionsError = (count: number): RslError =>
+  new RslError(
+    'RSL_TIMER_BACKLOG_FULL',
+    `${count} calls of sessionEnded have failed and are set aside, so no session can open; fix ` +
+      'the hook, and retry or drop them with node.setAside',
+  );

@@ -1,0 +1,368 @@
+/**
+ * The timers and side effects of one machine that have yet to run, or that are set aside because
+ * they failed. They are replicated state: every replica changes them in the same way in the same
+ * slots, and snapshots contain them. See docs/decisions/0069-pending-work.md.
+ */
+import type { Backlogs, Manifest, SessionId } from '@rsl/core';
+import type { AnyDefinition } from '../definition.ts';
+import {
+  backlogBytesMax,
+  hasReached,
+  highestBacklogMax,
+  messagesMax,
+  timerBatchMax,
+  type Usage,
+} from './limits.ts';
+import { PriorityQueue } from './priority-queue.ts';
+import { type Update, updateKinds } from './work-commands.ts';
+import {
+  createItem,
+  encodeRecord,
+  initialStatus,
+  isSetAside,
+  toErrorText,
+  toPayload,
+  type WorkFields,
+  type WorkItem,
+  type WorkRecord,
+  type WorkStatus,
+} from './work-item.ts';
+
+/**
+ * Where a machine with `open` keeps its timers and effects, such as a table of its database. The
+ * library writes to it just before `commit`, so the writes commit together with the slot.
+ */
+export interface WorkStore {
+  /** Returns all stored values, in any order. Called after `open`. */
+  values(): Iterable<Uint8Array>;
+  /** Stores a value, replacing any with the same key. */
+  set(key: string, value: Uint8Array): unknown;
+  /** Removes a value, if there is one. */
+  delete(key: string): unknown;
+  /** Removes all values. */
+  clear(): unknown;
+}
+
+export class Usages {
+  readonly ofCalls: Usage = { count: 0, bytes: 0 };
+  readonly ofTimers: Usage = { count: 0, bytes: 0 };
+
+  add({ isFromTimer, payload }: WorkFields, sign = 1): void {
+    const usage = isFromTimer ? this.ofTimers : this.ofCalls;
+    usage.count += sign;
+    usage.bytes += sign * payload.length;
+  }
+}
+
+/** The timers of one command, or the effects of one kind. */
+export interface Backlog {
+  readonly name: string;
+  /** The items that are not set aside. */
+  readonly queue: PriorityQueue<WorkItem>;
+  /** All timers share one object. */
+  readonly usages: Usages;
+  setAside: number;
+  /** For effects: the limit on each of `usages`, and the attempts that failed on this replica. */
+  limit: Usage;
+  failures: number;
+}
+
+/** Is told of changes, in the middle of the slot that makes them. */
+export interface WorkListener {
+  /** An effect was recorded, or an operator has retried it. */
+  onEffectAdded(effect: WorkItem): void;
+  /** A timer or `sessionEnded` has thrown, in a slot that is not being replayed. */
+  onFailed(item: WorkItem, exception: unknown): void;
+  onLoaded(): void;
+}
+
+/** The manifest's entries for effects, such as `effect sendEmail 10000` with the `backlogMax`. */
+export const effectFeaturesOf = ({ effects = {} }: AnyDefinition): string[] =>
+  Object.entries(effects).map(([name, { backlogMax }]) => `effect ${name} ${backlogMax}`);
+
+export const sessionHook = 'sessionEnded';
+/** The key under which a `WorkStore` has the next free ID. */
+const nextIdKey = 0;
+
+const runsBefore = (a: WorkItem, b: WorkItem): boolean =>
+  a.dueAtMs < b.dueAtMs || (a.dueAtMs === b.dueAtMs && a.id < b.id);
+
+export class PendingWork {
+  readonly #definition: AnyDefinition;
+  readonly #items = new Map<number, WorkItem>();
+  /** The features from which the limits come: the group's, once it has a manifest. */
+  #features: readonly string[];
+  #messageCount = 0;
+  /** What the `WorkStore` has yet to learn: the changed IDs, or everything. */
+  #unstored: Set<number> | 'all' = new Set();
+  #storedNextId = 1;
+  readonly timers = new Map<string, Backlog>();
+  readonly effects = new Map<string, Backlog>();
+  readonly timerUsages = new Usages();
+  /** This replica's messages for the items that are set aside without one. Not replicated. */
+  readonly localMessages = new Map<number, { readonly text: string; isReported: boolean }>();
+  nextId = 1;
+  listener: WorkListener | undefined;
+
+  constructor(definition: AnyDefinition) {
+    this.#definition = definition;
+    this.#features = effectFeaturesOf(definition);
+    for (const name of Object.keys(definition.timers ?? {})) this.backlogOf('timer', name);
+    for (const name of Object.keys(definition.effects ?? {})) this.backlogOf('effect', name);
+  }
+
+  /** By ID, in ascending order. */
+  get items(): ReadonlyMap<number, WorkItem> {
+    return this.#items;
+  }
+
+  backlogOf(kind: WorkItem['kind'], name: string): Backlog {
+    const backlogs = kind === 'effect' ? this.effects : this.timers;
+    let backlog = backlogs.get(name);
+    if (backlog !== undefined) return backlog;
+    const usages = kind === 'effect' ? new Usages() : this.timerUsages;
+    const queue = new PriorityQueue(runsBefore);
+    backlog = { name, queue, usages, setAside: 0, limit: this.#limitOf(name), failures: 0 };
+    backlogs.set(name, backlog);
+    return backlog;
+  }
+
+  /** While a deploy changes `backlogMax`, the voters share no entry, and the highest applies. */
+  #limitOf(name: string): Usage {
+    const limits = this.#features
+      .filter((feature) => feature.slice(0, feature.lastIndexOf(' ')) === `effect ${name}`)
+      .map((feature) => Number(feature.slice(feature.lastIndexOf(' '))));
+    return { count: Math.min(highestBacklogMax, ...limits), bytes: backlogBytesMax };
+  }
+
+  onManifest(manifest: Manifest | undefined): void {
+    this.#features = manifest?.features ?? effectFeaturesOf(this.#definition);
+    for (const backlog of this.effects.values()) backlog.limit = this.#limitOf(backlog.name);
+  }
+
+  // ---- changes
+
+  /** Adds an item, or replaces the one with its ID. */
+  put(item: WorkItem): void {
+    const old = this.#items.get(item.id);
+    if (old !== undefined) this.#account(old, -1);
+    this.#items.set(item.id, item);
+    this.#account(item, 1);
+  }
+
+  remove(id: number): void {
+    const item = this.#items.get(id);
+    if (item !== undefined) this.#account(item, -1);
+    this.#items.delete(id);
+  }
+
+  #account(item: WorkItem, sign: 1 | -1): void {
+    const backlog = this.backlogOf(item.kind, item.name);
+    backlog.usages.add(item, sign);
+    if (isSetAside(item)) {
+      backlog.setAside += sign;
+      if (item.status.message !== null) this.#messageCount += sign;
+      this.localMessages.delete(item.id);
+    } else if (sign > 0) backlog.queue.add(item);
+    else backlog.queue.remove(item);
+    if (this.#definition.workStore !== undefined && this.#unstored !== 'all')
+      this.#unstored.add(item.id);
+  }
+
+  /** Returns the changed item. */
+  change(item: WorkFields, status: Partial<WorkStatus>, fields?: Partial<WorkFields>): WorkItem {
+    const changed = createItem({ ...item, ...fields, status: { ...item.status, ...status } });
+    this.put(changed);
+    return changed;
+  }
+
+  /** `error` must be the same on all replicas, but `message` need not be. */
+  setAside(item: WorkFields, error: string, message: string): WorkItem {
+    const changed = this.change(item, { error: toErrorText(error), waitsFor: null });
+    if (this.localMessages.size + this.#messageCount < messagesMax)
+      this.localMessages.set(item.id, { text: toErrorText(message), isReported: false });
+    return changed;
+  }
+
+  /** Returns an item for a call of `sessionEnded` that must be set aside. */
+  createSessionItem(session: SessionId, timeMs: number): WorkFields {
+    const call = { kind: 'session', name: sessionHook, payload: toPayload(session) } as const;
+    const times = { timeMs, dueAtMs: timeMs, isRelative: true };
+    this.nextId += 1;
+    return { id: this.nextId - 1, ...call, ...times, isFromTimer: false, status: initialStatus };
+  }
+
+  /** Applies an update from a report. Returns false if it does not apply to its item. */
+  apply([kind, id, value]: Update, timeMs: number): boolean {
+    const item = this.#items.get(id);
+    if (item === undefined) return false;
+    const isRemoved =
+      kind === updateKinds.succeeded
+        ? item.kind === 'effect'
+        : kind === updateKinds.dropped && isSetAside(item);
+    if (isRemoved) this.remove(id);
+    else if (isSetAside(item)) return this.#applyToSetAside(item, kind, value, timeMs);
+    else if (item.kind === 'effect') return this.#applyToEffect(item, kind, value);
+    return isRemoved;
+  }
+
+  #applyToSetAside(item: WorkItem, kind: number, value: Update[2], timeMs: number): boolean {
+    if (kind === updateKinds.retried) {
+      const times = item.kind === 'effect' ? {} : { timeMs };
+      const retried = this.change(item, { error: null, message: null, soloAttempts: 0 }, times);
+      if (item.kind === 'effect') this.listener?.onEffectAdded(retried);
+      return true;
+    }
+    const hasRoom = item.status.message === null && this.#messageCount < messagesMax;
+    if (kind !== updateKinds.described || !hasRoom) return false;
+    this.change(item, { message: toErrorText(value as string) });
+    return true;
+  }
+
+  #applyToEffect(item: WorkItem, kind: number, value: Update[2]): boolean {
+    const { ended, soloAttempts, started } = item.status;
+    const attempt = value as number;
+    const isSolo = kind === updateKinds.startedSolo;
+    if (kind === updateKinds.setAside) this.setAside(item, 'leader-died', value as string);
+    else if ((isSolo || kind === updateKinds.started) && attempt > started)
+      this.change(item, { started: attempt, soloAttempts: soloAttempts + (isSolo ? 1 : 0) });
+    else if (kind === updateKinds.failed && attempt > ended)
+      this.change(item, { started: Math.max(started, attempt), ended: attempt, soloAttempts: 0 });
+    else return false;
+    return true;
+  }
+
+  /** Moves the timers that were scheduled by their delay, after the time has changed by `ms`. */
+  shiftTimers(ms: number): void {
+    for (const item of this.#items.values()) {
+      const { dueAtMs, isRelative, timeMs } = item;
+      if (isRelative) this.put(createItem({ ...item, dueAtMs: dueAtMs + ms, timeMs: timeMs + ms }));
+    }
+  }
+
+  // ---- due timers
+
+  /** Returns a command's first timer, unless that waits for room for its effect. */
+  #firstRunnable({ queue: { first } }: Backlog): WorkItem | undefined {
+    const waitsFor = first?.status.waitsFor ?? null;
+    if (waitsFor === null) return first;
+    const { limit, usages } = this.backlogOf('effect', waitsFor);
+    return hasReached(usages.ofTimers, limit) ? undefined : first;
+  }
+
+  /** Returns the timer that runs next, whether or not it is due. */
+  nextTimer(backlogs: Iterable<Backlog> = this.timers.values()): WorkItem | undefined {
+    let next: WorkItem | undefined;
+    for (const backlog of backlogs) {
+      const first = this.#firstRunnable(backlog);
+      if (first !== undefined && (next === undefined || runsBefore(first, next))) next = first;
+    }
+    return next;
+  }
+
+  #dueBacklogs(timeMs: number): Backlog[] {
+    const isDue = (backlog: Backlog): boolean =>
+      (this.#firstRunnable(backlog)?.dueAtMs ?? Infinity) <= timeMs;
+    return [...this.timers.values()].filter(isDue);
+  }
+
+  /**
+   * Yields the timers of one slot, in order. The caller must remove, set aside or block each.
+   *
+   * They are all among the first `timerBatchMax.count` of a backlog that was due when the slot
+   * began, which `skipDueTimers` relies on. So a timer that is canceled meanwhile counts against
+   * the batch, and one that is scheduled meanwhile ends it.
+   */
+  *dueTimers(timeMs: number): Generator<WorkItem, void, void> {
+    const backlogs = this.#dueBacklogs(timeMs);
+    const { nextId } = this;
+    const batch: Usage = { count: 0, bytes: 0 };
+    while (!hasReached(batch, timerBatchMax)) {
+      const timer = this.nextTimer(backlogs);
+      if (timer === undefined || timer.dueAtMs > timeMs || timer.id >= nextId) return;
+      // Each ID below `this.nextId` is in `#items` until its item is removed.
+      const removedBefore = this.nextId - this.#items.size;
+      yield timer;
+      batch.count += Math.max(1, this.nextId - this.#items.size - removedBefore);
+      batch.bytes += timer.payload.length;
+    }
+  }
+
+  /** Sets aside every timer that a slot at `timeMs` might have run. */
+  skipDueTimers(timeMs: number, setAside: (timer: WorkItem) => void): void {
+    for (const { queue } of this.#dueBacklogs(timeMs))
+      for (let i = 0; i < timerBatchMax.count && (queue.first?.dueAtMs ?? Infinity) <= timeMs; i++)
+        setAside(queue.first as WorkItem);
+  }
+
+  describe(): Backlogs {
+    const countsOf = ({ name, queue, setAside }: Backlog) => ({
+      name,
+      pending: queue.size,
+      setAside,
+    });
+    return {
+      timers: Array.from(this.timers.values(), (backlog) => ({
+        ...countsOf(backlog),
+        dueAtMs: dueSinceOf(backlog),
+      })),
+      effects: Array.from(this.effects.values(), (backlog) => ({
+        ...countsOf(backlog),
+        backlogMax: backlog.limit.count,
+        oldestTimeMs: backlog.queue.first?.timeMs,
+        failures: backlog.failures,
+      })),
+    };
+  }
+
+  // ---- snapshots, and state on disk
+
+  /** Returns the records as they are now. They are encoded only as they are read. */
+  save(): Iterable<Uint8Array> {
+    return this.nextId === 1 ? [] : encodeRecords(this.nextId, [...this.#items.values()]);
+  }
+
+  /** Replaces all work with `records`, which may be in any order. */
+  load(records: readonly WorkRecord[], { isStored = false } = {}): void {
+    this.#unstored = 'all';
+    for (const id of this.#items.keys()) this.remove(id);
+    const items = records.filter((record) => typeof record !== 'number');
+    for (const item of items.sort((a, b) => a.id - b.id)) this.put(item);
+    const nextId = records.find((record) => typeof record === 'number') ?? 1;
+    if (nextId <= (items.at(-1)?.id ?? 0))
+      throw new Error('the stored timers and effects are incomplete: their next ID is missing');
+    this.#storedNextId = this.nextId = nextId;
+    if (isStored) this.#unstored = new Set();
+    this.listener?.onLoaded();
+  }
+
+  /** Writes the changes since the last call. Calls `getStore` only if there are any. */
+  writeTo(getStore: () => WorkStore | undefined): void {
+    const unstored = this.#unstored;
+    const hasNewId = unstored === 'all' || this.nextId !== this.#storedNextId;
+    const store = hasNewId || unstored.size > 0 ? getStore() : undefined;
+    if (store === undefined) return;
+    if (unstored === 'all') store.clear();
+    if (hasNewId && this.nextId > 1) store.set(String(nextIdKey), encodeRecord(this.nextId));
+    for (const id of unstored === 'all' ? this.#items.keys() : unstored) {
+      const item = this.#items.get(id);
+      if (item === undefined) store.delete(String(id));
+      else store.set(String(id), encodeRecord(item));
+    }
+    this.#storedNextId = this.nextId;
+    this.#unstored = new Set();
+  }
+}
+
+function* encodeRecords(nextId: number, items: WorkItem[]): Generator<Uint8Array, void, void> {
+  yield encodeRecord(nextId);
+  for (const item of items) yield encodeRecord(item);
+}
+
+/** A timer for a time in the past is late only from when it was scheduled. */
+export const dueSinceOf = ({ queue: { first } }: Backlog): number | undefined =>
+  first && Math.max(first.dueAtMs, first.timeMs);
+
+/** Returns the work of an instance that `Machine.create` has returned. */
+export const workOf = (instance: object): PendingWork =>
+  Reflect.get(instance, 'work') as PendingWork;

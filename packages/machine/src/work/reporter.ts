@@ -1,0 +1,71 @@
+/** Proposes a leader's updates of pending work in order, and repeats each until it has executed. */
+import type { Clock, Replica } from '@rsl/core';
+import { firstReportOf, proposeReport, type ReportTarget, type Update } from './work-commands.ts';
+
+type ReporterReplica = ReportTarget & Pick<Replica, 'ended'>;
+
+/** The wait after the replica has refused a barrier or a report. */
+const pauseMs = 200;
+
+/** Waits before a retry, but no longer than the replica runs. */
+export const pause = (clock: Clock, ended: AbortSignal): Promise<void> =>
+  new Promise((resolve) => {
+    if (ended.aborted) return resolve();
+    const end = (): void => {
+      stop();
+      ended.removeEventListener('abort', end);
+      resolve();
+    };
+    const stop = clock.everyMs(pauseMs, end);
+    ended.addEventListener('abort', end);
+  });
+
+export class Reporter {
+  readonly #replica: ReporterReplica;
+  readonly #clock: Clock;
+  readonly #onReported: () => void;
+  /** The updates that have yet to execute. A former leader's are forwarded like any command. */
+  readonly #updates: Update[] = [];
+  #reportedCount = 0;
+  #waiters: { readonly count: number; readonly resolve: () => void }[] = [];
+
+  constructor(replica: ReporterReplica, clock: Clock, onReported: () => void) {
+    this.#replica = replica;
+    this.#clock = clock;
+    this.#onReported = onReported;
+  }
+
+  get size(): number {
+    return this.#updates.length;
+  }
+
+  add(update: Update): void {
+    if (this.#updates.push(update) === 1) this.#clock.defer(() => void this.#proposeAll());
+  }
+
+  /** Resolves once the updates so far have executed on this replica, or the replica has ended. */
+  async flush(): Promise<void> {
+    const count = this.#reportedCount + this.size;
+    if (this.size > 0) await new Promise<void>((resolve) => this.#waiters.push({ count, resolve }));
+  }
+
+  async #proposeAll(): Promise<void> {
+    const replica = this.#replica;
+    for (let isDone = false; !isDone; ) {
+      const report = firstReportOf(this.#updates, replica);
+      try {
+        if (!replica.ended.aborted) await proposeReport(replica, report);
+      } catch {
+        await pause(this.#clock, replica.ended);
+        continue;
+      }
+      this.#updates.splice(0, report.length);
+      this.#reportedCount += report.length;
+      isDone = this.size === 0; // Otherwise `add` would start a second loop.
+      const isReached = ({ count }: { count: number }): boolean => count <= this.#reportedCount;
+      for (const { resolve } of this.#waiters.filter(isReached)) resolve();
+      this.#waiters = this.#waiters.filter((waiter) => !isReached(waiter));
+      this.#onReported();
+    }
+  }
+}

@@ -1,0 +1,218 @@
+/**
+ * Implements `context.effects` and `context.timers`. What a handler records, schedules and cancels
+ * is staged here, and reaches the pending work only if its transaction commits.
+ */
+import { types } from 'node:util';
+import { InvalidOptionError, RslError } from '@rsl/core';
+import type { ContextServices } from '../context.ts';
+import type { AnyDefinition } from '../definition.ts';
+import { mix, mixPrimitive } from '../state/checksum.ts';
+import {
+  backlogFullError,
+  hasReached,
+  headroom,
+  successorBytes,
+  sumOf,
+  timersMax,
+} from './limits.ts';
+import { type PendingWork, Usages } from './pending-work.ts';
+import {
+  createItem,
+  initialStatus,
+  toPayload,
+  type WorkFields,
+  type WorkItem,
+} from './work-item.ts';
+
+/**
+ * What a transaction runs, which decides its limits. A `follow-up` finishes earlier work: it is a
+ * call from an effect's function, or `sessionEnded`. A migration has no limits.
+ */
+export type Origin = 'call' | 'follow-up' | 'migration' | { readonly timer: WorkItem };
+
+/** The latest time that a `Date` can hold. */
+const timeMsMax = 8.64e15;
+
+export class StagedWork {
+  readonly #work: PendingWork;
+  /** Undefined between transactions. */
+  #origin: Origin | undefined;
+  #timeMs = 0;
+  #added: WorkItem[] = [];
+  readonly #canceled = new Set<number>();
+  /** The timers among `#added`. */
+  #usages = new Usages();
+  #hasSuccessor = false;
+  /**
+   * Set once a limit has refused the transaction, even if the handler catches the error. It names
+   * the effect whose backlog is full, or is null for timers.
+   */
+  fullBacklog: string | null | undefined;
+  readonly services: ContextServices;
+
+  constructor(definition: AnyDefinition, work: PendingWork) {
+    this.#work = work;
+    this.services = createServices(definition, {
+      record: (name, payload) => this.#record(name, payload),
+      schedule: (name, args, ms, isRelative) => this.#schedule(name, args, ms, isRelative),
+      cancel: (id) => this.#cancel(id),
+    });
+  }
+
+  begin(origin: Origin, timeMs: number): void {
+    this.#origin = origin;
+    this.#timeMs = timeMs;
+    this.fullBacklog = undefined;
+  }
+
+  throwIfRefused(): void {
+    if (this.fullBacklog !== undefined) throw backlogFullError(this.fullBacklog);
+  }
+
+  /** Makes the staged changes, and adds them to `checksum`. */
+  commit(checksum: number): number {
+    this.#origin = undefined;
+    if (this.#added.length === 0 && this.#canceled.size === 0) return checksum;
+    const work = this.#work;
+    let mixed = checksum;
+    work.nextId += this.#added.length;
+    for (const item of this.#added) {
+      mixed = [item.kind, item.name, item.payload, item.dueAtMs].reduce(mixPrimitive, mixed);
+      mixed = mix(mixed, item.isRelative ? 1 : 0);
+      work.put(item);
+      if (item.kind === 'effect') work.listener?.onEffectAdded(item);
+    }
+    for (const id of this.#canceled) {
+      mixed = mixPrimitive(mixed, id);
+      work.remove(id);
+    }
+    this.discard();
+    return mixed;
+  }
+
+  discard(): void {
+    this.#origin = undefined;
+    this.#added = [];
+    this.#canceled.clear();
+    this.#usages = new Usages();
+    this.#hasSuccessor = false;
+  }
+
+  #checkedOrigin(): Origin {
+    if (this.#origin !== undefined) return this.#origin;
+    const problem = 'effects or timers were used after their command or hook had returned';
+    throw new RslError('RSL_INVALID_MACHINE', `${problem}; use them earlier`);
+  }
+
+  #refuse(backlog: string | null): never {
+    if (this.fullBacklog === undefined) this.fullBacklog = backlog;
+    throw backlogFullError(backlog);
+  }
+
+  #add(fields: Omit<WorkFields, 'id' | 'status' | 'timeMs'>): WorkItem {
+    const { dueAtMs, isFromTimer, isRelative, kind, name, payload } = fields;
+    const id = this.#work.nextId + this.#added.length;
+    const timeMs = this.#timeMs;
+    const status = initialStatus;
+    const item = createItem({
+      id,
+      kind,
+      name,
+      payload,
+      timeMs,
+      dueAtMs,
+      isRelative,
+      isFromTimer,
+      status,
+    });
+    this.#added.push(item);
+    return item;
+  }
+
+  /** Only earlier transactions count, so that one with many effects can run once there is room. */
+  #record(name: string, value: unknown): void {
+    const origin = this.#checkedOrigin();
+    const payload = toPayload(value);
+    const { limit, usages } = this.#work.backlogOf('effect', name);
+    const isFromTimer = typeof origin === 'object';
+    const usage = isFromTimer ? usages.ofTimers : usages.ofCalls;
+    const isFull = hasReached(usage, origin === 'follow-up' ? sumOf(limit, headroom) : limit);
+    if (isFull && origin !== 'migration') this.#refuse(name);
+    const dueAtMs = this.#timeMs;
+    this.#add({ kind: 'effect', name, payload, dueAtMs, isRelative: false, isFromTimer });
+  }
+
+  #schedule(name: string, args: unknown, ms: number, isRelative: boolean): number {
+    const origin = this.#checkedOrigin();
+    const payload = toPayload(args);
+    const parent = typeof origin === 'object' ? origin.timer : undefined;
+    // A timer that kept scheduling itself for a past time would otherwise starve all later ones.
+    const earliestMs = parent === undefined ? -Infinity : this.#timeMs;
+    // Adding 0 turns -0 into 0, as a record would.
+    const dueAtMs = Math.max(earliestMs, Math.ceil(isRelative ? this.#timeMs + ms : ms)) + 0;
+    const isSuccessor =
+      parent !== undefined &&
+      !this.#hasSuccessor &&
+      payload.length <= Math.max(parent.payload.length, successorBytes);
+    const isFromTimer = isSuccessor ? parent.isFromTimer : parent !== undefined;
+    if (isSuccessor) this.#hasSuccessor = true;
+    else if (origin !== 'migration' && !this.#hasRoomForTimer(isFromTimer)) this.#refuse(null);
+    const item = this.#add({ kind: 'timer', name, payload, dueAtMs, isRelative, isFromTimer });
+    this.#usages.add(item);
+    return item.id;
+  }
+
+  #hasRoomForTimer(isFromTimer: boolean): boolean {
+    const { ofCalls, ofTimers } = this.#work.timerUsages;
+    return isFromTimer
+      ? !hasReached(sumOf(ofTimers, this.#usages.ofTimers), sumOf(ofCalls, headroom))
+      : !hasReached(sumOf(ofCalls, this.#usages.ofCalls), timersMax);
+  }
+
+  #cancel(id: unknown): boolean {
+    const origin = this.#checkedOrigin();
+    if (typeof id !== 'number' || this.#canceled.has(id)) return false;
+    const { items, nextId } = this.#work;
+    const item = id < nextId ? items.get(id) : this.#added[id - nextId];
+    if (item?.kind !== 'timer' || (typeof origin === 'object' && origin.timer.id === id))
+      return false;
+    this.#canceled.add(id);
+    return true;
+  }
+}
+
+interface WorkFunctions {
+  record(name: string, payload: unknown): void;
+  /** `ms` is a delay if `isRelative`, and otherwise a time. */
+  schedule(name: string, args: unknown, ms: number, isRelative: boolean): number;
+  cancel(id: unknown): boolean;
+}
+
+/** Returns the `effects` and `timers` of a context, which call `functions`. */
+export function createServices(
+  { effects = {}, timers = {} }: AnyDefinition,
+  { cancel, record, schedule }: WorkFunctions,
+): ContextServices {
+  const timerNames = Object.keys(timers);
+  const schedulersOf = (option: string, ms: unknown, isRelative: boolean) => {
+    if (typeof ms !== 'number' || !(Math.abs(ms) <= timeMsMax)) {
+      const actual = typeof ms === 'number' ? ms : typeof ms;
+      throw new InvalidOptionError(option, `expected a number of milliseconds, got ${actual}`);
+    }
+    return Object.fromEntries(
+      timerNames.map((name) => [name, (args: unknown) => schedule(name, args, ms, isRelative)]),
+    );
+  };
+  const recorders = Object.keys(effects).map(
+    (name) => [name, (payload: unknown) => record(name, payload)] as const,
+  );
+  return {
+    effects: Object.freeze(Object.fromEntries(recorders)),
+    timers: Object.freeze({
+      after: (delayMs: number) => schedulersOf('timers.after', delayMs, true),
+      at: (time: Date | number) =>
+        schedulersOf('timers.at', types.isDate(time) ? time.getTime() : time, false),
+      cancel,
+    }),
+  };
+}

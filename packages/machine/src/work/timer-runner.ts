@@ -1,0 +1,81 @@
+/**
+ * Runs the transactions that have no caller to fail: due timers, and `sessionEnded`. One that
+ * throws is set aside.
+ */
+import { type Batch, RslError, type SessionId, type SlotContext } from '@rsl/core';
+import { messageOf } from '@rsl/core/protocol';
+import { errorCodeOf, isStoreFault } from '../command-errors.ts';
+import { mixPrimitive } from '../state/checksum.ts';
+import type { TransactionRunner } from '../transaction-runner.ts';
+import type { PendingWork } from './pending-work.ts';
+import { payloadOf, type WorkFields, type WorkItem } from './work-item.ts';
+
+export interface TimerHandlers {
+  /** Returns the function that runs a command. Throws if this replica's code must not go on. */
+  commandOf(name: string, batch: Batch): (state: object, args: unknown) => void;
+  sessionEnded(state: object, session: SessionId, slot: SlotContext): void;
+}
+
+export class TimerRunner {
+  readonly #work: PendingWork;
+  readonly #transactions: TransactionRunner;
+  readonly #handlers: TimerHandlers;
+
+  constructor(work: PendingWork, transactions: TransactionRunner, handlers: TimerHandlers) {
+    this.#work = work;
+    this.#transactions = transactions;
+    this.#handlers = handlers;
+  }
+
+  runDue(batch: Batch): void {
+    if ((this.#work.nextTimer()?.dueAtMs ?? Infinity) > batch.timeMs) return;
+    batch.reportProgress?.();
+    for (const timer of this.#work.dueTimers(batch.timeMs)) this.#run(timer, batch);
+  }
+
+  #run(timer: WorkItem, batch: Batch): void {
+    const transactions = this.#transactions;
+    const command = timer.kind === 'timer' && this.#handlers.commandOf(timer.name, batch);
+    transactions.addToChecksum(mixPrimitive(0, timer.id));
+    try {
+      transactions.run({ timer }, batch, (state) => {
+        if (command) command(state, payloadOf(timer));
+        else this.#handlers.sessionEnded(state, payloadOf(timer) as SessionId, batch);
+      });
+      this.#work.remove(timer.id);
+    } catch (exception) {
+      if (isStoreFault(exception)) throw exception;
+      const waitsFor = transactions.staged.fullBacklog;
+      if (typeof waitsFor === 'string') this.#work.change(timer, { waitsFor });
+      else this.#onFailed(timer, exception, batch);
+    }
+  }
+
+  endSession(session: SessionId, slot: SlotContext): void {
+    const run = (state: object): void => this.#handlers.sessionEnded(state, session, slot);
+    try {
+      this.#transactions.run('follow-up', slot, run);
+    } catch (exception) {
+      if (isStoreFault(exception)) throw exception;
+      this.#onFailed(this.#work.createSessionItem(session, slot.timeMs), exception, slot);
+    }
+  }
+
+  #onFailed(item: WorkFields, exception: unknown, slot: SlotContext): void {
+    this.#transactions.addToChecksum(mixPrimitive(0, errorCodeOf(exception)));
+    this.#setAside(item, exception, slot);
+  }
+
+  #setAside(item: WorkFields, exception: unknown, { live }: SlotContext): void {
+    const failed = this.#work.setAside(item, errorCodeOf(exception), messageOf(exception));
+    if (live) this.#work.listener?.onFailed(failed, exception);
+  }
+
+  /** Sets aside what a slot would have run: these sessions' hooks, and perhaps due timers. */
+  skip(sessions: readonly SessionId[], hasTimers: boolean, slot: SlotContext): void {
+    const error = new RslError('RSL_SLOT_SKIPPED', `an operator has skipped slot ${slot.slot}`);
+    const setAside = (item: WorkFields): void => this.#setAside(item, error, slot);
+    if (hasTimers) this.#work.skipDueTimers(slot.timeMs, setAside);
+    for (const session of sessions) setAside(this.#work.createSessionItem(session, slot.timeMs));
+  }
+}

@@ -1,0 +1,71 @@
+/** Derives a machine's alarms from its pending work. */
+import type { Alarm } from '@rsl/core';
+import { hasReached, headroom, sumOf, timersMax } from './limits.ts';
+import { dueSinceOf, type PendingWork } from './pending-work.ts';
+
+const lateMs = 10_000;
+
+const messages = {
+  'work-set-aside': (names: string) =>
+    `work that failed is set aside (${names}); see why with node.setAside.list(), and then retry ` +
+    'or drop it',
+  'backlog-full': (names: string) =>
+    `a backlog is full (${names}), so calls that add to it are refused, and timers that do wait ` +
+    "or fail; look in the leader's log for why the work fails or is slow",
+  'timers-behind': (names: string) =>
+    `timers are over ${lateMs / 1_000} s late (${names}); they catch up in order, as fast as ` +
+    'their commands and effects run',
+};
+
+type Kind = keyof typeof messages;
+
+export class WorkAlarms {
+  readonly #work: PendingWork;
+  /** What has raised each alarm, such as `timer release`. */
+  #causes = new Map<Kind, string[]>();
+  /** Replaced only when it changes. */
+  list: readonly Alarm[] = [];
+
+  constructor(work: PendingWork) {
+    this.#work = work;
+  }
+
+  /** Without the replicated time, no timer counts as late. */
+  update(timeMs = -Infinity): void {
+    if (this.#work.items.size === 0 && this.list.length === 0) return;
+    this.#causes = this.#findCauses(timeMs);
+    const list = Array.from(this.#causes, ([kind, causes]) => ({
+      kind,
+      message: messages[kind](causes.sort().join(', ')),
+    }));
+    const isSame = ({ message }: Alarm, i: number): boolean => message === this.list[i]?.message;
+    if (list.length !== this.list.length || !list.every(isSame)) this.list = list;
+  }
+
+  #findCauses(timeMs: number): Map<Kind, string[]> {
+    const causes = new Map<Kind, string[]>();
+    // An alarm ends only at half of its threshold, because a full backlog has room now and then.
+    const check = (kind: Kind, cause: string, isAt: (share: number) => boolean): void => {
+      if (isAt(this.#causes.get(kind)?.includes(cause) === true ? 0.5 : 1))
+        causes.set(kind, [...(causes.get(kind) ?? []), cause]);
+    };
+    const { effects, timers, timerUsages } = this.#work;
+    for (const backlog of timers.values()) {
+      const lateByMs = timeMs - (dueSinceOf(backlog) ?? Infinity);
+      check('work-set-aside', backlog.name, () => backlog.setAside > 0);
+      check('timers-behind', backlog.name, (share) => lateByMs > share * lateMs);
+    }
+    for (const { limit, name, setAside, usages } of effects.values()) {
+      const isFull = (share: number): boolean =>
+        hasReached(usages.ofCalls, limit, share) || hasReached(usages.ofTimers, limit, share);
+      check('work-set-aside', `effect ${name}`, () => setAside > 0);
+      check('backlog-full', `effect ${name}`, isFull);
+    }
+    const { ofCalls, ofTimers } = timerUsages;
+    const hasTooManyTimers = (share: number): boolean =>
+      hasReached(ofCalls, timersMax, share) ||
+      hasReached(ofTimers, sumOf(ofCalls, headroom), share);
+    check('backlog-full', 'timers', hasTooManyTimers);
+    return causes;
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * An item of pending work, and its *record* in a snapshot or a `WorkStore`. A record is a
+ * MessagePack array: either the item's fields and any status, or only the next free ID.
+ */
+import { createHash } from 'node:crypto';
+import { packTokens, unpackTokens } from '../values/tokens.ts';
+import { readValue, writeValue } from '../values/value-codec.ts';
+import type { Positioned } from './priority-queue.ts';
+
+/** A `session` is a call of the `sessionEnded` hook that has failed. It is retried as a timer. */
+const kinds = ['timer', 'session', 'effect'] as const;
+export type WorkKind = (typeof kinds)[number];
+
+/** What has happened to an item since it was added. */
+export interface WorkStatus {
+  /** The latest attempt at an effect that the log knows to have started, and to have ended. */
+  readonly started: number;
+  readonly ended: number;
+  /** How many of the attempts after `ended` ran while no other effect did. */
+  readonly soloAttempts: number;
+  /** The effect whose full backlog has undone this timer, or null. */
+  readonly waitsFor: string | null;
+  /** The code or the name of the error for which the item is set aside, or null if it is not. */
+  readonly error: string | null;
+  /** The error's message on one leader. Each replica's own may differ, as runtimes do. */
+  readonly message: string | null;
+}
+
+export const initialStatus: WorkStatus = {
+  started: 0,
+  ended: 0,
+  soloAttempts: 0,
+  waitsFor: null,
+  error: null,
+  message: null,
+};
+
+/** A change replaces the item, so that a save in progress still has the item as it was. */
+export interface WorkFields {
+  /** Counts from 1 within the group. */
+  readonly id: number;
+  readonly kind: WorkKind;
+  /** The name of the command, hook or effect. */
+  readonly name: string;
+  /** The packed argument, one byte per character. A small string needs less heap than an array. */
+  readonly payload: string;
+  /** The replicated times at which the item was added, and from which it may run. */
+  readonly timeMs: number;
+  readonly dueAtMs: number;
+  /** True if a timer was scheduled by its delay. */
+  readonly isRelative: boolean;
+  /** True if the item counts against the limits on work from timers, instead of from calls. */
+  readonly isFromTimer: boolean;
+  readonly status: WorkStatus;
+}
+
+export type WorkItem = WorkFields & Positioned;
+
+/** Gives all items one shape, whatever the order of `fields`. */
+export function createItem(fields: WorkFields): WorkItem {
+  const { dueAtMs, id, isFromTimer, isRelative, kind, name, payload, status, timeMs } = fields;
+  return { id, kind, name, payload, timeMs, dueAtMs, isRelative, isFromTimer, status, position: 0 };
+}
+
+export const isSetAside = ({ status }: WorkFields): boolean => status.error !== null;
+
+const toLatin1 = ({ buffer, byteOffset, length }: Uint8Array): string =>
+  Buffer.from(buffer, byteOffset, length).toString('latin1');
+
+/** Throws unless `value` is allowed as the argument of a command. */
+export const toPayload = (value: unknown): string =>
+  toLatin1(packTokens(writeValue([], value, 'args')));
+
+export const payloadOf = ({ payload }: WorkFields): unknown =>
+  readValue(unpackTokens(Buffer.from(payload, 'latin1'), 0, payload.length), /* position */ 0);
+
+export const textLengthMax = 256;
+
+/** Shortens the text of an error, and removes the characters that a record would not preserve. */
+export const toErrorText = (text: string): string =>
+  text.slice(0, textLengthMax).replace(/[\p{Surrogate}\ufeff]/gu, '?');
+
+/** An item, or the next free ID. */
+export type WorkRecord = WorkItem | number;
+
+export function encodeRecord(record: WorkRecord): Uint8Array {
+  if (typeof record === 'number') return packTokens([record]);
+  const { dueAtMs, id, isFromTimer, isRelative, kind, name, status, timeMs } = record;
+  const payload = Buffer.from(record.payload, 'latin1');
+  const tokens = [id, kinds.indexOf(kind), name, payload, timeMs, dueAtMs, isRelative, isFromTimer];
+  if (status === initialStatus) return packTokens(tokens);
+  const { ended, error, message, soloAttempts, started, waitsFor } = status;
+  return packTokens([...tokens, started, ended, soloAttempts, waitsFor, error, message]);
+}
+
+/** The types of a record's tokens. `object` stands for bytes or for null. */
+const recordTypes = new RegExp(
+  '^number( number string object number number boolean boolean' +
+    '(( number){3}( string| object){3})?)?$',
+);
+
+/** Throws if `bytes` is not a record. */
+export function decodeRecord(bytes: Uint8Array): WorkRecord {
+  const tokens = unpackTokens(bytes, 0, bytes.length);
+  const [id, kindIndex, name, payload, timeMs, dueAtMs, isRelative, isFromTimer, ...rest] = tokens;
+  const kind = kinds[kindIndex as number];
+  const isItem = kind !== undefined && payload instanceof Uint8Array;
+  if (!recordTypes.test(tokens.map((t) => typeof t).join(' ')) || isItem !== tokens.length > 1)
+    throw new Error('a stored timer or effect is malformed');
+  if (!isItem) return id as number;
+  const [started, ended, soloAttempts, waitsFor, error, message] = rest;
+  const status =
+    rest.length === 0 ? initialStatus : { started, ended, soloAttempts, waitsFor, error, message };
+  const fields = { id, kind, name, timeMs, dueAtMs, isRelative, isFromTimer, status };
+  return createItem({ ...fields, payload: toLatin1(payload) } as WorkFields);
+}
+
+/**
+ * Returns a function that gives each effect of `group` its public ID. The time tells apart groups
+ * of one name. The group's own ID would not do, because it changes with a restore from a backup.
+ */
+export function effectIdsOf(group: string): (effect: WorkFields) => string {
+  const prefix = createHash('sha256').update(group).digest('hex').slice(0, 16);
+  return ({ id, timeMs }) => `${prefix}-${Math.floor(timeMs).toString(36)}-${id}`;
+}
