@@ -67,6 +67,7 @@ const retryableCodes: ReadonlySet<string> = new Set([
   'RSL_ABORTED',
   'RSL_CLOSED',
   'RSL_STORAGE_FULL',
+  'RSL_RELEASE_MISSING',
 ]);
 
 export class RequestDispatcher<C, R> {

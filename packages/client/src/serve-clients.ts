@@ -170,7 +170,7 @@ class Gateway<C, R> implements ClientServer {
     replica.ended.addEventListener('abort', onEnded);
     const stopTicks = clock.everyMs(gatewayTickMs, () => {
       for (const connection of this.#connections) connection.onTick();
-      this.#dropClientsIfNotAdmitted();
+      this.#dropClientsIfUnableToServe();
     });
     this.#unsubscribe = () => {
       stopTicks();
@@ -227,11 +227,13 @@ class Gateway<C, R> implements ClientServer {
   }
 
   /**
-   * Disconnects clients if the group does not accept this replica as a member, so that they try
-   * another replica instead of timing out.
+   * Disconnects clients if the group does not accept this replica as a member, or runs a release
+   * that it lacks, so that they try another replica instead of timing out.
    */
-  #dropClientsIfNotAdmitted(): void {
-    if (this.#connections.size === 0 || !isNotAdmitted(this.#replica.status())) return;
+  #dropClientsIfUnableToServe(): void {
+    if (this.#connections.size === 0) return;
+    const status = this.#replica.status();
+    if (!isNotAdmitted(status) && status.release?.missing === undefined) return;
     for (const connection of this.#connections) connection.end();
   }
 }
@@ -243,6 +245,7 @@ const isNotAdmitted = ({ alarms }: ReplicaStatus): boolean =>
 function conditionOf(status: ReplicaStatus): string {
   const { leader, members, self } = status;
   if (isNotAdmitted(status)) return 'is not a member, and is refused by the group';
+  if (status.release?.missing !== undefined) return `lacks release ${status.release.missing}`;
   if (members.length === 0) return 'is not bootstrapped and has not joined a group';
   if (leader === undefined) return noLeaderCondition;
   return leader === self ? 'is the leader' : `follows replica ${leader}`;

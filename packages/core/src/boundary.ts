@@ -26,8 +26,6 @@ import type { PeerAddress } from './ports/transport.ts';
 /** The progress of the state machine, as last reported to the engine. */
 export interface ExecutionProgress {
   readonly executedThrough: Slot;
-  /** The last audited slot that has executed since the replay; see `Release.startAudits`. */
-  readonly auditedThrough: Slot;
   /** Replicated time: the highest timestamp that a leader put on any executed batch. */
   readonly timeMs: number;
   /** The highest ballot of any executed batch. Each batch records the ballot it was created in. */
@@ -95,14 +93,10 @@ export interface Application {
   readonly hasOutcomes: boolean;
   /** Returns the records of the slots executed since the last call. */
   takeOutcomes(): readonly OutcomesRecord[];
-  /** Called when a member that may run other code than before has connected. */
-  onMemberRestarted(): void;
-  /** Ends the audits of the slots up to `through`, whose results may now be delivered. */
-  onConfirmed(through: Slot): void;
-  /** See `Release.describeSlotsAfter`. Absent if the engine has a thread of its own. */
+  /** See `Releases.describeSlotsAfter`. Absent if the engine has a thread of its own. */
   describeSlotsAfter?(slot: Slot): string | undefined;
-  /** See `Release.onBlockedFeatures`. */
-  onBlockedFeatures(reasons: ReadonlyMap<string, string>): void;
+  /** Fails all calls while this replica lacks release `id`. Pass undefined to accept them again. */
+  onReleaseMissing(id: string | undefined): void;
   /** Passes a request from a layer's part in the engine to its part in the application. */
   handleLayerRequest(channel: number, request: LayerRequest): void;
   /** Called when a snapshot of `slot` has been installed. Execution continues at the next slot. */

@@ -1,9 +1,9 @@
 /**
  * Checks that a membership change would not make a running replica stop because it is incompatible
  * with the group. Compares the replicas' extensions (layers), `membersMax` limits, supported
- * versions and features (such as commands).
+ * versions and releases.
  */
-import type { GroupSettings, Membership } from '@rsl/core';
+import type { GroupSettings, Member, Membership } from '@rsl/core';
 import type { Capabilities, LayerContext } from '@rsl/core/protocol';
 import { changeLayerName } from '../messages.ts';
 import type { Refusal } from './change-rules.ts';
@@ -27,26 +27,22 @@ export function checkCompatibility(
     const capabilities = capabilitiesOf(id);
     if (capabilities === undefined) continue;
     const isNew = !current.members.some((member) => member.id === id);
-    const isPromoted = isVoter(target, id) && !isVoter(current, id);
     const problem =
       layerProblemOf(capabilities, [changeLayerName, ...sharedLayers]) ??
       sizeProblemOf(capabilities, target) ??
-      (isNew ? versionProblemOf(capabilities.supported, groupSettings()) : undefined) ??
-      (isNew || isPromoted ? featureProblemOf(capabilities, groupSettings()) : undefined);
+      (isNew ? versionProblemOf(capabilities.supported, groupSettings()) : undefined);
     if (problem !== undefined)
       return { rule: 'members-compatible', reason: `replica ${id} ${problem}` };
   }
-  return undefined;
-}
-
-const isVoter = ({ members }: Membership, id: number): boolean =>
-  members.some((member) => member.id === id && member.role === 'voter');
-
-function featureProblemOf({ manifest }: Capabilities, group: GroupSettings): string | undefined {
-  if (manifest === undefined) return undefined;
-  const defined = new Set(manifest.features);
-  const missing = group.manifest?.features.find((feature) => !defined.has(feature));
-  return missing && `lacks the ${missing}, which the group has; start it with the group's release`;
+  const release = groupSettings().release?.id;
+  const mayHaveRelease = (id: number): boolean =>
+    current.members.some((member) => member.id === id)
+      ? capabilitiesOf(id)?.missingRelease === undefined
+      : (capabilitiesOf(id)?.release ?? release) === release;
+  const mayLead = ({ id, role }: Member): boolean => role === 'voter' && mayHaveRelease(id);
+  if (release === undefined || target.members.some(mayLead)) return undefined;
+  const reason = `no voter would have the group's release ${release}; finish the deploy first`;
+  return { rule: 'members-compatible', reason };
 }
 
 function layerProblemOf({ layers }: Capabilities, required: readonly string[]): string | undefined {
@@ -66,7 +62,7 @@ function versionProblemOf(supported: GroupSettings, group: GroupSettings): strin
   if (supported.protocolVersion < group.protocolVersion) {
     return describe('protocol', supported.protocolVersion, group.protocolVersion);
   }
-  if (supported.applicationVersion >= group.applicationVersion) return undefined;
+  if (supported.applicationVersion >= group.applicationVersion || group.release) return undefined;
   const problem = describe('application', supported.applicationVersion, group.applicationVersion);
   return `${problem}, or raise its groupVersionMax`;
 }

@@ -23,6 +23,8 @@ export interface Alarm {
    * - `heap-full`: `member` is running out of heap, so commands fail with RSL_HEAP_FULL.
    * - `snapshot-large`: this replica's newest snapshot exceeds `alarmBytes`.
    * - `snapshot-space`: the snapshot store has no room for `alarmHeadroomSnapshots` more snapshots.
+   * - `release-failed`: a switch to a release has failed and was undone, as when a migration threw.
+   * - `release-missing`: this replica lacks the group's release, so it neither leads nor serves.
    * - `timer-stuck`: the machine's `wakeAtMs` stays in the past, and slots report no progress.
    * - `work-set-aside`: timers, side effects or `sessionEnded` calls have failed, and wait for an
    *   operator to retry or drop them.
@@ -44,6 +46,8 @@ export interface Alarm {
     | 'heap-full'
     | 'snapshot-large'
     | 'snapshot-space'
+    | 'release-failed'
+    | 'release-missing'
     | 'timer-stuck'
     | 'work-set-aside'
     | 'backlog-full'

@@ -185,6 +185,8 @@ export interface MemberStatus extends PeerStatus {
   readonly role: 'voter' | 'observer';
   /** The highest version that the member allows (`groupVersionMax`). Undefined until it replies. */
   readonly applicationVersion: number | undefined;
+  /** The release that the member was last started with, if its machine has releases. */
+  readonly release: string | undefined;
   /** The member's election settings, up to 500 ms old. Undefined until it replies. */
   readonly election: ElectionStatus | undefined;
   /** Present only in the status of the leader. */
@@ -229,6 +231,21 @@ export interface PeerReport {
   readonly metadata: string | undefined;
 }
 
+/** The releases of the state machine's code that matter to a replica, by their hashes. */
+export interface ReleaseStatus {
+  /** The one that this replica was started with. */
+  readonly own: string;
+  /** The one that executes the slots. Undefined until the group's first slot. */
+  readonly active: string | undefined;
+  /** The one whose switch was undone, and is not tried again; see the alarm `release-failed`. */
+  readonly failed: string | undefined;
+  /** The one that this replica needs, and has no copy of; see the alarm `release-missing`. */
+  readonly missing: string | undefined;
+  /** The one that is being deployed, and the voters that have yet to start with it. */
+  readonly next: string | undefined;
+  readonly waitsFor: readonly ReplicaId[];
+}
+
 /** The status of a replica at one instant, as a JSON-serializable object. */
 export interface ReplicaStatus {
   readonly group: string;
@@ -257,6 +274,8 @@ export interface ReplicaStatus {
   readonly timeouts: TimeoutStatus;
   /** The group's protocol version, application version and payload limit at `executedThrough`. */
   readonly settings: GroupSettings;
+  /** Undefined unless the machine has releases, as one from `defineMachine` does. */
+  readonly release: ReleaseStatus | undefined;
   /** Whether heartbeats are suspended because the group is idle; see `quiesceAfterMs`. */
   readonly isQuiescent: boolean;
   readonly leader: ReplicaId | undefined;

@@ -6,12 +6,11 @@
  *    4  u32  CRC-32 of the header
  *    8  header:
  *         layout              u8 (1)
- *         settings            u16 protocol version, u16 application version, u32 payload limit
+ *         settings            see codec/group-settings.ts
  *         slot                u64
  *         timeMs              u64
  *         highestBatchBallot  u32 configuration, u32 round, u16 proposer
  *         checksums           u8 `hasChecksums`, u32 `values`, u32 `outcomes`
- *         manifest            see codec/manifest.ts
  *         sessions            the rest of the header
  *    …  body: the bytes saved by the state machine
  */
@@ -26,7 +25,6 @@ import {
   versionProblemOf,
   writeGroupSettings,
 } from '../codec/group-settings.ts';
-import { readManifest, writeManifest } from '../codec/manifest.ts';
 import { frameError, RslError } from '../errors/errors.ts';
 import { newerFormatError } from '../errors/newer-format.ts';
 import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
@@ -69,7 +67,6 @@ export function encodeImageHeader(image: ImageHeader): Uint8Array {
   out.u8(checksums === undefined ? 0 : 1);
   out.u32(checksums?.values ?? 0);
   out.u32(checksums?.outcomes ?? 0);
-  writeManifest(settings.manifest, out);
   writeSessions(sessions, out);
   const header = out.peek().subarray(prefixBytes);
   out.overwriteU32(0, header.length);
@@ -104,18 +101,16 @@ export class ImageReader {
     const layout = fields.u8();
     if (layout > imageLayout) throw newerFormatError('the snapshot', 'layout', layout, imageLayout);
     if (layout === 0) throw frameError('the image has the invalid layout 0');
-    const versions = readGroupSettings(fields);
+    const settings = readGroupSettings(fields);
     // Check the protocol version now: a later version may lay out the other fields differently. The
     // application version does not affect the header, so accept any.
-    const problem = versionProblemOf(versions, applicationVersionMax);
+    const problem = versionProblemOf(settings, applicationVersionMax);
     if (problem !== undefined) throw new RslError('RSL_INCOMPATIBLE', problem);
     const slot = fields.slot();
     const timeMs = fields.u64();
     const highestBatchBallot = fields.ballot();
     const hasChecksums = fields.u8() === 1;
     const storedChecksums = { values: fields.u32(), outcomes: fields.u32() };
-    const manifest = readManifest(fields);
-    const settings = manifest === undefined ? versions : { ...versions, manifest };
     const sessions = decodeSessions(fields.raw(fields.remaining));
     const checksums = hasChecksums ? storedChecksums : undefined;
     return { slot, timeMs, highestBatchBallot, sessions, settings, checksums };
@@ -151,18 +146,18 @@ export class ImageReader {
   }
 }
 
-/** Returns an image with an empty body, no sessions, and the given version and manifest. */
+/** Returns an image with an empty body, no sessions, and the given application version. */
 export const createEmptyImage = (
   slot: Slot,
   timeMs: number,
-  release: Pick<GroupSettings, 'applicationVersion' | 'manifest'>,
+  applicationVersion: number,
 ): Uint8Array =>
   encodeImageHeader({
     slot,
     timeMs,
     highestBatchBallot: zeroBallot,
     sessions: new SessionTable(),
-    settings: { ...initialGroupSettings, ...release },
+    settings: { ...initialGroupSettings, applicationVersion },
     checksums: { values: 0, outcomes: 0 },
   });
 
@@ -173,19 +168,17 @@ export interface ImageChanges {
   readonly body?:
     | ((chunks: AsyncIterable<Uint8Array>, settings: GroupSettings) => AsyncIterable<Uint8Array>)
     | undefined;
-  /** Pass false if the manifest may not describe the new body. Defaults to true. */
-  readonly keepsManifest?: boolean | undefined;
 }
 
 /**
  * Converts a snapshot image so that a new group can be bootstrapped from it. The header's
- * `highestBatchBallot` is reset, because a new group's ballots start from zero. The
- * same input always gives the same output. Throws RSL_FRAME_INVALID if the input is not a valid
- * image.
+ * `highestBatchBallot` is reset, because a new group's ballots start from zero. So is the release,
+ * so that the new group's first slot switches to whichever code it has. The same input always gives
+ * the same output. Throws RSL_FRAME_INVALID if the input is not a valid image.
  */
 export async function* toInitialStateImage(
   chunks: AsyncIterable<Uint8Array>,
-  { body, keepsManifest = true, slot }: ImageChanges = {},
+  { body, slot }: ImageChanges = {},
 ): AsyncGenerator<Uint8Array, undefined, undefined> {
   const image = new ImageReader(chunks);
   try {
@@ -193,7 +186,7 @@ export async function* toInitialStateImage(
     const { settings } = header;
     yield encodeImageHeader({
       ...header,
-      settings: keepsManifest ? settings : { ...settings, manifest: undefined },
+      settings: { ...settings, release: undefined },
       slot: slot ?? header.slot,
       highestBatchBallot: zeroBallot,
     });

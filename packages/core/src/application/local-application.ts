@@ -8,7 +8,7 @@ import { isNativeError } from 'node:util/types';
 import { requires } from '@rsl/contracts';
 import type { Alarm } from '../api/alarm.ts';
 import type { CallOptions, CommandList, ResultListener } from '../api/api.ts';
-import { applicationVersionMax } from '../codec/group-settings.ts';
+import { applicationVersionMax, type GroupRelease, releaseStampOf } from '../codec/group-settings.ts';
 import type { RecordedOutcomes } from '../codec/recorded-outcomes.ts';
 import { slotDiagnostics, type SlotMessage } from '../api/diagnostics.ts';
 import {
@@ -20,6 +20,7 @@ import {
 } from '../errors/errors.ts';
 import { ExceptionLogLimit } from '../errors/exception-log-limit.ts';
 import { logFullError } from '../errors/log-full.ts';
+import { missingReleaseError } from '../errors/missing-release.ts';
 import type { EmitEvent } from '../api/events.ts';
 import type { Limits } from '../limits.ts';
 import type { ReadId } from '../paxos/input.ts';
@@ -40,7 +41,6 @@ import { StateMachineRunner } from './state-machine-runner.ts';
 import type { Application, Engine, HeapNews } from '../boundary.ts';
 import { HeapGuard } from './heap/heap-guard.ts';
 import { commandAt, commandCountOf } from '../proposals/command-list.ts';
-import { encodeControl } from '../sessions/control.ts';
 import { sessionIdOf, type SessionKey } from '../sessions/session-key.ts';
 import { LeadershipTracker } from './leadership-tracker.ts';
 import { InstrumentedStateMachine, type Metrics } from '../metrics/metrics.ts';
@@ -84,8 +84,6 @@ type ApplicationEngine = Pick<
 
 const overloadLogIntervalMs = 10_000;
 const engineChannel = 0;
-const auditTimeoutMs = 5_000;
-const ignoredResults: ResultListener = { result() {}, error() {} };
 
 export class LocalApplication implements Application, ProposalSink {
   readonly emit: EmitEvent;
@@ -113,6 +111,10 @@ export class LocalApplication implements Application, ProposalSink {
   #machineAlarms: readonly Alarm[] = [];
   #alarmsLastRead: StateMachine['alarms'];
   #wasTimerStuck = false;
+  #releaseLastRead: GroupRelease | undefined;
+  /** Set while this replica lacks the group's release, or the group's first release has failed. */
+  #releaseError: RslError | undefined;
+  #isReleaseMissing = false;
   #overloadLoggedAtMs = -Infinity;
   #isClosing = false;
   /** Set once the replica has stopped. `failure` is undefined after a normal close. */
@@ -128,7 +130,9 @@ export class LocalApplication implements Application, ProposalSink {
       self,
       runId,
       limits,
-      versionOf: createVersionReader(stateMachine),
+      versionOf: stateMachine.releases
+        ? () => releaseStampOf(this.#runner.settings)
+        : createVersionReader(stateMachine),
       onSize: (bytes, bytesMax) => metrics.checkCommandSize(bytes, bytesMax),
     });
     this.#barriers = new ReadBarriers(limits, (error) => this.#logOverload(error));
@@ -166,7 +170,11 @@ export class LocalApplication implements Application, ProposalSink {
 
   /** False while the state machine's state is incomplete, or may come from another log. */
   get isReadable(): boolean {
-    return !this.isLoading && this.#runner.stored.status !== 'provisional';
+    const { executedThrough, settings, stored } = this.#runner;
+    // A restored backup may have yet to be migrated.
+    const awaitsRelease = executedThrough > 0 && settings.release?.id === undefined;
+    if (awaitsRelease && this.#options.stateMachine.releases !== undefined) return false;
+    return !this.isLoading && stored.status !== 'provisional';
   }
 
   /** The error that stopped the replica, if any. */
@@ -193,14 +201,13 @@ export class LocalApplication implements Application, ProposalSink {
     this.throwIfClosed();
     // The library's own control commands are allowed even after a divergence.
     if (tag?.session !== controlMarker) this.throwIfDiverged();
+    if (this.#releaseError !== undefined) throw this.#releaseError;
     const refusal = this.#heapGuard?.refusal;
     if (refusal !== undefined && !this.#areAllAllowedWhileFull(commands, tag)) throw refusal;
     if (this.engine?.isBlockedByFullLog === true)
       throw logFullError(this.#options.truncatesLog === true);
     try {
-      const isAudited = this.#options.stateMachine.release?.takeAuditRequest() === true;
-      const fullTag = isAudited ? { ...tag, isAudited } : tag;
-      const first = this.#proposals.add(commands, listener, deadlineMs, fullTag);
+      const first = this.#proposals.add(commands, listener, deadlineMs, tag);
       this.engine?.wake();
       return first;
     } catch (error) {
@@ -327,11 +334,12 @@ export class LocalApplication implements Application, ProposalSink {
   }
 
   /**
-   * Throws if this replica's state may have diverged. Commands are rejected as well as reads,
-   * because their results also expose the state.
+   * Throws if this replica's state may have diverged, or no release can run on it. Commands are
+   * rejected as well as reads, because their results also expose the state.
    */
   throwIfDiverged(): void {
     if (this.#divergences.size > 0) throw this.#divergences.values().next().value;
+    if (this.#releaseError !== undefined) throw this.#releaseError;
   }
 
   setDivergence(error: RslError | undefined, channel = engineChannel): void {
@@ -423,18 +431,25 @@ export class LocalApplication implements Application, ProposalSink {
   }
 
   #updateMachineAlarms(): void {
-    const { isReplaying, timers } = this.#runner;
+    const { isReplaying, settings, switchFailure, timers } = this.#runner;
     // A replay passes through old states, whose alarms may have ended long ago.
     if (isReplaying || this.isLoading) return;
     const { logger, self: member, stateMachine } = this.#options;
     const own = stateMachine.alarms;
-    if (own === this.#alarmsLastRead && timers.isStuck === this.#wasTimerStuck) return;
+    const isSame = own === this.#alarmsLastRead && timers.isStuck === this.#wasTimerStuck;
+    if (isSame && settings.release === this.#releaseLastRead) return;
+    this.#releaseLastRead = settings.release;
     this.#alarmsLastRead = own;
     this.#wasTimerStuck = timers.isStuck;
     const previous = this.#machineAlarms;
     const alarms = (own ?? []).map((alarm): Alarm => ({ ...alarm, member }));
     if (timers.isStuck)
       alarms.push({ kind: 'timer-stuck', member, message: timers.describeProblem() });
+    const failure = settings.release?.failedId && describeFailure(settings.release, switchFailure);
+    if (failure) alarms.push({ kind: 'release-failed', message: failure });
+    const isStopped = failure && settings.release?.id === undefined;
+    if (!this.#isReleaseMissing)
+      this.#setReleaseError(isStopped ? new RslError('RSL_UPGRADE_FAILED', failure) : undefined);
     this.#machineAlarms = alarms;
     for (const { kind, message } of withoutKindsOf(alarms, previous))
       logger.warn({ alarm: kind, member }, message);
@@ -453,37 +468,28 @@ export class LocalApplication implements Application, ProposalSink {
     slotDiagnostics.publish({ group, replica, slot, commands, durationMs } satisfies SlotMessage);
   }
 
-  /** Call before the replica joins its group. Rejects if the code would fail after an upgrade. */
-  async onReplayEnded(heap: Heap | undefined): Promise<void> {
-    const { logger, stateMachine } = this.#options;
-    const { stateThrough: slot, timeMs } = this.#runner;
-    if (!this.isLoading)
-      await stateMachine.release?.rehearseUpgrade({ slot, timeMs, heap, logger });
+  /** Call before the replica joins its group. */
+  async onReplayEnded(): Promise<void> {
+    await this.#options.stateMachine.releases?.store();
     this.#runner.isVerifyingReplay = false;
     this.#updateMachineAlarms();
-    if (slot > 0 || this.isLoading) this.onMemberRestarted();
   }
 
-  onMemberRestarted(): void {
-    const { clock, stateMachine } = this.#options;
-    stateMachine.release?.startAudits();
-    // The slots that the member has missed were not audited. A later audit covers them too.
-    if (!this.leadership.isLeading || stateMachine.release?.takeAuditRequest() !== true) return;
-    const tag = { session: controlMarker, isAudited: true } as const;
-    try {
-      const deadlineMs = clock.nowMs() + auditTimeoutMs;
-      this.propose([encodeControl({ kind: 'no-op' })], ignoredResults, deadlineMs, tag);
-    } catch {
-      // The replica accepts no commands now. The next call of any command is audited anyway.
-    }
+  onReleaseMissing(id: string | undefined): void {
+    this.#isReleaseMissing = id !== undefined;
+    this.#setReleaseError(id === undefined ? undefined : missingReleaseError(id));
   }
 
-  onConfirmed(through: Slot): void {
-    this.#runner.onConfirmed(through);
+  #setReleaseError(error: RslError | undefined): void {
+    this.#releaseError = error;
+    if (error === undefined) return;
+    const unknown = new RslError('RSL_OUTCOME_UNKNOWN', error.message, { cause: error });
+    this.#proposals.pending.rejectEach((mayExecute) => (mayExecute ? unknown : error));
+    this.#barriers.rejectAll(error);
   }
 
   describeSlotsAfter(slot: Slot): string | undefined {
-    return this.#options.stateMachine.release?.describeSlotsAfter(slot);
+    return this.#options.stateMachine.releases?.describeSlotsAfter(slot);
   }
 
   get hasOutcomes(): boolean {
@@ -492,10 +498,6 @@ export class LocalApplication implements Application, ProposalSink {
 
   takeOutcomes(): readonly OutcomesRecord[] {
     return this.#runner.journal.take();
-  }
-
-  onBlockedFeatures(reasons: ReadonlyMap<string, string>): void {
-    this.#options.stateMachine.release?.onBlockedFeatures(reasons);
   }
 
   /** The layers are notified of every slot executed after this call. */
@@ -570,9 +572,13 @@ export class LocalApplication implements Application, ProposalSink {
 const withoutKindsOf = (alarms: readonly Alarm[], others: readonly Alarm[]): readonly Alarm[] =>
   alarms.filter(({ kind }) => !others.some((other) => other.kind === kind));
 
+const describeFailure = ({ failedId, id, slot }: GroupRelease, reason = "see the members' logs") =>
+  `the switch to release ${failedId} failed in slot ${slot}, and was undone: ${reason}. The group ` +
+  `${id === undefined ? 'cannot run' : `still runs release ${id}`}; deploy corrected code`;
+
 function createJournal(options: LocalApplicationOptions): OutcomeJournal {
   const { acceptMismatchAt, logger, outcomes, recordedDivergence, stateMachine } = options;
-  const journal = new OutcomeJournal(stateMachine.release, {
+  const journal = new OutcomeJournal(stateMachine.releases, {
     recorded: outcomes,
     acceptMismatchAt,
     onMismatchAccepted: ({ code, slot }) =>

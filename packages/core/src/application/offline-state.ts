@@ -63,7 +63,7 @@ export class OfflineState {
     const collector = new OutcomeCollector();
     for (const record of outcomes) collector.add(record);
     const recorded = collector.outcomes;
-    runner.journal = new OutcomeJournal(machine.release, { ...journalOptions, recorded });
+    runner.journal = new OutcomeJournal(machine.releases, { ...journalOptions, recorded });
     return new OfflineState(machine, runner);
   }
 

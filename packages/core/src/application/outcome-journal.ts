@@ -3,8 +3,8 @@
  * and records the slots that have no record yet. A slot's *outcomes* are its results and errors
  * and, for a machine from `defineMachine`, its effects and its writes to the state in memory.
  *
- * Without this check, a restart with an edited handler would silently rewrite history. Comparing
- * checksums with peers cannot find that, because all peers may have the same edit.
+ * Without this check, a restart with an upgraded package or runtime could silently rewrite history.
+ * Comparing checksums with peers cannot find that, because all peers may have the same upgrade.
  */
 import { mixHash } from '../codec/checksum-history.ts';
 import {
@@ -18,7 +18,7 @@ import {
 import { ReplayMismatchError } from '../errors/replay-mismatch.ts';
 import type { OutcomesRecord } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { Release } from '../ports/release.ts';
+import type { Releases } from '../ports/release.ts';
 import { jsRuntime } from '../system/js-runtime.ts';
 
 /** The outcomes hash of a slot that an operator chose to skip. Differs from a no-op's hash, 0. */
@@ -39,7 +39,7 @@ export interface JournalOptions {
 }
 
 export class OutcomeJournal {
-  readonly #release: Release | undefined;
+  readonly #releases: Releases | undefined;
   readonly #options: JournalOptions;
   readonly #jsRuntime = jsRuntime.describe();
   #recorded: RecordedOutcomes;
@@ -49,14 +49,9 @@ export class OutcomeJournal {
   #pending: OutcomeRun[] = [];
   /** The number of slots whose outcomes have matched their record. */
   verifiedSlots = 0;
-  /**
-   * The slots from this one on await confirmation by a quorum, and are not recorded meanwhile. If
-   * they are wrong, their records would make the replica refuse the correct code.
-   */
-  unconfirmedFrom: Slot = Infinity;
 
-  constructor(release: Release | undefined, options: JournalOptions = {}) {
-    this.#release = release;
+  constructor(releases: Releases | undefined, options: JournalOptions = {}) {
+    this.#releases = releases;
     this.#options = options;
     this.#recorded = options.recorded ?? noOutcomes;
     this.#generation = this.#recorded.generation;
@@ -68,7 +63,7 @@ export class OutcomeJournal {
   }
 
   get hasPending(): boolean {
-    return (this.#pending[0]?.last ?? Infinity) < this.unconfirmedFrom;
+    return this.#pending.length > 0;
   }
 
   /** Disregards all existing records, now and after a restart, because they may be wrong. */
@@ -113,7 +108,7 @@ export class OutcomeJournal {
 
   #record(slot: Slot, checksum: number, runtime: string): void {
     let run = this.#pending.at(-1);
-    const isOpen = run?.last === slot - 1 && slot !== this.unconfirmedFrom;
+    const isOpen = run?.last === slot - 1;
     if (run?.jsRuntime !== runtime || !isOpen || run.checksums.length >= slotsPerRecordMax) {
       this.#pending.push((run = { last: slot, checksums: [], jsRuntime: runtime }));
       if (this.#pending.length > pendingRecordsMax) this.#pending.shift();
@@ -124,7 +119,7 @@ export class OutcomeJournal {
 
   /** Throws, unless the operator has accepted the mismatch. */
   #onMismatch(slot: Slot): void {
-    const suspects = this.#release?.describeSlotsAfter(slot - 1);
+    const suspects = this.#releases?.describeSlotsAfter(slot - 1);
     const original = recordedRuntimeOf(this.#recorded, slot);
     const jsRuntimes = { original, current: this.#jsRuntime };
     const error = new ReplayMismatchError({ slot, suspects, jsRuntimes });
@@ -134,8 +129,7 @@ export class OutcomeJournal {
 
   /** Returns the records to append. */
   take(): OutcomesRecord[] {
-    const runs = this.#pending.filter(({ last }) => last < this.unconfirmedFrom);
-    this.#pending = this.#pending.slice(runs.length);
+    const runs = this.#pending.splice(0);
     return runs.map((run) => encodeOutcomes(this.#generation, run, this.#retainThrough));
   }
 }

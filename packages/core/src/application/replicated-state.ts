@@ -156,7 +156,7 @@ export class LocalReplicatedState implements ReplicatedState {
         `the image of slot ${slot} has an older leader time or ballot than the current state`,
       );
     }
-    runner.announceSettings(settings);
+    runner.checkSettings(settings);
   }
 
   async #loadMachine({ slot, settings }: ImageHeader, image: ImageReader): Promise<void> {

@@ -11,7 +11,6 @@ import type { BatchReader } from '../codec/batch.ts';
 import { mixHash } from '../codec/checksum-history.ts';
 import { OverloadedError, RslError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
-import type { Slot } from '../paxos/slot.ts';
 import type { BatchResults } from '../ports/state-machine.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
 import type { ProposalQueue } from '../proposals/proposal-queue.ts';
@@ -39,12 +38,6 @@ export class ResultDispatcher implements BatchResults {
   #lastSummarized = -1;
   /** The errors that local callers receive instead of results, by position. */
   readonly #errors = new Map<number, RslError>();
-  /** The outcomes that wait for a quorum to confirm the audited slot `after`, oldest first. */
-  #withheld: { after: Slot; sequence: number; outcome: CommandOutcome | RslError | undefined }[] =
-    [];
-  #confirmedThrough: Slot = 0;
-  /** The last audited slot that was executed live; see `Release.startAudits`. */
-  auditedThrough: Slot = 0;
   resultCount = 0;
   /** A hash of this slot's errors and, if the slot is sampled, of its other results. */
   outcomesHash = 0;
@@ -130,7 +123,6 @@ export class ResultDispatcher implements BatchResults {
   dispatch(skipError?: RslError): void {
     if (!this.#hasLocalCommands) return;
     this.#hasLocalCommands = false;
-    if (this.auditedThrough > this.#confirmedThrough) return this.#withhold(skipError);
     const hasErrors = this.#errors.size > 0;
     for (let position = 0; position < this.#reader.count; position += 1) {
       const sequence = this.#sequences[position] as number;
@@ -143,31 +135,6 @@ export class ResultDispatcher implements BatchResults {
         position += count - 1;
       } else this.#settle(sequence, this.#plan.outcomeAt(position) ?? skipError);
     }
-  }
-
-  #withhold(skipError: RslError | undefined): void {
-    const plan = this.#plan;
-    for (let position = 0; position < this.#reader.count; position += 1) {
-      const sequence = this.#sequences[position] as number;
-      if (sequence === 0) continue;
-      const result = plan.hasResult(position) ? plan.results.copy(position) : undefined;
-      const outcome = this.#errors.get(position) ?? result ?? plan.outcomeAt(position) ?? skipError;
-      this.#pending.markWithheld(sequence);
-      this.#withheld.push({ after: this.auditedThrough, sequence, outcome });
-    }
-  }
-
-  /** Delivers the outcomes that were withheld for the audited slots up to `through`. */
-  onConfirmed(through: Slot): void {
-    this.#confirmedThrough = Math.max(this.#confirmedThrough, through);
-    const confirmed = this.#withheld.filter(({ after }) => after <= through);
-    this.#withheld = this.#withheld.slice(confirmed.length);
-    for (const { outcome, sequence } of confirmed) this.#settle(sequence, outcome);
-  }
-
-  /** Forgets the withheld outcomes, because a snapshot has replaced the state that gave them. */
-  dropWithheld(): void {
-    for (const { sequence } of this.#withheld.splice(0)) this.#pending.markUnanswered(sequence);
   }
 
   /** Counts the commands from `first` on that have results and consecutive sequence numbers. */
@@ -185,7 +152,7 @@ export class ResultDispatcher implements BatchResults {
 
   /** Resolves a local proposal with its result, or rejects it with the matching error. */
   #settle(sequence: number, outcome: CommandOutcome | RslError | undefined): void {
-    if (outcome === undefined) return;
+    if (outcome === undefined || outcome === 'stale') return;
     if (outcome instanceof RslError) this.#pending.reject(sequence, outcome);
     else if (outcome === 'gone' && this.#hasSkippedSlots)
       this.#pending.reject(sequence, maybeSkippedError());
@@ -257,7 +224,7 @@ const maybeSkippedError = (): RslError =>
     'the command either executed earlier or was in a skipped slot; read the state to find out',
   );
 
-function rejectionError(reason: RejectionReason, groupVersion: number): RslError {
+function rejectionError(reason: Exclude<RejectionReason, 'stale'>, groupVersion: number): RslError {
   const { sessionsMax, sessionWindowMax } = sessionLimits;
   switch (reason) {
     case 'expired':

@@ -63,6 +63,9 @@ interface RelayedCall {
   readonly options: { readonly timeoutMs?: number };
   readonly role: Role;
   readonly onCallFailed: RelayOptions['onCallFailed'];
+  /** The commands as the client has sent them, and the role to check them for, if any. */
+  readonly commands: CommandList;
+  readonly checkedRole: Role | undefined;
 }
 
 export class LocalSessionRelay implements SessionRelay {
@@ -116,6 +119,9 @@ export class LocalSessionRelay implements SessionRelay {
     const options = timeoutMs === undefined ? {} : { timeoutMs: timeoutOf(timeoutMs) };
     const sessionRef = this.#shareRef({ slot, offset, acknowledged }, commands);
     const guarded = this.#api.guardListener(results); // Logs the listener's exceptions.
+    const { validateCommand, decodeCommand } = this.#codec;
+    const skipsRoleCheck =
+      role === 'admin' || (role === 'read-write' && this.#machine.commandRole === undefined);
     const call: RelayedCall = {
       session: sessionRef,
       firstSequence,
@@ -124,13 +130,12 @@ export class LocalSessionRelay implements SessionRelay {
       options,
       role,
       onCallFailed,
+      commands,
+      checkedRole: skipsRoleCheck ? undefined : role,
     };
-    const { validateCommand, decodeCommand } = this.#codec;
-    const skipsRoleCheck =
-      role === 'admin' || (role === 'read-write' && this.#machine.commandRole === undefined);
     const skipsValidation = (validateCommand ?? decodeCommand) === undefined;
     if (skipsRoleCheck && skipsValidation) this.#proposeRange(call, /* from */ 0, commands);
-    else this.#validateAndPropose(call, commands, skipsRoleCheck ? undefined : role);
+    else this.#validateAndPropose(call);
   }
 
   /** Gives the parts of one client frame the same object, so that they can share a sub-batch. */
@@ -185,20 +190,24 @@ export class LocalSessionRelay implements SessionRelay {
     }
   }
 
+  /** Validates command `i` of `call`, which is `command`. */
+  #validate(call: RelayedCall, i: number, command: Uint8Array, weight: number | undefined) {
+    return weight === undefined
+      ? this.#validateForRole(call.checkedRole, command)
+      : this.#validateMulticall(call, i, command, weight);
+  }
+
   /**
-   * Validates each command and proposes the valid ones. An undefined `role` skips the role check. A
-   * rejected command leaves a gap in the session's sequence numbers, which is allowed.
+   * Validates each command and proposes the valid ones. A rejected command leaves a gap in the
+   * session's sequence numbers, which is allowed.
    */
-  #validateAndPropose(call: RelayedCall, commands: CommandList, role: Role | undefined): void {
-    const count = commandCountOf(commands);
+  #validateAndPropose(call: RelayedCall): void {
+    const count = commandCountOf(call.commands);
     let range: Uint8Array[] = [];
     for (let i = 0; i < count; i += 1) {
-      const command = commandAt(commands, i);
+      const command = commandAt(call.commands, i);
       const weight = this.countCalls?.(command, 0, command.length);
-      const validated =
-        weight === undefined
-          ? this.#validateForRole(role, command)
-          : this.#validateMulticall(call, i, command, weight);
+      const validated = this.#validate(call, i, command, weight);
       if (weight === undefined && !(validated instanceof RslError)) {
         range.push(validated);
         continue;
@@ -232,7 +241,12 @@ export class LocalSessionRelay implements SessionRelay {
     const { firstSequence, options, results, session } = call;
     const placement = call.isExclusive ? 'exclusive' : undefined;
     const firstSessionSequence = firstSequence + from;
-    const tag: ProposalTag = { session, firstSessionSequence, placement, weight };
+    const recheck = (i: number): Uint8Array => {
+      const validated = this.#validate(call, from + i, commandAt(call.commands, from + i), weight);
+      if (validated instanceof RslError) throw validated;
+      return validated;
+    };
+    const tag: ProposalTag = { session, firstSessionSequence, placement, weight, recheck };
     try {
       this.#api.proposeMany(
         range,

@@ -7,12 +7,11 @@
  * commands that execute.
  */
 import type { BatchReader } from '../codec/batch.ts';
-import { type GroupSettings, initialGroupSettings } from '../codec/group-settings.ts';
-import { checksumOfManifest } from '../codec/manifest.ts';
+import { firstReleaseStamp, type GroupSettings, initialGroupSettings, releaseStampOf } from '../codec/group-settings.ts';
 import type { SubBatchHeader, SubBatchSession } from '../codec/sub-batch.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Batch } from '../ports/state-machine.ts';
-import { decodeControl, encodeSessionKey } from '../sessions/control.ts';
+import { decodeControl, encodeSessionKey, type Switch } from '../sessions/control.ts';
 import { SlotResults } from './slot-results.ts';
 import type { SessionState } from '../sessions/session-state.ts';
 import type { SessionId } from '../sessions/session-key.ts';
@@ -26,6 +25,7 @@ import type { SessionTable } from '../sessions/session-table.ts';
  * - `window-full`: its session has too many results that the client has not acknowledged.
  * - `too-many-sessions`: it opens a session, but the session limit has been reached.
  * - `version`: it requires a higher application version than the group runs.
+ * - `stale`: another release has checked it. Its origin sends it again when it executes the switch.
  * - `clocks-disagree`: it is a `reset-time` command, but no quorum of clocks agreed on the time.
  */
 export type RejectionReason =
@@ -34,6 +34,7 @@ export type RejectionReason =
   | 'window-full'
   | 'too-many-sessions'
   | 'version'
+  | 'stale'
   | 'clocks-disagree';
 export type CommandOutcome = Uint8Array | RejectionReason;
 
@@ -77,8 +78,8 @@ export class SlotPlan implements Batch {
   settings = initialGroupSettings;
   /** True if this slot holds a `reset-time` command. */
   resetsTime = false;
-  /** True if a quorum must confirm the slot's outcomes; see `Release.startAudits`. */
-  isAudited = false;
+  /** The switch of releases that this slot attempts, if any. */
+  switch: Switch | undefined;
   live = false; // False while the log is replayed at startup.
   /** Identifies this slot's batch. Set only for a state machine that persists its own state. */
   history: string | undefined;
@@ -135,12 +136,12 @@ export class SlotPlan implements Batch {
     this.timeMs = timeMs;
     this.live = live;
     this.resetsTime = false;
+    this.switch = undefined;
     const { count, subBatches } = this.#reader;
     this.#clear(count);
-    this.isAudited = subBatches.some(({ isAudited }) => isAudited);
     this.#executesAll = subBatches.every(
       ({ isControl, session, version }) =>
-        !isControl && session === undefined && version <= this.version,
+        !isControl && session === undefined && this.#allows(version),
     );
     this.count = this.#executesAll ? count : 0;
     if (this.#executesAll) return;
@@ -150,6 +151,13 @@ export class SlotPlan implements Batch {
       this.#planSubBatch(subBatch, first);
       first += subBatch.count;
     }
+  }
+
+  #allows(version: number): boolean {
+    const { settings } = this;
+    if (version <= settings.applicationVersion) return true;
+    const hasRelease = settings.release?.id !== undefined && this.switch === undefined;
+    return hasRelease && version === releaseStampOf(settings);
   }
 
   #clear(count: number): void {
@@ -167,10 +175,10 @@ export class SlotPlan implements Batch {
     if (isControl) {
       for (let position = first; position < first + count; position += 1)
         this.#outcomes.set(position, this.#applyControl(position));
-    } else if (version > this.version) {
+    } else if (!this.#allows(version)) {
       if (session !== undefined) this.#sessions.touch(session);
       for (let position = first; position < first + count; position += 1)
-        this.#outcomes.set(position, 'version');
+        this.#outcomes.set(position, version >= firstReleaseStamp ? 'stale' : 'version');
     } else if (session === undefined) {
       this.#include(first, count);
     } else {
@@ -223,12 +231,13 @@ export class SlotPlan implements Batch {
     const control = decodeControl(
       bytes.subarray(this.#reader.start(position), this.#reader.end(position)),
     );
-    if (control.kind === 'no-op') return emptyResult;
     if (control.kind === 'settings') {
-      const current = this.settings;
-      if (control.manifestChecksum !== checksumOfManifest(current.manifest)) return emptyResult;
-      this.settings = mergeSettings(control.settings, current);
-      if (retiresCode(current, this.settings)) this.requestSnapshot();
+      this.settings = mergeSettings(control.settings, this.settings);
+      return emptyResult;
+    }
+    if (control.kind === 'switch') {
+      const isNext = control.number === (this.settings.release?.number ?? 0);
+      if (isNext && position === 0) this.switch = control;
       return emptyResult;
     }
     if (control.kind === 'reset-time') {
@@ -323,19 +332,8 @@ const mergeSettings = (next: GroupSettings, current: GroupSettings): GroupSettin
   protocolVersion: Math.max(next.protocolVersion, current.protocolVersion),
   applicationVersion: Math.max(next.applicationVersion, current.applicationVersion),
   payloadBytesMax: next.payloadBytesMax,
-  manifest: next.manifest ?? current.manifest,
+  ...(current.release && { release: current.release }),
 });
-
-/**
- * True if only a replay of earlier slots still needs some code: the behavior of an older version,
- * or a feature that the group has dropped. After a snapshot, a release can do without that code.
- */
-function retiresCode(before: GroupSettings, after: GroupSettings): boolean {
-  if (before.manifest === undefined) return false;
-  const features = new Set(after.manifest?.features);
-  const losesFeature = before.manifest.features.some((feature) => !features.has(feature));
-  return losesFeature || after.applicationVersion > before.applicationVersion;
-}
 
 const containsSequence = (run: Run, sequence: number): boolean =>
   sequence >= run.sequence && sequence < run.sequence + run.count;

@@ -7,14 +7,16 @@
 import { ensures, old, requires } from '@rsl/contracts';
 import { BatchReader } from '../codec/batch.ts';
 import { ChecksumHistory, type Checksums, mixHash } from '../codec/checksum-history.ts';
-import { type GroupSettings, versionProblemOf } from '../codec/group-settings.ts';
+import { type GroupSettings, releaseStampOf, versionProblemOf } from '../codec/group-settings.ts';
 import { RslError, slotSkippedError, StateMachineFailedError } from '../errors/errors.ts';
 import { defaultLimits, type Limits } from '../limits.ts';
 import { type Ballot, compareBallots, zeroBallot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { valueKindOf, type Value } from '../paxos/value.ts';
+import type { Releases } from '../ports/release.ts';
 import type { SlotContext, StateMachine } from '../ports/state-machine.ts';
+import type { Switch } from '../sessions/control.ts';
 import type { SessionState } from '../sessions/session-state.ts';
 import { SessionTable } from '../sessions/session-table.ts';
 import { ResultDispatcher } from './result-dispatcher.ts';
@@ -39,7 +41,7 @@ export type ExecutingMachine = Pick<
   StateMachine,
   | 'endSlot'
   | 'execute'
-  | 'release'
+  | 'releases'
   | 'sessionEnded'
   | 'slotSkipped'
   | 'timeReset'
@@ -51,7 +53,7 @@ export type ExecutingMachine = Pick<
 };
 
 /** The errors of a state machine that need no advice on how to get past the slot. */
-const selfExplanatoryCodes = ['RSL_STATE_MACHINE_FAILED', 'RSL_INCOMPATIBLE', 'RSL_STORAGE_FAILED'];
+const selfExplanatoryCodes = ['RSL_STATE_MACHINE_FAILED', 'RSL_INCOMPATIBLE', 'RSL_RELEASE_MISSING', 'RSL_STORAGE_FAILED'];
 
 const failureOf = (slot: Slot, error: unknown): RslError =>
   error instanceof RslError && selfExplanatoryCodes.includes(error.code)
@@ -90,6 +92,8 @@ export class StateMachineRunner {
   voidBatches = 0;
   /** The number of batches not executed because of the `skip` option. */
   skippedBatches = 0;
+  /** Why the last switch of releases failed, if this replica has executed it since its start. */
+  switchFailure: string | undefined;
 
   constructor(
     machine: ExecutingMachine,
@@ -99,6 +103,7 @@ export class StateMachineRunner {
     limits: Pick<Limits, 'streamBytesMax' | 'streamsMax'> = defaultLimits,
   ) {
     this.#machine = machine;
+    machine.releases?.activate(undefined);
     this.#plan = new SlotPlan(this.#reader, this.sessions);
     this.#proposals = proposals;
     const hasSkips = skip.size > 0;
@@ -118,19 +123,20 @@ export class StateMachineRunner {
     return this.#plan.settings;
   }
 
-  /** Tells the machine of new settings. Throws RSL_INCOMPATIBLE if it cannot run with them. */
-  announceSettings(settings: GroupSettings): void {
+  /** Throws RSL_INCOMPATIBLE or RSL_RELEASE_MISSING if the machine cannot run with `settings`. */
+  checkSettings(settings: GroupSettings): void {
     const problem = versionProblemOf(settings, this.#machine.version ?? 1);
     if (problem !== undefined) throw new RslError('RSL_INCOMPATIBLE', problem);
-    const { release } = this.#machine;
-    if (release === undefined && settings.manifest !== undefined) {
-      const message =
-        'the data was written by a machine from defineMachine, so it may belong to another ' +
-        'application. Check the data directory. If this state machine wraps that machine, give ' +
-        'it the `release` of that machine';
-      throw new RslError('RSL_INCOMPATIBLE', message);
-    }
-    release?.onGroupSettings(settings);
+    if (settings.release?.id !== undefined) this.#releases.check(settings.release.id);
+  }
+
+  get #releases(): Releases {
+    if (this.#machine.releases !== undefined) return this.#machine.releases;
+    const message =
+      'the data was written by a machine from defineMachine, so it may belong to another ' +
+      'application. Check the data directory. If this state machine wraps that machine, give it ' +
+      'the `releases` of that machine';
+    throw new RslError('RSL_INCOMPATIBLE', message);
   }
 
   /** Sets the listener for exceptions that the state machine has turned into command errors. */
@@ -154,16 +160,6 @@ export class StateMachineRunner {
 
   cancelSnapshotWait(): void {
     this.#isAwaitingSnapshot = false;
-  }
-
-  get auditedThrough(): Slot {
-    return this.#dispatcher.auditedThrough;
-  }
-
-  /** Delivers the results that were withheld until a quorum confirmed the slots up to `through`. */
-  onConfirmed(through: Slot): void {
-    this.journal.unconfirmedFrom = through < this.auditedThrough ? through + 1 : Infinity;
-    this.#dispatcher.onConfirmed(through);
   }
 
   get isSnapshotRequested(): boolean {
@@ -209,11 +205,14 @@ export class StateMachineRunner {
     this.highestBatchBallot = highestBatchBallot;
     this.sessions.replaceWith(sessions);
     this.executedSlots.skipThrough(slot);
+    const previous = this.settings;
     this.#plan.settings = settings;
+    this.#machine.releases?.activate(settings.release?.id);
+    this.switchFailure = undefined;
     this.checksums.restart(slot, checksums);
     this.timers.reset();
-    this.#dispatcher.dropWithheld();
     this.#proposals.onSnapshotInstalled();
+    if (settings.release?.number !== previous.release?.number) this.#resendCommands(previous);
     this.#proposals.setGroupSizeLimit(settings.payloadBytesMax);
     ensures(
       () =>
@@ -261,7 +260,7 @@ export class StateMachineRunner {
     const live = isNew && slot > this.#replayThrough;
     const before = old(() => ({ timeMs: this.timeMs, ballot: this.highestBatchBallot }));
     const isSkipped = this.#isSkipped(slot);
-    const previousTimeMs = this.timeMs;
+    const { settings: previousSettings, timeMs: previousTimeMs } = this;
     let isUsableBatch = false;
     try {
       isUsableBatch = valueKindOf(value) === 'batch' && this.#openBatch(value);
@@ -271,7 +270,6 @@ export class StateMachineRunner {
     }
     const wasApplied = slot <= this.stored.appliedThrough;
     if (wasApplied) this.#checkApplied(slot, value, isUsableBatch && live);
-    if (live && isUsableBatch && this.#plan.isAudited) this.#beginAudit(slot);
     // Restart the checksums if the state machine applied the slot before the replica started,
     // because the results are then unknown.
     if (wasApplied) this.checksums.restart(slot, undefined);
@@ -288,25 +286,58 @@ export class StateMachineRunner {
       'executed-3: the highest ballot of any executed batch never decreases',
     );
     if (live) this.#dispatcher.dispatch(isSkipped ? slotSkippedError(slot) : undefined);
-    if (isUsableBatch) this.#proposals.setGroupSizeLimit(this.settings.payloadBytesMax);
+    if (!isUsableBatch) return;
+    if (this.#plan.switch !== undefined) this.#resendCommands(previousSettings);
+    this.#proposals.setGroupSizeLimit(this.settings.payloadBytesMax);
   }
 
   #isSkipped(slot: Slot): boolean {
     return this.#slotsToSkip.size > 0 && this.#slotsToSkip.has(slot);
   }
 
-  #beginAudit(slot: Slot): void {
-    this.#dispatcher.auditedThrough = slot;
-    this.journal.unconfirmedFrom = Math.min(this.journal.unconfirmedFrom, slot);
+  /** Attempts a switch of releases, and records its outcome in the settings. */
+  #switch({ id, number, version }: Switch, isApplied: boolean, isSkipped: boolean): void {
+    const plan = this.#plan;
+    const { applicationVersion, release } = plan.settings;
+    const releases = this.#releases;
+    let failure: string | undefined;
+    if (id === release?.id) releases.activate(id);
+    else if (isSkipped) failure = `an operator has skipped slot ${plan.slot}`;
+    else if (!isApplied) failure = releases.switchTo(id, this.#copyContext());
+    // A stored state does not execute the slot again, but its version shows whether the migrations
+    // ran. If a later switch has run them instead, that switch also corrects this guess.
+    else if (version >= applicationVersion && version <= (this.stored.position.version ?? 1))
+      releases.activate(id);
+    else failure = 'see the log from before the restart';
+    this.switchFailure = failure;
+    const attempt = { number: number + 1, slot: plan.slot };
+    if (failure !== undefined) {
+      plan.settings = { ...plan.settings, release: { ...attempt, id: release?.id, failedId: id } };
+      return;
+    }
+    const next = { ...attempt, id, failedId: undefined };
+    plan.settings = { ...plan.settings, applicationVersion: version, release: next };
+    // After this snapshot, no replica needs the previous release.
+    if (release?.id !== undefined && release.id !== id) plan.requestSnapshot();
+  }
+
+  /** Call after a switch. None of the pending commands can execute as they were sent. */
+  #resendCommands(previous: GroupSettings): void {
+    const releases = this.#releases;
+    // While the group has no release, the replica's own checks the commands.
+    const checkerOf = ({ release }: GroupSettings): string => release?.id ?? releases.own;
+    const isSameCode = checkerOf(previous) === checkerOf(this.settings);
+    const recheck = isSameCode ? undefined : (command: Uint8Array) => releases.recheck(command);
+    this.#proposals.onSwitch(releaseStampOf(this.settings), recheck);
   }
 
   /** Adds what a slot has produced to the journal and to the running checksums. */
   #addOutcomes(slot: Slot, value: Value, isUsableBatch: boolean): void {
-    const { release } = this.#machine;
+    const { releases } = this.#machine;
     const isSkipped = this.#isSkipped(slot);
     let hash = isSkipped ? skippedSlotHash : this.#dispatcher.outcomesHash;
     if (!isUsableBatch) hash = 0;
-    else if (!isSkipped && release !== undefined) hash = mixHash(hash, release.slotChecksum);
+    else if (!isSkipped && releases !== undefined) hash = mixHash(hash, releases.slotChecksum);
     this.journal.onExecuted(slot, hash);
     this.checksums.add(value.checksum, hash);
   }
@@ -348,9 +379,10 @@ export class StateMachineRunner {
     this.#plan.begin(slot, this.timeMs, live);
     if (this.stored.status !== 'in-memory')
       this.#plan.history = this.stored.historyOf(slot, value.checksum);
-    if (this.settings !== previousSettings) this.announceSettings(this.settings);
+    if (this.settings !== previousSettings) this.checkSettings(this.settings);
     const isApplied = slot <= this.stored.appliedThrough;
     if (this.#plan.resetsTime) this.#resetTime(isApplied);
+    if (this.#plan.switch !== undefined) this.#switch(this.#plan.switch, isApplied, isSkipped);
     if (!isApplied) this.#dispatcher.begin(live, value.checksum, previousTimeMs);
     if (!isApplied && !isSkipped) return this.#executeBatch(slot);
     // Execute no commands, but still update sessions as every other replica does.

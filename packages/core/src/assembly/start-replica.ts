@@ -15,7 +15,6 @@ import { createInstrumentation } from '../metrics/instrumentation.ts';
 import { checkSkippedSlotsNotExecuted, openStateMachine } from '../application/restore.ts';
 import type { GroupId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
-import { processHeap } from '../system/process-heap.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
 import { replicaOptionNames, type ResolvedOptions, resolveOptions } from '../options/options.ts';
@@ -176,7 +175,7 @@ async function assemble<C, R>(
     await openStateMachine(log, stateMachine, application.progress, applicationLayers);
     checkSkippedSlotsNotExecuted(skips.slotsToCheck, application.progress);
     const runningEngine = await engine.start(applicationLayers, () =>
-      application.onReplayEnded(heap ?? processHeap()),
+      application.onReplayEnded(),
     );
     if (heap !== undefined) application.guardHeap(heap, runningEngine);
     return { application, engine: runningEngine, store, close };

@@ -21,7 +21,7 @@ import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
 import { batchKindByte, type Value } from '../paxos/value.ts';
 import { ballotAt, u64At } from './bytes.ts';
 import { sealValue } from './checksum.ts';
-import { checkSubBatch, subBatchHeaderBytesOf, type SubBatchHeader } from './sub-batch.ts';
+import { checkSubBatch, isControlAt, subBatchHeaderBytesOf, type SubBatchHeader } from './sub-batch.ts';
 
 const format = 1;
 export const batchHeaderBytes = 32;
@@ -59,6 +59,16 @@ export function sealBatch(
 }
 
 export const batchCommandCountOf = ({ bytes }: Value): number => u32At(bytes, 4);
+
+/** Returns the first command of a value, if that is a batch which starts with a control command. */
+export function leadingControlOf({ bytes }: Value): Uint8Array | undefined {
+  const isBatch = bytes[0] === batchKindByte && bytes[1] === format;
+  if (!isBatch || !isControlAt(bytes, batchHeaderBytes)) return undefined;
+  const header = checkSubBatch(bytes, batchHeaderBytes);
+  const endOffsets = batchHeaderBytes + subBatchHeaderBytesOf(header);
+  const start = endOffsets + 4 * header.count;
+  return bytes.subarray(start, start + u32At(bytes, endOffsets));
+}
 
 /** A reusable view of one batch, valid until the next `open`. */
 export class BatchReader {

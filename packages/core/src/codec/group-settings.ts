@@ -2,8 +2,9 @@
  * The settings that all replicas of a group must share. They are replicated state: the leader
  * changes them with a command in the log, so every replica switches at the same slot.
  */
+import type { Slot } from '../paxos/slot.ts';
+import type { ReleaseId } from '../ports/release.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
-import type { Manifest } from './manifest.ts';
 
 /** The newest version of the log, snapshot and message formats that this library understands. */
 export const protocolVersion = 1;
@@ -11,7 +12,19 @@ export const protocolVersion = 1;
 /** The highest valid application version. */
 export const applicationVersionMax = 65_535;
 
-/** The versions, the size limit and the manifest that are in effect in a group. */
+/** The outcome of a group's latest attempt to switch to a release of the state machine's code. */
+export interface GroupRelease {
+  /** Counts the attempts from 1, whether or not they succeeded. */
+  readonly number: number;
+  /** The slot of the attempt. */
+  readonly slot: Slot;
+  /** The release that executes the slots from then on. Undefined until an attempt succeeds. */
+  readonly id: ReleaseId | undefined;
+  /** The release that the attempt was for, if it failed. */
+  readonly failedId: ReleaseId | undefined;
+}
+
+/** The versions, the size limit and the release that are in effect in a group. */
 export interface GroupSettings {
   /** The version of the library's formats. It never decreases. */
   readonly protocolVersion: number;
@@ -19,8 +32,8 @@ export interface GroupSettings {
   readonly applicationVersion: number;
   /** The size of the largest command or batch that every member can handle. */
   readonly payloadBytesMax: number;
-  /** The commands, hooks and so on that the group uses. Needs `StateMachine.release`. */
-  readonly manifest?: Manifest | undefined;
+  /** Present once a machine with `releases` has executed its first slot. */
+  readonly release?: GroupRelease | undefined;
 }
 
 /** The settings before the first change. They are part of the log format and must never change. */
@@ -30,18 +43,36 @@ export const initialGroupSettings: GroupSettings = {
   payloadBytesMax: 1024 * 1024,
 };
 
-/** Omits the manifest, which is large, and therefore written only where it is needed. */
+/** The version of a command that no release knows is just below this. */
+export const firstReleaseStamp = applicationVersionMax + 2;
+
+/**
+ * A command of a machine with releases names the release that checked it: in place of a version, it
+ * requires this number, which is above all versions. It executes only if no switch has come between.
+ */
+export const releaseStampOf = ({ release }: GroupSettings): number =>
+  firstReleaseStamp + (release?.number ?? 0);
+
 export function writeGroupSettings(settings: GroupSettings, out: ByteWriter): void {
   out.u16(settings.protocolVersion);
   out.u16(settings.applicationVersion);
   out.u32(settings.payloadBytesMax);
+  const { release } = settings;
+  out.u32(release?.number ?? 0);
+  if (release === undefined) return;
+  out.u64(release.slot);
+  out.shortText(release.id ?? '');
+  out.shortText(release.failedId ?? '');
 }
 
-export const readGroupSettings = (reader: ByteReader): GroupSettings => ({
-  protocolVersion: reader.u16(),
-  applicationVersion: reader.u16(),
-  payloadBytesMax: reader.u32(),
-});
+export function readGroupSettings(reader: ByteReader): GroupSettings {
+  const versions = { protocolVersion: reader.u16(), applicationVersion: reader.u16() };
+  const settings = { ...versions, payloadBytesMax: reader.u32() };
+  const number = reader.u32();
+  if (number === 0) return settings;
+  const readId = (): ReleaseId | undefined => reader.shortText() || undefined;
+  return { ...settings, release: { number, slot: reader.slot(), id: readId(), failedId: readId() } };
+}
 
 /** Returns why a replica cannot run in a group with these settings, or undefined if it can. */
 export function versionProblemOf(
@@ -54,6 +85,8 @@ export function versionProblemOf(
   if (group.protocolVersion > protocolVersion) {
     return describe('protocol', group.protocolVersion, protocolVersion);
   }
-  if (group.applicationVersion <= applicationVersion) return undefined;
+  // With releases, a replica whose own code is older runs its copy of the group's.
+  if (group.applicationVersion <= applicationVersion || group.release?.id !== undefined)
+    return undefined;
   return describe('application', group.applicationVersion, applicationVersion);
 }

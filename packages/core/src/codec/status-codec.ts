@@ -10,7 +10,6 @@ import type { Slot } from '../paxos/slot.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
 import { ChecksumHistory } from './checksum-history.ts';
 import { type GroupSettings, readGroupSettings, writeGroupSettings } from './group-settings.ts';
-import { type Manifest, readManifest, writeManifest } from './manifest.ts';
 import { readCookie, writeCookie } from './message-codec.ts';
 
 export const metadataBytesMax = 16 * 1024;
@@ -45,8 +44,6 @@ export interface StatusRequest {
   readonly heap?: HeapReport | undefined;
   /** Asks the recipient to probe its disk and its links now. A later reply has the results. */
   readonly wantsNewEvidence: boolean;
-  /** True until the requester has had a reply on this connection. */
-  readonly wantsManifest?: boolean;
 }
 
 /** Far more than a replica has members and joining peers. */
@@ -82,10 +79,10 @@ export interface Capabilities {
   readonly membersMax: number;
   /** The names of the replica's layers (extensions such as snapshots). */
   readonly layers: readonly string[];
-  /** What its state machine's code defines, if known. A reply has it only on request. */
-  readonly manifest?: Manifest | undefined;
-  /** True if `groupVersionMax` holds `supported.applicationVersion` below the code's version. */
-  readonly isHeld?: boolean;
+  /** The release that it was started with, if its state machine has releases. */
+  readonly release?: string | undefined;
+  /** The release without which it can neither execute nor lead, if any. Only this may change. */
+  readonly missingRelease?: string | undefined;
 }
 
 export interface StatusReply extends Capabilities {
@@ -94,7 +91,7 @@ export interface StatusReply extends Capabilities {
   /** The random ID that the sender chose at startup. */
   readonly runId: number;
   readonly wallMs: number;
-  /** The group's settings, without the manifest, as of the sender's last executed slot. */
+  /** The group's settings, as of the sender's last executed slot. */
   readonly settings: GroupSettings;
   /** The oldest slot in the sender's log. */
   readonly firstSlot: Slot;
@@ -125,7 +122,6 @@ export function writeStatusRequest(request: StatusRequest, out: ByteWriter): voi
     out.u8(request.heap.isFull ? 1 : 0);
   }
   out.u8(request.wantsNewEvidence ? 1 : 0);
-  out.u8(request.wantsManifest === true ? 1 : 0);
 }
 
 export function readStatusRequest(reader: ByteReader): StatusRequest {
@@ -134,9 +130,9 @@ export function readStatusRequest(reader: ByteReader): StatusRequest {
     reader.u8() === 1
       ? { slot: reader.u64(), roomBytes: reader.u64(), isFull: reader.u8() === 1 }
       : undefined;
-  const [wantsNewEvidence, wantsManifest] = [reader.u8() === 1, reader.u8() === 1];
+  const wantsNewEvidence = reader.u8() === 1;
   reader.skip(reader.remaining);
-  return { kind: 'status-request', id, checksumsThrough, heap, wantsNewEvidence, wantsManifest };
+  return { kind: 'status-request', id, checksumsThrough, heap, wantsNewEvidence };
 }
 
 export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
@@ -155,8 +151,8 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
     out.u16(bytes.length);
     out.raw(bytes);
   }
-  writeManifest(reply.manifest, out);
-  out.u8(reply.isHeld === true ? 1 : 0);
+  out.shortText(reply.release ?? '');
+  out.shortText(reply.missingRelease ?? '');
   out.u8(reply.checksums === undefined ? 0 : 1);
   reply.checksums?.write(out);
   out.u8(reply.election === undefined ? 0 : 1);
@@ -243,8 +239,8 @@ export function readStatusReply(reader: ByteReader): StatusReply {
     executedThrough: reader.u64(),
     votePayload: reader.big64(),
     layers: reader.list(reader.u8(), readName),
-    manifest: readManifest(reader),
-    isHeld: reader.u8() === 1,
+    release: reader.shortText() || undefined,
+    missingRelease: reader.shortText() || undefined,
     checksums: reader.u8() === 1 ? ChecksumHistory.read(reader) : undefined,
     election: reader.u8() === 1 ? readElection(reader) : undefined,
     isLogFull: reader.u8() === 1,

@@ -3,14 +3,14 @@
  * A sub-batch is copied into a batch exactly as the origin encoded it. Fields are little-endian.
  *
  *    0  u16  origin replica ID
- *    2  u8   kind: 0 plain commands, 1 commands of one client session, 2 control commands;
- *            plus 128 if the slot must be audited (see `Release.startAudits`)
+ *    2  u8   kind: 0 plain commands, 1 commands of one client session, 2 control commands
  *    3  u8   placement: 0 shared, 1 exclusive, 2 last (see `Placement`)
  *    4  u32  command count; always 1 unless the placement is shared
  *    8  u64  run ID: a random number that the origin picks each time it starts
  *   16  u64  the origin's sequence number for the first command
  *   24  u32  sub-batch length
- *   28  u32  the application version that the commands require; 0 for any
+ *   28  u32  the application version that the commands require, or 0 for any, or the release that
+ *            checked them (see `releaseStampOf`)
  *
  * Only for kind 1:
  *   32  u64  session key, part 1: the slot of the command that opened the session
@@ -45,6 +45,9 @@ export type Placement = (typeof placements)[number];
 export const placementOf = (subBatch: Uint8Array): Placement =>
   placements[subBatch[3] as number] as Placement;
 
+export const isControlAt = (bytes: Uint8Array, offset: number): boolean =>
+  kinds[bytes[offset + 2] ?? 0] === 'control';
+
 /** Identifies a session by the log position of the command that opened it. */
 export interface SessionKey {
   readonly slot: Slot;
@@ -72,7 +75,6 @@ export interface SubBatchFields {
   readonly version?: number;
   /** Defaults to `shared`. */
   readonly placement?: Placement;
-  readonly isAudited?: boolean;
 }
 
 export interface SubBatchHeader extends Required<SubBatchFields> {
@@ -82,7 +84,6 @@ export interface SubBatchHeader extends Required<SubBatchFields> {
 }
 
 const emptyBytes = new Uint8Array(0);
-const auditedBit = 128;
 const plainHeaderBytes = 32;
 const sessionPartBytes = 32;
 export const subBatchHeaderBytesMax = plainHeaderBytes + sessionPartBytes;
@@ -157,7 +158,7 @@ export class SubBatchWriter {
 function writeHeader(bytes: Uint8Array, header: SubBatchFields, count: number): void {
   const { session, isControl = false } = header;
   put16(bytes, 0, header.origin);
-  bytes[2] = kinds.indexOf(kindOf(session, isControl)) + (header.isAudited ? auditedBit : 0);
+  bytes[2] = kinds.indexOf(kindOf(session, isControl));
   bytes[3] = header.placement === undefined ? 0 : placements.indexOf(header.placement);
   put32(bytes, 4, count);
   put64(bytes, 8, header.runId);
@@ -181,8 +182,7 @@ function kindOf(session: SubBatchSession | undefined, isControl: boolean): (type
 export function checkSubBatch(bytes: Uint8Array, offset = 0): SubBatchHeader {
   const availableBytes = bytes.length - offset;
   if (availableBytes < plainHeaderBytes) throw frameError('sub-batch is shorter than its header');
-  const kindByte = bytes[offset + 2] as number;
-  const kind = kinds[kindByte & ~auditedBit];
+  const kind = kinds[bytes[offset + 2] as number];
   if (kind === undefined) throw frameError('unknown sub-batch kind');
   const placement = placements[bytes[offset + 3] as number];
   if (placement === undefined) throw frameError('unknown sub-batch placement');
@@ -203,7 +203,6 @@ export function checkSubBatch(bytes: Uint8Array, offset = 0): SubBatchHeader {
     session: kind === 'session' ? readSession(bytes, offset, count) : undefined,
     version: u32At(bytes, offset + 28),
     placement,
-    isAudited: kindByte >= auditedBit,
     count,
     bytes: length,
   };

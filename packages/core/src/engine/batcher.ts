@@ -10,7 +10,6 @@
 import { batchCommandCountOf, sealBatch } from '../codec/batch.ts';
 import { createValueAllocator } from '../codec/checksum.ts';
 import type { GroupSettings } from '../codec/group-settings.ts';
-import { checksumOfManifest } from '../codec/manifest.ts';
 import { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import type { ForwardMessage, ForwardAck } from '../codec/engine-codec.ts';
 import { encodeSubBatch, placementOf } from '../codec/sub-batch.ts';
@@ -22,7 +21,7 @@ import type { Protocol, ReplicaView } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
-import { encodeControl } from '../sessions/control.ts';
+import { type Control, encodeControl, type Switch } from '../sessions/control.ts';
 import { BatchPacer } from './batch-pacer.ts';
 import { Forwarder, ForwardQueue, type SendEngineMessage } from './forwarding.ts';
 import type { CommandSource, ExecutionProgress } from '../boundary.ts';
@@ -39,6 +38,7 @@ export interface GroupView {
   hasStatusOf(id: ReplicaId): boolean;
   /** Returns the settings that the group should change to, or `current` if no change is needed. */
   targetSettings(current: GroupSettings): GroupSettings;
+  readonly releases: { nextSwitch(): Switch | undefined };
   /** True if some peer has not reported its limits since it last connected. */
   readonly hasUnknownLimits: boolean;
 }
@@ -155,7 +155,8 @@ export class Batcher {
     if (proposals.hasQueued || !this.#forwardedToUs.isEmpty) return true;
     if (this.#deferred.length > 0 || !sameBallot(view.ballot, this.#lastBallot)) return true;
     const { settings } = execution;
-    return group.targetSettings(settings) !== settings || this.#isTimerDue(view, Number.MAX_VALUE);
+    if (group.targetSettings(settings) !== settings) return true;
+    return group.releases.nextSwitch() !== undefined || this.#isTimerDue(view, Number.MAX_VALUE);
   }
 
   /**
@@ -248,26 +249,25 @@ export class Batcher {
     return clock.nowMs() < this.#firstBatchDueAtMs;
   }
 
-  /** Prepends a settings change to the batch if one is needed and no other change is in flight. */
+  /** Prepends a switch of releases and a change of settings, if needed and none is in flight. */
   #addSettingsChange(view: ReplicaView, subBatches: Uint8Array[]): void {
     const { execution, group } = this.#options;
-    const current = execution.settings;
-    const target = group.targetSettings(current);
-    if (target === current || execution.executedThrough < this.#lastSettingsChangeSlot) return;
+    if (execution.executedThrough < this.#lastSettingsChangeSlot) return;
+    const settings = group.targetSettings(execution.settings);
+    const next = group.releases.nextSwitch();
+    if (next === undefined && settings === execution.settings) return;
     if (subBatches.length >= subBatchesMax) return;
-    const manifest = target.manifest === current.manifest ? undefined : target.manifest;
-    // An exclusive sub-batch cannot share the batch, and a manifest may not fit in a full batch.
-    // The commands may need the new settings, so defer them.
-    const isAlone = manifest !== undefined || !subBatches.every(isShared);
+    const controls: Control[] = next === undefined ? [] : [next];
+    if (settings !== execution.settings) controls.push({ kind: 'settings', settings });
+    // An exclusive sub-batch cannot share the batch. Nor does a switch, so that skipping its slot
+    // costs no command.
+    const isAlone = next !== undefined || !subBatches.every(isShared);
     if (isAlone && subBatches.length > 0)
       this.#deferred.unshift(subBatches.splice(0).map((subBatch) => new Uint8Array(subBatch)));
     this.#lastSettingsChangeSlot = view.proposedThrough + 1;
     // Use `origin` 0, which is not a replica ID, because no caller waits for the result.
     const header = { origin: 0, runId: 0, firstSequence: 0, isControl: true };
-    const settings = { ...target, manifest };
-    const manifestChecksum = checksumOfManifest(current.manifest);
-    const command = encodeControl({ kind: 'settings', settings, manifestChecksum });
-    subBatches.unshift(encodeSubBatch(header, [command]));
+    subBatches.unshift(encodeSubBatch(header, controls.map(encodeControl)));
   }
 
   #batchBytesMax(): number {

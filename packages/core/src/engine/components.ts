@@ -20,7 +20,6 @@ import { ElectionControl } from './leadership/election-control.ts';
 import { TransferCalls } from './leadership/transfer-calls.ts';
 import { Lifecycle } from './lifecycle.ts';
 import { LinkMonitor } from './links/link-monitor.ts';
-import { AuditMonitor } from './members/audit-monitor.ts';
 import { DivergenceRecord } from './members/divergence-record.ts';
 import { MemberMonitor } from './members/member-monitor.ts';
 import { ReadGate } from './members/read-gate.ts';
@@ -46,7 +45,7 @@ export function createComponents(options: LocalEngineOptions) {
   const reporters = createReporters(options, io, monitors.memberMonitor);
   const leadership = createLeadership(options, io, monitors.memberMonitor);
   const { application, clock, log, timings } = options;
-  const outcomeWriter = new OutcomeWriter({ ...io, ...monitors, application, clock, log, timings });
+  const outcomeWriter = new OutcomeWriter({ ...io, application, clock, log, timings });
   return { ...io, ...membership, ...monitors, ...reporters, ...leadership, outcomeWriter };
 }
 
@@ -161,9 +160,8 @@ function createMonitors(options: LocalEngineOptions, io: Io, rollbackDetector: R
     { self, logger, log, reserveBytes, hasTruncation, inbox, appends, disk, memberMonitor },
     recovered.info,
   );
-  const audits = new AuditMonitor({ application, clock, timings: options.timings, memberMonitor });
-  const readGate = new ReadGate(application, memberMonitor, audits);
-  return { audits, divergenceRecord, memberMonitor, logSpace, readGate };
+  const readGate = new ReadGate(application, memberMonitor);
+  return { divergenceRecord, memberMonitor, logSpace, readGate };
 }
 
 /** Creates the components that derive the timeouts, the group's health and the status. */

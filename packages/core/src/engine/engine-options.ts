@@ -4,6 +4,7 @@ import type { Timings } from '../limits.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import type { Support } from '../options/options.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
+import type { ExecutionGate } from '../paxos/settings.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import type { LayerCodec, LayerContext } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
@@ -14,8 +15,8 @@ import type { RecoveredState } from './recovery.ts';
 /** What the protocol and its layers read from the engine's components. */
 export type ProtocolServices = Pick<
   LayerContext,
-  'capabilitiesOf' | 'links' | 'logUsage' | 'runtimeDifferenceTo' | 'unfitnessOf'
->;
+  'capabilitiesOf' | 'firstUsableSnapshotSlot' | 'links' | 'logUsage' | 'runtimeDifferenceTo' | 'unfitnessOf'
+> & { readonly gate: ExecutionGate };
 
 export interface LocalEngineOptions
   extends Instrumentation,

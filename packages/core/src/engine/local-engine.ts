@@ -82,6 +82,8 @@ export class LocalEngine implements Engine, TransportEvents {
       unfitnessOf: (id) => health.unfitnessOf(id),
       runtimeDifferenceTo: (members) => memberMonitor.runtimeDifferenceTo(members),
       links: () => links,
+      gate: memberMonitor.releases,
+      firstUsableSnapshotSlot: () => memberMonitor.releases.firstUsableSnapshotSlot,
       logUsage: () => logSpace.usage,
     });
     this.#calls = {
@@ -293,7 +295,7 @@ export class LocalEngine implements Engine, TransportEvents {
   // ---- the loop
 
   #turn(): void {
-    const { audits, disk, election, groupCommit, links, outbound } = this.#components;
+    const { disk, election, groupCommit, links, outbound } = this.#components;
     const { outcomeWriter, ticker, timer, transferCalls } = this.#components;
     const isTick = this.#inbox.isTickDue;
     if (isTick) this.#tick();
@@ -305,7 +307,6 @@ export class LocalEngine implements Engine, TransportEvents {
     election.resolvePolicyChanges();
     transferCalls.advance();
     if (this.protocol !== undefined) this.#proposeAndAnnounce(this.protocol);
-    if (audits.advance()) this.#components.readGate.release();
     outcomeWriter.onTurnEnd(this.protocol, isTick);
     groupCommit.flush();
     disk.onAppended();
@@ -377,7 +378,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if (!this.#application.isIdle || !batcher.isIdle || !groupCommit.isIdle) return false;
     if (!memberMonitor.isIdle || !bootstrapper.isIdle || !admission.isIdle) return false;
     if (!transferCalls.isIdle || !rollbackDetector.isCheckComplete || !health.isIdle) return false;
-    if (!this.#components.outcomeWriter.isIdle || this.#components.audits.isWaiting) return false;
+    if (!this.#components.outcomeWriter.isIdle) return false;
     return this.#inbox.inputs.length === 0 && logSpace.isHealthy;
   }
 
@@ -504,6 +505,7 @@ export class LocalEngine implements Engine, TransportEvents {
         return logger.error({ what: effect.reason }, 'alarm');
       case 'installed':
         this.#components.divergenceRecord.onSnapshotInstalled(effect.slot);
+        this.#components.memberMonitor.releases.onSnapshotInstalled();
         return application.onSnapshotInstalled(effect.slot);
       case 'layer-send':
         return this.#sendLayerMessage(effect.channel, effect.to, effect.message);

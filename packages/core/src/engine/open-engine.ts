@@ -10,7 +10,6 @@ import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import { mayPeersReplaceState, type Membership, type StoreId } from '../paxos/membership.ts';
 import type { ProtocolFactory, RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { LinkView } from '../paxos/links/link-view.ts';
 import { MultiPaxos } from '../paxos/multi-paxos.ts';
 import type { EngineLayer, Layer, LayerContext } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
@@ -133,14 +132,15 @@ export function createEngine(
   const election = { policy: options.policy, timings };
   const { created: isNewStore, store } = recovered.info;
   const userData = { leaderCookie: support.leaderCookie, votePayload: 0n };
-  const makePaxos = (membership: Membership, restored: RestoredState, links: LinkView) => {
+  const makePaxos = (membership: Membership, restored: RestoredState, services: ProtocolServices) => {
     // Fail if the log's first slots are gone and no snapshot replaces them, because a replica that
     // started from an empty state would diverge. If the snapshot layer is present, it handles this
     // case itself and clears `isAwaitingSnapshot`.
     if (restored.isAwaitingSnapshot)
       throw missingSnapshotLayerError(/* slot */ 1, restored.firstSlot);
     checkLostVotes(membership, restored, store, context);
-    const base = { self, store, limits, timings, random, userData, policy: election.policy, links };
+    const views = { userData, policy: election.policy, links: services.links(), gate: services.gate };
+    const base = { self, store, limits, timings, random, ...views };
     const settings = lease === undefined ? base : { ...base, lease };
     return new MultiPaxos(membership, restored, settings, clock.nowMs());
   };
@@ -157,7 +157,7 @@ export function createEngine(
     };
     const makeProtocol = [...layers.values()].reduceRight<ProtocolFactory>(
       (inner, layer) => layer.wrap(inner, layerContext),
-      (membership, restored) => makePaxos(membership, restored, services.links()),
+      (membership, restored) => makePaxos(membership, restored, services),
     );
     // A replica that has diverged may wait for a snapshot by choice. If its stored state is also
     // untrusted, `openStateMachine` has made this check, because the log belongs to a group.

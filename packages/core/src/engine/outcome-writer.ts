@@ -17,7 +17,6 @@ import type { Clock } from '../ports/clock.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { GroupCommit } from './group-commit.ts';
 import type { Lifecycle } from './lifecycle.ts';
-import type { AuditMonitor } from './members/audit-monitor.ts';
 import type { Persist } from './space/append-queue.ts';
 import type { DiskSpaceMonitor } from './space/disk-space-monitor.ts';
 
@@ -31,7 +30,6 @@ interface OutcomeWriterDeps {
   readonly disk: Pick<DiskSpaceMonitor, 'isLow'>;
   readonly groupCommit: Pick<GroupCommit, 'add'>;
   readonly persist: Persist;
-  readonly audits: Pick<AuditMonitor, 'isWaiting'>;
 }
 
 /** How many heartbeat intervals a closing follower waits to learn the fate of its last votes. */
@@ -69,9 +67,9 @@ export class OutcomeWriter {
   }
 
   /**
-   * Resolves at the end of a turn in which the replica withholds no result, and has executed the
-   * slots that it has voted in. The leader may have acknowledged those slots. If all members closed
-   * without executing them, a majority could restart with code that gives other results.
+   * Resolves at the end of a turn in which the replica has executed the slots that it has voted in.
+   * The leader may have acknowledged those slots. If all members closed without executing them, a
+   * majority could restart with packages that give other results.
    */
   prepareToClose(): Promise<void> {
     const { clock, lifecycle, log, timings } = this.#deps;
@@ -91,8 +89,7 @@ export class OutcomeWriter {
     this.#hasDecisionRecord = false;
     if (this.#closing !== undefined) {
       const { resolve, through, untilMs } = this.#closing;
-      const isDone =
-        application.progress.executedThrough >= through && !this.#deps.audits.isWaiting;
+      const isDone = application.progress.executedThrough >= through;
       if (isDone || clock.nowMs() >= untilMs) resolve();
     }
     // A deadline can wait for the next tick, unless it is that of the replay's records.

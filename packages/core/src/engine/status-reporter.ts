@@ -63,6 +63,7 @@ export class StatusReporter {
       reason: failure === undefined ? undefined : { code: failure.code, message: failure.message },
       alarms: memberMonitor.alarms,
       health: this.#deps.health.health,
+      release: memberMonitor.releases.status,
       timeouts: this.#deps.delays.status,
       isQuiescent: quiescence.isQuiescent,
       leader: view?.leader?.id,
@@ -95,10 +96,11 @@ export class StatusReporter {
   #memberStatus(member: Member, view: ReplicaView | undefined): MemberStatus {
     const { id, role, store } = member;
     const { clock, lifecycle, memberMonitor, peers, progress, self, userData } = this.#deps;
-    const applicationVersion = memberMonitor.capabilitiesOf(id)?.supported.applicationVersion;
+    const { release, supported } = memberMonitor.capabilitiesOf(id) ?? {};
+    const applicationVersion = supported?.applicationVersion;
     const election = memberMonitor.electionStatusOfMember(id);
     // In Node 20, `{ ...a, b }` is 30 times slower, and callers may poll the status.
-    const details = { store, role, applicationVersion, election };
+    const details = { store, role, applicationVersion, release, election };
     const status = Object.assign(peers.statusOf(member), details);
     // Only a leader reports the progress of members.
     if (view?.role !== 'phase2' || lifecycle.isStopped) return status;

@@ -255,19 +255,26 @@ const descriptions = {
     outcome: 'none',
     meaning:
       'The replica did not start, because its code gives other results or writes for its ' +
-      'log than the slots gave originally. The code was changed, is not deterministic, or ' +
-      'depends on a runtime or processor that has changed. The data is intact.',
+      'log than the slots gave originally. The code is not deterministic, or depends on a ' +
+      'package, runtime or processor that has changed. The data is intact.',
     action:
-      'Start the previous release on the previous runtime again, then follow the guide that the ' +
-      'message names. If no release reproduces the log, replace the member, or as a last resort ' +
+      'Start with the previous packages and runtime again, then follow the guide that the ' +
+      'message names. If nothing reproduces the log, replace the member, or as a last resort ' +
       'set `acceptMismatchAt`.',
   },
   RSL_UPGRADE_FAILED: {
-    outcome: 'none',
+    outcome: 'not-executed',
     meaning:
-      'The replica did not start, because a new migration or hook failed on a copy of the state. ' +
-      'It would have stopped every replica. The data is intact.',
-    action: 'Correct what the message names. Until then, start the previous release again.',
+      'The group cannot run, because its first release has failed, as when a migration threw on ' +
+      'a restored backup. The data is intact.',
+    action: 'Correct what the message names, and restart the members.',
+  },
+  RSL_RELEASE_MISSING: {
+    outcome: 'not-executed',
+    meaning:
+      'The member has no copy of a release that its group has run, so it neither leads nor ' +
+      'serves. Clients try another member.',
+    action: "Finish the deploy, or start the member with the group's release.",
   },
   RSL_INCOMPATIBLE: {
     outcome: 'none',
@@ -292,11 +299,9 @@ const descriptions = {
   RSL_VERSION_NOT_ACTIVE: {
     outcome: 'not-executed',
     meaning:
-      "The call needs a command, query or application version that some voter's code " +
-      'lacks, or that `groupVersionMax` holds back.',
-    action:
-      'Upgrade every voter and remove `groupVersionMax`, then retry. `status().members` shows ' +
-      'the version that each member supports.',
+      "The group's release lacks the command or query. With a byte-level machine, the command " +
+      'needs an application version that some voter lacks, or that `groupVersionMax` holds back.',
+    action: 'Finish the deploy, then retry. `status().members` shows what each member runs.',
   },
   RSL_STORAGE_FAILED: {
     outcome: 'unknown',

@@ -25,11 +25,9 @@ export class ReplayMismatchError extends RslError {
       `replaying slot ${slot} gives other results or writes than the slot gave originally. ` +
         (suspects === undefined ? '' : `That slot ran ${suspects}. `) +
         (original === current ? 'Either' : runtimeChange) +
-        ' the code was changed (the order of its writes counts too), or it breaks a rule in ' +
-        'docs/guide/machines.md, as by calling Math.random. The data is intact: start the ' +
-        'previous release again. ' +
-        'To change what a command does, raise `version` and keep the old behavior for the older ' +
-        'versions; see "Fixing a bug in a handler" in docs/guide/upgrades.md',
+        ' a package that the machine uses was changed, or the code of a byte-level machine, or ' +
+        'the code breaks a rule in docs/guide/machines.md, as by reading a variable that changes. ' +
+        'The data is intact: undo that change, and see docs/guide/upgrades.md',
     );
     this.slot = slot;
   }

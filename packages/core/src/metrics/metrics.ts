@@ -249,10 +249,10 @@ export class InstrumentedStateMachine implements Omit<StateMachine, 'load' | 'sa
   #bytes = 0;
   /** The total time that all slots have taken, including those of a log replay. */
   executionMs = 0;
-  readonly release: StateMachine['release'];
+  readonly releases: StateMachine['releases'];
 
   constructor(machine: StateMachine, clock: Clock, metrics: Metrics) {
-    this.release = machine.release;
+    this.releases = machine.releases;
     this.#machine = machine;
     this.#clock = clock;
     this.#metrics = metrics;

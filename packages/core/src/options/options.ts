@@ -1,7 +1,6 @@
 /** Validates replica options and fills in defaults. Every check throws InvalidOptionError. */
 import { findAddressProblem } from '../codec/membership-codec.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
-import { encodeManifest, type Manifest, manifestBytesMax } from '../codec/manifest.ts';
 import { leaderCookieBytesMax } from '../codec/message-codec.ts';
 import type {
   CallOptions,
@@ -29,6 +28,7 @@ import {
 } from '../limits.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import { leaseMsMax, leaseMsMin } from '../paxos/reads/lease.ts';
+import type { Releases } from '../ports/release.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Layer } from '../ports/layer.ts';
 import type { PeerAddress } from '../ports/transport.ts';
@@ -60,8 +60,7 @@ export interface Support {
   readonly applicationVersion: number;
   /** The highest application version that this replica lets the group move to. */
   readonly groupVersionMax: number;
-  /** What the state machine's code defines at `groupVersionMax`, if it has a `release`. */
-  readonly manifest?: Manifest | undefined;
+  readonly releases?: Pick<Releases, 'available' | 'own'> | undefined;
   readonly layers: readonly string[];
   /** The JavaScript runtime and the processor; see `jsRuntime.describe`. */
   readonly jsRuntime: string;
@@ -206,16 +205,15 @@ function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
   const truncatesLog = layers.some((layer) => layer.truncatesLog === true);
   const names = layers.map(({ name }) => name);
   const leaderCookie = resolveLeaderCookie(options.leaderCookie);
-  const manifest = options.stateMachine.release?.manifestAt(groupVersionMax);
-  const { length } = encodeManifest(manifest);
-  if (length > manifestBytesMax) {
-    const problem = `the names of its commands and queries take ${length} bytes`;
-    const advice = `the limit is ${manifestBytesMax}, so use fewer or shorter names`;
-    throw new InvalidOptionError('stateMachine', `${problem}; ${advice}`);
+  const { releases } = options.stateMachine;
+  if (releases !== undefined && options.groupVersionMax !== undefined) {
+    const advice = 'a group switches to a release only once all connected voters have it';
+    throw new InvalidOptionError('groupVersionMax', `is only for byte-level machines; ${advice}`);
   }
-  const versions = { applicationVersion, groupVersionMax, manifest };
   return {
-    ...versions,
+    applicationVersion,
+    groupVersionMax,
+    releases: releases && { own: releases.own, available: [...releases.available] },
     layers: names,
     truncatesLog,
     leaderCookie,

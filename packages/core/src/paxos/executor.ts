@@ -5,6 +5,7 @@
 import { ensures, old, requires } from '@rsl/contracts';
 import type { Membership } from './membership.ts';
 import type { Outbox } from './outbox.ts';
+import type { ExecutionGate } from './settings.ts';
 import type { Slot } from './slot.ts';
 import { valueKindOf, type Value } from './value.ts';
 
@@ -14,7 +15,9 @@ export class Executor {
   #executedThrough: Slot;
   #stoppedAt: Slot | undefined;
   /** True while the state machine loads a snapshot, and so must not be passed any slot. */
-  isPaused = false;
+  isLoading = false;
+  gate: ExecutionGate | undefined;
+  #refusedSlot: Slot = 0;
 
   constructor(
     membership: Membership,
@@ -42,6 +45,21 @@ export class Executor {
    */
   get stoppedAt(): Slot | undefined {
     return this.#stoppedAt;
+  }
+
+  /** True from when the gate refuses a slot until a snapshot covers it. */
+  get isRefused(): boolean {
+    return this.#refusedSlot > this.#dispatchedThrough;
+  }
+
+  get isPaused(): boolean {
+    return this.isLoading || this.isRefused;
+  }
+
+  /** Returns whether the next slot may be dispatched. */
+  tryAdmit(slot: Slot, value: Value): boolean {
+    if (this.gate?.admits(slot, value) === false) this.#refusedSlot = slot;
+    return !this.isRefused;
   }
 
   /** Dispatches the next slot. The caller must know that `value` is decided there. */

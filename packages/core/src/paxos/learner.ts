@@ -145,7 +145,7 @@ export class Learner {
     while (this.#executor.stoppedAt === undefined && !this.#executor.isPaused) {
       const slot = this.dispatchedThrough + 1;
       const value = this.#decided.get(slot) ?? this.#valueIfAnnounced(votes.get(slot), slot);
-      if (value === undefined) return;
+      if (value === undefined || !this.#executor.tryAdmit(slot, value)) return;
       requires(
         () => this.#isVoteAnnounced(slot, votes.get(slot)),
         'dispatch-1: a vote proves a decision only in the announced ballot and range (P8)',

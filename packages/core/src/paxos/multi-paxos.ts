@@ -211,7 +211,7 @@ export class MultiPaxos implements Protocol {
 
   /** While it loads a snapshot, the replica neither executes nor leads. */
   #onLoading(isLoading: boolean, nowMs: number): void {
-    this.executor.isPaused = isLoading;
+    this.executor.isLoading = isLoading;
     if (isLoading && this.#role() !== 'follower') this.#stepDown(nowMs);
   }
 
@@ -247,6 +247,7 @@ export class MultiPaxos implements Protocol {
 
   #finishStep(nowMs: number): void {
     this.#dispatch(nowMs);
+    if (this.executor.isRefused && this.#role() !== 'follower') this.#stepDown(nowMs);
     // Once a stop is dispatched, the leader announces the decision and steps down.
     if (this.executor.stoppedAt !== undefined && this.#role() !== 'follower') {
       this.proposer.announceDecisionsNow(nowMs, this.#out);

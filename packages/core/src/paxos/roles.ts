@@ -61,6 +61,7 @@ export function createRoles(
   const { voteAheadSlotsMax, replyValueBytesMax } = limits;
   const quorum = new Quorum(membership);
   const executor = new Executor(membership, decidedThrough, restored.executedThrough);
+  executor.gate = settings.gate;
   const learner = new Learner(executor, restored.decided, limits.cacheBytesMax, restored.backlog);
   // A configuration starts only after all earlier slots have been decided.
   learner.noteDecidedThrough(membership.firstSlot - 1);

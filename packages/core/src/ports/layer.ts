@@ -67,6 +67,11 @@ export interface LayerContext {
    */
   readonly capabilitiesOf: (id: ReplicaId) => Capabilities | undefined;
   /**
+   * Returns the first slot whose snapshot has the release that the group runs now. Returns undefined
+   * while this replica lacks that release, because it could then use no snapshot from a peer.
+   */
+  readonly firstUsableSnapshotSlot?: () => Slot | undefined;
+  /**
    * Says why there is no recent evidence that a member or a joining replica could vote. Returns
    * undefined if there is. Lagging, and not being a voter yet, are no reasons. If evidence is
    * missing, the call asks the peers for it, so call this on ticks and only while it matters.

@@ -1,55 +1,42 @@
 /**
- * The interface through which the library checks a state machine's code against its group, so that
- * a deploy can neither change history nor stop the group. See docs/guide/upgrades.md.
+ * The interface through which a state machine runs each slot with the code that the group ran at
+ * that slot. A *release* is one version of that code. See docs/guide/upgrades.md.
  */
-import type { GroupSettings } from '../codec/group-settings.ts';
-import type { Manifest } from '../codec/manifest.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { Heap } from './heap.ts';
-import type { Logger } from './logger.ts';
+import type { SlotContext } from './state-machine.ts';
 
-/** The circumstances of `Release.rehearseUpgrade`. */
-export interface RehearsalContext {
-  /** The last executed slot, and the replicated time in Unix milliseconds. */
-  readonly slot: Slot;
-  readonly timeMs: number;
-  /** The heap that holds the state, if it can be measured. */
-  readonly heap: Heap | undefined;
-  readonly logger: Logger;
-}
+/** The hash of a release's code. The log holds only this, and never the code. */
+export type ReleaseId = string;
 
-/** Describes the code of a state machine. A machine from `defineMachine` has one. */
-export interface Release {
-  /** Returns what the code defines for a group that runs application `version`. */
-  manifestAt(version: number): Manifest;
+/** The releases that a state machine can run. A machine from `defineMachine` has them. */
+export interface Releases {
+  /** The release that this replica was started with. Its version is `StateMachine.version`. */
+  readonly own: ReleaseId;
+  /** The releases that it can run, including `own`. Fixed until the replica restarts. */
+  readonly available: readonly ReleaseId[];
+  /** Called after the replay, before the replica announces `own`. Makes that release durable. */
+  store(): Promise<void>;
+  /** Throws RSL_RELEASE_MISSING, or RSL_INCOMPATIBLE with a reason, unless `id` can run. */
+  check(id: ReleaseId): void;
   /**
-   * Called before a slot that changes the group's settings, and before a snapshot is loaded. From
-   * then on, the machine must use only what `settings.manifest` lists, if there is a manifest yet.
-   * Throws RSL_INCOMPATIBLE if the code contradicts the manifest's requirements.
+   * Runs release `id` from now on, on a state that it has taken over before, as in a snapshot.
+   * Without an ID, the group has no release yet, and no code of the application may run in a slot.
    */
-  onGroupSettings(settings: GroupSettings): void;
+  activate(id: ReleaseId | undefined): void;
   /**
-   * Maps each feature that the group cannot add yet to the reason, such as `member 2 lacks it`. The
-   * machine can then refuse a call before it enters the log.
+   * Lets release `id` take over the state, at the start of a slot. If that fails, undoes it, keeps
+   * the active release, and returns the reason. It must fail on all replicas or on none.
    */
-  onBlockedFeatures(reasons: ReadonlyMap<string, string>): void;
+  switchTo(id: ReleaseId, context: SlotContext): string | undefined;
   /**
-   * Called after the replay, before the replica joins its group. Tries the code that the group has
-   * yet to run, such as a migration, on a copy of the state. Rejects with RSL_UPGRADE_FAILED.
+   * Takes a command that `codec.encodeCommand` returned under an earlier release, and returns what
+   * to propose under the active one. Throws an RslError to fail the command.
    */
-  rehearseUpgrade(context: RehearsalContext): Promise<void>;
+  recheck(command: Uint8Array): Uint8Array;
   /**
-   * Called when a member has restarted, and so may run other code. The next proposal, and the
-   * next few calls of each command, should be *audited*: their results are withheld until a quorum
-   * has the same checksums for their slots.
-   */
-  startAudits(): void;
-  /** Called for each proposal. True if it must be audited, given the commands just encoded. */
-  takeAuditRequest(): boolean;
-  /**
-   * A 32-bit checksum of all writes, results and effects of the last slot, including those of its
-   * hooks. It is read after `endSlot`. It is stored in the log and compared between replicas, so it
-   * must not depend on restarts, loads, queries, saves, or which results are wanted.
+   * A 32-bit checksum of all writes, results and pending work of the last slot. It is read after
+   * `endSlot`. It is stored in the log and compared between replicas, so it must not depend on
+   * restarts, loads, queries, saves, or which results are wanted.
    */
   readonly slotChecksum: number;
   /** Names what has run after `slot`, for an error message: `the command add, migration 2`. */

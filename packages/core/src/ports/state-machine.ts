@@ -5,7 +5,7 @@ import type { Slot } from '../paxos/slot.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { Role } from './client-transport.ts';
 import type { Heap } from './heap.ts';
-import type { Release } from './release.ts';
+import type { Releases } from './release.ts';
 
 /** Describes the slot that is being executed. Only `live` differs between replicas. */
 export interface SlotContext {
@@ -149,11 +149,10 @@ export interface StateMachine {
    */
   readonly version?: number;
   /**
-   * Lets the library check the code against the group and its history. Without it, a replay is
-   * verified only by the errors and a sample of the results. If you wrap a machine from
-   * `defineMachine`, pass its `release` on.
+   * Lets the group switch between releases of the code, instead of moving between versions. If you
+   * wrap a machine from `defineMachine`, pass its `releases` on.
    */
-  readonly release?: Release | undefined;
+  readonly releases?: Releases | undefined;
   /**
    * The value of the `batchCommands` metric for the last `execute`. Defaults to `batch.count`. Set
    * it if one command can hold several, so that the metric counts each of them.

@@ -20,8 +20,6 @@ const stateQueued = 1;
 const stateSent = 2;
 /** Waiting to be resent. It may have executed, but its client session filters out duplicates. */
 const stateResend = 3;
-/** Executed, so it must not be sent again, but its result is not delivered yet. */
-const stateWithheld = 4;
 
 const isQueued = (state?: number): boolean => state === stateQueued || state === stateResend;
 
@@ -124,7 +122,7 @@ export class PendingCommands {
       session: tag?.session,
       sessionSequenceDelta: (tag?.firstSessionSequence ?? first) - first,
       placement: tag?.placement ?? 'shared',
-      isAudited: tag?.isAudited === true,
+      recheck: tag?.recheck,
       extraWeight: weight - count,
       packed: isPacked(commands) ? commands.bytes : undefined,
       pendingCount: count,
@@ -194,17 +192,16 @@ export class PendingCommands {
     this.#cursor = to;
   }
 
-  /** Records that the command has executed. It stays pending until it is resolved or rejected. */
-  markWithheld(sequence: number): void {
-    if (!this.isPending(sequence)) return;
-    if (this.isQueued(sequence)) this.#queuedCount -= 1;
-    this.ring.states[this.ring.indexOf(sequence)] = stateWithheld;
+  /** Replaces the bytes of a queued command. */
+  replace(sequence: number, command: Uint8Array): void {
+    this.#bytes += command.length - this.ring.byteLengthAt(this.ring.indexOf(sequence));
+    this.ring.replace(sequence, command);
   }
 
-  /** Undoes `markWithheld`. The command may then be resent only if it has a session. */
-  markUnanswered(sequence: number): void {
-    if (this.#stateOf(sequence) === stateWithheld)
-      this.ring.states[this.ring.indexOf(sequence)] = stateSent;
+  /** Returns the sequences of the pending commands, except the library's own, in order. */
+  listMachineCommands(): number[] {
+    const all = Array.from({ length: this.#tail - this.#head }, (_, i) => this.#head + i);
+    return all.filter((s) => this.isPending(s) && this.ring.callOf(s).session !== controlMarker);
   }
 
   /** Passes the command's result, which is `bytes` from `start` to `end`, to its listener. */

@@ -10,6 +10,7 @@
 import type { CommandList, ResultListener } from '../api/api.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import { encodedCommandBytesOf, subBatchHeaderBytesMax } from '../codec/sub-batch.ts';
+import { asRslError } from '../errors/as-rsl-error.ts';
 import { RslError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
@@ -158,6 +159,35 @@ export class ProposalQueue {
         this.pending.requeue(s, 'not-executed');
     }
     this.#rejectOversized();
+  }
+
+  /**
+   * Requeues the state machine's commands with a new `stamp`, right after the group has switched
+   * releases. A copy that was sent with an older stamp can no longer execute. They keep their place
+   * in the queue, and thus their order. `recheck` is undefined if the same code is still active.
+   */
+  onSwitch(stamp: number, recheck: ((command: Uint8Array) => Uint8Array) | undefined): void {
+    const { pending } = this;
+    const { ring } = pending;
+    const errors = new Map<number, RslError>();
+    // A change of leader must not requeue a command once more, for the sake of its earlier copy.
+    this.#sent.retain((s) => pending.isPending(s) && ring.callOf(s).session === controlMarker);
+    for (const sequence of pending.listMachineCommands()) {
+      pending.requeue(sequence, 'not-executed');
+      ring.versions[ring.indexOf(sequence)] = stamp;
+      if (recheck === undefined) continue;
+      const call = ring.callOf(sequence);
+      try {
+        const command = call.recheck?.(sequence - call.from) ?? recheck(ring.commandAt(sequence));
+        this.#sizeLimit.check(command.length);
+        this.#sizeLimit.onQueued(command.length);
+        pending.replace(sequence, command);
+      } catch (error) {
+        errors.set(sequence, asRslError(error));
+      }
+    }
+    // Listeners may propose commands, so call them only once the queue is consistent.
+    for (const [sequence, error] of errors) pending.reject(sequence, error);
   }
 
   /**

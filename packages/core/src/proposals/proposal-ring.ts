@@ -18,6 +18,9 @@ export interface SessionRef {
 /** Used in place of a `SessionRef` for control commands, which the library itself executes. */
 export const controlMarker = 'control';
 
+/** Returns what to propose for command `i` of a call, after a switch of releases. May throw. */
+export type Recheck = (i: number) => Uint8Array;
+
 /** How the commands of one call differ from plain commands. */
 export interface ProposalTag {
   /** Their client session, or `controlMarker` for a built-in command such as opening a session. */
@@ -26,8 +29,7 @@ export interface ProposalTag {
   readonly firstSessionSequence?: number | undefined;
   /** Set if the call is a single command that needs a slot to itself. */
   readonly placement?: Placement | undefined;
-  /** See `Release.startAudits`. */
-  readonly isAudited?: boolean;
+  readonly recheck?: Recheck | undefined;
   /** Set if the call is a single multicall. It counts as this many commands towards the limit. */
   readonly weight?: number | undefined;
 }
@@ -42,7 +44,7 @@ export interface Call {
   /** Add this to a command's sequence number in the ring to get its number in the session. */
   readonly sessionSequenceDelta: number;
   readonly placement: Placement;
-  readonly isAudited: boolean;
+  readonly recheck: Recheck | undefined;
   /** By how much the weight of a multicall exceeds 1. Otherwise 0. */
   readonly extraWeight: number;
   /** The buffer that holds all the commands, if the caller passed them in a single buffer. */
@@ -140,7 +142,7 @@ export class ProposalRing {
   readVersions(call: Call, read: (bytes: Uint8Array, start: number, end: number) => number): void {
     for (let s = call.from; s < call.to; s += 1) {
       const i = this.indexOf(s);
-      const bytes = call.packed ?? (this.#buffers[i] as Uint8Array);
+      const bytes = this.#buffers[i] ?? (call.packed as Uint8Array);
       this.versions[i] = read(bytes, this.#starts[i] as number, this.#ends[i] as number);
     }
   }
@@ -148,8 +150,15 @@ export class ProposalRing {
   /** Returns the bytes of a pending command, without copying them. */
   commandAt(sequence: number): Uint8Array {
     const i = this.indexOf(sequence);
-    const bytes = this.callOf(sequence).packed ?? (this.#buffers[i] as Uint8Array);
-    return bytes.subarray(this.#starts[i], this.#ends[i]);
+    const packed = this.callOf(sequence).packed as Uint8Array;
+    return this.#buffers[i] ?? packed.subarray(this.#starts[i], this.#ends[i]);
+  }
+
+  replace(sequence: number, command: Uint8Array): void {
+    const i = this.indexOf(sequence);
+    this.#buffers[i] = command;
+    this.#starts[i] = 0;
+    this.#ends[i] = command.length;
   }
 
   byteLengthAt(index: number): number {
@@ -170,7 +179,7 @@ export class ProposalRing {
       const call = this.callOf(s);
       for (const end = Math.min(to, call.to); s < end; s += 1) {
         const i = this.indexOf(s);
-        const bytes = call.packed ?? (this.#buffers[i] as Uint8Array);
+        const bytes = this.#buffers[i] ?? (call.packed as Uint8Array);
         subBatch.add(bytes, this.#starts[i] as number, this.#ends[i] as number);
       }
     }

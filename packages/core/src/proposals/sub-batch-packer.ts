@@ -45,7 +45,6 @@ export class SubBatchPacker {
       firstSequence,
       version: ring.versions[ring.indexOf(firstSequence)] as number,
       placement: call.placement,
-      isAudited: call.isAudited,
       isControl: call.session === controlMarker,
       session: subBatchSessionOf(call, firstSequence),
     };
@@ -71,8 +70,7 @@ export class SubBatchPacker {
 }
 
 /** True if `next` may share a slot, and continues the same session (or none) without a gap. */
-function canShareSubBatch({ isAudited, session, sessionSequenceDelta }: Call, next: Call): boolean {
-  if (next.isAudited && !isAudited) return false;
+function canShareSubBatch({ session, sessionSequenceDelta }: Call, next: Call): boolean {
   if (session !== next.session || next.placement !== 'shared') return false;
   if (session === undefined || session === controlMarker) return true;
   return sessionSequenceDelta === next.sessionSequenceDelta;

@@ -1,25 +1,28 @@
 /**
  * Encodes control commands, which are executed by the library, not by the state machine. They
- * manage client sessions, the group's settings and its time. Fields are little-endian.
+ * manage client sessions, the group's settings, its release and its time. Fields are
+ * little-endian.
  *
  *   open              u8 1; u32 TTL in ms              result: key
  *   open with owner   u8 129; u32 TTL in ms; owner     result: key
  *   close             u8 2; key                        result: empty
  *   keep-alive        u8 3; key; u64 acknowledged      result: empty
- *   settings          u8 4; settings; u32; manifest    result: empty
+ *   settings          u8 4; settings                   result: empty
  *   reset-time        u8 5                             result: empty
- *   no-op             u8 6                             result: empty
+ *   switch            u8 6; u32; u16 version; release  result: empty
  * A key identifies a session, and is encoded as: u64 slot; u32 offset. An owner identifies the
  * user who may use the session, and is encoded as: u8 length; ASCII characters.
  */
+import { leadingControlOf } from '../codec/batch.ts';
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
 import {
   type GroupSettings,
   readGroupSettings,
   writeGroupSettings,
 } from '../codec/group-settings.ts';
-import { readManifest, writeManifest } from '../codec/manifest.ts';
 import { frameError } from '../errors/errors.ts';
+import type { Value } from '../paxos/value.ts';
+import type { ReleaseId } from '../ports/release.ts';
 import type { SessionKey } from './session-key.ts';
 
 export type SessionControl =
@@ -28,21 +31,24 @@ export type SessionControl =
   /** Restarts the session's TTL and acknowledges results through sequence number `acknowledged`. */
   | { readonly kind: 'keep-alive'; readonly key: SessionKey; readonly acknowledged: number };
 
+/**
+ * Switches the group to release `id`, whose application version is `version`. It has no effect
+ * unless the group has made exactly `number` attempts to switch. It comes first in its batch.
+ */
+export interface Switch {
+  readonly kind: 'switch';
+  readonly number: number;
+  readonly id: ReleaseId;
+  readonly version: number;
+}
+
 export type Control =
   | SessionControl
-  /**
-   * Changes the group's settings, unless the group's manifest has changed since the leader derived
-   * them from the one with `manifestChecksum`. Without `settings.manifest`, the manifest stays.
-   */
-  | {
-      readonly kind: 'settings';
-      readonly settings: GroupSettings;
-      readonly manifestChecksum?: number;
-    }
+  | Switch
+  /** Changes the group's settings, except for its release. */
+  | { readonly kind: 'settings'; readonly settings: GroupSettings }
   /** Sets the group's time to the timestamp of this command's batch, even if time moves back. */
-  | { readonly kind: 'reset-time' }
-  /** Only causes a slot. */
-  | { readonly kind: 'no-op' };
+  | { readonly kind: 'reset-time' };
 
 const tags = {
   open: 1,
@@ -51,7 +57,7 @@ const tags = {
   keepAlive: 3,
   settings: 4,
   resetTime: 5,
-  noOp: 6,
+  switch: 6,
 };
 
 export function encodeControl(control: Control): Uint8Array {
@@ -74,14 +80,15 @@ export function encodeControl(control: Control): Uint8Array {
     case 'settings':
       out.u8(tags.settings);
       writeGroupSettings(control.settings, out);
-      out.u32(control.manifestChecksum ?? 0);
-      writeManifest(control.settings.manifest, out);
       break;
     case 'reset-time':
       out.u8(tags.resetTime);
       break;
-    case 'no-op':
-      out.u8(tags.noOp);
+    case 'switch':
+      out.u8(tags.switch);
+      out.u32(control.number);
+      out.u16(control.version);
+      out.shortText(control.id);
   }
   return out.copy();
 }
@@ -102,14 +109,17 @@ function readControl(reader: ByteReader): Control {
   if (kind === tags.close) return { kind: 'close', key: readKey(reader) };
   if (kind === tags.keepAlive)
     return { kind: 'keep-alive', key: readKey(reader), acknowledged: reader.u64() };
-  if (kind === tags.settings) {
-    const [settings, manifestChecksum] = [readGroupSettings(reader), reader.u32()];
-    const manifest = readManifest(reader);
-    return { kind: 'settings', settings: { ...settings, manifest }, manifestChecksum };
-  }
+  if (kind === tags.settings) return { kind: 'settings', settings: readGroupSettings(reader) };
   if (kind === tags.resetTime) return { kind: 'reset-time' };
-  if (kind === tags.noOp) return { kind: 'no-op' };
+  if (kind === tags.switch)
+    return { kind: 'switch', number: reader.u32(), version: reader.u16(), id: reader.shortText() };
   throw frameError(`unknown control command kind ${kind}`);
+}
+
+/** Returns the release that a slot's value would switch to, if any. */
+export function releaseSwitchedToBy(value: Value): ReleaseId | undefined {
+  const bytes = leadingControlOf(value);
+  return bytes?.[0] === tags.switch ? (decodeControl(bytes) as Switch).id : undefined;
 }
 
 export function encodeSessionKey(key: SessionKey): Uint8Array {

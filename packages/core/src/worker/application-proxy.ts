@@ -60,7 +60,6 @@ export class ApplicationProxy implements Application {
   readonly commands: StagedSubBatches;
   readonly progress: Mutable<ExecutionProgress> = {
     executedThrough: 0,
-    auditedThrough: 0,
     timeMs: 0,
     highestBatchBallot: { configuration: 0, round: 0, proposer: 0 },
     wakeAtMs: undefined,
@@ -130,16 +129,8 @@ export class ApplicationProxy implements Application {
     return this.#outcomes.splice(0);
   }
 
-  onMemberRestarted(): void {
-    this.#options.onEvent({ kind: 'member-restarted' });
-  }
-
-  onConfirmed(through: Slot): void {
-    this.#options.onEvent({ kind: 'confirmed', through });
-  }
-
-  onBlockedFeatures(reasons: ReadonlyMap<string, string>): void {
-    this.#options.onEvent({ kind: 'blocked-features', reasons });
+  onReleaseMissing(id: string | undefined): void {
+    this.#options.onEvent({ kind: 'release-missing', id });
   }
 
   handleLayerRequest(channel: number, request: LayerRequest): void {

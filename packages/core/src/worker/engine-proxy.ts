@@ -334,12 +334,8 @@ export class EngineProxy implements Engine {
         return application.setDivergence(event.error && asRslError(deserializeError(event.error)));
       case 'heap':
         return application.onHeapNews(event.member, event.news);
-      case 'member-restarted':
-        return application.onMemberRestarted();
-      case 'confirmed':
-        return application.onConfirmed(event.through);
-      case 'blocked-features':
-        return application.onBlockedFeatures(event.reasons);
+      case 'release-missing':
+        return application.onReleaseMissing(event.id);
       case 'following':
         return application.emit('following', event.payload);
       case 'configuration':

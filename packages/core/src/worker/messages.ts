@@ -64,9 +64,7 @@ export type EngineEvent =
   | { readonly kind: 'leadership-ended' }
   | { readonly kind: 'divergence'; readonly error: SerializedError | undefined }
   | { readonly kind: 'heap'; readonly member: ReplicaId; readonly news: HeapNews }
-  | { readonly kind: 'member-restarted' }
-  | { readonly kind: 'confirmed'; readonly through: Slot }
-  | { readonly kind: 'blocked-features'; readonly reasons: ReadonlyMap<string, string> }
+  | { readonly kind: 'release-missing'; readonly id: string | undefined }
   | { readonly kind: 'following'; readonly payload: ReplicaEvents['following'][0] }
   | { readonly kind: 'configuration'; readonly payload: ReplicaEvents['configuration'][0] }
   | { readonly kind: 'alarms'; readonly payload: EventPayload<'alarms'> }

@@ -9,7 +9,6 @@ import {
   readGroupSettings,
   writeGroupSettings,
 } from '../codec/group-settings.ts';
-import { readManifest, writeManifest } from '../codec/manifest.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
@@ -62,7 +61,7 @@ const noDeadline = Infinity;
  */
 export type ProgressRecord = Omit<ExecutionProgress, 'checksums'>;
 
-/** Includes the settings only if they are not `sentSettings`, because a manifest is large. */
+/** Includes the settings only if they are not `sentSettings`. */
 export function encodeProgress(
   progress: ProgressRecord,
   sentSettings?: GroupSettings,
@@ -70,31 +69,29 @@ export function encodeProgress(
   const { executedThrough, timeMs, highestBatchBallot, settings, wakeAtMs = noDeadline } = progress;
   const { nextExpiryInMs = noDeadline } = progress.sessions;
   const ballot = ballotNumbers(highestBatchBallot);
-  const rest = [wakeAtMs, progress.timerBackoffMs, nextExpiryInMs, progress.auditedThrough];
+  const rest = [wakeAtMs, progress.timerBackoffMs, nextExpiryInMs];
   const numbers = encodeNumbers([executedThrough, timeMs, ...ballot, ...rest]);
   if (settings === sentSettings) return [numbers];
   const out = new ByteWriter();
   writeGroupSettings(settings, out);
-  writeManifest(settings.manifest, out);
   return [numbers, out.peek()];
 }
 
 /** `lastSettings` are those of the previous record. */
 export function decodeProgress(bytes: Uint8Array, lastSettings: GroupSettings): ProgressRecord {
-  const numbers = decodeNumbers(bytes, 9);
+  const numbers = decodeNumbers(bytes, 8);
   const [executedThrough = 0, timeMs = 0, configuration = 0, round = 0, proposer = 0] = numbers;
-  const [wakeAtMs, timerBackoffMs = 0, nextExpiryInMs, auditedThrough = 0] = numbers.subarray(5);
+  const [wakeAtMs, timerBackoffMs = 0, nextExpiryInMs] = numbers.subarray(5);
   const reader = bytes.length > numbers.byteLength && new ByteReader(bytes, numbers.byteLength);
   return {
     executedThrough,
-    auditedThrough,
     timeMs,
     highestBatchBallot: { configuration, round, proposer },
     wakeAtMs: wakeAtMs === noDeadline ? undefined : wakeAtMs,
     timerBackoffMs,
     sessions: { nextExpiryInMs: nextExpiryInMs === noDeadline ? undefined : nextExpiryInMs },
     settings: reader
-      ? { ...readGroupSettings(reader), manifest: readManifest(reader) }
+      ? readGroupSettings(reader)
       : lastSettings,
   };
 }

@@ -25,19 +25,21 @@ export interface EditedState<S> {
   /** The result of `defineMachine`. This package does not depend on `@rsl/machine`. */
   readonly machine: {
     /** Creates a state machine with the initial state. */
-    create(options: { checks: false }): StateMachine & {
+    create(options: { checks: false; store?: () => S }): StateMachine & {
       readonly state: S;
       /** Calls `edit` with the state. */
       editOffline(edit: (state: S) => unknown): Promise<void>;
     };
   };
+  /** For a state on disk: creates a store, which must be empty. */
+  readonly store?: () => S;
   /** Changes the state in place. It may be asynchronous, for example to read a database. */
   readonly edit: (state: S) => unknown;
 }
 
 /** The content of a new snapshot: `data`, or `machine` and `edit`. */
 export type NewContent<S = unknown> = (EditedState<S> | { readonly data: StateBytes }) & {
-  /** The application version of the state. Defaults to the machine's version, or 1 with `data`. */
+  /** The application version of `data`. Defaults to 1. */
   readonly version?: number;
   /** The initial value of the state machine's clock, in Unix milliseconds. Defaults to 0. */
   readonly timeMs?: number;
@@ -68,6 +70,7 @@ const commonOptionNames: OptionNames<RestoreTarget & EditedState<unknown>> = {
   group: true,
   slot: true,
   machine: true,
+  store: true,
   edit: true,
 };
 
@@ -76,7 +79,7 @@ const commonOptionNames: OptionNames<RestoreTarget & EditedState<unknown>> = {
  * have the same snapshot can then bootstrap a group, which starts with that state. Create the
  * snapshot once, and copy it to each of the other members with `restoreBackup`.
  *
- * `edit` receives the machine's initial state, after any migrations up to `version` have run.
+ * `edit` receives the machine's initial state, as a new group would have it.
  *
  * Rejects with RSL_INVALID_OPTION if the directory `to` is not empty, with RSL_WRONG_STATE if the
  * machine already has a state on disk, or with RSL_UNSUPPORTED_VALUE if the state cannot be saved.
@@ -88,11 +91,14 @@ export async function createSnapshot<S>(
 ): Promise<RestoredBackup> {
   checkOptionNames(options, { ...commonOptionNames, data: true, version: true, timeMs: true });
   const editOptions = editOptionsOf<S>(options, 'data');
-  const instance = editOptions?.machine.create({ checks: false });
+  const instance = editOptions && createInstance(editOptions);
   return withMachine(instance, () => writeNewContent(options, editOptions, instance));
 }
 
 type EditedInstance<S> = ReturnType<EditedState<S>['machine']['create']>;
+
+const createInstance = <S>({ machine, store }: EditedState<S>): EditedInstance<S> =>
+  machine.create({ checks: false, ...(store && { store }) });
 
 async function writeNewContent<S>(
   options: CreateSnapshotOptions<S>,
@@ -101,20 +107,16 @@ async function writeNewContent<S>(
 ): Promise<RestoredBackup> {
   const { slot = emptyStateSlot, timeMs = 0, version = instance?.version ?? 1 } = options;
   checkInteger('timeMs', timeMs, 0, Number.MAX_SAFE_INTEGER);
-  checkInteger('version', version, 1, instance?.version ?? applicationVersionMax);
+  checkInteger('version', version, instance?.version ?? 1, instance?.version ?? applicationVersionMax);
   if (instance !== undefined) await OfflineState.open(instance, options.group);
-  // With a manifest, a node refuses code whose `state()` does not fit this data. That of an older
-  // version would list the machine's new commands, which could then run before the migrations.
-  const manifest =
-    version === instance?.version ? instance.release?.manifestAt(version) : undefined;
   // `image` supplies the library's part of the snapshot, and `body` the state machine's data.
   async function* image(): AsyncGenerator<Uint8Array> {
-    yield createEmptyImage(emptyStateSlot, timeMs, { applicationVersion: version, manifest });
+    yield createEmptyImage(emptyStateSlot, timeMs, version);
   }
   async function* body(): AsyncGenerator<Uint8Array> {
     if (editOptions === undefined || instance === undefined)
       return yield* chunksOf('data', () => (options as { readonly data: StateBytes }).data);
-    if (version > 1) runMigrations(instance, { slot, timeMs, version });
+    startOwnRelease(instance, { slot, timeMs, version });
     await instance.editOffline(editOptions.edit);
     yield* chunksOf('machine', () => instance.save(version));
   }
@@ -126,8 +128,7 @@ async function writeNewContent<S>(
  * Like `restoreBackup`, but applies `transform` or `edit` to the state before writing it. The
  * backup is not modified. The result can only start a new group: a replica of an existing group
  * refuses it. `edit` receives the state in the application version of the backup. Rejects with
- * RSL_WRONG_STATE if `machine` already has a state on disk, and with RSL_INCOMPATIBLE if a replica
- * could not run it on the backup, for example because `state()` has a field that no migration adds.
+ * RSL_WRONG_STATE if `machine` already has a state on disk.
  */
 export async function rewriteSnapshot<S>(
   options: RewriteSnapshotOptions<S>,
@@ -144,12 +145,11 @@ export async function rewriteSnapshot<S>(
     if (typeof transform !== 'function')
       throw new InvalidOptionError('transform', 'expected a function');
     return restoreAndRewrite(options, {
-      keepsManifest: false,
       body: (chunks, { applicationVersion }) =>
         chunksOf('transform', () => transform(chunks, applicationVersion)),
     });
   }
-  const instance = editOptions.machine.create({ checks: false });
+  const instance = createInstance(editOptions);
   return withMachine(instance, () => writeEditedBackup(options, editOptions, instance));
 }
 
@@ -166,7 +166,6 @@ async function writeEditedBackup<S>(
         const problem = `has version ${instance.version}, but the backup has version ${version}`;
         throw new InvalidOptionError('machine', `${problem}; use the code that saved it`);
       }
-      instance.release?.onGroupSettings(settings);
       try {
         await instance.load(chunks, version);
       } catch (cause) {
@@ -183,7 +182,7 @@ async function writeEditedBackup<S>(
  * or `transform`). Throws unless `options` uses exactly one of these two forms.
  */
 function editOptionsOf<S>(options: object, alternative: string): EditedState<S> | undefined {
-  const { edit, machine } = options as Partial<EditedState<S>>;
+  const { edit, machine, store } = options as Partial<EditedState<S>>;
   const hasAlternative = Reflect.get(options, alternative) !== undefined;
   const hasMachineOrEdit = (machine ?? edit) !== undefined;
   const hasBothOrNeither = hasAlternative === hasMachineOrEdit;
@@ -193,7 +192,7 @@ function editOptionsOf<S>(options: object, alternative: string): EditedState<S> 
   if (typeof machine?.create !== 'function')
     throw new InvalidOptionError('machine', 'expected the result of defineMachine({ … })');
   if (typeof edit !== 'function') throw new InvalidOptionError('edit', 'expected a function');
-  return { machine, edit };
+  return { machine, edit, ...(store && { store }) };
 }
 
 /** Yields a copy of each chunk, because the source may reuse its buffer. */
@@ -220,21 +219,11 @@ const optionFailedError = (option: string, problem: string, cause: unknown): Err
     ? cause
     : new InvalidOptionError(option, `${problem}: ${messageOf(cause)}`, { cause });
 
-/** Executes a slot with no commands, which makes the machine migrate to `context.version`. */
-function runMigrations(
-  instance: StateMachine,
-  context: Pick<Batch, 'slot' | 'timeMs' | 'version'>,
+/** Does what a new group's first slot does, which runs the migrations of a state on disk. */
+function startOwnRelease(
+  { releases }: StateMachine,
+  slot: Pick<Batch, 'slot' | 'timeMs' | 'version'>,
 ): void {
-  const batch: Batch = {
-    ...context,
-    live: false,
-    requestSnapshot: () => {},
-    count: 0,
-    bytes: new Uint8Array(0),
-    start: () => 0,
-    end: () => 0,
-    session: () => undefined,
-  };
-  instance.execute(batch, { isWanted: () => false, push: () => {}, recordError: () => {} });
-  instance.endSlot?.(batch);
+  const failure = releases?.switchTo(releases.own, { ...slot, live: false, requestSnapshot() {} });
+  if (failure !== undefined) throw new InvalidOptionError('machine', failure);
 }

@@ -14,12 +14,6 @@
  * @module @rsl/snapshot/offline
  */
 export {
-  checkUpgrade,
-  type CheckUpgradeOptions,
-  type UpgradeProblem,
-  type UpgradeReport,
-} from './check-upgrade.ts';
-export {
   type ContentChange,
   createSnapshot,
   type CreateSnapshotOptions,

@@ -54,7 +54,7 @@ export async function restoreBackup(options: RestoreBackupOptions): Promise<Rest
 /** Like `restoreBackup`, but passes the state machine's data through `changes.body`, if given. */
 export async function restoreAndRewrite(
   options: RestoreBackupOptions,
-  changes: Pick<SourceState, 'body' | 'keepsManifest'>,
+  changes: Pick<SourceState, 'body'>,
 ): Promise<RestoredBackup> {
   jsRuntime.checkCanSyncFiles();
   const { reader } = await openSnapshotFile(await findBackupFile(options.backup));

@@ -51,8 +51,6 @@ export interface SourceState {
   readonly image: () => AsyncIterable<Uint8Array>;
   /** Replaces the state machine's part of the serialized state. */
   readonly body?: NonNullable<Parameters<typeof toInitialStateImage>[1]>['body'];
-  /** False if the group's manifest may not describe what `body` returns. */
-  readonly keepsManifest?: boolean;
   readonly onWritten?: ((bytes: number) => void) | undefined;
 }
 
@@ -67,7 +65,6 @@ export async function writeInitialState(
     from = noGroup,
     image,
     isInitial,
-    keepsManifest,
     onWritten,
     slot: sourceSlot,
   }: SourceState,
@@ -82,7 +79,7 @@ export async function writeInitialState(
     group,
     descriptor,
     onWritten,
-    image: () => toInitialStateImage(image(), { slot, body, keepsManifest }),
+    image: () => toInitialStateImage(image(), { slot, body }),
   });
   const source = from === noGroup ? {} : { from };
   return { initialState: { slot, digest: meta.digest, ...source }, bytes: meta.bytes, location };

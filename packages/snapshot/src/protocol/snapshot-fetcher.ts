@@ -117,6 +117,10 @@ export class SnapshotFetcher {
     if (this.#target.goal?.purpose === 'store') this.#cancel(nowMs, out);
   }
 
+  cancelFetchToInstall(nowMs: number, out: SnapshotOutbox): void {
+    if (this.#target.goal?.purpose === 'install' && !this.isInstalling) this.#cancel(nowMs, out);
+  }
+
   /** Cancels the fetch. The partial copy is retained, and a later fetch can resume it. */
   #cancel(nowMs: number, out: SnapshotOutbox): void {
     if (this.#state.kind === 'copying') this.#suspendCopy(this.#state.copy, nowMs, out);

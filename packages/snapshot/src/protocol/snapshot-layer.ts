@@ -148,7 +148,15 @@ export class SnapshotLayer implements Protocol {
     const reply = this.#initialCatchUp.takeReply(nowMs);
     if (reply !== undefined) this.#deliver(reply, nowMs);
     const { neededSlot } = this.#initialCatchUp;
-    if (neededSlot !== undefined) this.#fetcher.onSnapshotNeeded(neededSlot, nowMs, this.#out);
+    if (neededSlot !== undefined) this.#fetchToInstall(neededSlot, nowMs);
+  }
+
+  /** Waits while the group runs a release that this replica lacks, and skips older releases. */
+  #fetchToInstall(neededSlot: Slot, nowMs: number): void {
+    const { firstUsableSnapshotSlot = () => 0 } = this.#context;
+    const usableSlot = firstUsableSnapshotSlot();
+    if (usableSlot === undefined) this.#fetcher.cancelFetchToInstall(nowMs, this.#out);
+    else this.#fetcher.onSnapshotNeeded(Math.max(neededSlot, usableSlot), nowMs, this.#out);
   }
 
   /** Passes an input to the protocol. During an install, may buffer, reject or drop it instead. */
@@ -208,7 +216,7 @@ export class SnapshotLayer implements Protocol {
       start = this.#isWithheld(effect) ? i + 1 : i;
     }
     this.#out.addAll(start === 0 ? effects : effects.slice(start));
-    if (neededSlot !== undefined) this.#fetcher.onSnapshotNeeded(neededSlot, nowMs, this.#out);
+    if (neededSlot !== undefined) this.#fetchToInstall(neededSlot, nowMs);
   }
 
   #isWithheld(effect: Effect): boolean {
@@ -242,7 +250,7 @@ export class SnapshotLayer implements Protocol {
     const { dispatchedThrough, membership } = this.#inner.view;
     const isBeforeConfiguration = dispatchedThrough > 0 && dispatchedThrough < membership.firstSlot;
     if (isBeforeConfiguration && this.#fetcher.state === 'idle')
-      this.#fetcher.onSnapshotNeeded(dispatchedThrough + 1, nowMs, this.#out);
+      this.#fetchToInstall(dispatchedThrough + 1, nowMs);
   }
 
   #onConnection(input: Input & { kind: 'connection' }, nowMs: number): void {

@@ -51,7 +51,7 @@ interface HealthMonitorDeps {
   readonly writes: WriteMonitor;
   readonly memberMonitor: Pick<
     MemberMonitor,
-    'contactWith' | 'electionStatusOfMember' | 'requestUnlessPending' | 'setAlarms'
+    'contactWith' | 'electionStatusOfMember' | 'releases' | 'requestUnlessPending' | 'setAlarms'
   >;
 }
 
@@ -247,9 +247,15 @@ export class HealthMonitor {
       if (follower === undefined || role !== 'voter') return false;
       const { acceptedThrough, executedThrough, payload } = follower;
       const hasVoted = payload !== undefined && acceptedThrough >= votedThroughMin;
-      return !hasVoted || executedThrough < executedThroughMin;
+      const shouldExecute = this.#missingReleaseOf(id) === undefined;
+      return !hasVoted || (shouldExecute && executedThrough < executedThroughMin);
     };
     return membership.members.filter(isLate).map(({ id }) => id);
+  }
+
+  #missingReleaseOf(id: ReplicaId): string | undefined {
+    const { memberMonitor: members, self } = this.#deps;
+    return id === self ? members.releases.missing : members.contactWith(id)?.reply.missingRelease;
   }
 
   /** Ends the check once all connected members are in order, or else at its deadline. */
@@ -324,6 +330,7 @@ export class HealthMonitor {
     const reported = evidence.obstacle === 'non-voter' && !isVoter ? undefined : evidence.obstacle;
     const unproven = hasWritten ? undefined : 'has not made a write durable recently';
     const obstacle = reported === undefined ? unproven : obstacleTexts[reported];
-    return { id, isVoter, canLead, withholdsVotesFrom, reaches, obstacle };
+    const missingRelease = this.#missingReleaseOf(id);
+    return { id, isVoter, canLead, missingRelease, withholdsVotesFrom, reaches, obstacle };
   }
 }

@@ -9,6 +9,8 @@ export interface MemberFacts {
   /** Why the member cannot vote, whatever its links are like. */
   readonly obstacle: string | undefined;
   readonly canLead: boolean;
+  /** The release without which it votes, but neither executes nor leads. */
+  readonly missingRelease?: string | undefined;
   /** The members to which it has delivered a full-size packet. */
   readonly reaches: readonly ReplicaId[];
   readonly withholdsVotesFrom: readonly ReplicaId[];
@@ -71,11 +73,12 @@ export function judgeHealth({ leader, members }: GroupFacts): GroupHealth {
     const isVoting = voting.includes(member);
     const others = voting.filter((other) => other !== member);
     const linkProblems = isVoting ? others.map((other) => linkProblemOf(member, other)) : [];
+    const lack = member.missingRelease && `lacks release ${member.missingRelease}, so it only votes`;
     return {
       id: member.id,
       isVoting,
       canStop: isAvailable && (margin > 0 || marginOf(others, quorumSize) >= 0),
-      problem: obstacleOf(member) ?? linkProblems.find((problem) => problem !== undefined),
+      problem: obstacleOf(member) ?? [...linkProblems, lack].find((text) => text !== undefined),
     };
   });
   const problems = judged.flatMap(({ id, problem }) => (problem ? `Member ${id} ${problem}.` : []));

@@ -1,5 +1,5 @@
 /**
- * Compares the versions, manifests, limits and layers (extensions) of the members. Derives the
+ * Compares the versions, limits and layers (extensions) of the members. Derives the
  * settings that the whole group can run with, and detects if this replica is incompatible.
  */
 import { type GroupSettings, versionProblemOf } from '../../codec/group-settings.ts';
@@ -7,14 +7,11 @@ import type { Capabilities, StatusReply } from '../../codec/status-codec.ts';
 import type { Membership, ReplicaId } from '../../paxos/membership.ts';
 import { Quorum } from '../../paxos/quorum.ts';
 import type { Slot } from '../../paxos/slot.ts';
-import { blockedFeaturesOf, targetRelease, type VoterRelease } from './group-manifest.ts';
 
 export interface PeerStatus {
   readonly reply: StatusReply;
   /** False after a disconnection, since the peer may have restarted with other capabilities. */
   isCurrent: boolean;
-  /** True if the peer has yet to execute slots that were decided before it connected. */
-  readonly isBehind?: boolean;
 }
 
 export class Compatibility {
@@ -27,12 +24,8 @@ export class Compatibility {
   #lowest: GroupSettings;
   #areVotersKnown = false;
   #areMembersKnown = false;
-  /** The voters that have reported a manifest. Empty if this replica has none. */
-  #releases: readonly VoterRelease[] = [];
   /** The last result of `targetSettings`, which is called for every batch. */
   #target: { readonly current: GroupSettings; readonly settings: GroupSettings } | undefined;
-  /** See `Release.onBlockedFeatures`. The map is replaced when it changes. */
-  blockedFeatures: ReadonlyMap<string, string> = new Map();
 
   /**
    * `local` holds the capabilities that this replica advertises. `applicationVersion` is the state
@@ -68,31 +61,6 @@ export class Compatibility {
     this.#areVotersKnown = voters.every(({ id }) => this.#statuses.get(id)?.isCurrent);
     this.#areMembersKnown = peers.every(({ id }) => this.#statuses.get(id)?.isCurrent);
     this.#target = undefined;
-    this.#updateReleases(members.filter(({ role }) => role === 'voter').map(({ id }) => id));
-  }
-
-  #updateReleases(voters: readonly ReplicaId[]): void {
-    const own = this.#local.manifest;
-    if (own === undefined) return;
-    const releases = voters.flatMap((id): VoterRelease | [] => {
-      const reported = id === this.#self ? this.#local : this.#statuses.get(id)?.reply;
-      if (reported === undefined) return [];
-      const { isHeld = false, manifest = own, supported } = reported;
-      const isBehind = this.#statuses.get(id)?.isBehind === true;
-      return { id, version: supported.applicationVersion, manifest, isHeld, isBehind };
-    });
-    const previous = this.#releases;
-    this.#releases = releases;
-    const isKnown = ({ id, manifest }: VoterRelease, i: number): boolean =>
-      previous[i]?.id === id && previous[i].manifest === manifest;
-    if (releases.length !== previous.length || !releases.every(isKnown))
-      this.blockedFeatures = blockedFeaturesOf(own.features, releases);
-  }
-
-  /** True if the group may have to drop a feature as soon as this voter has caught up. */
-  awaitsCatchUp(id: ReplicaId): boolean {
-    const isBehind = this.#releases.some((voter) => voter.id === id && voter.isBehind);
-    return isBehind && this.blockedFeatures.size > 0;
   }
 
   /** True if every other member is connected and has reported its status. */
@@ -115,21 +83,18 @@ export class Compatibility {
     const lowest = this.#lowest;
     const versions = this.#areVotersKnown ? lowest : current;
     const protocolVersion = Math.max(current.protocolVersion, versions.protocolVersion);
-    const highest = Math.max(current.applicationVersion, versions.applicationVersion);
-    const { applicationVersion, manifest } =
-      this.#releases.length === 0
-        ? { ...current, applicationVersion: highest }
-        : targetRelease(current, this.#releases, this.#areVotersKnown);
+    // With releases, only a switch changes the version.
+    const offered = this.#local.release === undefined ? versions : current;
+    const applicationVersion = Math.max(current.applicationVersion, offered.applicationVersion);
     const payloadBytesMax = this.#areMembersKnown
       ? lowest.payloadBytesMax
       : Math.min(current.payloadBytesMax, lowest.payloadBytesMax);
     const isUnchanged =
       protocolVersion === current.protocolVersion &&
       applicationVersion === current.applicationVersion &&
-      payloadBytesMax === current.payloadBytesMax &&
-      manifest === current.manifest;
+      payloadBytesMax === current.payloadBytesMax;
     if (isUnchanged) return current;
-    return { protocolVersion, applicationVersion, payloadBytesMax, manifest };
+    return { protocolVersion, applicationVersion, payloadBytesMax };
   }
 
   /** Given a member's status reply, returns why this replica is incompatible, or undefined. */

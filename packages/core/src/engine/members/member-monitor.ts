@@ -51,6 +51,7 @@ import { Compatibility, type PeerStatus } from './compatibility.ts';
 import { type Divergence, DivergenceDetector } from './divergence-detector.ts';
 import type { DivergenceRecord } from './divergence-record.ts';
 import { QuorumClock, readWallMs } from './quorum-clock.ts';
+import { ReleaseMonitor } from './release-monitor.ts';
 
 interface MemberMonitorDeps extends TimeoutSources {
   readonly self: ReplicaId;
@@ -77,8 +78,6 @@ interface MemberMonitorDeps extends TimeoutSources {
 /** The polling state of a connected peer. */
 interface Poll {
   readonly connectedAtMs: number;
-  /** The last slot that this replica had executed when the peer connected. */
-  readonly connectedAtSlot: Slot;
   requestedAtMs: number;
   /** When the oldest unanswered request was sent. */
   unansweredSinceMs: number | undefined;
@@ -94,7 +93,7 @@ export interface Contact extends Pick<Poll, 'unansweredSinceMs'> {
 }
 
 /** The components that raise alarms through this class. */
-type AlarmSource = 'admission' | 'clocks' | 'disk' | 'space' | 'timeouts';
+type AlarmSource = 'admission' | 'clocks' | 'disk' | 'release' | 'space' | 'timeouts';
 
 /** A reading of a peer's clock is used for this many status intervals. */
 const readingLifetimeIntervals = 10;
@@ -114,6 +113,7 @@ export class MemberMonitor implements GroupView {
   readonly #divergenceDetector: DivergenceDetector;
   readonly #compatibility: Compatibility;
   readonly #alarms: AlarmList;
+  readonly releases: ReleaseMonitor;
   /** Sent to the members with each reply; see `Replica.setMetadata`. */
   metadata: Uint8Array | undefined;
   #heapReport: HeapReport | undefined;
@@ -158,6 +158,7 @@ export class MemberMonitor implements GroupView {
     this.#divergenceDetector = new DivergenceDetector(self);
     this.#compatibility = new Compatibility(self, capabilities, applicationVersion, this.#statuses);
     this.#alarms = new AlarmList(logger, application.emit);
+    this.releases = new ReleaseMonitor(deps, this);
   }
 
   // ---- what the batcher and the layers need
@@ -208,6 +209,10 @@ export class MemberMonitor implements GroupView {
     );
   }
 
+  isConnected(id: ReplicaId): boolean {
+    return this.#polls.has(id);
+  }
+
   /** True if the peer has replied on its current connection. */
   hasStatusOf(id: ReplicaId): boolean {
     return this.#statuses.get(id)?.isCurrent === true;
@@ -230,7 +235,8 @@ export class MemberMonitor implements GroupView {
   get ownElectionStatus(): ElectionStatus {
     const { election, userData } = this.#deps;
     const self = { id: this.#deps.self, leaderCookie: userData.leaderCookie };
-    return electionStatusOf(election.policy, self, this.#membership);
+    const status = electionStatusOf(election.policy, self, this.#membership);
+    return this.releases.mayLead ? status : { ...status, canLead: false };
   }
 
   /** A member's election settings, as of its last reply. */
@@ -328,7 +334,6 @@ export class MemberMonitor implements GroupView {
       const connectedAtMs = wholeMs(this.#deps.clock.nowMs());
       const poll: Poll = {
         connectedAtMs,
-        connectedAtSlot: this.#deps.application.progress.executedThrough,
         requestedAtMs: -Infinity,
         unansweredSinceMs: undefined,
         hasPeerAsked: false,
@@ -349,7 +354,7 @@ export class MemberMonitor implements GroupView {
     const wallMs = readWallMs(this.#deps.clock);
     for (const [id, poll] of this.#polls) {
       const isUpToDate = this.hasStatusOf(id) && !this.#needsReading(id, nowMs, wallMs);
-      const isUrgent = this.hasReportedFullLog(id) || this.#compatibility.awaitsCatchUp(id);
+      const isUrgent = this.hasReportedFullLog(id);
       const intervalMs =
         isUpToDate && !isUrgent ? statusIntervalMs : Math.min(heartbeatMs, statusIntervalMs);
       if (nowMs - poll.requestedAtMs >= intervalMs) this.#request(id, poll);
@@ -393,15 +398,13 @@ export class MemberMonitor implements GroupView {
     poll.requestedAtMs = nowMs;
     poll.unansweredSinceMs ??= nowMs;
     const id = { runId: this.#deps.runId, sentAtMs: wholeMs(nowMs), sentAtWallMs };
-    const wantsManifest = !this.hasStatusOf(to);
-    const checksumsThrough = wantsManifest ? 0 : this.#divergenceDetector.knownThrough(to);
-    const wants = { wantsManifest, wantsNewEvidence };
-    send(to, { kind: 'status-request', id, checksumsThrough, heap: this.#heapReport, ...wants });
+    const checksumsThrough = this.hasStatusOf(to) ? this.#divergenceDetector.knownThrough(to) : 0;
+    send(to, { kind: 'status-request', id, checksumsThrough, heap: this.#heapReport, wantsNewEvidence });
   }
 
   onRequest(
     from: ReplicaId,
-    { id, checksumsThrough, heap, wantsManifest }: StatusRequest,
+    { id, checksumsThrough, heap }: StatusRequest,
     evidence: Evidence,
   ): void {
     const { application, runId, userData } = this.#deps;
@@ -420,7 +423,7 @@ export class MemberMonitor implements GroupView {
     this.#deps.send(from, {
       kind: 'status-reply',
       ...this.#capabilities,
-      manifest: wantsManifest === true ? this.#capabilities.manifest : undefined,
+      missingRelease: this.releases.missing,
       requestId: id,
       runId,
       wallMs: readWallMs(this.#deps.clock),
@@ -451,15 +454,8 @@ export class MemberMonitor implements GroupView {
     const sinceLastMs = receivedAtMs - (this.#statuses.get(from)?.receivedAtMs ?? -Infinity);
     const isBurst = sinceLastMs < this.#deps.timings.heartbeatMs / 2;
     poll.roundTrip.add(Math.max(0, receivedAtMs - reply.requestId.sentAtMs), isBurst);
-    const isNewRun = this.lastReplyOf(from)?.runId !== reply.runId;
-    const hasHistory = reply.executedThrough + this.#deps.application.progress.executedThrough > 0;
-    if (isNewRun && hasHistory && this.#hasMemberId(from))
-      this.#deps.application.onMemberRestarted();
-    const manifest = this.contactWith(from)?.reply.manifest ?? reply.manifest;
-    const isBehind = reply.executedThrough < poll.connectedAtSlot;
-    const status = { reply: { ...reply, manifest }, isBehind, isCurrent: true, receivedAtMs };
-    this.#statuses.set(from, status);
-    if (this.#hasMemberId(from)) this.#updateCompatibility();
+    this.#statuses.set(from, { reply, isCurrent: true, receivedAtMs });
+    if (this.#hasMemberId(from)) this.#compatibility.update(this.#membership);
     // Ignore the rest of a non-member's reply.
     if (!this.#isMember(from)) return;
     if (reply.isLogFull) this.#membersWithFullLog.add(from);
@@ -471,6 +467,7 @@ export class MemberMonitor implements GroupView {
       this.#joinProblem ??= { problem, foundAtMs: this.#deps.clock.nowMs() };
       return;
     }
+    this.releases.onMemberReply(reply);
     this.#divergenceDetector.record(from, reply.runId, reply.checksums);
     this.checkDivergence();
   }
@@ -532,26 +529,13 @@ export class MemberMonitor implements GroupView {
       this.#statuses.delete(id);
       this.#quorumClock.forget(id);
     }
-    this.#updateCompatibility();
-  }
-
-  #updateCompatibility(): void {
-    const before = this.#compatibility.blockedFeatures;
     this.#compatibility.update(this.#membership);
-    const { blockedFeatures } = this.#compatibility;
-    if (blockedFeatures !== before) this.#deps.application.onBlockedFeatures(blockedFeatures);
   }
 
   // ---- verdicts and alarms
 
   get hasUnresolvedDifference(): boolean {
     return this.#unresolvedSinceMs !== undefined || this.#isStopping;
-  }
-
-  /** True if a quorum is known to have this replica's checksums for `slot`. */
-  isConfirmed(slot: Slot): boolean {
-    const range = { suspectAfter: slot - 1, slot };
-    return this.#divergenceDetector.quorumAgreesOnRange(range, this.#quorum);
   }
 
   /** Compares the local checksums with those that the peers have reported. */
@@ -681,11 +665,10 @@ export class MemberMonitor implements GroupView {
 }
 
 function capabilitiesOf({ limits, support }: MemberMonitorDeps): Capabilities {
-  const { groupVersionMax: applicationVersion, layers, manifest } = support;
+  const { groupVersionMax: applicationVersion, layers, releases } = support;
   const payloadBytesMax = payloadBytesMaxOf(limits);
   const supported = { protocolVersion, applicationVersion, payloadBytesMax };
-  const isHeld = applicationVersion < support.applicationVersion;
-  return { supported, membersMax: limits.membersMax, layers, manifest, isHeld };
+  return { supported, membersMax: limits.membersMax, layers, release: releases?.own };
 }
 
 const wholeMs = (ms: number): number => Math.max(0, Math.floor(ms));

@@ -5,12 +5,10 @@
  *   Otherwise a diverged replica would serve wrong reads for a while after every restart.
  * - While there is an *unresolved difference*: its checksums differ from a member's, and no quorum
  *   has confirmed either side.
- * - While an audited slot awaits confirmation; see `AuditMonitor`.
  */
 import type { Application, ExecutionProgress } from '../../boundary.ts';
 import type { ReadId } from '../../paxos/input.ts';
 import type { Slot } from '../../paxos/slot.ts';
-import type { AuditMonitor } from './audit-monitor.ts';
 import type { MemberMonitor } from './member-monitor.ts';
 
 interface Reads extends Pick<Application, 'onReadReady'> {
@@ -21,7 +19,6 @@ type Members = Pick<MemberMonitor, 'awaitsStatus' | 'checkDivergence' | 'hasUnre
 export class ReadGate {
   readonly #application: Reads;
   readonly #members: Members;
-  readonly #audits: Pick<AuditMonitor, 'isWaiting'>;
   /**
    * The delayed reads. The list cannot grow without bound, because the replica rejects new reads if
    * a difference stays unresolved.
@@ -31,8 +28,7 @@ export class ReadGate {
   #firstReadSlot: Slot | undefined;
   #hasCompared = false;
 
-  constructor(application: Reads, members: Members, audits: Pick<AuditMonitor, 'isWaiting'>) {
-    this.#audits = audits;
+  constructor(application: Reads, members: Members) {
     this.#application = application;
     this.#members = members;
   }
@@ -58,6 +54,6 @@ export class ReadGate {
       this.#hasCompared = true;
       this.#members.checkDivergence();
     }
-    return !this.#members.hasUnresolvedDifference && !this.#audits.isWaiting;
+    return !this.#members.hasUnresolvedDifference;
   }
 }

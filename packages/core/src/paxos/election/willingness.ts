@@ -47,7 +47,8 @@ export class Willingness {
   }
 
   get canLead(): boolean {
-    return canLead(this.#policy, this.#self) && !this.#executor.isPaused;
+    const { gate, isPaused } = this.#executor;
+    return canLead(this.#policy, this.#self) && !isPaused && gate?.mayLead !== false;
   }
 
   withholdsVotesFrom(id: ReplicaId): boolean {

@@ -74,6 +74,9 @@ export class LogCatchUp {
   /** Requests a missing slot, but only after half a heartbeat interval, in case its 2a is late. */
   onTick(leader: ReplicaId | undefined, nowMs: number, out: Outbox): void {
     this.#request(leader, this.#settings.timings.heartbeatMs / 2, nowMs, out);
+    const { dispatchedThrough, isRefused } = this.#context.executor;
+    const peer = this.#settings.self;
+    if (isRefused) out.add({ kind: 'snapshot-needed', neededSlot: dispatchedThrough + 1, peer });
     // A leader restarts phase 1 if its own catch-up stalls. Time that replies spend in transit does
     // not count as a stall.
     this.#context.proposer.onLearningDelayed(this.#scheduler.takeTransitMs(), nowMs);
