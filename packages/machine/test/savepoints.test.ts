@@ -199,6 +199,16 @@ describe('a failure of the store', () => {
     expect(results).toEqual([]);
   });
 
+  test('in a query fails the query, and then the next slot', async () => {
+    const solo = start();
+    solo.database.failing = 'insert';
+    await expect(solo.queries.insert('a')).rejects.toEqual(storageFailed);
+    solo.database.failing = undefined;
+    const { error, results } = executeOne(solo, 'insert');
+    expect(error).toMatchObject({ code: 'RSL_STORAGE_FAILED' });
+    expect(results).toEqual([]);
+  });
+
   test('is assumed if isStoreFault throws', () => {
     const isStoreFault = (): boolean => expect.unreachable();
     const { error, results } = executeOne(

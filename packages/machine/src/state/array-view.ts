@@ -31,7 +31,7 @@ function replaceRange(data: unknown[], start: number, count: number, items: unkn
   const removed = data.splice(start);
   for (const part of [items, tail]) {
     const offset = data.length;
-    part.forEach((item, i) => (data[offset + i] = item));
+    for (let i = 0; i < part.length; i += 1) if (i in part) data[offset + i] = part[i];
     data.length = offset + part.length;
   }
   return removed;
@@ -185,10 +185,14 @@ export class ArrayView extends ProxyView {
   reorder(method: Method, args: unknown[]): object {
     const { data, owner } = this;
     const copy = data.map((item, i) => this.reach(item, i));
+    const stepCount = owner.undoSteps.length;
     method.apply(copy, args);
     // A query learns that it cannot sort the state even if the elements are in order.
     owner.beginWrite(this, allKeys);
-    const items = copy.map((value) => owner.lookUp(value));
+    owner.addToChecksum('reorder');
+    // A comparison that writes may have moved an element, which then ends up in two places.
+    const hasWritten = owner.undoSteps.length > stepCount;
+    const items = copy.map((v, i) => (hasWritten ? owner.prepare(this, i, v) : owner.lookUp(v)));
     for (let i = 0; i < items.length; i += 1) owner.addToChecksum(i in items ? items[i] : hole);
     const count = Math.min(items.length, data.length); // The comparison may have removed some.
     const removed = replaceRange(data, 0, count, items);

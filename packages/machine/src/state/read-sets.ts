@@ -120,8 +120,9 @@ class TrackedReadSet implements ReadSet {
   }
 
   notify(): void {
-    this.clear();
+    // If the stack overflows here, the write does not happen, and the set must stay as it is.
     this.#onChange();
+    this.clear();
   }
 
   clear(): void {

@@ -26,8 +26,8 @@ export class OpenSaves {
   /** Call this before `cell` changes. */
   preserve(cell: Cell): void {
     if (cell.generation === this.generation) return;
-    cell.generation = this.generation;
     for (const source of this.sources) source.preserve(cell);
+    cell.generation = this.generation;
   }
 }
 

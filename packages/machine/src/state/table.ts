@@ -68,21 +68,25 @@ export class Table {
   put(position: number, key: unknown, value: unknown): void {
     const { items, width } = this;
     const isNew = position === items.length || items[position] === deleted;
+    // Index first: a call may overflow the stack, and must not leave the change half done.
+    if (isNew && (this.#index !== undefined || position >= unindexedEntriesMax * width))
+      this.#addToIndex(key, position);
     items[position] = key === 0 ? 0 : key; // As in a `Map`, -0 becomes 0.
     if (width === 2) items[position + 1] = value;
     if (!isNew) return;
     this.size += 1;
     this.#head = Math.min(this.#head, position);
-    if (this.#index !== undefined) this.#addToIndex(key, position);
-    else if (items.length > unindexedEntriesMax * width) {
-      this.#index = [];
-      for (let at = this.next(0); at >= 0; at = this.next(at + width))
-        this.#addToIndex(items[at], at);
-    }
+  }
+
+  #createIndex(): Map<unknown, number>[] {
+    const map = new Map<unknown, number>();
+    for (let at = this.next(0); at >= 0; at = this.next(at + this.width))
+      map.set(this.items[at], at);
+    return [map];
   }
 
   #addToIndex(key: unknown, position: number): void {
-    const index = this.#index as Map<unknown, number>[];
+    const index = (this.#index ??= this.#createIndex());
     let map =
       index.length === 1 && (index[0] as Map<unknown, number>).size < keysPerMapMax
         ? index[0]
@@ -98,12 +102,11 @@ export class Table {
   /** Must be followed by `put` at the same position, or by `completeDeletion`. */
   delete(position: number): void {
     const { items, width } = this;
+    const head = position === this.#head ? this.next(position + width) : this.#head;
     items[position] = deleted;
     if (width === 2) items[position + 1] = deleted;
     this.size -= 1;
-    if (position !== this.#head) return;
-    const next = this.next(position);
-    this.#head = next < 0 ? items.length : next;
+    this.#head = head < 0 ? items.length : head;
   }
 
   /** Undoes the latest append. */

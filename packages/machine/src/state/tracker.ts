@@ -11,8 +11,9 @@
  * - A query gets the frozen data of a small object without cells, which is faster than a view.
  */
 import { RslError } from '@rsl/core';
+import { startsWithDigit } from '../values/argument-limits.ts';
 import { type Contents, hole, readContents } from '../values/contents.ts';
-import { binaryTypes, typeOf } from '../values/object-types.ts';
+import { binaryTypes, type ObjectType, typeOf } from '../values/object-types.ts';
 import { tags } from '../values/tokens.ts';
 import { addProperty, createStateArray, createStateObject } from '../values/value-reader.ts';
 import { ArrayView } from './array-view.ts';
@@ -20,7 +21,7 @@ import { Cell, cellFlags, createTable, type Fields, toKey } from './cell.ts';
 import { mix, mixLeaf, mixPrimitive, mixValue } from './checksum.ts';
 import { CollectionView } from './collection-view.ts';
 import { ObjectView } from './object-view.ts';
-import { Originals } from './originals.ts';
+import { bytesOf, hasItems, Originals } from './originals.ts';
 import type { ReadSets } from './read-sets.ts';
 import { OpenSaves } from './save-source.ts';
 import { Table } from './table.ts';
@@ -49,6 +50,8 @@ export class Tracker implements Transactions, ViewOwner {
   /** The views of this call that are copies, by their values, in the order of their creation. */
   #copies: Map<object, View> | undefined;
   #newCellCount = 0;
+  /** Covers the changed dates and binary values. A sum, because mere reads decide their order. */
+  #leavesChecksum = 0;
 
   /** Copies `state`. Throws RSL_UNSUPPORTED_VALUE. */
   constructor(state: object, readSets: ReadSets) {
@@ -83,7 +86,7 @@ export class Tracker implements Transactions, ViewOwner {
   #startCall(mode: 'read' | 'write'): void {
     this.#mode = mode;
     this.#call += 1;
-    this.#checksum = this.#newCellCount = 0;
+    this.#checksum = this.#leavesChecksum = this.#newCellCount = 0;
     this.#copies = undefined;
     // This waits for the next call, because the result of the last one had to be encoded first.
     this.#originals.restore();
@@ -101,7 +104,7 @@ export class Tracker implements Transactions, ViewOwner {
     const { commitSteps, undoSteps } = this;
     for (let step; (step = commitSteps.pop()) !== undefined; ) step();
     while (undoSteps.length > 0) undoSteps.pop();
-    return mixValue(this.#checksum, result, this.#idOf);
+    return mixValue(this.#checksum ^ this.#leavesChecksum, result, this.#idOf);
   }
 
   /** A part of the state counts in a result by its path, because its writes have all counted. */
@@ -173,8 +176,6 @@ export class Tracker implements Transactions, ViewOwner {
     if (this.#isPeeking && this.#mode === 'write') return view.value;
     view.call = this.#call;
     view.onReached();
-    // Nor may it change the order in which the commit visits the copies.
-    if (!isNew && this.#copies?.delete(view.value)) this.#copies.set(view.value, view);
     if (this.#mode === 'read') return view.value;
     view.id = parent === undefined ? 0 : mixKey(parent.id, parent.originalKeyOf(key));
     const field = parent?.parent === undefined ? key : parent.field;
@@ -189,9 +190,14 @@ export class Tracker implements Transactions, ViewOwner {
     // A read of the data itself is not recorded.
     if (this.#readSets.recording?.isCoarsened === false) return false;
     if (cell.has(cellFlags.frozen)) return true;
-    const values = Object.values(cell.data as Fields);
-    const isSmall = values.length <= frozenFieldsMax && !values.some((v) => v instanceof Cell);
-    if (isSmall) Object.freeze(cell.data);
+    const data = cell.data as Fields;
+    const keys = Object.keys(data);
+    // Integer keys come first. A copy of `{ 1000: 0 }` would hold an array of 12 KB.
+    const isSmall =
+      keys.length <= frozenFieldsMax &&
+      !startsWithDigit(keys[0] ?? '') &&
+      !keys.some((key) => data[key] instanceof Cell);
+    if (isSmall) Object.freeze(data);
     cell.bits |= isSmall ? cellFlags.frozen : cellFlags.neverFrozen;
     return isSmall;
   }
@@ -201,9 +207,9 @@ export class Tracker implements Transactions, ViewOwner {
     if (tag >= tags.object) return new ObjectView(this, cell);
     if (tag === tags.array) return new ArrayView(this, cell);
     if (tag > tags.array) return new CollectionView(this, cell);
-    const copy =
-      tag === tags.date ? new Date(data as number) : toBinary(readContents(data as object));
-    return this.#addCopy(cell, copy);
+    if (tag === tags.date) return this.#addCopy(cell, new Date(data as number));
+    const { name } = typeOf(data as object) as ObjectType;
+    return this.#addCopy(cell, toBinary(name, bytesOf(data as object).slice()));
   }
 
   #addCopy(cell: Cell, value: object): View {
@@ -221,11 +227,15 @@ export class Tracker implements Transactions, ViewOwner {
   // ---- writes
 
   beginWrite(view: View, key: unknown): void {
+    this.#announceWrite(view, key);
+    this.#checksum = mix(this.#checksum, view.id);
+    if (key !== allKeys) this.addToChecksum(key);
+  }
+
+  #announceWrite(view: View, key: unknown): void {
     this.#checkMayWrite(view);
     this.saves.preserve(view.cell);
     this.#readSets.onWrite(view, key);
-    this.#checksum = mix(this.#checksum, view.id);
-    if (key !== allKeys) this.addToChecksum(key);
   }
 
   #checkMayWrite(view: View): void {
@@ -286,15 +296,17 @@ export class Tracker implements Transactions, ViewOwner {
     if (tag !== cell.tag) view.refuse(' has got another prototype');
     this.#originals.forgetIfEqual(view.value, contents);
     const old = cell.data;
-    if (old !== undefined) {
-      if (tag === tags.date ? Object.is(old, items[0]) : hasBytes(old as object, items[0])) return;
-      this.beginWrite(view, allKeys);
+    if (old === undefined) {
+      this.#checksum = mix(mix(this.#checksum, tag), items.length);
+      if (tag >= tags.array) return void (cell.data = this.#createData(view, contents));
+      this.#checksum = mixLeaf(this.#checksum, name, items[0]);
+    } else {
+      if (hasItems(contents, [tag === tags.date ? old : bytesOf(old as object)])) return;
+      this.#announceWrite(view, allKeys);
       this.undoSteps.push(() => void (cell.data = old));
+      this.#leavesChecksum = (this.#leavesChecksum + mixLeaf(view.id, name, items[0])) | 0;
     }
-    this.#checksum = mix(mix(this.#checksum, tag), items.length);
-    if (tag >= tags.array) return void (cell.data = this.#createData(view, contents));
-    this.#checksum = mixLeaf(this.#checksum, name, items[0]);
-    cell.data = tag === tags.date ? items[0] : toBinary(contents);
+    cell.data = tag === tags.date ? items[0] : toBinary(name, items[0] as Uint8Array);
   }
 
   #createData(view: View, { items, tag }: Contents): object {
@@ -337,11 +349,6 @@ const mixKey = (id: number, key: unknown): number =>
     ? mix(mix(id, key.part === 'keys' ? -1 : -2), key.number)
     : mix(mixPrimitive(id, key), 0);
 
-/** The bytes in `contents` are a copy that fills its buffer. */
-const toBinary = ({ items, name }: Contents): object =>
-  binaryTypes.get(name)?.((items[0] as Uint8Array).buffer as ArrayBuffer) as object;
-
-function hasBytes(binary: object, bytes: unknown): boolean {
-  const buffer = ArrayBuffer.isView(binary) ? binary.buffer : (binary as ArrayBuffer);
-  return Buffer.compare(new Uint8Array(buffer), bytes as Uint8Array) === 0;
-}
+/** `bytes` must be a copy that fills its buffer. */
+const toBinary = (name: string, bytes: Uint8Array): object =>
+  binaryTypes.get(name)?.(bytes.buffer as ArrayBuffer) as object;

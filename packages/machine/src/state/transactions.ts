@@ -1,5 +1,5 @@
 /** Runs each call of a machine as a transaction, on a state in memory or on disk. */
-import { RslError } from '@rsl/core';
+import { QueryFailedError, RslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import type { Savepoints } from '../definition.ts';
 import { checkSynchronous } from '../synchronous.ts';
@@ -53,18 +53,25 @@ export class StoreTransactions implements Transactions {
   }
 
   rollBack(exception: unknown): void {
+    this.#noteIfFault(exception);
+    this.#call('rollBack');
+  }
+
+  #noteIfFault(exception: unknown): void {
     try {
       if (this.#fault === undefined && this.#savepoints.isStoreFault(exception)) throw exception;
     } catch (cause) {
       this.#fault = new StoreFaultError(cause);
     }
-    this.#call('rollBack');
   }
 
   read<T>(query: (state: object) => T): T {
     const state = this.begin();
     try {
       return query(state);
+    } catch (error) {
+      if (error instanceof QueryFailedError) this.#noteIfFault(error.cause);
+      throw error;
     } finally {
       this.#call('rollBack');
     }

@@ -34,7 +34,10 @@ export interface ViewOwner {
   beginWrite(view: View, key: unknown): void;
   /** Adds a primitive or a cell that describes the change to the checksum. */
   addToChecksum(item: unknown): void;
-  /** The steps that undo the changes of the transaction, and those that complete them. */
+  /**
+   * The steps that undo the changes of the transaction, and those that complete them. Call no
+   * function between a change and the logging of its undo, because the stack may overflow there.
+   */
   readonly undoSteps: (() => void)[];
   readonly commitSteps: (() => void)[];
   /** Runs `read`, which gives none of the views that it reaches to a handler. */

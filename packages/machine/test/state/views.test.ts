@@ -1,6 +1,8 @@
 /** Tests what a handler can and cannot do with the views of the state. */
 import assert from 'node:assert/strict';
 import { inspect } from 'node:util';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { ApplicationError } from '@rsl/core';
 import { copyOf, defineMachine } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
@@ -125,6 +127,88 @@ test.each(['returns', 'throws'])('a stored constant outlasts a command that %s',
   expect(await query(({ other }) => other['copy'])).toEqual(result);
 });
 
+type Fields = Record<string, unknown>;
+const writeDate = (date: object) => (date as Date).setTime(2);
+
+// A client may choose the key, as in `state.list[index] = value`.
+test.each<[string, () => object, (stored: Fields) => unknown]>([
+  ['an array gets an extra property', () => [1], (stored) => (stored[-1] = 1)],
+  ['a map gets an extra property', () => new Map([[1, 2]]), (stored) => (stored['x'] = 1)],
+  ['a buffer gets an extra property', () => Buffer.of(1), (stored) => (stored['x'] = 1)],
+  ['an object gets a prototype', () => ({}), (stored) => (stored['__proto__'] = { n: 1 })],
+  ['an object gets an empty prototype', () => ({}), (stored) => (stored['__proto__'] = {})],
+  ['an object loses its prototype', () => ({}), (stored) => (stored['__proto__'] = null)],
+  ['a sealed array changes', () => Object.seal([1]), (stored) => (stored[0] = 2)],
+  ['a fixed object changes', () => Object.preventExtensions({ n: 1 }), (s) => (s['n'] = 2)],
+  ['a date of another realm changes', () => runInNewContext('new Date(1)'), writeDate],
+])('a stored constant is put back after %s', async (_, create, write) => {
+  const constant = create();
+  const [prototype, text] = [Reflect.getPrototypeOf(constant), inspect(constant)];
+  await start()
+    .command(({ other }) => void write((other['x'] = constant as Fields)))
+    .catch((error) => expect(error.code).toBe('RSL_UNSUPPORTED_VALUE'));
+  expect(inspect(constant)).toBe(text);
+  expect(Reflect.getPrototypeOf(constant)).toBe(prototype);
+});
+
+test('stored constants that share memory are put back', async () => {
+  const constant = Uint8Array.of(1, 2);
+  await start().command(({ other }) => {
+    for (const key of ['a', 'b']) (other[key] = constant.subarray()).fill(key.charCodeAt(0));
+  });
+  expect(constant).toEqual(Uint8Array.of(1, 2));
+});
+
+test.each<[string, (state: State) => unknown]>([
+  ...Object.entries(writes),
+  ['new entries', ({ rows }) => [...'bcdefghijk'].forEach((key) => rows.set(key, { n: 0 }))],
+  ['insertion', ({ list }) => list.unshift(undefined as never)],
+])('a command that overflows the stack during a write is undone: %s', async (_, write) => {
+  const { command, solo } = start();
+  // Tries the write with ever more room on the stack, until it succeeds.
+  const recurse = (state: State): unknown => {
+    try {
+      return recurse(state);
+    } catch {
+      return write(state);
+    }
+  };
+  const before = solo.save();
+  // The first round compiles the functions, which takes far more stack than running them.
+  for (const run of [write, recurse]) {
+    const call = command((state) => (run(state), assert.fail()));
+    await expect(call).rejects.toMatchObject({ code: 'RSL_COMMAND_EXCEPTION' });
+  }
+  expect(solo.save()).toEqual(before);
+  expect(await command(({ rows }) => [rows.size, rows.has('a')])).toEqual([1, true]);
+});
+
+test('an object that a comparison duplicates is still one object after a restart', async () => {
+  const [first, second] = [start(), start()];
+  await first.command(({ list }) => void list.sort(() => (list.unshift({ n: 0 }), 0)));
+  await second.solo.restoreFrom(first.solo);
+  for (const { command } of [first, second])
+    expect(await command(({ list }) => list[1] === list[2])).toBe(true);
+});
+
+test('integer keys with gaps take little memory, also after a query and a write', async () => {
+  setFlagsFromString('--expose-gc');
+  const collectGarbage = runInNewContext('gc') as () => void;
+  const usedBytes = () => (collectGarbage(), getHeapStatistics().used_heap_size);
+  const { command, query } = start();
+  const count = 2_000;
+  const createRow = () => ({ n: 0, 1_000: 0, 2_000: 0, 4_000_000_000: 0 });
+  const before = usedBytes();
+  await command((state) => void (state.list = Array.from({ length: count }, createRow)));
+  // V8 would give each row an array of over 12 KB.
+  expect((usedBytes() - before) / count).toBeLessThan(2_000);
+  await command(({ list }) => list.forEach((row) => Reflect.deleteProperty(row, 4_000_000_000)));
+  await query(({ list }) => list.map(({ n }) => n));
+  await command(({ list }) => list.forEach((row) => (row.n += 1)));
+  expect((usedBytes() - before) / count).toBeLessThan(2_000);
+  expect(await query(({ list }) => list[0])).toEqual({ n: 1, 1_000: 0, 2_000: 0 });
+});
+
 test('a dictionary without a prototype holds the key __proto__', async () => {
   const { command } = start();
   await command(({ other }) => void (other['words'] = Object.create(null)));
@@ -228,10 +312,28 @@ test('the checksum tells apart equal writes to objects that were first in a set'
   expect(new Set(await Promise.all(checksums)).size).toBe(2);
 });
 
+test('the checksum tells a reordering from a write of the same numbers', async () => {
+  const checksums = [(a: number[]) => a.reverse(), (a: number[]) => (a[0] = 5)].map(
+    async (write) => {
+      const { checksum, command } = start();
+      await command(({ other }) => void (other['a'] = [5, 0]));
+      await command(({ other }) => void write(other['a'] as number[]));
+      return checksum();
+    },
+  );
+  expect(new Set(await Promise.all(checksums)).size).toBe(2);
+});
+
 test('the checksum ignores where a command logs a date that it changes', async () => {
-  const checksums = [inspect, () => {}].map(async (read) => {
+  const reads: ((state: State) => unknown)[] = [inspect, JSON.stringify, () => {}];
+  const checksums = reads.map(async (read) => {
     const { checksum, command } = start();
-    await command((state) => void (read(state), state.list.push({ n: 4 }), state.at.setTime(6)));
+    await command((state) => {
+      read(state);
+      state.list.push({ n: 4 });
+      state.bytes.fill(0);
+      state.at.setTime(6);
+    });
     return checksum();
   });
   expect(new Set(await Promise.all(checksums)).size).toBe(1);
