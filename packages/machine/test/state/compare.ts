@@ -1,6 +1,6 @@
 /** Runs generated handlers on a machine and on ordinary objects, and checks that they agree. */
 import assert from 'node:assert/strict';
-import { defineMachine, type ReadSet } from '../../src/index.ts';
+import { copyOf, defineMachine, type ReadSet } from '../../src/index.ts';
 import { saveState } from '../../src/values/state-codec.ts';
 import { createState, Program } from './program.ts';
 
@@ -8,16 +8,24 @@ export interface Step {
   /** The code of a command. */
   readonly code: Uint8Array;
   /**
-   * What one replica also does. The low bits are `extras`. The rest may say to load or end a save.
+   * What one replica also does. The low bits are `extras`. The rest may say to load, to end a save,
+   * or to log the state.
    */
   readonly extras: number;
 }
 
 const extras = { query: 1, watch: 2, save: 4 };
 
+let isLogging = false;
+
 const machine = defineMachine({
   state: createState,
-  commands: { run: (state, code: Uint8Array) => new Program(code, state).run() },
+  commands: {
+    run(state, code: Uint8Array) {
+      if (isLogging) copyOf(state); // As `console.log` does.
+      return new Program(code, state).run();
+    },
+  },
   queries: { run: (state, code: Uint8Array) => new Program(code, state, false).run() },
 });
 
@@ -26,11 +34,14 @@ const encodeState = (state: object): string => toHex(...saveState({ state, versi
 
 class Replica {
   instance = machine.create({ checks: false });
+  /** The checksum of the latest command. */
+  checksum = 0;
   #slot = 0;
 
   /** Returns the encoded result, or undefined if the command has thrown. */
-  execute(code: Uint8Array): string | undefined {
+  execute(code: Uint8Array, { endsSlot = true, logs = false } = {}): string | undefined {
     const { instance } = this;
+    isLogging = logs;
     const bytes = instance.codec.encodeCommand({ name: 'run', args: code });
     const slot = {
       slot: (this.#slot += 1),
@@ -50,7 +61,8 @@ class Replica {
         recordError: () => void (hasFailed = true),
       },
     );
-    instance.endSlot?.(slot);
+    this.checksum = hasFailed ? 0 : instance.release.slotChecksum;
+    if (endsSlot) instance.endSlot?.(slot);
     return hasFailed ? undefined : result;
   }
 
@@ -112,8 +124,9 @@ interface Watch {
 }
 
 /**
- * Throws unless the machine behaves like the model. One replica only executes. The other also
- * answers queries, saves and restarts, none of which may show in its checksums.
+ * Throws unless the machine behaves like the model. One replica only executes, and keeps its views
+ * as if all commands were in one slot. The other also answers queries, logs, saves and restarts,
+ * none of which may show in its checksums.
  */
 export async function compareWithModel(steps: readonly Step[]): Promise<void> {
   const [model, plain, busy] = [new Model(), new Replica(), new Replica()];
@@ -142,10 +155,11 @@ export async function compareWithModel(steps: readonly Step[]): Promise<void> {
 
     const expected = model.run(code, true);
     const after = encodeState(model.state);
-    for (const replica of [plain, busy])
-      assert.equal(replica.execute(code), expected, 'the results differ');
+    const logs = step.extras >> 3 >= 5;
+    for (const result of [plain.execute(code, { endsSlot: false }), busy.execute(code, { logs })])
+      assert.equal(result, expected, 'the results differ');
     assert.equal(plain.encodedState, after, 'the states differ');
-    assert.equal(busy.instance.release.slotChecksum, plain.instance.release.slotChecksum);
+    assert.equal(busy.checksum, plain.checksum, 'the checksums differ');
     for (const watch of watches) {
       if (watch.isNotified) refresh(watch);
       assert.equal(watch.result, model.run(watch.code, false), 'a watch has missed a change');
@@ -162,7 +176,7 @@ export function compareChecksums(history: readonly Step[], ...codes: Uint8Array[
     const replica = new Replica();
     for (const step of history) replica.execute(step.code);
     const result = replica.execute(code);
-    return { result, checksum: replica.instance.release.slotChecksum, state: replica.encodedState };
+    return { result, checksum: replica.checksum, state: replica.encodedState };
   });
   const differs = a?.state !== b?.state || a?.result !== b?.result;
   if (differs) assert.notEqual(a?.checksum, b?.checksum, 'different outcomes have one checksum');

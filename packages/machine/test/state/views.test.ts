@@ -51,9 +51,10 @@ describe.each(['command', 'query'] as const)('in a %s', (kind) => {
     });
   });
 
-  test('an object is found among the others', async () => {
+  test.each([false, true])('an object is found among the others (loaded: %s)', async (loads) => {
     const machine = start();
     await machine.command(({ list, tags }) => void tags.add(list[1]));
+    if (loads) await machine.solo.restoreFrom(machine.solo);
     const found = await machine[kind](({ list, tags }) => [
       list.indexOf(list[0] as never),
       list.includes({ n: 2 }),
@@ -149,6 +150,13 @@ test.each<[string, () => object, (stored: Fields) => unknown]>([
     .catch((error) => expect(error.code).toBe('RSL_UNSUPPORTED_VALUE'));
   expect(inspect(constant)).toBe(text);
   expect(Reflect.getPrototypeOf(constant)).toBe(prototype);
+});
+
+test('a stored constant is put back before the next command of its slot', async () => {
+  const { command, solo } = start();
+  const constant = { n: 0 };
+  await command(({ other }) => ((other['x'] = constant).n += 1));
+  expect(solo.execute({ name: 'run' }, { name: 'run' })).toEqual([1, 1]);
 });
 
 test('stored constants that share memory are put back', async () => {
@@ -273,7 +281,7 @@ test.each<[string, (state: State) => unknown]>([
   ['state.other is part of the state, which cannot be frozen', ({ other }) => Object.freeze(other)],
 ])('a command is undone if %s', async (message, write) => {
   const { command, solo } = start();
-  const call = command((state) => void (state.tags.add('y'), write(state)));
+  const call = command((state) => void (state.tags.add('y'), state.at.setTime(6), write(state)));
   await expect(call).rejects.toThrow(errorWith('RSL_UNSUPPORTED_VALUE', message));
   expect(solo.machine.state).toEqual(createState());
 });
@@ -307,6 +315,16 @@ test('the checksum tells apart equal writes to objects that were first in a set'
       tags.delete(first);
       ([first, ...tags][which] as { n: number }).n = 9;
     });
+    return checksum();
+  });
+  expect(new Set(await Promise.all(checksums)).size).toBe(2);
+});
+
+test('the checksum tells apart equal writes to two dates', async () => {
+  const checksums = ['a', 'b'].map(async (key) => {
+    const { checksum, command } = start();
+    await command((state) => void (state.other = { a: new Date(0), b: new Date(0) }));
+    await command(({ other }) => writeDate(other[key] as Date));
     return checksum();
   });
   expect(new Set(await Promise.all(checksums)).size).toBe(2);
