@@ -9,5 +9,5 @@ export { propertyPath } from './values/contents.ts';
 export { StateLoader } from './values/state-codec.ts';
 export { checkEffectHandlers } from './work/effect-runner.ts';
 export { workOf } from './work/pending-work.ts';
-export { encodeReport, isReport, Report, updateKinds } from './work/work-commands.ts';
+export { encodeReport, FollowUp, isReport, Report, updateKinds } from './work/work-commands.ts';
 export { decodeRecord, isSetAside, payloadOf } from './work/work-item.ts';

@@ -63,7 +63,7 @@ import { ReadSets } from './state/read-sets.ts';
 import { Tracker } from './state/tracker.ts';
 import { StoreTransactions, type Transactions } from './state/transactions.ts';
 import { copyOf } from './state/view.ts';
-import { StateStorage } from './storage/state-storage.ts';
+import { incompleteHistory, StateStorage } from './storage/state-storage.ts';
 import { checkSynchronous } from './synchronous.ts';
 import { TransactionRunner } from './transaction-runner.ts';
 import {
@@ -79,7 +79,6 @@ import { type Origin, StagedWork } from './work/staged-work.ts';
 import { TimerRunner } from './work/timer-runner.ts';
 import { WorkAlarms } from './work/work-alarms.ts';
 import { FollowUp, isFollowUp, isReport, Report } from './work/work-commands.ts';
-import { decodeRecord } from './work/work-item.ts';
 
 type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
 
@@ -229,8 +228,9 @@ export class RunningMachine implements StateMachine {
     this.#stateVersion = version;
     this.#slot = slot;
     this.#lastBatchSlot = 0;
-    const records = this.#definition.workStore?.(this.#store).values() ?? [];
-    this.work.load(Array.from(records, decodeRecord), { isStored: true });
+    // An interrupted `load` may have deleted any part of the work. The next load replaces it all.
+    if (history !== incompleteHistory && this.#definition.workStore !== undefined)
+      this.work.readFrom(this.#definition.workStore(this.#store).values());
     this.#alarms.update();
     return { slot, version, history };
   }

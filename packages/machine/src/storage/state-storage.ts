@@ -23,8 +23,8 @@ import {
   StateLoader,
   type VersionedState,
 } from '../values/state-codec.ts';
-import type { PendingWork } from '../work/pending-work.ts';
-import { decodeRecord, type WorkRecord } from '../work/work-item.ts';
+import { PendingWork } from '../work/pending-work.ts';
+import { decodeRecord } from '../work/work-item.ts';
 import { isAsync, type Items, ItemStream } from './item-stream.ts';
 
 /** While a snapshot of up to this size is loaded, the old state stays in memory. */
@@ -32,7 +32,7 @@ const smallSnapshotBytesMax = 256 * 1024;
 /** A load commits after this many bytes, because one huge commit would block the event loop. */
 const bytesPerLoadCommit = 4 * 1024 * 1024;
 /** The history of a partly loaded state. It matches no log, so the next start loads again. */
-const incompleteHistory = 'incomplete load';
+export const incompleteHistory = 'incomplete load';
 
 /** The library's own fields, with which every snapshot begins. */
 export type SnapshotHeader = Omit<VersionedState, 'state'>;
@@ -137,8 +137,8 @@ export class StateStorage {
   async #load(chunks: AsyncIterator<Uint8Array>): Promise<SnapshotHeader> {
     const { tracker } = this.#state;
     const isPlain = tracker !== undefined;
-    const records: WorkRecord[] = [];
-    const onWork = (record: Uint8Array): void => void records.push(decodeRecord(record));
+    const work = new PendingWork(this.#definition);
+    const onWork = (record: Uint8Array): void => work.addRecord(decodeRecord(record));
     const loader = new StateLoader(isPlain ? cellBuilder : undefined, onWork);
     for (let bytes = 0; loader.loaded === undefined; ) {
       const { done, value } = await chunks.next();
@@ -163,7 +163,7 @@ export class StateStorage {
       const onProgress = (): void => this.commit(incomplete);
       await this.#callLoad(readItems(state as CustomState, loader, chunks, onProgress), version);
     }
-    this.#state.work.load(records);
+    this.#state.work.replaceWith(work);
     if (slot !== undefined) this.commit({ slot, version });
     this.#isIncomplete = false;
     return header;
@@ -191,7 +191,7 @@ export class StateStorage {
     if (this.#isIncomplete) return;
     this.#isIncomplete = true;
     this.#state.tracker?.replace({});
-    this.#state.work.load([]);
+    this.#state.work.replaceWith(new PendingWork(this.#definition));
   }
 
   /** Calls the machine's `close` once, after every save and load has let go of the state. */

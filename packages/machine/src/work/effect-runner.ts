@@ -383,7 +383,9 @@ export class LeaderEffectRunner implements EffectRunner {
     if (queue === undefined) return;
     const retryInMs = Math.min(backoffMsMax, backoffMsMin * 2 ** (attempt - 1));
     const dueAtMs = this.#clock.nowMs() + retryInMs;
-    queue.add({ effect, attempt: attempt + 1, dueAtMs, hasHung, quotas: undefined, position: 0 });
+    // Other leaders may have made attempts while this one was running.
+    const next = Math.max(attempt, this.#work.items.get(effect.id)?.status.started ?? 0) + 1;
+    queue.add({ effect, attempt: next, dueAtMs, hasHung, quotas: undefined, position: 0 });
     this.#work.backlogOf('effect', effect.name).failures += 1;
     this.#warn('effect-failed', effect, { attempt, retryInMs, err }, 'a side effect failed');
   }

@@ -48,7 +48,7 @@ export interface EffectContext<C = unknown> {
    * `0-9a-z.-`.
    */
   readonly id: string;
-  /** Counts from 1, across leaders. A first attempt goes uncounted if its leader crashes. */
+  /** Counts from 1, across leaders. A first attempt may go uncounted if the leader changes. */
   readonly attempt: number;
   /** The replicated time at which the effect was recorded, in Unix milliseconds. */
   readonly recordedAtMs: number;

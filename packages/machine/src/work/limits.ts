@@ -31,9 +31,15 @@ export const highestBacklogMax = 1_000_000;
 export const timersMax: Usage = { count: 2_000_000, bytes: 256 * mebibyte };
 /**
  * A full heap refuses calls, but not timers, `sessionEnded` or the calls of effects, because those
- * drain the work. They may add only this much beyond what calls could, which fits a small heap.
+ * drain the work. They may add only this much beyond what calls could.
  */
 export const headroom: Usage = { count: 100_000, bytes: 16 * mebibyte };
+/**
+ * The limit on the timers that timers add, given the timers of calls. Those may fill half of a heap
+ * before it refuses calls, so doubling them would exhaust it.
+ */
+export const addedTimersMaxOf = ({ bytes, count }: Usage): Usage =>
+  sumOf({ count: count / 2, bytes: bytes / 2 }, headroom);
 /** A timer may always replace itself with one whose payload has its own size, or at most this. */
 export const successorBytes = 256;
 /** One slot runs at most this many timers, so that commands and heartbeats get their turn. */
@@ -47,8 +53,8 @@ export const backlogFullError = (effect: string | null): RslError =>
     ? new RslError(
         'RSL_TIMER_BACKLOG_FULL',
         `too many timers are pending, so the command was undone. Calls may schedule ` +
-          `${timersMax.count}, and timers may add as many as calls have, plus ${headroom.count}; ` +
-          'retry later, or cancel timers, or drop those that are set aside',
+          `${timersMax.count}, and timers may add half as many as calls have, plus ` +
+          `${headroom.count}; retry later, or cancel timers, or drop those that are set aside`,
       )
     : new RslError(
         'RSL_EFFECT_BACKLOG_FULL',

@@ -17,9 +17,11 @@ import { PriorityQueue } from './priority-queue.ts';
 import { type Update, updateKinds } from './work-commands.ts';
 import {
   createItem,
+  decodeRecord,
   encodeRecord,
   initialStatus,
   isSetAside,
+  shareStatus,
   toErrorText,
   toPayload,
   type WorkFields,
@@ -89,16 +91,16 @@ const runsBefore = (a: WorkItem, b: WorkItem): boolean =>
 
 export class PendingWork {
   readonly #definition: AnyDefinition;
-  readonly #items = new Map<number, WorkItem>();
+  #items = new Map<number, WorkItem>();
   /** The features from which the limits come: the group's, once it has a manifest. */
   #features: readonly string[];
   #messageCount = 0;
   /** What the `WorkStore` has yet to learn: the changed IDs, or everything. */
-  #unstored: Set<number> | 'all' = new Set();
+  #unstored: Set<number> | 'all' = 'all';
   #storedNextId = 1;
-  readonly timers = new Map<string, Backlog>();
-  readonly effects = new Map<string, Backlog>();
-  readonly timerUsages = new Usages();
+  timers = new Map<string, Backlog>();
+  effects = new Map<string, Backlog>();
+  timerUsages = new Usages();
   /** This replica's messages for the items that are set aside without one. Not replicated. */
   readonly localMessages = new Map<number, { readonly text: string; isReported: boolean }>();
   nextId = 1;
@@ -137,6 +139,10 @@ export class PendingWork {
 
   onManifest(manifest: Manifest | undefined): void {
     this.#features = manifest?.features ?? effectFeaturesOf(this.#definition);
+    this.#updateLimits();
+  }
+
+  #updateLimits(): void {
     for (const backlog of this.effects.values()) backlog.limit = this.#limitOf(backlog.name);
   }
 
@@ -165,13 +171,13 @@ export class PendingWork {
       this.localMessages.delete(item.id);
     } else if (sign > 0) backlog.queue.add(item);
     else backlog.queue.remove(item);
-    if (this.#definition.workStore !== undefined && this.#unstored !== 'all')
-      this.#unstored.add(item.id);
+    if (this.#unstored !== 'all') this.#unstored.add(item.id);
   }
 
   /** Returns the changed item. */
   change(item: WorkFields, status: Partial<WorkStatus>, fields?: Partial<WorkFields>): WorkItem {
-    const changed = createItem({ ...item, ...fields, status: { ...item.status, ...status } });
+    const newStatus = shareStatus({ ...item.status, ...status });
+    const changed = createItem({ ...item, ...fields, status: newStatus });
     this.put(changed);
     return changed;
   }
@@ -251,9 +257,9 @@ export class PendingWork {
   }
 
   /** Returns the timer that runs next, whether or not it is due. */
-  nextTimer(backlogs: Iterable<Backlog> = this.timers.values()): WorkItem | undefined {
+  nextTimer(): WorkItem | undefined {
     let next: WorkItem | undefined;
-    for (const backlog of backlogs) {
+    for (const backlog of this.timers.values()) {
       const first = this.#firstRunnable(backlog);
       if (first !== undefined && (next === undefined || runsBefore(first, next))) next = first;
     }
@@ -271,15 +277,16 @@ export class PendingWork {
    *
    * They are all among the first `timerBatchMax.count` of a backlog that was due when the slot
    * began, which `skipDueTimers` relies on. So a timer that is canceled meanwhile counts against
-   * the batch, and one that is scheduled meanwhile ends it.
+   * the batch, and the batch ends before one that has been scheduled or unblocked meanwhile.
    */
   *dueTimers(timeMs: number): Generator<WorkItem, void, void> {
     const backlogs = this.#dueBacklogs(timeMs);
     const { nextId } = this;
     const batch: Usage = { count: 0, bytes: 0 };
     while (!hasReached(batch, timerBatchMax)) {
-      const timer = this.nextTimer(backlogs);
+      const timer = this.nextTimer();
       if (timer === undefined || timer.dueAtMs > timeMs || timer.id >= nextId) return;
+      if (!backlogs.includes(this.backlogOf(timer.kind, timer.name))) return;
       // Each ID below `this.nextId` is in `#items` until its item is removed.
       const removedBefore = this.nextId - this.#items.size;
       yield timer;
@@ -322,18 +329,39 @@ export class PendingWork {
     return this.nextId === 1 ? [] : encodeRecords(this.nextId, [...this.#items.values()]);
   }
 
-  /** Replaces all work with `records`, which may be in any order. */
-  load(records: readonly WorkRecord[], { isStored = false } = {}): void {
+  /** Adds a record to an instance for `replaceWith`. Items must come in the order of their IDs. */
+  addRecord(record: WorkRecord): void {
+    if (typeof record === 'number') this.nextId = record;
+    else this.put(record);
+  }
+
+  /** Takes over the work of `loaded`, which must not be used afterwards. */
+  replaceWith(loaded: PendingWork): void {
+    for (const { failures, name } of this.effects.values())
+      loaded.backlogOf('effect', name).failures = failures;
+    this.#items = loaded.#items;
+    this.#messageCount = loaded.#messageCount;
+    this.timers = loaded.timers;
+    this.effects = loaded.effects;
+    this.timerUsages = loaded.timerUsages;
+    this.nextId = loaded.nextId;
     this.#unstored = 'all';
-    for (const id of this.#items.keys()) this.remove(id);
-    const items = records.filter((record) => typeof record !== 'number');
-    for (const item of items.sort((a, b) => a.id - b.id)) this.put(item);
-    const nextId = records.find((record) => typeof record === 'number') ?? 1;
-    if (nextId <= (items.at(-1)?.id ?? 0))
-      throw new Error('the stored timers and effects are incomplete: their next ID is missing');
-    this.#storedNextId = this.nextId = nextId;
-    if (isStored) this.#unstored = new Set();
+    this.localMessages.clear();
+    this.#updateLimits();
     this.listener?.onLoaded();
+  }
+
+  /** Replaces all work with the values of a `WorkStore`. */
+  readFrom(values: Iterable<Uint8Array>): void {
+    const loaded = new PendingWork(this.#definition);
+    const idOf = (record: WorkRecord): number => (typeof record === 'number' ? record : record.id);
+    const records = Array.from(values, decodeRecord).sort((a, b) => idOf(a) - idOf(b));
+    if (typeof records.at(-1) === 'object')
+      throw new Error('the stored timers and effects are incomplete: their next ID is missing');
+    for (const record of records) loaded.addRecord(record);
+    this.replaceWith(loaded);
+    this.#unstored = new Set();
+    this.#storedNextId = this.nextId;
   }
 
   /** Writes the changes since the last call. Calls `getStore` only if there are any. */

@@ -8,12 +8,14 @@ import type { ContextServices } from '../context.ts';
 import type { AnyDefinition } from '../definition.ts';
 import { mix, mixPrimitive } from '../state/checksum.ts';
 import {
+  addedTimersMaxOf,
   backlogFullError,
   hasReached,
   headroom,
   successorBytes,
   sumOf,
   timersMax,
+  type Usage,
 } from './limits.ts';
 import { type PendingWork, Usages } from './pending-work.ts';
 import {
@@ -29,6 +31,10 @@ import {
  * call from an effect's function, or `sessionEnded`. A migration has no limits.
  */
 export type Origin = 'call' | 'follow-up' | 'migration' | { readonly timer: WorkItem };
+
+const hasRoom = (origin: Origin, usage: Usage, limit: Usage): boolean =>
+  origin === 'migration' ||
+  !hasReached(usage, origin === 'follow-up' ? sumOf(limit, headroom) : limit);
 
 /** The latest time that a `Date` can hold. */
 const timeMsMax = 8.64e15;
@@ -135,9 +141,7 @@ export class StagedWork {
     const payload = toPayload(value);
     const { limit, usages } = this.#work.backlogOf('effect', name);
     const isFromTimer = typeof origin === 'object';
-    const usage = isFromTimer ? usages.ofTimers : usages.ofCalls;
-    const isFull = hasReached(usage, origin === 'follow-up' ? sumOf(limit, headroom) : limit);
-    if (isFull && origin !== 'migration') this.#refuse(name);
+    if (!hasRoom(origin, isFromTimer ? usages.ofTimers : usages.ofCalls, limit)) this.#refuse(name);
     const dueAtMs = this.#timeMs;
     this.#add({ kind: 'effect', name, payload, dueAtMs, isRelative: false, isFromTimer });
   }
@@ -146,27 +150,29 @@ export class StagedWork {
     const origin = this.#checkedOrigin();
     const payload = toPayload(args);
     const parent = typeof origin === 'object' ? origin.timer : undefined;
-    // A timer that kept scheduling itself for a past time would otherwise starve all later ones.
-    const earliestMs = parent === undefined ? -Infinity : this.#timeMs;
     // Adding 0 turns -0 into 0, as a record would.
-    const dueAtMs = Math.max(earliestMs, Math.ceil(isRelative ? this.#timeMs + ms : ms)) + 0;
+    const wantedMs = Math.ceil(isRelative ? this.#timeMs + ms : ms) + 0;
+    // A timer that kept scheduling itself for a past time would starve all later ones. Keep such a
+    // time only if it advances, as that of a recurring timer does while it catches up.
+    const mayBePast = parent === undefined || (!isRelative && wantedMs > parent.dueAtMs);
+    const dueAtMs = mayBePast ? wantedMs : Math.max(wantedMs, this.#timeMs);
     const isSuccessor =
       parent !== undefined &&
       !this.#hasSuccessor &&
       payload.length <= Math.max(parent.payload.length, successorBytes);
     const isFromTimer = isSuccessor ? parent.isFromTimer : parent !== undefined;
     if (isSuccessor) this.#hasSuccessor = true;
-    else if (origin !== 'migration' && !this.#hasRoomForTimer(isFromTimer)) this.#refuse(null);
+    else if (!this.#hasRoomForTimer(origin)) this.#refuse(null);
     const item = this.#add({ kind: 'timer', name, payload, dueAtMs, isRelative, isFromTimer });
     this.#usages.add(item);
     return item.id;
   }
 
-  #hasRoomForTimer(isFromTimer: boolean): boolean {
+  #hasRoomForTimer(origin: Origin): boolean {
     const { ofCalls, ofTimers } = this.#work.timerUsages;
-    return isFromTimer
-      ? !hasReached(sumOf(ofTimers, this.#usages.ofTimers), sumOf(ofCalls, headroom))
-      : !hasReached(sumOf(ofCalls, this.#usages.ofCalls), timersMax);
+    return typeof origin === 'object'
+      ? !hasReached(sumOf(ofTimers, this.#usages.ofTimers), addedTimersMaxOf(ofCalls))
+      : hasRoom(origin, sumOf(ofCalls, this.#usages.ofCalls), timersMax);
   }
 
   #cancel(id: unknown): boolean {

@@ -1,6 +1,6 @@
 /** Derives a machine's alarms from its pending work. */
 import type { Alarm } from '@rsl/core';
-import { hasReached, headroom, sumOf, timersMax } from './limits.ts';
+import { addedTimersMaxOf, hasReached, timersMax } from './limits.ts';
 import { dueSinceOf, type PendingWork } from './pending-work.ts';
 
 const lateMs = 10_000;
@@ -64,7 +64,7 @@ export class WorkAlarms {
     const { ofCalls, ofTimers } = timerUsages;
     const hasTooManyTimers = (share: number): boolean =>
       hasReached(ofCalls, timersMax, share) ||
-      hasReached(ofTimers, sumOf(ofCalls, headroom), share);
+      hasReached(ofTimers, addedTimersMaxOf(ofCalls), share);
     check('backlog-full', 'timers', hasTooManyTimers);
     return causes;
   }

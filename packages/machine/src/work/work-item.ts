@@ -9,7 +9,6 @@ import type { Positioned } from './priority-queue.ts';
 
 /** A `session` is a call of the `sessionEnded` hook that has failed. It is retried as a timer. */
 const kinds = ['timer', 'session', 'effect'] as const;
-export type WorkKind = (typeof kinds)[number];
 
 /** What has happened to an item since it was added. */
 export interface WorkStatus {
@@ -35,11 +34,21 @@ export const initialStatus: WorkStatus = {
   message: null,
 };
 
+const statusKeys = Object.keys(initialStatus) as (keyof WorkStatus)[];
+let lastStatus: WorkStatus | undefined;
+
+/** Returns `status` or an equal object. Items that fail alike then take no extra heap. */
+export function shareStatus(status: WorkStatus): WorkStatus {
+  const last = lastStatus;
+  const isSame = last !== undefined && statusKeys.every((key) => status[key] === last[key]);
+  return isSame ? last : (lastStatus = status);
+}
+
 /** A change replaces the item, so that a save in progress still has the item as it was. */
 export interface WorkFields {
   /** Counts from 1 within the group. */
   readonly id: number;
-  readonly kind: WorkKind;
+  readonly kind: (typeof kinds)[number];
   /** The name of the command, hook or effect. */
   readonly name: string;
   /** The packed argument, one byte per character. A small string needs less heap than an array. */
@@ -74,7 +83,7 @@ export const toPayload = (value: unknown): string =>
 export const payloadOf = ({ payload }: WorkFields): unknown =>
   readValue(unpackTokens(Buffer.from(payload, 'latin1'), 0, payload.length), /* position */ 0);
 
-export const textLengthMax = 256;
+const textLengthMax = 256;
 
 /** Shortens the text of an error, and removes the characters that a record would not preserve. */
 export const toErrorText = (text: string): string =>
@@ -102,17 +111,18 @@ const recordTypes = new RegExp(
 /** Throws if `bytes` is not a record. */
 export function decodeRecord(bytes: Uint8Array): WorkRecord {
   const tokens = unpackTokens(bytes, 0, bytes.length);
-  const [id, kindIndex, name, payload, timeMs, dueAtMs, isRelative, isFromTimer, ...rest] = tokens;
+  const [id, kindIndex, name, packed, timeMs, dueAtMs, isRelative, isFromTimer, ...rest] = tokens;
   const kind = kinds[kindIndex as number];
-  const isItem = kind !== undefined && payload instanceof Uint8Array;
+  const isItem = kind !== undefined && packed instanceof Uint8Array;
   if (!recordTypes.test(tokens.map((t) => typeof t).join(' ')) || isItem !== tokens.length > 1)
     throw new Error('a stored timer or effect is malformed');
   if (!isItem) return id as number;
   const [started, ended, soloAttempts, waitsFor, error, message] = rest;
-  const status =
-    rest.length === 0 ? initialStatus : { started, ended, soloAttempts, waitsFor, error, message };
-  const fields = { id, kind, name, timeMs, dueAtMs, isRelative, isFromTimer, status };
-  return createItem({ ...fields, payload: toLatin1(payload) } as WorkFields);
+  const stored = { started, ended, soloAttempts, waitsFor, error, message } as WorkStatus;
+  const status = rest.length === 0 ? initialStatus : shareStatus(stored);
+  const payload = toLatin1(packed);
+  const fields = { id, kind, name, payload, timeMs, dueAtMs, isRelative, isFromTimer, status };
+  return createItem(fields as WorkFields);
 }
 
 /**
