@@ -1,7 +1,6 @@
 /**
  * Turns the failure of a command into its result, and records the failure so that replicas can
- * compare it. The simulator's state machine uses the same functions. Also describes failed timers
- * and migrations.
+ * compare it. The simulator's state machine uses the same functions. Also describes failed timers.
  */
 import { types } from 'node:util';
 import {
@@ -14,7 +13,7 @@ import {
 } from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';
 import { applicationErrorOf, type MachineCodec, resultKinds } from './machine-codec.ts';
-import { notActiveError } from './release/active-features.ts';
+import { errorOfRefusal } from './refusals.ts';
 import { StoreFaultError } from './state/transactions.ts';
 import { UnsupportedValueError } from './state/view.ts';
 import { backlogFullError } from './work/limits.ts';
@@ -34,11 +33,11 @@ export function pushDecodeError(
   results.push(codec.encodeResult(resultKinds.unreadable, /* unused */ 0), error);
 }
 
-/** Fails a command that needs `feature`, a command that the group does not have. */
-export function pushNotActive(feature: string, codec: ResultEncoder, results: BatchResults): void {
-  const error = notActiveError(feature);
+/** Fails a call that the release does not accept. `refusal` is a `Refusal`. */
+export function pushRefusal(refusal: unknown, codec: ResultEncoder, results: BatchResults): void {
+  const error = errorOfRefusal(refusal);
   results.recordError(error.code);
-  results.push(codec.encodeResult(resultKinds.notActive, feature), error);
+  results.push(codec.encodeResult(resultKinds.refused, refusal), error);
 }
 
 /** Fails a command that was undone, because the backlog of `effect`, or else of timers, is full. */

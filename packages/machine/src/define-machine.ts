@@ -1,10 +1,9 @@
 /** `defineMachine`: checks a definition, from which each replica creates its own state machine. */
 import { types } from 'node:util';
-import { contractsEnabled } from '@rsl/contracts';
 import {
   type CommandCodec,
   InvalidOptionError,
-  type Release,
+  type Releases,
   type Replica,
   type StateMachine,
 } from '@rsl/core';
@@ -29,6 +28,7 @@ import type {
 } from './definition.ts';
 import { nameBytesMax } from './handler-table.ts';
 import type { Invocation } from './machine-codec.ts';
+import { type ReleaseCopies, withoutCopies } from './release-copies.ts';
 import { RunningMachine } from './running-machine.ts';
 import type { ChangeFeed } from './state/read-sets.ts';
 import type { EffectReplica, EffectRunner, RunEffectsOptions } from './work/effect-runner.ts';
@@ -42,27 +42,31 @@ import type { SetAside, SetAsideReplica } from './work/set-aside.ts';
 export interface Machine<S = unknown, C = unknown, Q = unknown, E = unknown> {
   /**
    * Creates the state machine of one replica, to pass to `startReplica`. `startNode` calls this
-   * method for you. Throws RSL_UNSUPPORTED_VALUE if the initial state is not serializable, and
-   * RSL_INVALID_OPTION if `state()` throws or varies between calls.
+   * method for you, and only then does the instance run copies of its releases. Throws
+   * RSL_UNSUPPORTED_VALUE if the initial state is not serializable, and RSL_INVALID_OPTION if
+   * `state()` throws or varies between calls.
    */
-  create(options?: CreateMachineOptions): MachineInstance<S, C, Q>;
+  create(options?: CreateMachineOptions<S>): MachineInstance<S, C, Q>;
   /** The definition's `effects`. */
   readonly effects: Effects<E>;
 }
 
 /** Options for `Machine.create`. */
-export interface CreateMachineOptions {
+export interface CreateMachineOptions<S = unknown> {
   /**
-   * Makes clocks and random sources throw in commands and hooks, which is slow. Defaults to true in
-   * the development build (`node -C development`), and to false in the production build.
+   * Guards the global clocks and random sources while a slot executes, which is slow. A copy of a
+   * release has guards of its own, so for a copy this only catches installed packages, and defaults
+   * to true only in the development build (`node -C development`). Otherwise it defaults to true.
    */
   readonly checks?: boolean;
+  /** Creates this replica's store. Required if the machine's state is `onDisk`. */
+  readonly store?: () => S;
 }
 
 /** The state machine of one replica. */
 export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends StateMachine {
   readonly codec: CommandCodec<Invocation, unknown>;
-  readonly release: Release;
+  readonly releases: Releases;
   readonly changes: ChangeFeed;
   /** For tests and debugging: a new deep copy of a state in memory, or a state on disk itself. */
   readonly state: S;
@@ -72,8 +76,6 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
    * returns a new state.
    */
   editOffline(edit: (state: S) => unknown): Promise<void>;
-  /** Maps the name of each command to the last slot in which this instance ran it, or to 0. */
-  lastSlotsOfCommands(): ReadonlyMap<string, number>;
   /** Returns the commands as functions that propose through a replica or one of its sessions. */
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): C;
   /** Returns the queries as functions. Throws if `replica` runs a different instance. */
@@ -124,46 +126,74 @@ export function defineMachine<
 ): Machine<S, CommandCalls<C, V>, string extends keyof Q ? Record<never, never> : QueryCalls<Q>, E>;
 export function defineMachine(definition: AnyDefinition): Machine {
   checkDefinition(definition);
-  const create = (options: CreateMachineOptions = {}): MachineInstance => {
-    checkOptionNames(options, createOptionNames);
-    return new RunningMachine(definition, options.checks ?? contractsEnabled);
-  };
-  const { effects = {} } = definition;
-  return Object.freeze({ create, coreModuleUrl, effects });
+  collected?.push(definition);
+  const { module } = definition;
+  if (module === undefined || collected !== undefined) return machineOf(definition);
+  const index = countsByModule.get(module) ?? 0;
+  countsByModule.set(module, index + 1);
+  return Object.freeze({ ...machineOf(definition), source: { module, index } });
 }
 
-const createOptionNames: OptionNames<CreateMachineOptions> = { checks: true };
+/** The number of machines that have named each module. */
+const countsByModule = new Map<string, number>();
+let collected: AnyDefinition[] | undefined;
 
-/** All option names. `true` marks the options that must be synchronous functions. */
+function machineOf(definition: AnyDefinition, copies?: ReleaseCopies): Machine {
+  const create = (options: CreateMachineOptions = {}): MachineInstance => {
+    checkOptionNames(options, createOptionNames);
+    return new RunningMachine(copies ?? withoutCopies(definition), options);
+  };
+  const { effects = {} } = definition;
+  return Object.freeze({ create, coreModuleUrl, effects, definition });
+}
+
+/** Returns the definition that was passed to `defineMachine`. */
+export const definitionOf = (machine: Machine): AnyDefinition =>
+  Reflect.get(machine, 'definition') as AnyDefinition;
+
+/** Returns a machine whose instances run `copies`. */
+export const withCopies = <M extends Machine>(machine: M, copies: ReleaseCopies): M =>
+  machineOf(definitionOf(machine), copies) as M;
+
+/** Returns a machine's `module`, and how many machines had named that module before it. */
+export const moduleOf = (machine: Machine): { module: string; index: number } | undefined =>
+  Reflect.get(machine, 'source') as { module: string; index: number } | undefined;
+
+/** Returns the definitions that `run` passes to `defineMachine`. They do not count in `moduleOf`. */
+export function collectDefinitions(run: () => void): AnyDefinition[] {
+  const outer = collected;
+  const definitions: AnyDefinition[] = (collected = []);
+  try {
+    run();
+  } finally {
+    collected = outer;
+  }
+  return definitions;
+}
+
+const createOptionNames: OptionNames<CreateMachineOptions> = { checks: true, store: true };
+
 const optionNames: OptionNames<AnyDefinition> = {
+  module: true,
   state: true,
-  schemas: false,
-  commands: false,
-  queries: false,
-  effects: false,
-  timers: false,
-  workStore: true,
-  version: false,
-  roles: false,
-  freesMemory: false,
-  migrate: false,
+  schemas: true,
+  commands: true,
+  queries: true,
+  effects: true,
+  timers: true,
+  roles: true,
+  freesMemory: true,
+  migrate: true,
   sessionEnded: true,
-  open: false,
-  savepoints: false,
-  commit: true,
-  save: false,
-  load: false,
-  close: false,
 };
 
 function checkDefinition(definition: AnyDefinition): void {
   checkOptionNames(definition, optionNames);
-  const { commands, queries = {}, schemas = {} } = definition;
-  for (const [name, isFunction] of Object.entries(optionNames)) {
-    const value: unknown = definition[name as keyof AnyDefinition];
-    if (isFunction === true && (value !== undefined || name === 'state'))
-      checkFunction(name, value);
-  }
+  const { commands, module, queries = {}, schemas = {}, sessionEnded, state } = definition;
+  if (typeof module !== 'string' && Object.hasOwn(definition, 'module'))
+    throw new InvalidOptionError('module', 'expected import.meta.url, or __filename in CommonJS');
+  if (typeof state !== 'object' || state?.kind !== 'on-disk') checkFunction('state', state);
+  if (sessionEnded !== undefined) checkFunction('sessionEnded', sessionEnded);
   checkHandlers('commands', commands);
   checkHandlers('queries', queries);
   checkTable('schemas', schemas, 'schema');
@@ -175,13 +205,11 @@ function checkDefinition(definition: AnyDefinition): void {
         'expected a Standard Schema, such as a Zod schema',
       );
   }
-  checkVersions(definition);
+  checkMigrations(definition);
   checkEffects(definition);
   checkTimers(definition);
-  checkWorkStore(definition);
   checkRoles(definition);
   checkFreesMemory(definition);
-  checkStorage(definition);
 }
 
 /**
@@ -211,8 +239,8 @@ function checkHandlers(option: string, handlers: unknown): void {
 }
 
 function checkName(option: string, name: string): void {
-  if (!isEncodedLosslessly(name))
-    throw new InvalidOptionError(option, 'the name is not well-formed text');
+  if (name === '' || !isEncodedLosslessly(name))
+    throw new InvalidOptionError(option, 'the name is empty, or is not well-formed text');
   if (Buffer.byteLength(name) > nameBytesMax)
     throw new InvalidOptionError(option, `the name exceeds ${nameBytesMax} bytes`);
 }
@@ -232,17 +260,13 @@ function checkHandlerExists(option: string, name: string, defined: readonly stri
   throw new InvalidOptionError(option, `no handler has this name; ${suggestName(name, defined)}`);
 }
 
-function checkVersions(definition: AnyDefinition): void {
-  const { migrate = {}, version = 1 } = definition;
-  checkInteger('version', version, 1, applicationVersionMax);
+function checkMigrations({ migrate = {} }: AnyDefinition): void {
   if (typeof migrate !== 'object' || migrate === null)
     throw new InvalidOptionError('migrate', 'expected functions by version, as in { 2(state) {} }');
   checkTable('migrate', migrate, 'function');
   for (const [target, migration] of Object.entries(migrate)) {
     const option = `migrate.${target}`;
-    if (Number(target) > version)
-      throw new InvalidOptionError(option, `is above version ${version}; raise \`version\``);
-    checkInteger(option, Number(target), 2, version);
+    checkInteger(option, Number(target), 2, applicationVersionMax);
     checkFunction(option, migration);
   }
 }
@@ -273,18 +297,6 @@ function checkTimers({ commands, timers = {} }: AnyDefinition): void {
   }
 }
 
-function checkWorkStore({ effects, open, sessionEnded, timers, workStore }: AnyDefinition): void {
-  if (workStore !== undefined && open === undefined)
-    throw new InvalidOptionError('workStore', 'is only for a machine with `open`');
-  const hasWork = Object.keys({ ...effects, ...timers }).length > 0 || sessionEnded !== undefined;
-  if (workStore !== undefined || open === undefined || !hasWork) return;
-  const reason =
-    'is required with `open` and any of `effects`, `timers` and `sessionEnded`, because a ' +
-    'restart does not execute the stored slots again, and would lose their work; see ' +
-    'docs/guide/effects.md';
-  throw new InvalidOptionError('workStore', reason);
-}
-
 function checkRoles({ commands, queries = {}, roles = {} }: AnyDefinition): void {
   checkTable('roles', roles, 'role');
   for (const [name, role] of Object.entries(roles)) {
@@ -304,33 +316,3 @@ function checkFreesMemory({ commands, freesMemory = [] }: AnyDefinition): void {
   for (const name of freesMemory.map(String))
     checkHandlerExists(`freesMemory.${name}`, name, Object.keys(commands));
 }
-
-function checkStorage({ close, commit, load, open, save, savepoints }: AnyDefinition): void {
-  for (const [name, value] of Object.entries({ open, save, load, close })) {
-    if (value !== undefined && typeof value !== 'function')
-      throw new InvalidOptionError(name, `expected a function, got ${typeof value}`);
-  }
-  if (types.isAsyncFunction(save)) {
-    const reason =
-      'cannot be async, because commands execute during an await. Open a point-in-time view in ' +
-      'an ordinary function, and return an async iterable that reads the view';
-    throw new InvalidOptionError('save', reason);
-  }
-  if (types.isGeneratorFunction(load))
-    throw new InvalidOptionError('load', 'cannot be a generator; make it an async function');
-  for (const [name, value] of Object.entries({ savepoints, commit, save, load })) {
-    if (open !== undefined && value === undefined)
-      throw new InvalidOptionError(name, 'is required with `open`; see docs/guide/large-state.md');
-    if (open === undefined && value !== undefined) {
-      const reason =
-        'is only for a machine with `open`. The library saves a state in memory itself';
-      throw new InvalidOptionError(name, reason);
-    }
-  }
-  if (savepoints === undefined) return;
-  checkOptionNames(savepoints, savepointNames, 'savepoints.');
-  for (const name of Object.keys(savepointNames))
-    checkFunction(`savepoints.${name}`, Reflect.get(savepoints, name));
-}
-
-const savepointNames = { begin: true, release: true, rollBack: true, isStoreFault: true };

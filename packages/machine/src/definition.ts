@@ -6,10 +6,10 @@ import type {
   Role,
   SessionId,
   Slot,
-  StoredPosition,
 } from '@rsl/core';
+import type { OnDisk } from './storage/store.ts';
 import type { EffectRecorders, Effects } from './work/effect.ts';
-import type { WorkStore } from './work/pending-work.ts';
+import type { PendingWorkEditor } from './work/staged-work.ts';
 import type { Timer, Timers } from './work/timer.ts';
 
 /**
@@ -17,18 +17,14 @@ import type { Timer, Timers } from './work/timer.ts';
  * `E` and `T` map the names of the machine's effects and timers to their payloads and arguments.
  */
 export interface MachineContext<E = unknown, T = unknown> {
-  /** Replicated time: the leader's clock when it proposed the slot. Use it in place of `Date`. */
+  /** Replicated time: the leader's clock when it proposed the slot. `new Date()` is the same. */
   readonly now: Date;
   /** `now` in Unix milliseconds. It never decreases, unless `replica.resetTime()` is called. */
   readonly timeMs: number;
-  /**
-   * A deterministic replacement for `Math.random`. It is predictable, so never use it for secrets.
-   */
+  /** The same as `Math.random` in a handler. It is predictable, so never use it for secrets. */
   readonly random: () => number;
   /** The position in the log. One slot can hold many commands. */
   readonly slot: Slot;
-  /** The application version that the group runs. */
-  readonly version: number;
   /** One function for each of `effects`. If the command then throws, its effects are discarded. */
   readonly effects: EffectRecorders<E>;
   /** Schedules the commands in `timers`. If the command then throws, that is undone too. */
@@ -43,6 +39,11 @@ export interface CommandContext<E = unknown, T = unknown> extends MachineContext
   readonly offset: number;
   /** The session that sent the command. Remote clients always have one, and timers never. */
   readonly session: SessionId | undefined;
+}
+
+/** The second argument of a migration. */
+export interface MigrationContext<E = unknown, T = unknown> extends MachineContext<E, T> {
+  readonly pendingWork: PendingWorkEditor;
 }
 
 /** A validator from any library that implements https://standardschema.dev, such as zod. */
@@ -103,38 +104,25 @@ export type NotPromise =
   | (object & { readonly then?: never });
 
 /**
- * Lets the library undo a call on a state on disk. Savepoints never nest, and each ends with
- * `release` or `rollBack` before the next begins. If one of these three functions throws, the node
- * stops with RSL_STORAGE_FAILED.
- */
-export interface Savepoints<S> {
-  /** Opens a savepoint, before each command, query, hook and migration. */
-  readonly begin: (state: S) => NotPromise;
-  /** Closes the savepoint, and keeps the changes since then for the next `commit`. */
-  readonly release: (state: S) => NotPromise;
-  /** Closes the savepoint, and discards the changes since then. Every query ends in this way. */
-  readonly rollBack: (state: S) => NotPromise;
-  /**
-   * True if a handler's exception is a fault of this node's store, such as a full disk. The other
-   * replicas would not fail the command, so this node stops with RSL_STORAGE_FAILED instead.
-   */
-  readonly isStoreFault: (exception: unknown) => boolean;
-}
-
-/**
- * The argument of `defineMachine`. Every function in it must be deterministic: it may depend only
- * on its arguments. Every function except `open`, `load` and `close` must also be synchronous.
+ * The argument of `defineMachine`. Every function in it must be synchronous and deterministic: it
+ * may depend only on its arguments.
  *
  * `S` is the type of the state. `C`, `Q` and `V` are the types of `commands`, `queries` and
  * `schemas`. `E` holds the payload types of `effects`, and `T` the argument types of `timers`.
  */
 export interface MachineDefinition<S, C, Q, V, E = unknown, T = unknown> {
   /**
-   * Creates the initial state, at version 1. Every call must return the same data, which the
-   * library copies. Once a group has run, a node refuses to start if the data has changed, except
-   * for new fields that a new migration adds too.
+   * `import.meta.url`, or the path of the file that calls `defineMachine`. Each node keeps a copy of
+   * that module, so that you can edit it and deploy; see docs/guide/upgrades.md. The module must not
+   * start a node. Without `module`, the machine is only for tests.
    */
-  readonly state: () => S;
+  readonly module?: string;
+  /**
+   * Creates the state of a new group. Every call must return the same data, which the library
+   * copies. A top-level field that an existing group lacks is added when it switches to this code.
+   * For a state on disk, pass `onDisk<MyStore>()` instead.
+   */
+  readonly state: (() => S) | OnDisk<S>;
   /**
    * Validators for the arguments of commands, by command name. A replica runs the validator before
    * the command enters the log, and rejects an invalid command with RSL_INVALID_ARGUMENT.
@@ -155,16 +143,6 @@ export interface MachineDefinition<S, C, Q, V, E = unknown, T = unknown> {
   /** The commands that handlers can schedule, as in `{ release: timer<string>() }`. */
   readonly timers?: { readonly [K in keyof T]: Timer<T[K]> };
   /**
-   * Where a machine with `open` keeps its pending work. Required with `effects`, `timers` or
-   * `sessionEnded`.
-   */
-  readonly workStore?: (state: S) => WorkStore;
-  /**
-   * The application version of this code: 1 to 65,535, and 1 by default. Raise it when you change
-   * what a command or hook does, or add a migration. See docs/guide/upgrades.md.
-   */
-  readonly version?: number;
-  /**
    * The role that a remote client needs for a command or query, as in `{ reset: 'admin' }`. By
    * default a command needs `read-write`, and a query `read-only`. No client may call a command
    * that is `internal`, such as one that is meant for a timer. Local calls are not checked.
@@ -180,12 +158,12 @@ export interface MachineDefinition<S, C, Q, V, E = unknown, T = unknown> {
    */
   readonly freesMemory?: readonly NoInfer<keyof C & string>[];
   /**
-   * `migrate[n]` changes the state from version n − 1 to version n, in place. It runs in the same
-   * slot on every replica, when the group moves to version n. A new group runs every migration.
-   * A node also runs migrations at startup, on states that it then discards, to check them.
+   * Changes existing data in place, when the group switches to this code. Number the migrations 2,
+   * 3 and so on; the group runs those that it has not run yet, as one transaction. If one throws,
+   * the group keeps its previous release. A new group runs them only if its state is on disk.
    */
   readonly migrate?: Readonly<
-    Record<number, (state: S, context: MachineContext<NoInfer<E>, NoInfer<T>>) => NotPromise>
+    Record<number, (state: S, context: MigrationContext<NoInfer<E>, NoInfer<T>>) => NotPromise>
   >;
   /**
    * Runs when a session is closed or expires, so that state tied to it can be deleted. A call that
@@ -196,48 +174,6 @@ export interface MachineDefinition<S, C, Q, V, E = unknown, T = unknown> {
     session: SessionId,
     context: MachineContext<NoInfer<E>, NoInfer<T>>,
   ) => NotPromise;
-  /**
-   * Opens a state that is kept on disk. Requires `savepoints`, `commit`, `save` and `load`. Returns
-   * the position that `commit` stored last, or `{ slot: 0, version: 1 }`. If its history matches
-   * the log, execution resumes after its slot. Otherwise the replica replaces the state with a
-   * snapshot, or fails with RSL_WRONG_STATE if it can get none.
-   */
-  readonly open?: (state: S) => StoredPosition | Promise<StoredPosition>;
-  /** Makes each call on a state on disk a transaction. */
-  readonly savepoints?: Savepoints<S>;
-  /**
-   * Atomically stores `position` together with all changes since the previous call. Runs after each
-   * slot, and before, during and after a `load`. Until a load has finished, the position is one
-   * that matches no log. An exception stops the replica.
-   */
-  readonly commit?: (state: S, position: StoredPosition) => NotPromise;
-  /**
-   * Returns a whole state on disk as *items* of plain data, for a snapshot. Every replica must
-   * return the same items in the same order.
-   *
-   * Return an array if the state is small. Otherwise write a generator, or return any iterable or
-   * async iterable. Commands execute while it is read, so it must open a point-in-time view of its
-   * own before its first `yield` or `await`, and release the view in `finally`. The library checks
-   * this by calling `save` twice, and discards the snapshot with RSL_INVALID_MACHINE if the two
-   * calls differ. Without the development checks, it compares the first 16 MiB.
-   */
-  readonly save?: (state: S) => Iterable<unknown> | AsyncIterable<unknown>;
-  /**
-   * Replaces the contents of `state` with the items that `save` returned at application version
-   * `context.version`. It must read all items. Queries wait until it has finished, and an exception
-   * stops the replica with RSL_LOAD_FAILED.
-   */
-  readonly load?: (
-    state: S,
-    items: AsyncIterable<never>,
-    context: Pick<MachineContext, 'version'>,
-  ) => Promise<unknown>;
-  /**
-   * Releases what `state` and `open` have acquired. Runs once, when the replica has closed, failed
-   * or failed to start, or when an offline tool has finished. No save or load is running by then.
-   * It must discard uncommitted changes, because a failure may have interrupted a slot.
-   */
-  readonly close?: (state: S) => unknown;
 }
 
 /** A definition whose types have been erased, as the library uses it. */

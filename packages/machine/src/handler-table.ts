@@ -24,12 +24,8 @@ export interface Handler {
   readonly ignoresArgument: boolean;
   /** True if the handler is known not to read its context. */
   readonly ignoresContext: boolean;
-  /** False while the group does not have this command, because some voter's code lacks it. */
-  isActive: boolean;
   /** The last slot in which the command ran. */
   lastSlot: number;
-  /** How many more calls that this replica proposes are audited; see `Release.startAudits`. */
-  auditsLeft: number;
 }
 
 /**
@@ -79,9 +75,7 @@ export class HandlerTable {
         freesMemory: definition.freesMemory?.includes(name) === true,
         ignoresArgument: !schemas.has(name) && parameterCount <= 1,
         ignoresContext: parameterCount <= 2,
-        isActive: true,
         lastSlot: 0,
-        auditsLeft: 0,
       };
       this.#byName.set(name, handler);
       this.#byNameLength[handler.nameBytes.length]?.push(handler);
@@ -108,8 +102,8 @@ export class HandlerTable {
     if (handler !== undefined) return handler;
     throw new RslError(
       'RSL_VERSION_NOT_ACTIVE',
-      `this replica has no ${this.#kind} named ${name.slice(0, nameBytesMax)} ` +
-        `(${suggestName(name, this.names)}). If it is new, retry once every voter is upgraded`,
+      `the group's release has no ${this.#kind} named ${name.slice(0, nameBytesMax)} ` +
+        `(${suggestName(name, this.names)}). If it is new, retry after the deploy`,
     );
   }
 

@@ -1,43 +1,35 @@
 /** Creates the initial state of a replica, and refuses one that could make replicas differ. */
 import { InvalidOptionError, isRslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
-import { describeFields, findChanges } from './release/state-fields.ts';
+import { runWithoutClocks } from './determinism.ts';
+import { mixValue } from './state/checksum.ts';
 import { checkSynchronous } from './synchronous.ts';
 import { isObject, readContents } from './values/contents.ts';
 
-/** Calls `create`, and checks that it returned an object. */
-export function createState(create: () => unknown): object {
+/** Calls the function that was passed as `option`, and checks that it returned an object. */
+export function createObject(option: 'state' | 'store', create: () => unknown): object {
   let state: unknown;
   try {
-    state = checkSynchronous('state', create());
+    state = checkSynchronous(option, create());
   } catch (cause) {
-    throw functionThrewError('state', cause);
+    throw functionThrewError(option, cause);
   }
-  if (!isObject(state)) {
-    const reason = `must return an object that commands can change, got ${String(state)}`;
-    throw new InvalidOptionError('state', reason);
-  }
-  return state;
+  if (isObject(state)) return state;
+  const reason = `must return an object that commands can change, got ${String(state)}`;
+  throw new InvalidOptionError(option, reason);
 }
 
-const createdStores = new WeakSet<object>();
-
-/** Like `createState`, for a state on disk. That is not copied, so it must be a new object. */
-export function createStore(create: () => unknown): object {
-  const store = createState(create);
-  if (createdStores.has(store)) {
-    const problem = 'returns the same object on every call, so replicas would share it';
-    throw new InvalidOptionError('state', `${problem}. Create the object inside the function`);
-  }
-  createdStores.add(store);
-  return store;
-}
+export const createInitialState = (create: () => unknown): object =>
+  createObject('state', () => runWithoutClocks('state', create));
 
 /** Throws unless a second call of `create` returns the same data as `state`. */
 export function checkRepeatable(state: object, create: () => unknown): void {
-  const [change] = findChanges(createState(create), describeFields(state));
-  if (change === undefined) return;
-  const problem = `must return the same data on every call, but ${change.path} varies`;
+  const again = createInitialState(create);
+  if (mixValue(0, state) === mixValue(0, again)) return;
+  const varies = (key: string): boolean =>
+    mixValue(0, Reflect.get(state, key)) !== mixValue(0, Reflect.get(again, key));
+  const path = ['state', ...Object.keys(state).filter(varies).slice(0, 1)].join('.');
+  const problem = `must return the same data on every call, but ${path} varies`;
   throw new InvalidOptionError('state', `${problem}; set that value in a command instead`);
 }
 

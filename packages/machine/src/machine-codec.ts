@@ -22,7 +22,8 @@ import {
   unpackFirstToken,
   unpackTokens,
 } from './values/tokens.ts';
-import { readValue, tokensOf } from './values/value-codec.ts';
+import { copyValue, readValue, tokensOf } from './values/value-codec.ts';
+import type { ActiveRelease } from './active-release.ts';
 import { readCall, unpackCall } from './call-format.ts';
 import {
   type CoalescedCalls,
@@ -34,12 +35,11 @@ import {
 import { RecentFailures } from './multicalls/recent-failures.ts';
 import { type LabeledValues, readValueList } from './multicalls/value-lists.ts';
 import type { Invocation } from './definition.ts';
-import type { HandlerTable } from './handler-table.ts';
-import { type ActiveFeatures, notActiveError } from './release/active-features.ts';
+import { encodeRefusal, errorOfRefusal, isDeferred, refusalName } from './refusals.ts';
 import { RemoteValidator } from './remote-validator.ts';
 import { validateArgument } from './schemas.ts';
 import { backlogFullError } from './work/limits.ts';
-import { FollowUp, Report } from './work/work-commands.ts';
+import { FollowUp, isReport, Report } from './work/work-commands.ts';
 
 export type { Invocation };
 
@@ -49,7 +49,7 @@ export const resultKinds = {
   exception: 2, // The value is { command, slot }. The message is omitted: it varies by runtime.
   unreadable: 3, // The command could not be decoded.
   unsupportedResult: 4, // The value says why the result could not be encoded.
-  notActive: 5, // The value names the command that the group does not have.
+  refused: 5, // The value is a `Refusal`.
   backlogFull: 6, // The value names the effect whose backlog is full, or is null for timers.
   unsupportedValue: 7, // The value says what the command could not store. It was undone.
 } as const;
@@ -72,29 +72,52 @@ export class ValidatedCall implements Invocation {
 }
 
 export class MachineCodec implements CommandCodec<Invocation, unknown> {
-  /** The command handlers. Undefined in a client, which does not have the machine's definition. */
-  readonly #commands: HandlerTable | undefined;
-  readonly #active: ActiveFeatures | undefined;
+  /** Undefined in a client, which does not have the machine's definition. */
+  readonly #active: ActiveRelease | undefined;
+  /** The calls as they were made, by their encoded commands, while a switch is expected. */
+  readonly #originals = new WeakMap<Uint8Array, Invocation>();
   readonly failures = new RecentFailures();
   /** Undefined in a client. */
   readonly validator: RemoteValidator | undefined;
   /** Defined only with a `validator`, without which a replica cannot accept multicalls. */
   declare readonly countCalls?: typeof countCalls;
 
-  constructor(commands?: HandlerTable, active?: ActiveFeatures) {
+  constructor(active?: ActiveRelease) {
     this.#active = active;
-    this.#commands = commands;
-    this.validator = commands && active && new RemoteValidator(commands, active);
+    this.validator = active && new RemoteValidator(active);
     if (this.validator !== undefined) this.countCalls = countCalls;
   }
 
   encodeCommand(call: Invocation): Uint8Array {
-    const { name, args } = checkInvocation('command', call);
-    const handler = call instanceof ValidatedCall ? undefined : this.#commands?.get(name);
-    const validArgs = handler === undefined ? args : validateArgument(handler, args);
-    const tokens = this.tokenizeCall(name, validArgs);
-    this.#active?.admitCall(handler, tokens);
+    checkInvocation('command', call);
+    const active = this.#active;
+    if (active?.awaitsSwitch !== true) return this.#checkAndEncode(call);
+    const original = copyOfCall(call); // The caller may change its argument, and so may a schema.
+    let command: Uint8Array;
+    try {
+      command = this.#checkAndEncode(call);
+    } catch (error) {
+      if (!isDeferred(error, active)) throw error;
+      command = encodeRefusal(error);
+    }
+    this.#originals.set(command, original);
+    return command;
+  }
+
+  #checkAndEncode(call: Invocation): Uint8Array {
+    const { name, args } = call;
+    const handler = call instanceof ValidatedCall ? undefined : this.#active?.commands.get(name);
+    const tokens = this.tokenizeCall(name, handler ? validateArgument(handler, args) : args);
     return packTokens(call instanceof FollowUp ? [null, ...tokens] : tokens);
+  }
+
+  /** See `Releases.recheck`. */
+  recheck(command: Uint8Array): Uint8Array {
+    const original = this.#originals.get(command);
+    if (original !== undefined) return this.encodeCommand(original);
+    if (isReport(command, 0, command.length)) return command;
+    const problem = "the group has left this member's release before the call could execute";
+    throw new RslError('RSL_VERSION_NOT_ACTIVE', `${problem}; send the call again`);
   }
 
   validateCommand(bytes: Uint8Array, gate?: CallGate): Uint8Array {
@@ -117,6 +140,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   decodeCommands(bytes: Uint8Array): Invocation[] {
     const decoded = this.decodeAny(bytes, 0, bytes.length);
     if (decoded instanceof Report) return [];
+    if (!Array.isArray(decoded) && decoded.name === refusalName) return [];
     if (!Array.isArray(decoded)) return [{ name: decoded.name, args: decoded.args }];
     return decoded.flatMap(({ isUndecodable, label, values }) =>
       label === refusedLabel || isUndecodable ? [] : values.map((args) => ({ name: label, args })),
@@ -209,7 +233,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     if (kind === resultKinds.value) return value;
     if (kind === resultKinds.applicationError) throw value as ApplicationError;
     if (kind === resultKinds.unreadable) throw commandUnreadableError();
-    if (kind === resultKinds.notActive) throw notActiveError(String(value));
+    if (kind === resultKinds.refused) throw errorOfRefusal(value);
     if (kind === resultKinds.unsupportedValue) throw unsupportedResultError(String(value));
     if (kind === resultKinds.backlogFull)
       throw backlogFullError(value === null ? null : String(value));
@@ -218,6 +242,17 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
       throw new CommandExceptionError(command, slot);
     throw createError(typeof value === 'string' ? value : 'the encoded result is malformed');
   }
+}
+
+/** An argument that cannot be copied is kept as it is. A schema may turn it into plain data. */
+function copyOfCall(call: Invocation): Invocation {
+  const copy = { name: call.name, args: call.args };
+  try {
+    copy.args = copyValue(call.args, 'args');
+  } catch {
+    // Without such a schema, encoding the call reports the problem.
+  }
+  return call instanceof FollowUp ? new FollowUp(copy) : copy;
 }
 
 export const lostResultError = (reason: string, options?: ErrorOptions): Error =>

@@ -4,8 +4,9 @@
  */
 import { type CallGate, isRslError, RslError } from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';
+import type { ActiveRelease } from './active-release.ts';
 import { handlerOfCall, readCall, unpackCall } from './call-format.ts';
-import { checkArgument, type Handler, type HandlerTable } from './handler-table.ts';
+import { checkArgument, type Handler } from './handler-table.ts';
 import {
   type CoalescedCalls,
   multicallHeader,
@@ -13,7 +14,7 @@ import {
   refusedLabel,
 } from './multicalls/multicall-format.ts';
 import { ValueListWriter } from './multicalls/value-lists.ts';
-import type { ActiveFeatures } from './release/active-features.ts';
+import { encodeRefusal, isDeferred } from './refusals.ts';
 import { applySchemaWithinLimits } from './schemas.ts';
 import { ValidatedCommands } from './validated-commands.ts';
 import { argumentTokensMax, tooManyTokensProblem } from './values/argument-limits.ts';
@@ -24,31 +25,36 @@ type SimilarCalls = CoalescedCalls[number];
 
 export class RemoteValidator {
   readonly validated = new ValidatedCommands();
-  readonly #commands: HandlerTable;
-  readonly #active: ActiveFeatures;
+  readonly #active: ActiveRelease;
   /** The handlers of the calls in the last multicall that `validateMulticall` has returned. */
   #last: { readonly bytes: Uint8Array; readonly handlers: Handler[] } | undefined;
 
-  constructor(commands: HandlerTable, active: ActiveFeatures) {
-    this.#commands = commands;
+  constructor(active: ActiveRelease) {
     this.#active = active;
   }
 
   /** Returns the bytes to propose for a single call. */
   validateCall(bytes: Uint8Array): Uint8Array {
+    try {
+      return this.#validateCall(bytes);
+    } catch (error) {
+      if (isDeferred(error, this.#active)) return encodeRefusal(error);
+      throw error;
+    }
+  }
+
+  #validateCall(bytes: Uint8Array): Uint8Array {
     const [handler, tokens, call] = decodeOrRefuse(() => {
-      const found = handlerOfCall(this.#commands, bytes);
+      const found = handlerOfCall(this.#active.commands, bytes);
       const unpacked = unpackCall(bytes, 0, bytes.length);
       return [found, unpacked, readCall(unpacked)] as const;
     });
     const args = this.#validateArgument(handler, call.args, tokens);
     if (handler.schema === undefined) {
-      this.#active.admitCall(handler, tokens);
       this.validated.add(bytes, () => call);
       return bytes;
     }
     const validTokens = tokensOf(handler.name, args, 'args');
-    this.#active.admitCall(handler, validTokens);
     if (!areSameTokens(validTokens, tokens)) return packTokens(validTokens);
     // The schema may still refer to the objects that it has seen, so build new ones.
     this.validated.add(bytes, () => readCall(validTokens));
@@ -65,7 +71,7 @@ export class RemoteValidator {
     const handlers: Handler[] = [];
     let result = bytes;
     if (calls.every((similar) => this.#passesUnchanged(similar, gate))) {
-      for (const { label } of calls) handlers.push(this.#commands.get(label as string));
+      for (const { label } of calls) handlers.push(this.#active.commands.get(label as string));
       this.validated.add(bytes, () => calls);
     } else {
       const validTokens = this.#rewrite(calls, gate, handlers);
@@ -80,24 +86,24 @@ export class RemoteValidator {
   handlersOf(multicall: Uint8Array): readonly Handler[] {
     if (this.#last?.bytes === multicall) return this.#last.handlers;
     const calls = readMulticall(unpackCall(multicall, 0, multicall.length));
-    return calls.flatMap(({ label }) => (label === refusedLabel ? [] : this.#commands.get(label)));
+    return calls.flatMap(({ label }) => (label === refusedLabel ? [] : this.#active.commands.get(label)));
   }
 
-  /** True if `#rewrite` would accept these calls as they are, and note nothing about them. */
+  /** True if `#rewrite` would accept these calls as they are. */
   #passesUnchanged({ isUndecodable, label, values }: SimilarCalls, gate: CallGate): boolean {
-    const handler = label === refusedLabel ? undefined : this.#commands.find(label);
+    const handler = label === refusedLabel ? undefined : this.#active.commands.find(label);
     if (handler === undefined || isUndecodable) return false;
     if (handler.schema !== undefined || handler.isInternal) return false;
     // `checkArgument` looks only at objects. The values have the same shape, so one stands for all.
     if (handler.ignoresArgument && typeof values[0] === 'object') return false;
-    const isRefused = gate.refusalOf(handler.role, handler.freesMemory) !== undefined;
-    return !isRefused && this.#active.admitsAnyCall(handler);
+    return gate.refusalOf(handler.role, handler.freesMemory) === undefined;
   }
 
   /** Validates each call. Returns the tokens to propose, and fills `handlers`. */
   #rewrite(calls: CoalescedCalls, gate: CallGate, handlers: Handler[]): unknown[] {
     const writer = new ValueListWriter(multicallHeader, /* bytesMax */ Infinity);
     let firstError: RslError | undefined;
+    let hasDeferred = false;
     for (const similar of calls) {
       for (const args of similar.values) {
         try {
@@ -106,6 +112,7 @@ export class RemoteValidator {
         } catch (cause) {
           const error = cause instanceof RslError ? cause : commandUnreadableError(cause);
           firstError ??= error;
+          hasDeferred ||= isDeferred(error, this.#active);
           gate.onRefused(writer.count, error);
           writer.add([refusedLabel, error.code]);
         }
@@ -114,7 +121,7 @@ export class RemoteValidator {
           throw new RslError('RSL_COMMAND_TOO_LARGE', `the multicall${tooManyTokensProblem}`);
       }
     }
-    if (firstError !== undefined && handlers.length === 0) throw firstError;
+    if (firstError !== undefined && handlers.length === 0 && !hasDeferred) throw firstError;
     return writer.end();
   }
 
@@ -122,14 +129,12 @@ export class RemoteValidator {
   #addCall(similar: SimilarCalls, args: unknown, gate: CallGate, writer: ValueListWriter): Handler {
     const { entry, isUndecodable, label } = similar;
     if (label === refusedLabel) throw new Error('the call has no name');
-    const handler = this.#commands.get(label);
+    const handler = this.#active.commands.get(label);
     const refusal = gate.refusalOf(handler.role, handler.freesMemory);
     if (refusal !== undefined) throw refusal;
     if (isUndecodable) throw commandUnreadableError(args);
     const validArgs = this.#validateArgument(handler, args, entry);
-    const tokenize = (): unknown[] => tokensOf(label, validArgs, 'args');
-    if (!this.#active.admitsAnyCall(handler)) this.#active.admitCall(handler, tokenize());
-    if (!writer.tryAddToRun(label, validArgs)) writer.add(tokenize());
+    if (!writer.tryAddToRun(label, validArgs)) writer.add(tokensOf(label, validArgs, 'args'));
     return handler;
   }
 

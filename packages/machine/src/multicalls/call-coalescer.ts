@@ -8,8 +8,8 @@
 import { tracingChannel } from 'node:diagnostics_channel';
 import { isRslError, RslError } from '@rsl/core';
 import type { MulticallTarget } from '@rsl/core/internal';
+import type { ActiveRelease } from '../active-release.ts';
 import type { Invocation } from '../definition.ts';
-import type { HandlerTable } from '../handler-table.ts';
 import { type MachineCodec, ValidatedCall } from '../machine-codec.ts';
 import { validateArgument } from '../schemas.ts';
 import { packTokens } from '../values/tokens.ts';
@@ -36,7 +36,7 @@ export class CallCoalescer {
   readonly #target: MulticallTarget;
   readonly #codec: MachineCodec;
   /** Undefined in a client, which does not have the machine's definition. */
-  readonly #commands: HandlerTable | undefined;
+  readonly #active: ActiveRelease | undefined;
   #open: OpenMulticall | undefined;
   #callsInBurst = 0;
   /** How many calls at the start of the current burst are proposed individually. */
@@ -44,10 +44,10 @@ export class CallCoalescer {
   /** Set once a multicall has proved too large, although each of its calls may fit. */
   #isDisabled = false;
 
-  constructor(target: MulticallTarget, codec: MachineCodec, commands?: HandlerTable) {
+  constructor(target: MulticallTarget, codec: MachineCodec, active?: ActiveRelease) {
     this.#target = target;
     this.#codec = codec;
-    this.#commands = commands;
+    this.#active = active;
     this.#singleCallsMax = target.singleCallsPerBurst;
   }
 
@@ -58,13 +58,14 @@ export class CallCoalescer {
     if (this.#callsInBurst <= this.#singleCallsMax || this.#isDisabled) return undefined;
     // Calls are not coalesced while they are traced through the diagnostics channel.
     if (commandChannel.hasSubscribers) return undefined;
+    // The codec keeps only single calls for a check by the next release.
+    if (this.#active?.awaitsSwitch === true) return undefined;
     try {
-      const handler = this.#commands?.get(name);
+      const handler = this.#active?.commands.get(name);
       if (handler === undefined) return this.#addValid(name, args);
       // A replica accepts or rejects its own multicall as a whole. So do not coalesce a call that
-      // the group lacks, which may be rejected alone, or one that frees memory, which may be
-      // accepted alone. The codec marks the calls to audit.
-      if (!handler.isActive || handler.freesMemory || handler.auditsLeft > 0) return undefined;
+      // frees memory, which may be accepted alone.
+      if (handler.freesMemory) return undefined;
       return this.#addValid(name, validateArgument(handler, args));
     } catch (error) {
       return Promise.reject(error);

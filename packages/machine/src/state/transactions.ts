@@ -1,7 +1,7 @@
 /** Runs each call of a machine as a transaction, on a state in memory or on disk. */
 import { QueryFailedError, RslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
-import type { Savepoints } from '../definition.ts';
+import type { Store } from '../storage/store.ts';
 import { checkSynchronous } from '../synchronous.ts';
 import { mixValue } from './checksum.ts';
 
@@ -30,21 +30,19 @@ export class StoreFaultError extends RslError {
   }
 }
 
-/** Drives the savepoints that a machine with a state on disk supplies. */
+/** Drives the savepoints of a state on disk. */
 export class StoreTransactions implements Transactions {
-  readonly #state: object;
-  readonly #savepoints: Savepoints<unknown>;
+  readonly #store: Store;
   /** After a fault, the store may hold changes that were to be undone, so all calls fail. */
   #fault: StoreFaultError | undefined;
 
-  constructor(state: object, savepoints: Savepoints<unknown>) {
-    this.#state = state;
-    this.#savepoints = savepoints;
+  constructor(store: Store) {
+    this.#store = store;
   }
 
   begin(): object {
     this.#call('begin');
-    return this.#state;
+    return this.#store;
   }
 
   commit(result: unknown): number {
@@ -59,7 +57,7 @@ export class StoreTransactions implements Transactions {
 
   #noteIfFault(exception: unknown): void {
     try {
-      if (this.#fault === undefined && this.#savepoints.isStoreFault(exception)) throw exception;
+      if (this.#fault === undefined && this.#store.isStoreFault(exception)) throw exception;
     } catch (cause) {
       this.#fault = new StoreFaultError(cause);
     }
@@ -84,7 +82,7 @@ export class StoreTransactions implements Transactions {
   #call(name: 'begin' | 'release' | 'rollBack'): void {
     if (this.#fault !== undefined) throw this.#fault;
     try {
-      checkSynchronous(`savepoints.${name}`, this.#savepoints[name](this.#state));
+      checkSynchronous(`store.${name}`, this.#store[name]());
     } catch (cause) {
       throw (this.#fault = new StoreFaultError(cause));
     }

@@ -1,0 +1,104 @@
+/** The interface of a state on disk, which each node supplies. See docs/guide/large-state.md. */
+import { InvalidOptionError, type StoredPosition } from '@rsl/core';
+import { types } from 'node:util';
+import type { NotPromise } from '../definition.ts';
+import type { WorkStore } from '../work/pending-work.ts';
+
+/**
+ * A state on disk, such as a database. The handlers of a machine get the store as their state. It
+ * belongs to a node and not to a release, so it should hold no logic of the application.
+ *
+ * `begin`, `release` and `rollBack` make each call a transaction. Their savepoints never nest. If
+ * one of the three throws, the node stops with RSL_STORAGE_FAILED.
+ */
+export interface Store {
+  /**
+   * Returns the position that `commit` stored last, or `{ slot: 0, version: 1 }`. If its history
+   * matches the log, execution resumes after its slot. Otherwise the replica replaces the state
+   * with a snapshot, or fails with RSL_WRONG_STATE if it can get none.
+   */
+  open(): StoredPosition | Promise<StoredPosition>;
+  /** Opens a savepoint, before each command, query, hook and switch of releases. */
+  begin(): NotPromise;
+  /** Closes the savepoint, and keeps the changes since then for the next `commit`. */
+  release(): NotPromise;
+  /** Closes the savepoint, and discards the changes since then. Every query ends in this way. */
+  rollBack(): NotPromise;
+  /**
+   * True if a handler's exception is a fault of this node's store, such as a full disk. The other
+   * replicas would not fail the command, so this node stops with RSL_STORAGE_FAILED instead.
+   */
+  isStoreFault(exception: unknown): boolean;
+  /**
+   * Atomically stores `position` together with all changes since the previous call. Runs after each
+   * slot, and before, during and after a `load`. Until a load has finished, the position is one
+   * that matches no log. An exception stops the replica.
+   */
+  commit(position: StoredPosition): NotPromise;
+  /** Keeps the pending timers and effects. */
+  readonly work: WorkStore;
+  /**
+   * Returns the whole state as *items* of plain data, for a snapshot. Every replica must return the
+   * same items in the same order.
+   *
+   * Return an array if the state is small. Otherwise write a generator, or return any iterable or
+   * async iterable. Commands execute while it is read, so it must open a point-in-time view of its
+   * own before its first `yield` or `await`, and release the view in `finally`. The library checks
+   * this by calling `save` twice, and discards the snapshot with RSL_INVALID_MACHINE if the two
+   * calls differ. Without the development checks, it compares the first 16 MiB.
+   */
+  save(): Iterable<unknown> | AsyncIterable<unknown>;
+  /**
+   * Replaces the contents with the items that `save` returned after the migrations up to
+   * `context.version`. It must read all items. Queries wait until it has finished, and an exception
+   * stops the replica with RSL_LOAD_FAILED.
+   */
+  load(items: AsyncIterable<never>, context: { readonly version: number }): Promise<unknown>;
+  /**
+   * Runs once, when the replica has closed, failed or failed to start, or when an offline tool has
+   * finished. No save or load is running by then. It must discard uncommitted changes, because a
+   * failure may have interrupted a slot.
+   */
+  close?(): unknown;
+}
+
+/** The `state` of a machine whose state is on disk, as `onDisk` declares it. */
+export interface OnDisk<S = Store> {
+  readonly kind: 'on-disk';
+  /** Never present. It only carries the type. */
+  readonly store?: S;
+}
+
+/**
+ * Declares that a machine's state is a store of type `S`, as in `state: onDisk<SqliteStore>()`.
+ * Each node creates its own store, with the `store` option of `startNode`.
+ */
+export const onDisk = <S extends Store>(): OnDisk<S> => Object.freeze({ kind: 'on-disk' });
+
+const synchronousMethods = ['begin', 'release', 'rollBack', 'isStoreFault', 'commit', 'save'];
+const usedStores = new WeakSet<object>();
+
+/** Throws RSL_INVALID_OPTION unless `value` is a store that no other replica has used. */
+export function checkStore(value: object): Store {
+  for (const name of [...synchronousMethods, 'open', 'load']) {
+    const method: unknown = Reflect.get(value, name);
+    if (typeof method !== 'function')
+      throw new InvalidOptionError(`store.${name}`, `expected a method, got ${typeof method}`);
+    const isAsync = types.isAsyncFunction(method) && !types.isGeneratorFunction(method);
+    if (isAsync && synchronousMethods.includes(name))
+      throw new InvalidOptionError(`store.${name}`, `cannot be async; ${guideAdvice}`);
+    if (name === 'load' && types.isGeneratorFunction(method))
+      throw new InvalidOptionError('store.load', 'cannot be a generator; make it async');
+  }
+  const store = value as Store;
+  if (typeof store.work?.values !== 'function')
+    throw new InvalidOptionError('store.work', `expected a WorkStore; ${guideAdvice}`);
+  if (usedStores.has(store)) {
+    const problem = 'returns the same object on every call, so replicas would share it';
+    throw new InvalidOptionError('store', `${problem}. Create the object inside the function`);
+  }
+  usedStores.add(store);
+  return store;
+}
+
+const guideAdvice = 'see docs/guide/large-state.md';
