@@ -13,6 +13,8 @@ export class ActiveRelease {
   queries: HandlerTable;
   /** False while the group has no release. No code of the application may then run in a slot. */
   isChosen = true;
+  /** False until a local call has had a result. The replica may be switches behind until then. */
+  hasCaughtUp = false;
 
   constructor(copies: ReleaseCopies) {
     this.copies = copies;
@@ -30,8 +32,9 @@ export class ActiveRelease {
     return this.code !== this.own;
   }
 
+  /** True if a switch is likely enough that calls must be kept as they were made. */
   get awaitsSwitch(): boolean {
-    return this.isOutdated || !this.isChosen;
+    return this.isOutdated || !this.isChosen || (!this.hasCaughtUp && this.copies.ids.length > 1);
   }
 
   /** Throws RSL_RELEASE_MISSING or RSL_INCOMPATIBLE. */

@@ -1,12 +1,5 @@
 /** The types for `defineMachine`: a state machine's definition, and the calls derived from it. */
-import type {
-  CallOptions,
-  ProposeOptions,
-  ReadLevel,
-  Role,
-  SessionId,
-  Slot,
-} from '@rsl/core';
+import type { CallOptions, ProposeOptions, ReadLevel, Role, SessionId, Slot } from '@rsl/core';
 import type { OnDisk } from './storage/store.ts';
 import type { EffectRecorders, Effects } from './work/effect.ts';
 import type { PendingWorkEditor } from './work/staged-work.ts';

@@ -21,10 +21,10 @@ export type {
   CommandHandlers,
   MachineContext,
   MachineDefinition,
+  MigrationContext,
   QueryCallOptions,
   QueryCalls,
   QueryHandlers,
-  Savepoints,
   Schema,
   Watch,
   WatchCalls,
@@ -60,3 +60,5 @@ export type {
   SetAsideWork,
 } from './work/set-aside.ts';
 export { type Schedulers, type Timer, timer, type TimerId, type Timers } from './work/timer.ts';
+export { type OnDisk, onDisk, type Store } from './storage/store.ts';
+export type { PendingItem, PendingWorkEditor } from './work/staged-work.ts';

@@ -11,3 +11,6 @@ export { checkEffectHandlers } from './work/effect-runner.ts';
 export { workOf } from './work/pending-work.ts';
 export { encodeReport, FollowUp, isReport, Report, updateKinds } from './work/work-commands.ts';
 export { decodeRecord, isSetAside, payloadOf } from './work/work-item.ts';
+export { collectDefinitions, definitionOf, moduleOf, withCopies } from './define-machine.ts';
+export type { AnyDefinition } from './definition.ts';
+export type { LoadedRelease, ReleaseCopies } from './release-copies.ts';

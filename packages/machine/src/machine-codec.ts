@@ -116,8 +116,15 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     const original = this.#originals.get(command);
     if (original !== undefined) return this.encodeCommand(original);
     if (isReport(command, 0, command.length)) return command;
-    const problem = "the group has left this member's release before the call could execute";
-    throw new RslError('RSL_VERSION_NOT_ACTIVE', `${problem}; send the call again`);
+    // The call was checked by this replica's own release. Without a schema, that changed nothing.
+    const { schemas = {} } = this.#active?.own.definition ?? {};
+    if (this.decodeCommands(command).some(({ name }) => Object.hasOwn(schemas, name))) {
+      const problem = "the group has left this member's release before the call could execute";
+      throw new RslError('RSL_VERSION_NOT_ACTIVE', `${problem}; send the call again`);
+    }
+    const decoded = this.decodeAny(command, 0, command.length);
+    if (!Array.isArray(decoded)) return this.encodeCommand(decoded as Invocation);
+    return this.validateCommand(command, { refusalOf: () => undefined, onRefused() {} });
   }
 
   validateCommand(bytes: Uint8Array, gate?: CallGate): Uint8Array {
@@ -207,6 +214,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   decodeResultRange(bytes: Uint8Array, start: number, end: number): unknown {
+    if (this.#active !== undefined) this.#active.hasCaughtUp = true;
     return this.#decodeResult(bytes, start, end, lostResultError);
   }
 

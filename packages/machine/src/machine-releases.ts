@@ -50,7 +50,8 @@ export class MachineReleases implements Releases {
 
   check(id: ReleaseId): void {
     const { active, tracker } = this.#parts;
-    if ((typeof active.load(id).definition.state === 'function') === (tracker !== undefined)) return;
+    if ((typeof active.load(id).definition.state === 'function') === (tracker !== undefined))
+      return;
     const problem = `release ${id} and this one differ in whether the state is on disk`;
     throw new RslError('RSL_INCOMPATIBLE', `${problem}, which no deploy can change; undo that`);
   }

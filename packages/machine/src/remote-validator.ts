@@ -86,7 +86,9 @@ export class RemoteValidator {
   handlersOf(multicall: Uint8Array): readonly Handler[] {
     if (this.#last?.bytes === multicall) return this.#last.handlers;
     const calls = readMulticall(unpackCall(multicall, 0, multicall.length));
-    return calls.flatMap(({ label }) => (label === refusedLabel ? [] : this.#active.commands.get(label)));
+    return calls.flatMap(({ label }) =>
+      label === refusedLabel ? [] : this.#active.commands.get(label),
+    );
   }
 
   /** True if `#rewrite` would accept these calls as they are. */

@@ -2,6 +2,7 @@
  * Runs a machine's definition as the byte-level `StateMachine` of one replica. Each command in a
  * batch is either a single call of a handler or a *multicall*, which holds many calls.
  */
+import { contractsEnabled } from '@rsl/contracts';
 import {
   type Alarm,
   ApplicationError,
@@ -20,12 +21,13 @@ import {
   type StateMachine,
   type StoredPosition,
 } from '@rsl/core';
-import { type MulticallTarget, checkInteger } from '@rsl/core/internal';
+import { applicationVersionMax, checkInteger, type MulticallTarget } from '@rsl/core/internal';
 import { coreModuleUrl } from '@rsl/core/protocol';
 import { copyValue } from './values/value-codec.ts';
 import { type CoalescedCalls, isMulticall, refusedLabel } from './multicalls/multicall-format.ts';
 import { MulticallResults } from './multicalls/multicall-results.ts';
 import { CallCoalescer } from './multicalls/call-coalescer.ts';
+import { ActiveRelease } from './active-release.ts';
 import { callNameOf, handlerOfCall } from './call-format.ts';
 import { callsByName, checkCommandOptions, consistencyOf } from './calls.ts';
 import {
@@ -33,20 +35,14 @@ import {
   pushBacklogFull,
   pushDecodeError,
   pushException,
-  pushNotActive,
+  pushRefusal,
   stopOnException,
 } from './command-errors.ts';
 import { createCommandContext, createHookContext } from './context.ts';
-import type { AnyDefinition, QueryCallOptions } from './definition.ts';
-import { runDeterministically } from './determinism.ts';
-import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
-import {
-  checkChangedInPlace,
-  checkRepeatable,
-  createState,
-  createStore,
-  editState,
-} from './initial-state.ts';
+import type { QueryCallOptions } from './definition.ts';
+import { enterHandler } from './determinism.ts';
+import { checkArgument, type Handler } from './handler-table.ts';
+import { checkRepeatable, createInitialState, createObject, editState } from './initial-state.ts';
 import {
   applicationErrorOf,
   type ErrorFields,
@@ -55,15 +51,16 @@ import {
   resultKinds,
   withoutErrorData,
 } from './machine-codec.ts';
-import { notActiveError } from './release/active-features.ts';
-import { MachineRelease } from './release/machine-release.ts';
-import { missingCodeError, sessionHookEntry } from './release/manifest.ts';
+import { MachineReleases, noState } from './machine-releases.ts';
+import { refusalName } from './refusals.ts';
+import { type ReleaseCopies, versionOf } from './release-copies.ts';
 import type { RemoteValidator } from './remote-validator.ts';
 import { ReadSets } from './state/read-sets.ts';
 import { Tracker } from './state/tracker.ts';
 import { StoreTransactions, type Transactions } from './state/transactions.ts';
 import { copyOf } from './state/view.ts';
 import { incompleteHistory, StateStorage } from './storage/state-storage.ts';
+import { checkStore, type Store } from './storage/store.ts';
 import { checkSynchronous } from './synchronous.ts';
 import { TransactionRunner } from './transaction-runner.ts';
 import {
@@ -79,6 +76,7 @@ import { type Origin, StagedWork } from './work/staged-work.ts';
 import { TimerRunner } from './work/timer-runner.ts';
 import { WorkAlarms } from './work/work-alarms.ts';
 import { FollowUp, isFollowUp, isReport, Report } from './work/work-commands.ts';
+import { createItem } from './work/work-item.ts';
 
 type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
 
@@ -92,24 +90,13 @@ export class RunningMachine implements StateMachine {
   readonly coreModuleUrl = coreModuleUrl;
   readonly version: number;
   readonly codec: MachineCodec;
-  readonly release: MachineRelease;
+  readonly releases: MachineReleases;
   readonly changes: ReadSets;
-  readonly work: PendingWork;
-  /** Defined only if the definition has `open`, which means that the state is stored on disk. */
+  readonly work = new PendingWork();
+  /** These two are defined only for a state on disk. */
   declare readonly open?: () => Promise<StoredPosition>;
-  /** Defined only if the definition has `close`. */
   declare readonly close?: () => Promise<void>;
-  /**
-   * These two methods return the role that a client needs for a call. They exist only if the
-   * definition has `roles`, because they decode each call's name an extra time.
-   */
-  declare readonly commandRole?: (command: Uint8Array) => Role | undefined;
-  declare readonly queryRole?: (query: Uint8Array) => Role | undefined;
-  readonly #definition: AnyDefinition;
-  readonly #commands: HandlerTable;
-  readonly #queries: HandlerTable;
-  /** True if clocks and random sources throw in commands and hooks. */
-  readonly #isChecked: boolean;
+  readonly #active: ActiveRelease;
   readonly #validator: RemoteValidator;
   readonly #timers: TimerRunner;
   readonly #alarms: WorkAlarms;
@@ -118,13 +105,7 @@ export class RunningMachine implements StateMachine {
   readonly #transactions: TransactionRunner;
   /** Exactly one of these is defined: the owner of a state in memory, or a state on disk. */
   readonly #tracker: Tracker | undefined;
-  readonly #store: object | undefined;
-  /** The application version to which the state has been migrated. */
-  #stateVersion = 1;
-  /** True until the state that `state()` created has become the group's, or has been replaced. */
-  #isInitialState = true;
-  /** True for a copy on which an upgrade is tried. Its migrations are checked for determinism. */
-  #isRehearsalCopy = false;
+  readonly #store: Store | undefined;
   /** The last slot that the machine has executed. */
   #slot: Slot = 0;
   /**
@@ -141,74 +122,51 @@ export class RunningMachine implements StateMachine {
    */
   #isMutatingState = false;
 
-  constructor(definition: AnyDefinition, isChecked: boolean) {
-    this.#definition = definition;
-    this.#isChecked = isChecked;
-    this.version = definition.version ?? 1;
-    this.#commands = new HandlerTable(definition, 'command');
-    this.#queries = new HandlerTable(definition, 'query');
-    this.release = new MachineRelease(this, definition, this.#commands);
-    this.codec = new MachineCodec(this.#commands, this.release.active);
-    this.#validator = this.codec.validator as RemoteValidator;
-    this.changes = new ReadSets({ isTracked: definition.open === undefined });
-    this.work = new PendingWork(definition);
-    this.#alarms = new WorkAlarms(this.work);
-    const { savepoints } = definition;
-    if (savepoints === undefined) {
-      const create = (): unknown => this.#runChecked('state', () => definition.state());
-      const state = createState(create);
-      this.#state = this.#tracker = new Tracker(state, this.changes);
-      checkRepeatable(state, create);
+  constructor(copies: ReleaseCopies, options: { checks?: boolean; store?: () => unknown }) {
+    const active = (this.#active = new ActiveRelease(copies));
+    const { state } = active.definition;
+    const { checks: isChecked = contractsEnabled || !active.own.isCopy, store } = options;
+    const { work } = this;
+    this.version = versionOf(active.definition);
+    const codec = (this.codec = new MachineCodec(active));
+    this.#validator = codec.validator as RemoteValidator;
+    const changes = (this.changes = new ReadSets({ isTracked: typeof state === 'function' }));
+    work.setDefinition(active.definition);
+    this.#alarms = new WorkAlarms(work);
+    if (typeof state === 'function') {
+      if (store !== undefined) throw new InvalidOptionError('store', 'needs `state: onDisk()`');
+      const initial = createInitialState(state);
+      this.#state = this.#tracker = new Tracker(initial, changes);
+      checkRepeatable(initial, state);
     } else {
-      // Opening a database may read the clock without affecting the replicated data.
-      this.#store = createStore(() => definition.state());
-      this.#state = new StoreTransactions(this.#store, savepoints);
+      if (typeof store !== 'function') throw missingStoreError();
+      const created = (this.#store = checkStore(createObject('store', store)));
+      this.#state = new StoreTransactions(created);
+      this.open = () => this.#open(created);
+      this.close = () => this.#storage.close();
     }
-    this.#transactions = new TransactionRunner(this.#state, new StagedWork(definition, this.work));
-    this.#timers = new TimerRunner(this.work, this.#transactions, {
-      commandOf: (name, batch) => this.#timerCommandOf(name, batch),
-      sessionEnded: (state, session, slot) => this.#callSessionEnded(state, session, slot),
+    const mapStack = (exception: unknown): void => this.#mapStack(exception);
+    const transactions = new TransactionRunner(this.#state, new StagedWork(work), mapStack);
+    this.#transactions = transactions;
+    this.#timers = new TimerRunner(work, transactions, {
+      command: (stateNow, { args, name }, batch) =>
+        checkSynchronous(name, this.#runCommand(active.commands.get(name), stateNow, args, batch)),
+      sessionEnded: (stateNow, session, slot) => this.#callSessionEnded(stateNow, session, slot),
     });
-    const parts = { work: this.work, tracker: this.#tracker, store: this.#store };
-    this.#storage = new StateStorage(definition, isChecked, parts);
-    if (definition.open !== undefined) this.open = () => this.#open();
-    if (definition.close !== undefined) this.close = () => this.#storage.close();
-    if (Object.keys(definition.roles ?? {}).length === 0) return;
-    this.queryRole = (query) => this.#queries.find(callNameOf(query))?.role;
-    this.commandRole = (command) => {
-      if (!isMulticall(command, 0, command.length))
-        return this.#commands.find(callNameOf(command))?.role;
-      const needsAdmin = this.#validator.handlersOf(command).some(({ role }) => role === 'admin');
-      return needsAdmin ? 'admin' : undefined;
-    };
+    const tracker = this.#tracker;
+    this.#storage = new StateStorage(isChecked, { work, tracker, store: this.#store });
+    const parts = { active, changes, codec, isChecked, tracker, transactions, work };
+    this.releases = new MachineReleases(parts);
   }
 
   get state(): unknown {
     return this.#store ?? this.#state.read(copyOf);
   }
 
-  replaceState(edit: (state: unknown) => void): void {
-    const { state } = this;
-    edit(state);
-    this.#tracker?.replace(state as object);
-  }
-
-  #runChecked<T>(name: string, run: () => T): T {
-    return this.#isChecked ? runDeterministically(name, run) : run();
-  }
-
-  get stateVersion(): number {
-    return this.#stateVersion;
-  }
-
-  createRehearsalCopy(): RunningMachine {
-    const copy = new RunningMachine(this.#definition, false);
-    copy.#isRehearsalCopy = true;
-    return copy;
-  }
-
-  lastSlotsOfCommands(): ReadonlyMap<string, Slot> {
-    return new Map(this.#commands.names.map((name) => [name, this.#commands.get(name).lastSlot]));
+  /** Nobody looks at the stack of an ApplicationError, and reading it is slow. */
+  #mapStack(exception: unknown): void {
+    const { code } = this.#active;
+    if (code.isCopy && applicationErrorOf(exception) === undefined) code.mapStack?.(exception);
   }
 
   async editOffline(edit: (state: unknown) => unknown): Promise<void> {
@@ -216,21 +174,21 @@ export class RunningMachine implements StateMachine {
     await editState(state, edit);
     this.#tracker?.replace(state);
     this.#slot ||= 1; // Slot 0 would claim that the stored state is empty.
+    const version = (this.releases.stateVersion ||= this.version);
     // The next save must commit the edit, because `save` may see only committed changes.
-    this.#storage.uncommittedPosition = { slot: this.#slot, version: this.#stateVersion };
+    this.#storage.uncommittedPosition = { slot: this.#slot, version };
   }
 
-  async #open(): Promise<StoredPosition> {
-    const position = { ...(await this.#definition.open?.(this.#store)) };
+  async #open(store: Store): Promise<StoredPosition> {
+    const position = { ...(await store.open()) };
     const { slot = Number.NaN, version = Number.NaN, history } = position;
     checkInteger('open().slot', slot, 0, Number.MAX_SAFE_INTEGER);
-    checkInteger('open().version', version, 1, this.version);
-    this.#stateVersion = version;
+    checkInteger('open().version', version, 1, applicationVersionMax);
+    this.releases.stateVersion = version;
     this.#slot = slot;
     this.#lastBatchSlot = 0;
     // An interrupted `load` may have deleted any part of the work. The next load replaces it all.
-    if (history !== incompleteHistory && this.#definition.workStore !== undefined)
-      this.work.readFrom(this.#definition.workStore(this.#store).values());
+    if (history !== incompleteHistory) this.work.readFrom(store.work.values());
     this.#alarms.update();
     return { slot, version, history };
   }
@@ -243,9 +201,9 @@ export class RunningMachine implements StateMachine {
     // Calls are coalesced only if `proposer` is a replica, and not if it is a session.
     const coalescer =
       'proposeMulticall' in proposer
-        ? new CallCoalescer(proposer as unknown as MulticallTarget, this.codec, this.#commands)
+        ? new CallCoalescer(proposer as unknown as MulticallTarget, this.codec, this.#active)
         : undefined;
-    return callsByName(this.#commands.names, (call, options) => {
+    return callsByName(Object.keys(this.#active.own.definition.commands), (call, options) => {
       if (options === undefined) return coalescer?.add(call) ?? proposer.propose(call);
       try {
         checkCommandOptions(options);
@@ -256,11 +214,12 @@ export class RunningMachine implements StateMachine {
     });
   }
 
-  commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
-    // Only unknown names are refused here. The group's manifest says which commands are active.
-    if (isMulticall(bytes, start, end) || isReport(bytes, start, end)) return 1;
-    if (isFollowUp(bytes, start, end)) return 1;
-    return this.#commands.findEncoded(bytes, start, end) && 1;
+  commandRole(command: Uint8Array): Role | undefined {
+    const { commands, definition } = this.#active;
+    if (definition.roles === undefined) return undefined; // Avoid decoding the name.
+    if (!isMulticall(command, 0, command.length)) return commands.find(callNameOf(command))?.role;
+    const needsAdmin = this.#validator.handlersOf(command).some(({ role }) => role === 'admin');
+    return needsAdmin ? 'admin' : undefined;
   }
 
   freesMemory(command: Uint8Array): boolean {
@@ -268,52 +227,29 @@ export class RunningMachine implements StateMachine {
       return this.#validator.handlersOf(command).every(({ freesMemory }) => freesMemory);
     // These two drain the pending effects.
     if (isReport(command, 0, command.length) || isFollowUp(command, 0, command.length)) return true;
-    return this.#commands.findEncoded(command, 0, command.length)?.freesMemory === true;
+    return this.#active.commands.findEncoded(command, 0, command.length)?.freesMemory === true;
   }
 
   execute(batch: Batch, results: BatchResults): void {
     if (batch.slot <= this.#lastBatchSlot) throw reusedInstanceError(batch.slot);
     this.#lastBatchSlot = batch.slot;
     if (batch.bytes.length > slowSlotBytes) batch.warnOfSlowExecution?.();
+    this.#active.copies.onExecuting?.(batch.slot);
     this.#isMutatingState = true;
     this.#callCount = this.#endedSessionCount = 0;
-    // Timers wait for the slot after a migration, because a skip could not foresee those it adds.
-    const runsTimers = this.#stateVersion === batch.version;
-    this.#migrate(batch);
-    if (runsTimers) this.#timers.runDue(batch);
-    const { count } = batch;
-    this.codec.failures.beginSlot();
-    for (let i = 0; i < count; i += 1) this.#executeCommand(batch, i, results);
+    // Without a replica, nothing switches to the release.
+    if (this.#active.isChosen) this.releases.stateVersion ||= this.version;
+    this.releases.guard(() => {
+      if (this.#active.isChosen) this.#timers.runDue(batch);
+      this.codec.failures.beginSlot();
+      for (let i = 0, { count } = batch; i < count; i += 1) this.#executeCommand(batch, i, results);
+    });
     this.#isMutatingState = false;
     this.#slot = batch.slot;
   }
 
   get lastBatchCommands(): number {
     return this.#callCount;
-  }
-
-  #migrate(slot: SlotContext): void {
-    while (this.#stateVersion < slot.version) {
-      const version = this.#stateVersion + 1;
-      stopOnException(`the migration to version ${version}`, slot.slot, () =>
-        this.#runMigration(version, slot),
-      );
-      this.#stateVersion = version;
-    }
-    if (this.#isInitialState) this.#isInitialState = !this.release.tryConformInitialState();
-  }
-
-  #runMigration(version: number, slot: SlotContext): void {
-    const migration = this.#definition.migrate?.[version];
-    if (migration === undefined) return;
-    this.release.lastSlots.set(`migration ${version}`, slot.slot);
-    const context = createHookContext(slot, this.#transactions.staged.services, 'migrate', version);
-    this.#transactions.run('migration', slot, (state) => {
-      const run = (): unknown => migration.call(this.#definition, state, context);
-      const isChecked = this.#isChecked || this.#isRehearsalCopy;
-      const result = isChecked ? runDeterministically('migrate', run) : run();
-      checkChangedInPlace(`migrate.${version}`, state, checkSynchronous('migrate', result));
-    });
   }
 
   #executeCommand(batch: Batch, i: number, results: BatchResults): void {
@@ -329,8 +265,8 @@ export class RunningMachine implements StateMachine {
       const applied = decoded.updates.filter((update) => this.work.apply(update, batch.timeMs));
       return results.push(this.codec.encodeResult(resultKinds.value, applied.length));
     }
-    const handler = this.#activeHandlerOf(decoded.name, batch);
-    if (handler === undefined) return this.#refuseCall(decoded.name, results);
+    const handler = this.#active.commands.find(decoded.name);
+    if (handler === undefined) return this.#refuseCall(decoded, results);
     const origin = decoded instanceof FollowUp ? 'follow-up' : 'call';
     const result = this.#executeCall(handler, decoded.args, batch, i, results, origin);
     if (result === callFailed) return;
@@ -375,10 +311,10 @@ export class RunningMachine implements StateMachine {
     i: number,
     results: MulticallResults,
   ): void {
-    const handler = this.#activeHandlerOf(name, batch);
+    const handler = this.#active.commands.find(name);
     for (const args of values) {
       if (handler === undefined) {
-        this.#refuseCall(name, results);
+        this.#refuseCall({ name }, results);
         continue;
       }
       const result = this.#executeCall(handler, args, batch, i, results);
@@ -386,19 +322,11 @@ export class RunningMachine implements StateMachine {
     }
   }
 
-  /** Returns undefined if the group lacks the command. Throws if only this code lacks it. */
-  #activeHandlerOf(name: string, { slot }: Batch): Handler | undefined {
-    const handler = this.#commands.find(name);
-    if (handler === undefined && this.release.active.has(`command ${name}`))
-      throw missingCodeError(`slot ${slot}`, `command ${name.slice(0, 100)}`);
-    if (handler?.isActive !== true) return undefined;
-    handler.lastSlot = slot;
-    return handler;
-  }
-
-  #refuseCall(name: string, results: BatchResults): void {
+  /** Any other name than that of a refusal was proposed as raw bytes, which nothing checks. */
+  #refuseCall({ args, name }: Invocation, results: BatchResults): void {
     this.#callCount += 1;
-    pushNotActive(`command ${name.slice(0, 100)}`, this.codec, results);
+    const message = `the group's release has no command named ${name.slice(0, 100)}`;
+    pushRefusal(name === refusalName ? args : { message }, this.codec, results);
   }
 
   /**
@@ -442,64 +370,55 @@ export class RunningMachine implements StateMachine {
   #runCommand(handler: Handler, state: object, args: unknown, batch: Batch, i?: number): unknown {
     const offset = this.#callCount;
     this.#callCount += 1;
+    handler.lastSlot = batch.slot;
+    enterHandler(handler.name, batch, offset);
     // Do not create an unused context, which often takes longer than running the handler.
-    if (handler.ignoresContext && !this.#isChecked)
-      return (handler.run as ContextFreeHandler)(state, args);
+    if (handler.ignoresContext) return (handler.run as ContextFreeHandler)(state, args);
     const session = i === undefined ? undefined : batch.session(i);
-    const context = createCommandContext(
-      batch,
-      this.#transactions.staged.services,
-      offset,
-      session,
-    );
-    return this.#isChecked
-      ? runDeterministically(`the command ${handler.name}`, () => handler.run(state, args, context))
-      : handler.run(state, args, context);
+    const services = this.#transactions.staged.servicesOf(this.#active.definition);
+    return handler.run(state, args, createCommandContext(batch, services, offset, session));
   }
 
   endSlot(slot: SlotContext): void {
-    this.release.slotChecksum = this.#transactions.endSlot();
+    this.releases.slotChecksum = this.#transactions.endSlot();
     this.#alarms.update(slot.timeMs);
-    if (this.#definition.commit !== undefined)
-      stopOnException('the hook commit', slot.slot, () => this.#storage.commit(slot));
+    if (this.#store !== undefined)
+      stopOnException("the store's commit", slot.slot, () => this.#storage.commit(slot));
+    this.#active.copies.onExecuting?.(0);
   }
 
   // ---- pending work
 
   wakeAtMs(): number | undefined {
-    return this.#storage.isReadable ? this.work.nextTimer()?.dueAtMs : undefined;
-  }
-
-  #timerCommandOf(name: string, batch: Batch): (state: object, args: unknown) => void {
-    const handler = this.#activeHandlerOf(name, batch);
-    return (state, args) => {
-      if (handler === undefined) throw notActiveError(`command ${name}`);
-      checkSynchronous(name, this.#runCommand(handler, state, args, batch));
-    };
+    const mayRun = this.#storage.isReadable && this.#active.isChosen;
+    return mayRun ? this.work.nextTimer()?.dueAtMs : undefined;
   }
 
   sessionEnded(session: SessionId, slot: SlotContext): void {
+    const { definition, isChosen } = this.#active;
+    // Leave the call to the first release, as a timer.
+    if (!isChosen)
+      return this.work.put(createItem(this.work.createSessionItem(session, slot.timeMs)));
+    if (definition.sessionEnded === undefined) return;
     this.#isMutatingState = true;
-    if (this.#hasSessionHook) this.#timers.endSession(session, slot);
+    this.releases.guard(() => this.#timers.endSession(session, slot));
     this.#isMutatingState = false;
   }
 
-  get #hasSessionHook(): boolean {
-    return this.#definition.sessionEnded !== undefined && this.release.active.has(sessionHookEntry);
-  }
-
   #callSessionEnded(state: object, session: SessionId, slot: SlotContext): void {
-    this.release.lastSlots.set(sessionHookEntry, slot.slot);
-    const index = (this.#endedSessionCount += 1);
-    const context = createHookContext(slot, this.#transactions.staged.services, sessionHook, index);
-    const run = (): unknown => this.#definition.sessionEnded?.(state, session, context);
-    checkSynchronous(sessionHook, this.#runChecked(sessionHook, run));
+    const { definition } = this.#active;
+    const context = createHookContext(slot, this.#transactions.staged.servicesOf(definition));
+    this.releases.lastSlots.set('the hook sessionEnded', slot.slot);
+    // Commands use the streams from 0 on, and migrations the even negative ones.
+    enterHandler(sessionHook, slot, 1 - 2 * (this.#endedSessionCount += 1));
+    checkSynchronous(sessionHook, definition.sessionEnded?.(state, session, context));
   }
 
   /** A state on disk commits this with the next slot. A restart before that skips again. */
   slotSkipped(endedSessions: readonly SessionId[], slot: SlotContext): void {
-    const sessions = this.#hasSessionHook ? endedSessions : [];
-    this.#timers.skip(sessions, /* hasTimers */ this.#stateVersion === slot.version, slot);
+    const { definition, isChosen } = this.#active;
+    const hasHook = !isChosen || definition.sessionEnded !== undefined;
+    this.#timers.skip(hasHook ? endedSessions : [], /* hasTimers */ isChosen, slot);
     this.#slot = slot.slot;
     this.#alarms.update(slot.timeMs);
   }
@@ -520,7 +439,7 @@ export class RunningMachine implements StateMachine {
     const commands = this.commands({
       propose: (call, callOptions) => replica.propose(new FollowUp(call), callOptions),
     });
-    const { effects = {} } = this.#definition;
+    const { effects = {} } = this.#active.own.definition;
     return new LeaderEffectRunner(replica, { work, commands, effects }, options);
   }
 
@@ -547,17 +466,23 @@ export class RunningMachine implements StateMachine {
     const invoke = async ({ name, args }: Invocation, options: QueryCallOptions = {}) => {
       const level = consistencyOf(options);
       const { consistency: _, ...callOptions } = options;
-      checkArgument(this.#queries.get(name), args);
+      const handler = this.#active.queries.find(name);
+      if (handler !== undefined) checkArgument(handler, args);
       const call = { name, args: copyValue(args, 'args') };
       await replica.barrier(level, callOptions);
       // The caller gets a copy, so that it can neither change the state nor see it change.
       return this.#runQuery(call, (result) => copyValue(result, 'result'));
     };
-    return callsByName(this.#queries.names, invoke);
+    return callsByName(Object.keys(this.#active.own.definition.queries ?? {}), invoke);
+  }
+
+  queryRole(query: Uint8Array): Role | undefined {
+    const { definition, queries } = this.#active;
+    return definition.roles && queries.find(callNameOf(query))?.role;
   }
 
   query(bytes: Uint8Array): Uint8Array {
-    const handler = handlerOfCall(this.#queries, bytes);
+    const handler = handlerOfCall(this.#active.queries, bytes);
     const call = this.codec.decodeCommand(bytes);
     checkArgument(handler, call.args);
     try {
@@ -571,15 +496,12 @@ export class RunningMachine implements StateMachine {
 
   /** `detach` must turn the result into a value that holds no part of the state. */
   #runQuery<T>({ name, args }: Invocation, detach: (result: unknown) => T): T {
-    const run = this.#queries.get(name).run as ContextFreeHandler;
+    const run = this.#active.queries.get(name).run as ContextFreeHandler;
     this.#storage.checkReadable();
     // Do not expose a partly updated state. While the query was waiting to run, a slot may have
     // failed partway through.
     if (this.#isMutatingState)
       throw new QueryFailedError('the replica has stopped in the middle of a slot; use another');
-    // A new query may need the migrated state.
-    if (this.#stateVersion < this.version && !this.release.active.has(`query ${name}`))
-      throw notActiveError(`query ${name}`, `it still runs version ${this.#stateVersion}`);
     return this.#state.read((state) => {
       let result: unknown;
       try {
@@ -592,6 +514,7 @@ export class RunningMachine implements StateMachine {
   }
 
   #queryErrorOf(query: string, cause: unknown): Error {
+    this.#mapStack(cause);
     const fields = applicationErrorOf(cause);
     if (fields === undefined)
       return new QueryFailedError(`the query ${query} threw ${textOf(cause)}`, { cause, query });
@@ -610,19 +533,24 @@ export class RunningMachine implements StateMachine {
   // ---- snapshots
 
   save(_version: number, heap?: Heap): ReturnType<StateMachine['save']> {
-    return this.#storage.save({ version: this.#stateVersion, slot: this.#slot }, heap);
+    return this.#storage.save({ version: this.releases.stateVersion, slot: this.#slot }, heap);
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const { slot = this.#slot, version } = await this.#storage.load(chunks);
     this.#slot = slot;
     this.#isMutatingState = false;
-    this.#isInitialState = false;
     this.#lastBatchSlot = 0;
-    this.#stateVersion = version;
+    this.releases.stateVersion = version;
+    const { state } = this.#active.own.definition;
+    if (version === noState && typeof state === 'function')
+      this.#tracker?.replace(createInitialState(state));
     this.#alarms.update();
   }
 }
+
+const missingStoreError = (): Error =>
+  new InvalidOptionError('store', "expected a function that creates this replica's store");
 
 const reusedInstanceError = (slot: Slot): Error =>
   new RslError(

@@ -3,19 +3,19 @@
  * the transactions of each slot in a checksum.
  */
 import type { SlotContext } from '@rsl/core';
-import { mix, mixValue } from './state/checksum.ts';
+import { leaveHandler } from './determinism.ts';
+import { mix } from './state/checksum.ts';
 import type { Transactions } from './state/transactions.ts';
 import type { Origin, StagedWork } from './work/staged-work.ts';
-
-/** The checksum of a transaction without writes and without a result. */
-const unchangedChecksum = mixValue(0, undefined);
 
 export class TransactionRunner {
   readonly #state: Transactions;
   readonly staged: StagedWork;
+  readonly #onThrown: (exception: unknown) => void;
   #checksum = 0;
 
-  constructor(state: Transactions, staged: StagedWork) {
+  constructor(state: Transactions, staged: StagedWork, onThrown: (exception: unknown) => void) {
+    this.#onThrown = onThrown;
     this.#state = state;
     this.staged = staged;
   }
@@ -29,16 +29,15 @@ export class TransactionRunner {
 
   /** If this throws, the caller must roll back. */
   commit(result: unknown): void {
-    this.addToChecksum(this.#commit(result));
-  }
-
-  #commit(result: unknown): number {
+    leaveHandler();
     this.staged.throwIfRefused();
-    return this.staged.commit(this.#state.commit(result));
+    this.addToChecksum(this.staged.commit(this.#state.commit(result)));
   }
 
   /** Throws StoreFaultError if `exception` is a fault of the store. */
   rollBack(exception: unknown): void {
+    leaveHandler();
+    this.#onThrown(exception);
     this.staged.discard();
     this.#state.rollBack(exception);
   }
@@ -48,9 +47,7 @@ export class TransactionRunner {
     const state = this.begin(origin, slot);
     try {
       run(state);
-      const checksum = this.#commit(undefined);
-      // A release may add a hook that does nothing.
-      if (checksum !== unchangedChecksum) this.addToChecksum(checksum);
+      this.commit(undefined);
     } catch (exception) {
       this.rollBack(exception);
       this.staged.throwIfRefused();

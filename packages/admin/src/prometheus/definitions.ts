@@ -43,6 +43,8 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'heap-full': 0,
   'snapshot-large': 0,
   'snapshot-space': 0,
+  'release-failed': 0,
+  'release-missing': 0,
   'timer-stuck': 0,
   'work-set-aside': 0,
   'backlog-full': 0,

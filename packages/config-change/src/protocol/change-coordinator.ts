@@ -234,7 +234,7 @@ export class ChangeCoordinator {
 
   #changeContext(view: ReplicaView, nowMs: number): ChangeContext {
     const { membership: current, dispatchedThrough: decidedThrough, freeSlots } = view;
-    const { peers, self } = this.#context;
+    const { capabilitiesOf, peers, self } = this.#context;
     // Look at each replica's evidence at most once per evaluation.
     const known = new Map<ReplicaId, ReturnType<ChangeContext['unfitnessOf']>>();
     const unfitnessOf: ChangeContext['unfitnessOf'] = (id) => {
@@ -242,6 +242,16 @@ export class ChangeCoordinator {
       return known.get(id);
     };
     const lagTracker = this.#lagTracker;
-    return { self, current, decidedThrough, peers, lagTracker, unfitnessOf, nowMs, freeSlots };
+    return {
+      self,
+      current,
+      decidedThrough,
+      peers,
+      lagTracker,
+      capabilitiesOf,
+      unfitnessOf,
+      nowMs,
+      freeSlots,
+    };
   }
 }

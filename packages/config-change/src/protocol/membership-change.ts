@@ -33,6 +33,7 @@ export interface ChangeContext {
   readonly peers: PeerTracker;
   readonly lagTracker: LagTracker;
   readonly unfitnessOf: LayerContext['unfitnessOf'];
+  readonly capabilitiesOf: LayerContext['capabilitiesOf'];
   readonly nowMs: number;
   /** How many more slots the leader may propose in now. Zero while a stop is in flight. */
   readonly freeSlots: number;
@@ -127,7 +128,18 @@ export class MembershipChange {
     if (!isStoreKnown) return false;
     if (this.#isVoterNow(id, context)) return true;
     if (role === 'observer' || this.isForced) return true;
-    return this.#couldVote(id, context);
+    return this.#couldVote(id, context) || this.#isRenewedInDeploy(id, context);
+  }
+
+  /**
+   * True for a voter with a new log that cannot catch up until a deploy has finished. The deploy
+   * needs its votes to restart the others, and its old log is of no use any more.
+   */
+  #isRenewedInDeploy(id: ReplicaId, context: ChangeContext): boolean {
+    const wasVoter = new Quorum(context.current).voters.includes(id);
+    const lacksRelease = context.capabilitiesOf(id)?.missingRelease !== undefined;
+    const isFit = this.#isUp(id, context) && this.#problemOf(id, context) === undefined;
+    return wasVoter && lacksRelease && isFit;
   }
 
   #couldVote(id: ReplicaId, context: ChangeContext): boolean {

@@ -8,7 +8,11 @@ import { isNativeError } from 'node:util/types';
 import { requires } from '@rsl/contracts';
 import type { Alarm } from '../api/alarm.ts';
 import type { CallOptions, CommandList, ResultListener } from '../api/api.ts';
-import { applicationVersionMax, type GroupRelease, releaseStampOf } from '../codec/group-settings.ts';
+import {
+  applicationVersionMax,
+  type GroupRelease,
+  releaseStampOf,
+} from '../codec/group-settings.ts';
 import type { RecordedOutcomes } from '../codec/recorded-outcomes.ts';
 import { slotDiagnostics, type SlotMessage } from '../api/diagnostics.ts';
 import {

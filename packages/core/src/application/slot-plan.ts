@@ -7,7 +7,12 @@
  * commands that execute.
  */
 import type { BatchReader } from '../codec/batch.ts';
-import { firstReleaseStamp, type GroupSettings, initialGroupSettings, releaseStampOf } from '../codec/group-settings.ts';
+import {
+  firstReleaseStamp,
+  type GroupSettings,
+  initialGroupSettings,
+  releaseStampOf,
+} from '../codec/group-settings.ts';
 import type { SubBatchHeader, SubBatchSession } from '../codec/sub-batch.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Batch } from '../ports/state-machine.ts';

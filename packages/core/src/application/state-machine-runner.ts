@@ -53,7 +53,12 @@ export type ExecutingMachine = Pick<
 };
 
 /** The errors of a state machine that need no advice on how to get past the slot. */
-const selfExplanatoryCodes = ['RSL_STATE_MACHINE_FAILED', 'RSL_INCOMPATIBLE', 'RSL_RELEASE_MISSING', 'RSL_STORAGE_FAILED'];
+const selfExplanatoryCodes = [
+  'RSL_STATE_MACHINE_FAILED',
+  'RSL_INCOMPATIBLE',
+  'RSL_RELEASE_MISSING',
+  'RSL_STORAGE_FAILED',
+];
 
 const failureOf = (slot: Slot, error: unknown): RslError =>
   error instanceof RslError && selfExplanatoryCodes.includes(error.code)

@@ -174,9 +174,7 @@ async function assemble<C, R>(
     const log = { ...host.log, group, logger, checksumAt: host.checksumAt };
     await openStateMachine(log, stateMachine, application.progress, applicationLayers);
     checkSkippedSlotsNotExecuted(skips.slotsToCheck, application.progress);
-    const runningEngine = await engine.start(applicationLayers, () =>
-      application.onReplayEnded(),
-    );
+    const runningEngine = await engine.start(applicationLayers, () => application.onReplayEnded());
     if (heap !== undefined) application.guardHeap(heap, runningEngine);
     return { application, engine: runningEngine, store, close };
   } catch (error) {

@@ -21,7 +21,12 @@ import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
 import { batchKindByte, type Value } from '../paxos/value.ts';
 import { ballotAt, u64At } from './bytes.ts';
 import { sealValue } from './checksum.ts';
-import { checkSubBatch, isControlAt, subBatchHeaderBytesOf, type SubBatchHeader } from './sub-batch.ts';
+import {
+  checkSubBatch,
+  isControlAt,
+  subBatchHeaderBytesOf,
+  type SubBatchHeader,
+} from './sub-batch.ts';
 
 const format = 1;
 export const batchHeaderBytes = 32;

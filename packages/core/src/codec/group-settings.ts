@@ -71,7 +71,10 @@ export function readGroupSettings(reader: ByteReader): GroupSettings {
   const number = reader.u32();
   if (number === 0) return settings;
   const readId = (): ReleaseId | undefined => reader.shortText() || undefined;
-  return { ...settings, release: { number, slot: reader.slot(), id: readId(), failedId: readId() } };
+  return {
+    ...settings,
+    release: { number, slot: reader.slot(), id: readId(), failedId: readId() },
+  };
 }
 
 /** Returns why a replica cannot run in a group with these settings, or undefined if it can. */

@@ -88,6 +88,8 @@ export class Batcher {
    * that slot has executed.
    */
   #lastSettingsChangeSlot: Slot = 0;
+  /** The same for switches of releases, but within one ballot: an outdated switch does no harm. */
+  #lastSwitchSlot: Slot = 0;
   #firstBatchDueAtMs: number | undefined;
 
   constructor(options: BatcherOptions) {
@@ -214,6 +216,7 @@ export class Batcher {
     // member that this leader has not heard from. A settings change built now would restore 8 MiB,
     // so wait until the earlier leaders' slots have executed.
     if (isFirst) this.#lastSettingsChangeSlot = group.hasUnknownLimits ? view.proposedThrough : 0;
+    if (isFirst) this.#lastSwitchSlot = 0;
     this.#addSettingsChange(view, subBatches);
     if (subBatches.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs))
       return undefined;
@@ -252,19 +255,20 @@ export class Batcher {
   /** Prepends a switch of releases and a change of settings, if needed and none is in flight. */
   #addSettingsChange(view: ReplicaView, subBatches: Uint8Array[]): void {
     const { execution, group } = this.#options;
-    if (execution.executedThrough < this.#lastSettingsChangeSlot) return;
-    const settings = group.targetSettings(execution.settings);
-    const next = group.releases.nextSwitch();
-    if (next === undefined && settings === execution.settings) return;
-    if (subBatches.length >= subBatchesMax) return;
+    const { executedThrough, settings: current } = execution;
+    const mayChange = executedThrough >= this.#lastSettingsChangeSlot;
+    const settings = mayChange ? group.targetSettings(current) : current;
+    const next = executedThrough >= this.#lastSwitchSlot ? group.releases.nextSwitch() : undefined;
+    if ((next === undefined && settings === current) || subBatches.length >= subBatchesMax) return;
     const controls: Control[] = next === undefined ? [] : [next];
-    if (settings !== execution.settings) controls.push({ kind: 'settings', settings });
+    if (settings !== current) controls.push({ kind: 'settings', settings });
     // An exclusive sub-batch cannot share the batch. Nor does a switch, so that skipping its slot
     // costs no command.
     const isAlone = next !== undefined || !subBatches.every(isShared);
     if (isAlone && subBatches.length > 0)
       this.#deferred.unshift(subBatches.splice(0).map((subBatch) => new Uint8Array(subBatch)));
-    this.#lastSettingsChangeSlot = view.proposedThrough + 1;
+    if (settings !== current) this.#lastSettingsChangeSlot = view.proposedThrough + 1;
+    if (next !== undefined) this.#lastSwitchSlot = view.proposedThrough + 1;
     // Use `origin` 0, which is not a replica ID, because no caller waits for the result.
     const header = { origin: 0, runId: 0, firstSequence: 0, isControl: true };
     subBatches.unshift(encodeSubBatch(header, controls.map(encodeControl)));

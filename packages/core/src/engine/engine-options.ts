@@ -15,7 +15,12 @@ import type { RecoveredState } from './recovery.ts';
 /** What the protocol and its layers read from the engine's components. */
 export type ProtocolServices = Pick<
   LayerContext,
-  'capabilitiesOf' | 'firstUsableSnapshotSlot' | 'links' | 'logUsage' | 'runtimeDifferenceTo' | 'unfitnessOf'
+  | 'capabilitiesOf'
+  | 'firstUsableSnapshotSlot'
+  | 'links'
+  | 'logUsage'
+  | 'runtimeDifferenceTo'
+  | 'unfitnessOf'
 > & { readonly gate: ExecutionGate };
 
 export interface LocalEngineOptions

@@ -132,14 +132,23 @@ export function createEngine(
   const election = { policy: options.policy, timings };
   const { created: isNewStore, store } = recovered.info;
   const userData = { leaderCookie: support.leaderCookie, votePayload: 0n };
-  const makePaxos = (membership: Membership, restored: RestoredState, services: ProtocolServices) => {
+  const makePaxos = (
+    membership: Membership,
+    restored: RestoredState,
+    services: ProtocolServices,
+  ) => {
     // Fail if the log's first slots are gone and no snapshot replaces them, because a replica that
     // started from an empty state would diverge. If the snapshot layer is present, it handles this
     // case itself and clears `isAwaitingSnapshot`.
     if (restored.isAwaitingSnapshot)
       throw missingSnapshotLayerError(/* slot */ 1, restored.firstSlot);
     checkLostVotes(membership, restored, store, context);
-    const views = { userData, policy: election.policy, links: services.links(), gate: services.gate };
+    const views = {
+      userData,
+      policy: election.policy,
+      links: services.links(),
+      gate: services.gate,
+    };
     const base = { self, store, limits, timings, random, ...views };
     const settings = lease === undefined ? base : { ...base, lease };
     return new MultiPaxos(membership, restored, settings, clock.nowMs());

@@ -88,9 +88,7 @@ export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
         return lastHeapIndexByPeer.get(event.member) === index;
       case 'divergence':
       case 'alarms':
-      case 'blocked-features':
-      case 'confirmed':
-      case 'member-restarted':
+      case 'release-missing':
         return index === lastIndexByKind.get(event.kind);
       case 'following':
         return index === lastIndexByKind.get(event.kind) && index >= lastEndIndex;

@@ -90,9 +90,7 @@ export function decodeProgress(bytes: Uint8Array, lastSettings: GroupSettings): 
     wakeAtMs: wakeAtMs === noDeadline ? undefined : wakeAtMs,
     timerBackoffMs,
     sessions: { nextExpiryInMs: nextExpiryInMs === noDeadline ? undefined : nextExpiryInMs },
-    settings: reader
-      ? readGroupSettings(reader)
-      : lastSettings,
+    settings: reader ? readGroupSettings(reader) : lastSettings,
   };
 }
 

@@ -1,6 +1,6 @@
 /**
  * Saves a running machine's state to snapshots, replaces the state with a snapshot's, and calls the
- * functions through which a machine commits and closes a state on disk.
+ * functions through which a store commits and closes a state on disk.
  */
 import { types } from 'node:util';
 import {
@@ -11,7 +11,6 @@ import {
   type StateMachine,
   type StoredPosition,
 } from '@rsl/core';
-import type { AnyDefinition } from '../definition.ts';
 import { cellBuilder } from '../state/cell-builder.ts';
 import { SaveSource } from '../state/save-source.ts';
 import type { Tracker } from '../state/tracker.ts';
@@ -26,6 +25,7 @@ import {
 import { PendingWork } from '../work/pending-work.ts';
 import { decodeRecord } from '../work/work-item.ts';
 import { isAsync, type Items, ItemStream } from './item-stream.ts';
+import type { Store } from './store.ts';
 
 /** While a snapshot of up to this size is loaded, the old state stays in memory. */
 const smallSnapshotBytesMax = 256 * 1024;
@@ -47,12 +47,10 @@ export interface StoredParts {
   readonly work: PendingWork;
   /** Owns a state in memory. */
   readonly tracker: Tracker | undefined;
-  /** What `state()` has returned for a state on disk. */
-  readonly store: object | undefined;
+  readonly store: Store | undefined;
 }
 
 export class StateStorage {
-  readonly #definition: AnyDefinition;
   readonly #isChecked: boolean;
   readonly #state: StoredParts;
   readonly #openStreams = new Set<ItemStream>();
@@ -63,8 +61,7 @@ export class StateStorage {
   /** Set while the state has changes from a slot for which `commit` has not been called. */
   uncommittedPosition: StoredPosition | undefined;
 
-  constructor(definition: AnyDefinition, isChecked: boolean, state: StoredParts) {
-    this.#definition = definition;
+  constructor(isChecked: boolean, state: StoredParts) {
     this.#isChecked = isChecked;
     this.#state = state;
   }
@@ -82,8 +79,10 @@ export class StateStorage {
 
   commit({ history, slot, version }: StoredPosition): void {
     this.uncommittedPosition = undefined;
-    this.#state.work.writeTo(() => this.#definition.workStore?.(this.#state.store));
-    const result = this.#definition.commit?.(this.#state.store, { slot, version, history });
+    const { store, work } = this.#state;
+    if (store === undefined) return;
+    work.writeTo(store.work);
+    const result = store.commit({ slot, version, history });
     checkSynchronous('commit', result);
   }
 
@@ -91,6 +90,8 @@ export class StateStorage {
     if (this.#closing !== undefined) throw closedError();
     const { tracker, work } = this.#state;
     const header = { version, work: work.save() };
+    // Until the first switch, each replica has the initial state of its own release.
+    if (tracker !== undefined && version === 0) return saveState({ ...header, state: {} });
     if (tracker !== undefined)
       return saveState(
         { ...header, state: tracker.root },
@@ -114,7 +115,7 @@ export class StateStorage {
   }
 
   #callSave(): Items {
-    const items: unknown = this.#definition.save?.(this.#state.store);
+    const items: unknown = this.#state.store?.save();
     const isIterable = isObject(items) && (Symbol.iterator in items || isAsync(items as Items));
     if (isIterable && !ArrayBuffer.isView(items)) return items as Items;
     const actual = discardIfPromise(items) ? 'a promise' : 'a single value';
@@ -137,7 +138,7 @@ export class StateStorage {
   async #load(chunks: AsyncIterator<Uint8Array>): Promise<SnapshotHeader> {
     const { tracker } = this.#state;
     const isPlain = tracker !== undefined;
-    const work = new PendingWork(this.#definition);
+    const work = new PendingWork();
     const onWork = (record: Uint8Array): void => work.addRecord(decodeRecord(record));
     const loader = new StateLoader(isPlain ? cellBuilder : undefined, onWork);
     for (let bytes = 0; loader.loaded === undefined; ) {
@@ -169,7 +170,7 @@ export class StateStorage {
     return header;
   }
 
-  /** Passes `items` to the machine's `load`, and throws unless `load` has received all of them. */
+  /** Passes `items` to the store's `load`, and throws unless `load` has received all of them. */
   async #callLoad(items: AsyncIterator<unknown>, version: number): Promise<void> {
     let failure: { readonly error: unknown } | undefined;
     const onError = (error: unknown): never => {
@@ -179,7 +180,7 @@ export class StateStorage {
     // The iterator has no `return`, so that leaving a loop does not hide the remaining items.
     const iterator = { next: () => items.next().catch(onError) };
     const iterable = { [Symbol.asyncIterator]: () => iterator } as AsyncIterable<never>;
-    await this.#definition.load?.(this.#state.store, iterable, { version });
+    await this.#state.store?.load(iterable, { version });
     if (failure !== undefined) throw failure.error;
     if ((await items.next()).done === true) return;
     const advice = 'make it async, and read them with `for await (const item of items)`';
@@ -191,10 +192,10 @@ export class StateStorage {
     if (this.#isIncomplete) return;
     this.#isIncomplete = true;
     this.#state.tracker?.replace({});
-    this.#state.work.replaceWith(new PendingWork(this.#definition));
+    this.#state.work.replaceWith(new PendingWork());
   }
 
-  /** Calls the machine's `close` once, after every save and load has let go of the state. */
+  /** Calls the store's `close` once, after every save and load has let go of the state. */
   close(): Promise<void> {
     return (this.#closing ??= this.#close());
   }
@@ -202,8 +203,7 @@ export class StateStorage {
   async #close(): Promise<void> {
     await this.#lastLoad;
     await this.#interruptSaves();
-    const { store, tracker } = this.#state;
-    await this.#definition.close?.(store ?? tracker?.read((state) => state));
+    await this.#state.store?.close?.();
   }
 
   async #interruptSaves(): Promise<void> {
@@ -251,6 +251,6 @@ const closedError = (): RslError =>
 
 const saveMismatchError = (isFromDisk: boolean): Error =>
   new Error(
-    `the snapshot was saved by a machine ${isFromDisk ? 'with' : 'without'} \`open\`, unlike ` +
-      'this one. A release cannot move the state between memory and disk; run the earlier code',
+    `the snapshot was saved from a state ${isFromDisk ? 'on disk' : 'in memory'}, unlike this ` +
+      "machine's. A release cannot move the state between memory and disk; run the earlier code",
   );

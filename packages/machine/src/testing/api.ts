@@ -8,10 +8,12 @@ import type { TimerId } from '../work/timer.ts';
 export interface TestMachineOptions<S = unknown> {
   /** The replicated time at the start, in Unix milliseconds. Default: 2030-01-01T00:00:00Z. */
   readonly timeMs?: number;
-  /** Changes the initial state in place, after the migrations. The test starts from a copy. */
+  /** Changes the initial state in place. The test starts from a copy. */
   readonly edit?: (state: S) => unknown;
-  /** Makes clocks and random sources throw in commands and hooks. Default: true. */
+  /** Gives handlers the context's clock and random numbers, as a node does. Default: true. */
   readonly checks?: boolean;
+  /** Creates the store of a state on disk, at the start and at each `restart`. */
+  readonly store?: () => S;
 }
 
 /** A pending effect of machine `M`. Its `name` determines the type of its `payload`. */
@@ -88,6 +90,6 @@ export interface TestMachine<M> extends AsyncDisposable {
    * pending work and the sessions remain. Other calls are refused until it has finished.
    */
   restart(): Promise<void>;
-  /** Runs the machine's `close` hook, if it has one. Later calls reject with RSL_CLOSED. */
+  /** Closes the store of a state on disk. Later calls reject with RSL_CLOSED. */
   close(): Promise<void>;
 }

@@ -14,6 +14,7 @@ export interface SlotContent {
   /** The session that sent `command`. */
   readonly session?: SessionId | undefined;
   readonly endedSession?: SessionId;
+  readonly isFirst?: boolean;
   /** Set if the slot resets the time. */
   readonly previousTimeMs?: number;
 }
@@ -38,7 +39,8 @@ export class SlotExecutor {
   timeMs: number;
 
   constructor(definition: Machine, options: TestMachineOptions, timeMs: number) {
-    const machine = definition.create({ checks: options.checks ?? true });
+    const { checks = true, store } = options;
+    const machine = definition.create({ checks, ...(store && { store }) });
     if (!(machine instanceof RunningMachine)) {
       const advice = 'import testMachine and defineMachine from the same package';
       throw new InvalidOptionError('machine', `is from another copy of @rsl/machine; ${advice}`);
@@ -54,6 +56,11 @@ export class SlotExecutor {
 
   throwIfFailed(): void {
     if (this.#failure !== undefined) throw this.#failure.error;
+  }
+
+  /** Executes the slot in which a new group switches to the machine's release. */
+  start(): void {
+    this.#guard({ isFirst: true });
   }
 
   execute(content: SlotContent): SlotResult {
@@ -85,7 +92,7 @@ export class SlotExecutor {
     return result;
   }
 
-  #execute({ command, endedSession, previousTimeMs, session }: SlotContent): SlotResult {
+  #execute({ command, endedSession, isFirst, previousTimeMs, session }: SlotContent): SlotResult {
     const { machine, timeMs } = this;
     const slot = (this.slot += 1);
     const position = { slot, version: machine.version, history: `test/${slot}` };
@@ -94,6 +101,8 @@ export class SlotExecutor {
     const commands = { bytes, start: () => 0, end: () => bytes.length, session: () => session };
     let result: SlotResult = { bytes: emptyBytes };
     if (previousTimeMs !== undefined) machine.timeReset(previousTimeMs, context);
+    const failure = isFirst && machine.releases.switchTo(machine.releases.own, context);
+    if (failure) throw new RslError('RSL_UPGRADE_FAILED', failure);
     machine.execute(
       { ...context, ...commands, count: command === undefined ? 0 : 1 },
       {

@@ -31,6 +31,7 @@ const optionNames: OptionNames<TestMachineOptions> = {
   timeMs: true,
   edit: true,
   checks: true,
+  store: true,
 };
 const defaultTimeMs = Date.UTC(2030, 0, 1);
 /** The latest time that a `Date` can hold. */
@@ -39,12 +40,12 @@ const idOf = effectIdsOf('test');
 
 /**
  * Starts a machine for a unit test. It runs the code that a node runs, including the schemas, the
- * encoding of values, the hooks and the migrations, but uses no timers, files or ports. The same
+ * encoding of values and the timers, but uses no timers, files or ports. The same
  * calls always have the same results, including `context.random` and the IDs of effects. See
  * docs/guide/testing.md.
  *
  * Rejects with RSL_INVALID_OPTION, or with the error of a machine that fails to start. Only a
- * machine with a `close` hook needs to be closed.
+ * state on disk needs to be closed.
  */
 export function testMachine<M extends Machine>(
   machine: M,
@@ -107,7 +108,7 @@ class TestedMachine {
     const executor = this.#executor;
     try {
       executor.slot = (await executor.machine.open?.())?.slot ?? 0;
-      executor.execute({}); // Runs the migrations.
+      executor.start();
       if (edit === undefined) return;
       await executor.machine.editOffline(edit);
       // Continue from a snapshot, as a group that starts from an edited state does.

@@ -379,12 +379,16 @@ export class LeaderEffectRunner implements EffectRunner {
     const { backoffMsMax, running } = this.#kindOf(effect.name);
     running.delete(failed);
     failed.queue.release(failed.job);
+    const current = this.#work.items.get(effect.id);
+    // A migration has rewritten the effect, or another leader has ended it.
+    if (current?.name !== effect.name || current.payload !== effect.payload)
+      return this.#enqueue(this.#isPendingEffect(current) ? [current as WorkItem] : []);
     const queue = this.#leadership?.queues.get(effect.name);
     if (queue === undefined) return;
     const retryInMs = Math.min(backoffMsMax, backoffMsMin * 2 ** (attempt - 1));
     const dueAtMs = this.#clock.nowMs() + retryInMs;
     // Other leaders may have made attempts while this one was running.
-    const next = Math.max(attempt, this.#work.items.get(effect.id)?.status.started ?? 0) + 1;
+    const next = Math.max(attempt, current.status.started) + 1;
     queue.add({ effect, attempt: next, dueAtMs, hasHung, quotas: undefined, position: 0 });
     this.#work.backlogOf('effect', effect.name).failures += 1;
     this.#warn('effect-failed', effect, { attempt, retryInMs, err }, 'a side effect failed');
@@ -425,11 +429,10 @@ export class LeaderEffectRunner implements EffectRunner {
     );
   }
 
-  /** A start refuses such code, but a snapshot from a peer can bring the effect later. */
   #warnOfUnknown(effect: WorkItem): void {
     const message =
-      "a pending side effect cannot run, because the leader's code lacks it; deploy a release " +
-      'that has it, or transfer the leadership';
+      "a pending side effect cannot run, because the leader's code lacks it; it is set aside " +
+      'when the group switches to that code';
     this.#warn('effect-unknown', effect, {}, message);
   }
 

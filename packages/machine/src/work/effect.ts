@@ -3,7 +3,7 @@ import { InvalidOptionError } from '@rsl/core';
 import { checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import { highestBacklogMax } from './limits.ts';
 
-/** Options for `effect`. A deploy may change any of them. */
+/** Options for `effect`. */
 export interface EffectOptions<Payload = unknown> {
   /**
    * While calls have this many effects of the kind pending, or 64 MiB of them, a call that records

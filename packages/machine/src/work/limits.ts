@@ -25,7 +25,7 @@ export const sumOf = (a: Usage, b: Usage): Usage => ({
 
 /** The size at which the backlog of one kind of effect is full, whatever its `backlogMax`. */
 export const backlogBytesMax = 64 * mebibyte;
-/** The highest `backlogMax`. It applies while the voters disagree. */
+/** The highest `backlogMax`. */
 export const highestBacklogMax = 1_000_000;
 /** The timers that calls have scheduled, or that have taken the place of those. */
 export const timersMax: Usage = { count: 2_000_000, bytes: 256 * mebibyte };

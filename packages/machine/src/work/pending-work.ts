@@ -3,16 +3,9 @@
  * they failed. They are replicated state: every replica changes them in the same way in the same
  * slots, and snapshots contain them. See docs/decisions/0069-pending-work.md.
  */
-import type { Backlogs, Manifest, SessionId } from '@rsl/core';
+import type { Backlogs, SessionId } from '@rsl/core';
 import type { AnyDefinition } from '../definition.ts';
-import {
-  backlogBytesMax,
-  hasReached,
-  highestBacklogMax,
-  messagesMax,
-  timerBatchMax,
-  type Usage,
-} from './limits.ts';
+import { backlogBytesMax, hasReached, messagesMax, timerBatchMax, type Usage } from './limits.ts';
 import { PriorityQueue } from './priority-queue.ts';
 import { type Update, updateKinds } from './work-commands.ts';
 import {
@@ -31,7 +24,7 @@ import {
 } from './work-item.ts';
 
 /**
- * Where a machine with `open` keeps its timers and effects, such as a table of its database. The
+ * Where a `Store` keeps the timers and effects, such as a table of its database. The
  * library writes to it just before `commit`, so the writes commit together with the slot.
  */
 export interface WorkStore {
@@ -78,10 +71,6 @@ export interface WorkListener {
   onLoaded(): void;
 }
 
-/** The manifest's entries for effects, such as `effect sendEmail 10000` with the `backlogMax`. */
-export const effectFeaturesOf = ({ effects = {} }: AnyDefinition): string[] =>
-  Object.entries(effects).map(([name, { backlogMax }]) => `effect ${name} ${backlogMax}`);
-
 export const sessionHook = 'sessionEnded';
 /** The key under which a `WorkStore` has the next free ID. */
 const nextIdKey = 0;
@@ -90,10 +79,9 @@ const runsBefore = (a: WorkItem, b: WorkItem): boolean =>
   a.dueAtMs < b.dueAtMs || (a.dueAtMs === b.dueAtMs && a.id < b.id);
 
 export class PendingWork {
-  readonly #definition: AnyDefinition;
+  /** That of the active release. Undefined in an instance that is being loaded. */
+  #definition: AnyDefinition | undefined;
   #items = new Map<number, WorkItem>();
-  /** The features from which the limits come: the group's, once it has a manifest. */
-  #features: readonly string[];
   #messageCount = 0;
   /** What the `WorkStore` has yet to learn: the changed IDs, or everything. */
   #unstored: Set<number> | 'all' = 'all';
@@ -106,11 +94,31 @@ export class PendingWork {
   nextId = 1;
   listener: WorkListener | undefined;
 
-  constructor(definition: AnyDefinition) {
+  setDefinition(definition: AnyDefinition | undefined): void {
     this.#definition = definition;
-    this.#features = effectFeaturesOf(definition);
-    for (const name of Object.keys(definition.timers ?? {})) this.backlogOf('timer', name);
-    for (const name of Object.keys(definition.effects ?? {})) this.backlogOf('effect', name);
+    for (const backlogs of [this.timers, this.effects])
+      for (const { name, queue, setAside } of backlogs.values())
+        if (queue.size + setAside === 0 && !this.#isDefined(backlogs, name)) backlogs.delete(name);
+    for (const name of Object.keys(definition?.timers ?? {})) this.backlogOf('timer', name);
+    for (const name of Object.keys(definition?.effects ?? {})) this.backlogOf('effect', name);
+    for (const backlog of this.effects.values()) backlog.limit = this.#limitOf(backlog.name);
+  }
+
+  #isDefined(backlogs: Map<string, Backlog>, name: string): boolean {
+    const { commands = {}, effects = {} } = this.#definition ?? {};
+    if (backlogs === this.effects) return Object.hasOwn(effects, name);
+    return Object.hasOwn(commands, name) || name === sessionHook;
+  }
+
+  /** Sets aside the work that the new release lacks, so that it neither runs nor blocks a deploy. */
+  onSwitch(): void {
+    for (const backlogs of [this.timers, this.effects]) {
+      for (const { name, queue } of backlogs.values()) {
+        const message = `the group has switched to a release that lacks ${name}`;
+        while (queue.first !== undefined && !this.#isDefined(backlogs, name))
+          this.setAside(queue.first, 'RSL_VERSION_NOT_ACTIVE', message);
+      }
+    }
   }
 
   /** By ID, in ascending order. */
@@ -129,21 +137,11 @@ export class PendingWork {
     return backlog;
   }
 
-  /** While a deploy changes `backlogMax`, the voters share no entry, and the highest applies. */
+  /** An effect that the release lacks has no limit, so that no timer keeps waiting for it. */
   #limitOf(name: string): Usage {
-    const limits = this.#features
-      .filter((feature) => feature.slice(0, feature.lastIndexOf(' ')) === `effect ${name}`)
-      .map((feature) => Number(feature.slice(feature.lastIndexOf(' '))));
-    return { count: Math.min(highestBacklogMax, ...limits), bytes: backlogBytesMax };
-  }
-
-  onManifest(manifest: Manifest | undefined): void {
-    this.#features = manifest?.features ?? effectFeaturesOf(this.#definition);
-    this.#updateLimits();
-  }
-
-  #updateLimits(): void {
-    for (const backlog of this.effects.values()) backlog.limit = this.#limitOf(backlog.name);
+    const { effects = {} } = this.#definition ?? {};
+    const count = Object.hasOwn(effects, name) ? effects[name]?.backlogMax : undefined;
+    return { count: count ?? Infinity, bytes: count === undefined ? Infinity : backlogBytesMax };
   }
 
   // ---- changes
@@ -347,13 +345,13 @@ export class PendingWork {
     this.nextId = loaded.nextId;
     this.#unstored = 'all';
     this.localMessages.clear();
-    this.#updateLimits();
+    this.setDefinition(this.#definition);
     this.listener?.onLoaded();
   }
 
   /** Replaces all work with the values of a `WorkStore`. */
   readFrom(values: Iterable<Uint8Array>): void {
-    const loaded = new PendingWork(this.#definition);
+    const loaded = new PendingWork();
     const idOf = (record: WorkRecord): number => (typeof record === 'number' ? record : record.id);
     const records = Array.from(values, decodeRecord).sort((a, b) => idOf(a) - idOf(b));
     if (typeof records.at(-1) === 'object')
@@ -364,12 +362,11 @@ export class PendingWork {
     this.#storedNextId = this.nextId;
   }
 
-  /** Writes the changes since the last call. Calls `getStore` only if there are any. */
-  writeTo(getStore: () => WorkStore | undefined): void {
+  /** Writes the changes since the last call. */
+  writeTo(store: WorkStore): void {
     const unstored = this.#unstored;
     const hasNewId = unstored === 'all' || this.nextId !== this.#storedNextId;
-    const store = hasNewId || unstored.size > 0 ? getStore() : undefined;
-    if (store === undefined) return;
+    if (!hasNewId && unstored.size === 0) return;
     if (unstored === 'all') store.clear();
     if (hasNewId && this.nextId > 1) store.set(String(nextIdKey), encodeRecord(this.nextId));
     for (const id of unstored === 'all' ? this.#items.keys() : unstored) {

@@ -21,6 +21,7 @@ import { type PendingWork, Usages } from './pending-work.ts';
 import {
   createItem,
   initialStatus,
+  payloadOf,
   toPayload,
   type WorkFields,
   type WorkItem,
@@ -31,6 +32,24 @@ import {
  * call from an effect's function, or `sessionEnded`. A migration has no limits.
  */
 export type Origin = 'call' | 'follow-up' | 'migration' | { readonly timer: WorkItem };
+
+/** A timer or an effect that is pending, or set aside. For a timer, `id` is its `TimerId`. */
+export interface PendingItem {
+  readonly id: number;
+  readonly name: string;
+  /** A copy of the timer's argument, or of the effect's payload. */
+  readonly args: unknown;
+}
+
+/** Lets a migration adapt the work that earlier releases have left. */
+export interface PendingWorkEditor {
+  timers(): Iterable<PendingItem>;
+  effects(): Iterable<PendingItem>;
+  /** Removes a timer or an effect. Returns false if there is none with that ID. */
+  cancel(id: number): boolean;
+  /** Changes the argument, and perhaps the name. The ID and the time stay. Throws for a bad ID. */
+  rewrite(id: number, item: { readonly name?: string; readonly args: unknown }): void;
+}
 
 const hasRoom = (origin: Origin, usage: Usage, limit: Usage): boolean =>
   origin === 'migration' ||
@@ -46,6 +65,8 @@ export class StagedWork {
   #timeMs = 0;
   #added: WorkItem[] = [];
   readonly #canceled = new Set<number>();
+  /** The items that a migration has changed. */
+  readonly #rewritten = new Map<number, WorkItem>();
   /** The timers among `#added`. */
   #usages = new Usages();
   #hasSuccessor = false;
@@ -54,15 +75,47 @@ export class StagedWork {
    * the effect whose backlog is full, or is null for timers.
    */
   fullBacklog: string | null | undefined;
-  readonly services: ContextServices;
+  #services: { readonly of: AnyDefinition; readonly services: ContextServices } | undefined;
 
-  constructor(definition: AnyDefinition, work: PendingWork) {
+  constructor(work: PendingWork) {
     this.#work = work;
-    this.services = createServices(definition, {
+  }
+
+  servicesOf(definition: AnyDefinition): ContextServices {
+    if (this.#services?.of === definition) return this.#services.services;
+    const services = createServices(definition, {
       record: (name, payload) => this.#record(name, payload),
       schedule: (name, args, ms, isRelative) => this.#schedule(name, args, ms, isRelative),
-      cancel: (id) => this.#cancel(id),
+      cancel: (id) => this.#cancel(id, ['timer']),
     });
+    this.#services = { of: definition, services };
+    return services;
+  }
+
+  /** `definition` is that of the new release. */
+  editorFor({ commands, effects = {} }: AnyDefinition): PendingWorkEditor {
+    const rewrite: PendingWorkEditor['rewrite'] = (id, { args, name }) => {
+      const item = this.#find(id, ['timer', 'effect']);
+      if (item === undefined) throw new InvalidOptionError('id', `no timer or effect has ID ${id}`);
+      if (name !== undefined && !Object.hasOwn(item.kind === 'timer' ? commands : effects, name))
+        throw new InvalidOptionError('name', `this release has no ${item.kind} named ${name}`);
+      const changes = { name: name ?? item.name, payload: toPayload(args) };
+      this.#rewritten.set(id, createItem({ ...item, ...changes }));
+    };
+    return {
+      timers: () => this.#list('timer'),
+      effects: () => this.#list('effect'),
+      cancel: (id) => this.#cancel(id, ['timer', 'effect']),
+      rewrite,
+    };
+  }
+
+  *#list(kind: WorkItem['kind']): Generator<PendingItem, void, void> {
+    // Leave out the items that are added during the loop, or it might never end.
+    for (const id of [...this.#work.items.keys(), ...this.#added.map((item) => item.id)]) {
+      const item = this.#find(id, [kind]);
+      if (item !== undefined) yield { id, name: item.name, args: payloadOf(item) };
+    }
   }
 
   begin(origin: Origin, timeMs: number): void {
@@ -77,21 +130,23 @@ export class StagedWork {
 
   /** Makes the staged changes, and adds them to `checksum`. */
   commit(checksum: number): number {
+    const isMigration = this.#origin === 'migration';
     this.#origin = undefined;
-    if (this.#added.length === 0 && this.#canceled.size === 0) return checksum;
+    if (this.#added.length + this.#canceled.size + this.#rewritten.size === 0) return checksum;
     const work = this.#work;
     let mixed = checksum;
     work.nextId += this.#added.length;
-    for (const item of this.#added) {
+    for (const item of [...this.#added, ...this.#rewritten.values()]) {
       mixed = [item.kind, item.name, item.payload, item.dueAtMs].reduce(mixPrimitive, mixed);
       mixed = mix(mixed, item.isRelative ? 1 : 0);
       work.put(item);
-      if (item.kind === 'effect') work.listener?.onEffectAdded(item);
+      if (item.kind === 'effect' && !isMigration) work.listener?.onEffectAdded(item);
     }
     for (const id of this.#canceled) {
       mixed = mixPrimitive(mixed, id);
       work.remove(id);
     }
+    if (isMigration) work.listener?.onLoaded();
     this.discard();
     return mixed;
   }
@@ -100,6 +155,7 @@ export class StagedWork {
     this.#origin = undefined;
     this.#added = [];
     this.#canceled.clear();
+    this.#rewritten.clear();
     this.#usages = new Usages();
     this.#hasSuccessor = false;
   }
@@ -175,15 +231,21 @@ export class StagedWork {
       : hasRoom(origin, sumOf(ofCalls, this.#usages.ofCalls), timersMax);
   }
 
-  #cancel(id: unknown): boolean {
+  /** Returns an item as this transaction sees it. A running timer does not see itself. */
+  #find(id: unknown, kinds: readonly string[]): WorkItem | undefined {
     const origin = this.#checkedOrigin();
-    if (typeof id !== 'number' || this.#canceled.has(id)) return false;
+    if (typeof id !== 'number' || this.#canceled.has(id)) return undefined;
+    if (typeof origin === 'object' && origin.timer.id === id) return undefined;
     const { items, nextId } = this.#work;
-    const item = id < nextId ? items.get(id) : this.#added[id - nextId];
-    if (item?.kind !== 'timer' || (typeof origin === 'object' && origin.timer.id === id))
-      return false;
-    this.#canceled.add(id);
-    return true;
+    const item =
+      this.#rewritten.get(id) ?? (id < nextId ? items.get(id) : this.#added[id - nextId]);
+    return item && kinds.includes(item.kind) ? item : undefined;
+  }
+
+  #cancel(id: unknown, kinds: readonly string[]): boolean {
+    const item = this.#find(id, kinds);
+    if (item !== undefined) this.#canceled.add(item.id);
+    return item !== undefined;
   }
 }
 
@@ -195,7 +257,7 @@ interface WorkFunctions {
 }
 
 /** Returns the `effects` and `timers` of a context, which call `functions`. */
-export function createServices(
+function createServices(
   { effects = {}, timers = {} }: AnyDefinition,
   { cancel, record, schedule }: WorkFunctions,
 ): ContextServices {

@@ -5,14 +5,14 @@
 import { type Batch, RslError, type SessionId, type SlotContext } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import { errorCodeOf, isStoreFault } from '../command-errors.ts';
+import type { Invocation } from '../definition.ts';
 import { mixPrimitive } from '../state/checksum.ts';
 import type { TransactionRunner } from '../transaction-runner.ts';
 import type { PendingWork } from './pending-work.ts';
 import { payloadOf, type WorkFields, type WorkItem } from './work-item.ts';
 
 export interface TimerHandlers {
-  /** Returns the function that runs a command. Throws if this replica's code must not go on. */
-  commandOf(name: string, batch: Batch): (state: object, args: unknown) => void;
+  command(state: object, call: Invocation, batch: Batch): void;
   sessionEnded(state: object, session: SessionId, slot: SlotContext): void;
 }
 
@@ -35,12 +35,13 @@ export class TimerRunner {
 
   #run(timer: WorkItem, batch: Batch): void {
     const transactions = this.#transactions;
-    const command = timer.kind === 'timer' && this.#handlers.commandOf(timer.name, batch);
     transactions.addToChecksum(mixPrimitive(0, timer.id));
     try {
       transactions.run({ timer }, batch, (state) => {
-        if (command) command(state, payloadOf(timer));
-        else this.#handlers.sessionEnded(state, payloadOf(timer) as SessionId, batch);
+        const args = payloadOf(timer);
+        if (timer.kind === 'timer')
+          this.#handlers.command(state, { name: timer.name, args }, batch);
+        else this.#handlers.sessionEnded(state, args as SessionId, batch);
       });
       this.#work.remove(timer.id);
     } catch (exception) {

@@ -107,7 +107,12 @@ async function writeNewContent<S>(
 ): Promise<RestoredBackup> {
   const { slot = emptyStateSlot, timeMs = 0, version = instance?.version ?? 1 } = options;
   checkInteger('timeMs', timeMs, 0, Number.MAX_SAFE_INTEGER);
-  checkInteger('version', version, instance?.version ?? 1, instance?.version ?? applicationVersionMax);
+  checkInteger(
+    'version',
+    version,
+    instance?.version ?? 1,
+    instance?.version ?? applicationVersionMax,
+  );
   if (instance !== undefined) await OfflineState.open(instance, options.group);
   // `image` supplies the library's part of the snapshot, and `body` the state machine's data.
   async function* image(): AsyncGenerator<Uint8Array> {

@@ -60,14 +60,7 @@ export interface SourceState {
  */
 export async function writeInitialState(
   target: RestoreTarget,
-  {
-    body,
-    from = noGroup,
-    image,
-    isInitial,
-    onWritten,
-    slot: sourceSlot,
-  }: SourceState,
+  { body, from = noGroup, image, isInitial, onWritten, slot: sourceSlot }: SourceState,
 ): Promise<RestoredBackup> {
   const { group, slot = isInitial ? sourceSlot : sourceSlot + skippedSlotCount, to } = target;
   // Reject a slot below `sourceSlot`. The state contains slot numbers, for example in session IDs,

@@ -73,7 +73,8 @@ export function judgeHealth({ leader, members }: GroupFacts): GroupHealth {
     const isVoting = voting.includes(member);
     const others = voting.filter((other) => other !== member);
     const linkProblems = isVoting ? others.map((other) => linkProblemOf(member, other)) : [];
-    const lack = member.missingRelease && `lacks release ${member.missingRelease}, so it only votes`;
+    const lack =
+      member.missingRelease && `lacks release ${member.missingRelease}, so it only votes`;
     return {
       id: member.id,
       isVoting,

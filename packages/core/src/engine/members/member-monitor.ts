@@ -399,7 +399,13 @@ export class MemberMonitor implements GroupView {
     poll.unansweredSinceMs ??= nowMs;
     const id = { runId: this.#deps.runId, sentAtMs: wholeMs(nowMs), sentAtWallMs };
     const checksumsThrough = this.hasStatusOf(to) ? this.#divergenceDetector.knownThrough(to) : 0;
-    send(to, { kind: 'status-request', id, checksumsThrough, heap: this.#heapReport, wantsNewEvidence });
+    send(to, {
+      kind: 'status-request',
+      id,
+      checksumsThrough,
+      heap: this.#heapReport,
+      wantsNewEvidence,
+    });
   }
 
   onRequest(

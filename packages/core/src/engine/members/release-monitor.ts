@@ -1,0 +1,137 @@
+/**
+ * Compares the members' releases (the versions of the state machine's code). On a leader, it
+ * chooses the release to switch to. On any replica, it stops execution before a switch to a release
+ * that the replica lacks, and says which snapshots would get it past that.
+ */
+import type { Alarm } from '../../api/alarm.ts';
+import type { ReleaseStatus } from '../../api/api.ts';
+import type { Application } from '../../boundary.ts';
+import type { GroupRelease } from '../../codec/group-settings.ts';
+import type { StatusReply } from '../../codec/status-codec.ts';
+import { missingReleaseError } from '../../errors/missing-release.ts';
+import type { Support } from '../../options/options.ts';
+import type { ReplicaId } from '../../paxos/membership.ts';
+import type { Quorum } from '../../paxos/quorum.ts';
+import type { ExecutionGate } from '../../paxos/settings.ts';
+import type { Slot } from '../../paxos/slot.ts';
+import type { Value } from '../../paxos/value.ts';
+import type { ReleaseId } from '../../ports/release.ts';
+import { releaseSwitchedToBy, type Switch } from '../../sessions/control.ts';
+
+interface ReleaseMonitorDeps {
+  readonly self: ReplicaId;
+  readonly support: Support;
+  readonly application: Pick<Application, 'onReleaseMissing' | 'progress'>;
+}
+
+/** The members, as `MemberMonitor` sees them. */
+interface Members {
+  readonly quorum: Quorum;
+  isConnected(id: ReplicaId): boolean;
+  contactWith(id: ReplicaId): { readonly reply: StatusReply } | undefined;
+  setAlarms(source: 'release', alarms: readonly Alarm[]): void;
+}
+
+export class ReleaseMonitor implements ExecutionGate {
+  readonly #deps: ReleaseMonitorDeps;
+  readonly #members: Members;
+  /** The latest switch and the last executed slot that any member has reported. */
+  #reported: GroupRelease | undefined;
+  #reportedThrough: Slot = 0;
+  /** The switch that execution has stopped at, until a snapshot covers it. */
+  #refused: { readonly slot: Slot; readonly id: ReleaseId } | undefined;
+  /** The release without which this replica can neither execute nor lead, if any. */
+  missing: ReleaseId | undefined;
+
+  constructor(deps: ReleaseMonitorDeps, members: Members) {
+    this.#deps = deps;
+    this.#members = members;
+  }
+
+  // ---- switching
+
+  /** Returns the switch that a leader should propose, if any. Called for every batch. */
+  nextSwitch(): Switch | undefined {
+    const { application, support } = this.#deps;
+    const id = support.releases?.own;
+    const { failedId, id: activeId, number = 0 } = application.progress.settings.release ?? {};
+    // A return to the active release forgets the failed one, so that it can be deployed again.
+    if (id === undefined || id === (failedId ?? activeId)) return undefined;
+    if (activeId !== undefined && this.#votersAwaitedFor(id).length > 0) return undefined;
+    return { kind: 'switch', number, id, version: support.applicationVersion };
+  }
+
+  /** Every connected voter must have the release, and so must a quorum. */
+  #votersAwaitedFor(release: ReleaseId): ReplicaId[] {
+    const { size, voters } = this.#members.quorum;
+    const awaited = voters.filter((id) => this.#releaseOf(id) !== release);
+    const hasQuorum = voters.length - awaited.length >= size;
+    return hasQuorum ? awaited.filter((id) => this.#members.isConnected(id)) : awaited;
+  }
+
+  #releaseOf(id: ReplicaId): ReleaseId | undefined {
+    const { self, support } = this.#deps;
+    return id === self ? support.releases?.own : this.#members.contactWith(id)?.reply.release;
+  }
+
+  get status(): ReleaseStatus | undefined {
+    const { application, support } = this.#deps;
+    if (support.releases === undefined) return undefined;
+    const { own } = support.releases;
+    const { failedId: failed, id: active } = application.progress.settings.release ?? {};
+    const next = [own, ...this.#members.quorum.voters.map((id) => this.#releaseOf(id))].find(
+      (id) => id !== undefined && id !== active && id !== failed,
+    );
+    const waitsFor = next === undefined ? [] : this.#votersAwaitedFor(next);
+    return { own, active, failed, missing: this.missing, next, waitsFor };
+  }
+
+  // ---- a missing release
+
+  #lacks(id: ReleaseId | undefined): id is ReleaseId {
+    return id !== undefined && this.#deps.support.releases?.available.includes(id) === false;
+  }
+
+  /** Even a switch that turns out to fail is refused, because only its code can tell. */
+  admits(slot: Slot, value: Value): boolean {
+    const id = this.#deps.support.releases && releaseSwitchedToBy(value);
+    if (!this.#lacks(id)) return true;
+    this.#refused = { slot, id };
+    this.#update();
+    return false;
+  }
+
+  get mayLead(): boolean {
+    return this.missing === undefined;
+  }
+
+  onMemberReply({ executedThrough, settings: { release } }: StatusReply): void {
+    this.#reportedThrough = Math.max(this.#reportedThrough, executedThrough);
+    if ((release?.number ?? 0) > (this.#reported?.number ?? 0)) this.#reported = release;
+    this.#update();
+  }
+
+  onSnapshotInstalled(): void {
+    this.#refused = undefined;
+    this.#update();
+  }
+
+  /** See `LayerContext.firstUsableSnapshotSlot`. */
+  get firstUsableSnapshotSlot(): Slot | undefined {
+    const isOutcomeKnown = this.#reportedThrough >= (this.#refused?.slot ?? 0);
+    const { id, slot = 0 } = this.#reported ?? {};
+    return isOutcomeKnown && !this.#lacks(id) ? slot : undefined;
+  }
+
+  #update(): void {
+    const { application, self: member } = this.#deps;
+    const reported = this.#reported?.id;
+    const missing = this.#lacks(reported) ? reported : this.#refused?.id;
+    if (missing === this.missing) return;
+    this.missing = missing;
+    application.onReleaseMissing(missing);
+    const message = missing && missingReleaseError(missing).message;
+    const alarms: Alarm[] = message ? [{ kind: 'release-missing', member, message }] : [];
+    this.#members.setAlarms('release', alarms);
+  }
+}
