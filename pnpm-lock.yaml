@@ -683,6 +683,9 @@ importers:
       '@rsl/transport-tcp':
         specifier: workspace:0.x
         version: link:../transport-tcp
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.27.7
     devDependencies:
       '@rsl/certificates':
         specifier: workspace:*
@@ -690,12 +693,12 @@ importers:
       '@rsl/platform':
         specifier: workspace:*
         version: link:../platform
-      esbuild:
-        specifier: 'catalog:'
-        version: 0.27.7
       get-port:
         specifier: 'catalog:'
         version: 7.2.0
+      tsx:
+        specifier: 'catalog:'
+        version: 4.23.16
 
   packages/peering:
     dependencies:

@@ -156,8 +156,14 @@ const forbidden = {
     label: 'crypto',
     source: 'random',
     keys: [
-      ...['randomUUID', 'randomBytes', 'randomInt', 'randomFill', 'randomFillSync'],
-      ...['generateKeySync', 'generateKeyPairSync', 'generatePrimeSync'],
+      'randomUUID',
+      'randomBytes',
+      'randomInt',
+      'randomFill',
+      'randomFillSync',
+      'generateKeySync',
+      'generateKeyPairSync',
+      'generatePrimeSync',
     ],
   },
 } satisfies Record<string, Forbidden>;

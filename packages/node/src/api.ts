@@ -22,6 +22,7 @@ import type {
 import type { ClientListener, LogStore, SnapshotStore, Transport } from '@rsl/core/protocol';
 import type {
   Commands,
+  CreateMachineOptions,
   EffectsOf,
   Invocation,
   Machine,
@@ -80,7 +81,7 @@ export interface ReportOptions {
   readonly keep?: number;
 }
 
-/** Options for `startNode`. Most programs need only the first four. */
+/** Options for `startNode`. Most programs need only `machine`, `id`, `members` and `dataDir`. */
 export interface NodeOptions<M extends NodeMachine = NodeMachine> extends SharedReplicaOptions {
   /** The result of `defineMachine`, or a byte-level `StateMachine` that no other replica uses. */
   readonly machine: M;
@@ -90,6 +91,8 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    * effect runs at least once, and may run again after a failure; see docs/guide/effects.md.
    */
   readonly effects?: NoInfer<EffectsOf<M>>;
+  /** Creates this node's store, if the machine has `state: onDisk()`. */
+  readonly store?: CreateMachineOptions['store'];
   /** The ID of this node, 1 to 65,535. Must be unique within the group. */
   readonly id: ReplicaId;
   /**
@@ -102,8 +105,9 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    */
   readonly members: MemberAddresses;
   /**
-   * The directory of this node's log and snapshots, created if it is missing. May be omitted only
-   * if you pass both a custom log and a custom snapshot store.
+   * The directory of this node's log, snapshots and copies of the machine's code, created if it is
+   * missing. May be omitted only if you pass both a custom log and a custom snapshot store, and a
+   * machine from `defineMachine` then runs only on loopback addresses or in memory.
    */
   readonly dataDir?: string;
   /** The group's name, 1 to 128 bytes, the same on all nodes and clients. Default: `default`. */
@@ -158,6 +162,21 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    * bounds its own size, or pass a `Heap` to simulate one. See docs/guide/large-state.md.
    */
   readonly heap?: Heap | false;
+}
+
+/**
+ * Options for a single local node, which has the ID 1 and listens for no peers. `startNode` creates
+ * its group if needed, and resolves once the group runs the given code, or has logged why it
+ * cannot. To move the data to a group with `members`, restore a backup.
+ */
+export interface LocalNodeOptions<M extends NodeMachine = NodeMachine>
+  extends Omit<NodeOptions<M>, 'id' | 'members' | 'resolve' | 'transport'> {
+  readonly id?: undefined;
+  readonly members?: undefined;
+  /** The directory of the node's data, created if it is missing. */
+  readonly dataDir: string;
+  /** The address on which to serve clients, such as `127.0.0.1:7001`. By default, there is none. */
+  readonly listen?: string;
 }
 
 /**

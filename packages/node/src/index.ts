@@ -43,6 +43,7 @@ export {
   type ReplicaMetrics,
   type ReplicaStatus,
   QueryFailedError,
+  type ReleaseStatus,
   ReplayMismatchError,
   RetiredError,
   RslError,
@@ -84,17 +85,22 @@ export {
   type MachineContext,
   type MachineDefinition,
   type MachineInstance,
+  type MigrationContext,
+  type OnDisk,
+  onDisk,
+  type PendingItem,
+  type PendingWorkEditor,
   type Queries,
   type QueryCallOptions,
   type QueryCalls,
   type QueryHandlers,
-  type Savepoints,
   type Schedulers,
   type Schema,
   type SetAside,
   type SetAsideWork,
   SnapshotMap,
   type State,
+  type Store,
   type TestEffect,
   type TestMachine,
   testMachine,
@@ -111,7 +117,7 @@ export {
   type WorkStore,
 } from '@rsl/machine';
 export type { Snapshots } from '@rsl/snapshot';
-export type { RestoredBackup, UpgradeProblem, UpgradeReport } from '@rsl/snapshot/offline';
+export type { RestoredBackup } from '@rsl/snapshot/offline';
 export {
   type AddressResolver,
   type AuthorizeRequest,
@@ -125,7 +131,6 @@ export {
 export type { MemberAddress, MemberAddresses } from './addresses.ts';
 export type * from './api.ts';
 export type { Backup } from './backup.ts';
-export { checkUpgrade, type CheckUpgradeOptions } from './check-upgrade.ts';
 export { type ConnectOptions, connect, type RslClient } from './connect.ts';
 export type * from './host/api.ts';
 export { startHost } from './host/start-host.ts';
@@ -144,4 +149,5 @@ export type {
   NodeMember,
 } from './members.ts';
 export { type MigrateLogOptions, migrateLog } from './migrate-log.ts';
+export { withReleases } from './releases/release-copies.ts';
 export { startNode } from './start-node.ts';

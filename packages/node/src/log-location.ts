@@ -8,7 +8,7 @@ import { type Factory, RslError } from '@rsl/core';
 import { createOpenContext, type LogStore, type OpenContext } from '@rsl/core/protocol';
 import { replaceFile } from './replace-file.ts';
 
-export const defaultLocation = 'log'; // Relative to `dataDir`.
+const defaultLocation = 'log'; // Relative to `dataDir`.
 const unknownLocation = 'a custom store';
 
 const locationFileOf = (dataDir: string): string => resolve(dataDir, 'log-location');

@@ -2,7 +2,16 @@
 import type { EventEmitter } from 'node:events';
 import type { Logger, PeerAddress, Replica, ReplicaEvents } from '@rsl/core';
 
-export function logMembershipProblems(
+export function warnOfMembership(
+  replica: Pick<Replica, 'barrier' | 'ended' | 'id' | 'status'> & EventEmitter<ReplicaEvents>,
+  listed: readonly PeerAddress[],
+  logger: Logger,
+): void {
+  logMembershipProblems(replica, logger);
+  void warnOfMemberListMismatch(replica, listed, logger);
+}
+
+function logMembershipProblems(
   replica: Pick<Replica, 'status'> & EventEmitter<ReplicaEvents>,
   logger: Logger,
 ): void {
@@ -48,7 +57,7 @@ export async function waitForLatestConfiguration(replica: Pick<Replica, 'barrier
  * Warns if this node is a member, but its `members` option disagrees with the group's configuration
  * about the other members' IDs.
  */
-export async function warnOfMemberListMismatch(
+async function warnOfMemberListMismatch(
   replica: Pick<Replica, 'barrier' | 'ended' | 'id' | 'status'>,
   listed: readonly PeerAddress[],
   logger: Logger,

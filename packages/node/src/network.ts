@@ -13,6 +13,7 @@ import {
 } from '@rsl/transport-tcp';
 import { isRecord, parseHostPort } from './addresses.ts';
 import type { NodeOptions } from './api.ts';
+import { isLocalNode } from './local-node.ts';
 import { hasMethod, withOptionPrefix } from './options.ts';
 
 type NetworkOptions = Omit<NodeOptions, 'machine'>;
@@ -62,7 +63,8 @@ export function resolveNetwork(
     return {
       transport: options.transport as Factory<Transport>,
       clients: listenerAt(hasSeparateClientPort ? clientAddress : (listen ?? clientAddress)),
-      toleratesClientPortInUse: needsDefaultListener && !hasSeparateClientPort,
+      toleratesClientPortInUse:
+        needsDefaultListener && !hasSeparateClientPort && !isLocalNode(options),
       tlsControls,
     };
   }

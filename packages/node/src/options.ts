@@ -38,6 +38,7 @@ const forwardedOptionNames: OptionNames<SharedReplicaOptions> = {
 export const nodeOptionNames: OptionNames<NodeOptions> = {
   machine: true,
   effects: true,
+  store: true,
   id: true,
   members: true,
   dataDir: true,
@@ -138,7 +139,7 @@ export interface ResolvedMachine {
   readonly instance: MachineInstance | undefined;
 }
 
-export function resolveMachine({ checks, machine }: NodeOptions): ResolvedMachine {
+export function resolveMachine({ checks, machine, store }: NodeOptions): ResolvedMachine {
   // Do not use `hasMethod` here: it rejects iterables, and a state machine may extend Map.
   if (typeof (machine as Partial<StateMachine> | undefined)?.execute === 'function')
     return { stateMachine: machine as StateMachine, instance: undefined };
@@ -146,7 +147,10 @@ export function resolveMachine({ checks, machine }: NodeOptions): ResolvedMachin
     const reason = 'expected the result of defineMachine({ … }), or a byte-level StateMachine';
     throw new InvalidOptionError('machine', reason);
   }
-  const instance = (machine as Machine).create(checks === undefined ? {} : { checks });
+  const instance = (machine as Machine).create({
+    ...(checks !== undefined && { checks }),
+    ...(store !== undefined && { store }),
+  });
   return { stateMachine: instance, instance };
 }
 

@@ -9,3 +9,11 @@ export function replaceFile(file: string, text: string): void {
   retryIfOpenSync(() => fs.renameSync(`${file}.new`, file));
   syncDirectorySync(dirname(file));
 }
+
+/** Creates `directory` and its missing parents durably. The path must be absolute. */
+export function createDirectory(directory: string): void {
+  if (fs.existsSync(directory)) return;
+  createDirectory(dirname(directory));
+  fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
+  syncDirectorySync(dirname(directory));
+}

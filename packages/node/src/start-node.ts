@@ -5,12 +5,19 @@ import type { Invocation } from '@rsl/machine';
 import { resolveUsers } from '@rsl/client/internal';
 import { checkNoDuplicateCore, resolveLogger } from '@rsl/core/internal';
 import { type ClientServer, serveClients, type ServeClientsOptions } from '@rsl/client';
-import type { NodeMachine, NodeOptions, RslNode } from './api.ts';
+import type { LocalNodeOptions, NodeMachine, NodeOptions, RslNode } from './api.ts';
 import { FailureReporter } from './failure-report.ts';
 import { warnOfFileSystem } from './file-system-warnings.ts';
 import { warnOfIgnoredOptions } from './ignored-options.ts';
+import {
+  checkDirectoryKind,
+  completeOptions,
+  isLocalNode,
+  markLocalDirectory,
+  startLocalGroup,
+} from './local-node.ts';
 import { checkLogLocation, recordLogLocation } from './log-location.ts';
-import { logMembershipProblems, warnOfMemberListMismatch } from './membership-warnings.ts';
+import { warnOfMembership } from './membership-warnings.ts';
 import { combineTlsControls, type Network, resolveNetwork } from './network.ts';
 import {
   checkNodeOptions,
@@ -20,8 +27,9 @@ import {
   forwardedOptionsOf,
 } from './options.ts';
 import { OwnAddressUpdater } from './own-address.ts';
+import { prepareMachine } from './releases/node-machine.ts';
 import { type NodeReplica, RunningNode } from './running-node.ts';
-import { checkDataFormats, resolveStorage } from './storage.ts';
+import { checkDataFormats, resolveStorage, type Storage } from './storage.ts';
 import { logWhileWaiting } from './waiting-log.ts';
 
 /**
@@ -30,23 +38,28 @@ import { logWhileWaiting } from './waiting-log.ts';
  * never creates one; see `RslNode.createGroup`. Commands and queries wait for the group, up to
  * their timeout.
  *
+ * Without `id` and `members`, it starts a single local node instead; see `LocalNodeOptions`.
+ *
  * A failed start leaves nothing open. It rejects with:
  *
  * - RSL_INVALID_OPTION, before anything is created.
  * - RSL_UNSUPPORTED_ENVIRONMENT under `node --permission`, or if the packages were bundled.
- * - RSL_WRONG_STORE if `dataDir` belongs to another ID or group or to a host, or if `log` was
- *   changed without `migrateLog`.
+ * - RSL_INVALID_MACHINE if the machine's module cannot be copied or loaded, or starts a node.
+ * - RSL_WRONG_STORE if `dataDir` belongs to another ID or group, to a host, or to the other kind of
+ *   node (local or not), or if `log` was changed without `migrateLog`.
  * - RSL_WRONG_STATE if the machine's state on disk does not match the log, and no snapshot can
  *   replace it.
- * - RSL_REPLAY_MISMATCH, RSL_INCOMPATIBLE or RSL_UPGRADE_FAILED if the machine's code would change
- *   history or stop the group; see docs/guide/upgrades.md.
+ * - RSL_REPLAY_MISMATCH if the replay differs from what the group did originally.
+ * - RSL_INCOMPATIBLE if the code that the log needs cannot run; see docs/guide/upgrades.md.
  * - RSL_INCOMPATIBLE if a later release has written `dataDir` in a newer format.
  * - RSL_STORAGE_LOCKED if `dataDir` is in use.
  * - RSL_LISTEN_FAILED if the node cannot listen on its address.
  */
-export function startNode<M extends NodeMachine>(options: NodeOptions<M>): Promise<RslNode<M>>;
-export function startNode(options: NodeOptions): Promise<unknown> {
-  return assembleNode(options);
+export function startNode<M extends NodeMachine>(
+  options: NodeOptions<M> | LocalNodeOptions<M>,
+): Promise<RslNode<M>>;
+export async function startNode(options: NodeOptions | LocalNodeOptions): Promise<unknown> {
+  return assembleNode(completeOptions(options));
 }
 
 /** What a node shares with the nodes of other groups in its process, apart from its options. */
@@ -64,7 +77,7 @@ export async function assembleNode(
 ): Promise<RunningNode> {
   const members = checkNodeOptions(options);
   checkNoDuplicateCore({ ...options }); // All options must use the same copy of @rsl/core.
-  const { dataDir, group = defaultGroup, id, limits, listen } = options;
+  const { clock, dataDir, effects, group = defaultGroup, id, listen } = options;
   const logger = resolveLogger(options.logger, group, id);
   const ownMember = members.find((member) => member.id === id);
   const users = resolveUsers(options.users);
@@ -72,11 +85,13 @@ export async function assembleNode(
   const network = shared?.network ?? resolveNetwork(options, ownMember);
   const reporter = new FailureReporter(options, group, logger);
   const { membershipLayer, retired } = createMembershipLayer(options);
-  if (dataDir !== undefined) await checkDataFormats(dataDir);
   const ownsLog = dataDir !== undefined && shared === undefined;
-  if (ownsLog) await checkLogLocation(dataDir, log, { group, self: id, limits, logger });
+  const isLocal = isLocalNode(options);
+  if (dataDir !== undefined) await checkDataFormats(dataDir);
+  const machine = await prepareMachine(options, members, logger);
+  const unmark = ownsLog ? await claimDirectory(options, dataDir, log, logger) : undefined;
   // Create the machine last. It may open a database, which only `startReplica` would close.
-  const { instance, stateMachine } = resolveMachine(options);
+  const { instance, stateMachine } = resolveMachine({ ...options, machine });
   const replica = await startReplica<Invocation, unknown>({
     ...forwardedOptionsOf(options),
     logger,
@@ -89,6 +104,7 @@ export async function assembleNode(
     layers: [snapshots, membershipLayer],
     peers: members.filter((member) => member !== ownMember),
   }).catch((error: unknown) => {
+    unmark?.();
     reporter.write(error);
     throw error;
   });
@@ -96,21 +112,34 @@ export async function assembleNode(
   const tls = combineTlsControls(network.tlsControls);
   // Create the node before the next await, so that it misses none of the replica's events.
   const parts = { replica, instance, snapshots, configChange: membershipLayer, tls, users, logger };
-  const { clock, effects } = options;
   const rest = { clock, effects, dataDir: shared?.dataDir ?? dataDir, listedMembers: members };
   const node = new RunningNode({ ...parts, ...rest });
-  logMembershipProblems(replica, logger);
-  void warnOfMemberListMismatch(replica, members, logger);
+  if (!isLocal) warnOfMembership(replica, members, logger);
   warnOfIgnoredOptions(options, network, logger);
   void retired.then(() => node.onRetired());
   await finishStart(node, async () => {
     if (ownsLog) recordLogLocation(dataDir, log);
     if (ownsLog) warnOfFileSystem(dataDir, logger);
+    if (isLocal) await startLocalGroup(node, logger);
     node.clients = await serve(replica, network, { stateMachine, users, logger });
   });
   logWhileWaiting(replica, logger);
-  new OwnAddressUpdater(replica, membershipLayer, { members, listen, dataDir, logger }).start();
+  if (!isLocal)
+    new OwnAddressUpdater(replica, membershipLayer, { members, listen, dataDir, logger }).start();
   return node;
+}
+
+/** Checks that `dataDir` is this node's. May return a function to call if the start then fails. */
+async function claimDirectory(
+  options: NodeOptions,
+  dataDir: string,
+  log: Storage['log'],
+  logger: Logger,
+): Promise<(() => void) | undefined> {
+  const { group = defaultGroup, id, limits } = options;
+  checkDirectoryKind(dataDir, isLocalNode(options));
+  await checkLogLocation(dataDir, log, { group, self: id, limits, logger });
+  return isLocalNode(options) ? markLocalDirectory(dataDir) : undefined;
 }
 
 /** `retired` resolves once this node was removed, and no member needs its log any more. */

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { createAuthority, issueClientCertificate, issueMemberCertificate } from '@rsl/certificates';
 import { expect, test, vi } from 'vitest';
 import {
-  checkUpgrade,
   type HostedNodeOptions,
   hashPassword,
   type StateMachine,
@@ -239,16 +238,4 @@ test("a backup is refused anywhere in the host's directory", async () => {
     await expect(backup).rejects.toMatchObject({ option: 'directory' });
   }
   expect(hosts.host(1).listGroups()).toEqual(['bank', 'other']);
-});
-
-test('checkUpgrade replays one group of a host, without its deleted predecessor', async () => {
-  const hosts = await TestHosts.start(1);
-  await hosts.createGroup('other', 1n);
-  await hosts.createGroup('bank', 2n);
-  await hosts.host(1).deleteGroup('bank');
-  await hosts.createGroup('bank', 3n);
-  await hosts.host(1).close();
-  const options = { machine: bank, dataDir: hosts.places.dataDir(1) };
-  await expect(checkUpgrade(options)).rejects.toMatchObject({ option: 'group' });
-  expect(await checkUpgrade({ ...options, group: 'bank' })).toMatchObject({ canStart: true });
 });

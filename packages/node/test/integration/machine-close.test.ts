@@ -152,7 +152,6 @@ test('the offline tools close it, whether they succeed or fail', async () => {
   for (const tool of [
     (machine) => rsl.createSnapshot({ dataDir: newDirectory(), machine, edit }),
     (machine) => rsl.rewriteSnapshot({ dataDir: newDirectory(), backup, machine, edit }),
-    (machine) => rsl.checkUpgrade({ dataDir: group.dataDir(1), machine }),
     (machine) => replay({ log, snapshots, stateMachine: machine.create(), beforeClose: write }),
   ] as ((machine: ReturnType<typeof define>) => Promise<unknown>)[]) {
     await tool(define());

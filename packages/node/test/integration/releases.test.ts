@@ -1,0 +1,239 @@
+/** Tests the copies that a node makes of its machine's code, and the guards in them. */
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { openDecidedLog } from '@rsl/log-file/inspect';
+import { restoreBackup, startHost, withReleases } from '@rsl/node';
+import { replay } from '@rsl/snapshot/offline';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { CopyFiles } from '../../src/releases/copy-files.ts';
+import { releaseIdOf } from '../../src/releases/copy.ts';
+import { log, machineSource, TestApp } from '../test-app.ts';
+import { freePort } from '../test-group.ts';
+
+const fee = (amount: number) => ({ 'fee.js': `export const fee = ${amount};` });
+const charging = machineSource('fee', "import { fee } from './fee.js';");
+const installed = (name: string, code: string) => ({
+  [`node_modules/${name}/package.json`]:
+    '{ "type": "module", "exports": { "import": "./main.js" } }',
+  [`node_modules/${name}/main.js`]: code,
+});
+
+describe('a copy', () => {
+  test('replays its own slots after its source files have changed', async () => {
+    const app = new TestApp();
+    const first = await app.runOnce(charging, fee(1));
+    expect(await app.runOnce(charging, fee(2))).toMatchObject({ values: [1, 2] });
+    expect(await app.runOnce(charging, fee(1))).toMatchObject({ values: [1, 2, 1], id: first.id });
+    expect(app.listCopies()).toHaveLength(2);
+  });
+
+  test('has an ID that ignores the folder, comments and line ends', async () => {
+    const source = machineSource('`a\nb`');
+    const edited = `/*! Licence */\n${source.replace('return value', '// Why.\nreturn  value')}`;
+    const { id } = await new TestApp().runOnce(source);
+    expect(id).toMatch(/^[0-9a-f]{16}$/);
+    const app = new TestApp();
+    expect((await app.runOnce(machineSource('`a\nc`'))).id).not.toBe(id);
+    expect((await app.runOnce(edited.replaceAll('\n', '\r\n'))).id).toBe(id);
+  });
+
+  test('contains linked packages and #imports, and imports installed packages', async () => {
+    const app = new TestApp();
+    app.write({
+      'package.json': '{ "type": "module", "imports": { "#own": "./own.js" } }',
+      'own.js': "export const own = 'own text';",
+      'lib/package.json': '{ "type": "module", "main": "main.js" }',
+      'lib/main.js': "import inner from 'inner'; export const linked = ['linked text', inner];",
+      'node_modules/common/index.js': "module.exports = () => 'common text';",
+      ...installed('modern', "export default await 'modern text'; export const named = 1;"),
+    });
+    app.write(installed('inner', "export default 'inner text';"), join(app.folder, 'lib'));
+    app.link('node_modules/lib', join(app.folder, 'lib'));
+    const head = `import { own } from '#own'; import { linked } from 'lib';
+      import common from 'common'; import modern, { named } from 'modern';
+      import required from './old.cjs';`;
+    const source = machineSource('[own, ...linked, common(), required(), modern, named]', head);
+    const { id, value } = await app.runOnce(source, {
+      'old.cjs': "module.exports = require('common');",
+    });
+    const texts = ['own', 'linked', 'inner', 'common', 'common', 'modern'];
+    expect(value).toEqual([...texts.map((name) => `${name} text`), 1]);
+    const copy = fs.readFileSync(join(app.dataDir, 'releases', `${id}.json`), 'utf8');
+    expect(copy.match(/\w+ text/g)).toEqual(['own text', 'linked text']);
+  });
+
+  test('finds its machine among those of the module and of imported files', async () => {
+    const head = `import './other.js';
+      defineMachine({ module: import.meta.url, state: () => ({}), commands: { run: () => 2 } });`;
+    const files = { 'other.js': machineSource('1') };
+    expect((await new TestApp().runOnce(machineSource('3', head), files)).value).toBe(3);
+  });
+
+  test('reports errors with the lines of the source files', async () => {
+    const app = new TestApp();
+    const source = machineSource('fail()', "import { fail } from './fail.js';");
+    const files = { 'fail.js': "export function fail() {\n\n  throw new TypeError('bug');\n}" };
+    const { file, machine } = await app.deploy(source, files);
+    const stacks: unknown[] = [];
+    const note = ({ err }: { err?: Error }): void => void stacks.push(err?.stack);
+    const logger = { ...app.logger, warn: note, error: note };
+    const node = await app.startMachine(machine, { logger });
+    await expect(node.commands.run()).rejects.toThrow('bug');
+    expect(stacks.join()).toContain(`${join(file, '../fail.js')}:3:`);
+    expect(stacks.join()).toContain(`${file}:8:`);
+  });
+
+  test('is rewritten if it is corrupt and the node has its code', async () => {
+    const app = new TestApp();
+    const { id } = await app.runOnce(charging, fee(1));
+    const file = join(app.dataDir, 'releases', `${id}.json`);
+    const text = fs.readFileSync(file, 'utf8');
+    fs.writeFileSync(file, text.replace('fee=1', 'fee=7'));
+    expect((await app.runOnce(charging, fee(1))).values).toEqual([1, 1]);
+    expect(fs.readFileSync(file, 'utf8')).toBe(text);
+  });
+
+  test('is never run if it is corrupt', async () => {
+    const app = new TestApp();
+    const { id } = await app.runOnce(charging, fee(1));
+    const file = join(app.dataDir, 'releases', `${id}.json`);
+    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace('fee=1', 'fee=7'));
+    await expect(app.start(charging, fee(2))).rejects.toMatchObject({
+      code: 'RSL_RELEASE_MISSING',
+      message: expect.stringContaining(String(id)),
+    });
+    expect(app.warnings).toContain('ignoring a corrupt copy of a release');
+  });
+
+  test('is pruned if it is unused, and not among the 16 most recently used', () => {
+    const app = new TestApp();
+    const files = new CopyFiles(app.dataDir);
+    const ids = Array.from({ length: 18 }, (_, index) => {
+      const copy = { code: '', index, map: '' };
+      const id = releaseIdOf(copy);
+      files.save(id, copy);
+      fs.utimesSync(join(app.dataDir, 'releases', `${id}.json`), index, index);
+      return id;
+    });
+    files.prune(new Set(ids.slice(0, 1)));
+    expect(new Set(files.readAll(app.logger).keys())).toEqual(new Set([ids[0], ...ids.slice(3)]));
+  });
+
+  test('is not part of a backup, which other code can restore', async () => {
+    const app = new TestApp();
+    const node = await app.start(machineSource("'secret code'.length"));
+    await node.commands.run();
+    const backup = (await node.backup(join(app.folder, 'backups'))).location;
+    expect(fs.readFileSync(backup, 'latin1')).not.toContain('secret code');
+    const other = new TestApp();
+    await restoreBackup({ backup, dataDir: other.dataDir });
+    expect((await other.runOnce(machineSource('0'))).values).toEqual([11, 0]);
+  });
+
+  test('serves an offline replay', async () => {
+    const app = new TestApp();
+    await app.runOnce(charging, fee(1));
+    const { machine } = await app.deploy(charging, fee(2));
+    const stateMachine = (await withReleases(machine, app.dataDir)).create();
+    await replay({ log: await openDecidedLog(join(app.dataDir, 'log')), stateMachine });
+    expect(stateMachine.state).toEqual({ values: [1] });
+    expect(app.listCopies()).toHaveLength(1);
+  });
+
+  test("is made once for all groups of a host, and stored in each group's directory", async () => {
+    const app = new TestApp();
+    const { file, machine } = await app.deploy(charging, fee(1));
+    const members = { 1: `127.0.0.1:${await freePort()}` };
+    const host = await startHost({ id: 1, members, dataDir: app.dataDir, log, logger: app.logger });
+    onTestFinished(() => host.close());
+    for (const group of ['a', 'b']) {
+      const node = await host.startNode({ group, machine });
+      fs.rmSync(file, { force: true });
+      await node.createGroup();
+      expect(await node.commands.run()).toBe(1);
+      expect(fs.readdirSync(join(host.directoryOf(group), 'releases'))).toHaveLength(1);
+    }
+  });
+});
+
+describe('the start fails and creates nothing if the module', () => {
+  const plain = machineSource('1');
+  const starting = (call: string, names = '{ startNode }'): string =>
+    `${plain} import ${names} from '@rsl/node'; if (process.argv[9]) ${call}({ machine });`;
+  const factory = plain.replace('export const machine =', 'export const create = () =>');
+
+  // Each case replaces the file after its import, because Node could not import all of them.
+  test.each([
+    ['is gone', undefined, /cannot be copied: ENOENT.*deploy that file/],
+    ['has a syntax error', `${plain} }`, /cannot be copied: index.js:16: Unexpected/],
+    ['uses top-level await', `${plain} await 1;`, /index.js:16: it uses top-level await/],
+    ['imports a computed name', machineSource('import(argument)'), /by a literal name/],
+    ['requires a computed name', machineSource('require(argument)'), /by a literal name/],
+    ['starts a node', starting('startNode'), /also starts a node/],
+    ['awaits a node', starting('await startNode'), /also starts a node/],
+    ['starts a host', starting('rsl.startHost', '* as rsl'), /also starts a node/],
+    ['only has a factory', factory, /at its top level.*local to a node to startNode/],
+    ['reads the clock', `${plain} Date.now();`, /top-level code called Date.now\(\)/],
+    ['reads the environment', `${plain} console.log(process.env.A);`, /read process.env/],
+  ])('%s', async (_, source, message) => {
+    const app = new TestApp();
+    const { file, machine } = await app.deploy(plain);
+    if (source === undefined) fs.rmSync(file);
+    else fs.writeFileSync(file, source);
+    await expect(app.startMachine(machine)).rejects.toMatchObject({
+      code: 'RSL_INVALID_MACHINE',
+      message: expect.stringMatching(message),
+    });
+    expect(fs.existsSync(app.dataDir)).toBe(false);
+  });
+});
+
+test('a name like startNode in the machine is not taken for the start of a node', async () => {
+  const source = machineSource('graph.startNode', 'const graph = { startNode: 4 };');
+  expect((await new TestApp().runOnce(source)).value).toBe(4);
+});
+
+test('handlers get the time and random numbers of their context, and nothing else', async () => {
+  const app = new TestApp();
+  const head = `
+    import nodeCrypto, { randomBytes } from 'node:crypto';
+    import { performance as imported } from 'perf_hooks';
+    import { env } from 'node:process';
+    import { now } from 'clock';
+    const { random } = Math;
+    const sources = {
+      times: (c) => [Date.now(), +new Date(), globalThis.Date.now()].map((t) => t - c.timeMs),
+      random: () => (console.log(), [Math.random(), random()]),
+      performance: () => performance.now(),
+      imported: () => imported.now(),
+      hrtime: () => process.hrtime.bigint(),
+      uuid: () => globalThis.crypto.randomUUID(),
+      bytes: () => randomBytes(1),
+      int: () => nodeCrypto.randomInt(2),
+      env: () => process.env.HOME,
+      importedEnv: () => env.HOME,
+      now,
+    };`;
+  app.write(installed('clock', 'export const now = () => Date.now();'));
+  const { machine } = await app.deploy(machineSource('sources[argument](context)', head));
+  const node = await app.startMachine(machine, { checks: true });
+  expect(await node.commands.run('times')).toEqual([0, 0, 0]);
+  const randoms = await node.commands.run('random');
+  expect(new Set(randoms as number[]).size).toBe(2);
+  for (const [names, advice] of [
+    [['performance', 'imported', 'hrtime', 'now'], 'use `now` or `timeMs`'],
+    [['uuid', 'bytes', 'int'], 'use `random()`'],
+    [['env', 'importedEnv'], 'pass the value as an argument'],
+  ] as const)
+    for (const name of names) await expect(node.commands.run(name)).rejects.toThrow(advice);
+  const beforeMs = Date.now();
+  expect(await node.queries.read('clock')).toBeGreaterThanOrEqual(beforeMs);
+  // This query reads no state, so only its use of the clock makes a later slot run it again.
+  const watch = node.watch.read('clock')[Symbol.asyncIterator]();
+  const { value } = await watch.next();
+  await node.commands.run('times');
+  expect(await watch.next()).toEqual({ done: false, value: expect.toSatisfy((v) => v !== value) });
+  await node.close();
+  const restarted = await app.startMachine(machine);
+  expect(await restarted.queries.read()).toEqual([[0, 0, 0], randoms, [0, 0, 0]]);
+});
