@@ -54,7 +54,7 @@ export const accountsIn = (file: string) =>
     open: ({ db }) => db.open(),
     commit: ({ db }, position) => db.commit(position),
     savepoints,
-    effectStore: ({ db }) => db.effects,
+    workStore: ({ db }) => db.work,
     save: ({ db }) => db.save(),
     load: ({ db }, rows: AsyncIterable<Row>) => db.load(rows),
     close: ({ db }) => db.close(),

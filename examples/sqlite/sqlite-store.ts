@@ -2,19 +2,14 @@
 import { mkdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import {
-  ApplicationError,
-  type EffectStore,
-  type Savepoints,
-  type StoredPosition,
-} from '@rsl/node';
+import { ApplicationError, type Savepoints, type StoredPosition, type WorkStore } from '@rsl/node';
 import Database from 'better-sqlite3';
 
 /** An item of a snapshot: the name of a table, and the columns of one row. */
 export type Row = [table: string, ...columns: unknown[]];
 
 const listTables = `SELECT name FROM sqlite_schema
-  WHERE type = 'table' AND name NOT IN ('position', 'effects') AND name NOT GLOB 'sqlite_*'
+  WHERE type = 'table' AND name NOT IN ('position', 'pending_work') AND name NOT GLOB 'sqlite_*'
   ORDER BY name`;
 
 /** The errors that every replica gets for the same statement on the same rows. */
@@ -59,7 +54,7 @@ export class SqliteStore {
     // Foreign keys are not enforced, because `load` may insert a row before the one it refers to.
     this.#db.exec(`PRAGMA foreign_keys = OFF; BEGIN;
       CREATE TABLE IF NOT EXISTS position (id INTEGER PRIMARY KEY, slot, version, history);
-      CREATE TABLE IF NOT EXISTS effects (key TEXT PRIMARY KEY, value BLOB);
+      CREATE TABLE IF NOT EXISTS pending_work (key TEXT PRIMARY KEY, value BLOB);
       ${this.#schema}; COMMIT; BEGIN`);
     const position = this.sql<StoredPosition>('SELECT slot, version, history FROM position').get();
     return position ?? { slot: 0, version: 1 };
@@ -87,12 +82,12 @@ export class SqliteStore {
     }
   }
 
-  /** Holds the pending side effects. `save` omits them, as the library puts them in snapshots. */
-  readonly effects: EffectStore = {
-    values: () => this.sql<Uint8Array>('SELECT value FROM effects').pluck().all(),
-    set: (key, value) => void this.run('REPLACE INTO effects VALUES (?, ?)', key, value),
-    delete: (key) => void this.run('DELETE FROM effects WHERE key = ?', key),
-    clear: () => void this.run('DELETE FROM effects'),
+  /** Holds timers and side effects. `save` omits them, as the library puts them in snapshots. */
+  readonly work: WorkStore = {
+    values: () => this.sql<Uint8Array>('SELECT value FROM pending_work').pluck().all(),
+    set: (key, value) => void this.run('REPLACE INTO pending_work VALUES (?, ?)', key, value),
+    delete: (key) => void this.run('DELETE FROM pending_work WHERE key = ?', key),
+    clear: () => void this.run('DELETE FROM pending_work'),
   };
 
   commit({ history, slot, version }: StoredPosition): void {

@@ -44,9 +44,13 @@ export function logOption(kind: LogKind, dataDir: string, moved = false) {
   return nvmLog(join(dataDir, 'log.nvm'), { bytes: 32 * MiB, moved });
 }
 
+/** The effects whose first attempt the log knows to have failed, by phase and name. */
+const retried = new Set<string>();
+
 /** Completes the effect of `deliverOnce` with a follow-up command. The others stay pending. */
 const effects: EffectsOf<typeof valuesMachine> = {
-  async deliver({ name }, { commands }) {
+  async deliver({ name, phase }, { attempt, commands }) {
+    if (attempt > 1) retried.add(`${phase} ${name}`);
     if (name !== '') throw new Error('not yet');
     await commands.add({ amount: 100 }, patiently);
   },
@@ -77,11 +81,15 @@ async function sendCommands(node: ValuesNode, phase: Phase): Promise<SessionId> 
   const pendingBefore = pendingEffects();
   await commands.deliverOnce(phase, patiently);
   await pWaitFor(() => pendingEffects() === pendingBefore);
+  await commands.schedule(phase, patiently);
+  await pWaitFor(async () => (await node.setAside.list()).some(({ args }) => args === phase));
+  retried.clear();
   for (const [name, create] of Object.entries(plainValues))
     await commands.put({ phase, name, value: create() }, patiently);
   for (const name of Object.keys(stateValues)) await commands.create({ phase, name }, patiently);
   await assert.rejects(commands.refuse(undefined, patiently), { code: 'REFUSED' });
   await assert.rejects(commands.crash(undefined, patiently), { code: 'RSL_COMMAND_EXCEPTION' });
+  await pWaitFor(() => Object.keys(plainValues).every((name) => retried.has(`${phase} ${name}`)));
   return session;
 }
 

@@ -3,7 +3,7 @@
  * fixtures. Old logs are replayed with this code, so add to it, but never change what it has.
  */
 import { inspect } from 'node:util';
-import { ApplicationError, defineMachine, effect } from '@rsl/node';
+import { ApplicationError, defineMachine, effect, timer } from '@rsl/node';
 import { noSavepoints } from '../../packages/core/test/no-savepoints.ts';
 
 const bytes = (): Uint8Array<ArrayBuffer> => Uint8Array.of(1, 2, 3, 4, 5, 6, 7, 0xc8);
@@ -81,11 +81,15 @@ interface Key {
   readonly name: string;
 }
 
+/** The time of the timers that stay pending. */
+export const distantTimeMs = Date.UTC(3000, 0, 1);
+
 export const valuesMachine = defineMachine({
   version: 2,
   state: () => ({ values: [] as (Key & { value: unknown })[], sum: 0, migrations: 0 }),
   migrate: { 2: (state) => void (state.migrations += 1) },
   effects: { deliver: effect<Key & { value: unknown }>() },
+  timers: { add: timer<{ amount: number }>(), failLater: timer<string>() },
   commands: {
     put(state, entry: Key & { value: unknown }, { effects }) {
       state.values.push(entry);
@@ -99,6 +103,13 @@ export const valuesMachine = defineMachine({
     },
     add: (state, { amount }: { amount: number }) => (state.sum += amount),
     deliverOnce: (_, phase: string, { effects }) => effects.deliver({ phase, name: '', value: 0 }),
+    schedule(_, phase: string, { timers }) {
+      timers.at(distantTimeMs).add({ amount: 1 });
+      timers.after(0).failLater(phase);
+    },
+    failLater(_, phase: string) {
+      throw new ApplicationError('FAILED', `failed in the phase ${phase}`);
+    },
     refuse() {
       throw new ApplicationError('REFUSED', 'refused on purpose');
     },

@@ -1,10 +1,9 @@
 /** Tests that a handler cannot read a clock or change the state from a query unnoticed. */
 import nodeCrypto from 'node:crypto';
 import { ApplicationError } from '@rsl/core';
-import { defineMachine } from '@rsl/machine';
+import { defineMachine, testMachine, timer } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
-import { until } from '../../core/test/cluster.ts';
-import { errorWith, MachineGroup, Solo } from './fixture.ts';
+import { errorWith, Solo } from './fixture.ts';
 
 /** Runs a machine whose one command and one query call `current`. */
 function start<S>(state: () => S, extra: object = {}, checks = true) {
@@ -46,22 +45,28 @@ describe('clocks and random numbers', () => {
     expect(outcome.status).toBe(CONTRACTS ? 'rejected' : 'fulfilled');
   });
 
-  test.each(['state', 'beginSlot', 'endSlot', 'migrate', 'sessionEnded', 'timeReset', 'wakeAtMs'])(
-    'Date.now() throws in %s',
-    (name) => {
-      const hook = () => ({ at: Date.now() });
-      expect(() => {
-        const { solo } = start(empty, {
-          version: 2,
-          [name]: name === 'migrate' ? { 2: hook } : hook,
-        });
-        Object.assign(solo, { version: 2 }).execute();
-        solo.machine.sessionEnded?.('a', solo.context);
-        solo.machine.timeReset?.(0, solo.context);
-        solo.machine.wakeAtMs?.();
-      }).toThrow(`${name} called Date.now()`);
-    },
-  );
+  const readClock = () => ({ at: Date.now() });
+
+  test.each<[string, object]>([
+    ['state', { state: readClock }],
+    ['migrate', { version: 2, migrate: { 2: readClock } }],
+    ['sessionEnded', { sessionEnded: readClock }],
+    ['the command readClock', {}],
+  ])('Date.now() throws in %s', async (name, part) => {
+    const run = async (): Promise<void> => {
+      const machine = defineMachine({
+        state: empty,
+        timers: { readClock: timer() },
+        commands: { readClock, start: (_, __, { timers }) => timers.after(1).readClock() },
+        ...part,
+      });
+      const tested = await testMachine(machine);
+      await (await tested.openSession()).close();
+      await tested.commands.start();
+      await tested.advanceTime(1);
+    };
+    await expect(run()).rejects.toThrow(`${name} called Date.now()`);
+  });
 
   test('dates stay ordinary', async () => {
     const outside = new Date(1);
@@ -171,18 +176,5 @@ describe.each([true, false])('a query that changes the state (checks: %s)', (che
     );
     await expect(query(({ map }) => map.delete(9))).rejects.toThrow('change state.map,');
     expect(await query(({ map }) => [7, 8, 9].map((key) => map.get(key)?.n))).toEqual([7, 8, 9]);
-  });
-
-  test('stops the replica if it is wakeAtMs', async () => {
-    const machine = defineMachine({
-      state: () => ({ due: [] as number[] }),
-      commands: { add: ({ due }, _, { timeMs }) => due.push(timeMs + 10) },
-      wakeAtMs: ({ due }) => due.pop(),
-    });
-    const group = await new MachineGroup(machine, { checks }).bootstrap();
-    const leader = await group.cluster.leader();
-    await Promise.allSettled([group.commands(leader.id).add()]);
-    await until('the leader to stop', () => leader.status().state === 'stopped');
-    expect(leader.status().reason?.message).toContain('wakeAtMs: cannot change state.due,');
   });
 });

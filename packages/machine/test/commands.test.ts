@@ -1,7 +1,7 @@
 /** Tests what goes into and comes out of commands: values, errors, promises and validation. */
 import { runInNewContext } from 'node:vm';
 import { ApplicationError } from '@rsl/core';
-import { defineMachine } from '@rsl/machine';
+import { defineMachine, testMachine } from '@rsl/machine';
 import * as v from 'valibot';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
@@ -158,8 +158,9 @@ describe('promises', () => {
     const text = 'run returned a promise, but must be synchronous';
     await expect(commands.run()).rejects.toEqual(errorWith('RSL_COMMAND_EXCEPTION', text));
     await expect(queries.run()).rejects.toEqual(errorWith('RSL_QUERY_FAILED', text));
-    const withHook = defineMachine({ ...definition, endSlot: run as () => void });
-    expect(() => new Solo(withHook.create()).execute()).toThrow('endSlot returned a promise');
+    const withHook = defineMachine({ ...definition, sessionEnded: run as () => void });
+    const session = await (await testMachine(withHook)).openSession();
+    await expect(session.close()).rejects.toThrow('sessionEnded returned a promise');
   });
 });
 

@@ -1,7 +1,7 @@
-/** Tests the context of handlers, and the hooks for timers, sessions and state on disk. */
+/** Tests the context of handlers, timers, and the hooks for sessions and state on disk. */
 import { runInThisContext } from 'node:vm';
 import type { StoredPosition } from '@rsl/core';
-import { defineMachine, type MachineContext } from '@rsl/machine';
+import { defineMachine, type MachineContext, timer } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { clock, until } from '../../core/test/cluster.ts';
 import { noSavepoints } from '../../core/test/no-savepoints.ts';
@@ -16,8 +16,8 @@ const dice = defineMachine({
       return numbers;
     },
     describe(_state, _args, context) {
-      const { random, requestSnapshot, ...rest } = { ...context };
-      return { ...rest, functions: [random, requestSnapshot].map((f) => typeof f) };
+      const { random, requestSnapshot, timers, ...rest } = { ...context };
+      return { ...rest, functions: [random, requestSnapshot, timers.after].map((f) => typeof f) };
     },
     spoilNow: (_state, _args, { now }) => now.setTime(0),
   },
@@ -89,7 +89,7 @@ test("the context can be spread, and one command cannot change another's time", 
     now,
     offset: 1,
     effects: {},
-    functions: ['function', 'function'],
+    functions: ['function', 'function', 'function'],
   });
 });
 
@@ -111,39 +111,35 @@ test("each hook has its own numbers, which do not depend on the release's other 
     };
     const { machine, context } = new Solo(defineMachine(definition).create());
     const slot = { ...context, slot: 1, version: 3 };
-    machine.timeReset?.(0, slot);
     Object.assign(new Solo(machine), { version: 3 }).execute();
     for (const session of ['a', 'b']) machine.sessionEnded?.(session, slot);
     return drawn;
   };
-  const hooks = ['migrate', 'timeReset', 'beginSlot', 'sessionEnded', 'endSlot'];
+  const hooks = ['migrate', 'sessionEnded'];
   const all = draw(...hooks);
-  expect(new Set(Object.values(all)).size).toBe(7);
+  expect(new Set(Object.values(all)).size).toBe(4);
   expect(Object.assign({}, ...hooks.map((hook) => draw(hook)))).toEqual(all);
   expect(all).toMatchInlineSnapshot(`
     {
-      "beginSlot": 0.9231234950774074,
-      "endSlot": 0.05874706328187773,
-      "migrate2": 0.1638074643785159,
-      "migrate3": 0.07245105676942132,
-      "sessionEndeda": 0.186593494526326,
-      "sessionEndedb": 0.05814276140877306,
-      "timeReset0": 0.4035739103947329,
+      "migrate2": 0.918276274960773,
+      "migrate3": 0.5255040466566164,
+      "sessionEndeda": 0.4035739103947329,
+      "sessionEndedb": 0.3664463702012698,
     }
   `);
 });
 
 test('a timer fires in one slot on all replicas, without any command', async () => {
-  const timers = defineMachine({
-    state: () => ({ dueMs: undefined as number | undefined, firedIn: 0, lateMs: -1 }),
-    commands: { set: (state, ms: number, { timeMs }) => (state.dueMs = timeMs + ms) },
-    wakeAtMs: (state) => state.dueMs,
-    beginSlot(state, { slot, timeMs }) {
-      if (state.dueMs === undefined || timeMs < state.dueMs) return;
-      Object.assign(state, { dueMs: undefined, firedIn: slot, lateMs: timeMs - state.dueMs });
+  const machine = defineMachine({
+    state: () => ({ firedIn: 0, lateMs: -1 }),
+    timers: { fire: timer<number>() },
+    commands: {
+      set: (_, ms: number, { timeMs, timers }) => timers.after(ms).fire(timeMs + ms),
+      fire: (state, dueMs, { slot, timeMs }) =>
+        void Object.assign(state, { firedIn: slot, lateMs: timeMs - dueMs }),
     },
   });
-  const group = await new MachineGroup(timers).bootstrap();
+  const group = await new MachineGroup(machine).bootstrap();
   await group.commands().set(500);
   await until('the timer to fire', () => group.machine(1).state.firedIn > 0);
   const [first, ...others] = await group.states();
@@ -165,6 +161,7 @@ function machineOnDisk(disk: { committed: Disk }) {
     },
     migrate: { 2: ({ database }) => database.events.push('migrated') },
     sessionEnded: ({ database }, session) => database.events.push(`ended ${session}`),
+    workStore: () => new Map(), // Nothing is set aside.
     savepoints: noSavepoints,
     commit({ database }, { slot, version }) {
       disk.committed = { slot, version, events: [...database.events] };

@@ -26,7 +26,7 @@ test.each<[string, object]>([
   ['commands.add: must be synchronous', { commands: { async add() {} } }],
   ['commands.add: must be synchronous', { commands: { *add() {} } }],
   ['queries.get: must be synchronous', { queries: { get: async () => 1 } }],
-  ['endSlot: must be synchronous', { async endSlot() {} }],
+  ['sessionEnded: must be synchronous', { async sessionEnded() {} }],
   ['migrate.2: must be synchronous', { version: 2, migrate: { async 2() {} } }],
   [
     'commands: expected a plain object',

@@ -6,19 +6,17 @@ import { clock, until } from '../../core/test/cluster.ts';
 import { MachineGroup, Solo } from './fixture.ts';
 
 const steps = defineMachine({
-  state: () => ({ done: 0, burst: 0 }),
+  state: () => ({ done: 0 }),
   effects: { step: effect<number>({ backlogMax: 2, timeoutMs: 1_000 }) },
   commands: {
     advance(state, left: number, { effects }) {
       if (left === 0) state.done += 1;
       else effects.step(left - 1);
     },
-    burst: (state, count: number) => void (state.burst = count),
+    burst(_, count: number, { effects }) {
+      for (let i = 0; i < count; i += 1) effects.step(0);
+    },
   },
-  endSlot(state, { effects }) {
-    for (; state.burst > 0; state.burst -= 1) effects.step(0);
-  },
-  timeReset: (_, __, { effects }) => effects.step(0),
 });
 
 type Step = (left: number, context: EffectContext<Commands<typeof steps>>) => unknown;
@@ -39,17 +37,19 @@ test('a full backlog drains although its effects call the command that filled it
   const { commands, drained, group, leader, run } = await startGroup();
   await Promise.all([commands.advance(3), commands.advance(3)]);
   await expect(commands.advance(3)).rejects.toMatchObject({ code: 'RSL_EFFECT_BACKLOG_FULL' });
-  const stream = leader.executed()[Symbol.asyncIterator]();
+  const stream = leader.executed();
   run((left, context) => context.commands.advance(left));
   await drained();
   expect((await group.states()).map(({ done }) => done)).toEqual([2, 2, 2]);
-  expect((await stream.next()).value.commands[0]).toEqual({ name: 'advance', args: 2 });
+  const calls: unknown[] = [];
+  for await (const slot of stream) if (calls.push(...slot.commands) > 0) break;
+  expect(calls[0]).toEqual({ name: 'advance', args: 2 });
 });
 
-test('a backlog that a hook has overrun drains although its effects call commands', async () => {
+test('a backlog that one command has exceeded drains although its effects call commands', async () => {
   const { commands, drained, group, run } = await startGroup();
   await commands.burst(10);
-  await expect(commands.burst(0)).rejects.toMatchObject({ code: 'RSL_EFFECT_BACKLOG_FULL' });
+  await expect(commands.burst(1)).rejects.toMatchObject({ code: 'RSL_EFFECT_BACKLOG_FULL' });
   run((left, context) => context.commands.advance(left));
   await drained();
   expect((await group.states()).map(({ done }) => done)).toEqual([10, 10, 10]);
@@ -80,13 +80,4 @@ test.each([1, 2, 10, 1_000])('a snapshot with %i pending effects loads', async (
   await source.commands.burst(count);
   const restored = await new Solo(steps.create()).restoreFrom(source);
   expect(restored.save().equals(source.save())).toBe(true);
-});
-
-test('effects from the time reset of a skipped slot stay out of the next checksum', async () => {
-  const source = new Solo(steps.create());
-  source.slot += 1;
-  source.machine.timeReset?.(source.timeMs + 1, source.context);
-  const restored = await new Solo(steps.create()).restoreFrom(source);
-  for (const solo of [source, restored]) solo.execute();
-  expect(restored.machine.release.slotChecksum).toBe(source.machine.release.slotChecksum);
 });

@@ -10,11 +10,12 @@ import {
 } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
 import { clock, until, wait } from '../../core/test/cluster.ts';
+import { encodeReport, updateKinds } from '../src/work/work-commands.ts';
 import { errorWith, MachineGroup, Solo } from './fixture.ts';
 
 const mailerWith = (options?: EffectOptions) =>
   defineMachine({
-    state: () => ({ sent: 0, isTicking: false }),
+    state: () => ({ sent: 0 }),
     effects: { send: effect<string>(options), audit: effect() },
     commands: {
       send(state, text: string, { effects }) {
@@ -26,16 +27,12 @@ const mailerWith = (options?: EffectOptions) =>
         throw new ApplicationError('failed', 'the command failed');
       },
       audit: (_, __: undefined, { effects }) => effects.audit(),
-      tick: (state, isOn: boolean) => void (state.isTicking = isOn),
     },
     queries: { sent: ({ sent }) => sent },
-    freesMemory: ['tick'],
-    beginSlot: (state, { effects }) => state.isTicking && effects.send('tick'),
-    wakeAtMs: (state) => (state.isTicking ? 0 : undefined),
   });
 
 const pendingOf = (machine: MachineInstance): number =>
-  machine.effectBacklogs?.().find(({ name }) => name === 'send')?.pending ?? Number.NaN;
+  machine.backlogs?.().effects.find(({ name }) => name === 'send')?.pending ?? Number.NaN;
 
 describe('recording', () => {
   test('discards the effects of a command that throws', async () => {
@@ -58,8 +55,7 @@ describe('recording', () => {
         if (how === 'commit') values.push({ run() {} });
       },
     },
-    endSlot({ values }, { effects }) {
-      if (values.length < 2) return;
+    sessionEnded(_, __, { effects }) {
       effects.send('hook');
       throw new TypeError('broken');
     },
@@ -91,10 +87,9 @@ describe('recording', () => {
   });
 
   test('discards the effects of a hook that throws', async () => {
-    const { commands, machine } = new Solo(undone.create());
-    await commands.run('succeed');
-    await expect(commands.run('succeed')).rejects.toThrow('the hook endSlot');
-    expect(pendingOf(machine)).toBe(2);
+    const tested = await testMachine(undone);
+    await expect((await tested.openSession()).close()).rejects.toThrow('the hook sessionEnded');
+    expect(tested.effects).toEqual([]);
   });
 
   test('refuses an effect after its command has returned', async () => {
@@ -105,10 +100,10 @@ describe('recording', () => {
       commands: { keep: (_, __: undefined, { effects }) => void (record = effects.ping) },
     });
     await new Solo(machine.create()).commands.keep();
-    expect(record).toThrow(errorWith('RSL_INVALID_MACHINE', 'after its command'));
+    expect(record).toThrow(errorWith('RSL_INVALID_MACHINE', 'after their command'));
   });
 
-  test('a full backlog refuses the commands that fill it, before they start', async () => {
+  test('a command that records into a full backlog is undone and refused', async () => {
     const { commands, machine } = new Solo(mailerWith({ backlogMax: 2 }).create());
     await commands.send('a');
     await commands.send('b');
@@ -120,24 +115,15 @@ describe('recording', () => {
     expect([machine.state.sent, pendingOf(machine)]).toEqual([2, 2]);
   });
 
-  test('a hook that overruns the backlog stops timers and most commands', async () => {
-    const solo = new Solo(mailerWith({ backlogMax: 2 }).create());
-    await solo.commands.tick(true);
-    while (solo.machine.wakeAtMs?.() !== undefined && solo.slot < 100) solo.execute();
-    expect(pendingOf(solo.machine)).toBe(4);
-    await expect(solo.commands.audit()).rejects.toMatchObject({ code: 'RSL_EFFECT_BACKLOG_FULL' });
-    await solo.commands.tick(false);
-  });
-
   // Small parts of a snapshot are decoded in a shared buffer, and large ones in place.
-  test.each([1, 3, 300])('a snapshot holds %i pending effects, and their source', async (count) => {
+  test.each([1, 3, 300])('a snapshot holds %i pending effects', async (count) => {
     const machine = mailerWith({ backlogMax: count });
     const source = new Solo(machine.create());
     for (let i = 0; i < count; i += 1) await source.commands.send('x'.repeat(1_000));
     const restored = new Solo(machine.create());
     await restored.commands.audit();
     await restored.restoreFrom(source);
-    expect(restored.machine.effectBacklogs?.()).toEqual(source.machine.effectBacklogs?.());
+    expect(restored.machine.backlogs?.()).toEqual(source.machine.backlogs?.());
     expect(restored.save().equals(source.save())).toBe(true);
     await expect(restored.commands.send('x')).rejects.toThrow('too many effects of the kind send');
     await expect(restored.commands.send('x')).rejects.toThrow("its context's `commands`");
@@ -268,6 +254,17 @@ describe('running', () => {
     expect(attempts[2]?.id).toBe(attempts[0]?.id);
   });
 
+  test('a leader that is cut off makes no first attempt either', async () => {
+    const { attempts, commands, group, leader } = await startGroup({ concurrencyMax: 1 }, () =>
+      wait(100),
+    );
+    await Promise.all([commands.send('running'), commands.send('queued')]);
+    await until('the first attempt', () => attempts.length === 1);
+    group.cluster.shouldDeliver = (from, to) => from !== leader && to !== leader;
+    await until('the queued effect', () => attempts.some(({ text }) => text === 'queued'));
+    expect(attempts.filter(({ replica }) => replica === leader)).toHaveLength(1);
+  });
+
   test('a burst of calls cannot exceed the backlog, which opens again as it drains', async () => {
     let isDown = true;
     const { commands, drained, group } = await startGroup(
@@ -315,10 +312,11 @@ describe('running', () => {
     const warnings: object[] = [];
     const logger = { ...silentLogger, warn: (fields: object) => void warnings.push(fields) };
     older.machine.runEffects(group.replica(leader), { handlers: {}, clock, logger });
-    expect(warnings).toEqual([{ event: 'effect-unknown', effect: 'send' }]);
+    await until('the warning', () => warnings.length > 0);
+    expect(warnings).toMatchObject([{ event: 'effect-unknown', effect: 'send' }]);
   });
 
-  test('a client cannot complete an effect, and streams omit completions', async () => {
+  test('a client cannot complete an effect, and streams omit reports', async () => {
     const { commands, drained, group, leader } = await startGroup({});
     const stream = group.replica(leader).executed();
     await commands.send('a');
@@ -327,8 +325,8 @@ describe('running', () => {
     const names: string[] = [];
     for await (const slot of stream) if (names.push(...slot.commands.map((c) => c.name)) > 1) break;
     expect(names).toEqual(['send', 'audit']);
-    const completion = Uint8Array.of(0x92, 0xc2, 0xa3, ...Buffer.from('1.0'));
-    expect(() => group.machine(leader).codec.validateCommand?.(completion)).toThrow(
+    const report = encodeReport([[updateKinds.succeeded, 1, 1]]);
+    expect(() => group.machine(leader).codec.validateCommand?.(report)).toThrow(
       expect.objectContaining({ code: 'RSL_COMMAND_UNREADABLE' }),
     );
   });

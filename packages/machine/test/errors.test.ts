@@ -1,10 +1,5 @@
-/** Tests what callers and logs learn when a schema, a handler or a hook of a machine fails. */
-import {
-  CommandExceptionError,
-  InvalidArgumentError,
-  QueryFailedError,
-  type RslError,
-} from '@rsl/core';
+/** Tests what callers and logs learn when a schema, a handler or a migration of a machine fails. */
+import { CommandExceptionError, InvalidArgumentError, QueryFailedError } from '@rsl/core';
 import { defineMachine, machineCodec, type Schema } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
@@ -121,30 +116,16 @@ test('local and remote callers learn which query threw', async () => {
   }
 });
 
-test.each([
-  ['the hook beginSlot', { beginSlot: fail }],
-  ['the hook endSlot', { endSlot: fail }],
-  ['the hook sessionEnded', { sessionEnded: fail }],
-  ['the hook timeReset', { timeReset: fail }],
-  ['the hook wakeAtMs', { wakeAtMs: fail }],
-  ['the hook backlog', { backlog: fail }],
-  ['the migration to version 2', { migrate: { 2: fail } }],
-])('the error that stops a replica names %s', (source, part) => {
-  const definition = { state: () => ({}), commands: { run() {} }, version: 2, ...part };
-  const solo = new Solo(defineMachine(definition as never).create());
-  solo.version = 2;
-  let error: RslError | undefined;
-  try {
-    solo.execute({ name: 'run', args: undefined });
-    solo.machine.sessionEnded?.('session' as never, solo.context);
-    solo.machine.timeReset?.(0, solo.context);
-    solo.machine.wakeAtMs?.();
-    solo.machine.backlog?.();
-  } catch (thrown) {
-    error = thrown as RslError;
-  }
-  expect(error).toEqual(errorWith('RSL_STATE_MACHINE_FAILED', `in ${source}: broken`));
-  expect(error?.cause).toBeInstanceOf(TypeError);
+test('the error that stops a replica names the migration', () => {
+  const definition = { state: () => ({}), commands: {}, version: 2, migrate: { 2: fail } };
+  const solo = Object.assign(new Solo(defineMachine(definition).create()), { version: 2 });
+  expect(() => solo.execute()).toThrow(
+    expect.objectContaining({
+      code: 'RSL_STATE_MACHINE_FAILED',
+      message: expect.stringContaining('in the migration to version 2: broken'),
+      cause: expect.any(TypeError),
+    }),
+  );
 });
 
 test("the errors for a handler's mistakes have a code", async () => {

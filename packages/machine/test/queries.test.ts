@@ -104,8 +104,11 @@ test('a query does not see the changes of a command that has thrown', async () =
   expect(await read).toBe(0);
 });
 
-test('a query does not see a slot that a hook has broken off', async () => {
-  const solo = new Solo(defineMachine({ ...halfway, beginSlot: breakOff }).create());
+test('a query does not see a slot that a migration has broken off', async () => {
+  const solo = new Solo(
+    defineMachine({ ...halfway, version: 2, migrate: { 2: breakOff } }).create(),
+  );
+  solo.version = 2;
   const read = solo.queries.n();
   expect(() => solo.execute()).toThrow('halfway');
   await expect(read).rejects.toEqual(errorWith('RSL_QUERY_FAILED', 'in the middle of a slot'));

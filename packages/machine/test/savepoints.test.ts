@@ -1,6 +1,6 @@
 /** Tests how the calls of a machine whose state is on disk run in savepoints. */
 import { ApplicationError } from '@rsl/core';
-import { defineMachine, effect, type Savepoints } from '@rsl/machine';
+import { defineMachine, effect, type MachineContext, type Savepoints, timer } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
 import { until } from '../../core/test/cluster.ts';
 import { errorWith, MachineGroup, Solo } from './fixture.ts';
@@ -13,7 +13,7 @@ class Database {
   committed: string[] = [];
   /** The rows at the start of each open savepoint. */
   readonly savepoints: string[][] = [];
-  readonly effects = new Map<string, Uint8Array>();
+  readonly work = new Map<string, Uint8Array>();
   /** The operation that fails because the disk is full. */
   failing: 'insert' | keyof Savepoints<Database> | undefined;
 
@@ -79,7 +79,7 @@ const define = (overrides: object = {}) =>
     queries: { insert, crash, refuse, rows: ({ rows }) => rows },
     open: () => ({ slot: 0, version: 1 }),
     savepoints,
-    effectStore: ({ effects }) => effects,
+    workStore: ({ work }) => work,
     commit: (database) => void (database.committed = [...database.rows]),
     save: ({ rows }) => rows,
     async load(database, rows: AsyncIterable<string>) {
@@ -118,17 +118,25 @@ function executeOne(solo: ReturnType<typeof start>, name: string) {
   }
 }
 
-const hooks = ['beginSlot', 'endSlot', 'sessionEnded', 'timeReset', 'migrate'];
+/** The transactions that have no caller. */
+const hooks = ['timer', 'sessionEnded', 'migrate'] as const;
 
-function startWithHook(name: string, hook: (database: Database) => unknown) {
-  const solo = start({ version: 2, [name]: name === 'migrate' ? { 2: hook } : hook });
+function startWithHook(name: (typeof hooks)[number], hook: (database: Database) => unknown) {
+  const schedule = (_: Database, { timers }: MachineContext<unknown, { hook: void }>) =>
+    timers.after(0).hook();
+  const parts = {
+    timer: { timers: { hook: timer() }, commands: { hook }, migrate: { 2: schedule } },
+    sessionEnded: { sessionEnded: hook },
+    migrate: { migrate: { 2: hook } },
+  };
+  const solo = start({ version: 2, ...parts[name] });
   solo.version = 2;
   const runHooks = (): void => {
     solo.execute();
+    solo.execute(); // Runs the timer.
     solo.machine.sessionEnded?.('a', solo.context);
-    solo.machine.timeReset?.(0, solo.context);
   };
-  return { database: solo.database, runHooks };
+  return { database: solo.database, machine: solo.machine, runHooks };
 }
 
 const storageFailed = errorWith('RSL_STORAGE_FAILED', 'the disk is full');
@@ -150,12 +158,19 @@ describe('a rollback', () => {
     const { commands, database, machine } = start();
     await expect(commands.sendAndCrash()).rejects.toThrow('broken');
     await commands.insert('a');
-    expect(database.effects.size).toBe(0);
-    expect(machine.effectBacklogs?.()).toMatchObject([{ name: 'send', pending: 0 }]);
+    expect(database.work.size).toBe(0);
+    expect(machine.backlogs?.().effects).toMatchObject([{ name: 'send', pending: 0 }]);
   });
 
-  test.each(hooks)('undoes %s if it throws, which stops the replica', (name) => {
-    const { database, runHooks } = startWithHook(name, crash);
+  test.each(['timer', 'sessionEnded'] as const)('undoes a %s that is set aside', (name) => {
+    const { database, machine, runHooks } = startWithHook(name, crash);
+    runHooks();
+    expect(machine.backlogs?.().timers).toMatchObject([{ pending: 0, setAside: 1 }]);
+    expect(database).toMatchObject({ rows: [], committed: [], savepoints: [] });
+  });
+
+  test('undoes a migration that throws, which stops the replica', () => {
+    const { database, runHooks } = startWithHook('migrate', crash);
     expect(runHooks).toThrow(errorWith('RSL_STATE_MACHINE_FAILED', 'broken'));
     expect(database).toMatchObject({ rows: [], committed: [], savepoints: [] });
   });
@@ -173,13 +188,6 @@ describe('a rollback', () => {
     await expect(queries.crash()).rejects.toEqual(errorWith('RSL_QUERY_FAILED', 'broken'));
     await expect(queries.refuse()).rejects.toMatchObject({ code: 'refused' });
     expect(database).toMatchObject({ rows: ['a'], savepoints: [] });
-  });
-
-  test('undoes wakeAtMs and backlog', () => {
-    const write = (state: Database): number => state.insert('a');
-    const { database, machine } = start({ wakeAtMs: write, backlog: write });
-    expect([machine.wakeAtMs?.(), machine.backlog?.()]).toEqual([1, [1]]);
-    expect(database).toMatchObject({ rows: [], savepoints: [] });
   });
 });
 

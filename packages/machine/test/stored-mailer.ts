@@ -1,10 +1,10 @@
-/** A machine with effects, whose state is in a fake database that only `commit` writes to. */
+/** A machine with pending work, in a fake database that only `commit` writes to. */
 import type { StoredPosition } from '@rsl/core';
-import { defineMachine, effect } from '@rsl/machine';
+import { defineMachine, effect, timer } from '@rsl/machine';
 
 export function createDisk() {
   const position: StoredPosition = { slot: 0, version: 1 };
-  const data = { sent: 0, hasReceipt: false, effects: new Map<string, Uint8Array>() };
+  const data = { sent: 0, work: new Map<string, Uint8Array>() };
   return { position, data, openCount: 0, executions: 0 };
 }
 
@@ -12,27 +12,22 @@ export const storedMailerOn = (disk: ReturnType<typeof createDisk>) =>
   defineMachine({
     state() {
       disk.openCount += 1;
-      return { data: structuredClone(disk.data), saved: { sent: 0, hasReceipt: false } };
+      return { data: structuredClone(disk.data), saved: { sent: 0 } };
     },
     effects: { send: effect<string>() },
+    timers: { send: timer<string>() },
     commands: {
       send({ data }, text: string, { effects }) {
         disk.executions += 1;
         data.sent += 1;
         effects.send(text);
       },
-      askForReceipt: ({ data }) => void (data.hasReceipt = true),
+      sendLater: (_, text: string, { timers }) => void timers.after(0).send(text),
     },
-    endSlot({ data }, { effects }) {
-      if (data.hasReceipt) effects.send('receipt');
-      data.hasReceipt = false;
-    },
-    timeReset: (_, __, { effects }) => effects.send('reset'),
-    effectStore: ({ data }) => data.effects,
+    workStore: ({ data }) => data.work,
     open: () => disk.position,
     savepoints: {
-      begin: ({ data: { sent, hasReceipt }, saved }) =>
-        void Object.assign(saved, { sent, hasReceipt }),
+      begin: ({ data, saved }) => void (saved.sent = data.sent),
       release() {},
       rollBack: ({ data, saved }) => void Object.assign(data, saved),
       isStoreFault: () => false,

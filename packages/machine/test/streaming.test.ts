@@ -36,7 +36,6 @@ function table(count: number, overrides: Overrides = {}, { checks = false, isAsy
       },
     },
     queries: { count: ({ rows }) => rows.length },
-    wakeAtMs: () => 1,
     open: () => ({ slot: 0, version: 1 }),
     savepoints: noSavepoints,
     commit: ({ rows }, position) => commits.push({ ...position, rows: rows.length }),
@@ -217,7 +216,6 @@ describe('a load', () => {
     async function onChunk(offset: number): Promise<void> {
       if (offset === 0) return;
       expect(machine.state.rows.length).toBeGreaterThan(offset / 1_050 - 1);
-      expect(machine.wakeAtMs?.()).toBeUndefined();
       await expect(solo.queries.count()).rejects.toEqual(isUnreadable);
     }
     await machine.load(split(bytes, 1_000_000, onChunk), 1);
@@ -280,16 +278,10 @@ test('a commit that fails does not only advise skipping the slot', () => {
   expect(() => new Solo(machine.create()).execute()).toThrow('remove it and restart this replica');
 });
 
-test('a save first commits an offline edit, or a time reset in a skipped slot', async () => {
+test('a save first commits an offline edit, once', async () => {
   const { commits, machine, solo } = table(0);
   await machine.editOffline(({ rows }) => rows.push({ id: 0, text: '' }));
   solo.save();
-  machine.timeReset?.(0, { ...solo.context, slot: 7, history: 'seven' });
-  expect(commits).toHaveLength(1); // The slot's commands may yet follow.
   solo.save();
-  solo.save();
-  expect(commits).toEqual([
-    { slot: 1, version: 1, history: undefined, rows: 1 },
-    { slot: 7, version: 1, history: 'seven', rows: 1 },
-  ]);
+  expect(commits).toEqual([{ slot: 1, version: 1, history: undefined, rows: 1 }]);
 });

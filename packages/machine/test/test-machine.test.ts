@@ -1,6 +1,6 @@
 /** `testMachine`, which runs a machine in a unit test. */
 import { ApplicationError, defaultLimits } from '@rsl/core';
-import { type Commands, defineMachine, effect, testMachine } from '@rsl/machine';
+import { type Commands, defineMachine, effect, testMachine, timer } from '@rsl/machine';
 import { describe, expect, expectTypeOf, test } from 'vitest';
 import { z } from 'zod';
 import { errorWith, MachineGroup } from './fixture.ts';
@@ -18,12 +18,19 @@ const leases = defineMachine({
   migrate: { 2: ({ log }) => void log.push('migrated') },
   schemas: { take: z.object({ key: z.string().trim(), ms: z.number() }) },
   effects: { expired: effect<string>(), taken: effect<{ at: Date }>({ backlogMax: 3 }) },
+  timers: { expire: timer<string>() },
   commands: {
-    take({ held }, { key, ms }, { effects, now, session, timeMs }) {
+    take({ held }, { key, ms }, { effects, now, session, timeMs, timers }) {
       if (held.has(key)) throw new ApplicationError('held', `${key} is held`, { key });
       held.set(key, { untilMs: timeMs + ms, session });
+      timers.after(ms).expire(key);
       effects.taken({ at: now });
       return held.get(key);
+    },
+    expire({ held, log }, key: string, { effects, timeMs }) {
+      held.delete(key);
+      log.push(`${key} at ${timeMs - startMs}`);
+      effects.expired(key);
     },
     note: ({ log }, text: string) => void log.push(text),
     roll: (_, __: undefined, { random }) => random(),
@@ -41,20 +48,8 @@ const leases = defineMachine({
     log: ({ log }) => log,
     crash: () => JSON.parse('{') as unknown,
   },
-  wakeAtMs: ({ held }) => Math.min(...Array.from(held.values(), ({ untilMs }) => untilMs)),
-  beginSlot({ held, log }, { effects, timeMs }) {
-    for (const [key, { untilMs }] of held) {
-      if (untilMs > timeMs) continue;
-      held.delete(key);
-      log.push(`${key} at ${timeMs - startMs}`);
-      effects.expired(key);
-    }
-  },
   sessionEnded({ held }, ended) {
     for (const [key, { session }] of held) if (session === ended) held.delete(key);
-  },
-  timeReset({ held }, previousTimeMs, { timeMs }) {
-    for (const lease of held.values()) lease.untilMs += timeMs - previousTimeMs;
   },
 });
 
@@ -142,15 +137,28 @@ describe('mistakes', () => {
     expect(await commands.readClock()).toBeGreaterThan(0);
   });
 
-  test('an exception in a hook stops the machine', async () => {
+  test('a timer that throws fails the call in which it ran, and can be retried', async () => {
     const machine = defineMachine({
-      state: () => ({ text: '{}' }),
-      commands: { set: (state, text: string) => void (state.text = text) },
-      endSlot: ({ text }) => void JSON.parse(text),
+      state: () => ({ text: '{', value: undefined as unknown }),
+      timers: { parse: timer() },
+      commands: {
+        parseLater: (_, ms: number, { timers }) => timers.after(ms).parse(),
+        parse: (state) => void (state.value = JSON.parse(state.text)),
+        set: (state, text: string) => void (state.text = text),
+      },
     });
-    const { commands } = await testMachine(machine);
-    for (const text of ['{', '{}'])
-      await expect(commands.set(text)).rejects.toMatchObject({ code: 'RSL_STATE_MACHINE_FAILED' });
+    const tested = await testMachine(machine);
+    const id = await tested.commands.parseLater(10);
+    await expect(tested.advanceTime(20)).rejects.toMatchObject({
+      code: 'RSL_STATE_MACHINE_FAILED',
+      cause: { name: 'SyntaxError' },
+    });
+    expect([tested.timeMs, tested.timers]).toEqual([startMs + 10, []]);
+    expect(await tested.setAside.list()).toMatchObject([{ id, error: 'SyntaxError' }]);
+    await tested.commands.set('1');
+    expect(await tested.setAside.retry([id])).toBe(1);
+    await tested.advanceTime(0);
+    expect(tested.state.value).toBe(1);
   });
 
   test('bad input is refused by name', async () => {
@@ -179,6 +187,7 @@ describe('time', () => {
   test('each timer fires at its own time, in order', async () => {
     const tested = await testMachine(leases);
     for (const ms of [300, 100, 200]) await tested.commands.take({ key: `${ms}`, ms });
+    expect(tested.timers.map(({ args }) => args)).toEqual(['100', '200', '300']);
     await tested.advanceTime(299);
     expect(tested.state.log).toEqual(['migrated', '100 at 100', '200 at 200']);
     expect(tested.timeMs).toBe(startMs + 299);
@@ -186,51 +195,36 @@ describe('time', () => {
     expect(tested.state.log.at(-1)).toBe('300 at 300');
   });
 
-  test('a reset runs its hook', async () => {
+  test('a reset moves the delayed timers', async () => {
     const tested = await testMachine(leases, { timeMs: 5_000 });
     await tested.commands.take({ key: 'a', ms: 10 });
     await tested.resetTime(1_000);
-    expect([tested.timeMs, tested.state.held.get('a')?.untilMs]).toEqual([1_000, 1_010]);
+    expect([tested.timeMs, tested.timers[0]?.dueAtMs]).toEqual([1_000, 1_010]);
   });
 
-  const wakingAt = (next: (timeMs: number) => number) =>
-    defineMachine({
-      state: () => ({ wakeAtMs: 0 }),
-      commands: {},
-      wakeAtMs: ({ wakeAtMs }) => wakeAtMs,
-      beginSlot: (state, { timeMs }) => void (state.wakeAtMs = next(timeMs)),
-    });
-
-  test.each<[string, (timeMs: number) => number]>([
-    ['never moves', () => 7],
-    ['follows the clock', (timeMs) => timeMs],
-    ['is in seconds', (timeMs) => timeMs / 1_000 + 60],
-    ['is NaN', () => Number.NaN],
-  ])('a timer that %s is reported as stuck', async (_, next) => {
-    const tested = await testMachine(wakingAt(next));
-    await expect(tested.advanceTime(1_000)).rejects.toEqual(mistake('a timer is stuck'));
+  const ticker = defineMachine({
+    state: () => ({ count: 0 }),
+    timers: { tick: timer(), count: timer() },
+    commands: {
+      tick: (_, __: void, { timers }) => void timers.after(0).tick(),
+      count: (state) => void (state.count += 1),
+      countOften(_, times: number, { timers }) {
+        for (let i = 0; i < times; i += 1) timers.at(5).count();
+      },
+    },
   });
 
   test('one call runs a limited number of slots', async () => {
-    const everyMs = wakingAt((timeMs) => timeMs + 1);
-    const tested = await testMachine(everyMs, { checks: false });
-    await expect(tested.advanceTime(1e12)).rejects.toEqual(mistake('in smaller steps'));
+    const tested = await testMachine(ticker, { checks: false });
+    await tested.commands.tick();
+    await expect(tested.advanceTime(1)).rejects.toEqual(mistake('keeps scheduling itself'));
   });
 
-  test('work may be spread over many slots at one time', async () => {
-    const machine = defineMachine({
-      state: () => ({ jobs: [] as number[] }),
-      commands: {},
-      wakeAtMs: ({ jobs }) => jobs.at(-1),
-      beginSlot: ({ jobs }) => void jobs.pop(),
-    });
-    const jobs = new Array<number>(3_000).fill(5);
-    const tested = await testMachine(machine, {
-      checks: false,
-      edit: (state) => void (state.jobs = jobs),
-    });
+  test('timers of one time may be spread over many slots', async () => {
+    const tested = await testMachine(ticker, { checks: false });
+    await tested.commands.countOften(3_000);
     await tested.advanceTime(0);
-    expect([tested.state.jobs.length, jobs.length]).toEqual([0, 3_000]);
+    expect([tested.state.count, tested.timers]).toEqual([3_000, []]);
   });
 });
 

@@ -1,5 +1,15 @@
 /** Tests the types of `defineMachine`. `npm run typecheck` checks them. */
-import { type Commands, defineMachine, type Machine, type Queries, type State } from '@rsl/machine';
+import {
+  type Commands,
+  defineMachine,
+  effect,
+  type EffectsOf,
+  type Machine,
+  type Queries,
+  type State,
+  timer,
+  type TimerId,
+} from '@rsl/machine';
 import * as v from 'valibot';
 import { expect, expectTypeOf, test } from 'vitest';
 import { z } from 'zod';
@@ -106,7 +116,7 @@ test('wrong definitions do not compile', () => {
     // @ts-expect-error A query cannot be async.
     defineMachine({ state, commands, queries: { get: async (s) => s.total } }),
     // @ts-expect-error A hook cannot be async.
-    defineMachine({ state, commands, async endSlot() {} }),
+    defineMachine({ state, commands, async sessionEnded() {} }),
     // @ts-expect-error A migration cannot be async.
     defineMachine({ state, commands, version: 2, migrate: { async 2() {} } }),
     // @ts-expect-error The state has no such field.
@@ -121,5 +131,86 @@ test('wrong definitions do not compile', () => {
     defineMachine({ state, schemas: { run: z.string() }, commands: { run(_s, _n: 1) {} } }),
     // @ts-expect-error There is no such option.
     defineMachine({ state, commands, querys: {} }),
+  ]).toBeFunction();
+});
+
+// `timers` comes last, to show that the order does not matter for inference.
+const shop = defineMachine({
+  state,
+  schemas: { charge: z.string().transform(BigInt) },
+  effects: { mail: effect<{ customer: string }>({ key: (mail) => mail.customer }) },
+  commands: {
+    hold(_s, id: string, { effects, timers }) {
+      effects.mail({ customer: id });
+      timers.at(new Date(0)).sweep();
+      timers.at(0).charge(1n);
+      timers.after(1).note('a');
+      expectTypeOf(timers.cancel(undefined)).toBeBoolean();
+      // @ts-expect-error The argument must be a string.
+      timers.after(1).release(1);
+      // @ts-expect-error The argument is required.
+      timers.after(1).release();
+      // @ts-expect-error No schema runs, so a timer takes the schema's output.
+      timers.after(1).charge('1');
+      // @ts-expect-error The command is not among the timers.
+      timers.after(1).hold(id);
+      return timers.after(1).release(id);
+    },
+    release(s, id) {
+      expectTypeOf(id).toBeString();
+      return s.names.delete(id);
+    },
+    sweep: (s) => s.names.size,
+    repeat: (_s, _, { timers }) => timers.after(1).repeat(),
+    charge: (s, amount) => (s.total += amount),
+    note: (_s, text: number | string) => text,
+  },
+  roles: { release: 'internal' },
+  version: 2,
+  migrate: { 2: (_s, { timers }) => timers.after(1).sweep() },
+  sessionEnded: (_s, session, { timers }) => timers.after(1).release(session),
+  timers: {
+    release: timer<string>(),
+    sweep: timer(),
+    repeat: timer(),
+    charge: timer<bigint>(),
+    note: timer<string>(),
+  },
+});
+
+test('timers and keys change no types of calls or effects', () => {
+  type Signatures<T> = {
+    [K in keyof T]: T[K] extends (...args: infer A) => Promise<infer R> ? [A[0], R] : 0;
+  };
+  expectTypeOf<Signatures<Commands<typeof shop>>>().toEqualTypeOf<{
+    readonly hold: [string, TimerId];
+    readonly release: [string, boolean];
+    readonly sweep: [undefined, number];
+    readonly repeat: [void | undefined, TimerId];
+    readonly charge: [string, bigint];
+    readonly note: [number | string, number | string];
+  }>();
+  expectTypeOf<EffectsOf<typeof shop>['mail']>().parameter(0).toEqualTypeOf<{ customer: string }>();
+  expectTypeOf(shop).toExtend<Machine>();
+});
+
+test('wrong timers and keys do not compile', () => {
+  const timers = { run: timer<string>() };
+  const schemas = { run: z.int() };
+  expectTypeOf(() => [
+    // @ts-expect-error No command has this name.
+    defineMachine({ state, timers, commands: { rum() {} } }),
+    // @ts-expect-error The handler does not accept the timer's argument.
+    defineMachine({ state, timers, commands: { run(_s, _n: number) {} } }),
+    // @ts-expect-error The handler accepts the schema's output, but not the timer's argument.
+    defineMachine({ state, timers, schemas, commands: { run(_s, _n: number) {} } }),
+    // @ts-expect-error The machine has no timers.
+    defineMachine({ state, commands: { run: (_s, _, context) => context.timers.at(0).run() } }),
+    // @ts-expect-error A declaration must come from `timer`.
+    defineMachine({ state, timers: { run: effect() }, commands: { run() {} } }),
+    // @ts-expect-error The payload has no such field.
+    effect<{ customer: string }>({ key: (mail) => mail.host }),
+    // @ts-expect-error A key cannot be an object.
+    effect<{ customer: string }>({ key: (mail) => mail }),
   ]).toBeFunction();
 });

@@ -18,7 +18,6 @@ const v3 = defineMachine({
     2: ({ events }, { slot }) => events.push(`2 in ${slot}`),
     3: ({ events }, { slot }) => events.push(`3 in ${slot}`),
   },
-  timeReset: ({ events }) => events.push('time reset'),
 });
 
 const notActive = errorWith('RSL_VERSION_NOT_ACTIVE', 'retry once every voter');
@@ -97,10 +96,4 @@ test('if the slot that raises the version is skipped, the next slot migrates', a
     await solo.commands.addNew('a');
     expect(solo.machine.state.events).toEqual(['2 in 2', '3 in 2', 'a']);
   }
-});
-
-test('timeReset sees the migrated state', () => {
-  const { context, machine } = new Solo(v3.create());
-  machine.timeReset?.(0, { ...context, slot: 1, version: 2 });
-  expect(machine.state.events).toEqual(['2 in 1', 'time reset']);
 });

@@ -2,15 +2,11 @@
 import { defineMachine, effect } from '../src/index.ts';
 
 export const mailer = defineMachine({
-  state: () => ({ receipts: [] as string[], isBroken: false }),
+  state: () => ({ receipts: [] as string[] }),
   effects: { send: effect<string>() },
   commands: {
     send: (_, text: string, { effects }) => effects.send(text),
     confirm: ({ receipts }, receipt: string) => void receipts.push(receipt),
-    crash: (state) => void (state.isBroken = true),
-  },
-  endSlot({ isBroken }) {
-    if (isBroken) throw new Error('crashed');
   },
   queries: { receipts: ({ receipts }) => receipts },
 });

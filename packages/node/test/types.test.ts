@@ -46,7 +46,7 @@ const shop = defineMachine({
     },
   },
   queries: { stock: (state, item: string) => state.stock.get(item), size: (s) => s.stock.size },
-  beginSlot: (_, { effects }) => effects.ping(),
+  sessionEnded: (_, __, { effects }) => effects.ping(),
   effects: { sendEmail: effect<{ to: string; item: string }>(), ping: effect() },
 });
 

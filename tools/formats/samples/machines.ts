@@ -3,11 +3,22 @@ import { addWaiterHeader, headerFlags } from '../../../apps/server/src/bundle/wa
 import { snapshotEntryKinds } from '../../../apps/server/src/state/save.ts';
 import { stateCommandById } from '../../../apps/server/src/state-commands/state-commands.ts';
 import { bundleOf, Database } from '../../../apps/server/test/database.ts';
-import { encodeCompletion, FollowUp } from '../../../packages/machine/src/effects/effect-codec.ts';
 import { MachineCodec, resultKinds } from '../../../packages/machine/src/machine-codec.ts';
 import * as multicalls from '../../../packages/machine/src/multicalls/multicall-format.ts';
 import { ValueListWriter } from '../../../packages/machine/src/multicalls/value-lists.ts';
 import { packTokens, tags } from '../../../packages/machine/src/values/tokens.ts';
+import {
+  encodeReport,
+  FollowUp,
+  updateKinds,
+} from '../../../packages/machine/src/work/work-commands.ts';
+import {
+  createItem,
+  encodeRecord,
+  initialStatus,
+  toPayload,
+  type WorkFields,
+} from '../../../packages/machine/src/work/work-item.ts';
 import { wordsOf, writes } from '../server-fixtures.ts';
 import { plainValues } from '../values.ts';
 import { mapValues, type Samples, samplesOf } from './sample.ts';
@@ -30,8 +41,31 @@ function machineSamples(): Samples {
     ...samplesOf('call and result', mapValues(plainValues, encodeValue)),
     ...samplesOf('command', {
       multicall: packTokens(multicall.end()),
-      completion: encodeCompletion(['5.0', '5.1']),
+      report: encodeReport([
+        [updateKinds.succeeded, 5, 1],
+        [updateKinds.described, 6, 'text'],
+      ]),
       'follow-up': codec.encodeCommand(new FollowUp({ name: 'add', args: 1 })),
+    }),
+  };
+}
+
+function workSamples(): Samples {
+  const encodeItem = (fields: Pick<WorkFields, 'kind'> & Partial<WorkFields>): Uint8Array => {
+    const call = { id: 5, name: 'add', payload: toPayload({ amount: 1 }), status: initialStatus };
+    const times = { timeMs: 1_700_000_000_000, dueAtMs: 1_700_000_000_001, isRelative: false };
+    return encodeRecord(createItem({ ...call, ...times, isFromTimer: false, ...fields }));
+  };
+  const attempts = { ...initialStatus, started: 3, ended: 2, soloAttempts: 1 };
+  const failure = { ...initialStatus, error: 'TypeError', message: 'text' };
+  return {
+    ...samplesOf('work update kind', updateKinds),
+    ...samplesOf('work record', {
+      'next ID': encodeRecord(6),
+      timer: encodeItem({ kind: 'timer', isRelative: true }),
+      'waiting timer': encodeItem({ kind: 'timer', status: { ...initialStatus, waitsFor: 'a' } }),
+      session: encodeItem({ kind: 'session', status: failure }),
+      effect: encodeItem({ kind: 'effect', isFromTimer: true, status: attempts }),
     }),
   };
 }
@@ -56,4 +90,8 @@ function serverSamples(): Samples {
   };
 }
 
-export const commandSamples = (): Samples => ({ ...machineSamples(), ...serverSamples() });
+export const commandSamples = (): Samples => ({
+  ...machineSamples(),
+  ...workSamples(),
+  ...serverSamples(),
+});

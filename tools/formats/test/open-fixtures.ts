@@ -12,7 +12,13 @@ import type { Contents, LogKind, ValuesNode } from '../node-fixtures.ts';
 import { logOption, patiently, sendInSession, sumPerPhase, user } from '../node-fixtures.ts';
 import { fixtureFile, type Phase, phases } from '../releases.ts';
 import { type Check, startArgs, statusOf, wordsOf } from '../server-fixtures.ts';
-import { describeValue, plainValues, stateValues, valuesMachine } from '../values.ts';
+import {
+  describeValue,
+  distantTimeMs,
+  plainValues,
+  stateValues,
+  valuesMachine,
+} from '../values.ts';
 
 /** Returns a temporary folder with a copy of the fixture. */
 export function copyFixture(release: string, name: string): string {
@@ -33,12 +39,13 @@ export const contentsOf = (folder: string) => readJson(folder, 'contents.json') 
 export function valuesOptions() {
   const delivered: (readonly string[])[] = [];
   const effects: EffectsOf<typeof valuesMachine> = {
-    deliver: ({ name, phase, value }) => void delivered.push([phase, name, describeValue(value)]),
+    deliver: ({ name, phase, value }, { attempt }) =>
+      void delivered.push([phase, name, describeValue(value), attempt > 2 ? 'retried' : 'new']),
   };
   return { delivered, options: { machine: valuesMachine, effects, checks: false } };
 }
 
-/** Checks the state, the sessions and the pending effects that these phases have left. */
+/** Checks the state, the sessions and the pending work that these phases have left. */
 export async function checkValues(
   node: ValuesNode,
   delivered: readonly (readonly string[])[],
@@ -62,7 +69,18 @@ export async function checkValues(
     sum: expectedPhases.length * sumPerPhase,
     migrations: 1,
   });
-  const payloads = describeAll(contents.plainValues);
+  expect(node.status().timers).toMatchObject([
+    { name: 'add', pending: expectedPhases.length, dueAtMs: distantTimeMs },
+    { name: 'failLater', pending: 0 },
+  ]);
+  expect(await node.setAside.list(patiently)).toMatchObject(
+    expectedPhases.map((phase) => ({
+      args: phase,
+      error: 'FAILED',
+      message: `failed in the phase ${phase}`,
+    })),
+  );
+  const payloads = describeAll(contents.plainValues).map((payload) => [...payload, 'retried']);
   await expect.poll(() => new Set(delivered.map(String))).toEqual(new Set(payloads.map(String)));
 }
 

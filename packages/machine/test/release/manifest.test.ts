@@ -36,8 +36,7 @@ test.each<[string, () => object]>([
 });
 
 test.each<[string, object, object]>([
-  ['the group runs the hook endSlot, which', { endSlot() {} }, {}],
-  ['the group runs the hook wakeAtMs, which', { wakeAtMs: () => undefined }, {}],
+  ['the group runs the hook sessionEnded, which', { sessionEnded() {} }, {}],
   ['the group has run migration 2, which', addNote, { version: 2 }],
   ['this code has migration 2, but the group reached', { version: 2 }, addNote],
   ['moves the state between memory and disk', {}, onDisk],
@@ -111,16 +110,18 @@ test('a new group keeps a key that a migration derives from its context', async 
 
 test('a new hook runs from the same slot on, once every voter has it', async () => {
   const group = await startCounter();
-  const endSlot = (state: { names: string[] }): number => state.names.push('hook');
-  const next = define({ state: initial, ...counter, endSlot });
+  const sessionEnded = (state: { names: string[] }): number => state.names.push('hook');
+  const next = define({ state: initial, ...counter, sessionEnded });
+  const endSession = async (id: number) => (await group.replica(id).openSession()).close();
   for (const id of [3, 2]) await group.restart(id, next);
-  await group.commands(3).add();
+  await endSession(3);
   for (const { names } of await group.states()) expect(names).toEqual(['a']);
   await group.restart(1, next);
   await group.commands(1).add();
+  await endSession(1);
   await group.restart(2);
   const [first, ...others] = await group.states();
-  expect(first?.['names']).toContain('hook');
+  expect(first?.['names']).toEqual(['a', 'hook']);
   expect(others).toEqual([first, first]);
 });
 
@@ -130,10 +131,7 @@ const failOnData = (state: { total: number }): void => {
 
 test.each<[string, object]>([
   ['migration 2', { version: 2, migrate: { 2: failOnData } }],
-  ['the hook beginSlot', { beginSlot: failOnData }],
-  ['the hook sessionEnded', { sessionEnded: failOnData }],
   ['Math.random', { version: 2, migrate: { 2: (s: State) => void (s['total'] && Math.random()) } }],
-  ['wakeAtMs', { wakeAtMs: failOnData }],
   ['state.bad', { version: 2, migrate: { 2: (s: State) => void (s['bad'] = s['total'] && Date) } }],
 ])('a replica does not start if %s would stop the group', async (name, change) => {
   const group = await startCounter();

@@ -4,13 +4,18 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from '
 import { join } from 'node:path';
 import { defineMachine } from '@rsl/machine';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { noSavepoints } from '../../../core/test/no-savepoints.ts';
 import { type NodeOptions, startNode } from '../../src/index.ts';
 import { patiently, TestGroup } from '../test-group.ts';
 
 const machine = defineMachine({
   state: () => ({ text: '' }),
   commands: { fail: (state, text: string) => void (state.text = text) },
-  endSlot({ text }) {
+  open: () => ({ slot: 0, version: 1 }),
+  savepoints: noSavepoints,
+  save: () => [],
+  async load() {},
+  commit({ text }) {
     if (text === '') return;
     const cause = Object.assign(new Error(text), { syscall: text, code: text, name: text });
     throw new TypeError(`${text}\n    at ${text} (file.js:1:1)`, { cause });

@@ -126,11 +126,16 @@ test('a byte-level machine is closed only after its save has been released', asy
 test('the copy on which an upgrade is tried is closed', async () => {
   const { start } = await setUp();
   let closes = 0;
-  const plain = { state: () => ({}), commands: { add() {} }, close: () => (closes += 1) };
+  const plain = {
+    state: () => ({ total: 0 }),
+    commands: { add: (state: { total: number }) => (state.total += 1) },
+    close: () => (closes += 1),
+  };
   const node = await start(rsl.defineMachine(plain));
   await node.commands.add(undefined, patiently);
   await node.close();
-  const failing = rsl.defineMachine({ ...plain, beginSlot: fail });
+  const migrate = { 2: ({ total }: { total: number }) => total > 0 && fail() };
+  const failing = rsl.defineMachine({ ...plain, version: 2, migrate });
   await expect(start(failing)).rejects.toMatchObject({ code: 'RSL_UPGRADE_FAILED' });
   expect(closes).toBe(3);
 });

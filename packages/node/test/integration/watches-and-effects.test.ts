@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
+import { noSavepoints } from '../../../core/test/no-savepoints.ts';
 import {
   connect,
   defineMachine,
@@ -109,9 +110,8 @@ test('a start is refused if its code lacks an effect that is pending', async () 
   await node.snapshots.saveNow();
   await node.close();
   const machine = defineMachine({
-    state: () => ({ receipts: [] as string[], isBroken: false }),
-    commands: { send() {}, confirm() {}, crash() {} },
-    endSlot() {},
+    state: () => ({ receipts: [] as string[] }),
+    commands: { send() {}, confirm() {} },
   });
   await expect(start(group, { machine, effects: undefined } as never)).rejects.toMatchObject({
     code: 'RSL_INCOMPATIBLE',
@@ -122,16 +122,32 @@ test('a start is refused if its code lacks an effect that is pending', async () 
   expect(await firstReceiptOf(watch.receipts(undefined, patiently))).toMatch(/^hello/);
 });
 
+/** `send` stops the node, because its exception counts as a fault of the store. */
+const failingMailer = defineMachine({
+  state: () => ({ receipts: [] as string[] }),
+  commands: {
+    send: () => expect.unreachable(),
+    confirm: ({ receipts }, receipt: string) => void receipts.push(receipt),
+  },
+  queries: { receipts: ({ receipts }) => receipts },
+  open: () => ({ slot: 0, version: 1 }),
+  savepoints: { ...noSavepoints, isStoreFault: () => true },
+  commit() {},
+  save: () => [],
+  async load() {},
+});
+
 test.each([
   ['a close', 'done'],
   ['a failure', 'RSL_CLOSED'],
 ])('after %s, open and new streams and watches end with %s', async (cause, end) => {
-  const node = await start(await TestGroup.create(1));
+  const options = { machine: failingMailer, effects: undefined };
+  const node = await start(await TestGroup.create(1), options as never);
   const open = () => [node.executed(), node.watch.receipts(undefined, patiently)].map(endOf);
   const ends = open();
   await node.commands.confirm('a', patiently);
   if (cause === 'a close') await node.close();
-  else await Promise.allSettled([once(node as never, 'error'), node.commands.crash()]);
+  else await Promise.allSettled([once(node as never, 'error'), node.commands.send('a')]);
   expect(await Promise.all(ends)).toEqual([end, end]);
   expect(await Promise.all(open())).toEqual([end, end]);
 });

@@ -156,22 +156,16 @@ const fieldChanges: readonly Change[] = [
 ];
 
 const hookChanges: readonly Change[] = [
-  { name: 'add a hook', edit: { beginSlot: setFee }, verdict: 'safe', fields: { fee: 2 } },
-  {
-    name: 'add a hook that throws',
-    edit: { beginSlot: failOnRealData },
-    verdict: /^RSL_UPGRADE_FAILED: .*hook beginSlot.*an item has no price/,
-  },
   {
     name: 'edit a hook',
-    edit: { endSlot: (shop: Shop) => void (shop.settled = shop.total) },
-    verdict: /^RSL_REPLAY_MISMATCH: .*hook endSlot/,
+    edit: { sessionEnded: (shop: Shop) => void (shop.settled = shop.total) },
+    verdict: /^RSL_REPLAY_MISMATCH: .*hook sessionEnded/,
     afterSnapshot: 'diverges',
   },
   {
     name: 'remove a hook',
-    edit: { endSlot: undefined },
-    verdict: /^RSL_INCOMPATIBLE: .*hook endSlot/,
+    edit: { sessionEnded: undefined },
+    verdict: /^RSL_INCOMPATIBLE: .*hook sessionEnded/,
   },
 ];
 

@@ -4,7 +4,7 @@ import { type CommandContext, defineMachine, type Machine } from '../../src/inde
 export interface Shop {
   total: number;
   count: number;
-  /** `count` at the end of the last slot. */
+  /** `count` when the last session ended. */
   settled: number;
   limits: object;
   items: Map<string, { stock: number }>;
@@ -47,7 +47,7 @@ const current = {
   commands,
   queries: { state: (shop: Shop) => ({ ...shop, items: [...shop.items.keys()] }) },
   migrate,
-  endSlot: (shop: Shop): void => void (shop.settled = shop.count),
+  sessionEnded: (shop: Shop): void => void (shop.settled = shop.count),
 };
 
 /** The options of `defineMachine` in which a release differs from the current one. */

@@ -111,10 +111,11 @@ export class ShopGroup<H extends Hosts = Hosts> {
     this.acknowledged.set(call, await caller.commands.add(call, patiently));
   }
 
-  /** Calls `add` through the client, and on each of the nodes. */
+  /** Calls `add` through the client, and on each of the nodes. Then ends a session. */
   async addEverywhere(ids = this.ids): Promise<void> {
     await this.add(this.client);
     for (const id of ids) await this.add(this.node(id));
+    await (await this.node(ids[0] as number).openSession(patiently)).close();
   }
 
   /** Saves a snapshot on each member that includes all acknowledged calls. */

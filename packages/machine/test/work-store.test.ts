@@ -1,19 +1,21 @@
-/** The pending effects of a machine whose state is on disk. */
+/** The pending work of a machine whose state is on disk. */
 import { silentLogger } from '@rsl/core';
-import { defineMachine, effect } from '@rsl/machine';
+import { defineMachine, effect, timer } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { clock, until } from '../../core/test/cluster.ts';
 import { noSavepoints } from '../../core/test/no-savepoints.ts';
-import { decodeEffect, payloadOf } from '../src/effects/effect-codec.ts';
+import { decodeRecord, payloadOf } from '../src/work/work-item.ts';
 import { errorWith, MachineGroup, Solo } from './fixture.ts';
 import { createDisk, storedMailerOn } from './stored-mailer.ts';
+
+const storedItemsOf = ({ data }: ReturnType<typeof createDisk>) =>
+  Array.from(data.work.values(), decodeRecord).filter((record) => typeof record !== 'number');
 
 async function open(disk = createDisk()) {
   const solo = new Solo(storedMailerOn(disk).create());
   await solo.machine.open?.();
   solo.slot = disk.position.slot;
-  const stored = (): unknown[] =>
-    [...disk.data.effects.values()].map((bytes) => payloadOf(decodeEffect(bytes)));
+  const stored = (): unknown[] => storedItemsOf(disk).map(payloadOf);
   return { disk, solo, stored };
 }
 
@@ -35,7 +37,7 @@ test('a restart executes nothing again, and still runs the pending effects', asy
     }
     await group.cluster.leader();
   };
-  const drained = () => until('empty stores', () => disks.every(({ data }) => !data.effects.size));
+  const drained = () => until('empty stores', () => disks.flatMap(storedItemsOf).length === 0);
   await restartAndRun();
   await drained();
   expect([sent, disks.map(({ executions }) => executions)]).toEqual([
@@ -48,7 +50,7 @@ test('a restart executes nothing again, and still runs the pending effects', asy
   expect(sent).toEqual(['a', 'b', 'c']);
 });
 
-test('a release cannot drop stored effects by removing `effects` and `effectStore`', async () => {
+test('a release cannot drop stored effects by removing `effects` and `workStore`', async () => {
   const disks = [createDisk(), createDisk(), createDisk()] as const;
   const group = new MachineGroup(storedMailerOn(createDisk()));
   for (const [i, disk] of disks.entries()) group.releases.set(i + 1, storedMailerOn(disk));
@@ -59,9 +61,7 @@ test('a release cannot drop stored effects by removing `effects` and `effectStor
   const [disk] = disks;
   const withoutEffects = {
     state: () => ({ data: structuredClone(disk.data) }),
-    commands: { send() {}, askForReceipt() {} },
-    endSlot() {},
-    timeReset() {},
+    commands: { send() {}, sendLater() {} },
     open: () => disk.position,
     savepoints: noSavepoints,
     commit() {},
@@ -69,8 +69,8 @@ test('a release cannot drop stored effects by removing `effects` and `effectStor
     async load() {},
   };
   group.releases.set(1, defineMachine(withoutEffects));
-  await expect(group.cluster.start(1)).rejects.toThrow('this code lacks `effectStore`');
-  group.releases.set(1, defineMachine({ ...withoutEffects, effectStore: () => disk.data.effects }));
+  await expect(group.cluster.start(1)).rejects.toThrow('this code lacks `workStore`');
+  group.releases.set(1, defineMachine({ ...withoutEffects, workStore: () => disk.data.work }));
   await expect(group.cluster.start(1)).rejects.toThrow('lacks the effect send, of which 1 are');
 });
 
@@ -84,34 +84,48 @@ test('a load replaces the stored effects, so a crash right after it loses none',
   expect(restarted.solo.save().equals(source.solo.save())).toBe(true);
 });
 
+test('no timer is due while a load replaces the state', async () => {
+  const [source, { solo }] = [await open(), await open()];
+  for (const one of [source.solo, solo]) await one.commands.sendLater('a');
+  async function* chunks(): AsyncIterable<Uint8Array> {
+    const bytes = source.solo.save();
+    yield bytes.subarray(0, -1);
+    expect(solo.machine.wakeAtMs?.()).toBeUndefined();
+    yield bytes.subarray(-1);
+  }
+  await solo.machine.load(chunks(), 1);
+  expect(solo.machine.wakeAtMs?.()).toBe(solo.timeMs);
+});
+
 test('the order in which the store lists the effects does not matter', async () => {
   const { disk, solo } = await open();
   for (let i = 0; i < 12; i += 1) await solo.commands.send(`${i}`);
-  disk.data.effects = new Map([...disk.data.effects].reverse());
+  disk.data.work = new Map([...disk.data.work].reverse());
   expect((await open(disk)).solo.save().equals(solo.save())).toBe(true);
 });
 
-test('an effect from `endSlot` is committed with its slot', async () => {
-  const { solo, stored } = await open();
-  await solo.commands.askForReceipt();
-  expect(stored()).toEqual(['receipt']);
+test("a timer's effect takes its place in the commit of its slot", async () => {
+  const { disk, solo } = await open();
+  await solo.commands.sendLater('a');
+  expect(storedItemsOf(disk)).toMatchObject([{ kind: 'timer' }]);
+  solo.execute();
+  expect(storedItemsOf(disk)).toMatchObject([{ kind: 'effect' }]);
 });
 
-test('an effect from a skipped slot that resets the time is committed with a save', async () => {
-  const { disk, solo, stored } = await open();
-  solo.machine.timeReset?.(solo.timeMs + 1, { ...solo.context, slot: 1 });
-  solo.save();
-  expect([disk.position.slot, stored()]).toEqual([1, ['reset']]);
-});
-
-test('`effectStore` is required with `open` and `effects`, and refused without `open`', () => {
-  const base = { state: () => ({}), commands: {}, effects: { send: effect() } };
+test('`workStore` is required with `open` and pending work, and refused without `open`', () => {
+  const base = { state: () => ({}), commands: { run() {} } };
+  const uses = [
+    { effects: { send: effect() } },
+    { timers: { run: timer() } },
+    { sessionEnded() {} },
+  ];
   const storage = { savepoints: noSavepoints, commit() {}, save: () => [], async load() {} };
   const openStore = () => ({ slot: 0, version: 1 });
-  expect(() => defineMachine({ ...base, ...storage, open: openStore })).toThrow(
-    errorWith('RSL_INVALID_OPTION', 'effectStore: is required'),
-  );
-  expect(() => defineMachine({ ...base, effectStore: () => new Map() })).toThrow(
-    errorWith('RSL_INVALID_OPTION', 'effectStore: is only for'),
+  for (const use of uses)
+    expect(() => defineMachine({ ...base, ...use, ...storage, open: openStore } as never)).toThrow(
+      errorWith('RSL_INVALID_OPTION', 'workStore: is required'),
+    );
+  expect(() => defineMachine({ ...base, workStore: () => new Map() })).toThrow(
+    errorWith('RSL_INVALID_OPTION', 'workStore: is only for'),
   );
 });
