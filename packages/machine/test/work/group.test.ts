@@ -59,7 +59,7 @@ async function startGroup(send: Send, options: EffectOptions<string> = {}, heap?
   return { backlog, crash, errors, group, leader, runners, setAside };
 }
 
-test('an effect that kills each leader is set aside after running alone at two deaths', async () => {
+test('an effect that kills leaders is set aside after running alone at two deaths', async () => {
   const running = new Set<string>();
   const companyAtDeaths: number[] = [];
   let victim: number | undefined;
@@ -157,6 +157,24 @@ test('the count of attempts survives a crash, and a first attempt needs no slot'
   expect(seen[0]).toEqual([1, slot]);
 });
 
+test('a leader that returns counts the attempts that others have made meanwhile', async () => {
+  const attempts: number[] = [];
+  const { group, leader } = await startGroup(
+    (_, { attempt }) =>
+      attempts.push(attempt) === 2 ? never() : Promise.reject(new Error('down')),
+    { timeoutMs: 5_000 },
+  );
+  const first = await leader();
+  const second = (first % 3) + 1;
+  await group.commands().send({ to: 'ann' });
+  await until('the attempt that hangs', () => attempts.length === 2);
+  await group.replica(first).transferLeadership(second);
+  await until('two more attempts', () => attempts.length === 4);
+  await group.replica(second).transferLeadership(first);
+  await until('the attempt after the timeout', () => attempts.length === 5);
+  expect(attempts).toEqual([1, 2, 3, 4, 5]);
+});
+
 test('one key takes a quarter of the concurrency, and all of its effects still run', async () => {
   const started: string[] = [];
   const resolves: (() => void)[] = [];
@@ -196,7 +214,7 @@ test('untried effects go before retries, and retries that have hung leave room',
   expect(started.slice(6)).toEqual(['dead 0: 2', 'sound: 1']);
 });
 
-test('a group proposes no slot until a timer is due, and keeps the message of its error', async () => {
+test('a group proposes no slot until a timer is due, and keeps its error message', async () => {
   const { errors, group, leader } = await startGroup(() => {});
   await group.commands().schedule({ fails: false, ms: 5_000 });
   await group.commands().schedule({ fails: true, ms: 5_000 });

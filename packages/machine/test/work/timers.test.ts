@@ -3,7 +3,11 @@ import { ApplicationError } from '@rsl/core';
 import { defineMachine, effect, testMachine, timer, type TimerId } from '@rsl/machine';
 import { SeededRandom } from '@rsl/testing';
 import { expect, test } from 'vitest';
+import { timersMax } from '../../src/work/limits.ts';
+import { workOf } from '../../src/work/pending-work.ts';
+import { FollowUp } from '../../src/work/work-commands.ts';
 import { errorWith, Solo } from '../fixture.ts';
+import { createDisk, storedMailerOn } from '../stored-mailer.ts';
 
 interface Plan {
   readonly name: 'note' | 'other' | 'mail' | 'fork' | 'again' | 'cancel';
@@ -68,13 +72,13 @@ const countsOf = (solo: ReturnType<typeof startSolo>, name: string) =>
 const alarmsOf = (solo: ReturnType<typeof startSolo>) =>
   solo.machine.alarms?.map(({ kind }) => kind).sort();
 
-function runDue(solo: ReturnType<typeof startSolo>): number {
+function runDue<S, C, Q>(solo: Solo<S, C, Q>): number {
   const first = solo.slot;
   while ((solo.machine.wakeAtMs?.() ?? Infinity) <= solo.timeMs) solo.execute();
   return solo.slot - first;
 }
 
-test('timers that are not canceled run once, by time and then by age, across restarts', async () => {
+test('uncanceled timers run once, by time and then by age, across restarts', async () => {
   const random = new SeededRandom(1);
   const tested = await testMachine(machine, { checks: false });
   const planned = new Map<TimerId, { ms: number; args: number }>();
@@ -103,7 +107,7 @@ test('a command that throws neither schedules nor cancels', async () => {
   expect(tested.timers).toEqual([{ id, name: 'note', args: 7, dueAtMs: tested.timeMs + 5 }]);
 });
 
-test('a timer can cancel one that is due in the same slot, but not itself or an effect', async () => {
+test('a timer can cancel one in the same slot, but not itself or an effect', async () => {
   const tested = await testMachine(machine);
   await tested.commands.mail(0);
   expect(await tested.commands.cancel(1)).toBe(false);
@@ -236,6 +240,65 @@ test('a timer that schedules itself for a past time does not starve later ones',
   expect(solo.machine.state.notes).toEqual([0]);
 });
 
+test('after an outage, a recurring timer catches up in order with the other timers', async () => {
+  const recurring = defineMachine({
+    state: () => ({ ran: [] as number[] }),
+    timers: { tick: timer<number>(), once: timer<number>(), echo: timer<number>() },
+    commands: {
+      start(_, at: number, { timers }) {
+        timers.at(at + 10).tick(at + 10);
+        for (const ms of [15, 25, 35]) timers.at(at + ms).once(at + ms);
+      },
+      tick({ ran }, at: number, { timers }) {
+        ran.push(at);
+        timers.at(at + 10).tick(at + 10);
+        timers.at(at + 1).echo(at + 1);
+      },
+      once: ({ ran }, at: number) => void ran.push(at),
+      echo: ({ ran }, at: number) => void ran.push(at),
+    },
+  });
+  const solo = new Solo(recurring.create());
+  solo.timeMs = 0;
+  await solo.commands.start(0);
+  solo.timeMs = 39;
+  runDue(solo);
+  expect(solo.machine.state.ran).toEqual([10, 11, 15, 20, 21, 25, 30, 31, 35]);
+});
+
+test("an effect's command can schedule a timer while calls cannot", () => {
+  const solo = startSolo();
+  workOf(solo.machine).timerUsages.ofCalls.count = timersMax.count;
+  const call = { name: 'schedule', args: { name: 'note', ms: 1 } };
+  expect(() => solo.execute(call)).toThrow(errorWith('RSL_TIMER_BACKLOG_FULL', 'too many'));
+  expect(solo.execute(new FollowUp(call))).toEqual([1]);
+});
+
+test('a partly loaded store opens, whatever remains of its work', async () => {
+  const disk = createDisk();
+  const solo = new Solo(storedMailerOn(disk).create());
+  await solo.commands.sendLater('ann');
+  const { data } = disk;
+  const interrupted = (async function* () {
+    yield solo.save().subarray(0, -1);
+  })();
+  await expect(solo.machine.load(interrupted, 1)).rejects.toThrow();
+  // The machine's `load` had begun to delete the old rows.
+  disk.data = { ...data, work: new Map([...data.work].slice(1)) };
+  const position = await storedMailerOn(disk).create().open?.();
+  expect(position).toMatchObject({ history: 'incomplete load' });
+});
+
+test('the work of a large snapshot replaces the old work', async () => {
+  const source = startSolo();
+  await source.commands.schedule({ name: 'note', ms: 1, count: 10_000 });
+  const solo = startSolo();
+  await solo.commands.mail(0);
+  await solo.restoreFrom(source);
+  expect(solo.machine.backlogs?.()).toEqual(source.machine.backlogs?.());
+  expect(solo.save().equals(source.save())).toBe(true);
+});
+
 test('timers that multiply are bounded, and other timers and commands go on', async () => {
   const solo = startSolo();
   await solo.commands.schedule({ name: 'fork', ms: 1 });
@@ -249,6 +312,18 @@ test('timers that multiply are bounded, and other timers and commands go on', as
   await solo.commands.schedule({ name: 'again', ms: 0 });
   for (let i = 0; i < 3; i += 1) solo.execute();
   expect(countsOf(solo, 'again')).toMatchObject({ pending: 1, setAside: 0 });
+});
+
+test('timers add only half as much as calls have, which a full heap has room for', async () => {
+  const solo = startSolo();
+  const { ofCalls, ofTimers } = workOf(solo.machine).timerUsages;
+  await solo.commands.schedule({ name: 'fork', ms: 0 });
+  [ofCalls.count, ofTimers.count] = [1_000_000, 600_000 - 49];
+  solo.execute();
+  expect(countsOf(solo, 'fork')).toMatchObject({ pending: 50, setAside: 0 });
+  solo.timeMs += 1;
+  solo.execute();
+  expect(countsOf(solo, 'fork')).toMatchObject({ pending: 0, setAside: 50 });
 });
 
 test('a save holds the work as it was when the save began', async () => {
