@@ -1,7 +1,7 @@
 /** Helpers for the other `@rsl` packages. Applications must not import them. */
 export { callNameOf } from './call-format.ts';
 export { callsByName, createCallProxy } from './calls.ts';
-export { NondeterminismError } from './determinism.ts';
+export { NondeterminismError, runNotingClocks } from './determinism.ts';
 export { pushException, pushDecodeError } from './command-errors.ts';
 export {
   Completion,

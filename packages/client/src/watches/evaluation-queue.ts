@@ -22,6 +22,10 @@ export class EvaluationQueue<Entry extends { readonly owner: unknown }> {
     this.#share = share;
   }
 
+  get isEmpty(): boolean {
+    return this.#entriesByOwner.size === 0;
+  }
+
   /** Adds `entry` at the end, unless it is already in the queue. */
   add(entry: Entry): void {
     const entries = this.#entriesByOwner.get(entry.owner);
@@ -45,7 +49,7 @@ export class EvaluationQueue<Entry extends { readonly owner: unknown }> {
     isDue: (entry: Entry) => boolean,
     evaluate: (entry: Entry) => void,
   ): number {
-    if (this.#entriesByOwner.size === 0) return Infinity;
+    if (this.isEmpty) return Infinity;
     let nowMs = clock.nowMs();
     const earnedMs = (nowMs - this.#creditedAtMs) * this.#share;
     // A queue with a small share also gets short slices, so that it does not delay the others.

@@ -13,6 +13,7 @@ import {
   type StateMachine,
 } from '@rsl/core';
 import type { ChangeFeed, ReadSet } from '@rsl/machine';
+import { runNotingClocks } from '@rsl/machine/internal';
 import { copyBytes } from '@rsl/bytes';
 import { asQueryError, checkQueryResult } from '../query-batch.ts';
 import { EvaluationQueue } from './evaluation-queue.ts';
@@ -218,7 +219,7 @@ export class WatchHub {
   }
 
   async #evaluate(): Promise<void> {
-    const { clock, replica } = this.#options;
+    const { changes, clock, replica } = this.#options;
     try {
       // This waits while a snapshot loads, and throws if the replica has diverged or stopped.
       await replica.barrier('local', { timeoutMs: barrierTimeoutMs });
@@ -229,10 +230,15 @@ export class WatchHub {
     }
     const slot = replica.executedThrough;
     const refresh = (entry: Entry): void => this.#refresh(entry, slot);
-    const restMs = Math.min(
-      this.#due.run(clock, () => true, refresh),
-      this.#polled.run(clock, (entry) => entry.slot !== slot, refresh),
-    );
+    const run = (): number =>
+      Math.min(
+        this.#due.run(clock, () => true, refresh),
+        this.#polled.run(clock, (entry) => entry.slot !== slot, refresh),
+      );
+    // A read set intercepts the global clocks, which takes longer than a small query. Intercept
+    // them once for all evaluations.
+    const mayRecord = changes !== undefined && !(this.#due.isEmpty && this.#polled.isEmpty);
+    const restMs = mayRecord ? runNotingClocks(run, () => {}) : run();
     this.#awaitNextSlot();
     this.#cancelRest?.();
     if (restMs === Infinity || this.#entries.size === 0) return;

@@ -142,12 +142,17 @@ class TableIterator extends ViewIterator {
     if (position < 0) return { value: undefined, done: true };
     this.#position = position + table.width;
     this.#count += 1;
+    const part = this.#part;
+    if (part === 'values') {
+      // A scan is much faster if it does not load the keys from memory.
+      const data = view.owner.frozenDataOf(view, table.items[position + table.width - 1]);
+      if (data !== undefined) return { value: data, done: false };
+    }
     let key = table.items[position];
     if (key instanceof Cell) {
       const number = mix(mix(this.#count, this.#deletionCount), view.deletionCount);
       key = view.owner.reach(view, new EntryKey('keys', number), key);
     }
-    const part = this.#part;
     const value = part === 'keys' || table.width === 1 ? key : view.valueAt(position);
     return { value: part === 'entries' ? [key, value] : value, done: false };
   }

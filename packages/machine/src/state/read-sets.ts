@@ -70,7 +70,11 @@ export class ReadSets implements ChangeFeed {
 class TrackedReadSet implements ReadSet {
   readonly #all: ReadSets;
   readonly #onChange: () => void;
-  #reads: Read[] = [];
+  /** A query mostly repeats its reads, so `record` keeps those that match, without allocating. */
+  readonly #reads: Read[] = [];
+  /** How many of `#reads` the latest query has made. Any others are left from the one before. */
+  #readCount = 0;
+  #isNotified = false;
   /** While recording: the fields of the root that were read. Undefined if there are too many. */
   #fields: Set<unknown> | undefined;
   isCoarsened = false;
@@ -84,7 +88,8 @@ class TrackedReadSet implements ReadSet {
 
   record<T>(query: () => T): T {
     const all = this.#all;
-    this.clear();
+    this.#readCount = 0;
+    this.#isNotified = false;
     this.isPolled = !all.isTracked;
     if (this.isPolled) return query();
     this.isCoarsened = false;
@@ -94,7 +99,7 @@ class TrackedReadSet implements ReadSet {
       return runNotingClocks(query, () => (this.isPolled = true));
     } finally {
       all.recording = undefined;
-      if (this.isCoarsened || this.isPolled) this.clear();
+      this.#truncate(this.isCoarsened || this.isPolled ? 0 : this.#readCount);
       if (this.isCoarsened && !this.isPolled)
         for (const field of this.#fields ?? [allKeys]) this.#add(underRoot, field);
       this.#fields = undefined;
@@ -105,34 +110,44 @@ class TrackedReadSet implements ReadSet {
   onRead({ cell, parent }: View, key: unknown): void {
     if (parent === undefined && (this.#fields?.add(key).size ?? 0) > readsMax)
       this.#fields = undefined;
-    this.isCoarsened ||= this.#reads.length >= readsMax;
+    this.isCoarsened ||= this.#readCount >= readsMax;
     if (!this.isCoarsened) this.#add(cell, key);
   }
 
   #add(cell: object, key: unknown): void {
+    const old = this.#reads[this.#readCount];
+    if (old?.[0] === cell && old[1] === key) return void (this.#readCount += 1);
+    this.#truncate(this.#readCount);
     const { readers } = this.#all;
     let byKey = readers.get(cell);
     if (byKey === undefined) readers.set(cell, (byKey = new Map()));
     let sets = byKey.get(key);
     if (sets === undefined) byKey.set(key, (sets = new Set()));
-    if (!sets.has(this)) this.#reads.push([cell, key]);
+    if (!sets.has(this)) this.#readCount = this.#reads.push([cell, key]);
     sets.add(this);
   }
 
   notify(): void {
-    this.clear();
+    // Drop the reads at the second write, so that further writes need not visit this set.
+    if (this.#isNotified) return this.clear();
+    this.#isNotified = true;
     this.#onChange();
   }
 
   clear(): void {
+    this.#truncate(0);
+  }
+
+  #truncate(count: number): void {
     const { readers } = this.#all;
-    for (const [cell, key] of this.#reads) {
+    while (this.#reads.length > count) {
+      const [cell, key] = this.#reads.pop() as Read;
       const byKey = readers.get(cell) as ReadersByKey;
       const sets = byKey.get(key) as Set<TrackedReadSet>;
       sets.delete(this);
       if (sets.size === 0) byKey.delete(key);
       if (byKey.size === 0) readers.delete(cell);
     }
-    this.#reads = [];
+    this.#readCount = count;
   }
 }

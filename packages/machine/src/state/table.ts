@@ -52,7 +52,8 @@ export class Table {
   next(start: number): number {
     const { items, width } = this;
     for (let at = Math.max(start, this.#head); at < items.length; at += width) {
-      if (items[at] !== deleted) return at;
+      // No item but `deleted` is a symbol. This test is faster than comparing a key with it.
+      if (typeof items[at + width - 1] !== 'symbol') return at;
       if (at === this.#gapStart && this.#gapEnd > at) at = this.#gapEnd - width;
     }
     return -1;

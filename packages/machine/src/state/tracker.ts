@@ -183,6 +183,11 @@ export class Tracker implements Transactions, ViewOwner {
     return view.value;
   }
 
+  frozenDataOf(parent: View, item: unknown): unknown {
+    if (!(item instanceof Cell) || item.view !== undefined) return undefined;
+    return parent.call === this.#call && this.#mayReceiveData(item) ? item.data : undefined;
+  }
+
   #mayReceiveData(cell: Cell): boolean {
     if (this.#mode !== 'read' || cell.tag !== tags.object || cell.has(cellFlags.neverFrozen))
       return false;

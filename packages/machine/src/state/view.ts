@@ -25,6 +25,8 @@ export class EntryKey {
 export interface ViewOwner {
   /** Returns what a handler gets for `item`, which the cell of `parent` holds at `key`. */
   reach(parent: View, key: unknown, item: unknown): unknown;
+  /** Returns what `reach` would if that is frozen data, which needs no key. Else undefined. */
+  frozenDataOf(parent: View, item: unknown): unknown;
   /** Returns the primitive or the cell that stands for `value`, or `value` if there is none. */
   lookUp(value: unknown): unknown;
   /** Like `lookUp`, for a value that is about to be stored at `key`. Throws if it cannot be. */

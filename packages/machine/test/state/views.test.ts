@@ -253,27 +253,44 @@ test('the checksum ignores reads and logging', async () => {
 });
 
 describe('a read set', () => {
-  async function watch(read: (state: State) => unknown) {
+  async function watch(read: (state: State) => unknown, rowCount = 1_000) {
     const machine = start();
     await machine.command(({ rows }) => {
-      for (let n = 0; n < 1_000; n += 1) rows.set(`${n}`, { n });
+      for (let n = 0; n < rowCount; n += 1) rows.set(`${n}`, { n });
     });
     let notifications = 0;
     const { changes, codec } = machine.solo.machine;
     const readSet = changes.createReadSet(() => (notifications += 1));
-    await machine.query(read);
-    readSet.record(() =>
-      machine.solo.machine.query?.(codec.encodeQuery?.({ name: 'run' }) as never),
-    );
+    const record = async (next: typeof read): Promise<void> => {
+      await machine.query(next);
+      notifications = 0;
+      readSet.record(() =>
+        machine.solo.machine.query?.(codec.encodeQuery?.({ name: 'run' }) as never),
+      );
+    };
+    await record(read);
     const isWokenBy = (write: (state: State) => unknown) =>
       machine.command((state) => void write(state)).then(() => notifications > 0);
-    return { readSet, isWokenBy };
+    return { readSet, record, isWokenBy, notifications: () => notifications };
   }
 
   test('is woken only by the entries that its query has read', async () => {
     const { isWokenBy } = await watch(({ rows }) => [rows.get('1'), rows.has('new')]);
     expect(await isWokenBy(({ rows }) => (rows.delete('2'), rows.set('b', { n: 0 })))).toBe(false);
     expect(await isWokenBy(({ rows }) => rows.set('new', { n: 0 }))).toBe(true);
+  });
+
+  test.each([0, 1, 3])('follows only its last query, after %i writes', async (writes) => {
+    const has = (keys: string) => (state: State) => [...keys].map((key) => state.rows.has(key));
+    const put = (key: string) => (state: State) => state.rows.set(key, { n: 0 });
+    for (const keys of ['abc', 'ab', 'acb', 'aad', 'bcde'])
+      for (const key of 'bcd') {
+        const { isWokenBy, notifications, record } = await watch(has('abc'), 0);
+        for (let i = 0; i < writes; i += 1) await isWokenBy(put('a'));
+        expect(notifications()).toBe(Math.min(writes, 1));
+        await record(has(keys));
+        expect(await isWokenBy(put(key))).toBe(keys.includes(key));
+      }
   });
 
   test('of a scan is small, and is woken only under the field that it scanned', async () => {
