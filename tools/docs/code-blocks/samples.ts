@@ -13,11 +13,17 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
   counter: (i) => ({ reset: undefined, add: i }),
   counters: (i) => ({ increment: `key ${i % 5}` }),
   deployed: (i) => ({ add: i }),
-  jobQueue: (i) => ({ put: `job ${i}`, claim: 1_000, acknowledge: { id: i, attempt: i % 2 } }),
+  jobQueue: (i) => ({
+    put: `job ${i}`,
+    claim: 1_000,
+    acknowledge: { id: i, attempt: i % 2 },
+    expire: i - 2,
+  }),
   jobs: (i) => ({
     put: `job ${i}`,
     claim: 1_000,
     acknowledge: { id: i, attempt: i % 2 },
+    expire: i - 2,
     takeFailed: undefined,
   }),
   leases: (i) => ({ acquire: `owner ${i}` }),
@@ -32,7 +38,7 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
   next: (i) => ({ add: i }),
   notebook: (i) => ({ append: `note ${i}` }),
   registry: (i) => ({ register: `worker ${i}` }),
-  reminder: (i) => ({ remindInAnHour: `text ${i}` }),
+  reminder: (i) => ({ remindInAnHour: `text ${i}`, remindNow: `text ${i}` }),
   savings: (i) => ({ deposit: { id: i % 7, amount: i } }),
   scores: (i) => ({ score: `team ${i % 3}` }),
   signups: (i) => ({ signUp: `user ${i % 5}`, confirm: `user ${i % 3}` }),
@@ -44,7 +50,7 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
   theater: (i) => {
     const token = `00000000-0000-4000-8000-${`${i}`.padStart(12, '0')}`;
     const book = { seat: 2 * Math.ceil(i / 2), token, email: 'anna@example.com' };
-    return { hold: { seat: i, token, holdMs: 1_000 }, book };
+    return { hold: { seat: i, token, holdMs: 1_000 }, book, release: i - 2 };
   },
   tickets: () => ({ issue: undefined }),
 };
