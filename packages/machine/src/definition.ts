@@ -9,8 +9,8 @@ import type {
   StoredPosition,
 } from '@rsl/core';
 import type { EffectRecorders, Effects } from './work/effect.ts';
-import type { WorkStore } from './work/pending-work.ts';
 import type { Timer, Timers } from './work/timer.ts';
+import type { WorkStore } from './work/work-item.ts';
 
 /**
  * Describes the executing slot to `sessionEnded` or a migration, in the same way on every replica.

@@ -52,7 +52,7 @@ export {
   type EffectRecorders,
   type Effects,
 } from './work/effect.ts';
-export type { WorkStore } from './work/pending-work.ts';
+export type { WorkStore } from './work/work-item.ts';
 export type {
   ListSetAsideOptions,
   SetAside,

@@ -212,7 +212,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     if (kind === resultKinds.notActive) throw notActiveError(String(value));
     if (kind === resultKinds.unsupportedValue) throw unsupportedResultError(String(value));
     if (kind === resultKinds.backlogFull)
-      throw backlogFullError(value === null ? null : String(value));
+      throw backlogFullError(typeof value === 'string' ? value : null);
     const { command, slot } = (value ?? {}) as Record<string, unknown>;
     if (kind === resultKinds.exception && typeof command === 'string' && typeof slot === 'number')
       throw new CommandExceptionError(command, slot);

@@ -7,7 +7,6 @@ import {
   type Heap,
   QueryFailedError,
   RslError,
-  type Slot,
   type StateMachine,
   type StoredPosition,
 } from '@rsl/core';

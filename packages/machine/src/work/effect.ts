@@ -21,7 +21,7 @@ export interface EffectOptions<Payload = unknown> {
    * Returns an effect's destination, such as a customer or a host. The effects of one destination
    * take at most a quarter of `concurrencyMax`, rounded up. It runs only on the leader.
    */
-  key?(payload: Payload): string | number | bigint;
+  key?(this: void, payload: Payload): string | number | bigint;
 }
 
 /** A kind of side effect, as `effect` declares it. */

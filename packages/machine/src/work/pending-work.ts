@@ -28,22 +28,8 @@ import {
   type WorkItem,
   type WorkRecord,
   type WorkStatus,
+  type WorkStore,
 } from './work-item.ts';
-
-/**
- * Where a machine with `open` keeps its timers and effects, such as a table of its database. The
- * library writes to it just before `commit`, so the writes commit together with the slot.
- */
-export interface WorkStore {
-  /** Returns all stored values, in any order. Called after `open`. */
-  values(): Iterable<Uint8Array>;
-  /** Stores a value, replacing any with the same key. */
-  set(key: string, value: Uint8Array): unknown;
-  /** Removes a value, if there is one. */
-  delete(key: string): unknown;
-  /** Removes all values. */
-  clear(): unknown;
-}
 
 export class Usages {
   readonly ofCalls: Usage = { count: 0, bytes: 0 };

@@ -188,10 +188,10 @@ export class StagedWork {
 }
 
 interface WorkFunctions {
-  record(name: string, payload: unknown): void;
+  readonly record: (name: string, payload: unknown) => void;
   /** `ms` is a delay if `isRelative`, and otherwise a time. */
-  schedule(name: string, args: unknown, ms: number, isRelative: boolean): number;
-  cancel(id: unknown): boolean;
+  readonly schedule: (name: string, args: unknown, ms: number, isRelative: boolean) => number;
+  readonly cancel: (id: unknown) => boolean;
 }
 
 /** Returns the `effects` and `timers` of a context, which call `functions`. */

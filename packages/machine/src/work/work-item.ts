@@ -7,6 +7,21 @@ import { packTokens, unpackTokens } from '../values/tokens.ts';
 import { readValue, writeValue } from '../values/value-codec.ts';
 import type { Positioned } from './priority-queue.ts';
 
+/**
+ * Where a machine with `open` keeps its timers and effects, such as a table of its database. The
+ * library writes to it just before `commit`, so the writes commit together with the slot.
+ */
+export interface WorkStore {
+  /** Returns all stored values, in any order. Called after `open`. */
+  values(): Iterable<Uint8Array>;
+  /** Stores a value, replacing any with the same key. */
+  set(key: string, value: Uint8Array): unknown;
+  /** Removes a value, if there is one. */
+  delete(key: string): unknown;
+  /** Removes all values. */
+  clear(): unknown;
+}
+
 /** A `session` is a call of the `sessionEnded` hook that has failed. It is retried as a timer. */
 const kinds = ['timer', 'session', 'effect'] as const;
 

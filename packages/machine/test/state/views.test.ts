@@ -169,7 +169,7 @@ test('stored constants that share memory are put back', async () => {
 
 test.each<[string, (state: State) => unknown]>([
   ...Object.entries(writes),
-  ['new entries', ({ rows }) => [...'bcdefghijk'].forEach((key) => rows.set(key, { n: 0 }))],
+  ['new entries', ({ rows }) => 'bcdefghijk'.split('').forEach((key) => rows.set(key, { n: 0 }))],
   ['insertion', ({ list }) => list.unshift(undefined as never)],
 ])('a command that overflows the stack during a write is undone: %s', async (_, write) => {
   const { command, solo } = start();
@@ -401,7 +401,8 @@ describe('a read set', () => {
   });
 
   test.each([0, 1, 3])('follows only its last query, after %i writes', async (writes) => {
-    const has = (keys: string) => (state: State) => [...keys].map((key) => state.rows.has(key));
+    const has = (keys: string) => (state: State) =>
+      keys.split('').map((key) => state.rows.has(key));
     const put = (key: string) => (state: State) => state.rows.set(key, { n: 0 });
     for (const keys of ['abc', 'ab', 'acb', 'aad', 'bcde'])
       for (const key of 'bcd') {

@@ -24,7 +24,7 @@ export async function runCountedTimers({ pending, replaced }: CountedTimers): Pr
     timers: { expire: timer<string>() },
     commands: {
       expire: (_, _key: string) => {},
-      replace(_, __: undefined, { random, timers }) {
+      replace(_state, _none: undefined, { random, timers }) {
         for (let n = 0; n < perCommand; n += 1) {
           const i = ids.length < pending ? ids.length : Math.floor(random() * pending);
           timers.cancel(ids[i]);
