@@ -23,7 +23,7 @@ export async function runCountedTimers({ pending, replaced }: CountedTimers): Pr
     state: () => ({}),
     timers: { expire: timer<string>() },
     commands: {
-      expire: (_, _key: string) => {},
+      expire: (_state, _key: string) => {},
       replace(_state, _none: undefined, { random, timers }) {
         for (let n = 0; n < perCommand; n += 1) {
           const i = ids.length < pending ? ids.length : Math.floor(random() * pending);
