@@ -46,7 +46,7 @@ test('a full backlog drains although its effects call the command that filled it
   expect(calls[0]).toEqual({ name: 'advance', args: 2 });
 });
 
-test('a backlog that one command has exceeded drains although its effects call commands', async () => {
+test('a backlog far over its limit drains although its effects call commands', async () => {
   const { commands, drained, group, run } = await startGroup();
   await commands.burst(10);
   await expect(commands.burst(1)).rejects.toMatchObject({ code: 'RSL_EFFECT_BACKLOG_FULL' });
