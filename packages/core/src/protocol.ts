@@ -9,6 +9,7 @@ export { decodeMembership, encodeMembership } from './codec/membership-codec.ts'
 export { membershipFromJson, membershipToJson } from './codec/membership-json.ts';
 export { imageLayout } from './application/image.ts';
 export type { Capabilities } from './codec/status-codec.ts';
+export { OutcomeCollector } from './codec/recorded-outcomes.ts';
 export { coreModuleUrl } from './errors/duplicate-core.ts';
 export { ExceptionLogLimit } from './errors/exception-log-limit.ts';
 export {

@@ -4,7 +4,7 @@
  * All chances are percentages.
  */
 import { RslError } from '@rsl/core';
-import { randomPublication } from './application/topic-machine.ts';
+import { encodePublication, randomPublication } from './application/publication.ts';
 import { check } from './checkers/check.ts';
 import type { Workload, ClientTurn } from './client-turn.ts';
 import type { FaultProfile } from './faults/fault-profile.ts';
@@ -47,8 +47,8 @@ export function createDigestWorkload(options: DigestWorkloadOptions): Workload {
       await turn.propose(Buffer.alloc(bytesWithId - commandIdBytes));
     } else if (exclusiveCommand > 0 && random.chance(4 * exclusiveCommand)) {
       await proposeExclusive(turn);
-    } else if (random.chance(10)) {
-      const command = randomPublication(random, options.nextLabel);
+    } else if (random.chance(12)) {
+      const command = encodePublication(randomPublication(random, options.nextLabel));
       if (random.chance(25)) await turn.proposeInSession(command, /* ttlMs */ 5_000);
       else await turn.propose(command);
     } else await makeOrdinaryCall(turn);
@@ -83,8 +83,6 @@ const makeOrdinaryCall: Workload = async (turn) => {
   else if (roll < 64)
     await turn.propose(randomCommand(turn), { timeoutMs: 1 + random.nextInt(300) });
   else if (roll < 67) await proposeAndAbort(turn);
-  else if (roll < 69)
-    await turn.propose(encodeInstruction({ kind: 'timer', afterMs: random.nextInt(500) }));
   else if (roll < 99) await turn.proposeMany(randomCommands(turn, 1 + random.nextInt(4)));
   else await turn.proposeMany(randomCommands(turn, 20 + random.nextInt(60)));
 };

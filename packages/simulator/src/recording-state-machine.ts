@@ -1,6 +1,15 @@
 /** Wraps the state machine under test and reports what it executes, saves and loads. */
 import { crc32 as crc32OfText } from 'node:zlib';
-import type { Batch, BatchResults, SessionId, SlotContext, StateMachine } from '@rsl/core';
+import type {
+  Alarm,
+  Backlogs,
+  Batch,
+  BatchResults,
+  RslError,
+  SessionId,
+  SlotContext,
+  StateMachine,
+} from '@rsl/core';
 import { crc32, u32At } from '@rsl/bytes';
 import { type ChangeFeed, type Invocation, machineCodec } from '@rsl/machine';
 import type { ExecutedBatch } from './checkers/agreement.ts';
@@ -143,8 +152,20 @@ export class RecordingStateMachine implements StateMachine {
     return this.#machine.wakeAtMs?.();
   }
 
-  backlog(): readonly number[] | undefined {
-    return this.#machine.backlog?.();
+  slotSkipped(endedSessions: readonly SessionId[], context: SlotContext): void {
+    this.#machine.slotSkipped?.(endedSessions, context);
+  }
+
+  backlogs(): Backlogs {
+    return this.#machine.backlogs?.() ?? { effects: [], timers: [] };
+  }
+
+  get alarms(): readonly Alarm[] {
+    return this.#machine.alarms ?? noAlarms;
+  }
+
+  sessionRefusal(): RslError | undefined {
+    return this.#machine.sessionRefusal?.();
   }
 
   /** Prefixes the state with `slot` and `digest`, so that `load` can restore them. */
@@ -182,6 +203,7 @@ export class RecordingStateMachine implements StateMachine {
   }
 }
 
+const noAlarms: readonly Alarm[] = [];
 const headerBytes = 12; // The slot (8 bytes) and the digest (4 bytes).
 
 /** Yields the chunks, then reports their checksum. */
@@ -261,6 +283,7 @@ class UnprefixedBatch implements Batch {
   }
 
   readonly requestSnapshot = (): void => this.#current().requestSnapshot();
+  readonly reportProgress = (): void => this.#current().reportProgress?.();
 
   get count(): number {
     return this.#current().count;

@@ -8,6 +8,7 @@ import { withInternalOptions } from '@rsl/core/internal';
 import type { Lane } from '@rsl/core/protocol';
 import type { SeededRandom } from '@rsl/testing';
 import { NodeApplication } from './application/node-application.ts';
+import { createStoreFile } from './application/topic-definition.ts';
 import type { TopicObserver } from './application/topic-machine.ts';
 import { checkBounds } from './checkers/bounds.ts';
 import { CheckFailedError } from './checkers/check.ts';
@@ -26,6 +27,7 @@ import { randomStorageOptions } from './random-config.ts';
 import { type Deviation, injectedDeviationOf, SimMachine } from './sim-machine.ts';
 import type { SimulationPlan } from './simulation-plan.ts';
 import { Host, type HostProcess } from './system/host.ts';
+import type { RegularFile } from './system/inodes.ts';
 import type { SimNetwork } from './system/network.ts';
 import type { Timeline } from './timeline.ts';
 import type { Trace } from './trace.ts';
@@ -117,6 +119,8 @@ export class SimGroup {
     if (!this.faults.context.isFaultPhase) return;
     this.faults.tick();
     this.operator.tick({ mayChangeMembers: !this.faults.divergence.hasStarted });
+    for (const { application, node } of this.processes)
+      if (node && application instanceof NodeApplication) application.tick();
   }
 
   #checkReplicas(): void {
@@ -143,6 +147,7 @@ export class SimGroup {
     const host = new Host(network, unusedIpOf(network), random, random.pick(initialRates));
     if (random.fork('platform').chance(25)) host.platform = 'freebsd';
     network.ipsByName.set(nameOf(id), host.ip);
+    const storeFile = plan.hasStore ? createStoreFile(host.disk) : undefined;
     const process: SimProcess = new SimProcess({
       id,
       host,
@@ -157,7 +162,7 @@ export class SimGroup {
         renewsLostStores,
         ...(lease === undefined ? {} : { lease }),
       },
-      stateMachine: (version) => this.#createMachine(process, version),
+      stateMachine: (version) => this.#createMachine(process, version, storeFile),
       application: (replica, running) => this.#startApplication(process, replica, running),
       on: this.#eventsOf(() => process),
     });
@@ -205,7 +210,7 @@ export class SimGroup {
     };
   }
 
-  #createMachine(process: SimProcess, version: number): StateMachine {
+  #createMachine(process: SimProcess, version: number, storeFile?: RegularFile): StateMachine {
     const { id } = process;
     const onDeviation = (deviation: Deviation): void =>
       this.faults.divergence.onDeviation(id, deviation);
@@ -214,21 +219,24 @@ export class SimGroup {
     const observer: TopicObserver = {
       onValue: (query, value) => watches.onValue(query, value),
       onRecorded: (label) => effects.onRecorded(label),
-      onCompleted: (label) => this.checkers.runGuarded(() => effects.onCompleted(label)),
+      onSetAside: (label) => this.checkers.runGuarded(() => effects.onSetAside(label)),
+      onRemoved: (label, how) => this.checkers.runGuarded(() => effects.onRemoved(label, how)),
     };
+    const { hasStore } = this.environment.plan;
     const machine: StateMachine =
       this.operator.deploys.createMachine(process) ??
-      new SimMachine({ id, version, onDeviation, isEdited, observer });
+      new SimMachine({ id, version, onDeviation, isEdited, observer, hasStore, storeFile });
     this.checkers.versions.onStart(id, machine.version ?? 1);
     this.checkers.outcomes.canMachineRefuse = machine.release !== undefined;
     return machine;
   }
 
   #startApplication(
-    { expectedErrorCodes, id, startCount, stateMachine: machine }: SimProcess,
+    node: SimProcess,
     replica: Replica,
     process: HostProcess,
   ): NodeApplication | undefined {
+    const { expectedErrorCodes, id, startCount, stateMachine: machine } = node;
     const { nextCommandId, plan } = this.environment;
     if (!plan.hasBuiltInMachine || !(machine instanceof SimMachine)) return undefined;
     return new NodeApplication({
@@ -239,6 +247,7 @@ export class SimGroup {
       random: this.#random.fork(`application ${id} ${startCount}`),
       hasWatches: plan.hasWatches,
       isFaultPhase: () => this.faults.context.isFaultPhase,
+      tryKill: (label) => this.faults.process.tryKillByEffect(node, label),
       isPaused: () => this.clients.isPaused || this.clients.loadDivisor > 1,
       isExpected: (code) => expectedErrorCodes.has(code),
       nextCommandId,

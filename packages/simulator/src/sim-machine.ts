@@ -1,10 +1,10 @@
 /**
  * The simulator's default state machine. It wraps a `DigestMachine`, adds an application version,
  * and encodes results and errors as `defineMachine` does. A command that starts with `marker` holds
- * an *instruction*, which makes the command throw, require a version, set a timer, or behave
- * differently on some replicas. An inner `TopicMachine` adds side effects and tracked state.
+ * an *instruction*, which makes the command throw, require a version, or behave differently on
+ * some replicas. An inner `TopicMachine` adds timers, side effects and tracked state.
  */
-import type { Batch, BatchResults, ReplicaId, Slot, StateMachine } from '@rsl/core';
+import type { Batch, BatchResults, ReplicaId, Slot, SlotContext, StateMachine } from '@rsl/core';
 import type { ChangeFeed, ReadSet } from '@rsl/machine';
 import {
   callNameOf,
@@ -18,7 +18,7 @@ import {
   type SavedTopics,
   slotQuery,
   TopicMachine,
-  type TopicObserver,
+  type TopicMachineOptions,
 } from './application/topic-machine.ts';
 import { check } from './checkers/check.ts';
 
@@ -26,8 +26,6 @@ export type Instruction =
   /** Throws an exception, or cannot be decoded, on every replica. */
   | { readonly kind: 'throw' | 'undecodable' }
   | { readonly kind: 'version'; readonly version: number }
-  /** Sets a timer, which is due `afterMs` after the command's replicated time. */
-  | { readonly kind: 'timer'; readonly afterMs: number }
   /** Produces a wrong result or error on each replica in `victims`. `origin` is the proposer. */
   | {
       readonly kind: 'other-result' | 'other-error';
@@ -65,19 +63,17 @@ function readInstruction(
 }
 
 const codec = new MachineCodec();
-const timersMax = 8;
 const emptyBytes = new Uint8Array(0);
 
 const discardedResults: BatchResults = { isWanted: () => false, push() {}, recordError() {} };
 
-export interface SimMachineOptions {
+export interface SimMachineOptions extends TopicMachineOptions {
   readonly id: ReplicaId;
   readonly version: number;
   /** Called if this instance executes a command differently from the correct replicas. */
   readonly onDeviation: (deviation: Deviation) => void;
   /** True if a careless edit of the code changes the outcomes of this slot. */
   readonly isEdited?: (slot: Slot) => boolean;
-  readonly observer?: TopicObserver;
 }
 
 export class SimMachine implements StateMachine {
@@ -86,8 +82,6 @@ export class SimMachine implements StateMachine {
   readonly changes: ChangeFeed = { createReadSet: (onChange) => this.#createReadSet(onChange) };
   readonly #options: SimMachineOptions;
   readonly #digest = new DigestMachine();
-  /** The replicated times at which the pending timers are due. */
-  #timersMs: readonly number[] = [];
   #slotQueryCount = 0;
   deviation: Deviation | undefined;
   /** The first slot whose outcomes `isEdited` has changed. */
@@ -96,7 +90,7 @@ export class SimMachine implements StateMachine {
   constructor(options: SimMachineOptions) {
     this.#options = options;
     this.version = options.version;
-    this.topics = new TopicMachine(options.observer);
+    this.topics = new TopicMachine(options);
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
@@ -113,14 +107,14 @@ export class SimMachine implements StateMachine {
         return `a command of version ${required} executed at version ${batch.version}`;
       });
     }
-    this.#timersMs = this.#timersMs.filter((dueMs) => dueMs > batch.timeMs);
     this.#digest.execute(batch, discardedResults);
     this.#options.observer?.onValue(slotQuery, this.#digest.slot);
     const topicOutcomes = this.topics.execute(batch);
     for (let i = 0; i < batch.count; i += 1) {
-      const pushOutcome = topicOutcomes.get(i);
-      if (pushOutcome === undefined) this.#executeCommand(batch, i, results);
-      else pushOutcome(results);
+      const outcome = topicOutcomes.get(i);
+      if (outcome?.error !== undefined) results.recordError(...outcome.error);
+      if (outcome === undefined) this.#executeCommand(batch, i, results);
+      else results.push(outcome.result, outcome.failure);
     }
   }
 
@@ -129,8 +123,6 @@ export class SimMachine implements StateMachine {
     const instruction = readInstruction(batch.bytes, batch.start(offset), batch.end(offset));
     if (instruction?.kind === 'undecodable')
       return pushDecodeError(new SyntaxError('an undecodable command'), codec, results);
-    if (instruction?.kind === 'timer')
-      this.#timersMs = [...this.#timersMs, batch.timeMs + instruction.afterMs].slice(-timersMax);
     const isWanted = results.isWanted(offset);
     let result = `${slot}.${offset}`;
     try {
@@ -170,11 +162,15 @@ export class SimMachine implements StateMachine {
   }
 
   wakeAtMs(): number | undefined {
-    return this.#timersMs.length === 0 ? undefined : Math.min(...this.#timersMs);
+    return this.topics.instance.wakeAtMs?.();
   }
 
-  timeReset(): void {
-    this.#timersMs = [];
+  get alarms(): NonNullable<StateMachine['alarms']> {
+    return this.topics.instance.alarms ?? [];
+  }
+
+  timeReset(previousTimeMs: number, context: SlotContext): void {
+    this.topics.timeReset(previousTimeMs, context);
   }
 
   query(bytes: Uint8Array): Uint8Array {
@@ -208,7 +204,7 @@ export class SimMachine implements StateMachine {
   /** Captures the state when the first chunk is pulled, as `DigestMachine` does. */
   *save(version: number): Iterable<Uint8Array> {
     const { digest, slot } = this.#digest;
-    const state = { version, slot, digest, timersMs: this.#timersMs, deviation: this.deviation };
+    const state = { version, slot, digest, deviation: this.deviation };
     yield Buffer.from(JSON.stringify({ ...state, topics: this.topics.save() }));
   }
 
@@ -224,7 +220,6 @@ export class SimMachine implements StateMachine {
     this.#options.observer?.onValue(slotQuery, saved.slot);
     this.#digest.slot = saved.slot;
     this.#digest.digest = saved.digest;
-    this.#timersMs = saved.timersMs;
     this.deviation = saved.deviation;
   }
 }
@@ -233,7 +228,6 @@ interface SavedState {
   readonly version: number;
   readonly slot: Slot;
   readonly digest: number;
-  readonly timersMs: readonly number[];
   readonly deviation?: Deviation;
   readonly topics: SavedTopics;
 }

@@ -79,6 +79,8 @@ export interface SimulationPlan {
   readonly options: SimulationOptions;
   readonly hasBuiltInMachine: boolean;
   readonly hasWatches: boolean;
+  /** True if the built-in machine keeps its timers and effects on disk. */
+  readonly hasStore: boolean;
   readonly resources: ResourcePlan;
   readonly faultProfile: FaultProfile;
   readonly replicas: number;
@@ -119,11 +121,14 @@ export function planSimulation(options: SimulationOptions, seed: SeededRandom): 
   const chosen = { ...randomTimings(random, isSoak), ...options.timings };
   chosen.quiesceAfterMs ??= randomQuiescenceDelayMs(seed.fork('sleep'), chosen);
   const timings = { ...defaultTimings, ...chosen };
+  // A watch makes a follower execute each slot at once, so some runs must have none.
+  const hasWatches = hasBuiltInMachine && (options.watches ?? seed.fork('watches').chance(50));
   return {
     options,
     hasBuiltInMachine,
-    // A watch makes a follower execute each slot at once, so some runs must have none.
-    hasWatches: hasBuiltInMachine && (options.watches ?? seed.fork('watches').chance(50)),
+    hasWatches,
+    // The reads of a store are not tracked, so watches would test less with one.
+    hasStore: hasBuiltInMachine && !hasWatches,
     resources,
     faultProfile,
     replicas,

@@ -51,6 +51,8 @@ export interface SimulationReport {
   readonly watchResults: number;
   /** The number of side effects that were completed. */
   readonly effects: number;
+  /** The number of side effects that were set aside, because leaders died while they ran. */
+  readonly effectsSetAside: number;
   /** Session commands that succeeded after more than one attempt. */
   readonly retried: number;
   /** How many times a replica was found idle, with its heartbeats suspended. */

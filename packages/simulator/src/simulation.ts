@@ -1,7 +1,8 @@
 /** Runs one seed: builds a group, alternates faults with recovery, and checks the outcome. */
 import { votersOf } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
-import { runDrainPhase } from './application/drain-phase.ts';
+import { publish, runDrainPhase, runKillerEffect } from './application/drain-phase.ts';
+import { plainPublication } from './application/publication.ts';
 import { check } from './checkers/check.ts';
 import type { CheckerSet } from './checkers/checker-set.ts';
 import { checkStates } from './checkers/states.ts';
@@ -17,7 +18,6 @@ import { awaitCatchUp, runRecoveryPhase } from './recovery-phase.ts';
 import { crossSlowLinks, runBurstPhase } from './resources/burst-phase.ts';
 import type { ResourceOptions } from './resources/resource-plan.ts';
 import { type Environment, SimGroup } from './sim-group.ts';
-import { encodeInstruction } from './sim-machine.ts';
 import { planSimulation, type SimulationOptions } from './simulation-plan.ts';
 import type { SimulationReport } from './simulation-report.ts';
 import { SoakPhase } from './soak-phase.ts';
@@ -154,6 +154,12 @@ export class Simulation {
     if (await soakPhase.run()) await recover();
     if (plan.hasBuiltInMachine) {
       await runDrainPhase(this.#group, this.#externalClients);
+      if (this.#rounds === 1 && this.faultProfile.killerEffect > 0) {
+        await runKillerEffect(this.#group, random);
+        await recover();
+        faults.process.killerLabel = undefined;
+        await runDrainPhase(this.#group, this.#externalClients);
+      }
       await this.#setTimer(random);
     }
     await checkTimers({ processes: this.processes, clients, timeline, world: this.world });
@@ -188,15 +194,9 @@ export class Simulation {
 
   /** Sets a timer that may become due only after the group has suspended its heartbeats. */
   async #setTimer(random: SeededRandom): Promise<void> {
-    const { plan, timeline } = this.#environment;
-    const afterMs = 300 + random.pick([0, 2]) * plan.timings.quiesceAfterMs;
-    const process = random.pick(this.#group.operator.context.runningMembers);
-    let hasEnded = false;
-    this.#group.clients.takeExtraTurn(process, random, async (turn) => {
-      const command = encodeInstruction({ kind: 'timer', afterMs });
-      await turn.propose(command).finally(() => (hasEnded = true));
-    });
-    await timeline.runUntil('a timer to be set', () => hasEnded);
+    const delayMs = 300 + random.pick([0, 2]) * this.#environment.plan.timings.quiesceAfterMs;
+    const timer = { key: 0, delayMs, isRelative: true, publication: plainPublication };
+    await publish(this.#group, { ...plainPublication, timer }, random);
   }
 
   /** Checks that bursts of maximum-size commands complete without needless resends. */
@@ -250,6 +250,7 @@ export class Simulation {
       reads: sum(({ checkers }) => checkers.reads.readCount),
       watchResults: sum(({ checkers }) => checkers.watches.resultCount),
       effects: sum(({ checkers }) => checkers.effects.completedCount),
+      effectsSetAside: sum(({ checkers }) => checkers.effects.setAsideCount),
       retried: sum(({ clients }) => clients.retriedCount),
       quiescentSamples: this.#quiescentSamples,
       membershipChanges: sum(({ operator }) => operator.membership.completedChanges),

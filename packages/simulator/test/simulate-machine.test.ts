@@ -1,7 +1,7 @@
 /** `simulateMachine`: its options and messages, and the bugs that show early in a run. */
 import { randomUUID } from 'node:crypto';
 import { ApplicationError } from '@rsl/core';
-import { defineMachine, type Schema } from '@rsl/machine';
+import { defineMachine, type Schema, timer } from '@rsl/machine';
 import { describe, expect, expectTypeOf, test, vi } from 'vitest';
 import { simulateMachine } from '@rsl/simulator';
 import { bank, bankOptions, createBank, failureOf } from './buggy-machines.ts';
@@ -11,11 +11,8 @@ interface Counter {
   items: unknown[];
 }
 
-type Definition = Parameters<typeof defineMachine<Counter, never, never>>[0];
-type Hooks = Partial<Pick<Definition, 'beginSlot' | 'endSlot' | 'wakeAtMs'>>;
-
 /** A machine whose only command counts its calls, and then calls `run`. */
-const machineWith = (run: (state: Counter) => {} | void, hooks: Hooks = {}) =>
+const machineWith = (run: (state: Counter) => {} | void, hooks: { sessionEnded?(): void } = {}) =>
   defineMachine({
     ...hooks,
     state: (): Counter => ({ count: 0, items: [] }),
@@ -30,6 +27,17 @@ const machineWith = (run: (state: Counter) => {} | void, hooks: Hooks = {}) =>
 const command = () => ({ name: 'add', args: 1 }) as const;
 const bugIn = (...parameters: Parameters<typeof machineWith>) =>
   failureOf(simulateMachine(machineWith(...parameters), { command }));
+function bugInTimer(expire: () => void, delayMs = () => 10) {
+  const machine = defineMachine({
+    state: () => ({}),
+    timers: { expire: timer<string>() },
+    commands: {
+      add: (_, _amount: number, { timers }) => timers.after(delayMs()).expire('a'),
+      expire,
+    },
+  });
+  return failureOf(simulateMachine(machine, { command }));
+}
 const fail = (): never => {
   throw new TypeError('oops');
 };
@@ -81,25 +89,13 @@ describe('an invariant that fails', () => {
 
 test.each([
   ['a command', () => bugIn(({ count }) => count > 5 && fail()), 'The command add(1) threw'],
-  ['a hook', () => bugIn(() => {}, { endSlot: fail }), 'endSlot, in slot'],
-  ['wakeAtMs', () => bugIn(() => {}, { wakeAtMs: fail }), 'wakeAtMs threw'],
+  ['a hook', () => bugIn(() => {}, { sessionEnded: fail }), 'The hook sessionEnded('],
+  ['a timer', () => bugInTimer(fail), "The timer expire('a') threw"],
 ])('finds an exception in %s', async (_, run, text) => {
   const { cause, kind, message } = await run();
   expect(kind).toBe('exception');
   expect(message).toContain(text);
   expect(cause).toEqual(new TypeError('oops'));
-});
-
-test('finds a timer that stays due', async () => {
-  const { kind, message } = await bugIn(() => {}, { wakeAtMs: () => 1 });
-  expect(kind).toBe('timer');
-  expect(message).toContain('wakeAtMs returns 1');
-});
-
-test('finds a wakeAtMs that changes the state', async () => {
-  const { kind, message } = await bugIn(() => {}, { wakeAtMs: (state) => void (state.count += 1) });
-  expect(kind).toBe('query');
-  expect(message).toMatch(/^wakeAtMs tried to change the state/);
 });
 
 test('finds a result that cannot be sent', async () => {
@@ -142,8 +138,11 @@ describe('finds nondeterminism', () => {
   });
 
   test('in a timer', async () => {
-    const { message } = await bugIn(() => {}, { wakeAtMs: () => 2 ** 50 + calls++ });
-    expect(message).toMatch(/not deterministic.*wakeAtMs returns/);
+    const { message } = await bugInTimer(
+      () => {},
+      () => 1_000 + calls++,
+    );
+    expect(message).toMatch(/not deterministic.*pendingWork\[0]\.dueAtMs is/);
   });
 
   test('in the initial state', async () => {

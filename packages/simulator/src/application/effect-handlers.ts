@@ -1,12 +1,20 @@
 /** Runs a node's side effects with the library's runner, and functions that misbehave at random. */
 import { type Replica, silentLogger } from '@rsl/core';
-import type { EffectContext, EffectReplica, EffectRunner } from '@rsl/machine';
+import type { EffectContext, EffectReplica, EffectRunner, SetAside } from '@rsl/machine';
+import { MachineCodec, type Report, updateKinds } from '@rsl/machine/internal';
 import type { SeededRandom } from '@rsl/testing';
 import { check } from '../checkers/check.ts';
 import type { CheckerSet } from '../checkers/checker-set.ts';
 import { withCommandId } from '../recording-state-machine.ts';
 import type { HostProcess } from '../system/host.ts';
-import { effectLimits, type TopicMachine, toTopicCommand } from './topic-machine.ts';
+import {
+  effectLimits,
+  type Publication,
+  randomPublication,
+  toTopicCommand,
+} from './publication.ts';
+import { keyOfEffect } from './topic-definition.ts';
+import type { TopicMachine } from './topic-machine.ts';
 
 export interface EffectHandlersOptions {
   readonly replica: Replica;
@@ -14,96 +22,154 @@ export interface EffectHandlersOptions {
   readonly process: HostProcess;
   readonly checkers: CheckerSet;
   readonly random: SeededRandom;
-  /** Attempts fail, hang and time out only while this returns true. */
+  /** Attempts fail, hang, time out and send commands only while this returns true. */
   readonly isFaultPhase: () => boolean;
+  /** Kills this process if the effect is one that does so. */
+  readonly tryKill: (label: number) => boolean;
   readonly nextCommandId: () => number;
 }
 
+type Context = EffectContext<{ publish(publication: Publication): Promise<unknown> }>;
+
 interface Attempt {
+  readonly label: number;
+  readonly isSolo: boolean;
   readonly signal: AbortSignal;
   readonly timeoutAtMs: number;
 }
 
-const behaviors = ['succeed', 'succeed', 'succeed', 'fail', 'fail', 'slow', 'hang'] as const;
+const behaviors = ['succeed', 'succeed', 'send', 'reject', 'throw', 'slow', 'hang'] as const;
+const codec = new MachineCodec();
 
 export class EffectHandlers {
   readonly runner: EffectRunner;
+  readonly setAside: SetAside;
   readonly #options: EffectHandlersOptions;
   /** The attempts that have not settled, except for some that have timed out. */
   readonly #running = new Set<Attempt>();
-  /** The event in which the runner's last barrier ended, and the completions before it began. */
-  #lastBarrier: { readonly endStep: number; readonly completedCount: number } | undefined;
+  /** The event in which the last barriers or reports ended, and when the first of them began. */
+  #confirmed = { step: -1, since: 0 };
+  /** Is replaced when this replica stops leading. */
+  #leadership = {};
+  /** By label, the last attempt that the runner has reported to run alone. */
+  readonly #soloAttempts = new Map<number, unknown>();
 
   constructor(options: EffectHandlersOptions) {
     const { checkers, machine, process, replica } = options;
     this.#options = options;
-    this.runner = machine.instance.runEffects(this.#wrapReplica(), {
-      handlers: { notify: (label: number, context: EffectContext) => this.#run(label, context) },
+    const wrapped = this.#wrapReplica();
+    this.setAside = machine.effectInstance.setAside(wrapped);
+    this.runner = machine.effectInstance.runEffects(wrapped, {
+      handlers: { notify: (label: number, context: Context) => this.#run(label, context) },
       clock: process,
       logger: silentLogger,
     });
     // These listeners run after those of the runner.
-    const checkAborted = (): void => checkers.runGuarded(() => this.#checkAllAreAborted());
-    replica.on('following', checkAborted);
-    replica.ended.addEventListener('abort', checkAborted);
+    const onDeposed = (): void => checkers.runGuarded(() => this.#onDeposed());
+    replica.on('following', onDeposed);
+    replica.ended.addEventListener('abort', onDeposed);
   }
 
-  /** Notes the runner's barriers, and gives its commands the prefixes that the machines expect. */
+  /** Notes barriers and reports, and gives commands the prefixes that the machines expect. */
   #wrapReplica(): EffectReplica {
-    const { checkers, nextCommandId, process, replica } = this.#options;
+    const { checkers, machine, nextCommandId, replica } = this.#options;
     const prefix = (command: Uint8Array): Buffer =>
       withCommandId(nextCommandId(), toTopicCommand(command));
+    const commandBytesMax = replica.limits.commandBytesMax - prefix(new Uint8Array(0)).length;
     return {
       ended: replica.ended,
-      limits: replica.limits,
+      limits: { ...replica.limits, commandBytesMax },
       status: () => replica.status(),
       on: (event, listener) => replica.on(event, listener),
-      propose: () => Promise.reject(new Error('the simulated effects call no commands')),
-      proposeMany: (commands, ...rest) => replica.proposeMany(commands.map(prefix), ...rest),
+      propose: (call) => replica.propose(prefix(machine.instance.codec.encodeCommand(call))),
+      proposeMany: (commands, { error, result }) => {
+        const [report = new Uint8Array(0)] = commands;
+        const onExecuted = this.#onReport(codec.decodeAny(report, 0, report.length) as Report);
+        const onResult = (i: number, bytes: Uint8Array): void => {
+          onExecuted();
+          result(i, bytes);
+        };
+        replica.proposeMany(commands.map(prefix), { error, result: onResult });
+      },
       barrier: async (level, options) => {
-        const { completedCount } = checkers.effects;
+        const { time } = checkers.effects;
         const slot = await replica.barrier(level, options);
-        this.#lastBarrier = { endStep: process.host.world.steps, completedCount };
+        this.#onConfirmed(time);
         return slot;
       },
     };
   }
 
-  #run(label: number, { id, signal }: EffectContext): Promise<void> {
-    const { checkers, isFaultPhase, process, random } = this.#options;
-    const attempt = { signal, timeoutAtMs: process.nowMs() + effectLimits.timeoutMs };
-    this.#running.add(attempt);
-    checkers.runGuarded(() => this.#checkStart(label, id));
+  /** Returns the function to call when the report has executed. */
+  #onReport({ updates }: Report): () => void {
+    const { checkers, machine } = this.#options;
+    const [{ time }, leadership] = [checkers.effects, this.#leadership];
+    const ended = new Set<Set<object>>();
+    for (const [kind, id, attempt] of updates) {
+      const label = machine.labelOf(id);
+      if (label === undefined) continue;
+      const { soloLeaderships } = checkers.effects.historyOf(label);
+      if (kind === updateKinds.startedSolo) {
+        this.#soloAttempts.set(label, attempt);
+        soloLeaderships.add(leadership);
+        ended.delete(soloLeaderships);
+      } else if (kind === updateKinds.failed) ended.add(soloLeaderships);
+    }
+    return () => {
+      this.#onConfirmed(time);
+      if (leadership === this.#leadership) for (const set of ended) set.delete(leadership);
+    };
+  }
+
+  #onConfirmed(since: number): void {
+    const step = this.#options.process.host.world.steps;
+    if (this.#confirmed.step < step || this.#confirmed.since > since)
+      this.#confirmed = { step, since };
+  }
+
+  #run(label: number, context: Context): Promise<void> {
+    const { checkers, isFaultPhase, nextCommandId, process, random, tryKill } = this.#options;
+    if (process.isKilled) return new Promise(() => {});
+    const isSolo = this.#soloAttempts.get(label) === context.attempt;
+    const timeoutAtMs = process.nowMs() + effectLimits.timeoutMs;
+    const attempt = { label, isSolo, signal: context.signal, timeoutAtMs };
+    checkers.runGuarded(() => this.#checkStart(attempt, context));
     const behavior = isFaultPhase() ? random.pick(behaviors) : 'succeed';
-    return new Promise((resolve, reject) => {
-      if (behavior === 'hang') return;
-      const settle = (): void => {
-        this.#running.delete(attempt);
-        if (behavior === 'fail') return reject(new Error('an effect that fails'));
-        checkers.effects.onSucceeded(label);
-        resolve();
-      };
-      const durationMsMax = behavior === 'slow' ? 2 * effectLimits.timeoutMs : 30;
-      process.schedule(random.nextInt(durationMsMax), settle);
-    });
+    if (behavior === 'throw') throw new Error('an effect that throws');
+    this.#running.add(attempt);
+    const run = async (): Promise<void> => {
+      const durationMs = random.nextInt(behavior === 'slow' ? 2 * effectLimits.timeoutMs : 30);
+      await new Promise<void>((resolve) => process.schedule(durationMs, resolve));
+      if (tryKill(label) || behavior === 'hang') await new Promise(() => {});
+      if (behavior === 'reject') throw new Error('an effect that fails');
+      if (behavior === 'send')
+        await context.commands.publish(randomPublication(random, nextCommandId));
+      checkers.effects.historyOf(label).hasSucceeded = true;
+    };
+    return run().finally(() => this.#running.delete(attempt));
   }
 
-  #checkStart(label: number, id: string): void {
+  #checkStart(attempt: Attempt, context: Context): void {
     const { checkers, process, replica } = this.#options;
-    // Only a barrier that has just ended excuses a completion that was executed while it ran.
-    const hasBarrier = this.#lastBarrier?.endStep === process.host.world.steps;
-    const { completedCount } = (hasBarrier ? this.#lastBarrier : undefined) ?? checkers.effects;
-    checkers.effects.onAttempt(replica.id, label, id, completedCount);
-    for (const attempt of this.#running)
-      if (attempt.signal.aborted && attempt.timeoutAtMs <= process.nowMs())
-        this.#running.delete(attempt);
-    check(this.#running.size <= effectLimits.concurrencyMax, () => {
-      return `replica ${replica.id} runs ${this.#running.size} effects at a time`;
-    });
-    check(!replica.ended.aborted, () => `replica ${replica.id} ran an effect after it stopped`);
+    // Only a barrier or report that has just ended excuses what happened while it ran.
+    const { since, step } = this.#confirmed;
+    const knownUntil = step === process.host.world.steps ? since : checkers.effects.time;
+    checkers.effects.onAttempt(replica.id, attempt.label, context, knownUntil);
+    for (const other of this.#running)
+      if (other.signal.aborted && other.timeoutAtMs <= process.nowMs()) this.#running.delete(other);
+    const all = [...this.#running, attempt];
+    const labels = all.map(({ label }) => label);
+    const event = `replica ${replica.id} runs the effects ${labels.join(', ')}`;
+    check(all.length <= effectLimits.concurrencyMax, () => `${event} at a time`);
+    const isShared = all.length > 1 && all.some(({ isSolo }) => isSolo);
+    check(!isShared, () => `${event}, although it has reported that one runs alone`);
+    const keys = all.filter(({ signal }) => !signal.aborted).map(({ label }) => keyOfEffect(label));
+    check(new Set(keys).size === keys.length, () => `${event}, which have the same key`);
+    check(!replica.ended.aborted, () => `${event} after it stopped`);
   }
 
-  #checkAllAreAborted(): void {
+  #onDeposed(): void {
+    this.#leadership = {};
     check(
       [...this.#running].every(({ signal }) => signal.aborted),
       () => `replica ${this.#options.replica.id} no longer leads, but did not abort an effect`,

@@ -1,49 +1,16 @@
 /**
- * A machine from `defineMachine` that runs inside the simulator's default state machine, so that
- * every run uses the library's transactions, outbox (its pending side effects) and tracking of
- * reads. Its one command publishes to a *topic*, whose value is the slot of the last such command,
- * and records effects.
+ * Runs a machine from `defineMachine` inside the simulator's default state machine, so that every
+ * run uses the library's transactions, timers, side effects and tracking of reads. Compares it with
+ * a model after each slot.
  */
-import { ApplicationError, type Batch, type BatchResults, type Slot } from '@rsl/core';
-import { defineMachine, effect, type Invocation, machineCodec } from '@rsl/machine';
-import { Completion, type MachineCodec, outboxOf } from '@rsl/machine/internal';
-import type { SeededRandom } from '@rsl/testing';
+import type { Batch, BatchResults, Slot, SlotContext, StoredPosition } from '@rsl/core';
+import type { Invocation, MachineInstance } from '@rsl/machine';
+import { isSetAside, workOf } from '@rsl/machine/internal';
 import { check } from '../checkers/check.ts';
-
-/** Small enough that a run reaches each limit. */
-export const effectLimits = { backlogMax: 6, concurrencyMax: 2, timeoutMs: 600, backoffMsMax: 400 };
-const topics = [0, 1];
-
-interface Publication {
-  readonly topic: number;
-  /** The payload of each effect to record. A *label* is unique within the run. */
-  readonly labels: readonly number[];
-  /** If true, the command throws after it has changed the state and recorded its effects. */
-  readonly fails: boolean;
-}
-
-/** The value of each topic, in the order of their last publications. */
-type TopicSlots = Map<number, Slot>;
-
-const initialSlots = (): TopicSlots => new Map(topics.map((topic) => [topic, 0]));
-
-function moveToEnd(slots: TopicSlots, topic: number, slot: Slot): void {
-  slots.delete(topic);
-  slots.set(topic, slot);
-}
-
-const definition = defineMachine({
-  state: () => ({ slots: initialSlots() }),
-  effects: { notify: effect<number>(effectLimits) },
-  commands: {
-    publish({ slots }, { fails, labels, topic }: Publication, { effects, slot }) {
-      moveToEnd(slots, topic, slot);
-      for (const label of labels) effects.notify(label);
-      if (fails) throw new ApplicationError('failed', 'a command that fails');
-    },
-  },
-  queries: { topic: ({ slots }, topic: number) => slots.get(topic) },
-});
+import type { RegularFile } from '../system/inodes.ts';
+import { topicMarker, topics, type TopicState } from './publication.ts';
+import { copyOfState, machineInMemory, machineWithStore } from './topic-definition.ts';
+import { type EffectObserver, type ModelData, TopicModel } from './topic-model.ts';
 
 /** The outer machine answers this query with the slot of its last batch. */
 export const slotQuery: Invocation = { name: 'slot' };
@@ -51,143 +18,179 @@ const topicQueries = topics.map((args): Invocation => ({ name: 'topic', args }))
 /** The result of each of these queries is a slot, and never decreases. */
 export const watchedQueries = [slotQuery, ...topicQueries];
 
-const marker = Buffer.from('\0topics ');
-const codec = machineCodec() as MachineCodec;
-
-/** Returns the command of the outer machine that passes `command` to a `TopicMachine`. */
-export const toTopicCommand = (command: Uint8Array): Buffer => Buffer.concat([marker, command]);
-
-export function randomPublication(random: SeededRandom, nextLabel: () => number): Buffer {
-  const labels = Array.from({ length: random.pick([0, 1, 1, 2]) }, nextLabel);
-  const args: Publication = { topic: random.pick(topics), labels, fails: random.chance(15) };
-  return toTopicCommand(codec.encodeCommand({ name: 'publish', args }));
-}
-
-/** Every replica reports these events, and reports them again when it replays or loads a state. */
-export interface TopicObserver {
+export interface TopicObserver extends EffectObserver {
   /** `query` is an element of `watchedQueries`. */
   onValue(query: Invocation, value: Slot): void;
-  onRecorded(label: number): void;
-  onCompleted(label: number): void;
+}
+
+export interface TopicMachineOptions {
+  /** Must be the same on all replicas, because it changes the format of snapshots. */
+  readonly hasStore: boolean;
+  /** The file in which the store outlives the process. */
+  readonly storeFile?: RegularFile | undefined;
+  readonly observer?: TopicObserver;
 }
 
 export interface SavedTopics {
   readonly base64: string;
-  readonly expected: readonly [key: string, label: number][];
-  readonly expectedSlots: readonly [topic: number, slot: Slot][];
+  readonly model: ModelData;
+  /** The model's topics, because JSON omits the entries of a Map. */
+  readonly slots: readonly [topic: number, slot: Slot][];
 }
 
-/** Repeats the calls with which the inner machine reported the result of one command. */
-type Outcome = (results: BatchResults) => void;
+interface Outcome {
+  readonly result: Uint8Array;
+  readonly failure: Parameters<BatchResults['push']>[1];
+  readonly error: Parameters<BatchResults['recordError']> | undefined;
+}
 
 export class TopicMachine {
-  readonly instance = definition.create({ checks: false });
+  /** Starts empty, and executes every slot that the outer machine executes. */
+  readonly instance: MachineInstance;
+  /**
+   * With a `storeFile`, a second instance, which resumes from that file and runs the effects. It
+   * cannot replace the first, because the outer machine replays slots that the file already holds.
+   */
+  readonly #stored: { readonly instance: MachineInstance; slot: Slot } | undefined;
   readonly #observer: TopicObserver | undefined;
-  /** A model of the outbox: the label of each effect that must be pending, by the effect's key. */
-  #expected = new Map<string, number>();
-  /** A model of the state, which only the commands that succeed change. */
-  #expectedSlots = initialSlots();
+  readonly #model: TopicModel;
+  /** The replicated time before a reset in the slot that is about to execute. */
+  #previousTimeMs: number | undefined;
 
-  constructor(observer: TopicObserver | undefined) {
+  constructor({ hasStore, observer, storeFile }: TopicMachineOptions) {
     this.#observer = observer;
+    this.#model = new TopicModel(observer);
+    this.instance = (hasStore ? machineWithStore() : machineInMemory).create({ checks: false });
+    if (storeFile === undefined) return;
+    const stored = { instance: machineWithStore(storeFile).create({ checks: false }), slot: 0 };
+    this.#stored = stored;
+    // This takes no simulated time, so it ends before the node has started.
+    const opening = stored.instance.open?.() as Promise<StoredPosition>;
+    void opening.then(({ slot }) => (stored.slot = slot));
   }
 
-  /** Executes this machine's commands in `batch`. Returns their outcomes by offset. */
+  get effectInstance(): MachineInstance {
+    return this.#stored?.instance ?? this.instance;
+  }
+
+  get hasWorkSetAside(): boolean {
+    return this.#model.data.items.some((item) => item.isSetAside);
+  }
+
+  labelOf(id: number): number | undefined {
+    return this.#model.data.items.find((item) => item.id === id)?.label;
+  }
+
+  timeReset(previousTimeMs: number, { timeMs }: SlotContext): void {
+    this.#model.shiftTimers(timeMs - previousTimeMs);
+    this.#previousTimeMs = previousTimeMs;
+  }
+
+  /** Executes the due timers, and this machine's commands. Returns their outcomes by offset. */
   execute(batch: Batch): ReadonlyMap<number, Outcome> {
-    const { bytes, live, requestSnapshot, slot, timeMs } = batch;
-    const outcomes = new Map<number, Outcome>();
+    const { bytes, live, reportProgress, requestSnapshot, slot, timeMs } = batch;
     const offsets: number[] = [];
     for (let i = 0; i < batch.count; i += 1) if (isTopicCommand(batch, i)) offsets.push(i);
-    if (offsets.length === 0) return outcomes;
+    const isDue = (this.#model.nextTimer?.dueAtMs ?? Infinity) <= timeMs;
+    if (offsets.length === 0 && !isDue && this.#previousTimeMs === undefined) return new Map();
     const inner: Batch = {
-      bytes,
-      live,
-      requestSnapshot,
-      slot,
-      timeMs,
+      ...{ bytes, live, reportProgress, requestSnapshot, slot, timeMs },
       version: 1,
       count: offsets.length,
-      start: (i) => batch.start(offsets[i] as number) + marker.length,
+      start: (i) => batch.start(offsets[i] as number) + topicMarker.length,
       end: (i) => batch.end(offsets[i] as number),
       session: (i) => batch.session(offsets[i] as number),
     };
-    let recorded: Parameters<BatchResults['recordError']> | undefined;
-    this.instance.execute(inner, {
+    const errorCodes = this.#model.execute(inner);
+    const outcomes = this.#executeOn(this.instance, inner, errorCodes);
+    if (this.#stored !== undefined && this.#stored.slot < slot) {
+      this.#executeOn(this.#stored.instance, inner, errorCodes);
+      this.#stored.slot = slot;
+    }
+    this.#previousTimeMs = undefined;
+    this.#checkAndReport(`slot ${slot}`);
+    return new Map(offsets.map((offset, i) => [offset, outcomes[i] as Outcome]));
+  }
+
+  #executeOn(instance: MachineInstance, batch: Batch, expected: readonly unknown[]): Outcome[] {
+    const outcomes: Outcome[] = [];
+    let error: Outcome['error'];
+    if (this.#previousTimeMs !== undefined) instance.timeReset?.(this.#previousTimeMs, batch);
+    instance.execute(batch, {
       isWanted: () => true,
-      recordError: (...error) => void (recorded = error),
+      recordError: (...recorded) => void (error = recorded),
       push(result, failure) {
-        const [copy, error] = [new Uint8Array(result), recorded];
-        recorded = undefined;
-        outcomes.set(offsets[outcomes.size] as number, (results) => {
-          if (error !== undefined) results.recordError(...error);
-          results.push(copy, failure);
-        });
+        outcomes.push({ result: new Uint8Array(result), failure, error });
+        error = undefined;
       },
     });
-    this.instance.endSlot?.(inner);
-    this.#updateModel(inner);
-    this.#checkAndReport(`slot ${slot}`);
+    instance.endSlot?.(batch);
+    const codes = outcomes.map((outcome) => outcome.error?.[0]);
+    checkEqual(`in slot ${batch.slot}, the errors of the commands are`, codes, expected);
     return outcomes;
   }
 
-  /** A command takes effect unless it throws, or the backlog was full when it started. */
-  #updateModel(batch: Batch): void {
-    let index = 0;
-    for (let i = 0; i < batch.count; i += 1) {
-      const command = codec.decodeAny(batch.bytes, batch.start(i), batch.end(i));
-      if (command instanceof Completion) {
-        for (const key of command.keys) this.#complete(key);
-        continue;
-      }
-      const { fails, labels, topic } = (command as Invocation).args as Publication;
-      if (fails || this.#expected.size >= effectLimits.backlogMax) continue;
-      moveToEnd(this.#expectedSlots, topic, batch.slot);
-      for (const label of labels) {
-        this.#expected.set(`${batch.slot}.${index++}`, label);
-        this.#observer?.onRecorded(label);
-      }
-    }
-  }
-
-  #complete(key: string): void {
-    const label = this.#expected.get(key);
-    if (label !== undefined) this.#observer?.onCompleted(label);
-    this.#expected.delete(key);
-  }
-
   #checkAndReport(after: string): void {
-    const actual = [...outboxOf(this.instance).pending.keys()].join(', ');
-    const expected = [...this.#expected.keys()].join(', ');
-    check(actual === expected, () => {
-      return `after ${after}, the pending effects are [${actual}] instead of [${expected}]`;
-    });
-    const { slots } = this.instance.state;
-    const [state, model] = [slots, this.#expectedSlots].map((map) => JSON.stringify([...map]));
-    check(state === model, () => `after ${after}, the topics are ${state} instead of ${model}`);
+    const { slot, state } = this.#model.data;
+    this.#compare(this.instance, `after ${after},`);
+    if (this.#stored?.slot === slot)
+      this.#compare(this.#stored.instance, `after ${after} on disk,`);
     for (const [topic, query] of topicQueries.entries())
-      this.#observer?.onValue(query, slots.get(topic) as Slot);
+      this.#observer?.onValue(query, state.slots.get(topic) as Slot);
+  }
+
+  #compare(instance: MachineInstance, prefix: string): void {
+    const { data, nextTimer } = this.#model;
+    checkEqual(
+      `${prefix} the pending work [ID, time, is set aside] is`,
+      Array.from(workOf(instance).items.values(), (i) => [i.id, i.dueAtMs, isSetAside(i)]),
+      data.items.map((item) => [item.id, item.dueAtMs, item.isSetAside === true]),
+    );
+    const [state, expected] = [instance.state as TopicState, data.state].map(copyOfState);
+    checkEqual(`${prefix} the state is`, state, expected);
+    const hasAlarm = instance.alarms?.some(({ kind }) => kind === 'work-set-aside');
+    checkEqual(`${prefix} the alarm work-set-aside is`, hasAlarm, this.hasWorkSetAside);
+    if (
+      nextTimer?.publication === undefined ||
+      this.#model.hasRoomFor(nextTimer.publication, 'timer')
+    )
+      checkEqual(`${prefix} the next timer is due at`, instance.wakeAtMs?.(), nextTimer?.dueAtMs);
   }
 
   save(): SavedTopics {
     const chunks = Array.from(this.instance.save(1) as Iterable<Uint8Array>);
-    const base64 = Buffer.concat(chunks).toString('base64');
-    return { base64, expected: [...this.#expected], expectedSlots: [...this.#expectedSlots] };
+    const model = this.#model.data;
+    return {
+      base64: Buffer.concat(chunks).toString('base64'),
+      model,
+      slots: [...model.state.slots],
+    };
   }
 
-  async load({ base64, expected, expectedSlots }: SavedTopics): Promise<void> {
+  async load({ base64, model, slots }: SavedTopics): Promise<void> {
     async function* chunks(): AsyncGenerator<Uint8Array> {
       yield Buffer.from(base64, 'base64');
     }
     await this.instance.load(chunks(), 1);
-    this.#expected = new Map(expected);
-    this.#expectedSlots = new Map(expectedSlots);
-    for (const label of this.#expected.values()) this.#observer?.onRecorded(label);
+    if (this.#stored !== undefined && this.#stored.slot < model.slot) {
+      await this.#stored.instance.load(chunks(), 1);
+      this.#stored.slot = model.slot;
+    }
+    this.#model.load({ ...model, state: { ...model.state, slots: new Map(slots) } });
     this.#checkAndReport('a snapshot was loaded');
   }
 }
 
+const toText = (value: unknown): string | undefined =>
+  JSON.stringify(value, (_, part: unknown) => (part instanceof Map ? [...part] : part));
+
+function checkEqual(subject: string, actual: unknown, expected: unknown): void {
+  const [text, expectedText] = [toText(actual), toText(expected)];
+  check(text === expectedText, () => `${subject} ${text} instead of ${expectedText}`);
+}
+
 function isTopicCommand(batch: Batch, i: number): boolean {
-  const { bytes } = batch;
   const start = batch.start(i);
-  return batch.end(i) - start > marker.length && marker.every((b, j) => b === bytes[start + j]);
+  if (batch.end(i) - start <= topicMarker.length) return false;
+  return topicMarker.every((byte, j) => byte === batch.bytes[start + j]);
 }

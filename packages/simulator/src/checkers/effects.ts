@@ -1,59 +1,97 @@
 /**
  * Checks the attempts to run side effects. Each effect has a *label* that is unique within the run.
- * An effect leaves the backlog only through a completion, which `TopicMachine` checks. Since a
- * completion needs a successful attempt, every effect has run once the backlog is empty.
+ * An effect is removed only by a report of its success or by an operator, which `TopicMachine`
+ * checks. So no effect has been lost once none is pending.
  */
 import type { ReplicaId } from '@rsl/core';
+import type { EffectContext } from '@rsl/machine';
 import { check } from './check.ts';
 
+/** The times are values of `EffectChecker.time`. */
+interface History {
+  readonly attempts: { readonly attempt: number; readonly time: number }[];
+  /** Identifies the periods of leadership that began to run the effect alone, and saw no end. */
+  readonly soloLeaderships: Set<object>;
+  hasSucceeded?: boolean;
+  wasSetAside?: boolean;
+  removalTime?: number;
+}
+
 export class EffectChecker {
-  readonly #recorded = new Set<number>();
-  readonly #succeeded = new Set<number>();
-  /** For each completed effect, how many others were completed before it. */
-  readonly #completionOrder = new Map<number, number>();
+  readonly #histories = new Map<number, History>();
+  #inherited: ReadonlyMap<number, History> = new Map();
   #idsByLabel = new Map<number, string>();
   #labelsById = new Map<string, number>();
-
-  /** The number of effects whose completion some replica has executed. */
-  get completedCount(): number {
-    return this.#completionOrder.size;
-  }
-
-  get pendingCount(): number {
-    return this.#recorded.size - this.completedCount;
-  }
+  /** Advances with each attempt and removal. */
+  time = 0;
+  pendingCount = 0;
+  /** The number of effects whose success some replica has executed. */
+  completedCount = 0;
+  setAsideCount = 0;
 
   /** An effect keeps its ID in a group that is restored from a backup. */
   inherit(predecessor: EffectChecker): void {
+    this.#inherited = predecessor.#histories;
     this.#idsByLabel = predecessor.#idsByLabel;
     this.#labelsById = predecessor.#labelsById;
   }
 
   onRecorded(label: number): void {
-    this.#recorded.add(label);
+    if (this.isRecorded(label)) return;
+    this.#histories.set(label, { attempts: [], soloLeaderships: new Set() });
+    this.pendingCount += 1;
   }
 
-  /** `completedBefore` is the value of `completedCount` when the attempt's read barrier began. */
-  onAttempt(replica: ReplicaId, label: number, id: string, completedBefore: number): void {
-    const attempt = `replica ${replica} ran effect ${label} with the ID ${id}`;
-    check(this.#recorded.has(label), () => `${attempt}, but no command has recorded it`);
-    const wasCompleted = (this.#completionOrder.get(label) ?? Infinity) < completedBefore;
-    check(!wasCompleted, () => `${attempt} after its completion`);
+  isRecorded(label: number): boolean {
+    return this.#histories.has(label);
+  }
+
+  historyOf(label: number): History {
+    const history = this.#histories.get(label);
+    check(history !== undefined, () => `no command has recorded effect ${label}`);
+    return history as History;
+  }
+
+  /** `since` is the time at which the attempt's read barrier, or the report of its start, began. */
+  onAttempt(
+    replica: ReplicaId,
+    label: number,
+    { attempt, id }: EffectContext,
+    since: number,
+  ): void {
+    const event = `replica ${replica} began attempt ${attempt} at effect ${label} (ID ${id})`;
+    const { attempts, removalTime = Infinity } = this.historyOf(label);
+    check(removalTime >= since, () => `${event} after its removal`);
+    // Only a first attempt may go uncounted.
+    const later = attempts.find((e) => e.time < since && e.attempt >= Math.max(2, attempt));
+    check(later === undefined, () => `${event}, after attempt ${later?.attempt}`);
+    attempts.push({ attempt, time: this.time++ });
     const [firstId, owner] = [this.#idsByLabel.get(label) ?? id, this.#labelsById.get(id) ?? label];
-    check(firstId === id, () => `${attempt}, but its ID was ${firstId} before`);
-    check(owner === label, () => `${attempt}, which is also that of effect ${owner}`);
+    check(firstId === id, () => `${event}, but its ID was ${firstId} before`);
+    check(owner === label, () => `${event}, which is also that of effect ${owner}`);
     this.#idsByLabel.set(label, id);
     this.#labelsById.set(id, label);
   }
 
-  onSucceeded(label: number): void {
-    this.#succeeded.add(label);
+  onSetAside(label: number): void {
+    const history = this.historyOf(label);
+    if (history.wasSetAside) return;
+    history.wasSetAside = true;
+    this.setAsideCount += 1;
+    const { size } = history.soloLeaderships;
+    check(size >= 2 || this.#inherited.has(label), () => {
+      return `effect ${label} was set aside, but only ${size} leaders were lost while it ran alone`;
+    });
   }
 
-  onCompleted(label: number): void {
-    check(this.#succeeded.has(label), () => {
+  onRemoved(label: number, { isDropped }: { readonly isDropped: boolean }): void {
+    const history = this.historyOf(label);
+    check(isDropped || history.hasSucceeded === true, () => {
       return `effect ${label} was completed, but no attempt to run it has succeeded`;
     });
-    if (!this.#completionOrder.has(label)) this.#completionOrder.set(label, this.completedCount);
+    if (history.removalTime !== undefined) return;
+    history.removalTime = this.time++;
+    this.pendingCount -= 1;
+    if (!isDropped) this.completedCount += 1;
   }
 }

@@ -14,9 +14,6 @@ const waitMsMax = 5_000;
 /** The keep-alives of sessions also run timers, so allow far less time than for recovery. */
 const delayMsMax = 5_000;
 
-/** The state machine is at fault, not the library: it gets slots, but stays due. */
-export class StuckTimerError extends CheckFailedError {}
-
 export interface TimerCheckOptions {
   readonly processes: readonly SimProcess[];
   readonly clients: readonly { isPaused: boolean }[];
@@ -52,6 +49,6 @@ function leadsWithoutDueTimer(process: SimProcess, dueMs: number): boolean {
   if (!isLeader || replica === undefined) return false;
   const { alarms, timeMs } = replica.status();
   const alarm = alarms.find(({ kind }) => kind === 'timer-stuck');
-  if (alarm !== undefined) throw new StuckTimerError('liveness', alarm.message);
+  if (alarm !== undefined) throw new CheckFailedError('liveness', alarm.message);
   return (stateMachine?.wakeAtMs?.() ?? Infinity) > Math.max(timeMs, dueMs);
 }

@@ -75,6 +75,7 @@ export const faultKinds = {
   brokenLink: 'some links of a node lose all packets, or the full-size ones, for a long time',
   vanishedClient: "a client's host loses power, and none of its connections is closed",
   carelessDeploy: 'one member, or all, restart with code that gives other results for old slots',
+  killerEffect: 'a side effect kills the process of each leader that runs it',
 } as const;
 
 /** The name of a kind of fault. */
@@ -100,6 +101,7 @@ const builtInMachineKinds: readonly FaultKind[] = [
   'versionChange',
   'carelessDeploy',
   'throwingCommand',
+  'killerEffect',
   'divergence',
   'exclusiveCommand',
   'longRoundTrips',

@@ -8,6 +8,8 @@ const kindsNeedingDurability = new Set([1, 2, 4, 12]);
 
 export class ProcessFaults {
   readonly #context: FaultContext;
+  /** The label of a side effect that kills its process even outside the fault phases. */
+  killerLabel: number | undefined;
 
   constructor(context: FaultContext) {
     this.#context = context;
@@ -64,6 +66,16 @@ export class ProcessFaults {
       this.#context.recordFault('crashAfterSend', sender.id);
       this.#context.crash(sender, 1 + random.nextInt(50));
     });
+  }
+
+  /** Kills a process that runs the side effect `label`, if the effect is one that does so. */
+  tryKillByEffect(process: SimProcess, label: number): boolean {
+    const { faultProfile, isFaultPhase, random } = this.#context;
+    const isKiller = isFaultPhase && label % 100 < faultProfile.killerEffect;
+    if (!isKiller && label !== this.killerLabel) return false;
+    this.#context.recordFault('killerEffect', process.id);
+    this.#context.crash(process, 20 + random.nextInt(200));
+    return true;
   }
 
   heal(): void {

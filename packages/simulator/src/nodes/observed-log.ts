@@ -4,7 +4,13 @@
  */
 import type { Ballot, Factory, Slot, StoreId } from '@rsl/core';
 import type { LogInfo, LogRecord, LogStore, OutcomesRecord, StoredValue } from '@rsl/core/protocol';
-import { compareBallots, formatBallot, higherBallot, zeroBallot } from '@rsl/core/protocol';
+import {
+  compareBallots,
+  formatBallot,
+  higherBallot,
+  OutcomeCollector,
+  zeroBallot,
+} from '@rsl/core/protocol';
 import { valueBytesOf } from '@rsl/testing/internal';
 import { check } from '../checkers/check.ts';
 
@@ -280,10 +286,12 @@ function storedValueOf(record: LogRecord): StoredValue | undefined {
   return { slot: record.slot, ballot: undefined, value: record.value };
 }
 
-/** The record has its last slot at offset 4, a text with its length at 12, and 4 bytes per slot. */
-function slotsOf({ bytes }: OutcomesRecord): Slot[] {
-  const last = Number(new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(4, true));
-  return Array.from({ length: (bytes.length - 13 - (bytes[12] ?? 0)) / 4 }, (_, i) => last - i);
+function slotsOf(record: OutcomesRecord): Slot[] {
+  const collector = new OutcomeCollector();
+  collector.add(record);
+  return collector.outcomes.runtimeRanges.flatMap(({ after, through }) =>
+    Array.from({ length: through - after }, (_, i) => through - i),
+  );
 }
 
 function withValue(record: LogRecord, value: StoredValue['value']): LogRecord {

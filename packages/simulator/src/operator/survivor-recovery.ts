@@ -58,7 +58,7 @@ const failureOf = ({ id }: SimProcess, cause: RslError | undefined): Error =>
 
 /** Returns the slot that the survivor reached. Without a `target`, writes nothing. */
 async function runProgram(
-  { checkers }: OperatorContext,
+  { checkers, plan }: OperatorContext,
   { id, log: { decidedThrough } }: SimProcess,
   target?: { readonly directory: string; onWritten(state: InheritedState): unknown },
 ): Promise<number> {
@@ -70,7 +70,7 @@ async function runProgram(
   };
   const checksums = new Map<string, number>();
   const version = checkers.versions.highestSupported;
-  const machine = new SimMachine({ id, version, onDeviation() {} });
+  const machine = new SimMachine({ id, version, hasStore: plan.hasStore, onDeviation() {} });
   const stateMachine = new RecordingStateMachine(machine, onExecuted, (event, summary) => {
     if (event === 'saved') checksums.set(keyOf(summary), summary.stateChecksum);
   });

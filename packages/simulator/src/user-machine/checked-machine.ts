@@ -4,11 +4,14 @@
  * failed check.
  */
 import {
+  type Alarm,
+  type Backlogs,
   type Batch,
   type BatchResults,
   type GroupSettings,
   isRslError,
   type Release,
+  type RslError,
   type SessionId,
   type Slot,
   type SlotContext,
@@ -20,7 +23,6 @@ import { Finding, showError } from './failure.ts';
 import {
   type MachineChecker,
   openEmptyStore,
-  readWakeTime,
   type StepRecord,
   type InstanceUnderTest,
 } from './machine-checker.ts';
@@ -135,6 +137,12 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     );
   }
 
+  slotSkipped(endedSessions: readonly SessionId[], slot: SlotContext): void {
+    this.#runHook('slotSkipped', slot, (machine, context) =>
+      machine.slotSkipped?.(endedSessions, context),
+    );
+  }
+
   #runHook(
     hook: NonNullable<Step['hook']>,
     slot: SlotContext,
@@ -158,11 +166,19 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
   }
 
   wakeAtMs(): number | undefined {
-    return this.#reportErrors(() => readWakeTime(this.instance));
+    return this.instance.wakeAtMs?.();
   }
 
-  backlog(): readonly number[] | undefined {
-    return this.#reportErrors(() => this.instance.backlog?.());
+  backlogs(): Backlogs {
+    return this.instance.backlogs?.() as Backlogs;
+  }
+
+  get alarms(): readonly Alarm[] {
+    return this.instance.alarms as readonly Alarm[];
+  }
+
+  sessionRefusal(): RslError | undefined {
+    return this.instance.sessionRefusal?.();
   }
 
   /** Saves the state. Checks that commands executed during the save do not affect the snapshot. */

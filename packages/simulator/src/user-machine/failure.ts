@@ -5,13 +5,12 @@ import { RslError, type Slot } from '@rsl/core';
 /**
  * What a simulation has found.
  * - `invariant`: the invariant threw or returned false.
- * - `exception`: a handler or hook threw something other than an ApplicationError, stored an
+ * - `exception`: a handler, timer or hook threw something other than an ApplicationError, stored an
  *   unsupported value, wrote through a reference that it kept from an earlier call, or returned a
  *   result that cannot be encoded.
  * - `nondeterminism`: the machine depends on something other than its state and arguments.
  * - `snapshot`: the state cannot be saved, or a restored replica differs from the others.
- * - `query`: a query, or the machine's `wakeAtMs` hook, tried to change the state.
- * - `timer`: `wakeAtMs` stays in the past, and slots make no progress.
+ * - `query`: a query tried to change the state.
  * - `upgrade`: the machine cannot replace the `previous` one, or behaves differently from it.
  * - `test`: the `command`, `query` or `invariant` option is itself wrong, or the store of a
  *   machine with `open` does not start empty.
@@ -24,7 +23,6 @@ export type MachineFailureKind =
   | 'nondeterminism'
   | 'snapshot'
   | 'query'
-  | 'timer'
   | 'upgrade'
   | 'test'
   | 'vacuous'

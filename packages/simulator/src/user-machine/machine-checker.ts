@@ -48,8 +48,7 @@ export interface StepRecord {
   readonly step: Step;
   readonly settings: GroupSettings | undefined;
   results?: Observed<readonly Result[]>;
-  wakeAtMs?: Observed<number | undefined>;
-  /** Covers the writes, results and effects of the slot that this step ends. */
+  /** Covers the writes, results, effects and timers of the slot that this step ends. */
   slotChecksum?: Observed<number>;
   state?: Observed<SavedState>;
   /** True if every replica compares its state after this step. */
@@ -142,7 +141,6 @@ export class MachineChecker {
       record.comparesState === true ? this.saveAndCompareState(subject, record) : undefined;
     if (isFirstRun) this.#comparisonBudgetBytes -= saved?.byteLength ?? 0;
     this.#compareSlotChecksum(subject, record);
-    this.#compareWakeTime(subject, record);
     if (!subject.isUpToDate) return;
     const when = `after slot ${record.step.context.slot}`;
     // The invariant gets a copy of a state in memory, but it could change a store.
@@ -217,15 +215,6 @@ export class MachineChecker {
       const state = SavedState.of(subject.instance);
       if (replayed === undefined || replayed.equals(state)) return problem;
       return `${problem}: ${replayed.describeDifference(state, ['in a replay', onThis])}`;
-    });
-  }
-
-  #compareWakeTime(subject: InstanceUnderTest, record: StepRecord): void {
-    const wakeAtMs = readWakeTime(subject.instance);
-    const first = (record.wakeAtMs ??= observe(subject, wakeAtMs));
-    if (Object.is(first.value, wakeAtMs)) return;
-    throw this.#mismatchFinding(subject, record, first, ([onFirst, onThis]) => {
-      return `wakeAtMs returns ${show(first.value)} ${onFirst}, but ${show(wakeAtMs)} ${onThis}`;
     });
   }
 
@@ -362,7 +351,7 @@ export class MachineChecker {
       }
       if (last.step.hook !== 'endSlot') instance.endSlot?.(last.step.context);
       const state = SavedState.of(instance);
-      output.add(Buffer.from(`${readWakeTime(instance)} ${state.checksum}`));
+      output.add(Buffer.from(String(state.checksum)));
       return { state, checksum: output.checksum };
     } catch {
       return undefined;
@@ -430,14 +419,6 @@ function describeChange(instance: MachineInstance, before?: SavedState): string 
   if (before === undefined) return undefined;
   const after = SavedState.of(instance);
   return before.equals(after) ? undefined : before.describeDifference(after, ['before', 'after']);
-}
-
-export function readWakeTime(instance: MachineInstance): number | undefined {
-  try {
-    return instance.wakeAtMs?.();
-  } catch (exception) {
-    throw exceptionFinding('wakeAtMs', exception, 'This stops every replica.');
-  }
 }
 
 /** Opens the store of a machine with `open`. Throws a `Finding` unless the store is empty. */

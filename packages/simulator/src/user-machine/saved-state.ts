@@ -1,8 +1,8 @@
-/** The serialized form of a machine's state and pending side effects, for comparing replicas. */
+/** The serialized form of a machine's state and pending work, for comparing replicas. */
 import { crc32 } from '@rsl/bytes';
 import { InvalidOptionError } from '@rsl/core';
 import type { MachineInstance } from '@rsl/machine';
-import { decodeEffect, payloadOf, propertyPath, StateLoader } from '@rsl/machine/internal';
+import { decodeRecord, payloadOf, propertyPath, StateLoader } from '@rsl/machine/internal';
 import { Finding, show, showError } from './failure.ts';
 
 /** For a state larger than this, only the checksum and size are kept. */
@@ -41,7 +41,7 @@ export class SavedState {
     const [own, others] = [decode(this.#chunks), decode(other.#chunks)];
     const found =
       findDifference(['state', own.state, others.state]) ??
-      findDifference(['pendingEffects', own.effects, others.effects]);
+      findDifference(['pendingWork', own.work, others.work]);
     if (found === undefined)
       return 'the values are equal, but one state reuses an object where the other has a copy';
     const [path, value, otherValue] = found;
@@ -63,16 +63,16 @@ export function chunksOf(instance: MachineInstance): Iterable<Uint8Array> {
   throw new InvalidOptionError('machine', `has a \`save\` that is asynchronous; ${advice}`);
 }
 
-function decode(chunks: readonly Uint8Array[]): { state: unknown; effects: unknown[] } {
-  const loader = new StateLoader();
+function decode(chunks: readonly Uint8Array[]): { state: unknown; work: unknown[] } {
+  const work: unknown[] = [];
+  const loader = new StateLoader(undefined, (bytes) => {
+    const item = decodeRecord(bytes);
+    if (typeof item !== 'number') work.push({ ...item, payload: payloadOf(item) });
+  });
   for (const chunk of chunks) loader.add(chunk);
   const saved = [...loader.takeItems()];
-  const { effects = [], state } = loader.end();
-  const readEffect = (bytes: Uint8Array): unknown => {
-    const effect = decodeEffect(bytes);
-    return { name: effect.name, payload: payloadOf(effect), slot: effect.slot };
-  };
-  return { state: loader.hasAllItems ? { saved } : state, effects: effects.map(readEffect) };
+  const { state } = loader.end();
+  return { state: loader.hasAllItems ? { saved } : state, work };
 }
 
 type Comparison = readonly [path: string, value: unknown, otherValue: unknown];

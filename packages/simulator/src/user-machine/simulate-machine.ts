@@ -1,13 +1,12 @@
 /** Runs a machine from `defineMachine` in a `Simulation`, one seed after the other. */
 import { defaultLimits, RslError } from '@rsl/core';
 import type { Machine, MachineInstance } from '@rsl/machine';
-import { encodeCompletion, outboxOf } from '@rsl/machine/internal';
+import { encodeReport, updateKinds, workOf } from '@rsl/machine/internal';
 import { SeededRandom } from '@rsl/testing';
 import type { ClientTurn, Workload } from '../client-turn.ts';
 import { Simulation, type SimulationOptions } from '../simulation.ts';
 import type { SimulationReport } from '../simulation-report.ts';
 import { CheckFailedError } from '../checkers/check.ts';
-import { StuckTimerError } from '../checkers/timers.ts';
 import { CheckedMachine } from './checked-machine.ts';
 import { CommandSource } from './command-source.ts';
 import { Finding, showError, SimulationFailedError } from './failure.ts';
@@ -147,8 +146,6 @@ function refusalOf(error: unknown, checker: MachineChecker): Finding | undefined
 /** Converts the error of a failed run to a `Finding`. */
 function toFinding(cause: unknown, executedCount: number, source: CommandSource): Finding {
   if (cause instanceof Finding) return cause;
-  if (cause instanceof StuckTimerError)
-    return new Finding('timer', `A timer is stuck: ${cause.message}.`, { cause });
   if (executedCount === 0 && source.refusedCount > 0) {
     const message = 'The previous release has none of the generated commands';
     return new Finding('vacuous', `${message}; generate some in \`previous.command\`.`, { cause });
@@ -179,7 +176,7 @@ const defaultFaults = {
   // These take long, and do not exercise the machine.
   addressChange: 0,
   repeatedCreation: 0,
-  // Moves time by years, so a periodic timer would stall the run.
+  // Moves time by years, so a timer that repeats at fixed times would stall the run.
   wrongClock: 0,
 } as const;
 
@@ -257,12 +254,14 @@ async function proposeCommands(
 
 /** The chance that an effect stays pending for another turn, as if its function had failed. */
 const effectFailurePercent = 25;
-/** Keeps a completion far below the size limit of a command. */
-const completedEffectsMax = 4_096;
+/** Keeps a report within the limits of a command. */
+const completedEffectsMax = 256;
 
 /** Completes pending side effects as a leader would, but without running any function. */
 async function completeEffects(turn: ClientTurn, { instance }: CheckedMachine): Promise<void> {
-  const pending = [...outboxOf(instance).pending.keys()].slice(0, completedEffectsMax);
-  const keys = pending.filter(() => !turn.random.chance(effectFailurePercent));
-  if (keys.length > 0) await turn.proposeMany([encodeCompletion(keys)]);
+  const updates = [...workOf(instance).items.values()]
+    .filter(({ kind }) => kind === 'effect' && !turn.random.chance(effectFailurePercent))
+    .slice(0, completedEffectsMax)
+    .map(({ id }) => [updateKinds.succeeded, id, /* attempt */ 1] as const);
+  if (updates.length > 0) await turn.proposeMany([encodeReport(updates)]);
 }

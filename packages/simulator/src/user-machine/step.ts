@@ -11,7 +11,7 @@ import {
   type SlotContext,
 } from '@rsl/core';
 import type { Invocation, MachineInstance } from '@rsl/machine';
-import { isCompletion, NondeterminismError } from '@rsl/machine/internal';
+import { isReport, NondeterminismError, payloadOf, workOf } from '@rsl/machine/internal';
 import { Finding, show, showCall, showError } from './failure.ts';
 
 export interface Step {
@@ -19,7 +19,7 @@ export interface Step {
   /** The encoded commands. */
   readonly commands: readonly Uint8Array[];
   /** The hook that the step calls, if it executes no commands. */
-  readonly hook?: 'endSlot' | 'sessionEnded' | 'timeReset';
+  readonly hook?: 'endSlot' | 'sessionEnded' | 'slotSkipped' | 'timeReset';
   /** Runs the step. May be called again later, on any instance of the machine. */
   readonly run: (instance: MachineInstance, results: BatchResults) => void;
 }
@@ -37,7 +37,7 @@ export const contextOf = ({ live, slot, timeMs, version }: SlotContext): SlotCon
  * only during the call that received it.
  */
 export function stepOfBatch(batch: Batch): Step {
-  const { bytes, count } = batch;
+  const { bytes, count, reportProgress } = batch;
   const context = contextOf(batch);
   const starts = Array.from({ length: count }, (_, i) => batch.start(i));
   const ends = starts.map((_, i) => batch.end(i));
@@ -46,6 +46,7 @@ export function stepOfBatch(batch: Batch): Step {
     ...context,
     bytes,
     count,
+    reportProgress,
     start: (i) => starts[i] as number,
     end: (i) => ends[i] as number,
     session: (i) => sessions[i],
@@ -85,6 +86,16 @@ export function runStep(step: Step, instance: MachineInstance): Result[] {
       finding ??= exceptionFinding(`The command ${call}`, exception, commandAdvice);
     },
   };
+  workOf(instance).listener = {
+    onEffectAdded() {},
+    onLoaded() {},
+    onFailed(item, exception) {
+      if (exception instanceof ApplicationError || isRefusal(exception)) return;
+      const call = showCall({ name: item.name, args: payloadOf(item) });
+      const source = `The ${item.kind === 'timer' ? 'timer' : 'hook'} ${call}`;
+      finding ??= exceptionFinding(source, exception, setAsideAdvice);
+    },
+  };
   try {
     step.run(instance, collector);
   } catch (exception) {
@@ -98,7 +109,17 @@ export function runStep(step: Step, instance: MachineInstance): Result[] {
   return results;
 }
 
-const refusalCodes: readonly string[] = ['RSL_VERSION_NOT_ACTIVE', 'RSL_EFFECT_BACKLOG_FULL'];
+const refusalCodes: readonly string[] = [
+  'RSL_VERSION_NOT_ACTIVE',
+  'RSL_EFFECT_BACKLOG_FULL',
+  'RSL_TIMER_BACKLOG_FULL',
+];
+
+const isRefusal = (error: unknown): boolean =>
+  isRslError(error) && refusalCodes.includes(error.code);
+
+const setAsideAdvice =
+  'The call was undone and set aside, where it stays until an operator retries or drops it.';
 
 const commandAdvice =
   'To reject a command, throw an ApplicationError. Any other exception counts as a bug.';
@@ -134,7 +155,7 @@ export const showEncodedCall = (instance: MachineInstance, bytes: Uint8Array): s
   showCall(decodeCall(instance, bytes));
 
 /** Returns false for the library's own command, which completes side effects and has no result. */
-export const isCall = (command: Uint8Array): boolean => !isCompletion(command, 0, command.length);
+export const isCall = (command: Uint8Array): boolean => !isReport(command, 0, command.length);
 
 export function showResult({ codec }: MachineInstance, bytes: Uint8Array): string {
   try {
@@ -149,13 +170,13 @@ export function showResult({ codec }: MachineInstance, bytes: Uint8Array): strin
 /**
  * Throws a `Finding` if decoding `result` throws an RslError. An ApplicationError is not an
  * RslError, and counts as a valid result. So does the refusal of a command that is not active, or
- * whose backlog of side effects is full.
+ * whose backlog of side effects or timers is full.
  */
 export function checkResult(instance: MachineInstance, call: Uint8Array, result: Uint8Array): void {
   try {
     instance.codec.decodeResult(result);
   } catch (cause) {
-    if (!(cause instanceof RslError) || refusalCodes.includes(cause.code)) return;
+    if (!(cause instanceof RslError) || isRefusal(cause)) return;
     const source = showEncodedCall(instance, call);
     const message = `The result of ${source} cannot be sent to its caller: ${cause.message}`;
     throw new Finding('exception', message, { cause });

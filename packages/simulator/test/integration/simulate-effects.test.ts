@@ -35,5 +35,5 @@ test('finds an effect whose payload differs between replicas', async () => {
   const addressOf = (): string => `buyer ${(count += 1)}`;
   const { kind, message } = await failureOf(simulateShop(shopWith({ addressOf })));
   expect(kind).toBe('nondeterminism');
-  expect(message).toMatch(/pendingEffects\[0\]\.payload\.to is 'buyer \d+' on replica \d, but/);
+  expect(message).toMatch(/pendingWork\[0\]\.payload\.to is 'buyer \d+' on replica \d, but/);
 });

@@ -100,13 +100,13 @@ test('a custom state machine gets its version, its command versions and time res
     version: 2,
     state: () => ({}),
     commands: { record: (_, __: undefined, { version }) => void seen.versions.add(version) },
-    timeReset: () => void (seen.timeResets += 1),
   });
   const codec = machineCodec();
   const hasSeenAll = (): boolean =>
     seen.timeResets >= 3 && seen.codes.has('RSL_VERSION_NOT_ACTIVE');
   await simulateUntil({ wrongClock: 3 }, [hasSeenAll], {
-    stateMachine: () => machine.create(),
+    stateMachine: () =>
+      Object.assign(machine.create(), { timeReset: () => void (seen.timeResets += 1) }),
     workload: async (turn) => {
       const command = codec.encodeCommand({ name: turn.random.pick(['record', 'unknown']) });
       await turn.propose(command).catch(({ code }: { code: unknown }) => seen.codes.add(code));

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { ApplicationError, type SessionId } from '@rsl/core';
-import { defineMachine } from '@rsl/machine';
+import { defineMachine, timer, type TimerId } from '@rsl/machine';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { simulateMachine } from '@rsl/simulator';
 import { bank, bankOptions, failureOf } from '../buggy-machines.ts';
@@ -42,21 +42,17 @@ describe('a correct machine passes', () => {
 
   test.each([{}, { wrongClock: 3 }] as const)('timers, with the faults %j', async (faults) => {
     const machine = defineMachine({
-      state: () => ({ deadlines: new Map<number, number>(), nowMs: 0, fired: 0 }),
+      state: () => ({ pending: new Map<number, TimerId>(), fired: 0, isConsistent: true }),
+      timers: { fire: timer<number>() },
       commands: {
-        start(state, id: number, { timeMs, random }) {
-          state.deadlines.set(id, timeMs + 1 + Math.floor(random() * 500));
+        start({ pending }, id: number, { random, timers }) {
+          timers.cancel(pending.get(id));
+          pending.set(id, timers.after(Math.floor(random() * 500)).fire(id));
         },
-      },
-      beginSlot(state, { timeMs }) {
-        state.nowMs = timeMs;
-        for (const [id, atMs] of state.deadlines)
-          if (atMs <= timeMs && state.deadlines.delete(id)) state.fired += 1;
-      },
-      wakeAtMs: ({ deadlines }) =>
-        deadlines.size > 0 ? Math.min(...deadlines.values()) : undefined,
-      timeReset({ deadlines }, previousTimeMs, { timeMs }) {
-        for (const [id, atMs] of deadlines) deadlines.set(id, atMs - previousTimeMs + timeMs);
+        fire(state, id: number) {
+          state.isConsistent &&= state.pending.delete(id);
+          state.fired += 1;
+        },
       },
     });
     let fired = 0;
@@ -64,32 +60,12 @@ describe('a correct machine passes', () => {
       command: (random) => ({ name: 'start', args: random.nextInt(20) }),
       invariant(state) {
         fired = Math.max(fired, state.fired);
-        return [...state.deadlines.values()].every((atMs) => atMs > state.nowMs);
+        return state.isConsistent;
       },
       faults,
       seeds: 1,
     });
     expect(fired).toBeGreaterThan(10);
-  });
-
-  test('timers that are already due, and take many slots', async () => {
-    const machine = defineMachine({
-      state: () => ({ deadlines: [] as number[] }),
-      commands: {
-        start({ deadlines }, count: number, { timeMs }) {
-          for (let i = 0; i < count; i += 1) deadlines.push(timeMs);
-        },
-      },
-      beginSlot({ deadlines }, { timeMs }) {
-        if ((deadlines[0] ?? Infinity) <= timeMs) deadlines.shift();
-      },
-      wakeAtMs: ({ deadlines }) => deadlines[0],
-    });
-    const report = await simulateMachine(machine, {
-      command: (random) => ({ name: 'start', args: random.nextInt(4) }),
-      seeds: 1,
-    });
-    expect(report.commands['start']?.succeeded).toBeGreaterThan(100);
   });
 
   test('sessions', async () => {
@@ -166,22 +142,6 @@ describe('a correct machine passes', () => {
       seeds: 1,
     });
     expect(transfers).toBeGreaterThan(0);
-  });
-
-  test('whose invariant holds only at the end of a slot', async () => {
-    const machine = defineMachine({
-      state: () => ({ pending: 0 }),
-      commands: { add: (state) => (state.pending += 1) },
-      endSlot: (state) => void (state.pending = 0),
-    });
-    const { commands, faults } = await simulateMachine(machine, {
-      command: add,
-      invariant: ({ pending }) => pending === 0,
-      seeds: 1,
-      faults: 'none',
-    });
-    expect(commands.add.succeeded).toBeGreaterThan(0);
-    expect(faults).toEqual({});
   });
 
   test('whose commands change the state and then reject', async () => {

@@ -92,12 +92,11 @@ describe('a correct upgrade passes', () => {
     const next = defineMachine({
       state,
       commands: { add, reset: (counter) => void (counter.total = 0) },
-      endSlot: (counter) => void (counter.total %= 10),
+      sessionEnded: (counter) => void (counter.total %= 10),
     });
     const { commands, rollbacks } = await simulateMachine(next, {
       previous: { machine: first },
       command: (random) => (random.chance(20) ? { name: 'reset' } : addRandom(random)),
-      invariant: ({ total }) => total < 10,
       seed: 1,
     });
     expect(Math.min(commands.reset.succeeded, rollbacks)).toBeGreaterThan(0);
@@ -148,11 +147,6 @@ describe('a careless upgrade fails', () => {
       'a migration throws',
       defineMachine({ version: 2, state, migrate: { 2: failIfUsed }, commands: { add } }),
       /migration 2.*oops|oops\n.*migration 2/,
-    ],
-    [
-      'a new hook throws',
-      defineMachine({ state, commands: { add }, endSlot: failIfUsed }),
-      /RSL_UPGRADE_FAILED.*the hook endSlot.*oops/,
     ],
   ];
 

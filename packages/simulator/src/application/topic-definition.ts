@@ -1,0 +1,88 @@
+/** Defines the simulator's typed machine twice: with its state in memory, and with a store. */
+import { deserialize, serialize } from 'node:v8';
+import { ApplicationError, type StoredPosition } from '@rsl/core';
+import { type CommandContext, defineMachine, effect, timer } from '@rsl/machine';
+import { type Disk, mountPoint } from '../system/disk.ts';
+import { RegularFile } from '../system/inodes.ts';
+import {
+  effectLimits,
+  initialState,
+  type Publication,
+  type TopicState,
+  updateTopic,
+} from './publication.ts';
+
+export const keyOfEffect = (label: number): number => label % 4;
+
+type Context = CommandContext<{ notify: number }, { publish: Publication }>;
+
+function publish(state: TopicState, publication: Publication, context: Context): void {
+  const { effects, slot, timeMs, timers } = context;
+  updateTopic(state, publication, slot);
+  for (const label of publication.labels) effects.notify(label);
+  if (publication.timer !== undefined) {
+    const { delayMs, isRelative, key, publication: next } = publication.timer;
+    timers.cancel(state.timerIds[key]);
+    const scheduler = isRelative ? timers.after(delayMs) : timers.at(timeMs + delayMs);
+    state.timerIds[key] = scheduler.publish(next);
+  }
+  if (publication.fails) throw new ApplicationError('failed', 'a command that fails');
+}
+
+const handlers = {
+  effects: { notify: effect<number>({ ...effectLimits, key: keyOfEffect }) },
+  timers: { publish: timer<Publication>() },
+  commands: { publish },
+  queries: { topic: ({ slots }: TopicState, topic: number) => slots.get(topic) },
+};
+
+export const machineInMemory = defineMachine({ ...handlers, state: initialState });
+
+interface Store extends TopicState {
+  work: Map<string, Uint8Array>;
+  position: StoredPosition;
+}
+
+export const copyOfState = ({ digest, slots, timerIds }: TopicState): TopicState => ({
+  slots: new Map(slots),
+  timerIds: [...timerIds],
+  digest,
+});
+
+/** Each commit replaces the contents of `file`, atomically and durably. */
+export function machineWithStore(file?: RegularFile): typeof machineInMemory {
+  const store: Store =
+    file === undefined || file.size === 0
+      ? { ...initialState(), work: new Map(), position: { slot: 0, version: 1 } }
+      : (deserialize(file.readAll()) as Store);
+  let savepoint: TopicState;
+  return defineMachine({
+    ...handlers,
+    state: (): TopicState => store,
+    open: () => store.position,
+    workStore: () => store.work,
+    savepoints: {
+      begin: () => (savepoint = copyOfState(store)),
+      release() {},
+      rollBack: () => Object.assign(store, savepoint),
+      isStoreFault: () => false,
+    },
+    commit(_, position) {
+      if (file === undefined) return;
+      file.write(serialize({ ...store, position }), 0);
+      file.sync();
+    },
+    save: () => [copyOfState(store)],
+    async load(_, items: AsyncIterable<TopicState>) {
+      for await (const state of items) Object.assign(store, state);
+    },
+  });
+}
+
+/** Creates the file of a store on a new disk. It is outside the data directory. */
+export function createStoreFile(disk: Disk): RegularFile {
+  const path = `${mountPoint}/topics`;
+  const file = disk.link(path, 'open', RegularFile) as RegularFile;
+  disk.parentOf(path, 'fsync')[0].sync();
+  return file;
+}

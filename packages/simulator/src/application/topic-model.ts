@@ -1,0 +1,139 @@
+/**
+ * Says what the simulator's typed machine must do with each slot: which timers run, which commands
+ * fail, and what work is pending afterwards. It shares no logic with the library.
+ */
+import type { Batch, Slot } from '@rsl/core';
+import { FollowUp, MachineCodec, Report, updateKinds } from '@rsl/machine/internal';
+import type { Invocation } from '@rsl/machine';
+import type { EffectChecker } from '../checkers/effects.ts';
+import {
+  effectLimits,
+  initialState,
+  type Publication,
+  type TopicState,
+  updateTopic,
+} from './publication.ts';
+
+/** A timer has a `publication`, and an effect has a `label`. */
+interface Item {
+  readonly id: number;
+  readonly publication?: Publication;
+  readonly label?: number;
+  readonly isRelative?: boolean;
+  readonly isFromTimer?: boolean;
+  dueAtMs: number;
+  isSetAside?: boolean;
+}
+
+export interface ModelData {
+  /** The last slot that the model has executed. */
+  slot: Slot;
+  state: TopicState;
+  /** In the order of their IDs. */
+  items: Item[];
+  nextId: number;
+}
+
+/** Every replica reports these events, and reports them again when it replays or loads a state. */
+export type EffectObserver = Pick<EffectChecker, 'onRecorded' | 'onSetAside' | 'onRemoved'>;
+
+type Origin = 'call' | 'follow-up' | 'timer';
+
+const codec = new MachineCodec();
+
+export class TopicModel {
+  readonly #observer: EffectObserver | undefined;
+  data: ModelData = { slot: 0, state: initialState(), items: [], nextId: 1 };
+
+  constructor(observer: EffectObserver | undefined) {
+    this.#observer = observer;
+  }
+
+  load(data: ModelData): void {
+    this.data = data;
+    for (const { label } of data.items) if (label !== undefined) this.#observer?.onRecorded(label);
+  }
+
+  get nextTimer(): Item | undefined {
+    const timers = this.data.items.filter((item) => item.publication && !item.isSetAside);
+    return timers.sort((a, b) => a.dueAtMs - b.dueAtMs || a.id - b.id)[0];
+  }
+
+  /** Calls and timers have a limit each. The calls of effects are never refused. */
+  hasRoomFor({ labels }: Publication, origin: Origin): boolean {
+    const effects = this.data.items.filter(
+      ({ isFromTimer }) => isFromTimer === (origin === 'timer'),
+    );
+    return (
+      labels.length === 0 || origin === 'follow-up' || effects.length < effectLimits.backlogMax
+    );
+  }
+
+  shiftTimers(ms: number): void {
+    for (const item of this.data.items) if (item.isRelative) item.dueAtMs += ms;
+  }
+
+  /** Returns the code of each command's error, or undefined if it succeeds. */
+  execute(batch: Batch): (string | undefined)[] {
+    this.data.slot = batch.slot;
+    this.#runDueTimers(batch);
+    return Array.from({ length: batch.count }, (_, i) => {
+      const command = codec.decodeAny(batch.bytes, batch.start(i), batch.end(i));
+      if (command instanceof Report) {
+        for (const [kind, id] of command.updates) this.#update(kind, id);
+        return undefined;
+      }
+      const publication = (command as Invocation).args as Publication;
+      const origin = command instanceof FollowUp ? 'follow-up' : 'call';
+      if (!this.hasRoomFor(publication, origin)) return 'RSL_EFFECT_BACKLOG_FULL';
+      return publication.fails ? 'failed' : void this.#publish(publication, origin, batch);
+    });
+  }
+
+  /** A timer that another one schedules waits for the next slot. */
+  #runDueTimers(batch: Batch): void {
+    const { nextId } = this.data;
+    for (let timer = this.nextTimer; timer?.publication; timer = this.nextTimer) {
+      const { dueAtMs, id, publication } = timer;
+      if (dueAtMs > batch.timeMs || id >= nextId || !this.hasRoomFor(publication, 'timer')) return;
+      timer.isSetAside = publication.fails;
+      if (publication.fails) continue;
+      this.#remove(id);
+      this.#publish(publication, 'timer', batch);
+    }
+  }
+
+  #publish(publication: Publication, origin: Origin, { slot, timeMs }: Batch): void {
+    const { data } = this;
+    updateTopic(data.state, publication, slot);
+    for (const label of publication.labels) {
+      const isFromTimer = origin === 'timer';
+      data.items.push({ id: data.nextId++, label, isFromTimer, dueAtMs: timeMs });
+      this.#observer?.onRecorded(label);
+    }
+    if (publication.timer === undefined) return;
+    const { delayMs, key, ...fields } = publication.timer;
+    this.#remove(data.state.timerIds[key] as number);
+    data.state.timerIds[key] = data.nextId;
+    data.items.push({ id: data.nextId++, ...fields, dueAtMs: Math.ceil(timeMs + delayMs) });
+  }
+
+  #update(kind: number, id: number): void {
+    const item = this.data.items.find((other) => other.id === id);
+    if (item === undefined) return;
+    const { isSetAside, label } = item;
+    const isDropped = kind === updateKinds.dropped && isSetAside === true;
+    if (kind === updateKinds.retried) item.isSetAside = false;
+    else if (kind === updateKinds.setAside && label !== undefined) {
+      item.isSetAside = true;
+      this.#observer?.onSetAside(label);
+    } else if (isDropped || kind === updateKinds.succeeded) {
+      this.#remove(id);
+      if (label !== undefined) this.#observer?.onRemoved(label, { isDropped });
+    }
+  }
+
+  #remove(id: number): void {
+    this.data.items = this.data.items.filter((item) => item.id !== id);
+  }
+}
