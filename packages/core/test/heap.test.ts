@@ -2,7 +2,7 @@
 import type { Batch, BatchResults, Heap, Replica } from '@rsl/core';
 import { DigestMachine, MemoryClientNetwork } from '@rsl/testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { bytesOf, Cluster, clock, proposeAll, textOf, until } from './cluster.ts';
+import { bytesOf, Cluster, clock, proposeAll, textOf, until, wait } from './cluster.ts';
 
 const MiB = 1024 * 1024;
 const full = 'RSL_HEAP_FULL';
@@ -191,4 +191,18 @@ test('the memory of saves does not count, up to a third of the heap', async () =
   expect(await outcomeOf(leader, 'other')).toBe('ok');
   machineOf(3).otherBytes = 80 * MiB;
   await untilAlarms(3);
+});
+
+test('collections leave most of the time to the commands that drain a full heap', async () => {
+  const { fillSmallHeap, leader, machineOf } = await startGroup();
+  await fillSmallHeap();
+  let collectingMs = 0;
+  machineOf(3).collectGarbage = async () => {
+    collectingMs += 100;
+    await wait(100);
+  };
+  for (const endMs = clock.nowMs() + 20_000; clock.nowMs() < endMs; await wait(20))
+    await leader.propose(bytesOf('clear'));
+  expect(collectingMs).toBeGreaterThan(1_000);
+  expect(collectingMs).toBeLessThan(3_000);
 });

@@ -81,3 +81,12 @@ test.each([1, 2, 10, 1_000])('a snapshot with %i pending effects loads', async (
   const restored = await new Solo(steps.create()).restoreFrom(source);
   expect(restored.save().equals(source.save())).toBe(true);
 });
+
+test('a new leader runs each effect of a backlog that it queues in several turns', async () => {
+  const { commands, drained, run } = await startGroup();
+  await commands.burst(9_000);
+  const ids: string[] = [];
+  run((_, { id }) => void ids.push(id));
+  await drained();
+  expect([ids.length, new Set(ids).size]).toEqual([9_000, 9_000]);
+});

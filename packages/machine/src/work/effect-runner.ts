@@ -76,7 +76,7 @@ interface Leadership {
   readonly trials: Trials;
   /** An earlier leader may have tried the effects with lower IDs. */
   readonly firstOwnId: number;
-  /** `starting` while jobs wait for their barrier or report, and `trial` while suspects run. */
+  /** `starting` while jobs are queued or await a barrier or report; `trial` while suspects run. */
   phase: 'open' | 'starting' | 'trial';
 }
 
@@ -86,6 +86,8 @@ const drainMs = 1_000;
 const reportAbortsMs = 500;
 /** No attempt starts while this many updates are unreported. A crash repeats their effects. */
 const unreportedMax = 256;
+/** A new leader queues a large backlog over several turns, so that its heartbeats go on. */
+const enqueuedPerTurn = 4_096;
 const guiltyMessage = 'two leaders died while this effect ran alone';
 
 /** Throws RSL_INVALID_OPTION unless `handlers` has exactly one function for each effect. */
@@ -161,12 +163,23 @@ export class LeaderEffectRunner implements EffectRunner {
     const queues = new Map<string, JobQueue>();
     for (const [name, kind] of this.#kinds) queues.set(name, new JobQueue(kind, onKeyFailed));
     const { items, nextId } = this.#work;
-    this.#leadership = { queues, trials: new Trials(), firstOwnId: nextId, phase: 'open' };
+    const trials = new Trials();
+    const leadership: Leadership = { queues, trials, firstOwnId: nextId, phase: 'starting' };
+    this.#leadership = leadership;
     const runningIds = new Set(this.#attempts.map(({ job }) => job.effect.id));
-    const effects: WorkItem[] = [];
-    for (const item of items.values())
-      if (this.#isPendingEffect(item) && !runningIds.has(item.id)) effects.push(item);
-    this.#enqueue(effects);
+    const [suspects, others]: [WorkItem[], WorkItem[]] = [[], []];
+    for (const item of items.values()) {
+      if (this.#isPendingEffect(item) && !runningIds.has(item.id))
+        (isSuspect(item) ? suspects : others).push(item);
+    }
+    this.#enqueue(suspects);
+    for (let i = 0; i < others.length; i += enqueuedPerTurn) {
+      if (i > 0) await new Promise<void>((resolve) => this.#clock.defer(resolve));
+      if (this.#leadership !== leadership) return;
+      this.#enqueue(others.slice(i, i + enqueuedPerTurn));
+    }
+    leadership.phase = 'open';
+    this.#deferUpdate();
   }
 
   async #awaitBarrier(isNeeded: () => boolean): Promise<void> {

@@ -19,8 +19,8 @@ const ceilingShare = 0.6;
 const collectionStepShare = 0.05;
 /** A full heap is collected at most this often while no slot executes. */
 const idleCollectionIntervalMs = 1_000;
-/** Such collections also take at most one part in this many of the time. */
-const idleCollectionDutyFactor = 10;
+/** The wait between collections of a full heap grows to this multiple of their duration. */
+const waitFactorMax = 10;
 
 export class HeapGauge {
   readonly limitBytes: number;
@@ -41,6 +41,8 @@ export class HeapGauge {
   #collectedAtMs = -Infinity;
   #collectionMs = 0;
   #hasExecutedSinceCollection = false;
+  /** Doubles while slots leave the heap full, so that collections do not hold up a drain. */
+  #waitFactor = 1;
 
   constructor(heap: Heap, clock: Clock, onCollected: () => void) {
     this.#heap = heap;
@@ -79,8 +81,8 @@ export class HeapGauge {
       return this.usedBytes > this.liveBytes + collectionStepShare * this.#heap.sizeBytes;
     // A slot may have freed memory. Without one, the program or a finished save may have.
     const waitMs = this.#hasExecutedSinceCollection
-      ? this.#collectionMs
-      : Math.max(idleCollectionIntervalMs, idleCollectionDutyFactor * this.#collectionMs);
+      ? this.#waitFactor * this.#collectionMs
+      : Math.max(idleCollectionIntervalMs, waitFactorMax * this.#collectionMs);
     return this.#clock.nowMs() - this.#collectedAtMs >= waitMs;
   }
 
@@ -88,6 +90,8 @@ export class HeapGauge {
   async collect(): Promise<void> {
     if (this.#isCollecting) return;
     const startMs = this.#clock.nowMs();
+    const isRepeat = this.state === 'full' && this.#hasExecutedSinceCollection;
+    this.#waitFactor = isRepeat ? Math.min(waitFactorMax, 2 * this.#waitFactor) : 1;
     this.#isCollecting = true;
     this.#hasExecutedSinceCollection = false;
     await this.#heap.collectGarbage();
