@@ -1,5 +1,6 @@
 /** A replica's verdict on whether its group can decide commands, and what more it can survive. */
 import type { ReplicaId } from '../paxos/membership.ts';
+import type { Alarm } from './alarm.ts';
 
 /**
  * The health of a group, as far as one replica has evidence of it. A member about which nothing
@@ -8,7 +9,8 @@ import type { ReplicaId } from '../paxos/membership.ts';
 export interface GroupHealth {
   /**
    * - `healthy`: there is a leader, and no member has a problem.
-   * - `degraded`: a leader and a quorum are voting, but a member has a problem.
+   * - `degraded`: a leader and a quorum are voting, but a member has a problem, or the state
+   *   machine has an alarm, such as `work-set-aside`.
    * - `unavailable`: there is no evidence that the group can decide commands.
    */
   readonly kind: 'healthy' | 'degraded' | 'unavailable';
@@ -60,6 +62,13 @@ export const unavailableHealth = (message: string): GroupHealth => ({
   message,
   members: [],
 });
+
+/** Adds the state machine's own alarms. They concern the whole group, whose state is replicated. */
+export function withMachineAlarms(health: GroupHealth, alarms: readonly Alarm[] = []): GroupHealth {
+  if (alarms.length === 0 || health.kind === 'unavailable') return health;
+  const problems = alarms.map(({ kind }) => `The state machine has the alarm ${kind}.`);
+  return { ...health, kind: 'degraded', message: [health.message, ...problems].join(' ') };
+}
 
 /** Answers whether member `id` can be stopped, given the group's health. */
 export function stopVerdictOf(health: GroupHealth, id: ReplicaId): StopVerdict {

@@ -1,5 +1,10 @@
 /** Implements the public `Replica` interface by delegating to the application and the engine. */
-import { type GroupHealth, type StopVerdict, stopVerdictOf } from '../api/health.ts';
+import {
+  type GroupHealth,
+  type StopVerdict,
+  stopVerdictOf,
+  withMachineAlarms,
+} from '../api/health.ts';
 import { coreModuleUrl } from '../errors/duplicate-core.ts';
 import type {
   CallOptions,
@@ -310,7 +315,8 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
 
   async checkHealth(): Promise<GroupHealth> {
     this.#context.application.throwIfClosed();
-    return this.#context.engine.call('checkHealth');
+    const health = await this.#context.engine.call('checkHealth');
+    return withMachineAlarms(health, this.#options.stateMachine.alarms);
   }
 
   async canStop(id: ReplicaId = this.id): Promise<StopVerdict> {
@@ -352,6 +358,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       executedThrough,
       timeMs,
       settings,
+      health: withMachineAlarms(status.health, this.#options.stateMachine.alarms),
       alarms: [...application.alarms, ...status.alarms],
       pendingCommands: commands,
       pendingBytes: bytes,

@@ -14,6 +14,7 @@ import {
   type Usage,
 } from './limits.ts';
 import { PriorityQueue } from './priority-queue.ts';
+import { isGuilty } from './suspects.ts';
 import { type Update, updateKinds } from './work-commands.ts';
 import {
   createItem,
@@ -71,7 +72,7 @@ export interface Backlog {
 
 /** Is told of changes, in the middle of the slot that makes them. */
 export interface WorkListener {
-  /** An effect was recorded, or an operator has retried it. */
+  /** An effect was recorded, or is pending after all: it was retried, or is no longer guilty. */
   onEffectAdded(effect: WorkItem): void;
   /** A timer or `sessionEnded` has thrown, in a slot that is not being replayed. */
   onFailed(item: WorkItem, exception: unknown): void;
@@ -213,9 +214,13 @@ export class PendingWork {
   }
 
   #applyToSetAside(item: WorkItem, kind: number, value: Update[2], timeMs: number): boolean {
-    if (kind === updateKinds.retried) {
+    // The leader that made the last attempt at an effect was replaced, but has not died.
+    const isCleared = kind === updateKinds.failed && value === item.status.started;
+    if (kind === updateKinds.retried || isCleared) {
       const times = item.kind === 'effect' ? {} : { timeMs };
-      const retried = this.change(item, { error: null, message: null, soloAttempts: 0 }, times);
+      const ended = isCleared ? item.status.started : item.status.ended;
+      const status = { ended, error: null, message: null, soloAttempts: 0 };
+      const retried = this.change(item, status, times);
       if (item.kind === 'effect') this.listener?.onEffectAdded(retried);
       return true;
     }
@@ -229,6 +234,11 @@ export class PendingWork {
     const { ended, soloAttempts, started } = item.status;
     const attempt = value as number;
     const isSolo = kind === updateKinds.startedSolo;
+    if (kind === updateKinds.setAside && !isGuilty(item)) {
+      // The end of an attempt was reported after the leader had judged the effect.
+      this.listener?.onEffectAdded(item);
+      return false;
+    }
     if (kind === updateKinds.setAside) this.setAside(item, 'leader-died', value as string);
     else if ((isSolo || kind === updateKinds.started) && attempt > started)
       this.change(item, { started: attempt, soloAttempts: soloAttempts + (isSolo ? 1 : 0) });

@@ -48,7 +48,8 @@ export class StagedWork {
   readonly #canceled = new Set<number>();
   /** The timers among `#added`. */
   #usages = new Usages();
-  #hasSuccessor = false;
+  /** The timer among `#added` that takes the place of the running one. */
+  #successor: WorkItem | undefined;
   /**
    * Set once a limit has refused the transaction, even if the handler catches the error. It names
    * the effect whose backlog is full, or is null for timers.
@@ -101,7 +102,7 @@ export class StagedWork {
     this.#added = [];
     this.#canceled.clear();
     this.#usages = new Usages();
-    this.#hasSuccessor = false;
+    this.#successor = undefined;
   }
 
   #checkedOrigin(): Origin {
@@ -156,16 +157,28 @@ export class StagedWork {
     // time only if it advances, as that of a recurring timer does while it catches up.
     const mayBePast = parent === undefined || (!isRelative && wantedMs > parent.dueAtMs);
     const dueAtMs = mayBePast ? wantedMs : Math.max(wantedMs, this.#timeMs);
+    // The latest timer is the successor. Otherwise a recurring timer that first schedules a short
+    // one would lose its place, and count against the far lower limit on added timers.
+    const previous = this.#successor;
     const isSuccessor =
       parent !== undefined &&
-      !this.#hasSuccessor &&
+      dueAtMs > (previous?.dueAtMs ?? -Infinity) &&
       payload.length <= Math.max(parent.payload.length, successorBytes);
     const isFromTimer = isSuccessor ? parent.isFromTimer : parent !== undefined;
-    if (isSuccessor) this.#hasSuccessor = true;
-    else if (!this.#hasRoomForTimer(origin)) this.#refuse(null);
+    const needsRoom = !isSuccessor || previous !== undefined;
+    if (needsRoom && !this.#hasRoomForTimer(origin)) this.#refuse(null);
+    if (isSuccessor && previous !== undefined) this.#countAsAdded(previous);
     const item = this.#add({ kind: 'timer', name, payload, dueAtMs, isRelative, isFromTimer });
     this.#usages.add(item);
+    if (isSuccessor) this.#successor = item;
     return item.id;
+  }
+
+  #countAsAdded(timer: WorkItem): void {
+    const added = createItem({ ...timer, isFromTimer: true });
+    this.#added[timer.id - this.#work.nextId] = added;
+    this.#usages.add(timer, -1);
+    this.#usages.add(added);
   }
 
   #hasRoomForTimer(origin: Origin): boolean {

@@ -141,6 +141,25 @@ test('closing leaders in turn never makes a suspect of a long effect', async () 
   expect(attempts).toEqual([1, 2, 3, 4, 5, 6, 7]);
 });
 
+test('a leader that hands over during the last trial does not convict the effect', async () => {
+  const attempts: number[] = [];
+  const { backlog, crash, group, leader } = await startGroup((_, { attempt }) => {
+    attempts.push(attempt);
+    return never();
+  });
+  await group.commands().send({ to: 'long' });
+  for (let count = 1; count <= 4; count += 1) {
+    await until('the next attempt', () => attempts.length === count);
+    await crash(await leader());
+  }
+  await until('the second attempt that runs alone', () => attempts.length === 5);
+  const id = await leader();
+  await wait(2_000);
+  await group.replica(id).transferLeadership((id % 3) + 1);
+  await wait(2_000);
+  expect([backlog()?.setAside, attempts]).toEqual([0, [1, 1, 2, 3, 4, 5]]);
+});
+
 test('the count of attempts survives a crash, and a first attempt needs no slot', async () => {
   const seen: [attempt: number, slot: number][] = [];
   const { crash, group, leader } = await startGroup((_, { attempt }, node) => {
@@ -228,6 +247,9 @@ test('a group proposes no slot until a timer is due, and keeps its error message
   expect(errors[0]).toMatchObject({ event: 'timer-set-aside', command: 'fire' });
   const saved = Buffer.concat([...(group.machine(2).save(1) as Iterable<Uint8Array>)]);
   expect(saved.includes('no such order')).toBe(true);
+  const degraded = { kind: 'degraded', message: expect.stringContaining('work-set-aside') };
+  expect(replica.status().health).toMatchObject(degraded);
+  expect(await replica.checkHealth()).toMatchObject(degraded);
 });
 
 test('no client can call an internal command, alone or among many calls', async () => {

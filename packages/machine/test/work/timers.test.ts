@@ -5,7 +5,7 @@ import { SeededRandom } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { timersMax } from '../../src/work/limits.ts';
 import { workOf } from '../../src/work/pending-work.ts';
-import { FollowUp } from '../../src/work/work-commands.ts';
+import { FollowUp, type Update, updateKinds } from '../../src/work/work-commands.ts';
 import { errorWith, Solo } from '../fixture.ts';
 import { createDisk, storedMailerOn } from '../stored-mailer.ts';
 
@@ -274,6 +274,23 @@ test("an effect's command can schedule a timer while calls cannot", () => {
   expect(solo.execute(new FollowUp(call))).toEqual([1]);
 });
 
+test.each(['before', 'after'])('an attempt that ends %s the verdict clears it', async (order) => {
+  const solo = startSolo();
+  await solo.commands.mail(0);
+  const work = workOf(solo.machine);
+  const added: number[] = [];
+  work.listener = { onEffectAdded: ({ id }) => added.push(id), onFailed() {}, onLoaded() {} };
+  const updates: Update[] = [
+    [updateKinds.failed, 1, 2],
+    [updateKinds.setAside, 1, 'guilty'],
+  ];
+  for (const attempt of [1, 2]) work.apply([updateKinds.startedSolo, 1, attempt], solo.timeMs);
+  for (const update of order === 'before' ? updates : updates.toReversed())
+    work.apply(update, solo.timeMs);
+  expect(work.items.get(1)?.status).toMatchObject({ ended: 2, error: null, soloAttempts: 0 });
+  expect(added).toEqual([1]);
+});
+
 test('a partly loaded store opens, whatever remains of its work', async () => {
   const disk = createDisk();
   const solo = new Solo(storedMailerOn(disk).create());
@@ -324,6 +341,44 @@ test('timers add only half as much as calls have, which a full heap has room for
   solo.timeMs += 1;
   solo.execute();
   expect(countsOf(solo, 'fork')).toMatchObject({ pending: 0, setAside: 50 });
+});
+
+test('a recurring timer keeps its place, even if it first schedules a short one', async () => {
+  const recurring = defineMachine({
+    state: () => ({}),
+    timers: { renew: timer<number>(), notify: timer() },
+    commands: {
+      renew(_, periodMs: number, { timers }) {
+        timers.after(1).notify();
+        timers.after(periodMs).renew(periodMs);
+      },
+      notify() {},
+    },
+  });
+  const solo = new Solo(recurring.create());
+  await solo.commands.renew(1_000);
+  for (const ms of [1_000, 1]) {
+    solo.timeMs += ms;
+    runDue(solo);
+  }
+  const { ofCalls, ofTimers } = workOf(solo.machine).timerUsages;
+  expect([ofCalls.count, ofTimers.count]).toEqual([1, 0]);
+});
+
+test('a reset of the time reorders the timers of one command', async () => {
+  const random = new SeededRandom(2);
+  const tested = await testMachine(machine, { checks: false, timeMs: 10_000 });
+  const times: number[] = [];
+  for (let i = 0; i < 200; i += 1) {
+    const ms = 1 + random.nextInt(1_000);
+    if (i % 2 === 0) await tested.commands.scheduleAt(10_000 + ms);
+    else await tested.commands.schedule({ name: 'note', ms, args: 9_500 + ms });
+    times.push((i % 2 === 0 ? 10_000 : 9_500) + ms);
+  }
+  await tested.resetTime(9_500);
+  await tested.commands.cancel(200);
+  await tested.advanceTime(1_500);
+  expect(tested.state.notes).toEqual(times.slice(0, -1).sort((a, b) => a - b));
 });
 
 test('a save holds the work as it was when the save began', async () => {
