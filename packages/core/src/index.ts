@@ -5,7 +5,7 @@
  */
 export type { ElectionControls, ElectionOptions, LeaderCandidate } from './api/election-api.ts';
 export type { ElectionStatus } from './paxos/election/policy.ts';
-export type { Alarm } from './api/alarm.ts';
+export type { Alarm } from './ports/alarm.ts';
 export * from './api/api.ts';
 export type { RelayOptions, SessionCommandRange, SessionLookup } from './api/relay-types.ts';
 export type { GroupHealth, MemberHealth, StopVerdict, TimeoutStatus } from './api/health.ts';

@@ -1,5 +1,5 @@
 /** The public interface of a replica: its options, methods, status, metrics and events. */
-import type { Alarm } from './alarm.ts';
+import type { Alarm } from '../ports/alarm.ts';
 import type { EventEmitter } from 'node:events';
 import type { GroupSettings } from '../codec/group-settings.ts';
 import type { ElectionControls, ElectionOptions } from './election-api.ts';

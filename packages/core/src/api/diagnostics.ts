@@ -1,6 +1,6 @@
 /** The `node:diagnostics_channel` channels; see docs/reference/diagnostics.md. */
 import { type Channel, channel, tracingChannel } from 'node:diagnostics_channel';
-import type { Alarm } from './alarm.ts';
+import type { Alarm } from '../ports/alarm.ts';
 import type { ReadLevel } from './api.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { EventObserver, EventPayload, ReportedEvent } from './events.ts';

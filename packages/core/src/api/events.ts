@@ -3,7 +3,7 @@
  * becomes an uncaught exception.
  */
 import { EventEmitter, errorMonitor } from 'node:events';
-import type { Alarm } from './alarm.ts';
+import type { Alarm } from '../ports/alarm.ts';
 import type { ReplicaEvents } from './api.ts';
 import { RslError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';

@@ -1,6 +1,6 @@
 /** A replica's verdict on whether its group can decide commands, and what more it can survive. */
 import type { ReplicaId } from '../paxos/membership.ts';
-import type { Alarm } from './alarm.ts';
+import type { Alarm } from '../ports/alarm.ts';
 
 /**
  * The health of a group, as far as one replica has evidence of it. A member about which nothing

@@ -2,7 +2,7 @@
  * Runs the application side of each layer. A layer is a protocol extension, such as snapshots. Its
  * application side runs with the state machine, and its engine side runs with the protocol.
  */
-import type { Alarm } from '../api/alarm.ts';
+import type { Alarm } from '../ports/alarm.ts';
 import { DivergedError, type RslError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';

@@ -6,7 +6,7 @@
  */
 import { isNativeError } from 'node:util/types';
 import { requires } from '@rsl/contracts';
-import type { Alarm } from '../api/alarm.ts';
+import type { Alarm } from '../ports/alarm.ts';
 import type { CallOptions, CommandList, ResultListener } from '../api/api.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
 import type { RecordedOutcomes } from '../codec/recorded-outcomes.ts';

@@ -1,5 +1,5 @@
 /** The interfaces that users implement: the state machine and the encoding of its commands. */
-import type { Alarm } from '../api/alarm.ts';
+import type { Alarm } from './alarm.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { SessionId } from '../sessions/session-key.ts';

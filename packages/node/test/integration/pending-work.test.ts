@@ -34,7 +34,7 @@ test.each([
   const slot = await firstFiringOn(first);
   await first.close();
 
-  const node = await start(group, { ...options, skip: [slot], acceptReplayMismatch: slot });
+  const node = await start(group, { ...options, skip: [slot], acceptMismatchAt: slot });
   expect(await node.setAside.list(patiently)).toMatchObject([{ id, error: 'RSL_SLOT_SKIPPED' }]);
   expect(await node.queries.firedIn(undefined, patiently)).toEqual([]);
   expect(node.status()).toMatchObject({

@@ -82,14 +82,15 @@ export class EffectHandlers {
       status: () => replica.status(),
       on: (event, listener) => replica.on(event, listener),
       propose: (call) => replica.propose(prefix(machine.instance.codec.encodeCommand(call))),
-      proposeMany: (commands, { error, result }) => {
+      proposeMany: (commands, outcomes) => {
         const [report = new Uint8Array(0)] = commands;
         const onExecuted = this.#onReport(codec.decodeAny(report, 0, report.length) as Report);
-        const onResult = (i: number, bytes: Uint8Array): void => {
+        const error: typeof outcomes.error = (...args) => outcomes.error(...args);
+        const result = (i: number, bytes: Uint8Array): void => {
           onExecuted();
-          result(i, bytes);
+          outcomes.result(i, bytes);
         };
-        replica.proposeMany(commands.map(prefix), { error, result: onResult });
+        replica.proposeMany(commands.map(prefix), { error, result });
       },
       barrier: async (level, options) => {
         const { time } = checkers.effects;

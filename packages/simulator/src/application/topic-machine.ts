@@ -94,7 +94,12 @@ export class TopicMachine {
     const isDue = (this.#model.nextTimer?.dueAtMs ?? Infinity) <= timeMs;
     if (offsets.length === 0 && !isDue && this.#previousTimeMs === undefined) return new Map();
     const inner: Batch = {
-      ...{ bytes, live, reportProgress, requestSnapshot, slot, timeMs },
+      bytes,
+      live,
+      reportProgress,
+      requestSnapshot,
+      slot,
+      timeMs,
       version: 1,
       count: offsets.length,
       start: (i) => batch.start(offsets[i] as number) + topicMarker.length,

@@ -86,7 +86,9 @@ export class TopicModel {
       const publication = (command as Invocation).args as Publication;
       const origin = command instanceof FollowUp ? 'follow-up' : 'call';
       if (!this.hasRoomFor(publication, origin)) return 'RSL_EFFECT_BACKLOG_FULL';
-      return publication.fails ? 'failed' : void this.#publish(publication, origin, batch);
+      if (publication.fails) return 'failed';
+      this.#publish(publication, origin, batch);
+      return undefined;
     });
   }
 

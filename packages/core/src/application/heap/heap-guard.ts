@@ -4,7 +4,7 @@
  * *window* that the fullest heap has room for. Both happen before a command enters the log, so
  * replicas cannot come to differ. See "When the heap fills up" in docs/guide/large-state.md.
  */
-import type { Alarm } from '../../api/alarm.ts';
+import type { Alarm } from '../../ports/alarm.ts';
 import type { HeapNews } from '../../boundary.ts';
 import type { HeapReport } from '../../codec/status-codec.ts';
 import { RslError } from '../../errors/errors.ts';

@@ -10,7 +10,7 @@
  * An untrusted peer makes a *claim* by sending a frame from a configuration that this replica does
  * not know. The replica may have missed a membership change, but it cannot rely on that peer.
  */
-import type { Alarm } from '../../api/alarm.ts';
+import type { Alarm } from '../../ports/alarm.ts';
 import type { ExecutionProgress } from '../../boundary.ts';
 import {
   type EngineMessage,

@@ -2,7 +2,7 @@
  * Sends and receives *refusals*, which tell a peer that it is not admitted (has no access to the
  * group). `SentRefusals` sends and logs them. `ReceivedRefusals` turns them into alarms.
  */
-import type { Alarm } from '../../api/alarm.ts';
+import type { Alarm } from '../../ports/alarm.ts';
 import type { RefusalReason } from '../../codec/engine-codec.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Clock } from '../../ports/clock.ts';

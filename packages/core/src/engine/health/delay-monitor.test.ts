@@ -1,7 +1,7 @@
 /** Tests which members' delays set the timeouts, and the alarm about timeouts that have grown. */
 import { expect, test } from 'vitest';
 import { group } from '../../../test/paxos/fixture.ts';
-import type { Alarm } from '../../api/alarm.ts';
+import type { Alarm } from '../../ports/alarm.ts';
 import { defaultTimings } from '../../limits.ts';
 import { zeroDelayLinks } from '../../paxos/links/link-view.ts';
 import type { Protocol } from '../../paxos/protocol.ts';

@@ -4,7 +4,7 @@
  * is silent may be dead, and must not make anyone wait longer for it. The pauses of garbage
  * collection are instead predicted from the heap's size, because the first one gives no warning.
  */
-import type { Alarm } from '../../api/alarm.ts';
+import type { Alarm } from '../../ports/alarm.ts';
 import type { TimeoutStatus } from '../../api/health.ts';
 import type { Application } from '../../boundary.ts';
 import type { Timings } from '../../limits.ts';

@@ -1,5 +1,5 @@
 /** Holds the engine's active alarms, and logs each one when it is raised and when it ends. */
-import type { Alarm } from '../../api/alarm.ts';
+import type { Alarm } from '../../ports/alarm.ts';
 import { isSameAlarm } from '../../api/diagnostics.ts';
 import type { EmitEvent } from '../../api/events.ts';
 import type { Logger } from '../../ports/logger.ts';

@@ -7,7 +7,7 @@
  * A *difference* is a mismatch between the checksums of this replica and another member. It is
  * *unresolved* until a quorum agrees with one side. The *verdict* then says which side diverged.
  */
-import type { Alarm } from '../../api/alarm.ts';
+import type { Alarm } from '../../ports/alarm.ts';
 import type { PeerReport } from '../../api/api.ts';
 import type { Application } from '../../boundary.ts';
 import { type GroupSettings, protocolVersion } from '../../codec/group-settings.ts';

@@ -3,7 +3,7 @@
  * commands and values it refuses, and which alarm it raises. The *reserve* is the log space that is
  * kept free for elections.
  */
-import type { Alarm } from '../../api/alarm.ts';
+import type { Alarm } from '../../ports/alarm.ts';
 import { logFullAdvice } from '../../errors/log-full.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { MessageKind } from '../../paxos/messages.ts';
