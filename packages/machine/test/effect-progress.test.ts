@@ -46,7 +46,7 @@ test('a full backlog drains although its effects call the command that filled it
   expect(calls[0]).toEqual({ name: 'advance', args: 2 });
 });
 
-test('a backlog that one command has exceeded drains although its effects call commands', async () => {
+test('a backlog far over its limit drains although its effects call commands', async () => {
   const { commands, drained, group, run } = await startGroup();
   await commands.burst(10);
   await expect(commands.burst(1)).rejects.toMatchObject({ code: 'RSL_EFFECT_BACKLOG_FULL' });
@@ -80,4 +80,13 @@ test.each([1, 2, 10, 1_000])('a snapshot with %i pending effects loads', async (
   await source.commands.burst(count);
   const restored = await new Solo(steps.create()).restoreFrom(source);
   expect(restored.save().equals(source.save())).toBe(true);
+});
+
+test('a new leader runs each effect of a backlog that it queues in several turns', async () => {
+  const { commands, drained, run } = await startGroup();
+  await commands.burst(9_000);
+  const ids: string[] = [];
+  run((_, { id }) => void ids.push(id));
+  await drained();
+  expect([ids.length, new Set(ids).size]).toEqual([9_000, 9_000]);
 });

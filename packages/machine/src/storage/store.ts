@@ -2,7 +2,7 @@
 import { InvalidOptionError, type StoredPosition } from '@rsl/core';
 import { types } from 'node:util';
 import type { NotPromise } from '../definition.ts';
-import type { WorkStore } from '../work/pending-work.ts';
+import type { WorkStore } from '../work/work-item.ts';
 
 /**
  * A state on disk, such as a database. The handlers of a machine get the store as their state. It
