@@ -2,7 +2,7 @@
 import type { CallOptions, ProposeOptions, ReadLevel, Role, SessionId, Slot } from '@rsl/core';
 import type { OnDisk } from './storage/store.ts';
 import type { EffectRecorders, Effects } from './work/effect.ts';
-import type { PendingWorkEditor } from './work/staged-work.ts';
+import type { PendingWorkEditor } from './work/work-item.ts';
 import type { Timer, Timers } from './work/timer.ts';
 
 /**

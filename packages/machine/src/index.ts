@@ -61,4 +61,4 @@ export type {
 } from './work/set-aside.ts';
 export { type Schedulers, type Timer, timer, type TimerId, type Timers } from './work/timer.ts';
 export { type OnDisk, onDisk, type Store } from './storage/store.ts';
-export type { PendingItem, PendingWorkEditor } from './work/staged-work.ts';
+export type { PendingItem, PendingWorkEditor } from './work/work-item.ts';

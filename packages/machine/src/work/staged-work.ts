@@ -22,6 +22,8 @@ import {
   createItem,
   initialStatus,
   payloadOf,
+  type PendingItem,
+  type PendingWorkEditor,
   toPayload,
   type WorkFields,
   type WorkItem,
@@ -32,24 +34,6 @@ import {
  * call from an effect's function, or `sessionEnded`. A migration has no limits.
  */
 export type Origin = 'call' | 'follow-up' | 'migration' | { readonly timer: WorkItem };
-
-/** A timer or an effect that is pending, or set aside. For a timer, `id` is its `TimerId`. */
-export interface PendingItem {
-  readonly id: number;
-  readonly name: string;
-  /** A copy of the timer's argument, or of the effect's payload. */
-  readonly args: unknown;
-}
-
-/** Lets a migration adapt the work that earlier releases have left. */
-export interface PendingWorkEditor {
-  timers(): Iterable<PendingItem>;
-  effects(): Iterable<PendingItem>;
-  /** Removes a timer or an effect. Returns false if there is none with that ID. */
-  cancel(id: number): boolean;
-  /** Changes the argument, and perhaps the name. The ID and the time stay. Throws for a bad ID. */
-  rewrite(id: number, item: { readonly name?: string; readonly args: unknown }): void;
-}
 
 const hasRoom = (origin: Origin, usage: Usage, limit: Usage): boolean =>
   origin === 'migration' ||

@@ -22,6 +22,24 @@ export interface WorkStore {
   clear(): unknown;
 }
 
+/** A timer or an effect that is pending, or set aside. For a timer, `id` is its `TimerId`. */
+export interface PendingItem {
+  readonly id: number;
+  readonly name: string;
+  /** A copy of the timer's argument, or of the effect's payload. */
+  readonly args: unknown;
+}
+
+/** Lets a migration adapt the work that earlier releases have left. */
+export interface PendingWorkEditor {
+  timers(): Iterable<PendingItem>;
+  effects(): Iterable<PendingItem>;
+  /** Removes a timer or an effect. Returns false if there is none with that ID. */
+  cancel(id: number): boolean;
+  /** Changes the argument, and perhaps the name. The ID and the time stay. Throws for a bad ID. */
+  rewrite(id: number, item: { readonly name?: string; readonly args: unknown }): void;
+}
+
 /** A `session` is a call of the `sessionEnded` hook that has failed. It is retried as a timer. */
 const kinds = ['timer', 'session', 'effect'] as const;
 
