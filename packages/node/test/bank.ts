@@ -9,6 +9,7 @@ export interface Account {
 }
 
 export const bank = defineMachine({
+  module: import.meta.url,
   state: () => ({ accounts: new Map<string, Account>() }),
   commands: {
     open(state, id: string, { now }) {

@@ -1,4 +1,4 @@
-/** Every slot runs the release that the group had at that slot, whatever each member starts with. */
+/** Every slot runs the release that the group had then, whatever each member starts with. */
 import { defineMachine, effect, type Schema, timer } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
 import { until, wait } from '../../core/test/cluster.ts';
@@ -74,7 +74,7 @@ describe.each([false, true])('with a worker: %s', (usesWorker) => {
   const createGroup = (release: keyof typeof releases) =>
     new DeployedGroup(releases, { usesWorker }).create(release);
 
-  test('an upgraded member runs the old release until all connected voters have the new', async () => {
+  test('an upgraded member runs the old release until the connected voters follow', async () => {
     const group = await createGroup('a');
     await group.restart(1, 'b');
     await group.stop(2);
@@ -127,7 +127,7 @@ describe.each([false, true])('with a worker: %s', (usesWorker) => {
     },
   );
 
-  test('a new command fails only if the group lacks it, and a new field needs no migration', async () => {
+  test('a new command fails before the switch, and a new field needs no migration', async () => {
     const group = await createGroup('a');
     await group.restart(1, 'extended');
     const refused = { code: 'RSL_VERSION_NOT_ACTIVE', message: expect.stringContaining('add') };
@@ -180,7 +180,7 @@ describe.each([false, true])('with a worker: %s', (usesWorker) => {
     ]);
   });
 
-  test('a new disk in mid-deploy votes, but neither leads nor serves until the switch', async () => {
+  test('a new disk in mid-deploy votes, but leads and serves only after the switch', async () => {
     const group = await createGroup('a');
     await group.member(1).commands['charge']?.(0);
     await group.loseDisk(3);

@@ -7,8 +7,8 @@ import * as machines from '@rsl/machine';
 import * as snapshot from '@rsl/snapshot';
 import * as offline from '@rsl/snapshot/offline';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { noSavepoints } from '../../../core/test/no-savepoints.ts';
 import * as rsl from '../../src/index.ts';
+import { storedCounter, storeWith } from '../counter-store.ts';
 import { patiently, TestGroup } from '../test-group.ts';
 
 function brokenHelper(): never {
@@ -153,31 +153,26 @@ test('a call with a wrong signal is refused before it starts', async () => {
 test("the application's own exception becomes the cause of a coded error", async () => {
   const group = await TestGroup.create(1);
   let dataDir = '';
-  const base = {
-    state: () => ({}),
-    commands: {},
-    open: () => ({ slot: 0, version: 1 }),
-    commit() {},
-    savepoints: noSavepoints,
-    save: () => [],
-    load() {},
-  };
-  const define = (part: object) => rsl.defineMachine({ ...base, ...part } as never);
-  const startWith = (part: object) =>
-    rsl.startNode({ ...group.options(1, [1]), machine: define(part) } as never);
+  const define = (part: object) => ({ machine: storedCounter, store: storeWith(part) });
+  const startWith = (code: object) => rsl.startNode({ ...group.options(1, [1]), ...code } as never);
   const edit = (): void => {};
-  const saved = { dataDir: join(group.folder, 'old'), machine: define({}), edit };
+  const saved = { dataDir: join(group.folder, 'old'), ...define({}), edit };
   const backup = (await rsl.createSnapshot(saved)).location;
-  const migrating = define({ version: 2, migrate: { 2: fail } });
+  const migrating = rsl.defineMachine({
+    state: rsl.onDisk(),
+    commands: {},
+    migrate: { 2: fail },
+  });
   for (const call of [
-    () => startWith({ state: fail }),
-    () => startWith({ open: fail }),
+    () => startWith({ machine: rsl.defineMachine({ state: fail, commands: {} }) }),
+    () => startWith({ machine: storedCounter, store: fail }),
+    () => startWith(define({ open: fail })),
     () => rsl.createSnapshot({ dataDir, machine, edit: fail }),
-    () => rsl.createSnapshot({ dataDir, machine: define({ save: fail }), edit }),
-    () => rsl.createSnapshot({ dataDir, machine: migrating, edit }),
+    () => rsl.createSnapshot({ dataDir, ...define({ save: fail }), edit }),
+    () => rsl.createSnapshot({ dataDir, machine: migrating, store: storeWith(), edit }),
     () => rsl.createSnapshot({ dataDir, data: { [Symbol.iterator]: fail } }),
     () => rsl.rewriteSnapshot({ dataDir, backup, transform: fail }),
-    () => rsl.rewriteSnapshot({ dataDir, backup, machine: define({ load: fail }), edit }),
+    () => rsl.rewriteSnapshot({ dataDir, backup, ...define({ load: fail }), edit }),
   ]) {
     dataDir = mkdtempSync(join(group.folder, 'new-'));
     const coded = { code: expect.stringMatching(/^RSL_(?!INTERNAL)/), cause: new Error('failed') };

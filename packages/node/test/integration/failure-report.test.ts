@@ -2,33 +2,26 @@
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { defineMachine } from '@rsl/machine';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { noSavepoints } from '../../../core/test/no-savepoints.ts';
 import { type NodeOptions, startNode } from '../../src/index.ts';
+import { storedCounter as machine, storeWith } from '../counter-store.ts';
 import { patiently, TestGroup } from '../test-group.ts';
 
-const machine = defineMachine({
-  state: () => ({ text: '' }),
-  commands: { fail: (state, text: string) => void (state.text = text) },
-  open: () => ({ slot: 0, version: 1 }),
-  savepoints: noSavepoints,
-  save: () => [],
-  async load() {},
-  commit({ text }) {
-    if (text === '') return;
-    const cause = Object.assign(new Error(text), { syscall: text, code: text, name: text });
-    throw new TypeError(`${text}\n    at ${text} (file.js:1:1)`, { cause });
+const secret = ['hunter', '2-secret'].join('');
+
+const store = storeWith({
+  commit(this: { total: number }) {
+    if (this.total === 0) return;
+    const cause = Object.assign(new Error(secret), { syscall: secret, code: secret, name: secret });
+    throw new TypeError(`${secret}\n    at ${secret} (file.js:1:1)`, { cause });
   },
 });
-
-const secret = ['hunter', '2-secret'].join('');
 
 function optionsOf(
   group: TestGroup,
   options: Partial<NodeOptions> = {},
 ): NodeOptions<typeof machine> {
-  return { ...group.options(1, [1]), leaderCookie: secret, ...options, machine };
+  return { ...group.options(1, [1]), leaderCookie: secret, ...options, machine, store };
 }
 
 /** Resolves once the node has failed and closed. */
@@ -37,7 +30,7 @@ async function fail(options: NodeOptions<typeof machine>, onError = (): void => 
   if (node.status().configuration === 0) await node.createGroup();
   node.once('error', onError);
   const failed = once(node, 'error');
-  node.commands.fail(secret, patiently).catch(() => {});
+  node.commands.add(1, patiently).catch(() => {});
   await failed;
   await node.close();
 }

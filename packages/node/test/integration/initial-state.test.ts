@@ -37,9 +37,8 @@ test('a group can start from the output of createSnapshot or rewriteSnapshot', a
   expect(node.status().executedThrough).toBeGreaterThan(1_000);
 });
 
-test('a created state has the latest version, and is not migrated again', async () => {
+test('a created state has the latest version, and is not migrated', async () => {
   const machine = defineMachine({
-    version: 2,
     state: () => ({ steps: ['initial'] }),
     migrate: { 2: ({ steps }) => void steps.push('migrated') },
     commands: { read: ({ steps }) => steps },
@@ -51,6 +50,6 @@ test('a created state has the latest version, and is not migrated again', async 
   const node = await startNode({ machine, id: 1, members, dataDir, log });
   await node.createGroup();
   onTestFinished(() => node.close());
-  expect(await node.commands.read(undefined, patiently)).toEqual(['initial', 'migrated', 'edited']);
+  expect(await node.commands.read(undefined, patiently)).toEqual(['initial', 'edited']);
   await node.close();
 });

@@ -1,11 +1,10 @@
-/** A node without a state joins a group whose handler was edited after the last snapshot. */
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+/** A node without a state joins a group whose code was changed in a way that no release covers. */
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StoredPosition } from '@rsl/core';
-import { defineMachine } from '@rsl/machine';
+import { defineMachine, onDisk } from '@rsl/machine';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { noSavepoints } from '../../../core/test/no-savepoints.ts';
 import { startNode } from '../../src/index.ts';
+import { CounterStore } from '../counter-store.ts';
 import { patiently, TestGroup } from '../test-group.ts';
 
 const three = [1, 2, 3];
@@ -16,33 +15,13 @@ const three = [1, 2, 3];
  */
 const limits = { slotsInFlightMax: 1 };
 
-/** `add` multiplies its argument by `factor`. With a `file`, the machine stores its state there. */
-function counter(factor: number, file?: string) {
-  const state = () => ({ total: 0 });
-  type State = ReturnType<typeof state>;
-  const commands = { add: (state: State, amount: number) => (state.total += factor * amount) };
-  const queries = { total: (state: State) => state.total };
-  if (file === undefined) return defineMachine({ state, commands, queries });
-  const write = ({ total }: State, { history, slot, version }: StoredPosition): void =>
-    writeFileSync(file, JSON.stringify({ total, history, slot, version }));
-  return defineMachine({
-    state,
-    commands,
-    queries,
-    open(state) {
-      if (!existsSync(file)) return { slot: 0, version: 1 };
-      const stored = JSON.parse(readFileSync(file, 'utf8')) as StoredPosition & State;
-      state.total = stored.total;
-      return stored;
-    },
-    commit: write,
-    savepoints: noSavepoints,
-    save: (state) => [state.total],
-    async load(state, items: AsyncIterable<number>) {
-      for await (const total of items) state.total = total;
-    },
+/** `add` multiplies its argument by `factor`, which stands for the behavior of a package. */
+const counter = (factor: number, isOnDisk: boolean) =>
+  defineMachine({
+    state: isOnDisk ? onDisk<CounterStore>() : () => ({ total: 0 }) as CounterStore,
+    commands: { add: (state, amount: number) => (state.total += factor * amount) },
+    queries: { total: (state) => state.total },
   });
-}
 
 describe.each(['memory', 'disk'])('with the state in %s', (place) => {
   /** Adds 5, saves snapshots, and restarts all nodes with a handler that doubles its argument. */
@@ -50,8 +29,12 @@ describe.each(['memory', 'disk'])('with the state in %s', (place) => {
     const group = await TestGroup.create(4);
     const fileOf = (id: number): string => join(group.folder, `state-${id}`);
     async function start(id: number, factor: number) {
-      const machine = counter(factor, place === 'disk' ? fileOf(id) : undefined);
-      const node = await startNode({ ...group.options(id, [...three, id]), machine, limits });
+      const node = await startNode({
+        ...group.options(id, [...three, id]),
+        machine: counter(factor, place === 'disk'),
+        ...(place === 'disk' && { store: () => new CounterStore(fileOf(id)) }),
+        limits,
+      });
       onTestFinished(() => node.close());
       return node;
     }

@@ -1,11 +1,11 @@
 /** Tests that every way of using a machine ends with exactly one call of its `close`. */
 import { join } from 'node:path';
-import { startReplica, type StateMachine, type StoredPosition } from '@rsl/core';
+import { startReplica, type StateMachine } from '@rsl/core';
 import { openDecidedLog } from '@rsl/log-file/inspect';
 import { replay, type ReplayResult } from '@rsl/snapshot/offline';
 import { expect, onTestFinished, test } from 'vitest';
-import { noSavepoints } from '../../../core/test/no-savepoints.ts';
 import * as rsl from '../../src/index.ts';
+import { storedCounter as machine, storeWith } from '../counter-store.ts';
 import { patiently, TestGroup } from '../test-group.ts';
 
 function fail(): never {
@@ -14,26 +14,18 @@ function fail(): never {
 
 async function setUp() {
   const group = await TestGroup.create(1);
-  /** The events of each state that has been created. */
+  /** The events of each store that has been created. */
   const histories: string[][] = [];
-  const define = (overrides: object = {}) =>
-    rsl.defineMachine({
-      state: () => ({ total: 0, events: histories[histories.push([]) - 1] as string[] }),
-      commands: { add: (state) => (state.total += 1), fail },
-      savepoints: { ...noSavepoints, isStoreFault: () => true },
-      open: (): StoredPosition => ({ slot: 0, version: 1 }),
-      commit() {},
-      *save({ total }) {
-        yield total;
-      },
-      async load(state, totals: AsyncIterable<number>) {
-        for await (const total of totals) state.total = total;
-      },
-      close: ({ events }) => Promise.resolve().then(() => events.push('closed')),
-      ...overrides,
-    });
-  async function start<M extends rsl.NodeMachine>(machine: M, options: object = {}) {
-    const all = { ...group.options(1, [1]), ...options, machine };
+  const define = (overrides: object = {}) => ({
+    machine,
+    store() {
+      const events = histories[histories.push([]) - 1] as string[];
+      const close = () => Promise.resolve().then(() => events.push('closed'));
+      return storeWith({ close, ...overrides })();
+    },
+  });
+  async function start<M extends rsl.NodeMachine>(code: { machine: M }, options: object = {}) {
+    const all = { ...group.options(1, [1]), ...options, ...code };
     const node = await rsl.startNode(all as rsl.NodeOptions<M>);
     onTestFinished(() => node.close().catch(() => {}));
     if (node.status().configuration === 0) await node.createGroup();
@@ -42,7 +34,7 @@ async function setUp() {
   function expectClosed(count: number): void {
     expect(histories.splice(0)).toEqual(Array.from({ length: count }, () => ['closed']));
   }
-  return { define, expectClosed, group, start };
+  return { define, expectClosed, group, histories, start };
 }
 
 test.each(['inline', 'thread'])(
@@ -78,14 +70,14 @@ test('a start that fails closes it, if it was created', async () => {
 });
 
 test('a refused second start does not close the machine of a running replica', async () => {
-  const { define, expectClosed, start } = await setUp();
-  const instance = define().create();
-  const node = await start(instance);
-  await expect(start(instance)).rejects.toThrow('uses or has used it');
+  const { define, expectClosed, histories, start } = await setUp();
+  const instance = machine.create({ store: define().store });
+  const node = await start({ machine: instance });
+  await expect(start({ machine: instance })).rejects.toThrow('uses or has used it');
   await expect(startReplica({ stateMachine: instance } as never)).rejects.toThrow('group');
-  expect(instance.state.events).toEqual([]);
+  expect(histories).toEqual([[]]);
   await node.close();
-  await expect(start(instance)).rejects.toThrow('uses or has used it');
+  await expect(start({ machine: instance })).rejects.toThrow('uses or has used it');
   expectClosed(1);
 });
 
@@ -101,7 +93,7 @@ test('a byte-level machine is closed only after its save has been released', asy
   const events: string[] = [];
   let onSaving = (): void => {};
   const isSaving = new Promise<void>((resolve) => (onSaving = resolve));
-  const machine: StateMachine = {
+  const saver: StateMachine = {
     execute() {},
     async *save() {
       try {
@@ -115,7 +107,7 @@ test('a byte-level machine is closed only after its save has been released', asy
     async load() {},
     close: () => void events.push('closed'),
   };
-  const node = await start(machine);
+  const node = await start({ machine: saver });
   const saving = node.snapshots.saveNow().catch((error: unknown) => error);
   await isSaving;
   await node.close();
@@ -123,27 +115,10 @@ test('a byte-level machine is closed only after its save has been released', asy
   expect(events).toEqual(['released', 'closed']);
 });
 
-test('the copy on which an upgrade is tried is closed', async () => {
-  const { start } = await setUp();
-  let closes = 0;
-  const plain = {
-    state: () => ({ total: 0 }),
-    commands: { add: (state: { total: number }) => (state.total += 1) },
-    close: () => (closes += 1),
-  };
-  const node = await start(rsl.defineMachine(plain));
-  await node.commands.add(undefined, patiently);
-  await node.close();
-  const migrate = { 2: ({ total }: { total: number }) => total > 0 && fail() };
-  const failing = rsl.defineMachine({ ...plain, version: 2, migrate });
-  await expect(start(failing)).rejects.toMatchObject({ code: 'RSL_UPGRADE_FAILED' });
-  expect(closes).toBe(3);
-});
-
 test('the offline tools close it, whether they succeed or fail', async () => {
   const { define, expectClosed, group, start } = await setUp();
   const node = await start(define());
-  await node.commands.add(undefined, patiently);
+  await node.commands.add(1, patiently);
   const backup = (await node.backup(join(group.folder, 'backups'), patiently)).location;
   await node.close();
   expectClosed(1);
@@ -155,14 +130,16 @@ test('the offline tools close it, whether they succeed or fail', async () => {
     result.writeInitialState({ group: 'new', to: newDirectory() });
   const edit = (): void => {};
   for (const tool of [
-    (machine) => rsl.createSnapshot({ dataDir: newDirectory(), machine, edit }),
-    (machine) => rsl.rewriteSnapshot({ dataDir: newDirectory(), backup, machine, edit }),
-    (machine) => replay({ log, snapshots, stateMachine: machine.create(), beforeClose: write }),
-  ] as ((machine: ReturnType<typeof define>) => Promise<unknown>)[]) {
+    (code) => rsl.createSnapshot({ dataDir: newDirectory(), ...code, edit }),
+    (code) => rsl.rewriteSnapshot({ dataDir: newDirectory(), backup, ...code, edit }),
+    ({ store }) =>
+      replay({ log, snapshots, stateMachine: machine.create({ store }), beforeClose: write }),
+  ] as ((code: ReturnType<typeof define>) => Promise<unknown>)[]) {
     await tool(define());
     await expect(tool(define({ open: fail }))).rejects.toThrow('failed');
     expectClosed(2);
   }
-  const result = await replay({ log, snapshots, stateMachine: define().create() });
+  const stateMachine = machine.create({ store: define().store });
+  const result = await replay({ log, snapshots, stateMachine });
   await expect(write(result)).rejects.toThrow('`beforeClose`');
 });

@@ -13,8 +13,7 @@ const main = `
   import { startNode } from '@rsl/node';
   import { machine } from './machine.ts';
   const log = ${JSON.stringify(log)};
-  const skip = process.argv.slice(3).map(Number);
-  const node = await startNode({ machine, dataDir: 'data', log, skip });
+  const node = await startNode({ machine, dataDir: 'data', log });
   await node.commands.run(process.argv[2]);
   console.log(JSON.stringify(await node.queries.read()));
   await node.close();`;
@@ -124,26 +123,6 @@ test('a removed package fails the start only while an earlier release needs it',
   await app.exec('main.js');
   uninstall();
   expect((await app.exec('main.js')).stdout).toBe('[1,2,2]\n');
-});
-
-test('the start after a hang names the slot, which can then be skipped', async () => {
-  const app = new TestApp();
-  const hang = 'const hang = () => { for (;;); };';
-  const machine = machineSource("argument === 'hang' ? hang() : 1", hang);
-  app.write({ 'main.js': plainMain, 'machine.js': machine });
-  const marker = join(app.dataDir, 'executing-slot');
-  const hanging = app.exec('main.js', 'hang');
-  try {
-    await expect.poll(() => fs.readFileSync(marker, 'utf8')).toMatch(/^\d+\n$/);
-  } finally {
-    hanging.child.kill('SIGKILL');
-    await expect(hanging).rejects.toMatchObject({ signal: 'SIGKILL' });
-  }
-  const slot = fs.readFileSync(marker, 'utf8').trim();
-  const { stderr, stdout } = await app.exec('main.js', 'go', slot);
-  expect(stderr).toContain(`every member with skip: [${slot}]`);
-  expect(stdout).toBe('[1]\n');
-  expect(fs.existsSync(marker)).toBe(false);
 });
 
 test('a slow slot that ends leaves no marker', async () => {

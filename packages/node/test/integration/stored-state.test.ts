@@ -1,13 +1,11 @@
 /** Restores, recovers and migrates a node whose machine keeps its state in a file of its own. */
-import { copyFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StoredPosition } from '@rsl/core';
-import { defineMachine } from '@rsl/machine';
 import { fileLog } from '@rsl/log-file';
 import { openSurvivorLog } from '@rsl/log-file/inspect';
 import { replay } from '@rsl/snapshot/offline';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { noSavepoints } from '../../../core/test/no-savepoints.ts';
 import {
   createSnapshot,
   migrateLog,
@@ -15,34 +13,23 @@ import {
   rewriteSnapshot,
   startNode,
 } from '../../src/index.ts';
+import { CounterStore, storedCounter as machine } from '../counter-store.ts';
 import { patiently, TestGroup } from '../test-group.ts';
 
 const wrongState = { code: 'RSL_WRONG_STATE' };
 
-function counterIn(file: string, storesHistory: boolean, onLoad = (): void => {}) {
-  const write = ({ total }: { total: number }, { history, slot, version }: StoredPosition): void =>
-    writeFileSync(
-      file,
-      JSON.stringify({ total, slot, version, ...(storesHistory && { history }) }),
-    );
-  return defineMachine({
-    state: () => ({ total: 0 }),
-    commands: { add: (state, amount: number) => (state.total += amount) },
-    queries: { total: (state) => state.total },
-    open(state) {
-      if (!existsSync(file)) return { slot: 0, version: 1 };
-      const stored = JSON.parse(readFileSync(file, 'utf8')) as StoredPosition & typeof state;
-      state.total = stored.total;
-      return stored;
-    },
-    commit: write,
-    savepoints: noSavepoints,
-    save: (state) => [state.total],
-    async load(state, items: AsyncIterable<number>) {
+function storeIn(file: string, storesHistory: boolean, onLoad = (): void => {}) {
+  class Store extends CounterStore {
+    override commit(position: StoredPosition): void {
+      super.commit(storesHistory ? position : { slot: position.slot, version: position.version });
+    }
+
+    override load(totals: AsyncIterable<number>): Promise<void> {
       onLoad();
-      for await (const total of items) state.total = total;
-    },
-  });
+      return super.load(totals);
+    }
+  }
+  return (): CounterStore => new Store(file);
 }
 
 describe.each([
@@ -53,10 +40,10 @@ describe.each([
     const group = await TestGroup.create(1);
     const pathOf = (name: string): string => join(group.folder, name);
     const counts = { loads: 0 };
-    const machine = counterIn(pathOf('state'), variant.storesHistory, () => (counts.loads += 1));
+    const store = storeIn(pathOf('state'), variant.storesHistory, () => (counts.loads += 1));
     const { isolation } = variant;
     async function start(name: string, log = group.options(1, [1]).log ?? {}) {
-      const own = { machine, isolation, log, dataDir: pathOf(name) };
+      const own = { machine, store, isolation, log, dataDir: pathOf(name) };
       const node = await startNode({ ...group.options(1, [1]), ...own });
       onTestFinished(() => node.close());
       if (node.status().configuration === 0) await node.createGroup();
@@ -79,7 +66,7 @@ describe.each([
     }
     await node.close();
     const swapIn = (total: number): void => copyFileSync(pathOf(`state-${total}`), pathOf('state'));
-    return { backup, counts, expectTotal, machine, pathOf, start, swapIn };
+    return { backup, counts, expectTotal, pathOf, start, store, swapIn };
   }
 
   test.each([10, 20, 30])('a restore replaces the stored total %i, also later', async (total) => {
@@ -93,29 +80,32 @@ describe.each([
   });
 
   test('a rewritten backup replaces the state that it was made from', async () => {
-    const { backup, expectTotal, machine, pathOf, swapIn } = await setUp();
+    const { backup, expectTotal, pathOf, store, swapIn } = await setUp();
     const options = {
       backup,
+      machine,
       dataDir: pathOf('new'),
       edit: (s: { total: number }) => (s.total = 7),
     };
-    await expect(rewriteSnapshot({ ...options, machine })).rejects.toMatchObject(wrongState);
+    await expect(rewriteSnapshot({ ...options, store })).rejects.toMatchObject(wrongState);
     const { backup: _, ...creation } = options;
-    await expect(createSnapshot({ ...creation, machine })).rejects.toMatchObject(wrongState);
-    await rewriteSnapshot({ ...options, machine: counterIn(pathOf('scratch'), false) });
+    await expect(createSnapshot({ ...creation, store })).rejects.toMatchObject(wrongState);
+    await rewriteSnapshot({ ...options, store: storeIn(pathOf('scratch'), false) });
     swapIn(20);
     await expectTotal('new', 7);
   });
 
   test('recovery leaves the stored state alone, and the new group replaces it', async () => {
-    const { expectTotal, machine, pathOf } = await setUp();
+    const { expectTotal, pathOf, store } = await setUp();
     const log = await openSurvivorLog(pathOf('old/log'), {});
     const through = JSON.parse(readFileSync(pathOf('state-10'), 'utf8')).slot as number;
     const options = { log, snapshots: pathOf('old/snapshots'), through };
-    const refused = replay({ ...options, stateMachine: machine.create() });
+    const refused = replay({ ...options, stateMachine: machine.create({ store }) });
     await expect(refused).rejects.toMatchObject(wrongState);
     expect(readFileSync(pathOf('state'))).toEqual(readFileSync(pathOf('state-30')));
-    const stateMachine = counterIn(pathOf('scratch'), variant.storesHistory).create();
+    const stateMachine = machine.create({
+      store: storeIn(pathOf('scratch'), variant.storesHistory),
+    });
     const { writeInitialState } = await replay({ ...options, stateMachine });
     await writeInitialState({ group: log.name, to: pathOf('new/snapshots') });
     await expectTotal('new', 10);
@@ -135,10 +125,11 @@ describe.each([
     const group = await TestGroup.create(3);
     const ids = [1, 2, 3];
     async function start(id: number) {
-      const machine = counterIn(join(group.folder, `state-${id}`), variant.storesHistory);
+      const store = storeIn(join(group.folder, `state-${id}`), variant.storesHistory);
       const node = await startNode({
         ...group.options(id, ids),
         machine,
+        store,
         isolation: variant.isolation,
       });
       onTestFinished(() => node.close());
@@ -174,7 +165,8 @@ test('a half-loaded state is never used, even if its snapshot is lost', async ()
   async function start(onLoad?: () => void) {
     const node = await startNode({
       ...group.options(1, [1]),
-      machine: counterIn(file, true, onLoad),
+      machine,
+      store: storeIn(file, true, onLoad),
     });
     onTestFinished(() => node.close());
     return node;
@@ -201,7 +193,7 @@ test('a state that a crash kept from being emptied does not pass for an empty on
   const group = await TestGroup.create(1);
   const file = join(group.folder, 'state');
   const start = (onLoad?: () => void) =>
-    startNode({ ...group.options(1, [1]), machine: counterIn(file, false, onLoad) });
+    startNode({ ...group.options(1, [1]), machine, store: storeIn(file, false, onLoad) });
   const node = await start();
   await node.createGroup();
   await node.commands.add(5, patiently);

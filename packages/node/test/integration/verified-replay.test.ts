@@ -1,4 +1,7 @@
-/** Tests that a node refuses to start if its code does not reproduce the history in its log. */
+/**
+ * Tests that a node refuses to start if its code does not reproduce the history in its log. The
+ * edits are made to closures, which stand for the packages that a release does not contain.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
@@ -6,10 +9,10 @@ import { fileURLToPath } from 'node:url';
 import { inspectLog, openDecidedLog } from '@rsl/log-file/inspect';
 import { replay } from '@rsl/snapshot/offline';
 import { expect, test } from 'vitest';
-import { checkUpgrade, type ReplayMismatchError } from '../../src/index.ts';
+import type { ReplayMismatchError } from '../../src/index.ts';
 import { patiently } from '../test-group.ts';
-import { adding, releaseWith, withAdd } from '../upgrades/releases.ts';
-import { onFiles } from '../upgrades/shop-group.ts';
+import { adding, shopWith, withAdd } from '../shop/shop.ts';
+import { onFiles } from '../shop/shop-group.ts';
 
 const doubling = withAdd(adding(() => 10));
 const countingTwice = withAdd(
@@ -47,7 +50,7 @@ test.each([
 
 test('a process that was killed refuses an edited handler', () =>
   onFiles(1, {}, async (group) => {
-    const program = fileURLToPath(new URL('../upgrades/shop-process.ts', import.meta.url));
+    const program = fileURLToPath(new URL('../shop/shop-process.ts', import.meta.url));
     const { dataDir, id, log, members } = group.hosts.nodeOptions(1);
     const args = [...process.execArgv, program, JSON.stringify({ id, members, dataDir, log })];
     const child = spawn(process.execPath, args, { stdio: 'ignore' });
@@ -92,7 +95,7 @@ test('an offline replay verifies the log, up to a skipped slot or an accepted mi
     await group.stop(1);
     const log = await openDecidedLog(join(group.hosts.dataDir(1), 'log'));
     const run = async (edit = {}, options = {}) => {
-      const stateMachine = releaseWith(edit).create({ checks: false });
+      const stateMachine = shopWith(edit).create({ checks: false });
       const { verifiedSlots } = await replay({ log, stateMachine, ...options });
       return { verifiedSlots, total: stateMachine.state.total };
     };
@@ -117,6 +120,10 @@ test('the records of a member that has diverged do not keep the right code from 
     await group.stop(1);
     const dataDir = group.hosts.dataDir(1);
     expect((await inspectLog(join(dataDir, 'log'))).stores).toMatchObject([{ hasDiverged: true }]);
-    const report = await checkUpgrade({ machine: releaseWith({}), dataDir });
-    expect(report).toMatchObject({ difference: undefined, verifiedSlots: 0 });
+    await group.start(1, {});
+    const { replica } = group.node(1);
+    await group.until('node 1 serves', () =>
+      replica.status().alarms.every(({ kind }) => kind !== 'diverged'),
+    );
+    await group.expectIntact();
   }));

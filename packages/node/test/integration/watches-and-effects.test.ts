@@ -5,15 +5,14 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { noSavepoints } from '../../../core/test/no-savepoints.ts';
 import {
   connect,
-  defineMachine,
   type EffectsOf,
   type NodeOptions,
   restoreBackup,
   type RslNode,
 } from '../../src/index.ts';
+import { storedCounter, storeWith } from '../counter-store.ts';
 import { mailer } from '../mailer.ts';
 import { patiently, TestGroup } from '../test-group.ts';
 
@@ -103,51 +102,18 @@ test('a `close` with a wrong option leaves effects, clients and backups working'
   expect(await firstReceiptOf(watch.receipts(undefined, patiently))).toMatch(/^hello/);
 });
 
-test('a start is refused if its code lacks an effect that is pending', async () => {
-  const group = await TestGroup.create(1);
-  const node = await start(group, { effects: { send: () => Promise.reject(new Error('down')) } });
-  await node.commands.send('hello', patiently);
-  await node.snapshots.saveNow();
-  await node.close();
-  const machine = defineMachine({
-    state: () => ({ receipts: [] as string[] }),
-    commands: { send() {}, confirm() {} },
-  });
-  await expect(start(group, { machine, effects: undefined } as never)).rejects.toMatchObject({
-    code: 'RSL_INCOMPATIBLE',
-    message: expect.stringContaining('lacks the effect send, of which 1 are pending'),
-  });
-  await group.start(1, [1], { machine: mailer, effects } as never);
-  const { watch } = connectTo(group);
-  expect(await firstReceiptOf(watch.receipts(undefined, patiently))).toMatch(/^hello/);
-});
-
-/** `send` stops the node, because its exception counts as a fault of the store. */
-const failingMailer = defineMachine({
-  state: () => ({ receipts: [] as string[] }),
-  commands: {
-    send: () => expect.unreachable(),
-    confirm: ({ receipts }, receipt: string) => void receipts.push(receipt),
-  },
-  queries: { receipts: ({ receipts }) => receipts },
-  open: () => ({ slot: 0, version: 1 }),
-  savepoints: { ...noSavepoints, isStoreFault: () => true },
-  commit() {},
-  save: () => [],
-  async load() {},
-});
-
 test.each([
   ['a close', 'done'],
   ['a failure', 'RSL_CLOSED'],
 ])('after %s, open and new streams and watches end with %s', async (cause, end) => {
-  const options = { machine: failingMailer, effects: undefined };
-  const node = await start(await TestGroup.create(1), options as never);
-  const open = () => [node.executed(), node.watch.receipts(undefined, patiently)].map(endOf);
+  const options = { machine: storedCounter, store: storeWith(), effects: undefined };
+  const started = await start(await TestGroup.create(1), options as never);
+  const node = started as unknown as RslNode<typeof storedCounter>;
+  const open = () => [node.executed(), node.watch.total(undefined, patiently)].map(endOf);
   const ends = open();
-  await node.commands.confirm('a', patiently);
+  await node.commands.add(1, patiently);
   if (cause === 'a close') await node.close();
-  else await Promise.allSettled([once(node as never, 'error'), node.commands.send('a')]);
+  else await Promise.allSettled([once(node as never, 'error'), node.commands.fail()]);
   expect(await Promise.all(ends)).toEqual([end, end]);
   expect(await Promise.all(open())).toEqual([end, end]);
 });

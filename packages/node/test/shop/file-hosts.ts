@@ -1,9 +1,8 @@
-/** Directories and TCP ports for the members of a group, and the real clock. */
+/** Directories and TCP ports for the members of a group. */
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { withInternalOptions } from '@rsl/core/internal';
 import { freePort } from '../test-group.ts';
 
@@ -21,7 +20,7 @@ export function digestsOf(directory: string): Record<string, string> {
 }
 
 export class FileHosts {
-  readonly folder = mkdtempSync(join(tmpdir(), 'rsl-upgrade-'));
+  readonly folder = mkdtempSync(join(tmpdir(), 'rsl-shop-'));
   readonly addresses: readonly string[];
 
   static async reserve(size: number): Promise<FileHosts> {
@@ -53,10 +52,6 @@ export class FileHosts {
   /** The options of `connect`. */
   clientOptions() {
     return { addresses: this.addresses, timings: withInternalOptions({ retryMsMax: 100 }) };
-  }
-
-  sleep(ms: number): Promise<void> {
-    return setTimeout(ms);
   }
 
   dispose(): void {

@@ -1,4 +1,4 @@
-/** A small application, and the parts from which the tests of upgrades make its next releases. */
+/** A small application, and the parts from which tests make variants of it. */
 import { type CommandContext, defineMachine, type Machine } from '../../src/index.ts';
 
 export interface Shop {
@@ -6,18 +6,15 @@ export interface Shop {
   count: number;
   /** `count` when the last session ended. */
   settled: number;
-  limits: object;
   items: Map<string, { stock: number }>;
   /** What `add` has returned for each call, so that a test can tell if history has changed. */
   results: Map<number, number>;
-  [added: string]: unknown;
 }
 
-export const state = (): Shop => ({
+const state = (): Shop => ({
   total: 0,
   count: 0,
   settled: 0,
-  limits: { daily: 100 },
   items: new Map(),
   results: new Map(),
 });
@@ -32,35 +29,29 @@ export const adding =
     return shop.total;
   };
 
-export const commands = {
+const commands = {
   add: adding(() => 5),
   stock: (shop: Shop, name: string): number => shop.items.set(name, { stock: 1 }).size,
-  unused: (): string => 'never called',
 };
 
-export const migrate = { 2: (shop: Shop): void => void (shop['currency'] = 'EUR') };
-
-/** The release that is running before the deploy. Version 3 needed no migration. */
 const current = {
-  version: 3,
   state,
   commands,
   queries: { state: (shop: Shop) => ({ ...shop, items: [...shop.items.keys()] }) },
-  migrate,
   sessionEnded: (shop: Shop): void => void (shop.settled = shop.count),
 };
 
-/** The options of `defineMachine` in which a release differs from the current one. */
+/** The options of `defineMachine` in which a variant differs from the current one. */
 export type Edit = Readonly<Record<string, unknown>>;
 
 type Call = (args: unknown, options: { timeoutMs: number }) => Promise<unknown>;
 export type ShopMachine = Machine<
   Shop,
-  Record<string, Call> & Record<'add' | 'stock', Call>,
+  Record<'add' | 'stock', Call>,
   { state: (...args: Parameters<Call>) => Promise<Shop> }
 >;
 
-export const releaseWith = (edit: Edit): ShopMachine =>
+export const shopWith = (edit: Edit): ShopMachine =>
   defineMachine({ ...current, ...edit } as typeof current) as unknown as ShopMachine;
 
 export const withAdd = (add: (typeof commands)['add']): Edit => ({

@@ -1,4 +1,5 @@
-/** A group whose members a test stops, and restarts with other releases. */
+/** A group whose members a test stops, and restarts with other code. */
+import { setTimeout } from 'node:timers/promises';
 import { expect, onTestFinished } from 'vitest';
 import {
   connect,
@@ -11,12 +12,10 @@ import {
 } from '../../src/index.ts';
 import { patiently } from '../test-group.ts';
 import { digestsOf, FileHosts } from './file-hosts.ts';
-import type { MemoryHosts } from './memory-hosts.ts';
-import { type Edit, releaseWith, type ShopMachine } from './releases.ts';
+import { type Edit, shopWith, type ShopMachine } from './shop.ts';
 
 type ShopOptions = Partial<NodeOptions<ShopMachine>>;
 type Caller = Pick<RslClient<ShopMachine>, 'commands'>;
-export type Hosts = FileHosts | MemoryHosts;
 
 const pollMs = 20;
 
@@ -24,15 +23,15 @@ const pollMs = 20;
 export async function onFiles(
   size: number,
   options: ShopOptions,
-  test: (group: ShopGroup<FileHosts>) => Promise<void>,
+  test: (group: ShopGroup) => Promise<void>,
 ): Promise<void> {
   const group = new ShopGroup(await FileHosts.reserve(size), options);
   onTestFinished(() => group.dispose());
   await test(group);
 }
 
-export class ShopGroup<H extends Hosts = Hosts> {
-  readonly hosts: H;
+export class ShopGroup {
+  readonly hosts: FileHosts;
   readonly ids: readonly number[];
   /** The result of each call of `add` that has been acknowledged. */
   readonly acknowledged = new Map<number, unknown>();
@@ -43,7 +42,7 @@ export class ShopGroup<H extends Hosts = Hosts> {
   #client: RslClient<ShopMachine> | undefined;
   #callCount = 0;
 
-  constructor(hosts: H, options: ShopOptions = {}) {
+  constructor(hosts: FileHosts, options: ShopOptions = {}) {
     this.hosts = hosts;
     this.ids = hosts.addresses.map((_, i) => i + 1);
     this.#options = options;
@@ -59,11 +58,10 @@ export class ShopGroup<H extends Hosts = Hosts> {
     return this.#client;
   }
 
-  /** Waits for a condition by the clock of the hosts. */
   async until(what: string, holds: () => Promise<boolean> | boolean): Promise<void> {
     for (let waitedMs = 0; !(await holds()); waitedMs += pollMs) {
       if (waitedMs > patiently.timeoutMs) throw new Error(`gave up waiting until ${what}`);
-      await this.hosts.sleep(pollMs);
+      await setTimeout(pollMs);
     }
   }
 
@@ -77,7 +75,7 @@ export class ShopGroup<H extends Hosts = Hosts> {
     const node = await startNode({
       ...this.hosts.nodeOptions(id),
       checks: false,
-      machine: releaseWith(edit),
+      machine: shopWith(edit),
       logger: silentLogger,
       heap: false,
       ...this.#options,
@@ -94,7 +92,7 @@ export class ShopGroup<H extends Hosts = Hosts> {
     for (const id of this.ids) await this.start(id, edit, options);
   }
 
-  /** Creates the group, and gives it a history in which each command but `unused` has run. */
+  /** Creates the group, and gives it a history in which each command has run. */
   async create(edit: Edit = {}): Promise<void> {
     await this.startAll(edit);
     await this.node(1).createGroup();
@@ -118,38 +116,8 @@ export class ShopGroup<H extends Hosts = Hosts> {
     await (await this.node(ids[0] as number).openSession(patiently)).close();
   }
 
-  /** Saves a snapshot on each member that includes all acknowledged calls. */
-  async saveSnapshots(): Promise<void> {
-    const save = async (node: RslNode<ShopMachine>): Promise<void> => {
-      const slot = await node.replica.barrier('linearizable', patiently);
-      await this.until(
-        'a snapshot is saved',
-        async () => (await node.snapshots.saveNow()).meta.slot >= slot,
-      );
-    };
-    await Promise.all(this.ids.map((id) => save(this.node(id))));
-  }
-
-  async untilSavedAfter(slot: number): Promise<void> {
-    const hasSaved = (id: number): boolean =>
-      this.node(id).snapshots.list.some((meta) => meta.slot > slot);
-    for (const id of this.ids) await this.until(`node ${id} has a snapshot`, () => hasSaved(id));
-  }
-
-  /** Waits until every member agrees that the others can work without member `id`. */
-  async untilCanStop(id: number): Promise<void> {
-    const ask = async (other: number): Promise<boolean> =>
-      (await this.node(other).replica.canStop(id)).canStop;
-    await Promise.all(this.ids.map((other) => this.until(`node ${id} can stop`, () => ask(other))));
-  }
-
   /** Expects a start that fails with a matching `<code>: <message>`, and that changes no file. */
-  async expectRefusal(
-    this: ShopGroup<FileHosts>,
-    id: number,
-    edit: Edit,
-    reason: RegExp,
-  ): Promise<RslError> {
+  async expectRefusal(id: number, edit: Edit, reason: RegExp): Promise<RslError> {
     const before = digestsOf(this.hosts.dataDir(id));
     const error = await this.start(id, edit).then(
       () => expect.unreachable(`node ${id} has started`),
