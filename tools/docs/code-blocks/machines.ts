@@ -9,10 +9,9 @@ import { stateMachineCases, type StateMachineUnderTest } from '@rsl/testing';
 import { build } from 'esbuild';
 import { messageOf } from './blocks.ts';
 import { type FoundMachine, findMachines } from './find-machines.ts';
-import { brokenMachines, samples } from './samples.ts';
+import { brokenMachines, samples, stores } from './samples.ts';
 
-/** A function takes the path at which its machine may store data. */
-type Definition = Machine | MachineInstance | StateMachine | ((path: string) => Definition);
+type Definition = Machine | MachineInstance | StateMachine | (() => Definition);
 
 const rounds = Array.from({ length: 20 }, (_, i) => i + 1);
 
@@ -49,7 +48,7 @@ async function checkMachine(path: string, { module, name }: FoundMachine): Promi
   const succeeded = new Set<string>();
   let names = ['bytes'];
   const open = (): StateMachineUnderTest => {
-    const machine = instantiate(evaluate(), path);
+    const machine = instantiate(evaluate(), name);
     if ('commands' in machine) names = Object.keys(machine.commands({} as never));
     const own = rounds.flatMap((i) => Object.entries(calls(i))).filter(([n]) => names.includes(n));
     const commands = own.map(([command, args]) =>
@@ -76,12 +75,11 @@ async function checkMachine(path: string, { module, name }: FoundMachine): Promi
 
 function instantiate(
   definition: Definition,
-  path: string,
+  name: string,
 ): MachineInstance<unknown, object> | StateMachine {
-  if (typeof definition === 'function') {
-    return instantiate(definition(`${path}.${randomUUID()}`), path);
-  }
-  return 'create' in definition ? definition.create() : definition;
+  if (typeof definition === 'function') return instantiate(definition(), name);
+  const store = stores[name];
+  return 'create' in definition ? definition.create(store && { store }) : definition;
 }
 
 /** Reports the commands that succeed, and gives each a session, which the suite does not. */

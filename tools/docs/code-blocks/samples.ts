@@ -1,4 +1,6 @@
 /** The commands with which the conformance suite tests the machines in the pages and examples. */
+import type { Store } from '@rsl/node';
+import { MyStore } from './machine-parts.ts';
 
 /**
  * By the name of a machine's variable: the argument of each command in round `i`, counted from 1.
@@ -13,6 +15,7 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
   counter: (i) => ({ reset: undefined, add: i }),
   counters: (i) => ({ increment: `key ${i % 5}` }),
   deployed: (i) => ({ add: i }),
+  holds: (i) => ({ hold: `seat ${i % 5}`, release: `seat ${i % 3}` }),
   jobQueue: (i) => ({
     put: `job ${i}`,
     claim: 1_000,
@@ -27,11 +30,7 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
     takeFailed: undefined,
   }),
   leases: (i) => ({ acquire: `owner ${i}` }),
-  ledger: (i) => ({
-    deposit: { account: 'anna', amount: 3 * i },
-    withdraw: { account: 'anna', amount: i },
-    transfer: { account: 'anna', to: 'ben', amount: i },
-  }),
+  ledger: (i) => ({ open: `account ${i}` }),
   locks: (i) => ({ request: `lock ${i % 3}` }),
   lockService: (i) => ({ acquire: `lock ${i}`, release: `lock ${i % 3}` }),
   machine: () => ({ add: 1, block: 0 }),
@@ -39,13 +38,12 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
   notebook: (i) => ({ append: `note ${i}` }),
   registry: (i) => ({ register: `worker ${i}` }),
   reminder: (i) => ({ remindInAnHour: `text ${i}`, remindNow: `text ${i}` }),
-  savings: (i) => ({ deposit: { id: i % 7, amount: i } }),
   scores: (i) => ({ score: `team ${i % 3}` }),
+  settings: (i) => ({ put: { key: `key ${i % 13}`, value: `value ${i}` } }),
   signups: (i) => ({ signUp: `user ${i % 5}`, confirm: `user ${i % 3}` }),
   stateMachine: (i) => ({ bytes: Uint8Array.of(i) }),
   stock: (i) => ({ add: { item: `item ${i % 3}`, count: i }, take: `item ${i % 4}` }),
   store: (i) => ({ put: { key: `key ${i % 13}`, value: `value ${i}` } }),
-  storeIn: (i) => ({ put: { key: `key ${i % 13}`, value: `value ${i}` } }),
   tally: (i) => ({ add: { amount: i } }),
   theater: (i) => {
     const token = `00000000-0000-4000-8000-${`${i}`.padStart(12, '0')}`;
@@ -54,6 +52,9 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
   },
   tickets: () => ({ issue: undefined }),
 };
+
+/** By the name of a machine's variable: creates the store of its state on disk. */
+export const stores: Readonly<Record<string, () => Store>> = { settings: () => new MyStore() };
 
 /** By file: the machine that demonstrates a bug, and must therefore fail the suite. */
 export const brokenMachines: Readonly<Record<string, string>> = {

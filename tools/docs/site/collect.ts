@@ -56,6 +56,6 @@ function createHome(): string {
   return [
     `---\n${read('tools/docs/site/home.yaml')}---\n`,
     '## A complete service\n',
-    ...blocks.slice(install, install + 2).map(({ code, language }) => fence(language, code)),
+    ...blocks.slice(install, install + 3).map(({ code, language }) => fence(language, code)),
   ].join('\n');
 }

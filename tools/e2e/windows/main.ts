@@ -34,14 +34,7 @@ function programsOf(page: string): Map<string, string> {
 
 const checkReadme: Check = async (wine, cwd) => {
   await save(cwd, programsOf('README.md'));
-  for (const [init, total] of [[['init'], 15] as const, [[], 30] as const]) {
-    const nodes = [['1', ...init], ['2'], ['3']].map((args) =>
-      wine.start(cwd, 'counter.ts', ...args),
-    );
-    const totals = await Promise.all(nodes.map((node) => node.waitFor(/^\d+$/m)));
-    assert.equal(Math.max(...totals.map(Number)), total);
-    await wine.killAll();
-  }
+  for (const total of [5, 10]) assert.equal(await wine.run(cwd, 'main.ts'), `${total}\n`);
 };
 
 const checkTutorial: Check = async (wine, cwd) => {
@@ -125,6 +118,9 @@ await withTempDir('windows', async (folder) => {
   writeFileSync(join(project, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
   const tarballs = packTarballs(folder, ['server']).values();
   run('npm', ['install', '--no-audit', '--no-fund', ...tarballs], project);
+  // npm has installed esbuild's program only for Linux.
+  const version = run('node', ['-p', 'require("esbuild").version'], project).trim();
+  run('npm', ['install', '--no-audit', '--force', `@esbuild/win32-x64@${version}`], project);
   const wine = new Wine(folder);
   for (const [name, check] of Object.entries(checks).filter(([key]) => key.includes(only))) {
     mkdirSync(join(project, name));

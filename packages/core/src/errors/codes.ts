@@ -147,10 +147,10 @@ const descriptions = {
   RSL_INVALID_MACHINE: {
     outcome: 'none',
     meaning:
-      "The state machine's code broke a rule. For example, a command read the clock or returned " +
-      'a promise, or a query tried to change the state. This is usually the `cause` of another ' +
-      'error.',
-    action: 'Change the function that the message names; see docs/guide/machines.md.',
+      "The state machine's code broke a rule. For example, its module cannot be copied, a " +
+      'command read `process.env` or returned a promise, or a query tried to change the state. ' +
+      'This is often the `cause` of another error.',
+    action: 'Change the code that the message names; see docs/guide/machines.md.',
   },
   RSL_SIMULATION_FAILED: {
     outcome: 'none',
@@ -165,9 +165,7 @@ const descriptions = {
     meaning:
       'The handler of a command threw an exception other than ApplicationError. Its changes to ' +
       'the state and its effects were undone, on every replica.',
-    action:
-      'Correct the argument, or fix the handler. A fix that changes the ' +
-      'outcome of a command needs a new application version; see docs/guide/upgrades.md.',
+    action: 'Correct the argument, or fix the handler and deploy it.',
   },
   RSL_ALREADY_BOOTSTRAPPED: {
     outcome: 'none',
@@ -280,9 +278,9 @@ const descriptions = {
     outcome: 'none',
     meaning:
       'The replica stopped or did not start, because it is too old for its group or its data, ' +
-      'has a limit set too low, has another `state()`, or lacks a command, hook, ' +
-      'migration or layer that the group uses. Its data is intact. The offline tools also report ' +
-      'this error for data in a newer format.',
+      'has a limit set too low, lacks a layer that the group uses, or cannot load an earlier ' +
+      'release that it needs. Its data is intact. The offline tools also report this error for ' +
+      'data in a newer format.',
     action: 'Change the release, code or option that the message names, and start again.',
   },
   RSL_TRANSFER_FAILED: {
