@@ -130,8 +130,8 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    */
   readonly renewsLostStores?: boolean;
   /**
-   * Makes clocks and random sources throw in the handlers of a machine from `defineMachine`, and
-   * compares two saves of a state on disk. Defaults to true under `node -C development` only.
+   * Also keeps the packages that handlers call from clocks and random sources, which is slow.
+   * Defaults to true under `node -C development`, and for a machine without a `module`.
    */
   readonly checks?: boolean;
   /** Options for the file log in `dataDir/log`, or another log, such as `nvmLog(path)`. */
