@@ -11,6 +11,7 @@ import {
   formatTime,
 } from './format.ts';
 import { currentReport } from './membership.ts';
+import { listDeploys } from './releases.ts';
 
 export function Alarms({ overview }: { overview: GroupOverview }) {
   const items = overview.members.flatMap((member) =>
@@ -39,7 +40,9 @@ interface Task {
 }
 
 export function Progress({ overview }: { overview: GroupOverview }) {
-  const work = [listSetAside, listEffects, listTimers].flatMap((list) => list(overview));
+  const work = [listDeploys, listSetAside, listEffects, listTimers].flatMap((list): Task[] =>
+    list(overview),
+  );
   const items = [...overview.members.flatMap(listTasks), ...work].map(
     ({ title, detail, fraction }) => (
       <li key={title}>

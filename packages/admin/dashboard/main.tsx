@@ -69,6 +69,7 @@ function Dashboard() {
 }
 
 function Heading({ data }: { data: DashboardData | undefined }) {
+  const release = data?.overview.release?.active;
   return (
     <>
       <img src="icon.svg" alt="" width={28} height={28} />
@@ -76,6 +77,7 @@ function Heading({ data }: { data: DashboardData | undefined }) {
       {data && (
         <p>
           Viewed from member {data.overview.self} · user {data.user.name} ({data.user.role})
+          {release && ` · active release ${release}`}
         </p>
       )}
     </>

@@ -12,6 +12,7 @@ import {
   unknown,
 } from './format.ts';
 import { currentReport } from './membership.ts';
+import { describeRelease } from './releases.ts';
 
 const expiryWarningMs = 30 * dayMs;
 
@@ -174,10 +175,13 @@ function Lag({ member: { lagSlots, catchUp } }: CellProps) {
   );
 }
 
-function Version({ member: { report, applicationVersion } }: CellProps) {
+function Version({ member, overview }: CellProps) {
+  const { applicationVersion, report } = member;
+  const release = describeRelease(member, overview);
   return (
     <>
       {report?.version ?? unknown}
+      {release !== undefined && <small>{release}</small>}
       {applicationVersion !== undefined && <small>application {applicationVersion}</small>}
     </>
   );

@@ -34,12 +34,25 @@ export interface GroupOverview {
   readonly leader?: number | undefined;
   /** The number of the configuration, which grows with each membership change. */
   readonly configuration: number;
+  /** Absent for a byte-level machine. */
+  readonly release?: ReleaseOverview | undefined;
   /** The members, by ascending ID. Before bootstrap, the replicas that `self` is waiting for. */
   readonly members: readonly MemberOverview[];
   /** The machine's side effects, as far as `self` has executed the log. */
   readonly effects: readonly EffectOverview[];
   /** The machine's timers, likewise. */
   readonly timers: readonly TimerOverview[];
+}
+
+/** The releases (the hashes of the machine's code), as far as `self` has executed the log. */
+export interface ReleaseOverview {
+  /** The release that executes the slots. Absent until the group's first slot. */
+  readonly active?: string | undefined;
+  /** The release whose switch was undone. The alarm `release-failed` says why. */
+  readonly failed?: string | undefined;
+  /** The release that is being deployed, and the voters that have yet to start with it. */
+  readonly next?: string | undefined;
+  readonly waitsFor: readonly number[];
 }
 
 /** The pending side effects of one kind. */
@@ -79,6 +92,8 @@ export interface MemberOverview {
   /** Why the member is unreachable. */
   readonly lastError?: string | undefined;
   readonly applicationVersion?: number | undefined;
+  /** The release that the member was last started with. */
+  readonly release?: string | undefined;
   readonly executedThrough?: number | undefined;
   /** The number of decided slots that the member has not executed. */
   readonly lagSlots?: number | undefined;
@@ -97,7 +112,7 @@ export interface MemberOverview {
 /** What each member publishes about itself, once per second. */
 export interface MemberReport {
   readonly state: ReplicaState;
-  /** The release of the program that the member runs. */
+  /** The version of the program that the member runs. */
   readonly version?: string | undefined;
   readonly startedAtMs: number;
   readonly slots: SlotWindow;
@@ -165,7 +180,7 @@ export interface TimelineEvent {
   readonly message: string;
 }
 
-/** The body of `GET /api/dashboard`. Only the dashboard of the same release may rely on it. */
+/** The body of `GET /api/dashboard`. Only the dashboard of the same version may rely on it. */
 export interface DashboardData {
   readonly overview: GroupOverview;
   /** The last five minutes of samples, oldest first. `?after=T` selects those with `atMs` > T. */

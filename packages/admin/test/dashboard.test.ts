@@ -1,6 +1,7 @@
 /** Tests the dashboard's files and calculations. tools/cluster/integration runs it in a browser. */
 import { expect, test } from 'vitest';
 import { predictQuorum } from '../dashboard/membership.ts';
+import { describeRelease, listDeploys } from '../dashboard/releases.ts';
 import { markGaps, mergeSamples } from '../dashboard/samples.ts';
 import { assetPaths, loadAsset } from '../src/http/assets.ts';
 
@@ -35,4 +36,25 @@ test('the predicted quorum counts only voters that are voting', () => {
   expect(predictQuorum([up, up, up, up]).text).toMatch(/need 3 .* tolerate 1 failure/);
   expect(predictQuorum([up, up, down]).text).toContain('one more failure will stop it');
   expect(predictQuorum([up, down, { ...up, role: 'observer' }]).text).toContain('no quorum');
+});
+
+test("a member's release is marked as active, failed or not active", () => {
+  const overview = { release: { active: 'a', failed: 'b', waitsFor: [] } };
+  const texts = ['a', 'b', 'c', undefined].map((release) => describeRelease({ release }, overview));
+  expect(texts).toEqual([
+    'release a (active)',
+    'release b (failed)',
+    'release c (not active)',
+    undefined,
+  ]);
+});
+
+test('a deploy says what it is waiting for', () => {
+  const deploysOf = (...waitsFor: number[]) => listDeploys({ release: { next: 'b', waitsFor } });
+  expect([...deploysOf(2, 3), ...deploysOf(3), ...deploysOf()]).toMatchObject([
+    { title: 'Deploying release b', detail: 'Waiting for members 2, 3 to start with it' },
+    { detail: 'Waiting for member 3 to start with it' },
+    { detail: 'Waiting for the leader to switch' },
+  ]);
+  expect(listDeploys({ release: { active: 'a', waitsFor: [] } })).toEqual([]);
 });

@@ -18,7 +18,7 @@ export async function startWithoutGroup(options: Partial<NodeOptions<typeof coun
   const node = await startNode({
     machine: counter,
     id: 1,
-    members: { 1: 'db1.example:7001' },
+    members: { 1: '127.0.0.1:7001' },
     listen: '127.0.0.1:0',
     log: memory.memoryLog(),
     snapshots: { store: memory.memorySnapshots(new memory.MemorySnapshotDisk()) },

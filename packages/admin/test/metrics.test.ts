@@ -102,7 +102,41 @@ test('the metrics and the status show timers, and work that is set aside', async
   expect(overview.effects).toMatchObject([{ setAside: 4 }]);
 });
 
-test.each(['work-set-aside', 'backlog-full', 'timers-behind'] as const)(
+test('the metrics and the status show the releases, and what a deploy waits for', async () => {
+  const { replica } = await startSingleNode();
+  const handler = adminHandler({ replica });
+  const { get } = await serve(handler);
+  const readLines = async () =>
+    (await handler.registry.metrics())
+      .split('\n')
+      .filter((line) => /^rsl_(release|deploy)/.test(line))
+      .map((line) => line.replace(`${labels},`, ''));
+  const status = replica.status();
+  const own = status.release?.own;
+  expect(await readLines()).toEqual([
+    `rsl_release_own{release="${own}"} 1`,
+    `rsl_release_active{release="${own}"} 1`,
+    'rsl_deploy_waiting{member="1"} 0',
+  ]);
+
+  const deploy = { active: 'a', failed: 'b', next: 'c', waitsFor: [1] };
+  const release = { ...deploy, own: 'b', missing: undefined };
+  const spy = vi.spyOn(replica, 'status').mockReturnValue({ ...status, release });
+  expect(await readLines()).toEqual([
+    'rsl_release_own{release="b"} 1',
+    'rsl_release_active{release="a"} 1',
+    'rsl_release_failed{release="b"} 1',
+    'rsl_deploy_waiting{member="1"} 1',
+  ]);
+  const overview = JSON.parse((await get('/status')).body);
+  expect(overview.release).toEqual(deploy);
+  expect(overview.members).toMatchObject([{ release: own }]);
+
+  spy.mockReturnValue({ ...status, release: undefined });
+  expect(await readLines()).toEqual([]);
+});
+
+test.each(['release-failed', 'work-set-aside', 'backlog-full', 'timers-behind'] as const)(
   'the alarm %s degrades the group, but fails no probe',
   async (kind) => {
     const { replica } = await startSingleNode();

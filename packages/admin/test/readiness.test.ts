@@ -56,6 +56,7 @@ test.for([
   ['has lost its log', { state: 'non-voter' }, 'non-voter'],
   ['is starting', { state: 'waiting' }, 'waiting'],
   ['has a stalled disk', { alarms: [{ kind: 'disk-stalled' }] }, 'disk-stalled'],
+  ['lacks a release', { alarms: [{ kind: 'release-missing' }] }, 'release-missing'],
   ['has no voting quorum', { health: verdictOf('unavailable') }, 'unavailable'],
   ['was removed', { members: [] }, 'not a member'],
 ] as const)('a member that can read is not ready if it %s', async ([, changes, reason]) => {

@@ -1,6 +1,6 @@
 /**
  * The document that each member sends to its peers, through `Replica.setMetadata`. Peers may run
- * other releases, so unknown fields are ignored, and a document that fails validation is dropped.
+ * other versions, so unknown fields are ignored, and a document that fails validation is dropped.
  */
 import * as v from 'valibot';
 import type { Measurements, MemberReport, TimelineEvent } from '../overview.ts';

@@ -94,8 +94,10 @@ export class GroupMonitor {
     const effects = status.effects.map(({ backlogMax, name, oldestTimeMs, pending, setAside }) => {
       return { name, pending, setAside, backlogMax, oldestAtMs: oldestTimeMs };
     });
-    const work = { effects, timers: status.timers };
-    return { group, self, state, atMs, health, timeouts, leader, configuration, members, ...work };
+    const { active, failed, next, waitsFor = [] } = status.release ?? {};
+    const release = status.release && { active, failed, next, waitsFor };
+    const rest = { release, members, effects, timers: status.timers };
+    return { group, self, state, atMs, health, timeouts, leader, configuration, ...rest };
   }
 
   async #sample(): Promise<void> {
@@ -191,6 +193,7 @@ export class GroupMonitor {
       isReachable: connected,
       lastError: member.lastError,
       applicationVersion,
+      release: member.release,
       report: record?.announcement?.report,
       reportAgeMs,
       isStale: !connected || Math.max(unchangedMs, record?.unansweredMs ?? 0) > unchangedMsMax,

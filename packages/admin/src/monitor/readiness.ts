@@ -3,12 +3,13 @@
  * group that is available. An observer must have no problem instead. Orchestrators restart the next
  * member as soon as this one is ready, so a member that can only read must not be ready.
  */
-import { type GroupHealth, type ReplicaStatus, RslError } from '@rsl/core';
+import { type Alarm, type GroupHealth, type ReplicaStatus, RslError } from '@rsl/core';
 import type { AdminTarget } from '../api.ts';
 import { coalesce } from '../coalesce.ts';
 import { checkHealth, failoverMsOf, recentHealth, tryRead } from './health.ts';
 
 const pollIntervalMs = 100;
+const blockingAlarms: readonly Alarm['kind'][] = ['disk-stalled', 'log-full', 'release-missing'];
 
 /**
  * Returns a function that resolves with the reason why the replica is not ready, if there is one.
@@ -50,7 +51,7 @@ function findOwnObstacle({ alarms, members, self, state }: ReplicaStatus): strin
   if (role === undefined) return 'The replica is not a member of a group.';
   if (state === 'waiting' || (state === 'non-voter' && role === 'voter'))
     return `The member is in the state ${state}.`;
-  const alarm = alarms.find(({ kind }) => kind === 'disk-stalled' || kind === 'log-full');
+  const alarm = alarms.find(({ kind }) => blockingAlarms.includes(kind));
   return alarm && `The member has the alarm ${alarm.kind}.`;
 }
 

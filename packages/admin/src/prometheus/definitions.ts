@@ -66,6 +66,12 @@ const perTimer = (help: string, read: (backlog: TimerBacklog) => Value): ScalarD
   read: ({ timers }) => timers.map((backlog) => [backlog.name, read(backlog)]),
 });
 
+const releaseInfo = (help: string, field: 'active' | 'failed' | 'own'): ScalarDefinition => ({
+  help,
+  label: 'release',
+  read: ({ release }) => (release?.[field] === undefined ? [] : [[release[field], 1]]),
+});
+
 export const scalars: Readonly<Record<string, ScalarDefinition>> = {
   rsl_info: {
     help: 'Always 1. The label holds the version of the program.',
@@ -133,6 +139,24 @@ export const scalars: Readonly<Record<string, ScalarDefinition>> = {
   rsl_application_version: {
     help: 'The application version that the group runs.',
     read: ({ settings }) => settings.applicationVersion,
+  },
+  rsl_release_own: releaseInfo(
+    'Always 1. The label holds the release that the replica was started with.',
+    'own',
+  ),
+  rsl_release_active: releaseInfo(
+    'Always 1. The label holds the release that the replica executes.',
+    'active',
+  ),
+  rsl_release_failed: releaseInfo(
+    'Always 1. The label holds the release whose switch was undone, if any.',
+    'failed',
+  ),
+  rsl_deploy_waiting: {
+    help: '1 if a deploy waits for the voter to start with the new release.',
+    label: 'member',
+    read: (reading) =>
+      votersOf(reading).map(({ id }) => [id, reading.release?.waitsFor.includes(id)]),
   },
   rsl_peer_connected: {
     help: '1 if the replica is connected to the member.',
