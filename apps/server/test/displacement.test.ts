@@ -72,7 +72,7 @@ describe('on the admin port,', () => {
     const node = await startNode({
       machine: defineMachine({ state: () => ({}), commands: {} }),
       id: 1,
-      members: { 1: 'db1.example:7001' },
+      members: { 1: '127.0.0.1:7001' },
       listen: '127.0.0.1:0',
       log: memoryLog(),
       snapshots: { store: memorySnapshots(new MemorySnapshotDisk()) },

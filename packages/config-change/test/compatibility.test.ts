@@ -1,7 +1,7 @@
-/** Tests groups whose replicas differ in their layers, limits or versions. */
-import type { Release } from '@rsl/core';
+/** Tests groups whose replicas differ in their layers, limits, versions or releases. */
 import { DigestMachine } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
+import { withReleases } from '../../core/test/with-releases.ts';
 import { clock, Group, memberAt, type Overrides, until } from './group.ts';
 
 let group: Group;
@@ -13,21 +13,7 @@ afterEach(async () => {
 const timeoutMs = 10_000;
 const noLayers = { layers: [] };
 const atVersion2 = () => ({ stateMachine: Object.assign(new DigestMachine(), { version: 2 }) });
-
-function withFeatures(...features: string[]): Overrides {
-  const release: Release = {
-    manifestAt: () => ({ features, requirements: [] }),
-    onGroupSettings() {},
-    onBlockedFeatures() {},
-    async rehearseUpgrade() {},
-    startAudits() {},
-    takeAuditRequest: () => false,
-    slotChecksum: 0,
-    describeSlotsAfter: () => '',
-  };
-  return { stateMachine: Object.assign(new DigestMachine(), { release }) };
-}
-const complete = (): Overrides => withFeatures('command add', 'query total');
+const withRelease = (own: string): Overrides => ({ stateMachine: withReleases(own) });
 
 function bootstrap(overrides: Record<number, Overrides> = {}): Promise<Group> {
   group = new Group();
@@ -86,30 +72,39 @@ test('refuses to add a replica that is too old, and adds it after an upgrade', a
   await group.proposeCommands(4, 1);
 });
 
-test('refuses to add a replica that lacks a feature, and adds one that has more', async () => {
-  await bootstrap({ 1: complete(), 2: complete(), 3: complete(), 4: withFeatures('command add') });
+test("refuses a change after which no voter would have the group's release", async () => {
+  await bootstrap({ 1: withRelease('a'), 2: withRelease('a'), 3: withRelease('a') });
   await group.proposeCommands(1, 1);
-  await expectAdditionRefused('replica 4 lacks the query total');
-  await restart(4, withFeatures('command add', 'command reset', 'query total'));
-  await group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs });
+  group.overrides.set(4, withRelease('b'));
+  await group.start(4);
+  const change = { add: [memberAt(4)], remove: [1, 2, 3] };
+  await expect(group.layer(1).change(change, { timeoutMs })).rejects.toMatchObject({
+    rule: 'members-compatible',
+    message: expect.stringContaining("no voter would have the group's release a"),
+  });
+  await group.stop(4);
+  group.disks.delete(4);
+  group.overrides.set(4, withRelease('a'));
+  await group.start(4);
+  await group.layer(1).change(change, { timeoutMs });
   await group.proposeCommands(4, 1);
 });
 
-test('refuses to promote an observer that lacks a feature, but allows other changes', async () => {
-  await bootstrap({ 1: complete(), 2: complete(), 3: complete(), 4: complete() });
+test("a replica without the group's release can join only as an observer", async () => {
+  await bootstrap({ 1: withRelease('a'), 2: withRelease('a'), 3: withRelease('a') });
+  await group.proposeCommands(1, 1);
+  group.overrides.set(4, withRelease('b'));
   await group.start(4);
   await group.layer(1).change({ add: [{ ...memberAt(4), role: 'observer' }] }, { timeoutMs });
-  await restart(4, withFeatures('command add'));
+  await until('the alarm', () => group.replica(4).status().release?.missing === 'a');
+  await expect(group.layer(1).change({ promote: [4] }, { timeoutMs: 1_000 })).rejects.toMatchObject(
+    {
+      code: 'RSL_CHANGE_UNFINISHED',
+    },
+  );
+  await restart(4, withRelease('a'));
+  await group.layer(1).change({ promote: [4] }, { timeoutMs });
   await group.proposeCommands(4, 1);
-  await expect(group.layer(1).change({ promote: [4] }, { timeoutMs })).rejects.toMatchObject({
-    rule: 'members-compatible',
-    message: expect.stringContaining('replica 4 lacks the query total'),
-  });
-  await group.layer(1).change({ cookie: 'changed' }, { timeoutMs });
-  await restart(4, complete());
-  await group.proposeCommands(4, 1);
-  const { membership } = await group.layer(1).change({ promote: [4] }, { timeoutMs });
-  expect(membership.members.map(({ role }) => role)).not.toContain('observer');
 });
 
 test('a member that restarts without the layer stops, and can then be removed', async () => {

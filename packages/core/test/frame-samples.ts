@@ -31,7 +31,8 @@ const commands = ['one', '', 'three'].map((text) => new TextEncoder().encode(tex
 const origin = { origin: 2, runId: 2 ** 40 + 5 };
 export const subBatch = encodeSubBatch({ ...origin, firstSequence: 9 }, commands);
 const session = { slot: 2 ** 33 + 6, offset: 7, firstSequence: 2 ** 34 + 8, acknowledged: 2 ** 34 };
-export const manifest = { features: ['command add', 'query total'], requirements: ['migration 2'] };
+const [id, failedId] = ['0123456789abcdef', 'fedcba9876543210'];
+const release = { number: 65_538, slot: 2 ** 33 + 7, id, failedId };
 const settings = { protocolVersion: 258, applicationVersion: 515, payloadBytesMax: 2 ** 20 + 4 };
 /** A plain sub-batch, a session sub-batch and a control sub-batch. */
 const subBatches = Buffer.concat([
@@ -41,11 +42,8 @@ const subBatches = Buffer.concat([
     encodeControl({ kind: 'open', ttlMs: 30_000 }),
     encodeControl({ kind: 'close', key: session }),
     encodeControl({ kind: 'keep-alive', key: session, acknowledged: 2 ** 35 + 9 }),
-    encodeControl({
-      kind: 'settings',
-      settings: { ...settings, manifest },
-      manifestChecksum: 0x0403_0201,
-    }),
+    encodeControl({ kind: 'settings', settings }),
+    encodeControl({ kind: 'switch', number: 65_538, id, version: 515 }),
     encodeControl({ kind: 'reset-time' }),
   ]),
 ]);
@@ -144,7 +142,6 @@ export const engineMessages: readonly EngineMessage[] = [
     checksumsThrough: 2 ** 33 + 3,
     heap: { slot: 2 ** 33 + 4, roomBytes: 2 ** 32 + 5, isFull: true },
     wantsNewEvidence: true,
-    wantsManifest: true,
   },
   {
     kind: 'status-reply',
@@ -159,15 +156,15 @@ export const engineMessages: readonly EngineMessage[] = [
     runId: 2 ** 40 + 6,
     wallMs: 1_700_000_000_456,
     supported: { protocolVersion: 259, applicationVersion: 516, payloadBytesMax: 2 ** 21 + 5 },
-    settings,
+    settings: { ...settings, release },
     membersMax: 31,
     firstSlot: 5,
     executedThrough: 2 ** 33 + 4,
     votePayload: 0x0807_0605_0403_0201n,
     isLogFull: true,
     layers: ['snapshot', 'config-change'],
-    manifest,
-    isHeld: true,
+    release: failedId,
+    missingRelease: id,
     jsRuntime: 'Node 20',
     checksums,
     evidence: {

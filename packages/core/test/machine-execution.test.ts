@@ -1,6 +1,12 @@
 /** Tests how a defined machine executes slots: application errors, contexts and persistence. */
 import { ApplicationError, type Replica, type StateMachine } from '@rsl/core';
-import { defineMachine, type Invocation, type MachineInstance } from '@rsl/machine';
+import {
+  defineMachine,
+  type Invocation,
+  type MachineInstance,
+  onDisk,
+  type Store,
+} from '@rsl/machine';
 import { DigestMachine } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { Cluster, clusterMode, until } from './cluster.ts';
@@ -120,13 +126,17 @@ test.each(['inline', 'thread'])(
   async (isolation) => {
     clusterMode.useWorker = isolation === 'thread';
     const committed: number[] = [];
-    const machine = defineMachine({
-      state: () => ({}),
+    const store = (): Store => ({
+      ...noSavepoints,
+      isStoreFault: () => true,
       open: () => ({ slot: 0, version: 1 }),
-      commit: (_, { slot }) => void committed.push(slot),
-      savepoints: { ...noSavepoints, isStoreFault: () => true },
+      commit: ({ slot }) => void committed.push(slot),
+      work: new Map(),
       save: () => [],
       async load() {},
+    });
+    const machine = defineMachine({
+      state: onDisk(),
       commands: {
         succeed() {},
         write() {
@@ -134,7 +144,10 @@ test.each(['inline', 'thread'])(
         },
       },
     });
-    cluster = await new Cluster({ replicas: 1, machine: () => machine.create() }).bootstrap();
+    cluster = await new Cluster({
+      replicas: 1,
+      machine: () => machine.create({ store }),
+    }).bootstrap();
     await replicaOf(1).propose({ name: 'succeed' });
     const slot = replicaOf(1).executedThrough;
     await expect(replicaOf(1).propose({ name: 'write' })).rejects.toMatchObject({
@@ -172,22 +185,26 @@ test('distinguishes a result from an identical-looking error, and omits unwanted
 
 test('a persistent machine reports its slot in open, so nothing executes twice', async () => {
   const disk = { slot: 0, commands: [] as string[] };
-  const machine = defineMachine({
-    state: () => ({ transaction: [] as string[] }),
+  const uncommitted: string[] = [];
+  const store = (): Store => ({
+    ...noSavepoints,
     open: async () => ({ slot: disk.slot, version: 1 }),
-    savepoints: noSavepoints,
-    save: () => disk.commands,
-    async load({ transaction }, items: AsyncIterable<string>) {
-      disk.commands = [];
-      for await (const text of items) transaction.push(text);
-    },
-    commands: { append: ({ transaction }, text: string) => transaction.push(text) },
-    commit({ transaction }, { slot }) {
-      disk.commands.push(...transaction.splice(0));
+    commit({ slot }) {
+      disk.commands.push(...uncommitted.splice(0));
       disk.slot = slot;
     },
+    work: new Map(),
+    save: () => [],
+    async load() {},
   });
-  cluster = await new Cluster({ replicas: 1, machine: () => machine.create() }).bootstrap();
+  const machine = defineMachine({
+    state: onDisk(),
+    commands: { append: (_, text: string) => uncommitted.push(text) },
+  });
+  cluster = await new Cluster({
+    replicas: 1,
+    machine: () => machine.create({ store }),
+  }).bootstrap();
   const append = (args: string) => replicaOf(1).propose({ name: 'append', args });
   await append('a');
   await append('b');

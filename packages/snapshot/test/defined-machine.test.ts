@@ -4,14 +4,12 @@ import { afterEach, expect, test } from 'vitest';
 import { Group } from './group.ts';
 
 const machine = defineMachine({
-  version: 2,
-  state: () => ({ values: new Map<string, unknown>(), migrations: 0 }),
+  state: () => ({ values: new Map<string, unknown>() }),
   commands: {
     draw: ({ values }, key: string, { now, random }) =>
       values.set(key, [now, Float64Array.of(random())]).size,
     storeFunction: ({ values }) => values.set('bad', { onChange() {} }).size,
   },
-  migrate: { 2: (state) => (state.migrations += 1) },
 });
 
 let group: Group;
@@ -28,7 +26,6 @@ async function stateAt(id: number): Promise<State<typeof machine>> {
 
 test('a replica that restarts from a snapshot continues exactly like the others', async () => {
   group = await new Group({ machine: create }).bootstrap();
-  await group.until('version 2', () => instanceAt(2).state.migrations === 1);
   await commandsAt(2).draw('before');
   await group.layer(2).saveNow();
   await commandsAt(2).draw('replayed');
@@ -37,7 +34,7 @@ test('a replica that restarts from a snapshot continues exactly like the others'
   await group.leader();
   await commandsAt(2).draw('after');
   expect(await stateAt(2)).toStrictEqual(await stateAt(1));
-  expect(await stateAt(2)).toMatchObject({ migrations: 1, values: { size: 3 } });
+  expect((await stateAt(2)).values.size).toBe(3);
 });
 
 test('an unsupported value fails its command, so that snapshots go on working', async () => {

@@ -1,6 +1,6 @@
 /** State machines that keep a list of their commands in a simulated file. */
 import type { StateMachine, StoredPosition } from '@rsl/core';
-import { defineMachine } from '@rsl/machine';
+import { defineMachine, onDisk, type Store } from '@rsl/machine';
 import { noSavepoints } from '../../core/test/no-savepoints.ts';
 
 /** The content of a machine's storage. It survives restarts. */
@@ -62,20 +62,24 @@ const rawKind = (storesHistory: boolean): StoredMachineKind => ({
 function definedKind(storesHistory: boolean): StoredMachineKind {
   const create = (file: StateFile) =>
     defineMachine({
-      state: () => ({}),
-      commands: { append: (_state, text: string) => void file.commands.push(text) },
-      open: () => file.position,
-      commit(_state, { history, slot, version }) {
-        file.position = storesHistory ? { slot, version, history } : { slot, version };
-      },
-      savepoints: noSavepoints,
-      save: () => [...file.commands],
-      async load(_state, items: AsyncIterable<string>) {
-        const commands = [];
-        for await (const text of items) commands.push(text);
-        file.load(commands, file.position);
-      },
-    }).create();
+      state: onDisk(),
+      commands: { append: (_store, text: string) => void file.commands.push(text) },
+    }).create({
+      store: (): Store => ({
+        ...noSavepoints,
+        open: () => file.position,
+        commit({ history, slot, version }) {
+          file.position = storesHistory ? { slot, version, history } : { slot, version };
+        },
+        work: new Map(),
+        save: () => [...file.commands],
+        async load(items: AsyncIterable<string>) {
+          const commands = [];
+          for await (const text of items) commands.push(text);
+          file.load(commands, file.position);
+        },
+      }),
+    });
   const { codec } = create(new StateFile());
   return {
     name: `a defined machine ${storesHistory ? 'with' : 'without'} a history`,

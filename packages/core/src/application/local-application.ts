@@ -134,9 +134,8 @@ export class LocalApplication implements Application, ProposalSink {
       self,
       runId,
       limits,
-      versionOf: stateMachine.releases
-        ? () => releaseStampOf(this.#runner.settings)
-        : createVersionReader(stateMachine),
+      versionOf: createVersionReader(stateMachine),
+      stampOf: stateMachine.releases && (() => releaseStampOf(this.#runner.settings)),
       onSize: (bytes, bytesMax) => metrics.checkCommandSize(bytes, bytesMax),
     });
     this.#barriers = new ReadBarriers(limits, (error) => this.#logOverload(error));
@@ -577,8 +576,8 @@ const withoutKindsOf = (alarms: readonly Alarm[], others: readonly Alarm[]): rea
   alarms.filter(({ kind }) => !others.some((other) => other.kind === kind));
 
 const describeFailure = ({ failedId, id, slot }: GroupRelease, reason = "see the members' logs") =>
-  `the switch to release ${failedId} failed in slot ${slot}, and was undone: ${reason}. The group ` +
-  `${id === undefined ? 'cannot run' : `still runs release ${id}`}; deploy corrected code`;
+  `the switch to release ${failedId} failed in slot ${slot}, and was undone: ${reason}. The ` +
+  `group ${id === undefined ? 'cannot run' : `still runs release ${id}`}; deploy corrected code`;
 
 function createJournal(options: LocalApplicationOptions): OutcomeJournal {
   const { acceptMismatchAt, logger, outcomes, recordedDivergence, stateMachine } = options;

@@ -1,5 +1,4 @@
 /** Replays decided slots outside a replica, for offline tools. */
-import type { GroupSettings } from '../codec/group-settings.ts';
 import { OutcomeCollector } from '../codec/recorded-outcomes.ts';
 import { RslError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
@@ -65,10 +64,6 @@ export class OfflineState {
     const recorded = collector.outcomes;
     runner.journal = new OutcomeJournal(machine.releases, { ...journalOptions, recorded });
     return new OfflineState(machine, runner);
-  }
-
-  get settings(): GroupSettings {
-    return this.#runner.settings;
   }
 
   /** The number of executed slots whose outcomes have matched their record. */

@@ -2,7 +2,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { OutcomeCollector } from '../codec/recorded-outcomes.ts';
 import type { OutcomesRecord } from '../paxos/log-record.ts';
-import type { Release } from '../ports/release.ts';
+import type { Releases } from '../ports/release.ts';
 import { jsRuntime } from '../system/js-runtime.ts';
 import { type JournalOptions, OutcomeJournal, skippedSlotHash as skip } from './outcome-journal.ts';
 
@@ -15,11 +15,11 @@ class Run {
   constructor(log: OutcomesRecord[], options: JournalOptions = {}) {
     const collector = new OutcomeCollector();
     for (const record of log) collector.add(record);
-    const release: Pick<Release, 'describeSlotsAfter'> = {
+    const releases: Pick<Releases, 'describeSlotsAfter'> = {
       describeSlotsAfter: (slot) => `what follows ${slot}`,
     };
     const recorded = collector.outcomes;
-    this.journal = new OutcomeJournal(release as Release, { recorded, ...options });
+    this.journal = new OutcomeJournal(releases as Releases, { recorded, ...options });
     this.#log = log;
   }
 
@@ -58,7 +58,7 @@ describe('the error of a replay', () => {
   }
 
   const change = (from: string, to: string): string => `ran on ${from}, and now runs on ${to}. `;
-  const noChange = /^(?!.*(runtime|runs on)).*Either the code was changed/;
+  const noChange = /^(?!.*(runtime|runs on)).*Either a package/;
 
   test.each(['oldest', 'newest'])('names the runtime of the slot (%s record first)', (first) => {
     const log: OutcomesRecord[] = [];

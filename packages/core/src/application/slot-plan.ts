@@ -177,13 +177,13 @@ export class SlotPlan implements Batch {
   }
 
   #planSubBatch({ count, isControl, session, version }: SubBatchHeader, first: number): void {
-    if (isControl) {
-      for (let position = first; position < first + count; position += 1)
-        this.#outcomes.set(position, this.#applyControl(position));
-    } else if (!this.#allows(version)) {
+    if (!this.#allows(version)) {
       if (session !== undefined) this.#sessions.touch(session);
       for (let position = first; position < first + count; position += 1)
         this.#outcomes.set(position, version >= firstReleaseStamp ? 'stale' : 'version');
+    } else if (isControl) {
+      for (let position = first; position < first + count; position += 1)
+        this.#outcomes.set(position, this.#applyControl(position));
     } else if (session === undefined) {
       this.#include(first, count);
     } else {

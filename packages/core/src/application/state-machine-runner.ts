@@ -343,6 +343,9 @@ export class StateMachineRunner {
     let hash = isSkipped ? skippedSlotHash : this.#dispatcher.outcomesHash;
     if (!isUsableBatch) hash = 0;
     else if (!isSkipped && releases !== undefined) hash = mixHash(hash, releases.slotChecksum);
+    // A switch may write nothing, but replicas that disagree on its outcome run different code.
+    if (isUsableBatch && !isSkipped && this.#plan.switch !== undefined)
+      hash = mixHash(hash, Number(this.switchFailure === undefined));
     this.journal.onExecuted(slot, hash);
     this.checksums.add(value.checksum, hash);
   }

@@ -48,7 +48,7 @@ export const firstReleaseStamp = applicationVersionMax + 2;
 
 /**
  * A command of a machine with releases names the release that checked it: in place of a version, it
- * requires this number, which is above all versions. It executes only if no switch has come between.
+ * requires this number, which is above all versions. It executes only if no switch came between.
  */
 export const releaseStampOf = ({ release }: GroupSettings): number =>
   firstReleaseStamp + (release?.number ?? 0);

@@ -29,17 +29,14 @@ const withEdit = (bytes: Uint8Array, edit: (view: DataView) => void): Uint8Array
   return copy;
 };
 
-test.each([...origins, { ...plain, isAudited: true }])(
-  'round-trips the header and commands: %j',
-  (origin) => {
-    const bytes = encodeSubBatch(origin, commands);
-    const header = checkSubBatch(bytes);
-    const { isAudited = false, isControl = false, session, version = 0 } = origin;
-    const defaults = { isAudited, isControl, session, version, placement: 'shared' };
-    expect(header).toEqual({ ...origin, ...defaults, count: 3, bytes: bytes.length });
-    expect([...iterateCommands(bytes, header)].map(textOf)).toEqual(['first', '', 'third']);
-  },
-);
+test.each(origins)('round-trips the header and commands: %j', (origin) => {
+  const bytes = encodeSubBatch(origin, commands);
+  const header = checkSubBatch(bytes);
+  const { isControl = false, session, version = 0 } = origin;
+  const defaults = { isControl, session, version, placement: 'shared' };
+  expect(header).toEqual({ ...origin, ...defaults, count: 3, bytes: bytes.length });
+  expect([...iterateCommands(bytes, header)].map(textOf)).toEqual(['first', '', 'third']);
+});
 
 test('a sub-batch that is alone in its batch holds exactly one command', () => {
   const last = { ...plain, placement: 'last' } as const;

@@ -205,7 +205,7 @@ export class Batcher {
   /** Returns the next batch, which the caller must propose, or undefined if no batch is ready. */
   #createBatch(view: ReplicaView, nowMs: number): { value: Value; isLast: boolean } | undefined {
     const { ballot } = view;
-    const { group } = this.#options;
+    const { execution, group } = this.#options;
     const timestampMs = group.timestampMs();
     if (timestampMs === undefined || this.#isAwaitingMembers()) return undefined;
     const subBatches = this.#nextSubBatches(ballot);
@@ -216,7 +216,10 @@ export class Batcher {
     // member that this leader has not heard from. A settings change built now would restore 8 MiB,
     // so wait until the earlier leaders' slots have executed.
     if (isFirst) this.#lastSettingsChangeSlot = group.hasUnknownLimits ? view.proposedThrough : 0;
-    if (isFirst) this.#lastSwitchSlot = 0;
+    // A group's first switch waits for no voter. If an earlier slot holds another one, no member
+    // might have both releases.
+    const hasRelease = execution.settings.release?.id !== undefined;
+    if (isFirst) this.#lastSwitchSlot = hasRelease ? 0 : view.proposedThrough;
     this.#addSettingsChange(view, subBatches);
     if (subBatches.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs))
       return undefined;

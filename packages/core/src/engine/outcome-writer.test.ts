@@ -17,7 +17,6 @@ function createFixture(view: object = { role: 'follower', leader: 2 }) {
   const lifecycle = { isRolledBack: false, protocol };
   let nowMs = 0;
   const writer = new OutcomeWriter({
-    audits: { isWaiting: false },
     application: {
       progress: progress as Deps['application']['progress'],
       get hasOutcomes() {

@@ -67,7 +67,7 @@ export interface LayerContext {
    */
   readonly capabilitiesOf: (id: ReplicaId) => Capabilities | undefined;
   /**
-   * Returns the first slot whose snapshot has the release that the group runs now. Returns undefined
+   * Returns the first slot whose snapshot has the group's current release. Returns undefined
    * while this replica lacks that release, because it could then use no snapshot from a peer.
    */
   readonly firstUsableSnapshotSlot?: () => Slot | undefined;

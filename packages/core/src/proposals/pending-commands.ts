@@ -27,6 +27,11 @@ export interface PendingCommandsOptions {
   readonly limits: Pick<Limits, 'pendingBytesMax' | 'pendingCommandsMax'>;
   /** Returns the application version that a command requires. If it throws, `add` adds nothing. */
   readonly versionOf?: ((bytes: Uint8Array, start: number, end: number) => number) | undefined;
+  /**
+   * Replaces `versionOf`; see `releaseStampOf`. Control commands get a stamp too, or the end of a
+   * session could overtake that session's commands at a switch of releases.
+   */
+  readonly stampOf?: (() => number) | undefined;
 }
 
 export class PendingCommands {
@@ -129,7 +134,7 @@ export class PendingCommands {
     };
     this.ring.ensureCapacity(this.#head, this.#tail, count);
     this.ring.put(call, commands, stateQueued);
-    if (call.session !== controlMarker) this.#readVersions(call);
+    this.#readVersions(call);
     this.#tail += count;
     this.#queuedCount += count;
     this.#count += count;
@@ -140,10 +145,11 @@ export class PendingCommands {
   }
 
   #readVersions(call: Call): void {
-    const { versionOf } = this.#options;
-    if (versionOf === undefined) return;
+    const { stampOf, versionOf } = this.#options;
+    const read = stampOf ?? (call.session === controlMarker ? undefined : versionOf);
+    if (read === undefined) return;
     try {
-      this.ring.readVersions(call, versionOf);
+      this.ring.readVersions(call, read);
     } catch (error) {
       this.ring.release(call, call.from, call.to, stateDone);
       throw error;
@@ -198,10 +204,10 @@ export class PendingCommands {
     this.ring.replace(sequence, command);
   }
 
-  /** Returns the sequences of the pending commands, except the library's own, in order. */
-  listMachineCommands(): number[] {
+  /** Returns the sequences of the pending commands, in order. */
+  listSequences(): number[] {
     const all = Array.from({ length: this.#tail - this.#head }, (_, i) => this.#head + i);
-    return all.filter((s) => this.isPending(s) && this.ring.callOf(s).session !== controlMarker);
+    return all.filter((s) => this.isPending(s));
   }
 
   /** Passes the command's result, which is `bytes` from `start` to `end`, to its listener. */

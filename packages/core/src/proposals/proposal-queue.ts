@@ -162,21 +162,21 @@ export class ProposalQueue {
   }
 
   /**
-   * Requeues the state machine's commands with a new `stamp`, right after the group has switched
-   * releases. A copy that was sent with an older stamp can no longer execute. They keep their place
-   * in the queue, and thus their order. `recheck` is undefined if the same code is still active.
+   * Requeues all commands with a new `stamp`, right after the group has switched releases. A copy
+   * that was sent with an older stamp can no longer execute. The commands keep their place in the
+   * queue, and thus their order. `recheck` is undefined if the same code is still active.
    */
   onSwitch(stamp: number, recheck: ((command: Uint8Array) => Uint8Array) | undefined): void {
     const { pending } = this;
     const { ring } = pending;
     const errors = new Map<number, RslError>();
     // A change of leader must not requeue a command once more, for the sake of its earlier copy.
-    this.#sent.retain((s) => pending.isPending(s) && ring.callOf(s).session === controlMarker);
-    for (const sequence of pending.listMachineCommands()) {
+    this.#sent = new SentBallots();
+    for (const sequence of pending.listSequences()) {
       pending.requeue(sequence, 'not-executed');
       ring.versions[ring.indexOf(sequence)] = stamp;
-      if (recheck === undefined) continue;
       const call = ring.callOf(sequence);
+      if (recheck === undefined || call.session === controlMarker) continue;
       try {
         const command = call.recheck?.(sequence - call.from) ?? recheck(ring.commandAt(sequence));
         this.#sizeLimit.check(command.length);

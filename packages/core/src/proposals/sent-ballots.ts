@@ -27,12 +27,6 @@ export class SentBallots {
       this.#ranges.shift();
   }
 
-  /** Forgets the commands for which `isRetained` is false. */
-  retain(isRetained: (sequence: number) => boolean): void {
-    for (const { ballot, from, to } of this.#ranges.splice(0))
-      for (let s = from; s < to; s += 1) if (isRetained(s)) this.add(ballot, s, s + 1);
-  }
-
   /** Removes and returns the ranges that were sent in lower ballots, if there are any. */
   takeOlderThan(ballot: Ballot): readonly SentRange[] | undefined {
     const isOlder = (sent: SentRange): boolean => compareBallots(sent.ballot, ballot) < 0;

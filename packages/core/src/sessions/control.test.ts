@@ -1,7 +1,7 @@
-/** Tests the encoding of session control commands. */
+/** Tests the encoding of control commands. */
 import { expect, test } from 'vitest';
 import {
-  type SessionControl,
+  type Control,
   decodeControl,
   decodeSessionKey,
   encodeControl,
@@ -14,7 +14,7 @@ const key = { slot: 0x0102_0304_0506, offset: 0x0a0b_0c0d };
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const bytesOf = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text, 'hex'));
 
-const commands: readonly (readonly [SessionControl, string])[] = [
+const commands: readonly (readonly [Control, string])[] = [
   [{ kind: 'open', ttlMs: 30_000 }, '01' + '30750000'],
   [{ kind: 'open', ttlMs: 30_000, owner: 'ab' }, '81' + '30750000' + '026162'],
   [{ kind: 'close', key }, '02' + '0605040302010000' + '0d0c0b0a'],
@@ -22,6 +22,7 @@ const commands: readonly (readonly [SessionControl, string])[] = [
     { kind: 'keep-alive', key, acknowledged: 2 ** 53 - 1 },
     '03' + '0605040302010000' + '0d0c0b0a' + 'ffffffffffff1f00',
   ],
+  [{ kind: 'switch', number: 258, version: 3, id: 'ab' }, '06' + '02010000' + '0300' + '026162'],
 ];
 
 test.each(commands)('encodes and decodes the documented bytes: %j', (command, bytes) => {

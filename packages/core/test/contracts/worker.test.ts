@@ -106,7 +106,6 @@ function reportProgress(...executedThrough: readonly number[]): void {
       highestBatchBallot: zeroBallot,
       wakeAtMs: undefined,
       timerBackoffMs: 0,
-      auditedThrough: 0,
       sessions,
     };
     const record = { ...progress, executedThrough: through, settings: initialGroupSettings };

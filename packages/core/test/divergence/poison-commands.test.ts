@@ -17,7 +17,7 @@ const echo = () => stateless((args) => args);
 const adder = () => stateless((args) => (args as { add: number }).add + 1);
 const { codec } = echo().create();
 
-/** A call of `run` whose argument is raw MessagePack. Its name is intact, so it enters the log. */
+/** A call of `run` whose argument is raw MessagePack. */
 const callWithBytes = (...bytes: number[]): Uint8Array =>
   Uint8Array.of(0x92, 0xa3, ...bytesOf('run'), ...bytes);
 const truncatedCall = callWithBytes();
@@ -63,11 +63,9 @@ test('commands that cannot be decoded fail, and the group continues', async () =
   const levels = Array.from({ length: 1_000 }, () => [null, tags.array, 1]);
   const nestedTokens = packTokens(['run', ...levels.flat(), 0]);
   const named = [extension, truncatedCall, hugeArray, nestedBytes, nestedTokens, referenceBomb()];
-  for (const bytes of named) expect(await proposeBytes(cluster, bytes)).toBe(unreadable);
-  expect(at(cluster, 1).status().counters.commandExceptions).toBe(named.length);
-  // Without a name, a command is refused before it enters the log.
-  for (const bytes of [Uint8Array.of(0x92, 1), new Uint8Array(0)])
-    expect(await failureOf(proposeBytes(cluster, bytes))).toBe(unreadable);
+  const all = [...named, Uint8Array.of(0x92, 1), new Uint8Array(0)];
+  for (const bytes of all) expect(await proposeBytes(cluster, bytes)).toBe(unreadable);
+  expect(at(cluster, 1).status().counters.commandExceptions).toBe(all.length);
   await expectSurvival(cluster);
 });
 

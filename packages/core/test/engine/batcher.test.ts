@@ -12,7 +12,7 @@ import type { Ballot } from '../../src/paxos/ballot.ts';
 import type { Protocol, ReplicaView } from '../../src/paxos/protocol.ts';
 import type { Value } from '../../src/paxos/value.ts';
 import type { StateMachine } from '../../src/ports/state-machine.ts';
-import { encodeControl } from '../../src/sessions/control.ts';
+import { encodeControl, releaseSwitchedToBy } from '../../src/sessions/control.ts';
 import { ballot } from '../paxos/fixture.ts';
 
 const listener = { result() {}, error() {} };
@@ -31,6 +31,7 @@ function createFixture(stateMachine: StateMachine = new DigestMachine()) {
     isTimeDisputed: false,
     hasStatusOf: () => true,
     targetSettings: (current) => current,
+    releases: { nextSwitch: () => undefined },
   };
   const batcher = new Batcher({ group, limits, clock, execution, proposals, send });
   const proposed: Value[] = [];
@@ -53,6 +54,7 @@ function createFixture(stateMachine: StateMachine = new DigestMachine()) {
   return {
     batcher,
     execution,
+    group,
     setWallMs: (ms: number) => void (wallMs = ms),
     proposals,
     proposed,
@@ -64,9 +66,10 @@ function createFixture(stateMachine: StateMachine = new DigestMachine()) {
     },
     follow: (leaderBallot: Ballot) =>
       pump({ role: 'follower', leader: { id: leaderBallot.proposer, ballot: leaderBallot } }),
-    lead: (leaderBallot: Ballot, slots: number) => {
+    lead: (leaderBallot: Ballot, slots: number, proposedThrough = 0) => {
       freeSlots = slots;
-      pump({ role: 'phase2', ballot: leaderBallot, leader: { id: 1, ballot: leaderBallot } });
+      const leader = { id: 1, ballot: leaderBallot };
+      pump({ role: 'phase2', ballot: leaderBallot, leader, proposedThrough });
     },
   };
 }
@@ -249,4 +252,15 @@ test('is not idle while a forwarded command is unacknowledged', () => {
     roomBytes: 1e6,
   });
   expect(batcher.isIdle).toBe(true);
+});
+
+test("a leader proposes a group's first switch only once the earlier slots have executed", () => {
+  // Slot 1 may switch to a release that this leader lacks, and the others may lack its own. No
+  // member could then execute both slots.
+  const { execution, group, lead, proposed } = createFixture();
+  group.releases.nextSwitch = () => ({ kind: 'switch', number: 0, id: 'b', version: 1 });
+  lead(ballot(2, 1), 1, /* proposedThrough */ 1);
+  execution.execute(1, sealBatch(0, ballot(1, 2), []), true);
+  lead(ballot(2, 1), 1, /* proposedThrough */ 2);
+  expect(proposed.map(releaseSwitchedToBy)).toEqual([undefined, 'b']);
 });

@@ -218,7 +218,6 @@ const replyOf = (supported: Partial<GroupSettings>): codec.StatusReply => ({
   votePayload: 0n,
   isLogFull: false,
   layers: ['snapshot'],
-  isHeld: false,
   checksums: undefined,
 });
 
@@ -229,7 +228,6 @@ test('a status with fields that a later version has appended is readable', () =>
     id: reply.requestId,
     checksumsThrough: 9,
     wantsNewEvidence: false,
-    wantsManifest: false,
   } as const;
   const roundTrip = <T>(write: (out: ByteWriter) => void, read: (reader: ByteReader) => T): T => {
     const out = new ByteWriter();

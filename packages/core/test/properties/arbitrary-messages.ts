@@ -126,7 +126,11 @@ export const message: Arbitrary<Message> = fc.oneof(
 );
 
 const requestId = fc.record({ runId: u64, sentAtMs: u64, sentAtWallMs: u64 });
-const settings = fc.record({ protocolVersion: u16, applicationVersion: u16, payloadBytesMax: u32 });
+const releaseId = fc.option(fc.string({ minLength: 1, maxLength: 255 }), { nil: undefined });
+const switchCount = fc.integer({ min: 1, max: 2 ** 32 - 1 });
+const release = fc.record({ number: switchCount, slot: u64, id: releaseId, failedId: releaseId });
+const versions = { protocolVersion: u16, applicationVersion: u16, payloadBytesMax: u32 };
+const settings = fc.oneof(fc.record(versions), fc.record({ ...versions, release }));
 
 const checksumHistory: Arbitrary<ChecksumHistory> = fc
   .record({
@@ -159,7 +163,6 @@ export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
       nil: undefined,
     }),
     wantsNewEvidence: fc.boolean(),
-    wantsManifest: fc.boolean(),
   }),
   fc.record({
     kind: kind('status-reply'),
@@ -187,8 +190,8 @@ export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
     isLogFull: fc.boolean(),
     metadata: fc.option(fc.uint8Array({ minLength: 1 }), { nil: undefined }),
     layers: names,
-    manifest: fc.option(fc.record({ features: names, requirements: names }), { nil: undefined }),
-    isHeld: fc.boolean(),
+    release: releaseId,
+    missingRelease: releaseId,
     checksums: fc.option(checksumHistory, { nil: undefined }),
   }),
 );

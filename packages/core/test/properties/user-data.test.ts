@@ -1,6 +1,6 @@
 /** Keys and values that resemble the library's own markers are treated like any other data. */
 import { ApplicationError } from '@rsl/core';
-import { defineMachine } from '@rsl/machine';
+import { type Commands, defineMachine, type MachineInstance, onDisk } from '@rsl/machine';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
@@ -55,42 +55,55 @@ const { value } = fc.letrec((tie) => {
 const entries = fc.array(fc.tuple(text, value), { maxLength: 6 });
 
 type Dictionary = Record<string, unknown>;
-const definition = {
+const plain = defineMachine({
   state: (): Dictionary => Object.create(null),
   commands: {
-    set: (state: Dictionary, [key, item]: [string, unknown]) => void (state[key] = item),
-    echo: (_: Dictionary, item: unknown) => item as {},
-    fail(_: Dictionary, [code, data]: [string, unknown]): void {
+    set: (state, [key, item]: [string, unknown]) => void (state[key] = item),
+    echo: (_, item: unknown) => item as {},
+    fail(_, [code, data]: [string, unknown]): void {
       throw new ApplicationError(code, code, data);
     },
   },
-};
-const plain = defineMachine(definition);
-const onDisk = defineMachine({
-  ...definition,
-  open: () => ({ slot: 0, version: 1 }),
-  commit() {},
-  savepoints: noSavepoints,
-  *save(state) {
-    yield state;
-  },
-  async load(state, items: AsyncIterable<Dictionary>) {
-    for await (const saved of items) Object.assign(state, saved);
-  },
 });
+
+function store() {
+  const data: Dictionary = Object.create(null);
+  return {
+    ...noSavepoints,
+    data,
+    work: new Map(),
+    open: () => ({ slot: 0, version: 1 }),
+    commit() {},
+    *save() {
+      yield data;
+    },
+    async load(items: AsyncIterable<Dictionary>) {
+      for await (const saved of items) Object.assign(data, saved);
+    },
+  };
+}
+const stored = defineMachine({
+  state: onDisk<ReturnType<typeof store>>(),
+  commands: { set: ({ data }, [key, item]: [string, unknown]) => void (data[key] = item) },
+});
+type Instance = MachineInstance<Dictionary, Commands<typeof stored>>;
 
 const expectSame = (actual: unknown, expected: unknown): void =>
   expect(describeValue(actual)).toBe(describeValue(expected));
 
-test.each([
-  ['the default save', plain],
-  ['its own save', onDisk],
-])('any key and value survive a snapshot of a machine with %s', async (_, machine) => {
+test.each<[string, () => Instance]>([
+  ['in memory', () => plain.create()],
+  ['on disk', () => stored.create({ store })],
+])('any key and value survive a snapshot of a state %s', async (place, create) => {
   const property = fc.asyncProperty(entries, async (list) => {
-    const source = new Solo(machine.create());
+    const source = new Solo(create());
     for (const [key, item] of list) await source.commands.set([key, item]);
-    const restored = await new Solo(machine.create()).restoreFrom(source);
-    expectSame(restored.machine.state, withProperties(Object.create(null), list));
+    const restored = await new Solo(create()).restoreFrom(source);
+    const { state } = restored.machine;
+    expectSame(
+      place === 'on disk' ? state['data'] : state,
+      withProperties(Object.create(null), list),
+    );
     expect(restored.save()).toEqual(source.save());
   });
   await fc.assert(property, { examples: [[[['rsl:slot', 'x']]]] });
@@ -100,7 +113,9 @@ test('a state cannot pass for the output of a save function', async () => {
   const source = new Solo(plain.create());
   await source.commands.set(['rsl:slot', 7]);
   await source.commands.set(['saved', {}]);
-  await expect(new Solo(onDisk.create()).restoreFrom(source)).rejects.toThrow('without `open`');
+  await expect(new Solo(stored.create({ store })).restoreFrom(source)).rejects.toThrow(
+    'a state in memory',
+  );
 });
 
 test('any argument, result and error reaches its caller, alone, in a burst or remote', async () => {

@@ -72,7 +72,7 @@ export async function restoreAndRewrite(
 }
 
 /** Returns `backup` if it is a file, and otherwise the newest snapshot in that directory. */
-export async function findBackupFile(backup: string): Promise<string> {
+async function findBackupFile(backup: string): Promise<string> {
   checkPath('backup', backup);
   const stats = await fs.stat(backup).catch((cause: NodeJS.ErrnoException) => {
     const problem = cause.code === 'ENOENT' ? 'does not exist' : `is unreadable: ${cause.message}`;
@@ -106,7 +106,7 @@ async function findNewestFile(directory: string): Promise<string> {
   throw new InvalidOptionError('backup', `${problem}; pass the path of one snapshot file`);
 }
 
-export async function verifyBackup(
+async function verifyBackup(
   reader: FileSnapshotReader,
   options: Pick<RestoreBackupOptions, 'backup' | 'onProgress'>,
 ): Promise<void> {

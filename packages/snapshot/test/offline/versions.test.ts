@@ -1,5 +1,7 @@
-/** Tests that the group's application version survives a snapshot, a replay and a restore. */
+/** Tests what a snapshot, a replay and a restore do to a group's version and release. */
 import { StandaloneLog } from '../../../core/test/standalone-machine.ts';
+import type { StateMachine } from '@rsl/core';
+import { defineMachine } from '@rsl/machine';
 import { DigestMachine, MemorySnapshotDisk } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { imageLayout } from '../../src/image-layout.ts';
@@ -29,10 +31,10 @@ class Version2Machine extends DigestMachine {
 
 const tooOld = { code: 'RSL_INCOMPATIBLE', message: expect.stringContaining('version 2') };
 
-/** Returns a snapshot of a group that runs version 2. */
-async function saveAtVersion2() {
-  const group = await new Group({ machine: () => new Version2Machine() }).bootstrap();
-  await group.proposeCommands(3);
+/** Returns a snapshot of a group that has executed its first slot. */
+async function save(machine: () => StateMachine = () => new Version2Machine()) {
+  const group = await new Group({ machine }).bootstrap();
+  await group.replica(1).openSession();
   const { meta } = await group.layer(1).saveNow();
   const reader = await group.layer(1).open(meta);
   const chunks: Uint8Array[] = [];
@@ -43,7 +45,7 @@ async function saveAtVersion2() {
 }
 
 test('a replay and a restore keep the version, and refuse an older state machine', async () => {
-  const { meta, bytes } = await saveAtVersion2();
+  const { meta, bytes } = await save();
   const [snapshots, to, restoredTo] = [1, 2, 3].map(() => createTempDirectory()) as [
     string,
     string,
@@ -73,8 +75,31 @@ test('a replay and a restore keep the version, and refuse an older state machine
   expect(restored.calls).toEqual(['load 2']);
 });
 
+test('a snapshot needs its release, but a restored backup has none', async () => {
+  const old = defineMachine({ state: () => ({ total: 7 }), commands: {} });
+  const edited = defineMachine({ state: () => ({ total: 0 }), commands: { edited() {} } });
+  const { meta, bytes } = await save(() => old.create());
+  const [backup, to] = [createTempDirectory(), createTempDirectory()];
+  const membership = membershipOf('feedfacefeedface');
+  const descriptor = { ...meta, membership, layout: imageLayout };
+  const image = async function* (): AsyncGenerator<Uint8Array, undefined, undefined> {
+    yield bytes;
+  };
+  await writeSnapshot({ directory: backup, group: 'tested', descriptor, image });
+  const log = toDecidedLog(new StandaloneLog());
+  await expect(
+    replay({ log, snapshots: backup, stateMachine: edited.create() }),
+  ).rejects.toMatchObject({ code: 'RSL_RELEASE_MISSING' });
+
+  const { initialState } = await restoreBackup({ backup, to, group: 'tested' });
+  const stateMachine = edited.create();
+  const newLog = { ...log, membership: { ...membership, initialState } };
+  await replay({ log: newLog, snapshots: to, stateMachine });
+  expect(stateMachine.state).toEqual({ total: 7 });
+});
+
 test('a fetched snapshot that is too new stops the replica, and stays in place', async () => {
-  const { meta, bytes } = await saveAtVersion2();
+  const { meta, bytes } = await save();
   const fixture = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk());
   await fixture.request({ kind: 'copy', meta, requestId: 1 }, 'copying');
   await fixture.request({ kind: 'write', bytes }, 'written');

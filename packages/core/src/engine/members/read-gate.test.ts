@@ -8,13 +8,12 @@ function createGate() {
   const served: number[] = [];
   const state = {
     awaitsStatus: false,
-    isWaiting: false,
     differs: false,
     hasUnresolvedDifference: false,
     checkDivergence: (): void => void (state.hasUnresolvedDifference = state.differs),
   };
   const application = { progress, onReadReady: (read: number) => served.push(read) };
-  const gate = new ReadGate(application, state, state);
+  const gate = new ReadGate(application, state);
   return { gate, progress, served, state };
 }
 

@@ -3,7 +3,6 @@
  * chooses the release to switch to. On any replica, it stops execution before a switch to a release
  * that the replica lacks, and says which snapshots would get it past that.
  */
-import type { Alarm } from '../../ports/alarm.ts';
 import type { ReleaseStatus } from '../../api/api.ts';
 import type { Application } from '../../boundary.ts';
 import type { GroupRelease } from '../../codec/group-settings.ts';
@@ -15,6 +14,7 @@ import type { Quorum } from '../../paxos/quorum.ts';
 import type { ExecutionGate } from '../../paxos/settings.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { Value } from '../../paxos/value.ts';
+import type { Alarm } from '../../ports/alarm.ts';
 import type { ReleaseId } from '../../ports/release.ts';
 import { releaseSwitchedToBy, type Switch } from '../../sessions/control.ts';
 
@@ -107,7 +107,9 @@ export class ReleaseMonitor implements ExecutionGate {
 
   onMemberReply({ executedThrough, settings: { release } }: StatusReply): void {
     this.#reportedThrough = Math.max(this.#reportedThrough, executedThrough);
-    if ((release?.number ?? 0) > (this.#reported?.number ?? 0)) this.#reported = release;
+    // A lagging member may report a release that this replica has left behind, and never had.
+    for (const other of [release, this.#deps.application.progress.settings.release])
+      if ((other?.number ?? 0) > (this.#reported?.number ?? 0)) this.#reported = other;
     this.#update();
   }
 

@@ -1,7 +1,7 @@
 /** Tests divergence across restarts, snapshots, and state machines that persist their own state. */
 import { Readable } from 'node:stream';
 import { DivergedError, type Replica } from '@rsl/core';
-import { defineMachine, type Invocation } from '@rsl/machine';
+import { defineMachine, type Invocation, onDisk, type Store } from '@rsl/machine';
 import type { ApplicationLayerContext, ReplicatedState } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
 import { expect, test } from 'vitest';
@@ -147,20 +147,24 @@ async function startPersistent(isFaulty: (id: number) => boolean, options: Group
   const cluster = await startGroup((id) => {
     const stored = states.get(id) ?? { slot: 0, total: 0 };
     states.set(id, stored);
-    return defineMachine({
-      state: () => ({ disk: stored }),
-      open: ({ disk }) => ({ slot: disk.slot, version: 1 }),
-      savepoints: noSavepoints,
-      save: ({ disk }) => [disk.total],
-      async load({ disk }, items: AsyncIterable<number>) {
-        for await (const total of items) disk.total = total;
+    const store = (): Store => ({
+      ...noSavepoints,
+      open: () => ({ slot: stored.slot, version: 1 }),
+      commit: ({ slot }) => void (stored.slot = slot),
+      work: new Map(),
+      save: () => [stored.total],
+      async load(items: AsyncIterable<number>) {
+        for await (const total of items) stored.total = total;
       },
-      commands: {
-        fine: ({ disk }) => (disk.total += 1),
-        fault: ({ disk }) => (disk.total += isFaulty(id) ? 2 : 1),
-      },
-      commit: ({ disk }, { slot }) => void (disk.slot = slot),
     });
+    const machine = defineMachine({
+      state: onDisk(),
+      commands: {
+        fine: () => (stored.total += 1),
+        fault: () => (stored.total += isFaulty(id) ? 2 : 1),
+      },
+    });
+    return { ...machine, create: () => machine.create({ store }) };
   }, options);
   return { cluster, states };
 }

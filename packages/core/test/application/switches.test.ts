@@ -1,0 +1,70 @@
+/** Tests what a switch of releases does to the settings, the checksums and pending commands. */
+import { expect, onTestFinished, test } from 'vitest';
+import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
+import { sealBatch } from '../../src/codec/batch.ts';
+import { encodeSubBatch } from '../../src/codec/sub-batch.ts';
+import { defaultLimits as limits } from '../../src/limits.ts';
+import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
+import { encodeControl } from '../../src/sessions/control.ts';
+import { Cluster, until } from '../cluster.ts';
+import { ballot } from '../paxos/fixture.ts';
+import { withReleases } from '../with-releases.ts';
+
+/** Executes one switch per slot. Each is given as its number and its release. */
+function executeSwitches(switches: [number, string][], { failing = '', skip = 0 } = {}) {
+  const attempted: string[] = [];
+  const machine = withReleases('a');
+  machine.releases.switchTo = (id) => (attempted.push(id), id === failing ? 'it threw' : undefined);
+  const proposals = new ProposalQueue({ self: 1, runId: 7, limits });
+  const runner = new StateMachineRunner(machine, 1, proposals, new Set([skip]));
+  const header = { origin: 0, runId: 0, firstSequence: 0, isControl: true };
+  for (const [i, [number, id]] of switches.entries()) {
+    const control = encodeControl({ kind: 'switch', number, id, version: 1 });
+    runner.execute(i + 1, sealBatch(i, ballot(1, 1), [encodeSubBatch(header, [control])]), true);
+  }
+  return { attempted, release: runner.settings.release, checksums: runner.checksums.latest };
+}
+
+const fromAToB: [number, string][] = [
+  [0, 'a'],
+  [1, 'b'],
+];
+
+test('a skipped switch runs no code, and marks its release as failed', () => {
+  const { attempted, release } = executeSwitches(fromAToB, { skip: 2 });
+  expect(attempted).toEqual(['a']);
+  expect(release).toEqual({ number: 2, slot: 2, id: 'a', failedId: 'b' });
+});
+
+test('a switch that another has overtaken has no effect', () => {
+  const { release } = executeSwitches([...fromAToB, [1, 'c']]);
+  expect(release).toEqual({ number: 2, slot: 2, id: 'b', failedId: undefined });
+});
+
+test('the checksums reveal a switch that fails on one replica, even if it writes nothing', () => {
+  const failed = executeSwitches(fromAToB, { failing: 'b' });
+  expect(failed.checksums).not.toEqual(executeSwitches(fromAToB).checksums);
+});
+
+test('the end of a session does not overtake the commands that a switch makes stale', async () => {
+  let own = 'a';
+  const cluster = await new Cluster({ machine: () => withReleases(own, ['a', 'b']) }).bootstrap();
+  onTestFinished(() => cluster.close());
+  await cluster.replica(1).propose(Uint8Array.of(0));
+  own = 'b';
+  for (const id of [1, 2]) {
+    await cluster.stop(id);
+    await cluster.start(id);
+    await cluster.replica(id).barrier('linearizable');
+  }
+  await (await cluster.leader()).transferLeadership(1);
+  const leader = await cluster.leader();
+  const session = await leader.openSession();
+  const slot = leader.executedThrough;
+  cluster.latencyMs = 40;
+  await cluster.stop(3);
+  await until('the proposal of the switch', () => leader.status().proposedThrough > slot);
+  expect(leader.status().release?.active).toBe('a');
+  await Promise.all([session.propose(Uint8Array.of(1)), session.close()]);
+  expect(leader.status().release?.active).toBe('b');
+});
