@@ -18,4 +18,4 @@ export { encodeReport, FollowUp, isReport, Report, updateKinds } from './work/wo
 export { decodeRecord, isSetAside, payloadOf } from './work/work-item.ts';
 export { collectDefinitions, definitionOf, moduleOf, withCopies } from './define-machine.ts';
 export type { AnyDefinition } from './definition.ts';
-export type { LoadedRelease, ReleaseCopies } from './release-copies.ts';
+export { type LoadedRelease, type ReleaseCopies, versionOf } from './release-copies.ts';

@@ -40,6 +40,7 @@ export interface ClientTurnOptions {
   readonly session: SimSession;
 }
 
+const refusalCodes = ['RSL_VERSION_NOT_ACTIVE', 'RSL_INVALID_ARGUMENT', 'RSL_PERMISSION_DENIED'];
 const defaultTimeoutMs = 4_000;
 /** The simulated time within which a call must end, allowing for slow clocks and late timers. */
 export const callDeadlineMs = (timeoutMs: number): number => 1.5 * timeoutMs + 500;
@@ -102,6 +103,7 @@ export class ClientTurn {
     const { timeoutMs = defaultTimeoutMs } = options;
     return this.#trackCall(`command ${id}`, timeoutMs, async () => {
       const bytes = withCommandId(id, command);
+      this.#expectOrder([id]);
       return this.#runningReplica.propose(bytes, { ...options, timeoutMs }).then(
         (result) => {
           if (this.#isReplicaAlive) reads.onAcknowledged(outcomes.onResult(id).slot);
@@ -144,6 +146,7 @@ export class ClientTurn {
     const ids = commands.map(() => nextCommandId());
     return this.#trackCall(`${commands.length} commands`, timeoutMs, async () => {
       const bytes = commands.map((command, i) => withCommandId(ids[i] as number, command));
+      this.#expectOrder(ids);
       let remaining = ids.length;
       await new Promise<void>((resolve) => {
         const onCommandFinished = (run: () => void): void => {
@@ -160,9 +163,18 @@ export class ClientTurn {
     });
   }
 
+  /** A switch of releases resends commands, and must keep their order. */
+  #expectOrder(ids: readonly number[]): void {
+    const { checkers, process } = this.#options;
+    const { replica, stateMachine } = process;
+    if (replica === undefined || stateMachine?.releases === undefined) return;
+    for (const id of ids) checkers.outcomes.expectOrder(id, replica);
+  }
+
   /**
    * Proposes a command in this client's session, which is opened if needed. Also resends the
    * session's unanswered commands. The checkers verify that each command executes at most once.
+   * If the state machine has releases, its codec validates the command, as for a remote client.
    */
   async proposeInSession(command: Uint8Array, ttlMs: number): Promise<void> {
     const { nextCommandId, session } = this.#options;
@@ -215,13 +227,14 @@ export class ClientTurn {
     checkers.reads.onAcknowledged(checkers.outcomes.onResult(pending.commandId).slot);
   }
 
-  /** Leaves a failed command to be resent in a later turn, unless its session has expired. */
+  /** Leaves a failed command to be resent, unless it was refused or its session has expired. */
   #onSessionError(id: SessionId, { commandId, sequence }: UnansweredCommand, code: string): void {
     const { session, checkers } = this.#options;
     if (session.id !== id) return;
     const isUnanswered = session.unanswered.some((other) => other.sequence === sequence);
     const isGone = code === 'RSL_RESULT_GONE' && isUnanswered;
     check(!isGone, () => `the result of command ${commandId} was evicted before it was delivered`);
+    if (refusalCodes.includes(code)) session.remove(sequence);
     if (code !== 'RSL_SESSION_EXPIRED') return;
     for (const remaining of session.unanswered)
       checkers.outcomes.onError(remaining.commandId, { outcome: 'unknown' });

@@ -19,8 +19,8 @@ import type { SimNetwork } from './system/network.ts';
 /** The commands of remote clients, for a machine that encodes results as `defineMachine` does. */
 export interface RemoteWorkload {
   /**
-   * Returns the next command, or undefined to send none this time. `stateMachine` is that of a
-   * random running replica, and must not be modified.
+   * Returns the next command, as `machineCodec` encodes it, or undefined to send none this time.
+   * `stateMachine` is that of a random running replica, and must not be modified.
    */
   command(random: SeededRandom, stateMachine: StateMachine): Uint8Array | undefined;
 }

@@ -30,6 +30,7 @@ export {
   type FaultProfile,
 } from './faults/fault-profile.ts';
 export type { ClockConfig } from './random-config.ts';
+export type { ReleasePair } from './releases.ts';
 export type { ResourceOptions } from './resources/resource-plan.ts';
 export { Simulation, type SimulationOptions } from './simulation.ts';
 export type { OperatorStep, SimulationReport } from './simulation-report.ts';

@@ -5,13 +5,16 @@ import type {
   Backlogs,
   Batch,
   BatchResults,
+  CommandCodec,
+  Releases,
   RslError,
   SessionId,
   SlotContext,
   StateMachine,
 } from '@rsl/core';
 import { crc32, u32At } from '@rsl/bytes';
-import { type ChangeFeed, type Invocation, machineCodec } from '@rsl/machine';
+import { type ChangeFeed, type Invocation, machineCodec, type MachineInstance } from '@rsl/machine';
+import { callNameOf } from '@rsl/machine/internal';
 import type { ExecutedBatch } from './checkers/agreement.ts';
 
 /** Every simulated command is prefixed with a unique ID, so that checkers can trace it. */
@@ -19,10 +22,14 @@ export const commandIdBytes = 4;
 /** Reported as the ID of any command that is shorter than `commandIdBytes`. */
 export const noCommandId = 0;
 
+/** The commands without their IDs. A codec recognizes what it has encoded by its identity. */
+const originals = new WeakMap<Uint8Array, Uint8Array>();
+
 export function withCommandId(id: number, command: Uint8Array): Buffer {
   const bytes = Buffer.alloc(commandIdBytes + command.length);
   bytes.writeUInt32LE(id);
   bytes.set(command, commandIdBytes);
+  originals.set(bytes, command);
   return bytes;
 }
 
@@ -43,6 +50,38 @@ function idOffsetOf(bytes: Uint8Array, start: number, end: number): number {
 
 const commandOffsetOf = (bytes: Uint8Array, start: number, end: number): number =>
   Math.min(idOffsetOf(bytes, start, end) + commandIdBytes, end);
+
+/** Replaces the command within `bytes`, and keeps its ID. */
+function mapCommand(bytes: Uint8Array, map: (command: Uint8Array) => Uint8Array): Uint8Array {
+  const offset = idOffsetOf(bytes, 0, bytes.length);
+  const command = originals.get(bytes) ?? bytes.subarray(offset + commandIdBytes);
+  return withCommandId(u32At(bytes, offset), map(command));
+}
+
+/** A node whose release rejects a call may propose a call without a name in its place. */
+function isRefusal(command: Uint8Array): boolean {
+  try {
+    return callNameOf(command) === '';
+  } catch {
+    return false;
+  }
+}
+
+/** Forwards to `releases`, except for the functions in `overrides`. */
+export const wrapReleases = (releases: Releases, overrides: Partial<Releases>): Releases => ({
+  own: releases.own,
+  available: releases.available,
+  store: () => releases.store(),
+  check: (id) => releases.check(id),
+  activate: (id) => releases.activate(id),
+  switchTo: (id, context) => releases.switchTo(id, context),
+  recheck: (command) => releases.recheck(command),
+  describeSlotsAfter: (slot) => releases.describeSlotsAfter(slot),
+  ...overrides,
+  get slotChecksum() {
+    return releases.slotChecksum;
+  },
+});
 
 export type OnExecuted = (executed: ExecutedBatch, commandIds: readonly number[]) => void;
 
@@ -70,19 +109,22 @@ export class RecordingStateMachine implements StateMachine {
   /** The group's application version as of `slot`. */
   groupVersion = 1;
   readonly version: number;
-  readonly release: StateMachine['release'];
+  /** These two are defined only if the machine has releases. */
+  declare readonly releases?: Releases;
+  declare readonly codec?: CommandCodec<Uint8Array, Uint8Array>;
   readonly changes: ChangeFeed | undefined;
   readonly commandVersion?: NonNullable<StateMachine['commandVersion']>;
   declare readonly open?: NonNullable<StateMachine['open']>;
   declare readonly close?: NonNullable<StateMachine['close']>;
   #timeResetSlot = 0;
+  #activeRelease: string | undefined;
 
   /**
    * `previous` is the recorder of the process's previous run. If `machine` persists its own state,
    * and opens at the slot that `previous` reached, the digest continues from there.
    */
   constructor(
-    machine: StateMachine & { readonly changes?: ChangeFeed },
+    machine: StateMachine & Partial<Pick<MachineInstance, 'changes' | 'codec'>>,
     onExecuted: OnExecuted,
     onState: OnState = () => {},
     previous?: RecordingStateMachine,
@@ -91,7 +133,15 @@ export class RecordingStateMachine implements StateMachine {
     this.#onExecuted = onExecuted;
     this.#onState = onState;
     this.version = machine.version ?? 1;
-    this.release = machine.release;
+    if (machine.releases !== undefined) {
+      this.releases = this.#observe(machine.releases);
+      const validate = (bytes: Uint8Array) => machine.codec?.validateCommand?.(bytes) ?? bytes;
+      this.codec = {
+        encodeCommand: (bytes) => bytes,
+        decodeResult: (bytes) => bytes,
+        validateCommand: (bytes) => mapCommand(bytes, validate),
+      };
+    }
     if (machine.close !== undefined) this.close = () => machine.close?.();
     this.changes = machine.changes;
     const open = machine.open?.bind(machine);
@@ -109,6 +159,18 @@ export class RecordingStateMachine implements StateMachine {
       machine.commandVersion?.(bytes, commandOffsetOf(bytes, start, end), end);
   }
 
+  #observe(releases: Releases): Releases {
+    return wrapReleases(releases, {
+      activate: (id) => releases.activate((this.#activeRelease = id)),
+      switchTo: (id, context) => {
+        const failure = releases.switchTo(id, context);
+        if (failure === undefined) this.#activeRelease = id;
+        return failure;
+      },
+      recheck: (bytes) => mapCommand(bytes, (command) => releases.recheck(command)),
+    });
+  }
+
   execute(batch: Batch, results: BatchResults): void {
     const { slot, timeMs, version } = batch;
     const checksum = crc32(batch.bytes);
@@ -122,10 +184,14 @@ export class RecordingStateMachine implements StateMachine {
       const hasId = batch.end(i) - offset >= commandIdBytes;
       commandIds.push(hasId ? u32At(batch.bytes, offset) : noCommandId);
     }
-    const { digest } = this;
-    this.#onExecuted({ slot, timeMs, isTimeReset, version, checksum, digest }, commandIds);
-    this.#batch.inner = batch;
-    this.#machine.execute(this.#batch, results);
+    const unprefixed = this.#batch;
+    unprefixed.inner = batch;
+    const refusedIds = (this.releases === undefined ? [] : commandIds).filter((_, i) =>
+      isRefusal(batch.bytes.subarray(unprefixed.start(i), unprefixed.end(i))),
+    );
+    const executed = { slot, timeMs, isTimeReset, version, checksum, digest: this.digest };
+    this.#onExecuted({ ...executed, release: this.#activeRelease, refusedIds }, commandIds);
+    this.#machine.execute(unprefixed, results);
   }
 
   sessionEnded(session: SessionId, context: SlotContext): void {

@@ -22,7 +22,7 @@ export class SimSession {
     return [...this.#unanswered.values()];
   }
 
-  /** Every command up to this sequence number has a result. */
+  /** Every command up to this sequence number has a result, or was refused. */
   get acknowledgedThrough(): number {
     return this.#acknowledgedThrough;
   }
@@ -54,11 +54,16 @@ export class SimSession {
       return false;
     }
     this.#results.set(commandId, result);
-    this.#unanswered.delete(sequence);
     if (attempts > 1) this.retried += 1;
+    this.remove(sequence);
+    return true;
+  }
+
+  /** Stops resending a command. */
+  remove(sequence: number): void {
+    this.#unanswered.delete(sequence);
     const [firstUnanswered] = this.#unanswered.keys();
     this.#acknowledgedThrough = (firstUnanswered ?? this.#nextSequence) - 1;
-    return true;
   }
 }
 

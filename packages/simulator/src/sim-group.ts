@@ -222,12 +222,11 @@ export class SimGroup {
       onSetAside: (label) => this.checkers.runGuarded(() => effects.onSetAside(label)),
       onRemoved: (label, how) => this.checkers.runGuarded(() => effects.onRemoved(label, how)),
     };
-    const { hasStore } = this.environment.plan;
+    const { hasStore, options } = this.environment.plan;
     const machine: StateMachine =
-      this.operator.deploys.createMachine(process) ??
+      options.stateMachine?.(id, this.operator.deploys.machineOf(process)) ??
       new SimMachine({ id, version, onDeviation, isEdited, observer, hasStore, storeFile });
     this.checkers.versions.onStart(id, machine.version ?? 1);
-    this.checkers.outcomes.canMachineRefuse = machine.release !== undefined;
     return machine;
   }
 
@@ -302,8 +301,7 @@ export class SimGroup {
     if (error.code === 'RSL_REPLAY_MISMATCH')
       return this.faults.carelessDeploy.handleMismatch(process, error as ReplayMismatchError);
     if (error.code !== 'RSL_INCOMPATIBLE') return process.isExpected(error);
-    if (this.environment.plan.options.previousStateMachine !== undefined)
-      return this.operator.deploys.handleIncompatible(process);
+    if (process.stateMachine?.releases !== undefined) return false;
     return this.operator.upgrades.handleIncompatible(process, error);
   }
 

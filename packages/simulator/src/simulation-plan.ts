@@ -1,5 +1,6 @@
 /** The options of a simulation, and the settings that its seed derives from them. */
 import { defaultTimings, InvalidOptionError, type StateMachine, type Timings } from '@rsl/core';
+import type { Machine } from '@rsl/machine';
 import type { SnapshotsOptions } from '@rsl/snapshot';
 import type { SeededRandom } from '@rsl/testing';
 import type { Workload } from './client-turn.ts';
@@ -15,19 +16,23 @@ import {
   randomQuiescenceDelayMs,
   randomTimings,
 } from './random-config.ts';
+import type { ReleasePair } from './releases.ts';
 import { type ResourceOptions, ResourcePlan } from './resources/resource-plan.ts';
 import type { SimulationReport } from './simulation-report.ts';
 
 /** Options for a `Simulation`. Those without a stated default are derived from the seed. */
 export interface SimulationOptions extends ResourceOptions {
   readonly seed: number;
-  /** Creates the state machine each time a replica starts. The default hashes its commands. */
-  readonly stateMachine?: (replica: number) => StateMachine;
   /**
-   * If set, the group starts on this state machine. After the first round, the operator upgrades it
-   * to `stateMachine` under faults, with a rollback in between if the seed is odd.
+   * Creates the state machine each time a replica starts. The default hashes its commands. With
+   * `releases`, return `deployed.create()`, or a wrapper that forwards its `releases` and `codec`.
    */
-  readonly previousStateMachine?: (replica: number) => StateMachine;
+  readonly stateMachine?: (replica: number, deployed?: Machine) => StateMachine;
+  /**
+   * If set, the group starts on the previous release. After the first round, the operator deploys
+   * the next one under faults. Most seeds first deploy a release that fails, or is rolled back.
+   */
+  readonly releases?: ReleasePair;
   /** Makes a client's next few calls. Defaults to a mix of reads and random proposals. */
   readonly workload?: Workload;
   /** Without this, a custom `stateMachine` or `workload` gets no clients that use `connect`. */
@@ -97,12 +102,9 @@ const sizeLimitNames = ['commandBytesMax', 'frameBytesMax'];
 
 export function planSimulation(options: SimulationOptions, seed: SeededRandom): SimulationPlan {
   const { faults = {}, limits = {}, soakMsMax = 0, stateMachine, workload } = options;
-  const isUpgrade = options.previousStateMachine !== undefined;
-  if (isUpgrade && (stateMachine === undefined || options.safetyOnly === true))
-    throw new InvalidOptionError(
-      'previousStateMachine',
-      'needs `stateMachine` and no `safetyOnly`',
-    );
+  const hasDeploys = options.releases !== undefined;
+  if (hasDeploys && (stateMachine === undefined || options.safetyOnly === true))
+    throw new InvalidOptionError('releases', 'needs `stateMachine` and no `safetyOnly`');
   // The labels passed to `fork` are arbitrary. They only seed independent random streams.
   const random = seed.fork('group');
   const hasBuiltInMachine = stateMachine === undefined && workload === undefined;
@@ -111,12 +113,11 @@ export function planSimulation(options: SimulationOptions, seed: SeededRandom): 
   const resources = new ResourcePlan(options, hasBuiltInMachine, seed);
   const faultProfile = chooseFaultProfile(seed.fork('mix'), faults, {
     builtInMachine: hasBuiltInMachine,
-    replicaLoss: !isUpgrade,
     limitsChange: !resources.boundaryLimits && sizeLimitNames.every((name) => !(name in limits)),
   });
   const replicas = options.replicas ?? random.pick([3, 3, 5]);
   const canLoseMajority = hasDataLossFaults(faultProfile) || faultProfile.divergence > 0;
-  const safetyOnly = options.safetyOnly ?? (canLoseMajority && !isUpgrade && random.chance(15));
+  const safetyOnly = options.safetyOnly ?? (canLoseMajority && !hasDeploys && random.chance(15));
   const isSoak = soakMsMax > 0;
   const chosen = { ...randomTimings(random, isSoak), ...options.timings };
   chosen.quiesceAfterMs ??= randomQuiescenceDelayMs(seed.fork('sleep'), chosen);

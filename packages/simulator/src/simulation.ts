@@ -121,7 +121,7 @@ export class Simulation {
     for (let client = 0; client < externalCount; client += 1) this.#externalClients.start(client);
     await this.#runRound();
     if (!this.safetyOnly) await this.#runDisaster();
-    if (options.previousStateMachine !== undefined) await this.#runUpgrade();
+    if (options.releases !== undefined) await this.#runDeploys();
     while (this.#needsAnotherRound()) await this.#runRound();
     await checkStates(this.processes);
     await this.#group.faults.divergence.run();
@@ -184,11 +184,11 @@ export class Simulation {
     await disaster.bringBackOldNodes(successor, recover);
   }
 
-  async #runUpgrade(): Promise<void> {
+  async #runDeploys(): Promise<void> {
     const random = this.#random.fork('upgrade');
     const recover = (): Promise<void> =>
       runRecoveryPhase(this.#group, this.#externalClients, random);
-    await this.#group.operator.deploys.run(recover);
+    await this.#group.operator.deploys.run(this.#group.faults, recover);
     await this.#runRound();
   }
 

@@ -120,8 +120,7 @@ describe('finds nondeterminism', () => {
   };
 
   test.each<[string, (state: Counter) => {} | void, RegExp]>([
-    ['Math.random', () => Math.random(), /the command add called Math\.random\(\)/],
-    ['Date.now', () => Date.now(), /the command add called Date\.now\(\)/],
+    ['a clock', () => performance.now(), /add called performance\.now\(\)/],
     ['an imported random source', (state) => void state.items.push(randomUUID()), /items\[0]|UUID/],
     [
       'a variable',
@@ -238,7 +237,7 @@ test.each<[object, RegExp]>([
   [{ command: undefined }, /command.*expected a function/],
   [{ previous: bank }, /previous\.machine.*defineMachine/],
   [{ previous: { machine: bank, comand() {} } }, /previous\.comand.*did you mean command\?/],
-  [{ previous: { machine: bank }, faults: { replicaLoss: 1 } }, /replicaLoss.*an upgrade/],
+  [{ store: () => ({}) }, /store.*onDisk/],
   [{ seeds: 0 }, /seeds/],
   [{ seed: 1.5 }, /seed/],
   [{ replicas: 0 }, /replicas/],

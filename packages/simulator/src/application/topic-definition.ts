@@ -1,7 +1,15 @@
 /** Defines the simulator's typed machine twice: with its state in memory, and with a store. */
 import { deserialize, serialize } from 'node:v8';
 import { ApplicationError, type StoredPosition } from '@rsl/core';
-import { type CommandContext, defineMachine, effect, timer } from '@rsl/machine';
+import {
+  type CommandContext,
+  defineMachine,
+  effect,
+  type MachineInstance,
+  onDisk,
+  type Store,
+  timer,
+} from '@rsl/machine';
 import { type Disk, mountPoint } from '../system/disk.ts';
 import { RegularFile } from '../system/inodes.ts';
 import {
@@ -36,11 +44,17 @@ const handlers = {
   queries: { topic: ({ slots }: TopicState, topic: number) => slots.get(topic) },
 };
 
-export const machineInMemory = defineMachine({ ...handlers, state: initialState });
+const machineInMemory = defineMachine({ ...handlers, state: initialState });
+const machineOnDisk = defineMachine({ ...handlers, state: onDisk<Store & TopicState>() });
 
-interface Store extends TopicState {
-  work: Map<string, Uint8Array>;
-  position: StoredPosition;
+export const createInMemory = (): MachineInstance => machineInMemory.create({ checks: false });
+
+export const createOnDisk = (file?: RegularFile): MachineInstance =>
+  machineOnDisk.create({ checks: false, store: () => createStore(file) });
+
+interface StoreContents extends TopicState {
+  readonly work: Map<string, Uint8Array>;
+  readonly position: StoredPosition;
 }
 
 export const copyOfState = ({ digest, slots, timerIds }: TopicState): TopicState => ({
@@ -50,33 +64,30 @@ export const copyOfState = ({ digest, slots, timerIds }: TopicState): TopicState
 });
 
 /** Each commit replaces the contents of `file`, atomically and durably. */
-export function machineWithStore(file?: RegularFile): typeof machineInMemory {
-  const store: Store =
+function createStore(file?: RegularFile): Store & TopicState {
+  const contents: StoreContents =
     file === undefined || file.size === 0
       ? { ...initialState(), work: new Map(), position: { slot: 0, version: 1 } }
-      : (deserialize(file.readAll()) as Store);
+      : (deserialize(file.readAll()) as StoreContents);
   let savepoint: TopicState;
-  return defineMachine({
-    ...handlers,
-    state: (): TopicState => store,
-    open: () => store.position,
-    workStore: () => store.work,
-    savepoints: {
-      begin: () => (savepoint = copyOfState(store)),
-      release() {},
-      rollBack: () => Object.assign(store, savepoint),
-      isStoreFault: () => false,
-    },
-    commit(_, position) {
+  const store: Store & TopicState = {
+    ...contents,
+    open: () => contents.position,
+    begin: () => void (savepoint = copyOfState(store)),
+    release() {},
+    rollBack: () => void Object.assign(store, savepoint),
+    isStoreFault: () => false,
+    commit(position) {
       if (file === undefined) return;
-      file.write(serialize({ ...store, position }), 0);
+      file.write(serialize({ ...copyOfState(store), work: contents.work, position }), 0);
       file.sync();
     },
     save: () => [copyOfState(store)],
-    async load(_, items: AsyncIterable<TopicState>) {
+    async load(items: AsyncIterable<TopicState>) {
       for await (const state of items) Object.assign(store, state);
     },
-  });
+  };
+  return store;
 }
 
 /** Creates the file of a store on a new disk. It is outside the data directory. */

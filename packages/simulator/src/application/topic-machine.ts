@@ -9,7 +9,7 @@ import { isSetAside, workOf } from '@rsl/machine/internal';
 import { check } from '../checkers/check.ts';
 import type { RegularFile } from '../system/inodes.ts';
 import { topicMarker, topics, type TopicState } from './publication.ts';
-import { copyOfState, machineInMemory, machineWithStore } from './topic-definition.ts';
+import { copyOfState, createInMemory, createOnDisk } from './topic-definition.ts';
 import { type EffectObserver, type ModelData, TopicModel } from './topic-model.ts';
 
 /** The outer machine answers this query with the slot of its last batch. */
@@ -60,9 +60,9 @@ export class TopicMachine {
   constructor({ hasStore, observer, storeFile }: TopicMachineOptions) {
     this.#observer = observer;
     this.#model = new TopicModel(observer);
-    this.instance = (hasStore ? machineWithStore() : machineInMemory).create({ checks: false });
+    this.instance = hasStore ? createOnDisk() : createInMemory();
     if (storeFile === undefined) return;
-    const stored = { instance: machineWithStore(storeFile).create({ checks: false }), slot: 0 };
+    const stored = { instance: createOnDisk(storeFile), slot: 0 };
     this.#stored = stored;
     // This takes no simulated time, so it ends before the node has started.
     const opening = stored.instance.open?.() as Promise<StoredPosition>;

@@ -1,4 +1,4 @@
-/** Checks that every replica executes the same batch in each slot, with the same timestamp. */
+/** Checks that every replica executes the same batch in each slot, at one time and release. */
 import type { Slot } from '@rsl/core';
 import { check } from './check.ts';
 
@@ -10,6 +10,10 @@ export interface ExecutedBatch {
   readonly isTimeReset: boolean;
   /** The group's application version. */
   readonly version: number;
+  /** The release whose code executed the batch, if the state machine has releases. */
+  readonly release: string | undefined;
+  /** The commands in whose place the batch holds a refusal, because the release rejects them. */
+  readonly refusedIds: readonly number[];
   /** CRC-32 of this batch's bytes. */
   readonly checksum: number;
   /** The digest of everything the replica has executed, including this batch. */
@@ -37,6 +41,10 @@ export class AgreementChecker {
     const { slot } = executed;
     const first = this.#firstExecutions.get(slot);
     if (first !== undefined) {
+      check(first.release === executed.release, () => {
+        const both = `under release ${executed.release} instead of ${first.release}`;
+        return `agreement: replica ${replica} executed slot ${slot} ${both}`;
+      });
       check(!comparesDigests || first.digest === executed.digest, () => {
         const both = `${JSON.stringify(first)} and ${JSON.stringify(executed)}`;
         return `agreement: replica ${replica} differs in slot ${slot}: ${both}`;

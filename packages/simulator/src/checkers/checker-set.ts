@@ -91,7 +91,8 @@ export class CheckerSet {
       this.versions.onExecuted(executed, quorum);
       this.exclusiveCommands.onExecuted(executed.slot, commands);
       for (const [offset, command] of commands.entries()) {
-        this.outcomes.onExecuted(command, { slot: executed.slot, offset });
+        const isRefusal = executed.refusedIds.includes(command);
+        this.outcomes.onExecuted(command, { slot: executed.slot, offset, isRefusal });
       }
     });
   }
@@ -124,6 +125,7 @@ export class CheckerSet {
     if (record.kind === 'vote') this.decisions.checkIsVoter(id, store, record.vote.ballot);
     if (record.kind === 'vote') this.exclusiveCommands.onVote(record.slot, record.vote);
     this.decisions.onPersisted(id, record);
+    if (record.kind === 'promise' || record.kind === 'configuration') this.outcomes.forgetOrder();
     if (record.kind !== 'configuration') return;
     this.decisions.onGroupStored(id, store);
     this.#checkVoterReachedStop(process, record.membership);

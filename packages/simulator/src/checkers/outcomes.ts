@@ -1,6 +1,7 @@
 /**
  * Checks the outcomes reported to callers. No command may execute twice, an acknowledged command
  * must have executed, and a command that failed with the outcome `not-executed` must never execute.
+ * The commands of one replica must execute in order, unless its leader changes.
  */
 import type { RslError } from '@rsl/core';
 import { noCommandId } from '../recording-state-machine.ts';
@@ -9,6 +10,15 @@ import { check } from './check.ts';
 export interface CommandPosition {
   readonly slot: number;
   readonly offset: number;
+  /** True if the log holds a refusal in place of the command. */
+  readonly isRefusal?: boolean;
+}
+
+/** What a replica has proposed since the leader may last have changed. IDs rise over time. */
+interface Origin {
+  /** True once one of these commands has a result, so that the replica knows the current leader. */
+  knowsLeader: boolean;
+  highestExecutedId: number;
 }
 
 export class OutcomeChecker {
@@ -22,8 +32,8 @@ export class OutcomeChecker {
   #inheritedCount = 0;
   /** True once a group that replaces this one has acknowledged a command. */
   isSuperseded = false;
-  /** True if the state machine has a `release`, and so refuses inactive commands by itself. */
-  canMachineRefuse = false;
+  readonly #origins = new Map<object, Origin>();
+  readonly #proposals = new Map<number, { readonly origin: Origin; readonly isOrdered: boolean }>();
 
   get acknowledged(): number {
     return this.#acknowledged.size;
@@ -58,6 +68,26 @@ export class OutcomeChecker {
       return `command ${commandId} executed at ${format(position)} after a not-executed outcome`;
     });
     this.#executed.set(commandId, position);
+    const proposal = this.#proposals.get(commandId);
+    if (proposal === undefined) return;
+    const { isOrdered, origin } = proposal;
+    check(!isOrdered || commandId > origin.highestExecutedId, () => {
+      return `command ${commandId} executed after the later command ${origin.highestExecutedId}`;
+    });
+    origin.highestExecutedId = Math.max(origin.highestExecutedId, commandId);
+  }
+
+  /** Requires a command to execute before the later ones of `replica`. */
+  expectOrder(commandId: number, replica: object): void {
+    const origin = this.#origins.get(replica) ?? { knowsLeader: false, highestExecutedId: 0 };
+    this.#origins.set(replica, origin);
+    this.#proposals.set(commandId, { origin, isOrdered: origin.knowsLeader });
+  }
+
+  /** Call whenever the leader may change, which can reorder the commands so far. */
+  forgetOrder(): void {
+    this.#origins.clear();
+    this.#proposals.clear();
   }
 
   /** Counts an event for a command that has no ID, and checks that the totals are consistent. */
@@ -81,6 +111,8 @@ export class OutcomeChecker {
     check(position !== undefined, () => `command ${commandId} was acknowledged but not executed`);
     check(!this.#acknowledged.has(commandId), () => `command ${commandId} was acknowledged twice`);
     this.#acknowledged.add(commandId);
+    const { origin } = this.#proposals.get(commandId) ?? {};
+    if (origin !== undefined) origin.knowsLeader = true;
     return position as CommandPosition;
   }
 
@@ -88,9 +120,9 @@ export class OutcomeChecker {
     const { code, outcome } = error;
     // A command that the state machine refuses is reported as `not-executed`, but may still be in
     // `#executed`, because the simulator records a command before the state machine decodes it.
-    const isInactive = code === 'RSL_VERSION_NOT_ACTIVE' && this.canMachineRefuse;
     const isRefused = code === 'RSL_COMMAND_UNREADABLE' || code === 'RSL_EFFECT_BACKLOG_FULL';
-    if ((isInactive || isRefused) && this.#executed.has(commandId)) return;
+    const position = this.#executed.get(commandId);
+    if (position !== undefined && (isRefused || position.isRefusal === true)) return;
     if (code === 'RSL_COMMAND_EXCEPTION') {
       const isExecuted = this.#executed.has(commandId);
       return check(isExecuted, () => `command ${commandId} threw, but was not executed`);

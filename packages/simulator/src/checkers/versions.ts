@@ -1,6 +1,8 @@
 /**
  * Checks that the group's application version never falls, and rises only to a version that every
  * voter has supported. Also checks that no replica executes a slot at an unsupported version.
+ * For a machine with releases, only the first holds, because a node can run other code than its
+ * own.
  */
 import type { ReplicaId } from '@rsl/core';
 import type { Quorum } from '@rsl/core/internal';
@@ -33,17 +35,18 @@ export class VersionChecker {
     return Math.min(...voters.map((id) => this.#supported.get(id)?.highest ?? 1));
   }
 
-  checkVersionSupported(id: ReplicaId, { slot, version }: ExecutedBatch): void {
+  checkVersionSupported(id: ReplicaId, { release, slot, version }: ExecutedBatch): void {
     const current = this.#supported.get(id)?.current ?? 1;
-    check(version <= current, () => {
+    check(version <= current || release !== undefined, () => {
       return `replica ${id} supports version ${current}, but executed slot ${slot} at ${version}`;
     });
   }
 
   /** Called once per slot, in order, with the quorum of that slot's configuration. */
-  onExecuted({ slot, version }: ExecutedBatch, quorum: Quorum): void {
+  onExecuted({ release, slot, version }: ExecutedBatch, quorum: Quorum): void {
     check(version >= this.version, () => `the group's version fell to ${version} in slot ${slot}`);
-    check(version === this.version || version <= this.highestCommonVersion(quorum), () => {
+    const isSupported = release !== undefined || version <= this.highestCommonVersion(quorum);
+    check(version === this.version || isSupported, () => {
       return `slot ${slot} moved the group to version ${version}, which a voter never supported`;
     });
     this.version = version;

@@ -162,7 +162,7 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
 export function chooseFaultProfile(
   random: SeededRandom,
   faults: Partial<FaultProfile> | 'none',
-  supports: Readonly<Record<'builtInMachine' | 'limitsChange' | 'replicaLoss', boolean>>,
+  supports: Readonly<Record<'builtInMachine' | 'limitsChange', boolean>>,
 ): FaultProfile {
   if (faults === 'none') return faultFreeProfile;
   /** The reason for each kind of fault that this run cannot inject. */
@@ -173,8 +173,6 @@ export function chooseFaultProfile(
     const reason = 'cannot be combined with `boundaryLimits`, or with size limits in `limits`';
     unavailable.set('limitsChange', reason);
   }
-  if (!supports.replicaLoss)
-    unavailable.set('replicaLoss', 'cannot be combined with an upgrade, which needs every voter');
   for (const [kind, level] of Object.entries(faults)) {
     if (!Object.hasOwn(faultKinds, kind))
       throw new InvalidOptionError(`faults.${kind}`, `is unknown; ${suggestName(kind, kinds)}`);

@@ -20,6 +20,7 @@ export interface SegmentWrite {
 export interface DataCopy {
   readonly image: DiskImage;
   readonly log: ObservedLog;
+  readonly releaseCopies: ReadonlySet<string>;
   /** The flipped bit of each damaged snapshot, by slot: a restore may change inode numbers. */
   readonly flippedSnapshotBits: ReadonlyMap<Slot, number>;
   readonly isSnapshotLossExpected: boolean;
@@ -48,6 +49,8 @@ export const coversTruncatedSlots = (snapshots: readonly Slot[], firstSlot: Slot
 export class DataDirectory {
   readonly #disk: Disk;
   log = new ObservedLog();
+  /** The releases of which the directory has a copy. They stand in for the files with the code. */
+  releaseCopies = new Set<string>();
   /** The latest writes to segments, oldest first, each with the number of end markers before it. */
   #writes: (SegmentWrite & { readonly markerCount: number })[] = [];
   #markerCount = 0;
@@ -181,6 +184,7 @@ export class DataDirectory {
     return {
       image: this.#disk.takeImage(dataDir),
       log: this.log.copy(),
+      releaseCopies: new Set(this.releaseCopies),
       flippedSnapshotBits,
       isSnapshotLossExpected: this.isSnapshotLossExpected,
     };
@@ -190,6 +194,7 @@ export class DataDirectory {
   restore(copy: DataCopy, method: 'revert' | 'copy'): void {
     this.#disk.restoreImage(dataDir, copy.image, method);
     this.#reset(copy.log.copy());
+    this.releaseCopies = new Set(copy.releaseCopies);
     for (const [slot, bit] of copy.flippedSnapshotBits)
       this.#flippedSnapshotBits.set(this.#keyOf(slot), bit);
     this.isSnapshotLossExpected = copy.isSnapshotLossExpected;
@@ -197,6 +202,7 @@ export class DataDirectory {
 
   #reset(log: ObservedLog): void {
     this.log = log;
+    this.releaseCopies = new Set();
     this.#writes = [];
     this.#lastDamagedSegment = log.wasDamaged ? (this.#segmentNames.at(-1) ?? '') : '';
     this.#flippedSnapshotBits.clear();

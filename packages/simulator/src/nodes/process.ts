@@ -100,10 +100,9 @@ export class SimProcess {
   readonly options: SimProcessOptions;
   /** The limits with which the process was last started. */
   limits: Limits;
-  // The next start uses the following seven settings.
+  // The next start uses the following six settings.
   nextLimits: Limits;
   nextVersion = 1;
-  groupVersionMax: number | undefined;
   electionOptions: ElectionOptions = {};
   address: string;
   /** If set, `members` lists this address for the node, which listens on `address` all the same. */
@@ -193,6 +192,7 @@ export class SimProcess {
       state + (reason ? ` (${reason.code})` : '') + (this.isClosing ? ', closing' : ''),
       `configuration ${configuration}, executedThrough ${executedThrough}, firstSlot ${firstSlot}`,
       `alarms [${alarms.map(({ kind }) => kind).join(', ')}]`,
+      ...(status.release === undefined ? [] : [`release ${JSON.stringify(status.release)}`]),
       ...(health.kind === 'healthy' ? [] : [health.message]),
     ];
     return prefix + facts.join(', ');
@@ -236,7 +236,6 @@ export class SimProcess {
 
   #nodeOptionsOf(running: HostProcess): Omit<NodeOptions, 'machine'> {
     const { node, on } = this.options;
-    const { groupVersionMax } = this;
     const endpoint = tcpEndpoint({ listen: this.address, allowPlaintext: true });
     const isAlive = (): boolean => !running.isKilled;
     return {
@@ -246,7 +245,6 @@ export class SimProcess {
       group: groupName,
       members: { ...this.startedPeers, [this.id]: this.outdatedAddress ?? this.address },
       ...(this.outdatedAddress === undefined ? {} : { listen: this.address }),
-      ...(groupVersionMax === undefined ? {} : { groupVersionMax }),
       dataDir,
       limits: withInternalOptions(this.limits),
       clock: running,

@@ -1,15 +1,15 @@
 /**
- * Takes a group from `previousStateMachine` to `stateMachine` under faults, as the guide to
- * upgrades describes. A *deploy* restarts the members with other code, in turn or all at once.
+ * Takes a group from one release (a version of a machine's code) to the next, under faults. A
+ * *deploy* restarts the members with another release, in turn or all at once.
  */
-import type { ReplicaId, StateMachine } from '@rsl/core';
+import type { ReplicaId } from '@rsl/core';
 import { Quorum } from '@rsl/core/internal';
+import type { Machine } from '@rsl/machine';
 import type { SeededRandom } from '@rsl/testing';
+import type { FaultSet } from '../faults/fault-set.ts';
 import type { SimProcess } from '../nodes/process.ts';
+import { hasNewMigration, type ReleaseName, withReleases } from '../releases.ts';
 import type { OperatorContext } from './operator-context.ts';
-
-/** What a process runs. `held` is the next release, with `groupVersionMax` at the previous one. */
-type Stage = 'previous' | 'held' | 'next';
 
 /** How long the operator waits for a restarted member before it goes on regardless. */
 const restartMsMax = 2_000;
@@ -20,104 +20,130 @@ export class Deploys {
   readonly #context: OperatorContext;
   readonly #random: SeededRandom;
   /** What each process runs from its next start on. The default is `previous`. */
-  readonly #planned = new Map<ReplicaId, Stage>();
-  readonly #started = new Map<ReplicaId, Stage>();
-  /** The processes that have at some time allowed the group to adopt the next release. */
-  readonly #consenting = new Set<ReplicaId>();
-  /** The `groupVersionMax` of the stage `held`. Undefined if the version does not rise. */
-  #heldVersion: number | undefined;
+  readonly #planned = new Map<ReplicaId, ReleaseName>();
+  readonly #started = new Map<ReplicaId, ReleaseName>();
 
   constructor(context: OperatorContext) {
     this.#context = context;
     this.#random = context.faults.random.fork('deploys');
   }
 
-  /** Called when a process starts. Returns undefined if the run uses the default state machine. */
-  createMachine(process: SimProcess): StateMachine | undefined {
-    const { previousStateMachine, stateMachine } = this.#context.plan.options;
-    const { id } = process;
-    if (previousStateMachine === undefined) return stateMachine?.(id);
-    const stage = this.#planned.get(id) ?? 'previous';
-    const wasPrevious = (this.#started.get(id) ?? stage) === 'previous';
-    if (this.#started.has(id) && wasPrevious !== (stage === 'previous'))
-      this.#context.count(wasPrevious ? 'upgrades' : 'rollbacks');
-    this.#started.set(id, stage);
-    process.groupVersionMax = stage === 'held' ? this.#heldVersion : undefined;
-    if (stage === 'previous') return previousStateMachine(id);
-    if (process.groupVersionMax === undefined) this.#consenting.add(id);
-    return stateMachine?.(id);
+  /** Called when a process starts. Returns undefined if the run has no deploys. */
+  machineOf({ data, id }: SimProcess): Machine | undefined {
+    const { releases } = this.#context.plan.options;
+    if (releases === undefined) return undefined;
+    const own = this.#planned.get(id) ?? 'previous';
+    if (own !== (this.#started.get(id) ?? own) && own !== 'failing')
+      this.#context.count(own === 'next' ? 'upgrades' : 'rollbacks');
+    this.#started.set(id, own);
+    return withReleases(releases, own, data.releaseCopies);
   }
 
   /**
-   * Upgrades a process whose previous code has stopped with RSL_INCOMPATIBLE. That is justified
-   * only if all voters of some configuration have let the group go ahead. Returns false otherwise.
+   * Resolves when every member runs the next release. `recover` ends the faults, and waits until
+   * the group has done some work. The seed's number selects the procedure, so that even the seeds 1
+   * to 3 include each.
    */
-  handleIncompatible({ id }: SimProcess): boolean {
-    const mayHaveAdopted = this.#context.checkers.decisions.configurations.some((membership) =>
-      new Quorum(membership).voters.every((voter) => this.#consenting.has(voter)),
-    );
-    if (this.#started.get(id) !== 'previous' || !mayHaveAdopted) return false;
-    this.#planned.set(id, 'next');
-    return true;
-  }
-
-  /**
-   * Resolves when every member runs the next release at its version. `recover` ends the faults, and
-   * waits until the group has done some work. The seed's number selects the procedure, so that even
-   * the seeds 1 to 3 include each.
-   */
-  async run(recover: () => Promise<void>): Promise<void> {
+  async run(faults: FaultSet, recover: () => Promise<void>): Promise<void> {
     const context = this.#context;
-    const { previousStateMachine, seed, stateMachine } = context.plan.options;
-    const versionOf = (create: typeof stateMachine): number => create?.(1).version ?? 1;
-    const [from, to] = [versionOf(previousStateMachine), versionOf(stateMachine)];
-    if (to > from) this.#heldVersion = from;
-    const rollsBack = seed % 2 === 1;
-    const stages: Stage[] = rollsBack ? ['held', 'previous'] : [];
-    if (!rollsBack && to > from && this.#random.chance(50)) stages.push('held');
-    for (const stage of [...stages, 'next'] as const) {
-      await this.#deploy(stage, { isAllAtOnce: seed % 3 === 0, recover });
+    const { releases, seed } = context.plan.options;
+    if (releases === undefined) return;
+    // A release cannot be rolled back once its migration has run.
+    const first = seed % 2 === 0 || hasNewMigration(releases) ? 'failing' : 'next';
+    const sequence: ReleaseName[] = seed % 2 === 1 ? [first, 'previous'] : [first];
+    for (const [i, release] of [...(seed % 4 === 0 ? [] : sequence), 'next' as const].entries()) {
+      await this.#deploy(release, faults, (seed + i) % 2 === 0 ? 'dead member' : 'lost disk');
+      // A new disk lacks the group's release until the next deploy, and so cannot recover.
+      if (release === 'failing') continue;
       await recover();
+      await context.timeline.runUntil(`every member to run the ${release} release`, () =>
+        context.runningMembers.every(({ node }) => node?.status().release?.active === release),
+      );
     }
-    await context.timeline.runUntil(`every member to run version ${to}`, () =>
-      context.runningMembers.every(({ recorder }) => recorder?.groupVersion === to),
-    );
   }
 
   async #deploy(
-    stage: Stage,
-    { isAllAtOnce, recover }: { isAllAtOnce: boolean; recover: () => Promise<void> },
+    release: ReleaseName,
+    faultSet: FaultSet,
+    mishap: 'dead member' | 'lost disk',
   ): Promise<void> {
-    const { faults, processes, timeline } = this.#context;
+    const context = this.#context;
+    const { faults, plan, processes, timeline } = context;
     const random = this.#random;
-    const isFirstDeploy = this.#planned.size === 0;
-    const pending = faults.allProcesses.filter(
-      ({ id }) => (this.#planned.get(id) ?? 'previous') !== stage,
-    );
-    const active = pending.filter((process) => processes.includes(process));
-    const spares = pending.filter((process) => !active.includes(process));
-    const takeRandom = (): SimProcess[] => active.splice(random.nextInt(active.length), 1);
-    // `groupVersionMax` can hold back only a higher version. Otherwise a member must stay behind.
-    if (stage === 'held' && this.#heldVersion === undefined) takeRandom();
+    const hasDeadMember = mishap === 'dead member' && faults.faultProfile.crash > 0;
+    const dead = hasDeadMember ? this.#findExpendableMember() : undefined;
+    const allowLosses = dead && faults.lossBudget.forbidLosses();
+    if (dead !== undefined) await context.stop(dead, { isGraceful: false });
+    const members = processes.filter((process) => process !== dead);
+    const spares = faults.allProcesses.filter((process) => !processes.includes(process));
     faults.isFaultPhase = true;
-    await this.#restart(isAllAtOnce ? [...spares, ...active.splice(0)] : spares, stage);
-    // Faults may prevent all work between two restarts, so the first mixed group recovers once.
-    const recoverAtCount = 1 + random.nextInt(Math.max(1, active.length - 1));
-    while (active.length > 0) {
-      await this.#restart(takeRandom(), stage);
+    const isAllAtOnce = plan.options.seed % 3 === 0;
+    await this.#restart(isAllAtOnce ? [...spares, ...members.splice(0)] : spares, release);
+    while (members.length > 0) {
+      await this.#restart(members.splice(random.nextInt(members.length), 1), release);
+      const losesDisk =
+        mishap === 'lost disk' && faults.faultProfile.wipe > 0 && members.length === 1;
+      const victim = losesDisk ? this.#findExpendableMember() : undefined;
+      if (victim !== undefined) {
+        faultSet.dataLoss.wipe(victim);
+        context.count('disksLostInDeploys');
+      }
       await timeline.advance(random.nextInt(pauseMsMax));
-      if (!isFirstDeploy || active.length !== recoverAtCount) continue;
-      await recover();
-      faults.isFaultPhase = true;
     }
+    faultSet.heal();
+    allowLosses?.();
+    if (dead !== undefined) await this.#awaitSwitchWithout(dead, release);
+    await timeline.runUntil(`the switch to the ${release} release`, () => this.#hasTried(release));
+    if (release !== 'failing') return;
+    const { outcomes } = context.checkers;
+    const target = outcomes.acknowledged + 5;
+    await timeline.runUntil('commands after a failed switch', () => outcomes.acknowledged > target);
+    context.count('failedSwitches');
   }
 
-  async #restart(victims: readonly SimProcess[], stage: Stage): Promise<void> {
+  #findExpendableMember(): SimProcess | undefined {
+    const { faults, runningMembers } = this.#context;
+    const expendable = runningMembers.filter(({ id }) => faults.lossBudget.mayLoseData(id));
+    return expendable.length === 0 ? undefined : this.#random.pick(expendable);
+  }
+
+  /** True if the latest switch that any member has executed was to `release`. */
+  #hasTried(release: ReleaseName): boolean {
+    const [latest] = this.#context.runningMembers
+      .flatMap(({ node }) => node?.status().settings.release ?? [])
+      .sort((a, b) => b.number - a.number);
+    return (latest?.failedId ?? latest?.id) === release;
+  }
+
+  /** A dead member must not block a deploy. It then returns with the code that it last ran. */
+  async #awaitSwitchWithout(dead: SimProcess, release: ReleaseName): Promise<void> {
+    const context = this.#context;
+    await context.timeline.runUntil(
+      `the switch to the ${release} release without replica ${dead.id}`,
+      () => this.#hasTried(release) || !this.#hasQuorumWithout(dead),
+    );
+    if (this.#hasTried(release)) context.count('switchesWithDeadMembers');
+    context.start(dead);
+    await context.timeline.advance(this.#random.nextInt(restartMsMax));
+    await this.#restart([dead], release);
+  }
+
+  /** False if other faults may have left the group in need of `dead`. */
+  #hasQuorumWithout(dead: SimProcess): boolean {
+    const { faults, membership, runningMembers } = this.#context;
+    if (membership === undefined) return false;
+    const { size, voters } = new Quorum(membership);
+    const others = runningMembers.filter((p) => p !== dead && this.#context.isMember(p));
+    const intact = others.filter(({ id }) => voters.includes(id) && faults.lossBudget.isIntact(id));
+    return intact.length >= size;
+  }
+
+  async #restart(victims: readonly SimProcess[], release: ReleaseName): Promise<void> {
     const { faults, processes, timeline } = this.#context;
     const crash = (victim: SimProcess): void =>
       faults.crash(victim, 20 + this.#random.nextInt(300));
     for (const victim of victims) {
-      this.#planned.set(victim.id, stage);
+      this.#planned.set(victim.id, release);
       if (victim.node === undefined || this.#random.chance(50)) crash(victim);
       else void victim.close({ transfer: this.#random.chance(50) });
     }

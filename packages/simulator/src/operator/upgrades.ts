@@ -91,7 +91,7 @@ export class Upgrades {
     const { processes } = this.#context;
     const { decisions, versions } = this.#checkers;
     const supportsNoNewerVersion = (voter: SimProcess | undefined): boolean =>
-      (voter?.groupVersionMax ?? voter?.stateMachine?.version ?? 1) <= versions.version;
+      (voter?.stateMachine?.version ?? 1) <= versions.version;
     await runUntil("the group's version to rise", () =>
       decisions
         .quorumAt(Infinity) // The latest configuration.

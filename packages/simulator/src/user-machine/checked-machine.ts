@@ -1,16 +1,14 @@
 /**
  * Wraps the user's state machine on one simulated replica, and passes every call through a
- * `MachineChecker`. A *step* is one batch of commands or one call of a hook. A *finding* is a
- * failed check.
+ * `MachineChecker`. A *step* is one batch of commands, one call of a hook, or one switch of
+ * releases. A *finding* is a failed check.
  */
 import {
   type Alarm,
   type Backlogs,
   type Batch,
   type BatchResults,
-  type GroupSettings,
-  isRslError,
-  type Release,
+  type Releases,
   type RslError,
   type SessionId,
   type Slot,
@@ -18,7 +16,8 @@ import {
   type StateMachine,
   type StoredPosition,
 } from '@rsl/core';
-import type { MachineInstance } from '@rsl/machine';
+import type { Machine, MachineInstance } from '@rsl/machine';
+import { wrapReleases } from '../recording-state-machine.ts';
 import { Finding, showError } from './failure.ts';
 import {
   type MachineChecker,
@@ -27,49 +26,48 @@ import {
   type InstanceUnderTest,
 } from './machine-checker.ts';
 import { chunksOf, SavedState, snapshotFailureFinding } from './saved-state.ts';
-import { contextOf, type Result, type Step, stepOfBatch } from './step.ts';
+import { contextOf, type Result, type Step, stepOfBatch, stepOfSwitch } from './step.ts';
 
 export class CheckedMachine implements StateMachine, InstanceUnderTest {
   readonly instance: MachineInstance;
   readonly replica: number;
-  readonly isPrevious: boolean;
   readonly version: number;
-  readonly release: Release;
-  /** Defined only for a machine with `open`, so that the replica opens its store. */
+  readonly codec: MachineInstance['codec'];
+  readonly releases: Releases;
+  /** Defined only for a state on disk, so that the replica opens its store. */
   declare readonly open?: () => Promise<StoredPosition>;
   readonly #checker: MachineChecker;
   readonly #onFinding: (finding: unknown) => void;
   isRestored = false;
-  settings: GroupSettings | undefined;
-  #stateVersion = 1;
-  #areHooksActive = true;
+  /** The release that executes the slots. */
+  release: string | undefined;
   #slot: Slot = 0;
   #stepsInSlot = 0;
+  /** Set from the load of a snapshot until the replica names the snapshot's release. */
+  #loadedSlot: Slot | undefined;
   /** The step that led to the current state. Unknown right after a restore. */
   #lastStep: StepRecord | undefined;
 
   constructor(
     checker: MachineChecker,
-    { isPrevious, replica }: Pick<InstanceUnderTest, 'isPrevious' | 'replica'>,
+    { machine, replica }: { readonly machine: Machine | undefined; readonly replica: number },
     onFinding: (finding: unknown) => void,
   ) {
-    this.instance = checker.createInstance({ isPrevious });
-    this.isPrevious = isPrevious;
+    this.instance = checker.createInstance(machine);
     this.replica = replica;
     this.version = this.instance.version ?? 1;
-    this.release = this.#observe(this.instance.release);
+    this.codec = this.instance.codec;
+    this.releases = wrapReleases(this.instance.releases, {
+      activate: (id) => this.#activate(id),
+      switchTo: (id, slot) => this.#switchTo(id, slot),
+    });
     this.#checker = checker;
     this.#onFinding = onFinding;
     if (this.instance.open !== undefined) this.open = () => this.#open();
   }
 
-  /** True once the state has been migrated to the machine's latest version. */
-  get isMigrated(): boolean {
-    return this.#stateVersion === this.version;
-  }
-
   get isUpToDate(): boolean {
-    return !this.isPrevious && this.isMigrated && this.#areHooksActive;
+    return this.release !== undefined && this.release !== 'previous';
   }
 
   /** The context of the last step. Undefined right after a restore. */
@@ -77,19 +75,19 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     return this.#lastStep?.step.context;
   }
 
-  #observe(release: Release): Release {
-    return {
-      manifestAt: (version) => release.manifestAt(version),
-      onGroupSettings: (settings) => this.#onSettings(settings),
-      onBlockedFeatures: (reasons) => release.onBlockedFeatures(reasons),
-      rehearseUpgrade: (context) => release.rehearseUpgrade(context),
-      get slotChecksum() {
-        return release.slotChecksum;
-      },
-      startAudits: () => release.startAudits(),
-      takeAuditRequest: () => release.takeAuditRequest(),
-      describeSlotsAfter: (slot) => release.describeSlotsAfter(slot),
-    };
+  #activate(id: string | undefined): void {
+    this.instance.releases.activate((this.release = id));
+    if (this.#loadedSlot === undefined) return;
+    this.#slot = this.#loadedSlot;
+    this.#loadedSlot = undefined;
+    this.#reportErrors(() => this.#checker.checkRestoredInvariant(this));
+    this.#slot = 0;
+  }
+
+  #switchTo(id: string, slot: SlotContext): string | undefined {
+    const [failure] = this.#runAndCheckStep(stepOfSwitch(id, contextOf(slot)));
+    if (failure === undefined) this.release = id;
+    return failure?.errorCode;
   }
 
   async #open(): Promise<StoredPosition> {
@@ -101,20 +99,7 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     }
   }
 
-  #onSettings(settings: GroupSettings): void {
-    this.instance.release.onGroupSettings(settings);
-    this.settings = settings;
-    const { requirements: own } = this.instance.release.manifestAt(settings.applicationVersion);
-    const active = settings.manifest?.requirements ?? own;
-    this.#areHooksActive = own.every((name) => !name.startsWith('hook ') || active.includes(name));
-  }
-
-  commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
-    return this.instance.commandVersion?.(bytes, start, end);
-  }
-
   execute(batch: Batch, results: BatchResults): void {
-    this.#stateVersion = batch.version;
     for (const { bytes, errorCode } of this.#runAndCheckStep(stepOfBatch(batch))) {
       if (errorCode !== undefined) results.recordError(errorCode);
       results.push(bytes);
@@ -214,15 +199,13 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     const loaded = new SavedState();
     for (const chunk of received) loaded.add(chunk);
     const failure = await this.instance.load(toAsync(received), version).catch((cause: unknown) => {
-      if (isRslError(cause, 'RSL_INCOMPATIBLE')) throw cause;
       const message = `Restoring the state from a snapshot threw ${showError(cause)}`;
       return new Finding('snapshot', message, { cause });
     });
     this.isRestored = true;
-    this.#stateVersion = version;
     this.#lastStep = undefined;
     // If the check below fails, report the last slot after which a replica had this state.
-    this.#slot = this.#checker.slotOf(loaded) ?? 0;
+    this.#slot = this.#loadedSlot = this.#checker.slotOf(loaded) ?? 0;
     this.#reportErrors(() => {
       if (failure !== undefined) throw failure;
       this.#checker.checkRestore(this, loaded);
@@ -232,14 +215,14 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
 
   /**
    * Calls `run`. If it throws, reports the error to the simulation before the replica can handle
-   * it. Then rethrows the error to stop the replica. The operator judges RSL_INCOMPATIBLE.
+   * it. Then rethrows the error to stop the replica.
    */
   #reportErrors<T>(run: () => T): T {
     try {
       return run();
     } catch (error) {
       if (error instanceof Finding && this.#slot > 0) error.slot = this.#slot;
-      if (!isRslError(error, 'RSL_INCOMPATIBLE')) this.#onFinding(error);
+      this.#onFinding(error);
       throw error;
     }
   }

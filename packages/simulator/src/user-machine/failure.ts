@@ -11,9 +11,9 @@ import { RslError, type Slot } from '@rsl/core';
  * - `nondeterminism`: the machine depends on something other than its state and arguments.
  * - `snapshot`: the state cannot be saved, or a restored replica differs from the others.
  * - `query`: a query tried to change the state.
- * - `upgrade`: the machine cannot replace the `previous` one, or behaves differently from it.
- * - `test`: the `command`, `query` or `invariant` option is itself wrong, or the store of a
- *   machine with `open` does not start empty.
+ * - `upgrade`: the machine cannot take over the state of the `previous` one.
+ * - `test`: the `command`, `query` or `invariant` option is itself wrong, or the `store` does
+ *   not start empty.
  * - `vacuous`: no command executed.
  * - `replication`: one of the simulator's checks of the library failed.
  */

@@ -4,7 +4,8 @@
  */
 import { defaultLimits, isRslError } from '@rsl/core';
 import { suggestName } from '@rsl/core/internal';
-import type { Invocation, MachineInstance } from '@rsl/machine';
+import { type Invocation, type Machine, machineCodec, type MachineInstance } from '@rsl/machine';
+import { definitionOf } from '@rsl/machine/internal';
 import type { SeededRandom } from '@rsl/testing';
 import { commandIdBytes } from '../recording-state-machine.ts';
 import { Finding, show, showCall, showError } from './failure.ts';
@@ -13,21 +14,27 @@ import type { AnyOptions } from './options.ts';
 type Generate = AnyOptions['command'];
 type Kind = 'command' | 'query';
 
-/** An instance of the machine, and the state that generators get for it. */
+/** The machine whose calls a generator returns, and the state that it gets. */
 export interface GeneratorInput {
-  readonly instance: MachineInstance;
+  readonly machine: Machine;
   readonly state: unknown;
 }
+
+/** The encodings of a command. */
+export interface GeneratedCommand {
+  /** For a local call: as the replica's release has checked it. */
+  readonly checked: Uint8Array;
+  /** For a call in a session, which the replica checks when it arrives. */
+  readonly unchecked: Uint8Array;
+}
+
+const clientCodec = machineCodec();
 
 /** The simulation fails if the schemas reject this many generated commands in a row. */
 const attemptsMax = 1_000;
 
-/**
- * Returns the names of the machine's commands or queries. `commands()` and `queries()` expect a
- * replica, but `{}` is enough, because only the keys of their result are used.
- */
-export const operationNamesOf = (instance: MachineInstance, kind: Kind): string[] =>
-  Object.keys(instance[kind === 'command' ? 'commands' : 'queries']({} as never) as object);
+export const operationNamesOf = (machine: Machine, kind: Kind): string[] =>
+  Object.keys(definitionOf(machine)[kind === 'command' ? 'commands' : 'queries'] ?? {});
 
 const generatorMistake = (message: string, options?: ErrorOptions): Finding =>
   new Finding('test', message, options);
@@ -36,7 +43,7 @@ function generate(
   kind: Kind,
   generator: Generate,
   random: SeededRandom,
-  { instance, state }: GeneratorInput,
+  { machine, state }: GeneratorInput,
 ): Invocation {
   let call: Invocation | undefined;
   try {
@@ -44,7 +51,7 @@ function generate(
   } catch (cause) {
     throw generatorMistake(`The ${kind} generator threw ${showError(cause)}`, { cause });
   }
-  const names = operationNamesOf(instance, kind);
+  const names = operationNamesOf(machine, kind);
   // A promise is reported below as an invalid result. Avoid an unhandled rejection as well.
   if (call instanceof Promise) call.catch(() => {});
   const hasOtherKey = Object.keys(call ?? {}).some((key) => key !== 'name' && key !== 'args');
@@ -61,23 +68,25 @@ const unsendableFinding = (call: Invocation, cause: unknown): Finding =>
   });
 
 /**
- * Generates commands from `input` until one passes the schema validation in
- * `encode`, and returns its encoding. Throws RSL_VERSION_NOT_ACTIVE if `encode` does.
+ * Generates commands from `input` until one passes the schema validation in `codec`. Throws
+ * RSL_VERSION_NOT_ACTIVE if `codec` does.
  */
 export function generateCommand(
   generator: Generate,
   random: SeededRandom,
   input: GeneratorInput,
-  encode: (call: Invocation) => Uint8Array,
-): Uint8Array {
+  codec: MachineInstance['codec'],
+): GeneratedCommand {
   let cause: unknown;
   for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
     const call = generate('command', generator, random, input);
     try {
-      const bytes = encode(call);
+      const unchecked = clientCodec.encodeCommand(call);
+      const checked = codec.encodeCommand(call);
+      const bytes = Math.max(checked.length, unchecked.length);
       const { commandBytesMax } = defaultLimits;
-      if (commandIdBytes + bytes.length <= commandBytesMax) return bytes;
-      throw new RangeError(`its ${bytes.length} bytes exceed commandBytesMax = ${commandBytesMax}`);
+      if (commandIdBytes + bytes <= commandBytesMax) return { checked, unchecked };
+      throw new RangeError(`its ${bytes} bytes exceed commandBytesMax = ${commandBytesMax}`);
     } catch (error) {
       if (isRslError(error, 'RSL_VERSION_NOT_ACTIVE')) throw error;
       if (!isRslError(error, 'RSL_INVALID_ARGUMENT')) throw unsendableFinding(call, error);
@@ -96,7 +105,7 @@ export function generateQuery(
 ): Uint8Array {
   const call = generate('query', generator, random, input);
   try {
-    return input.instance.codec.encodeQuery?.(call) as Uint8Array;
+    return clientCodec.encodeQuery?.(call) as Uint8Array;
   } catch (error) {
     throw unsendableFinding(call, error);
   }

@@ -3,9 +3,10 @@
  * commands or calls one hook. The checker records the outcome on the first replica that runs a
  * step, and requires the same outcome on every other replica. A failed check throws a `Finding`.
  */
-import { type GroupSettings, isRslError, type Slot, type StoredPosition } from '@rsl/core';
-import type { MachineInstance } from '@rsl/machine';
+import { InvalidOptionError, isRslError, type Slot, type StoredPosition } from '@rsl/core';
+import type { Machine, MachineInstance } from '@rsl/machine';
 import type { SeededRandom } from '@rsl/testing';
+import { withReleases } from '../releases.ts';
 import { Finding, show, showError } from './failure.ts';
 import { generateQuery, type GeneratorInput } from './generators.ts';
 import type { AnyMachine, AnyOptions } from './options.ts';
@@ -28,12 +29,8 @@ export interface InstanceUnderTest {
   readonly replica: number;
   /** True if the state comes from a snapshot. */
   readonly isRestored: boolean;
-  /** True if this is an instance of the release from which the group is upgraded. */
-  readonly isPrevious: boolean;
-  /** True if this is the machine under test, and the group runs all its migrations and hooks. */
+  /** True if the state is that of the machine under test, and not of the previous release. */
   readonly isUpToDate: boolean;
-  /** The group's settings, as the replica last announced them to the instance. */
-  readonly settings: GroupSettings | undefined;
 }
 
 /** A value, and the replica that produced it. */
@@ -41,12 +38,10 @@ interface Observed<T> {
   readonly value: T;
   readonly replica: number;
   readonly isRestored: boolean;
-  readonly isPrevious: boolean;
 }
 
 export interface StepRecord {
   readonly step: Step;
-  readonly settings: GroupSettings | undefined;
   results?: Observed<readonly Result[]>;
   /** Covers the writes, results, effects and timers of the slot that this step ends. */
   slotChecksum?: Observed<number>;
@@ -76,7 +71,7 @@ export class MachineChecker {
    */
   #comparisonBudgetBytes = 64 * comparedBytesPerSlot;
   /** Reading `instance.state` copies all of it, so generators share a copy until the next step. */
-  readonly #inputs = new WeakMap<MachineInstance, GeneratorInput>();
+  readonly #states = new WeakMap<MachineInstance, unknown>();
   /** The instances that have a `close` method. A simulated crash does not call it. */
   readonly #openInstances: MachineInstance[] = [];
   queryCount = 0;
@@ -87,14 +82,19 @@ export class MachineChecker {
     this.#random = random;
   }
 
-  createInstance({ isPrevious = false } = {}): MachineInstance {
-    const machine = (isPrevious ? this.options.previous?.machine : undefined) ?? this.machine;
+  /** Without `deployed`, returns an instance of the machine under test that can run any release. */
+  createInstance(deployed?: Machine): MachineInstance {
+    const { previous, store } = this.options;
+    const pair = previous && { previous: previous.machine, next: this.machine };
+    const machine =
+      deployed ?? (pair && withReleases(pair, 'next', new Set(['previous', 'failing'])));
     try {
-      const instance = machine.create({ checks: true });
+      const instance = (machine ?? this.machine).create({ checks: true, ...(store && { store }) });
       if (instance.close !== undefined) this.#openInstances.push(instance);
       return instance;
     } catch (cause) {
       if (isRslError(cause, 'RSL_UNSUPPORTED_VALUE')) throw snapshotFailureFinding(cause);
+      if (cause instanceof InvalidOptionError && cause.option.startsWith('store')) throw cause;
       throw exceptionFinding('Creating the initial state', cause, 'No replica can start.');
     }
   }
@@ -113,18 +113,18 @@ export class MachineChecker {
     return result;
   }
 
-  inputOf(instance: MachineInstance): GeneratorInput {
-    const input = this.#inputs.get(instance) ?? { instance, state: instance.state };
-    this.#inputs.set(instance, input);
-    return input;
+  inputOf(instance: MachineInstance, machine: Machine = this.machine): GeneratorInput {
+    const state = this.#states.get(instance) ?? instance.state;
+    this.#states.set(instance, state);
+    return { machine, state };
   }
 
   /** Runs and checks a step on one replica. Returns the step's record and results. */
   runAndCheckStep(subject: InstanceUnderTest, key: string, step: Step): [StepRecord, Result[]] {
-    const record = this.#records.get(key) ?? { step, settings: subject.settings };
+    const record = this.#records.get(key) ?? { step };
     const isFirstRun = record.results === undefined;
     this.#records.set(key, record);
-    this.#inputs.delete(subject.instance);
+    this.#states.delete(subject.instance);
     const results = runStep(step, subject.instance);
     this.#compareResults(subject, record, results);
     // Check the state only at the end of a slot, because queries and snapshots see it only then.
@@ -159,8 +159,8 @@ export class MachineChecker {
     const isFirstRun = record.results === undefined;
     const first = (record.results ??= observe(subject, results));
     for (const [i, { bytes }] of results.entries()) {
-      const call = record.step.commands[i] as Uint8Array;
-      if (!isCall(call)) continue;
+      const call = record.step.commands[i];
+      if (call === undefined || !isCall(call)) continue;
       if (isFirstRun) checkResult(instance, call, bytes);
       else
         this.#compareCallResult(
@@ -205,13 +205,13 @@ export class MachineChecker {
 
   /** Finds a difference before the replicas do, because their checksums cannot say where it is. */
   #compareSlotChecksum(subject: InstanceUnderTest, record: StepRecord): void {
-    const { slotChecksum } = subject.instance.release;
+    const { slotChecksum } = subject.instance.releases;
     const first = (record.slotChecksum ??= observe(subject, slotChecksum));
     if (first.value === slotChecksum) return;
     throw this.#mismatchFinding(subject, record, first, ([onFirst, onThis]) => {
       const problem = `the writes ${onFirst} differ from those ${onThis}`;
       // The first replica has moved on, so a replay stands in for its state.
-      const replayed = this.#replay(first, record)?.state;
+      const replayed = this.#replay(record)?.state;
       const state = SavedState.of(subject.instance);
       if (replayed === undefined || replayed.equals(state)) return problem;
       return `${problem}: ${replayed.describeDifference(state, ['in a replay', onThis])}`;
@@ -264,17 +264,17 @@ export class MachineChecker {
     this.#compareCallResult(subject, record, call, answer, runQuery(subject.instance, call));
   }
 
-  /**
-   * Checks that a replica's state equals `loaded`, the snapshot that it has just restored, and that
-   * the state satisfies the invariant.
-   */
+  /** Checks that a replica's state equals `loaded`, the snapshot that it has just restored. */
   checkRestore(subject: InstanceUnderTest, loaded: SavedState): void {
-    this.#inputs.delete(subject.instance);
+    this.#states.delete(subject.instance);
     const restored = SavedState.of(subject.instance);
     if (!restored.equals(loaded)) {
       const difference = loaded.describeDifference(restored, ['in the snapshot', 'once restored']);
       throw new Finding('snapshot', `The state does not survive a snapshot: ${difference}.`);
     }
+  }
+
+  checkRestoredInvariant(subject: InstanceUnderTest): void {
     if (!subject.isUpToDate) return;
     try {
       this.#checkInvariant(subject, 'after it restored a snapshot');
@@ -291,7 +291,7 @@ export class MachineChecker {
     return records.findLast(({ state }) => state?.value.equals(saved))?.step.context.slot;
   }
 
-  /** Returns a `Finding` that attributes a mismatch to an upgrade, a snapshot or nondeterminism. */
+  /** Returns a `Finding` that attributes a mismatch to a snapshot or to nondeterminism. */
   #mismatchFinding(
     subject: InstanceUnderTest,
     record: StepRecord,
@@ -299,15 +299,10 @@ export class MachineChecker {
     describe: (labels: readonly [string, string]) => string,
   ): Finding {
     const { slot } = record.step.context;
-    if (first.isPrevious !== subject.isPrevious) {
-      const difference = describe([releaseLabelOf(first), releaseLabelOf(subject)]);
-      const message = `The next release changes history: at slot ${slot}, ${difference}.`;
-      return new Finding('upgrade', `${message}\n${upgradeAdvice}`);
-    }
     const onFirst = labelOf(first);
     const onThis = labelOf(subject) + (subject.replica === first.replica ? ' after a restart' : '');
     const difference = `at slot ${slot}, ${describe([onFirst, onThis])}`;
-    if ((first.isRestored || subject.isRestored) && this.#isRepeatable(subject, record))
+    if ((first.isRestored || subject.isRestored) && this.#isRepeatable(record))
       return new Finding(
         'snapshot',
         `The state does not survive a snapshot: ${difference}.\n${snapshotAdvice}`,
@@ -322,8 +317,8 @@ export class MachineChecker {
    * Tests whether the machine is deterministic when no snapshot is involved. Replays all steps
    * through `last` on two new instances, and returns true if they behave identically.
    */
-  #isRepeatable(subject: InstanceUnderTest, last: StepRecord): boolean {
-    const [one, other] = [this.#replay(subject, last), this.#replay(subject, last)];
+  #isRepeatable(last: StepRecord): boolean {
+    const [one, other] = [this.#replay(last), this.#replay(last)];
     return one !== undefined && one.checksum === other?.checksum;
   }
 
@@ -331,22 +326,16 @@ export class MachineChecker {
    * Runs all steps through `last` on a new instance. Returns its state, and a checksum of all that
    * it has produced. Returns undefined if a step throws, which it did not do in its first run.
    */
-  #replay(
-    { isPrevious }: Pick<InstanceUnderTest, 'isPrevious'>,
-    last: StepRecord,
-  ): { readonly state: SavedState; readonly checksum: number } | undefined {
+  #replay(last: StepRecord): { readonly state: SavedState; readonly checksum: number } | undefined {
     try {
-      const instance = this.createInstance({ isPrevious });
+      const instance = this.createInstance();
       // A replay cannot wait. If the steps need asynchronous work of `open`, they throw.
       instance.open?.().catch(() => {});
       const output = new SavedState();
-      let settings: GroupSettings | undefined;
+      instance.releases.activate(undefined);
       for (const record of this.#records.values()) {
-        if (record.settings !== undefined && record.settings !== settings)
-          instance.release.onGroupSettings((settings = record.settings));
         for (const { bytes } of runStep(record.step, instance)) output.add(bytes);
-        if (record.query !== undefined && !isPrevious)
-          output.add(runQuery(instance, record.query.call));
+        if (record.query !== undefined) output.add(runQuery(instance, record.query.call));
         if (record === last) break;
       }
       if (last.step.hook !== 'endSlot') instance.endSlot?.(last.step.context);
@@ -362,8 +351,9 @@ export class MachineChecker {
   *outcomes(instance: MachineInstance): Generator<[name: string, errorCode: string | undefined]> {
     for (const { step, results } of this.#records.values())
       for (const [i, { errorCode }] of results?.value.entries() ?? []) {
-        const command = step.commands[i] as Uint8Array;
-        if (isCall(command)) yield [decodeCall(instance, command).name, errorCode];
+        const command = step.commands[i];
+        if (command !== undefined && isCall(command))
+          yield [decodeCall(instance, command).name, errorCode];
       }
   }
 
@@ -398,16 +388,9 @@ const snapshotAdvice =
   'the machine uses. Look for a field that `save` or `load` omits, and a variable or WeakMap ' +
   'outside the state.';
 
-const upgradeAdvice =
-  'Both releases must do the same until the group has the new version. Raise `version`, and keep ' +
-  'the old behavior if `context.version` is lower; see docs/guide/upgrades.md.';
-
-function observe<T>({ isPrevious, isRestored, replica }: InstanceUnderTest, value: T): Observed<T> {
-  return { value, replica, isRestored, isPrevious };
+function observe<T>({ isRestored, replica }: InstanceUnderTest, value: T): Observed<T> {
+  return { value, replica, isRestored };
 }
-
-const releaseLabelOf = ({ isPrevious }: Pick<InstanceUnderTest, 'isPrevious'>): string =>
-  `in the ${isPrevious ? 'previous' : 'next'} release`;
 
 const labelOf = ({
   isRestored,
@@ -421,7 +404,7 @@ function describeChange(instance: MachineInstance, before?: SavedState): string 
   return before.equals(after) ? undefined : before.describeDifference(after, ['before', 'after']);
 }
 
-/** Opens the store of a machine with `open`. Throws a `Finding` unless the store is empty. */
+/** Opens the store of a state on disk. Throws a `Finding` unless the store is empty. */
 export async function openEmptyStore(instance: MachineInstance): Promise<StoredPosition> {
   let position: StoredPosition;
   try {
@@ -433,7 +416,7 @@ export async function openEmptyStore(instance: MachineInstance): Promise<StoredP
   throw new Finding(
     'test',
     `\`open\` returned slot ${position.slot}, but the simulator cannot crash real storage. ` +
-      'Simulate a definition whose `state` creates an empty store, such as a database in memory.',
+      'Pass a `store` that creates an empty store, such as a database in memory.',
   );
 }
 

@@ -16,7 +16,7 @@ export type GeneratedCall<Calls> = {
 
 /**
  * Options for `simulateMachine`. `command`, `query` and `invariant` must be synchronous and must
- * not change the state. They see only states that have been migrated to the machine's `version`.
+ * not change the state. They never see a state of the `previous` release.
  * For a seed to reproduce a run, `command` and `query` must depend only on their arguments.
  */
 export interface SimulateMachineOptions<M, P = M> {
@@ -34,8 +34,13 @@ export interface SimulateMachineOptions<M, P = M> {
    */
   readonly invariant?: (state: State<M>) => unknown;
   /**
-   * The release that is in production. If set, the group starts on it, and is then upgraded and
-   * rolled back under faults. See docs/guide/testing.md.
+   * Required for a state on disk. Each call must create an empty store, such as a database in
+   * memory. A replica that restarts then restores the store from a snapshot and the log.
+   */
+  readonly store?: () => State<M>;
+  /**
+   * The release that is in production. If set, the group starts on it. The machine is then deployed
+   * under faults, after a rollback or a migration that fails. See docs/guide/testing.md.
    */
   readonly previous?: PreviousRelease<P>;
   /**
@@ -54,8 +59,9 @@ export interface SimulateMachineOptions<M, P = M> {
   readonly replicas?: number;
   /**
    * Sets how often each kind of fault occurs, from 0 (never) to 3 (frequently); `'none'` disables
-   * all. By default, `crash`, `isolate` and `snapshotLoss` are on; `wrongClock`, `replicaLoss`,
-   * `addressChange` and `repeatedCreation` are off; and the seed determines the other faults.
+   * all. By default, `crash`, `isolate` and `snapshotLoss` are on, and with `previous` so is
+   * `wipe`. `wrongClock`, `replicaLoss`, `addressChange` and `repeatedCreation` are off. The seed
+   * determines the other faults.
    */
   readonly faults?: Partial<FaultProfile> | 'none';
 }
@@ -90,10 +96,10 @@ export interface MachineReport<M = Machine> {
   readonly restores: number;
   /** How often a replica copied a snapshot from a peer. */
   readonly transfers: number;
-  /** How often a replica restarted from the `previous` release to the next one, and back. */
+  /** How often a replica restarted with the next release, and again with the `previous` one. */
   readonly upgrades: number;
   readonly rollbacks: number;
-  /** How many commands the machine refused with RSL_VERSION_NOT_ACTIVE during an upgrade. */
+  /** How many commands were refused during a deploy, because the group's release rejected them. */
   readonly refused: number;
   /** The number of injected faults, by kind. */
   readonly faults: Readonly<Record<string, number>>;
@@ -108,6 +114,7 @@ const optionNames: OptionNames<AnyOptions> = {
   command: true,
   query: true,
   invariant: true,
+  store: true,
   previous: true,
   seeds: true,
   seed: true,

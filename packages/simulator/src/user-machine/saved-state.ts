@@ -59,8 +59,8 @@ export function chunksOf(instance: MachineInstance): Iterable<Uint8Array> {
   chunks[Symbol.asyncIterator]()
     .return?.()
     .catch(() => {});
-  const advice = 'simulate a definition whose `save` returns an array or is a generator';
-  throw new InvalidOptionError('machine', `has a \`save\` that is asynchronous; ${advice}`);
+  const advice = 'simulate a store whose `save` returns an array or is a generator';
+  throw new InvalidOptionError('store', `has a \`save\` that is asynchronous; ${advice}`);
 }
 
 function decode(chunks: readonly Uint8Array[]): { state: unknown; work: unknown[] } {

@@ -24,10 +24,7 @@ import {
 /**
  * Runs a group of replicas of `machine` on random commands, in simulated time, under crashes,
  * partitions and disk faults. The replicas save, restore and exchange snapshots throughout. With
- * the option `previous`, the group is upgraded to `machine`. See docs/guide/testing.md.
- *
- * For a machine with `open`, each call of `state` must create an empty store, such as a database in
- * memory. A replica that restarts then restores the store from a snapshot and the log.
+ * the option `previous`, `machine` is deployed on top of it. See docs/guide/testing.md.
  *
  * Rejects with a `SimulationFailedError` at the first bug. Its message has the last commands and
  * the seed that replays the run. Rejects with RSL_INVALID_OPTION for an unknown or invalid option.
@@ -46,7 +43,7 @@ export async function simulateMachine(
   if (options.previous !== undefined)
     await createFirstInstance(options.previous.machine, options, seeds[0] as number);
   const counts = new Map(
-    operationNamesOf(instance, 'command').map((name) => [name, { succeeded: 0, rejected: 0 }]),
+    operationNamesOf(machine, 'command').map((name) => [name, { succeeded: 0, rejected: 0 }]),
   );
   const totals = { simulatedMs: 0, queries: 0, restores: 0, transfers: 0 };
   const upgradeTotals = { upgrades: 0, rollbacks: 0, refused: 0 };
@@ -58,8 +55,9 @@ export async function simulateMachine(
       runSeed(seed, checker, source, instance),
     );
     for (const [name, errorCode] of checker.outcomes(instance)) {
+      // A refusal has no name.
       const count = counts.get(name);
-      if (errorCode === 'RSL_VERSION_NOT_ACTIVE') upgradeTotals.refused += 1;
+      if (name === '') upgradeTotals.refused += 1;
       else if (count !== undefined) count[errorCode === undefined ? 'succeeded' : 'rejected'] += 1;
     }
     for (const [kind, count] of Object.entries(report.faults))
@@ -87,9 +85,9 @@ async function createFirstInstance(
   const checker = new MachineChecker(machine, options, new SeededRandom(seed));
   let instance: MachineInstance;
   try {
-    instance = checker.createInstance();
-  } catch (finding) {
-    throw new SimulationFailedError(finding as Finding, seed, []);
+    instance = checker.createInstance(machine);
+  } catch (error) {
+    throw error instanceof Finding ? new SimulationFailedError(error, seed, []) : error;
   }
   await instance.close?.();
   return instance;
@@ -106,16 +104,15 @@ async function runSeed(
 ): Promise<SimulationReport> {
   const { previous } = checker.options;
   const onFinding = (finding: unknown): void => simulation.fail(finding);
-  const factoryOf = (isPrevious: boolean) => (replica: number) =>
-    new CheckedMachine(checker, { replica, isPrevious }, onFinding);
   const simulation: Simulation = new Simulation({
     ...groupOptionsOf(checker.options),
     seed,
-    stateMachine: factoryOf(/* isPrevious */ false),
-    ...(previous && { previousStateMachine: factoryOf(/* isPrevious */ true) }),
+    stateMachine: (replica, machine) =>
+      new CheckedMachine(checker, { replica, machine }, onFinding),
+    ...(previous && { releases: { previous: previous.machine, next: checker.machine } }),
     workload: createWorkload(source),
     remoteWorkload: {
-      command: (random, machine) => source.next(random, machine as CheckedMachine),
+      command: (random, machine) => source.next(random, machine as CheckedMachine)?.unchecked,
     },
   });
   try {
@@ -128,11 +125,7 @@ async function runSeed(
 }
 
 /** The errors with which a replica refuses to run a release. */
-const refusalCodes: readonly string[] = [
-  'RSL_INCOMPATIBLE',
-  'RSL_INVALID_OPTION',
-  'RSL_UPGRADE_FAILED',
-];
+const refusalCodes: readonly string[] = ['RSL_INCOMPATIBLE', 'RSL_INVALID_OPTION'];
 
 /** Returns a `Finding` if the run failed because a replica refused the user's code. */
 function refusalOf(error: unknown, checker: MachineChecker): Finding | undefined {
@@ -188,10 +181,13 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
     durationMs,
     replicas,
     clients: 3,
-    // An upgrade adds phases of its own.
+    // Deploys add phases of its own.
     faultPhaseMs: options.previous === undefined ? 3_000 : 1_000,
     safetyOnly: false,
-    faults: faults === 'none' ? faults : { ...defaultFaults, ...faults },
+    faults:
+      faults === 'none'
+        ? faults
+        : { ...defaultFaults, ...(options.previous && { wipe: 1 }), ...faults },
     limits: {
       batchCommandsMax,
       commandBytesMax,
@@ -247,9 +243,9 @@ async function proposeCommands(
   const [first] = commands;
   if (first === undefined) return;
   // Use short TTLs, so that some sessions expire.
-  if (roll < 30) await turn.proposeInSession(first, random.pick([1_000, 1_000, 5_000]));
-  else if (roll < 60) await turn.propose(first);
-  else await turn.proposeMany(commands);
+  if (roll < 30) await turn.proposeInSession(first.unchecked, random.pick([1_000, 1_000, 5_000]));
+  else if (roll < 60) await turn.propose(first.checked);
+  else await turn.proposeMany(commands.map(({ checked }) => checked));
 }
 
 /** The chance that an effect stays pending for another turn, as if its function had failed. */

@@ -1,6 +1,6 @@
 /**
- * A *step* is one call that may change a machine's state: it either executes a slot's commands or
- * calls a hook. Every replica takes the same steps in the same order.
+ * A *step* is one call that may change a machine's state: it executes a slot's commands, calls a
+ * hook, or switches releases. Every replica takes the same steps in the same order.
  */
 import {
   ApplicationError,
@@ -19,7 +19,7 @@ export interface Step {
   /** The encoded commands. */
   readonly commands: readonly Uint8Array[];
   /** The hook that the step calls, if it executes no commands. */
-  readonly hook?: 'endSlot' | 'sessionEnded' | 'slotSkipped' | 'timeReset';
+  readonly hook?: 'endSlot' | 'sessionEnded' | 'slotSkipped' | 'switch' | 'timeReset';
   /** Runs the step. May be called again later, on any instance of the machine. */
   readonly run: (instance: MachineInstance, results: BatchResults) => void;
 }
@@ -58,6 +58,27 @@ export function stepOfBatch(batch: Batch): Step {
   };
 }
 
+/**
+ * Returns the step that switches to release `id`. Only the simulator's `failing` release may fail,
+ * and the step then has one result, whose error code is the reason.
+ */
+export function stepOfSwitch(id: string, context: SlotContext): Step {
+  const run: Step['run'] = ({ releases }, results) => {
+    const failure = releases.switchTo(id, context);
+    if (failure === undefined) return;
+    if (id !== 'failing') {
+      const isNext = id === 'next';
+      const message = `The ${isNext ? 'next release' : 'machine'} cannot take over the state`;
+      const kind = isNext ? 'upgrade' : 'exception';
+      const finding = new Finding(kind, `${message} in slot ${context.slot}: ${failure}`);
+      throw Object.assign(finding, { slot: context.slot });
+    }
+    results.recordError(failure);
+    results.push(new Uint8Array(0));
+  };
+  return { context, commands: [], hook: 'switch', run };
+}
+
 /** The encoded result of a command, and the error code if the command threw an ApplicationError. */
 export interface Result {
   readonly bytes: Uint8Array;
@@ -66,8 +87,7 @@ export interface Result {
 
 /**
  * Runs a step and returns the results of its commands. On an unexpected exception, throws a
- * `Finding`: an error that the simulation reports to the user. Passes on RSL_INCOMPATIBLE, which is
- * the correct way for outdated code to stop.
+ * `Finding`: an error that the simulation reports to the user.
  */
 export function runStep(step: Step, instance: MachineInstance): Result[] {
   const results: Result[] = [];
@@ -99,10 +119,10 @@ export function runStep(step: Step, instance: MachineInstance): Result[] {
   try {
     step.run(instance, collector);
   } catch (exception) {
-    if (isRslError(exception, 'RSL_INCOMPATIBLE')) throw exception;
+    if (exception instanceof Finding) throw exception;
     const { slot } = step.context;
     const source = `${step.hook ?? 'A hook or command'}, in slot ${slot},`;
-    const ran = `The slot ran ${instance.release.describeSlotsAfter(slot - 1)}.`;
+    const ran = `The slot ran ${instance.releases.describeSlotsAfter(slot - 1)}.`;
     throw finding ?? exceptionFinding(source, exception, `This stops every replica. ${ran}`);
   }
   if (finding !== undefined) throw finding;
@@ -111,6 +131,7 @@ export function runStep(step: Step, instance: MachineInstance): Result[] {
 
 const refusalCodes: readonly string[] = [
   'RSL_VERSION_NOT_ACTIVE',
+  'RSL_INVALID_ARGUMENT',
   'RSL_EFFECT_BACKLOG_FULL',
   'RSL_TIMER_BACKLOG_FULL',
 ];
@@ -125,7 +146,7 @@ const commandAdvice =
   'To reject a command, throw an ApplicationError. Any other exception counts as a bug.';
 
 /** Returns the user's exception. The machine wraps those of commands, hooks and `state()`. */
-export function unwrap(error: unknown): unknown {
+function unwrap(error: unknown): unknown {
   const codes = ['RSL_COMMAND_EXCEPTION', 'RSL_STATE_MACHINE_FAILED', 'RSL_INVALID_OPTION'];
   const isWrapper = isRslError(error) && codes.includes(error.code) && 'cause' in error;
   return isWrapper ? error.cause : error;
@@ -169,8 +190,8 @@ export function showResult({ codec }: MachineInstance, bytes: Uint8Array): strin
 
 /**
  * Throws a `Finding` if decoding `result` throws an RslError. An ApplicationError is not an
- * RslError, and counts as a valid result. So does the refusal of a command that is not active, or
- * whose backlog of side effects or timers is full.
+ * RslError, and counts as a valid result. So does the refusal of a command that the group's release
+ * rejects, or whose backlog of side effects or timers is full.
  */
 export function checkResult(instance: MachineInstance, call: Uint8Array, result: Uint8Array): void {
   try {

@@ -1,6 +1,7 @@
 /** Short simulations of wrong clocks, throwing commands, divergence, mixed versions and limits. */
-import { defineMachine, machineCodec } from '@rsl/machine';
+import type { SlotContext, StateMachine } from '@rsl/core';
 import { Simulation, type SimulationOptions, type SimulationReport } from '@rsl/simulator';
+import { DigestMachine } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { simulateUntil } from './simulate-until.ts';
 
@@ -96,23 +97,23 @@ test('a group keeps working while its replicas restart with other size limits', 
 
 test('a custom state machine gets its version, its command versions and time resets', async () => {
   const seen = { versions: new Set<number>(), codes: new Set<unknown>(), timeResets: 0 };
-  const machine = defineMachine({
-    version: 2,
-    state: () => ({}),
-    commands: { record: (_, __: undefined, { version }) => void seen.versions.add(version) },
-  });
-  const codec = machineCodec();
+  const stateMachine = (): StateMachine =>
+    Object.assign(new DigestMachine(), {
+      version: 2,
+      commandVersion: (bytes: Uint8Array, start: number) => bytes[start],
+      endSlot: ({ version }: SlotContext) => void seen.versions.add(version),
+      timeReset: () => void (seen.timeResets += 1),
+    });
   const hasSeenAll = (): boolean =>
     seen.timeResets >= 3 && seen.codes.has('RSL_VERSION_NOT_ACTIVE');
   await simulateUntil({ wrongClock: 3 }, [hasSeenAll], {
-    stateMachine: () =>
-      Object.assign(machine.create(), { timeReset: () => void (seen.timeResets += 1) }),
+    stateMachine,
     workload: async (turn) => {
-      const command = codec.encodeCommand({ name: turn.random.pick(['record', 'unknown']) });
+      const command = Uint8Array.of(turn.random.pick([2, 3]));
       await turn.propose(command).catch(({ code }: { code: unknown }) => seen.codes.add(code));
     },
   });
-  expect([...seen.versions]).toEqual([2]);
+  expect(Math.max(...seen.versions)).toBe(2);
 });
 
 test.each([

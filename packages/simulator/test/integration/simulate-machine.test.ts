@@ -2,19 +2,25 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { ApplicationError, type SessionId } from '@rsl/core';
-import { defineMachine, timer, type TimerId } from '@rsl/machine';
+import { defineMachine, onDisk, type Store, timer, type TimerId } from '@rsl/machine';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { simulateMachine } from '@rsl/simulator';
 import { bank, bankOptions, failureOf } from '../buggy-machines.ts';
 
 const add = () => ({ name: 'add' }) as const;
 
-/** Lets a plain object stand for an empty store. No command of these tests throws. */
-const store = {
+/** The methods of an empty store. No command of these tests throws. */
+const emptyStore = (): Store => ({
   open: () => ({ slot: 0, version: 1 }),
+  begin() {},
+  release() {},
+  rollBack() {},
+  isStoreFault: () => false,
   commit() {},
-  savepoints: { begin() {}, release() {}, rollBack() {}, isStoreFault: () => false },
-};
+  work: new Map(),
+  save: () => [],
+  async load() {},
+});
 
 describe('a correct machine passes', () => {
   test('a bank, on many seeds', async () => {
@@ -94,32 +100,6 @@ describe('a correct machine passes', () => {
     expect(Math.min(endedMax, commands.lock.succeeded, commands.lock.rejected)).toBeGreaterThan(0);
   });
 
-  test('versions, of which the options see only the last', async () => {
-    const machine = defineMachine({
-      version: 3,
-      state: (): { count: number; history?: number[] } => ({ count: 0 }),
-      migrate: {
-        2: (state) => void (state.history = []),
-        3: (state) => void state.history?.push(state.count),
-      },
-      commands: {
-        add: (state) => (state.count += 1),
-        record: (state) => void state.history?.splice(0, 1, state.count),
-      },
-      queries: { last: ({ history }) => history?.[0] },
-    });
-    const { commands } = await simulateMachine(machine, {
-      command(random, { history }) {
-        expect(history).toHaveLength(1);
-        return { name: random.pick(['add', 'record'] as const) };
-      },
-      query: () => ({ name: 'last' }),
-      invariant: ({ history }) => history?.length === 1,
-      seeds: 1,
-    });
-    expect(commands.record.succeeded).toBeGreaterThan(0);
-  });
-
   test('a Map that is saved in several parts while its values change', async () => {
     const machine = defineMachine({
       state() {
@@ -181,48 +161,56 @@ describe('a correct machine passes', () => {
 
 describe('finds a state that does not survive a snapshot', () => {
   type Totals = { count: number; total: number };
+  const machine = defineMachine({
+    state: onDisk<Store & Totals>(),
+    commands: { add: (state) => (state.count += 1) + (state.total += 2) },
+  });
   const withStorage = (
     save: (state: Totals) => object,
     load: (state: Totals, saved: never) => void,
-  ) =>
-    defineMachine({
-      ...store,
-      state: (): Totals => ({ count: 0, total: 0 }),
-      commands: { add: (state) => (state.count += 1) + (state.total += 2) },
-      save: (state) => [save(state)],
-      async load(state, items) {
-        for await (const saved of items) load(state, saved);
+  ) => ({
+    command: add,
+    store: (): Store & Totals => ({
+      ...emptyStore(),
+      count: 0,
+      total: 0,
+      save() {
+        return [save({ count: this.count, total: this.total })];
       },
-    });
+      async load(items) {
+        for await (const saved of items) load(this, saved);
+      },
+    }),
+  });
   const loadCount = (state: Totals, { count }: Totals): void => void (state.count = count);
   const forgetful = withStorage(({ count }) => ({ count }), loadCount);
 
   test('because `save` omits a field', async () => {
-    const { kind, message, seed } = await failureOf(simulateMachine(forgetful, { command: add }));
+    const { kind, message, seed } = await failureOf(simulateMachine(machine, forgetful));
     expect(message).toMatch(/does not survive.*the result of add\(\).*restored from a snapshot/);
     expect(kind).toBe('snapshot');
-    const replay = await failureOf(simulateMachine(forgetful, { command: add, seed }));
+    const replay = await failureOf(simulateMachine(machine, { ...forgetful, seed }));
     expect(replay.message).toBe(message);
   });
 
   test('by checking the invariant right after a restore', async () => {
     const invariant = ({ count, total }: Totals) => total === 2 * count;
-    const { message } = await failureOf(simulateMachine(forgetful, { command: add, invariant }));
+    const { message } = await failureOf(simulateMachine(machine, { ...forgetful, invariant }));
     expect(message).toMatch(/invariant failed on replica \d after it restored a snapshot/);
   });
 
   test('because `load` omits a field', async () => {
-    const machine = withStorage((state) => ({ ...state }), loadCount);
-    const { message } = await failureOf(simulateMachine(machine, { command: add }));
+    const options = withStorage((state) => state, loadCount);
+    const { message } = await failureOf(simulateMachine(machine, options));
     expect(message).toMatch(/total is \d+ in the snapshot, but \d+ once restored/);
   });
 
   test('because `load` throws', async () => {
-    const machine = withStorage(
-      (state) => ({ ...state }),
+    const options = withStorage(
+      (state) => state,
       () => void JSON.parse('{'),
     );
-    const { cause, kind } = await failureOf(simulateMachine(machine, { command: add }));
+    const { cause, kind } = await failureOf(simulateMachine(machine, options));
     expect(kind).toBe('snapshot');
     expect(cause).toBeInstanceOf(SyntaxError);
   });
@@ -251,50 +239,60 @@ describe('finds nondeterminism', () => {
 });
 
 test('rejects a machine whose store is not empty', async () => {
-  const machine = defineMachine({
-    ...store,
-    state: () => ({}),
-    commands: { add() {} },
-    open: () => ({ slot: 7, version: 1 }),
-    save: () => [],
-    async load() {},
-  });
-  expect(await failureOf(simulateMachine(machine, { command: add }))).toMatchObject({
+  const machine = defineMachine({ state: onDisk(), commands: { add() {} } });
+  const store = () => ({ ...emptyStore(), open: () => ({ slot: 7, version: 1 }) });
+  expect(await failureOf(simulateMachine(machine, { command: add, store }))).toMatchObject({
     kind: 'test',
     message: expect.stringMatching(/returned slot 7.*creates an empty store/),
   });
 });
 
 describe('a machine that streams its state', () => {
+  type Rows = Store & { rows: number[] };
+  const machine = defineMachine({
+    state: onDisk<Rows>(),
+    migrate: { 2: ({ rows }) => void rows.push(0) },
+    commands: { add: ({ rows }) => rows.push(rows.length) },
+  });
+
   function streaming(save: (rows: readonly number[]) => Iterable<number> | AsyncIterable<number>) {
-    const closeCounts: { closes: number }[] = [];
-    const machine = defineMachine({
-      ...store,
-      state: () => ({
-        rows: [] as number[],
-        counts: closeCounts[closeCounts.push({ closes: 0 }) - 1],
-      }),
-      commands: { add: ({ rows }) => rows.push(rows.length) },
-      save: ({ rows }) => save(rows),
-      async load(state, items: AsyncIterable<number>) {
-        state.rows = [];
-        for await (const row of items) state.rows.push(row);
-      },
-      close: ({ counts }) => counts && (counts.closes += 1),
-    });
-    return { machine, closes: () => new Set(closeCounts.map(({ closes }) => closes)) };
+    const closeCounts: number[] = [];
+    function store(): Rows {
+      const index = closeCounts.push(0) - 1;
+      const rows: number[] = [];
+      return {
+        ...emptyStore(),
+        rows,
+        save: () => save(rows),
+        async load(items: AsyncIterable<number>) {
+          rows.length = 0;
+          for await (const row of items) rows.push(row);
+        },
+        close: () => (closeCounts[index] = (closeCounts[index] ?? 0) + 1),
+      };
+    }
+    return { store, closes: () => new Set(closeCounts) };
   }
 
   test('passes, and each instance is closed once, even if its replica has crashed', async () => {
-    const { closes, machine } = streaming((rows) => [...rows].values());
-    const { restores } = await simulateMachine(machine, { command: add, seeds: 1 });
+    const { closes, store } = streaming((rows) => [...rows].values());
+    const { restores } = await simulateMachine(machine, {
+      command: add,
+      invariant: ({ rows }) => rows.length > 0,
+      store,
+      seeds: 1,
+    });
     expect(restores).toBeGreaterThan(0);
     expect(closes()).toEqual(new Set([1]));
   });
 
   test('fails if the invariant changes its store', async () => {
-    const { machine } = streaming((rows) => [...rows].values());
-    const run = simulateMachine(machine, { command: add, invariant: ({ rows }) => rows.push(1) });
+    const { store } = streaming((rows) => [...rows].values());
+    const run = simulateMachine(machine, {
+      command: add,
+      invariant: ({ rows }) => rows.push(1),
+      store,
+    });
     expect(await failureOf(run)).toMatchObject({
       kind: 'test',
       message: expect.stringContaining('The invariant changed the state'),
@@ -302,10 +300,10 @@ describe('a machine that streams its state', () => {
   });
 
   test('is refused if it saves asynchronously, and is closed all the same', async () => {
-    const { closes, machine } = streaming(async function* (rows) {
+    const { closes, store } = streaming(async function* (rows) {
       yield* rows;
     });
-    const run = simulateMachine(machine, { command: add, seeds: 1 });
+    const run = simulateMachine(machine, { command: add, store, seeds: 1 });
     await expect(run).rejects.toThrow('has a `save` that is asynchronous');
     expect(closes()).toEqual(new Set([1]));
   });

@@ -1,9 +1,15 @@
-/** `simulateMachine` with the option `previous`: correct upgrades pass, and careless ones fail. */
+/** Deploys in the simulator: correct ones pass, and a release that cannot take over is found. */
 import { ApplicationError } from '@rsl/core';
-import { defineMachine, type Machine } from '@rsl/machine';
-import { type SeededRandom, simulateMachine } from '@rsl/simulator';
+import { defineMachine, type Machine, machineCodec, type Schema } from '@rsl/machine';
+import {
+  type SeededRandom,
+  simulateMachine,
+  Simulation,
+  type SimulationOptions,
+} from '@rsl/simulator';
 import { describe, expect, expectTypeOf, test } from 'vitest';
 import { failureOf } from '../buggy-machines.ts';
+import { simulateUntil } from './simulate-until.ts';
 
 interface Counter {
   total: number;
@@ -12,54 +18,47 @@ interface Counter {
 const state = (): Counter => ({ total: 0 });
 const add = (counter: Counter, amount: number): number => (counter.total += amount);
 const first = defineMachine({ state, commands: { add } });
+const doubling = defineMachine({ state, commands: { add: (c, n: number) => add(c, 2 * n) } });
 const addRandom = (random: SeededRandom) => ({ name: 'add', args: 1 + random.nextInt(9) }) as const;
 
-describe('a correct upgrade passes', () => {
-  interface Note {
-    readonly text: string;
-  }
-
-  /** Moves the total to another field, fixes a handler, and adds a command. */
+describe('a correct deploy passes', () => {
+  /** Moves the total to another field, changes a handler, and adds a command. */
   const second = defineMachine({
-    version: 2,
-    state: (): { total?: number; sums?: { all: number }; note?: Note } => ({ total: 0 }),
+    state: (): { total?: number; sums: { all: number }; note?: string } => ({ sums: { all: 0 } }),
     migrate: {
       2(counter) {
-        counter.sums = { all: counter.total ?? 0 };
+        counter.sums.all = counter.total ?? 0;
         delete counter.total;
       },
     },
     commands: {
-      add(counter, amount: number, { version }) {
-        if (version < 2) return add(counter as Counter, amount);
+      add({ sums }, amount: number) {
         if (amount === 9) throw new ApplicationError('too-much', 'too much');
-        return counter.sums && (counter.sums.all += amount);
+        return (sums.all += amount);
       },
-      annotate: (counter, note: Note) => void (counter.note = note),
+      annotate: (counter, note: string) => void (counter.note = note),
     },
-    queries: { all: ({ sums }) => sums?.all },
+    queries: { all: ({ sums }) => sums.all },
   });
 
   test.for([
-    ['one member at a time, with a rollback', 1, true],
-    ['one member at a time', 2, false],
-    ['all members at once, with a rollback', 3, true],
-  ] as const)('%s', async ([, seed, rollsBack]) => {
-    const { commands, queries, refused, rollbacks, upgrades } = await simulateMachine(second, {
+    ['one member at a time, with a rollback', 1, 3],
+    ['one member at a time', 2, 0],
+    ['all members at once, with a rollback', 3, 3],
+  ] as const)('%s', async ([, seed, rollbacks]) => {
+    const report = await simulateMachine(second, {
       previous: { machine: first },
       command(random, { sums, total }) {
-        expect([typeof sums?.all, total]).toEqual(['number', undefined]);
-        return random.chance(30) ? { name: 'annotate', args: { text: 'note' } } : addRandom(random);
+        expect([typeof sums.all, total]).toEqual(['number', undefined]);
+        return random.chance(30) ? { name: 'annotate', args: 'note' } : addRandom(random);
       },
       query: () => ({ name: 'all' }),
-      invariant: ({ sums }) => sums !== undefined,
+      invariant: ({ total }) => total === undefined,
       faults: { membershipChange: 0, groupGrowth: 0 },
       seed,
     });
-    expect({ upgrades, rollbacks }).toEqual({
-      upgrades: rollsBack ? 6 : 3,
-      rollbacks: rollsBack ? 3 : 0,
-    });
+    expect(report).toMatchObject({ upgrades: 3, rollbacks });
+    const { commands, queries, refused } = report;
     const counts = [commands.annotate.succeeded, commands.add.rejected, queries, refused];
     expect(Math.min(...counts)).toBeGreaterThan(0);
   });
@@ -76,108 +75,112 @@ describe('a correct upgrade passes', () => {
           return addRandom(random);
         },
       },
-      command: () => ({ name: 'annotate', args: { text: 'note' } }),
+      command: () => ({ name: 'annotate', args: 'note' }),
       seed: 2,
     });
     expect(Math.min(previousTotal, commands.annotate.succeeded)).toBeGreaterThan(0);
     const _wrong = () =>
       simulateMachine(second, {
         // @ts-expect-error The previous release has no such command.
-        previous: { machine: first, command: () => ({ name: 'annotate', args: { text: 'note' } }) },
+        previous: { machine: first, command: () => ({ name: 'annotate', args: 'note' }) },
         command: addRandom,
       });
   });
 
-  test('that adds a hook and a command without a new version', async () => {
-    const next = defineMachine({
-      state,
-      commands: { add, reset: (counter) => void (counter.total = 0) },
-      sessionEnded: (counter) => void (counter.total %= 10),
-    });
-    const { commands, rollbacks } = await simulateMachine(next, {
-      previous: { machine: first },
-      command: (random) => (random.chance(20) ? { name: 'reset' } : addRandom(random)),
+  test('whose handlers get only what their own schema has returned', async () => {
+    function release(name: string) {
+      const schema: Schema<number, [string, unknown]> = {
+        '~standard': { validate: (input) => ({ value: [name, input] }) },
+      };
+      return defineMachine({
+        state: () => ({ names: [name] }),
+        schemas: { add: schema },
+        commands: {
+          add({ names }, args) {
+            if (args[0] !== name || typeof args[1] !== 'number') throw new TypeError(`got ${args}`);
+            if (names.at(-1) !== name) names.push(name);
+          },
+        },
+      });
+    }
+    let history: string[] = [];
+    await simulateMachine(release('new'), {
+      previous: { machine: release('old') },
+      command: addRandom,
+      invariant({ names }) {
+        if (names.length > history.length) history = names;
+      },
       seed: 1,
     });
-    expect(Math.min(commands.reset.succeeded, rollbacks)).toBeGreaterThan(0);
+    expect(history).toEqual(['old', 'new', 'old', 'new']);
   });
 });
 
-describe('a careless upgrade fails', () => {
-  const fail = (): never => {
-    throw new TypeError('oops');
-  };
-  const failIfUsed = ({ total }: Counter): void => void (total > 0 && fail());
-  const doubled = (counter: Counter, amount: number): number => add(counter, 2 * amount);
-  const failureFor = (next: Machine, previous: object) =>
-    failureOf(
-      simulateMachine(next as typeof first, {
-        previous: { machine: first, ...previous },
-        command: addRandom,
-      }),
-    );
+describe('a simulation with releases', () => {
+  const command = machineCodec().encodeCommand({ name: 'add', args: 1 });
+  const options = {
+    releases: { previous: first, next: doubling },
+    workload: (turn) => turn.proposeMany([command, command]),
+    faultPhaseMs: 500,
+  } satisfies Partial<SimulationOptions>;
 
-  const cases: [string, Machine, RegExp][] = [
-    [
-      'a handler gives other results',
-      defineMachine({ state, commands: { add: doubled } }),
-      /changes history: at slot \d+, the result of add\(\d\) is \d+ in the \w+ release, but/,
-    ],
-    [
-      'a handler ignores the new version',
-      defineMachine({ version: 2, state, commands: { add: doubled } }),
-      /changes history.*the result of add.*\n.*`context\.version`/,
-    ],
-    [
-      'a handler leaves another state',
-      defineMachine({
-        state,
-        commands: {
-          add: (counter, amount: number) => add(Object.assign(counter, { used: true }), amount),
-        },
-      }),
-      /changes history.*used: true } in the next release/,
-    ],
-    [
-      'state() has a new field',
-      defineMachine({ state: () => ({ total: 0, count: 0 }), commands: { add } }),
-      /state\.count is new/,
-    ],
+  test('has rollbacks, failing migrations, lost disks and dead members', async () => {
+    const steps = [
+      'rollbacks',
+      'failedSwitches',
+      'disksLostInDeploys',
+      'switchesWithDeadMembers',
+    ] as const;
+    await simulateUntil(
+      { crash: 1, wipe: 1, replicaLoss: 1 },
+      steps.map((step) => (report) => step in report.operator),
+      { ...options, stateMachine: (_, deployed) => (deployed as Machine).create() },
+    );
+  });
+
+  test('finds a replica that runs a slot under another release', async () => {
+    const stateMachine = (replica: number, deployed?: Machine) => {
+      const instance = (deployed as Machine).create();
+      const { releases } = instance;
+      const switchTo = releases.switchTo.bind(releases);
+      if (replica === 1)
+        releases.switchTo = (id, slot) => (id === 'next' ? 'refused' : switchTo(id, slot));
+      return instance;
+    };
+    const run = new Simulation({ ...options, stateMachine, seed: 4, faults: 'none' }).run();
+    await expect(run).rejects.toThrow(/executed slot \d+ under release \w+ instead of/);
+  });
+});
+
+describe.for([
+  ['one generator', {}],
+  ['a generator for each release', { command: addRandom }],
+] as const)('with %s, a deploy fails', ([, previous]) => {
+  const failIfUsed = ({ total }: Counter): void => {
+    if (total > 0) throw new TypeError('oops');
+  };
+  const migrating = defineMachine({ state, migrate: { 2() {} }, commands: { add } });
+
+  test.for<[string, typeof first, typeof first, RegExp]>([
     [
       'a migration throws',
-      defineMachine({ version: 2, state, migrate: { 2: failIfUsed }, commands: { add } }),
-      /migration 2.*oops|oops\n.*migration 2/,
+      first,
+      defineMachine({ state, migrate: { 2: failIfUsed }, commands: { add } }),
+      /cannot take over the state in slot \d+: migration 2 failed: .*oops/,
     ],
-  ];
-
-  describe.for([
-    ['one generator', {}],
-    ['a generator for each release', { command: addRandom }],
-  ] as const)('with %s', ([, previous]) => {
-    test.for(cases)('if %s', async ([, next, pattern]) => {
-      const { kind, message, seed } = await failureFor(next, previous);
-      expect(message).toMatch(pattern);
-      expect(message).toContain(`RSL_SEED=${seed}`);
-      expect(kind).toBe('upgrade');
-    });
-  });
-
-  test('if it removes a command that is in use', async () => {
-    const next = defineMachine({ state, commands: { increase: add } });
-    const run = simulateMachine(next, {
-      previous: { machine: first, command: addRandom },
-      command: () => ({ name: 'increase', args: 1 }),
-    });
-    expect(await failureOf(run)).toMatchObject({
-      kind: 'upgrade',
-      message: expect.stringContaining('holds the command add, which this code lacks'),
-    });
-  });
-
-  test.for([{}, { command: addRandom }])('if it lowers the version: %#', async (previous) => {
-    const machine = defineMachine({ version: 2, state, commands: { add } });
-    const { kind, message } = await failureFor(first, { ...previous, machine });
-    expect(message).toMatch(/the group runs (application version )?2/);
+    [
+      'a migration is missing',
+      first,
+      defineMachine({ state, migrate: { 3() {} }, commands: { add } }),
+      /needs migration 2, which this release lacks/,
+    ],
+    ['the data is newer', migrating, first, /has run migration 2|application version 2/],
+  ])('if %s', async ([, machine, next, pattern]) => {
+    const { kind, message, seed } = await failureOf(
+      simulateMachine(next, { previous: { machine, ...previous }, command: addRandom, seed: 4 }),
+    );
+    expect(message).toMatch(pattern);
+    expect(message).toContain(`RSL_SEED=${seed}`);
     expect(kind).toBe('upgrade');
   });
 });
