@@ -159,7 +159,7 @@ export const withCopies = <M extends Machine>(machine: M, copies: ReleaseCopies)
 export const moduleOf = (machine: Machine): { module: string; index: number } | undefined =>
   Reflect.get(machine, 'source') as { module: string; index: number } | undefined;
 
-/** Returns the definitions that `run` passes to `defineMachine`. They do not count in `moduleOf`. */
+/** Returns the definitions that `run` passes to `defineMachine`, which `moduleOf` ignores. */
 export function collectDefinitions(run: () => void): AnyDefinition[] {
   const outer = collected;
   const definitions: AnyDefinition[] = (collected = []);

@@ -1,6 +1,7 @@
 /** The types for `defineMachine`: a state machine's definition, and the calls derived from it. */
 import type { CallOptions, ProposeOptions, ReadLevel, Role, SessionId, Slot } from '@rsl/core';
 import type { OnDisk } from './storage/store.ts';
+import type { NotPromise } from './synchronous.ts';
 import type { EffectRecorders, Effects } from './work/effect.ts';
 import type { PendingWorkEditor } from './work/work-item.ts';
 import type { Timer, Timers } from './work/timer.ts';
@@ -86,16 +87,6 @@ export type Synchronous<H> = {
     : unknown;
 };
 
-/** A hook's return type. The value is ignored, but unlike `void`, this type rejects async hooks. */
-export type NotPromise =
-  | void
-  | null
-  | boolean
-  | number
-  | bigint
-  | string
-  | (object & { readonly then?: never });
-
 /**
  * The argument of `defineMachine`. Every function in it must be synchronous and deterministic: it
  * may depend only on its arguments.
@@ -105,9 +96,9 @@ export type NotPromise =
  */
 export interface MachineDefinition<S, C, Q, V, E = unknown, T = unknown> {
   /**
-   * `import.meta.url`, or the path of the file that calls `defineMachine`. Each node keeps a copy of
-   * that module, so that you can edit it and deploy; see docs/guide/upgrades.md. The module must not
-   * start a node. Without `module`, the machine is only for tests.
+   * `import.meta.url`, or the path of the file that calls `defineMachine`. Each node keeps a copy
+   * of that module, so that you can edit it and deploy; see docs/guide/upgrades.md. The module must
+   * not start a node. Without `module`, the machine is only for tests.
    */
   readonly module?: string;
   /**

@@ -52,7 +52,7 @@ export {
   type EffectRecorders,
   type Effects,
 } from './work/effect.ts';
-export type { WorkStore } from './work/work-item.ts';
+export type { PendingItem, PendingWorkEditor, WorkStore } from './work/work-item.ts';
 export type {
   ListSetAsideOptions,
   SetAside,
@@ -61,4 +61,3 @@ export type {
 } from './work/set-aside.ts';
 export { type Schedulers, type Timer, timer, type TimerId, type Timers } from './work/timer.ts';
 export { type OnDisk, onDisk, type Store } from './storage/store.ts';
-export type { PendingItem, PendingWorkEditor } from './work/work-item.ts';

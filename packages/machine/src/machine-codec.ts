@@ -34,7 +34,7 @@ import {
 } from './multicalls/multicall-format.ts';
 import { RecentFailures } from './multicalls/recent-failures.ts';
 import { type LabeledValues, readValueList } from './multicalls/value-lists.ts';
-import type { Invocation } from './definition.ts';
+import type { AnyDefinition, Invocation } from './definition.ts';
 import { encodeRefusal, errorOfRefusal, isDeferred, refusalName } from './refusals.ts';
 import { RemoteValidator } from './remote-validator.ts';
 import { validateArgument } from './schemas.ts';
@@ -117,14 +117,17 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     if (original !== undefined) return this.encodeCommand(original);
     if (isReport(command, 0, command.length)) return command;
     // The call was checked by this replica's own release. Without a schema, that changed nothing.
-    const { schemas = {} } = this.#active?.own.definition ?? {};
-    if (this.decodeCommands(command).some(({ name }) => Object.hasOwn(schemas, name))) {
+    const decoded = this.decodeAny(command, 0, command.length);
+    const calls = this.decodeCommands(command);
+    const hasSchema = ({ schemas = {} }: AnyDefinition): boolean =>
+      calls.some(({ name }) => Object.hasOwn(schemas, name));
+    const { definition, own } = this.#active as ActiveRelease;
+    // A multicall stays as it is, and so cannot pass through a schema of the active release either.
+    if (hasSchema(own.definition) || (Array.isArray(decoded) && hasSchema(definition))) {
       const problem = "the group has left this member's release before the call could execute";
       throw new RslError('RSL_VERSION_NOT_ACTIVE', `${problem}; send the call again`);
     }
-    const decoded = this.decodeAny(command, 0, command.length);
-    if (!Array.isArray(decoded)) return this.encodeCommand(decoded as Invocation);
-    return this.validateCommand(command, { refusalOf: () => undefined, onRefused() {} });
+    return Array.isArray(decoded) ? command : this.encodeCommand(decoded as Invocation);
   }
 
   validateCommand(bytes: Uint8Array, gate?: CallGate): Uint8Array {

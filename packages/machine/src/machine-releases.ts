@@ -7,6 +7,7 @@ import { createInitialState } from './initial-state.ts';
 import type { MachineCodec } from './machine-codec.ts';
 import { describeFailure, findVersionProblem, migrate } from './migration.ts';
 import { type LoadedRelease, versionOf } from './release-copies.ts';
+import { mixValue } from './state/checksum.ts';
 import type { ReadSets } from './state/read-sets.ts';
 import type { Tracker } from './state/tracker.ts';
 import type { TransactionRunner } from './transaction-runner.ts';
@@ -71,15 +72,17 @@ export class MachineReleases implements Releases {
   }
 
   switchTo(id: ReleaseId, slot: SlotContext): string | undefined {
-    const { active, tracker, work } = this.#parts;
+    const { active, tracker, transactions, work } = this.#parts;
     this.check(id);
     const release = active.load(id);
     const { definition } = release;
     active.copies.onExecuting?.(slot.slot);
     this.lastSlots.set(`the switch to release ${id}`, slot.slot);
-    if (this.stateVersion === noState && typeof definition.state === 'function')
-      tracker?.replace(createInitialState(definition.state));
-    else {
+    if (this.stateVersion === noState && typeof definition.state === 'function') {
+      const initial = createInitialState(definition.state);
+      tracker?.replace(initial);
+      transactions.addToChecksum(mixValue(0, initial));
+    } else {
       const failure =
         findVersionProblem(definition, this.stateVersion) ?? this.#tryMigrate(release, slot);
       if (failure !== undefined) return failure;

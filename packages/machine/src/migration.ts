@@ -24,7 +24,7 @@ interface MigrationOptions {
   readonly staged: StagedWork;
   /** The version of the state. */
   readonly version: number;
-  onMigration(version: number): void;
+  readonly onMigration: (version: number) => void;
 }
 
 /** Adds the top-level fields of `state()` that the state lacks, and runs the newer migrations. */
@@ -51,7 +51,14 @@ export function migrate(
 
 /** Describes a failed switch for its alarm. `exception` is that of the application. */
 export function describeFailure(prefix: string, exception: unknown): string {
-  const stack: unknown = exception instanceof Error ? exception.stack : undefined;
-  const place = typeof stack === 'string' ? /\n\s*(at .*)/.exec(stack)?.[1] : undefined;
+  const place = /\n\s*(at .*)/.exec(stackOf(exception))?.[1];
   return `${prefix}: ${messageOf(exception).slice(0, 500)}${place ? ` (${place})` : ''}`;
+}
+
+function stackOf(exception: unknown): string {
+  try {
+    return exception instanceof Error ? String(exception.stack) : '';
+  } catch {
+    return ''; // A revoked proxy, or a getter.
+  }
 }

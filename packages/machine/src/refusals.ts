@@ -29,7 +29,8 @@ export function encodeRefusal(error: RslError): Uint8Array {
 
 export function errorOfRefusal(refusal: unknown): RslError {
   const { issues, message } = (refusal ?? {}) as Partial<Refusal>;
+  const text = typeof message === 'string' ? message : 'the call was refused';
   return Array.isArray(issues)
-    ? new InvalidArgumentError(String(message), issues)
-    : new RslError('RSL_VERSION_NOT_ACTIVE', String(message));
+    ? new InvalidArgumentError(text, issues)
+    : new RslError('RSL_VERSION_NOT_ACTIVE', text);
 }

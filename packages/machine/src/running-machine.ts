@@ -180,8 +180,7 @@ export class RunningMachine implements StateMachine {
   }
 
   async #open(store: Store): Promise<StoredPosition> {
-    const position = { ...(await store.open()) };
-    const { slot = Number.NaN, version = Number.NaN, history } = position;
+    const { slot, version, history } = { ...(await store.open()) };
     checkInteger('open().slot', slot, 0, Number.MAX_SAFE_INTEGER);
     checkInteger('open().version', version, 1, applicationVersionMax);
     this.releases.stateVersion = version;

@@ -1,5 +1,5 @@
 /**
- * Turns the iterator that a machine's own `save` returns into the chunks of a snapshot.
+ * Turns the iterator that a store's `save` returns into the chunks of a snapshot.
  *
  * Commands execute while the iterator is read, so it must read from a point-in-time view. To check
  * that, each snapshot calls `save` twice at the same slot. The second iterator, the *witness*, is

@@ -1,7 +1,7 @@
 /** The interface of a state on disk, which each node supplies. See docs/guide/large-state.md. */
-import { InvalidOptionError, type StoredPosition } from '@rsl/core';
 import { types } from 'node:util';
-import type { NotPromise } from '../definition.ts';
+import { InvalidOptionError, type StoredPosition } from '@rsl/core';
+import type { NotPromise } from '../synchronous.ts';
 import type { WorkStore } from '../work/work-item.ts';
 
 /**
@@ -76,22 +76,24 @@ export interface OnDisk<S = Store> {
 export const onDisk = <S extends Store>(): OnDisk<S> => Object.freeze({ kind: 'on-disk' });
 
 const synchronousMethods = ['begin', 'release', 'rollBack', 'isStoreFault', 'commit', 'save'];
+const workMethods = ['values', 'set', 'delete', 'clear'] as const;
 const usedStores = new WeakSet<object>();
 
 /** Throws RSL_INVALID_OPTION unless `value` is a store that no other replica has used. */
 export function checkStore(value: object): Store {
-  for (const name of [...synchronousMethods, 'open', 'load']) {
-    const method: unknown = Reflect.get(value, name);
+  const store = value as Store;
+  const optional = store.close === undefined ? [] : ['close'];
+  for (const name of [...synchronousMethods, 'open', 'load', ...optional]) {
+    const method: unknown = Reflect.get(store, name);
     if (typeof method !== 'function')
       throw new InvalidOptionError(`store.${name}`, `expected a method, got ${typeof method}`);
-    const isAsync = types.isAsyncFunction(method) && !types.isGeneratorFunction(method);
-    if (isAsync && synchronousMethods.includes(name))
+    const isGenerator = types.isGeneratorFunction(method);
+    if (isGenerator && name !== 'save')
+      throw new InvalidOptionError(`store.${name}`, 'cannot be a generator, which would never run');
+    if (!isGenerator && types.isAsyncFunction(method) && synchronousMethods.includes(name))
       throw new InvalidOptionError(`store.${name}`, `cannot be async; ${guideAdvice}`);
-    if (name === 'load' && types.isGeneratorFunction(method))
-      throw new InvalidOptionError('store.load', 'cannot be a generator; make it async');
   }
-  const store = value as Store;
-  if (typeof store.work?.values !== 'function')
+  if (workMethods.some((name) => typeof store.work?.[name] !== 'function'))
     throw new InvalidOptionError('store.work', `expected a WorkStore; ${guideAdvice}`);
   if (usedStores.has(store)) {
     const problem = 'returns the same object on every call, so replicas would share it';

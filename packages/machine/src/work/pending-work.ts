@@ -97,7 +97,7 @@ export class PendingWork {
     return Object.hasOwn(commands, name) || name === sessionHook;
   }
 
-  /** Sets aside the work that the new release lacks, so that it neither runs nor blocks a deploy. */
+  /** Sets aside the work that the new release lacks, which must not run or block a deploy. */
   onSwitch(): void {
     for (const backlogs of [this.timers, this.effects]) {
       for (const { name, queue } of backlogs.values()) {
