@@ -15,7 +15,6 @@ let schemaRuns = 0;
 
 const bank = defineMachine({
   state: () => ({ accounts: new Map<string, Account>(), total: 0 }),
-  version: 1,
   schemas: {
     add: z
       .number()

@@ -1,9 +1,11 @@
-/** Tests that a handler cannot read a clock or change the state from a query unnoticed. */
+/** Tests that a handler cannot read a real clock, and that a query cannot change the state. */
 import nodeCrypto from 'node:crypto';
 import { ApplicationError } from '@rsl/core';
-import { defineMachine, testMachine, timer } from '@rsl/machine';
+import { defineMachine, type MachineContext, testMachine, timer } from '@rsl/machine';
+import { definitionOf, withCopies } from '@rsl/machine/internal';
 import { describe, expect, test } from 'vitest';
-import { errorWith, Solo } from './fixture.ts';
+import { createGuards } from '../src/determinism.ts';
+import { errorWith, Solo, withReleases } from './fixture.ts';
 
 /** Runs a machine whose one command and one query call `current`. */
 function start<S>(state: () => S, extra: object = {}, checks = true) {
@@ -20,14 +22,10 @@ const empty = () => ({});
 
 describe('clocks and random numbers', () => {
   test.each<[string, string, () => unknown]>([
-    ['Date.now()', '`now`', () => Date.now()],
-    ['new Date()', '`now`', () => new Date()],
-    ['Date()', '`now`', () => Date()],
     ['performance.now()', '`now`', () => performance.now()],
     ['process.hrtime.bigint()', '`now`', () => process.hrtime.bigint()],
     ['process.hrtime()', '`now`', () => process.hrtime()],
     ['process.uptime()', '`now`', () => process.uptime()],
-    ['Math.random()', '`random()`', () => Math.random()],
     ['crypto.randomUUID()', '`random()`', () => crypto.randomUUID()],
     ['crypto.getRandomValues()', '`random()`', () => crypto.getRandomValues(new Uint8Array(1))],
     ['crypto.randomBytes()', '`random()`', () => nodeCrypto.randomBytes(1)],
@@ -39,33 +37,64 @@ describe('clocks and random numbers', () => {
     expect(await start(empty, {}, false).command(run)).toBeDefined();
   });
 
-  test('the checks are on by default exactly in the development build', async () => {
-    const machine = defineMachine({ state: empty, commands: { run: () => Date.now() } });
-    const [outcome] = await Promise.allSettled([new Solo(machine.create()).commands.run()]);
-    expect(outcome.status).toBe(CONTRACTS ? 'rejected' : 'fulfilled');
+  const readClock = () => [Date.now(), Number(new Date()), Date.parse(Date())];
+
+  test("Date gives a command its context's time, and a query the real time", async () => {
+    const { command, query, solo } = start(empty);
+    expect(await command(readClock)).toEqual([solo.timeMs, solo.timeMs, solo.timeMs]);
+    const beforeMs = Date.now();
+    expect(await query(() => Date.now())).toBeGreaterThanOrEqual(beforeMs);
   });
 
-  const readClock = () => ({ at: Date.now() });
-
-  test.each<[string, object]>([
-    ['state', { state: readClock }],
-    ['migrate', { version: 2, migrate: { 2: readClock } }],
-    ['sessionEnded', { sessionEnded: readClock }],
-    ['the command readClock', {}],
-  ])('Date.now() throws in %s', async (name, part) => {
-    const run = async (): Promise<void> => {
-      const machine = defineMachine({
-        state: empty,
-        timers: { readClock: timer() },
-        commands: { readClock, start: (_, __, { timers }) => timers.after(1).readClock() },
-        ...part,
-      });
-      const tested = await testMachine(machine);
-      await (await tested.openSession()).close();
-      await tested.commands.start();
-      await tested.advanceTime(1);
+  test("Math.random() draws from the context's numbers", () => {
+    const draw = (run: (context: MachineContext) => number[]) => {
+      const machine = defineMachine({ state: empty, commands: { run: (_, __, c) => run(c) } });
+      return new Solo(machine.create()).execute({ name: 'run' }, { name: 'run' });
     };
-    await expect(run()).rejects.toThrow(`${name} called Date.now()`);
+    expect(draw(({ random }) => [Math.random(), random(), Math.random()])).toEqual(
+      draw(({ random }) => [random(), random(), random()]),
+    );
+  });
+
+  test("a timer and sessionEnded get their slot's time", async () => {
+    const note = ({ times }: { times: number[] }) => void times.push(Date.now());
+    const machine = defineMachine({
+      state: () => ({ times: [] as number[] }),
+      timers: { note: timer() },
+      commands: { note, start: (_, __, { timers }) => timers.after(5).note() },
+      sessionEnded: note,
+    });
+    const tested = await testMachine(machine, { timeMs: 100 });
+    await (await tested.openSession()).close();
+    await tested.commands.start();
+    await tested.advanceTime(10);
+    expect(tested.state.times).toEqual([100, 105]);
+  });
+
+  test("a migration gets its slot's time, and fails for another clock", () => {
+    const state = () => ({ at: 0 });
+    const reading = (read: () => number) =>
+      defineMachine({ state, commands: {}, migrate: { 2: (s) => (s.at = read()) } });
+    const releases = [reading(() => performance.now()), reading(() => Date.now())] as const;
+    const first = defineMachine({ state, commands: {} });
+    const solo = new Solo(withReleases(first, ...releases).create());
+    solo.switchTo(0);
+    expect(solo.switchTo(1)).toContain('migration 2 called performance.now()');
+    solo.switchTo(2);
+    expect(solo.machine.state.at).toBe(solo.timeMs);
+  });
+
+  test.each([() => Date.now(), () => Math.random()])('state() cannot call %s', (read) => {
+    expect(() => start(() => ({ value: read() }), {}, false)).toThrow(
+      errorWith('RSL_INVALID_MACHINE', 'set that value in a command instead'),
+    );
+  });
+
+  test("a context's random() throws after its handler has returned", () => {
+    let kept = (): number => 0;
+    const commands = { keep: (_: object, __: void, c: MachineContext) => void (kept = c.random) };
+    new Solo(defineMachine({ state: empty, commands }).create()).execute({ name: 'keep' });
+    expect(kept).toThrow(errorWith('RSL_INVALID_MACHINE', 'after its handler had returned'));
   });
 
   test('dates stay ordinary', async () => {
@@ -99,15 +128,69 @@ describe('clocks and random numbers', () => {
     let kept: (() => number)[] = [];
     const call = start(empty).command(() => {
       kept = [Date.now, Math.random];
-      Date.now();
+      performance.now();
     });
-    await expect(call).rejects.toThrow('Date.now()');
+    await expect(call).rejects.toThrow('performance.now()');
     expect(globals().filter((value, i) => value !== before[i])).toEqual([]);
     expect(kept.map((read) => typeof read())).toEqual(['number', 'number']);
   });
 
   test('a handler can write to the console', async () => {
     expect(await start(empty).command(() => (console.debug(''), 'written'))).toBe('written');
+  });
+});
+
+describe('the guards of a copy', () => {
+  const { globals, modules } = createGuards();
+  const copy = globals as unknown as typeof globalThis;
+  const copyCrypto = modules['node:crypto'] as typeof nodeCrypto;
+
+  /** Runs `run` as the command of a copy, with the default of `checks` unless that is given. */
+  function runInCopy(run: () => unknown, options: { checks?: boolean } = { checks: false }) {
+    const machine = defineMachine({ state: empty, commands: { run } });
+    const release = { definition: definitionOf(machine), isCopy: true };
+    const copies = { own: 'a', ids: ['a'], load: () => release, async store() {} };
+    return new Solo(withCopies(machine, copies).create(options)).commands.run();
+  }
+
+  test.each([true, false])("give the context's values (checks: %s)", async (checks) => {
+    const read = (from: typeof globalThis) => () => [
+      from.Date.now(),
+      new from.globalThis.Date(),
+      from.Math.max(from.Math.random(), 0),
+    ];
+    expect(await runInCopy(read(copy), { checks })).toEqual(
+      await start(empty).command(read(globalThis)),
+    );
+  });
+
+  test.each<[string, () => unknown]>([
+    ['called performance.now()', () => copy.performance.now()],
+    ['called process.hrtime()', () => copy.process.hrtime()],
+    ['called process.hrtime.bigint()', () => copy.process.hrtime.bigint()],
+    ['called process.uptime()', () => copy.global.process.uptime()],
+    ['read process.env', () => copy.process.env],
+    ['called crypto.randomUUID()', () => copy.crypto.randomUUID()],
+    ['called crypto.randomInt()', () => copyCrypto.randomInt(2)],
+    ['called crypto.getRandomValues()', () => copyCrypto.getRandomValues(new Uint8Array(1))],
+    ['called crypto.randomUUID()', () => copyCrypto.webcrypto.randomUUID()],
+  ])('throw only in a handler: %s', async (text, run) => {
+    await expect(runInCopy(run)).rejects.toEqual(errorWith('RSL_COMMAND_EXCEPTION', text));
+    expect(run()).toBeDefined();
+  });
+
+  test('leave the deterministic functions usable', async () => {
+    const run = () => [
+      copyCrypto.createHash('sha256').update('a').digest('hex').slice(0, 4),
+      copy.globalThis.structuredClone(new copy.Date(5)) instanceof copy.Date,
+      copy.Date.UTC(1970, 0),
+    ];
+    expect(await runInCopy(run)).toEqual(['ca97', true, 0]);
+  });
+
+  test("refuse a package's clock by default exactly in the development build", async () => {
+    const [outcome] = await Promise.allSettled([runInCopy(() => Date.now(), {})]);
+    expect(outcome.status).toBe(CONTRACTS ? 'rejected' : 'fulfilled');
   });
 });
 

@@ -233,20 +233,9 @@ describe('code that lacks a command', () => {
     );
   });
 
-  test('keeps the group from using it', async () => {
-    const group = new MachineGroup(store);
-    group.releases.set(3, older);
-    await group.bootstrap();
-    await expect(group.commands(1).clear()).rejects.toEqual(
-      errorWith('RSL_VERSION_NOT_ACTIVE', 'the command clear'),
-    );
-    await group.commands(3).put({ key: 'a', value: 1 });
-  });
-
-  test('stops at it in the log, instead of dropping an acknowledged write', () => {
+  test('fails it if it is in the log, where only raw bytes can have put it', () => {
     const bytes = store.create().codec.encodeCommand({ name: 'clear' });
-    expect(() => new Solo(older.create()).executeBytes([bytes])).toThrow(
-      errorWith('RSL_INCOMPATIBLE', 'slot 1 holds the command clear, which this code lacks'),
-    );
+    const [result] = new Solo(older.create()).executeBytes([bytes]);
+    expect(result?.error).toEqual(errorWith('RSL_VERSION_NOT_ACTIVE', 'no command named clear'));
   });
 });

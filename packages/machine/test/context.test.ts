@@ -1,11 +1,11 @@
 /** Tests the context of handlers, timers, and the hooks for sessions and state on disk. */
 import { runInThisContext } from 'node:vm';
 import type { StoredPosition } from '@rsl/core';
-import { defineMachine, type MachineContext, timer } from '@rsl/machine';
+import { defineMachine, type MachineContext, onDisk, timer } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { clock, until } from '../../core/test/cluster.ts';
-import { noSavepoints } from '../../core/test/no-savepoints.ts';
-import { errorWith, MachineGroup, Solo } from './fixture.ts';
+import { FakeStore } from './fake-store.ts';
+import { MachineGroup, Solo, withReleases } from './fixture.ts';
 
 const dice = defineMachine({
   state: () => ({ rolls: [] as { now: Date; numbers: number[] }[] }),
@@ -85,7 +85,6 @@ test("the context can be spread, and one command cannot change another's time", 
   expect(context).toEqual({
     slot: solo.slot,
     timeMs: solo.timeMs,
-    version: 1,
     now,
     offset: 1,
     effects: {},
@@ -105,14 +104,14 @@ test("each hook has its own numbers, which do not depend on the release's other 
     const definition = {
       state: () => ({}),
       commands: {},
-      version: 3,
-      ...Object.fromEntries(hooks.map((name) => [name, hook(name)])),
+      ...(hooks.includes('sessionEnded') && { sessionEnded: hook('sessionEnded') }),
       migrate: hooks.includes('migrate') ? { 2: hook('migrate2'), 3: hook('migrate3') } : {},
     };
-    const { machine, context } = new Solo(defineMachine(definition).create());
-    const slot = { ...context, slot: 1, version: 3 };
-    Object.assign(new Solo(machine), { version: 3 }).execute();
-    for (const session of ['a', 'b']) machine.sessionEnded?.(session, slot);
+    const first = defineMachine({ state: () => ({}), commands: {} });
+    const solo = new Solo(withReleases(first, defineMachine(definition)).create());
+    solo.machine.releases.switchTo('0', solo.context);
+    solo.switchTo(1);
+    for (const session of ['a', 'b']) solo.machine.sessionEnded?.(session, solo.context);
     return drawn;
   };
   const hooks = ['migrate', 'sessionEnded'];
@@ -121,10 +120,10 @@ test("each hook has its own numbers, which do not depend on the release's other 
   expect(Object.assign({}, ...hooks.map((hook) => draw(hook)))).toEqual(all);
   expect(all).toMatchInlineSnapshot(`
     {
-      "migrate2": 0.918276274960773,
-      "migrate3": 0.5255040466566164,
-      "sessionEndeda": 0.4035739103947329,
-      "sessionEndedb": 0.3664463702012698,
+      "migrate2": 0.186593494526326,
+      "migrate3": 0.918276274960773,
+      "sessionEndeda": 0.9231234950774074,
+      "sessionEndedb": 0.4035739103947329,
     }
   `);
 });
@@ -152,79 +151,66 @@ interface Disk extends StoredPosition {
   readonly events: string[];
 }
 
-function machineOnDisk(disk: { committed: Disk }) {
-  return defineMachine({
-    version: 2,
-    state: () => ({ database: { events: [] as string[], close() {} } }),
-    commands: {
-      log: ({ database }, text: string, { session }) => database.events.push(`${text} ${session}`),
-    },
-    migrate: { 2: ({ database }) => database.events.push('migrated') },
-    sessionEnded: ({ database }, session) => database.events.push(`ended ${session}`),
-    workStore: () => new Map(), // Nothing is set aside.
-    savepoints: noSavepoints,
-    commit({ database }, { slot, version }) {
-      disk.committed = { slot, version, events: [...database.events] };
-    },
-    async open({ database }) {
-      database.events = [...disk.committed.events];
-      return disk.committed;
-    },
-    save: ({ database }) => [...database.events],
-    async load({ database }, events: AsyncIterable<string>) {
-      database.events = [];
-      for await (const event of events) database.events.push(event);
-    },
-  });
+class EventStore extends FakeStore {
+  readonly #disk: { committed: Disk };
+  events: string[] = [];
+
+  constructor(disk: { committed: Disk }) {
+    super();
+    this.#disk = disk;
+  }
+
+  override open(): StoredPosition {
+    this.events = [...this.#disk.committed.events];
+    return this.#disk.committed;
+  }
+
+  override commit({ slot, version }: StoredPosition): void {
+    this.#disk.committed = { slot, version, events: [...this.events] };
+  }
+
+  override save(): string[] {
+    return this.events;
+  }
+
+  override async load(events: AsyncIterable<string>, { version }: { version: number }) {
+    this.events = [`loaded version ${version}`];
+    for await (const event of events) this.events.push(event);
+  }
 }
+
+const storedLog = defineMachine({
+  state: onDisk<EventStore>(),
+  commands: { log: ({ events }, text: string, { session }) => events.push(`${text} ${session}`) },
+  migrate: { 2: ({ events }) => events.push('migrated') },
+  sessionEnded: ({ events }, session) => events.push(`ended ${session}`),
+});
 
 const newDisk = (): { committed: Disk } => ({ committed: { slot: 0, version: 1, events: [] } });
 
 test('what commit stores includes the ended sessions, and nothing runs twice', async () => {
-  const group = new MachineGroup(machineOnDisk(newDisk()));
-  for (const id of group.cluster.ids) group.releases.set(id, machineOnDisk(newDisk()));
-  await group.bootstrap();
-  await until('version 2', () => group.replica(1).status().settings.applicationVersion === 2);
+  const disks = [newDisk(), newDisk(), newDisk()];
+  const store = (id: number) => new EventStore(disks[id - 1] ?? expect.unreachable());
+  const group = await new MachineGroup(storedLog, { store }).bootstrap();
   const session = await group.replica(1).openSession();
   await group.machine(1).commands(session).log('a');
   await session.close();
   await group.states();
   await group.restart(2);
   await group.commands(2).log('b');
-  for (const { database } of await group.states())
-    expect(database.events).toEqual([
-      'migrated',
-      `a ${session.id}`,
-      `ended ${session.id}`,
-      'b undefined',
-    ]);
+  for (const { events } of await group.states())
+    expect(events).toEqual(['migrated', `a ${session.id}`, `ended ${session.id}`, 'b undefined']);
 });
 
 test('load receives what save returned, and commit its slot and version', async () => {
-  const live = new Solo(machineOnDisk(newDisk()).create());
-  live.version = 2;
+  const live = new Solo(storedLog.create({ store: () => new EventStore(newDisk()) }));
+  await live.machine.open?.();
+  live.switchTo();
   await live.commands.log('a');
   const disk = newDisk();
-  const restored = await new Solo(machineOnDisk(disk).create()).restoreFrom(live);
-  expect(disk.committed).toEqual({ slot: 1, version: 2, events: ['migrated', 'a undefined'] });
-  expect(restored.save()).toEqual(live.save());
-  expect(await restored.commands.log('b')).toBe(3);
-});
-
-test.each([
-  ['open().slot', undefined],
-  ['open().version', { slot: 5 }],
-  ['open().version', { slot: 5, version: 2 }],
-])('refuses a wrong %s', async (text, position) => {
-  const storage = {
-    open: () => position as StoredPosition,
-    savepoints: noSavepoints,
-    commit() {},
-    save: () => [],
-    async load() {},
-  };
-  const machine = defineMachine({ state: () => ({}), commands: {}, ...storage });
-  await expect(machine.create().open?.()).rejects.toEqual(errorWith('RSL_INVALID_OPTION', text));
+  await new Solo(storedLog.create({ store: () => new EventStore(disk) })).restoreFrom(live);
+  const events = ['loaded version 2', 'migrated', 'a undefined'];
+  expect(disk.committed).toEqual({ slot: 2, version: 2, events });
 });
 
 test.each([

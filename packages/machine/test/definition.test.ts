@@ -1,33 +1,24 @@
 /** Tests that mistakes in a definition fail when it is defined, or when a replica is created. */
-import { defineMachine } from '@rsl/machine';
+import { defineMachine, onDisk } from '@rsl/machine';
 import { expect, test } from 'vitest';
-import { noSavepoints } from '../../core/test/no-savepoints.ts';
+import { FakeStore, storeWith } from './fake-store.ts';
 import { errorWith, MachineGroup, Solo } from './fixture.ts';
 
 const define = (overrides: object) =>
   defineMachine({ state: () => ({}), commands: { add() {} }, ...overrides });
-const onDisk = {
-  open: () => ({ slot: 0, version: 1 }),
-  savepoints: noSavepoints,
-  commit() {},
-  save: () => [],
-  async load() {},
-};
-const withSavepoints = (overrides: object) => ({
-  ...onDisk,
-  savepoints: { ...noSavepoints, ...overrides },
-});
+const stored = defineMachine({ state: onDisk(), commands: {} });
 const invalid = (text: string): Error => errorWith('RSL_INVALID_OPTION', text);
 
 test.each<[string, object]>([
   ['querys: unknown option; did you mean queries?', { querys: {} }],
+  ['module: expected import.meta.url', { module: undefined }],
   ['state: expected a function', { state: {} }],
   ['state: must be synchronous', { state: async () => ({}) }],
   ['commands.add: must be synchronous', { commands: { async add() {} } }],
   ['commands.add: must be synchronous', { commands: { *add() {} } }],
   ['queries.get: must be synchronous', { queries: { get: async () => 1 } }],
   ['sessionEnded: must be synchronous', { async sessionEnded() {} }],
-  ['migrate.2: must be synchronous', { version: 2, migrate: { async 2() {} } }],
+  ['migrate.2: must be synchronous', { migrate: { async 2() {} } }],
   [
     'commands: expected a plain object',
     {
@@ -44,27 +35,46 @@ test.each<[string, object]>([
   ['schemas: expected a plain object', { schemas: null }],
   ['freesMemory.ad: no handler has this name; did you mean add?', { freesMemory: ['ad'] }],
   ['freesMemory: expected names of commands', { freesMemory: { add: true } }],
-  ['migrate.2: is above version 1', { migrate: { 2() {} } }],
-  ['migrate.1', { version: 2, migrate: { 1() {} } }],
-  ['migrate: expected functions by version', { version: 2, migrate() {} }],
-  ...(['savepoints', 'commit', 'save', 'load'] as const).flatMap((name): [string, object][] => [
-    [`${name}: is required with \`open\``, { ...onDisk, [name]: undefined }],
-    [`${name}: is only for a machine with \`open\``, { [name]: onDisk[name] }],
-  ]),
-  ...Object.keys(noSavepoints).flatMap((name): [string, object][] => [
-    [`savepoints.${name}: expected a function`, withSavepoints({ [name]: undefined })],
-    [`savepoints.${name}: must be synchronous`, withSavepoints({ async [name]() {} })],
-  ]),
-  ['savepoints.rollback: unknown option; did you mean', withSavepoints({ rollback() {} })],
-  ['savepoints: expected an object', { ...onDisk, savepoints: null }],
-  ['savepoints: expected an object', { ...onDisk, savepoints: true }],
-  ['commit: must be synchronous', { ...onDisk, async commit() {} }],
-  ['save: cannot be async', { ...onDisk, async save() {} }],
-  ['save: cannot be async', { ...onDisk, async *save() {} }],
-  ['load: cannot be a generator', { ...onDisk, *load() {} }],
-  ['close: expected a function', { close: true }],
+  ['migrate.1', { migrate: { 1() {} } }],
+  ['migrate: expected functions by version', { migrate() {} }],
 ])('refuses a definition with "%s"', (text, overrides) => {
   expect(() => define(overrides)).toThrow(invalid(text));
+});
+
+const synchronousMethods = ['begin', 'release', 'rollBack', 'isStoreFault', 'commit', 'save'];
+
+test.each<[string, object]>([
+  ['store: expected a function', {}],
+  ['store: must return an object', { store() {} }],
+  ['store: threw: locked', { store: () => expect.fail('locked') }],
+  ...[...synchronousMethods, 'open', 'load'].map((name): [string, object] => [
+    `store.${name}: expected a method`,
+    storeWith({ [name]: undefined }),
+  ]),
+  ...synchronousMethods.map((name): [string, object] => [
+    `store.${name}: cannot be async`,
+    storeWith({ async [name]() {} }),
+  ]),
+  ['store.commit: cannot be a generator', storeWith({ *commit() {} })],
+  ['store.load: cannot be a generator', storeWith({ *load() {} })],
+  ['store.work: expected a WorkStore', storeWith({ work: undefined })],
+  ['store.work: expected a WorkStore', storeWith({ work: [] })],
+  ['store.close: expected a method', storeWith({ close: true })],
+])('refuses a state on disk with "%s"', (text, options) => {
+  expect(() => stored.create(options)).toThrow(invalid(text));
+});
+
+test('refuses a store for a state in memory', () => {
+  expect(() => define({}).create(storeWith())).toThrow(invalid('store: needs `state: onDisk()`'));
+});
+
+test.each([
+  ['open().slot', undefined],
+  ['open().version', { slot: 5 }],
+  ['open().version', { slot: 5, version: 0 }],
+])('refuses a wrong %s', async (text, position) => {
+  const machine = stored.create(storeWith({ open: () => position }));
+  await expect(machine.open?.()).rejects.toEqual(invalid(text));
 });
 
 test('refuses an unknown option of create', () => {
@@ -100,17 +110,10 @@ test('replicas whose state() returns a constant do not share it', async () => {
     expect(state).toEqual({ users: new Map(), tags: ['a'] });
 });
 
-test('calls state() once for a state on disk', () => {
-  let opens = 0;
-  define({ state: () => ({ opens: (opens += 1) }), ...onDisk }).create();
-  expect(opens).toBe(1);
-});
-
-test('refuses a state on disk that another instance has', () => {
-  const database = {};
-  const machine = define({ state: () => database, ...onDisk });
-  machine.create();
-  expect(() => machine.create()).toThrow(invalid('replicas would share it'));
+test('refuses a store that another instance has', () => {
+  const store = new FakeStore();
+  stored.create({ store: () => store });
+  expect(() => stored.create({ store: () => store })).toThrow(invalid('replicas would share it'));
 });
 
 test('names the path of an unsupported value in the initial state', () => {
@@ -138,6 +141,6 @@ test('names of any length and those of Object.prototype are ordinary commands', 
   for (const name of names) {
     expect(await solo.commands[name]?.()).toBe(name);
     const bytes = solo.machine.codec.encodeCommand({ name });
-    expect(solo.machine.commandVersion?.(bytes, 0, bytes.length)).toBe(1);
+    expect(solo.machine.codec.validateCommand?.(bytes)).toBe(bytes);
   }
 });

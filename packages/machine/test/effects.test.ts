@@ -11,7 +11,7 @@ import {
 import { describe, expect, test } from 'vitest';
 import { clock, until, wait } from '../../core/test/cluster.ts';
 import { encodeReport, updateKinds } from '../src/work/work-commands.ts';
-import { errorWith, MachineGroup, Solo } from './fixture.ts';
+import { errorWith, MachineGroup, Solo, withReleases } from './fixture.ts';
 
 const mailerWith = (options?: EffectOptions) =>
   defineMachine({
@@ -140,7 +140,7 @@ describe('recording', () => {
     const checksumOf = async (text: string): Promise<number> => {
       const solo = new Solo(mailerWith().create());
       await solo.commands.send(text);
-      return solo.machine.release.slotChecksum;
+      return solo.machine.releases.slotChecksum;
     };
     expect(await checksumOf('a')).not.toBe(await checksumOf('b'));
     expect(await checksumOf('a')).toBe(await checksumOf('a'));
@@ -282,10 +282,11 @@ describe('running', () => {
   });
 
   test('a deploy can change a backlog that has refused commands', async () => {
-    const group = await new MachineGroup(mailerWith({ backlogMax: 1 })).bootstrap();
+    const [small, large] = [mailerWith({ backlogMax: 1 }), mailerWith({ backlogMax: 2 })];
+    const group = await new MachineGroup(withReleases(small)).bootstrap();
     await group.commands().send('a');
     await expect(group.commands().send('b')).rejects.toThrow('too many effects');
-    for (const id of group.cluster.ids) await group.restart(id, mailerWith({ backlogMax: 2 }));
+    for (const id of group.cluster.ids) await group.restart(id, withReleases(small, large));
     await until('the new limit', () => group.replica(1).status().effects[0]?.backlogMax === 2);
     await group.commands().send('b');
     await expect(group.commands().send('c')).rejects.toThrow('too many effects');

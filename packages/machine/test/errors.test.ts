@@ -1,4 +1,4 @@
-/** Tests what callers and logs learn when a schema, a handler or a migration of a machine fails. */
+/** Tests what callers and logs learn when a schema or a handler of a machine fails. */
 import { CommandExceptionError, InvalidArgumentError, QueryFailedError } from '@rsl/core';
 import { defineMachine, machineCodec, type Schema } from '@rsl/machine';
 import { expect, test } from 'vitest';
@@ -116,22 +116,10 @@ test('local and remote callers learn which query threw', async () => {
   }
 });
 
-test('the error that stops a replica names the migration', () => {
-  const definition = { state: () => ({}), commands: {}, version: 2, migrate: { 2: fail } };
-  const solo = Object.assign(new Solo(defineMachine(definition).create()), { version: 2 });
-  expect(() => solo.execute()).toThrow(
-    expect.objectContaining({
-      code: 'RSL_STATE_MACHINE_FAILED',
-      message: expect.stringContaining('in the migration to version 2: broken'),
-      cause: expect.any(TypeError),
-    }),
-  );
-});
-
 test("the errors for a handler's mistakes have a code", async () => {
   const careless = defineMachine({
     state: () => ({ count: 0 }),
-    commands: { roll: () => Math.random(), wait: () => Promise.resolve() as never },
+    commands: { roll: () => crypto.randomUUID(), wait: () => Promise.resolve() as never },
     queries: { bump: (state) => (state.count += 1) },
   });
   const { commands, queries } = new Solo(careless.create({ checks: true }));

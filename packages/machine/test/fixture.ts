@@ -1,10 +1,24 @@
 /** Runs defined machines in tests: alone, slot by slot, or in a simulated group. */
 import type { Replica, SlotContext } from '@rsl/core';
 import { type Invocation, type Machine, machineCodec, type MachineInstance } from '@rsl/machine';
+import { definitionOf, withCopies } from '@rsl/machine/internal';
 import { type Client, type ClientOptions, machineCalls } from '@rsl/client';
 import { MemoryClientNetwork } from '@rsl/testing';
 import { expect, onTestFinished } from 'vitest';
 import { Cluster, type ClusterOptions, until } from '../../core/test/cluster.ts';
+import type { MachineReleases } from '../src/machine-releases.ts';
+
+/** Returns the last of `releases`, with a copy of each. A release's index is its ID. */
+export function withReleases<M extends Machine>(...releases: [...Machine[], M]): M {
+  const loaded = releases.map((release) => ({ definition: definitionOf(release), isCopy: false }));
+  const ids = Object.keys(releases);
+  return withCopies(releases.at(-1) as M, {
+    own: String(ids.length - 1),
+    ids,
+    load: (id) => loaded[Number(id)],
+    async store() {},
+  });
+}
 
 /** Executes slots on one instance, without consensus. */
 export class Solo<S, C, Q> {
@@ -12,9 +26,8 @@ export class Solo<S, C, Q> {
   /** Each call takes a slot of its own. */
   readonly commands: C;
   readonly queries: Q;
-  /** The next slot gets this time and version. */
+  /** The next slot gets this time. */
   timeMs = 1_700_000_000_000;
-  version = 1;
   slot = 0;
 
   constructor(machine: MachineInstance<S, C, Q>) {
@@ -29,7 +42,7 @@ export class Solo<S, C, Q> {
     return {
       slot: this.slot,
       timeMs: this.timeMs,
-      version: this.version,
+      version: (this.machine.releases as MachineReleases).stateVersion || 1,
       live: true,
       requestSnapshot: () => {},
     };
@@ -40,6 +53,14 @@ export class Solo<S, C, Q> {
     const { codec } = this.machine;
     const results = this.executeBytes(calls.map((call) => codec.encodeCommand(call)));
     return results.map(({ bytes }) => codec.decodeResult(bytes));
+  }
+
+  /** Executes a slot that switches to a release. Returns the reason if the switch fails. */
+  switchTo(id: number | string = this.machine.releases.own): string | undefined {
+    const slot = { ...this.context, slot: this.slot + 1 };
+    const failure = this.machine.releases.switchTo(String(id), slot);
+    this.execute();
+    return failure;
   }
 
   #executeOne(call: Invocation): Uint8Array {
@@ -70,19 +91,26 @@ export class Solo<S, C, Q> {
   }
 
   save(): Buffer {
-    return Buffer.concat([...(this.machine.save(this.version) as Iterable<Uint8Array>)]);
+    // Before its first slot, an instance would save an empty state.
+    (this.machine.releases as MachineReleases).stateVersion ||= 1;
+    return Buffer.concat([...(this.machine.save(1) as Iterable<Uint8Array>)]);
   }
 
   /** Continues from a snapshot of `source`. */
-  async restoreFrom(source: Pick<this, 'save' | 'slot' | 'timeMs' | 'version'>): Promise<this> {
+  async restoreFrom(source: Pick<this, 'save' | 'slot' | 'timeMs'>): Promise<this> {
     const bytes = source.save();
     const chunks = (async function* () {
       yield bytes;
     })();
-    await this.machine.load(chunks, source.version);
-    [this.slot, this.timeMs, this.version] = [source.slot, source.timeMs, source.version];
+    await this.machine.load(chunks, 1);
+    [this.slot, this.timeMs] = [source.slot, source.timeMs];
     return this;
   }
+}
+
+interface GroupOptions<S> extends Pick<ClusterOptions, 'heap' | 'limits'> {
+  readonly checks?: boolean;
+  readonly store?: (id: number) => S;
 }
 
 /** Three replicas of one definition. The group closes when the test ends. */
@@ -93,14 +121,14 @@ export class MachineGroup<S, C, Q> {
   readonly releases = new Map<number, Machine>();
   readonly #clients: { close(): Promise<void> }[] = [];
 
-  constructor(
-    definition: Machine<S, C, Q>,
-    { checks, ...options }: Pick<ClusterOptions, 'heap' | 'limits'> & { checks?: boolean } = {},
-  ) {
+  constructor(definition: Machine<S, C, Q>, { checks, store, ...options }: GroupOptions<S> = {}) {
     this.cluster = new Cluster({
       ...options,
       machine: (id) =>
-        (this.releases.get(id) ?? definition).create(checks === undefined ? {} : { checks }),
+        (this.releases.get(id) ?? definition).create({
+          ...(checks !== undefined && { checks }),
+          ...(store && { store: () => store(id) }),
+        }),
       clientNetwork: this.clientNetwork,
     });
     onTestFinished(async () => {
@@ -111,6 +139,8 @@ export class MachineGroup<S, C, Q> {
 
   async bootstrap(): Promise<this> {
     await this.cluster.bootstrap();
+    const hasRelease = (id: number) => this.replica(id).status().release?.active !== undefined;
+    await until('the first release', () => this.cluster.ids.every(hasRelease));
     return this;
   }
 

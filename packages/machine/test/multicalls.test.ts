@@ -4,7 +4,7 @@ import { defineMachine } from '@rsl/machine';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { packTokens } from '../src/values/tokens.ts';
 import { clusterMode, until } from '../../core/test/cluster.ts';
-import { errorWith, MachineGroup } from './fixture.ts';
+import { errorWith, MachineGroup, withReleases } from './fixture.ts';
 
 /** How many calls of a burst a replica proposes individually. */
 const singleCallsPerBurst = 16;
@@ -175,14 +175,13 @@ test.each([false, true])(
   },
 );
 
-test('a call of a version that is not active fails alone', async () => {
+test("a call that the group's release lacks fails alone", async () => {
   const next = defineMachine({
     state: () => ({ log: [] as unknown[] }),
-    version: 2,
     commands: { echo: ({ log }, value: unknown) => (log.push(value), value), clear() {} },
   });
-  const group = await new MachineGroup(recorder).bootstrap();
-  await group.restart(3, next);
+  const group = await new MachineGroup(withReleases(recorder)).bootstrap();
+  await group.restart(3, withReleases(recorder, next));
   const commands = group.commands(3) as unknown as Record<string, (n?: number) => Promise<unknown>>;
   const codeOf = ({ code }: { code: string }): string => code;
   const calls = times(40, async (i) => commands[i === 30 ? 'clear' : 'echo']?.(i).catch(codeOf));

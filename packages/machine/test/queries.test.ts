@@ -104,15 +104,14 @@ test('a query does not see the changes of a command that has thrown', async () =
   expect(await read).toBe(0);
 });
 
-test('a query does not see a slot that a migration has broken off', async () => {
-  const solo = new Solo(
-    defineMachine({ ...halfway, version: 2, migrate: { 2: breakOff } }).create(),
-  );
-  solo.version = 2;
-  const read = solo.queries.n();
-  expect(() => solo.execute()).toThrow('halfway');
-  await expect(read).rejects.toEqual(errorWith('RSL_QUERY_FAILED', 'in the middle of a slot'));
-  expect(solo.machine.state).toEqual({ n: 0 });
+test('a query that tries to change the state does not prevent a restart', async () => {
+  const queries = { breakOff };
+  const machine = defineMachine({ ...halfway, commands: { add: (s) => (s.n += 1) }, queries });
+  const group = await new MachineGroup(machine, { checks: false }).bootstrap();
+  await expect(group.queries(3).breakOff()).rejects.toMatchObject({ code: 'RSL_QUERY_FAILED' });
+  await group.commands(3).add();
+  await group.restart(3);
+  expect(await group.commands(3).add()).toBe(2);
 });
 
 test('a query does not see the empty state that a broken-off load leaves', async () => {

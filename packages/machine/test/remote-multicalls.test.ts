@@ -47,7 +47,7 @@ const times = <T>(count: number, create: (i: number) => T): T[] =>
 const outcomesOf = (calls: readonly Promise<unknown>[]): Promise<unknown[]> =>
   Promise.all(calls.map((call) => call.catch(({ code }: { code: string }) => code)));
 
-type GroupOptions = ConstructorParameters<typeof MachineGroup>[1];
+type GroupOptions = Omit<NonNullable<ConstructorParameters<typeof MachineGroup>[1]>, 'store'>;
 type ClientOptions = Parameters<MachineGroup<unknown, unknown, unknown>['connect']>[0];
 
 /** Starts a group and a client. A client coalesces calls only once it knows a replica's limits. */

@@ -1,21 +1,21 @@
 /** Tests how the calls of a machine whose state is on disk run in savepoints. */
 import { ApplicationError } from '@rsl/core';
-import { defineMachine, effect, type MachineContext, type Savepoints, timer } from '@rsl/machine';
+import { defineMachine, effect, type MachineContext, onDisk, timer } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
 import { until } from '../../core/test/cluster.ts';
+import { FakeStore } from './fake-store.ts';
 import { errorWith, MachineGroup, Solo } from './fixture.ts';
 
 class DiskFullError extends Error {}
 
 /** A fake database with one table. */
-class Database {
+class Database extends FakeStore {
   rows: string[] = [];
   committed: string[] = [];
   /** The rows at the start of each open savepoint. */
   readonly savepoints: string[][] = [];
-  readonly work = new Map<string, Uint8Array>();
   /** The operation that fails because the disk is full. */
-  failing: 'insert' | keyof Savepoints<Database> | undefined;
+  failing: 'insert' | 'begin' | 'release' | 'rollBack' | undefined;
 
   check(operation: this['failing']): void {
     if (this.failing === operation) throw new DiskFullError('the disk is full');
@@ -25,24 +25,30 @@ class Database {
     this.check('insert');
     return this.rows.push(row);
   }
-}
 
-const savepoints: Savepoints<Database> = {
-  begin(database) {
-    database.check('begin');
-    database.savepoints.push([...database.rows]);
-  },
-  release(database) {
-    database.check('release');
-    database.savepoints.pop();
-  },
-  rollBack(database) {
-    database.check('rollBack');
-    database.rows = database.savepoints.pop() ?? expect.unreachable();
-  },
-  isStoreFault: (error) =>
-    error instanceof DiskFullError || (error as Error).cause instanceof DiskFullError,
-};
+  override begin(): void {
+    this.check('begin');
+    this.savepoints.push([...this.rows]);
+  }
+
+  override release(): void {
+    this.check('release');
+    this.savepoints.pop();
+  }
+
+  override rollBack(): void {
+    this.check('rollBack');
+    this.rows = this.savepoints.pop() ?? expect.unreachable();
+  }
+
+  override isStoreFault(error: unknown): boolean {
+    return error instanceof DiskFullError || (error as Error).cause instanceof DiskFullError;
+  }
+
+  override commit(): void {
+    this.committed = [...this.rows];
+  }
+}
 
 const insert = (database: Database, row: string): number => database.insert(row);
 
@@ -67,7 +73,7 @@ function insertOrRefuse(database: Database): void {
 
 const define = (overrides: object = {}) =>
   defineMachine({
-    state: () => new Database(),
+    state: onDisk<Database>(),
     effects: { send: effect() },
     commands: {
       insert,
@@ -77,20 +83,12 @@ const define = (overrides: object = {}) =>
       sendAndCrash: (database, _: undefined, { effects }) => (effects.send(), crash(database)),
     },
     queries: { insert, crash, refuse, rows: ({ rows }) => rows },
-    open: () => ({ slot: 0, version: 1 }),
-    savepoints,
-    workStore: ({ work }) => work,
-    commit: (database) => void (database.committed = [...database.rows]),
-    save: ({ rows }) => rows,
-    async load(database, rows: AsyncIterable<string>) {
-      database.rows = [];
-      for await (const row of rows) database.insert(row);
-    },
     ...overrides,
   });
 
-function start(overrides?: object) {
-  const solo = new Solo(define(overrides).create());
+function start(overrides?: object, methods?: object) {
+  const store = () => Object.assign(new Database(), methods);
+  const solo = new Solo(define(overrides).create({ store }));
   return Object.assign(solo, { database: solo.machine.state });
 }
 
@@ -121,7 +119,7 @@ function executeOne(solo: ReturnType<typeof start>, name: string) {
 /** The transactions that have no caller. */
 const hooks = ['timer', 'sessionEnded', 'migrate'] as const;
 
-function startWithHook(name: (typeof hooks)[number], hook: (database: Database) => unknown) {
+async function startWithHook(name: (typeof hooks)[number], hook: (database: Database) => unknown) {
   const schedule = (_: Database, { timers }: MachineContext<unknown, { hook: void }>) =>
     timers.after(0).hook();
   const parts = {
@@ -129,12 +127,13 @@ function startWithHook(name: (typeof hooks)[number], hook: (database: Database) 
     sessionEnded: { sessionEnded: hook },
     migrate: { migrate: { 2: hook } },
   };
-  const solo = start({ version: 2, ...parts[name] });
-  solo.version = 2;
-  const runHooks = (): void => {
-    solo.execute();
-    solo.execute(); // Runs the timer.
+  const solo = start(parts[name]);
+  await solo.machine.open?.();
+  /** Returns the reason if the migration fails. */
+  const runHooks = (): string | undefined => {
+    const failure = solo.switchTo(); // The timer runs in the same slot.
     solo.machine.sessionEnded?.('a', solo.context);
+    return failure;
   };
   return { database: solo.database, machine: solo.machine, runHooks };
 }
@@ -162,21 +161,21 @@ describe('a rollback', () => {
     expect(machine.backlogs?.().effects).toMatchObject([{ name: 'send', pending: 0 }]);
   });
 
-  test.each(['timer', 'sessionEnded'] as const)('undoes a %s that is set aside', (name) => {
-    const { database, machine, runHooks } = startWithHook(name, crash);
+  test.each(['timer', 'sessionEnded'] as const)('undoes a %s that is set aside', async (name) => {
+    const { database, machine, runHooks } = await startWithHook(name, crash);
     runHooks();
     expect(machine.backlogs?.().timers).toMatchObject([{ pending: 0, setAside: 1 }]);
     expect(database).toMatchObject({ rows: [], committed: [], savepoints: [] });
   });
 
-  test('undoes a migration that throws, which stops the replica', () => {
-    const { database, runHooks } = startWithHook('migrate', crash);
-    expect(runHooks).toThrow(errorWith('RSL_STATE_MACHINE_FAILED', 'broken'));
+  test('undoes a migration that throws', async () => {
+    const { database, runHooks } = await startWithHook('migrate', crash);
+    expect(runHooks()).toContain('migration 2 failed: broken');
     expect(database).toMatchObject({ rows: [], committed: [], savepoints: [] });
   });
 
-  test.each(hooks)('does not undo %s if it returns', (name) => {
-    const { database, runHooks } = startWithHook(name, (state) => state.insert(name));
+  test.each(hooks)('does not undo %s if it returns', async (name) => {
+    const { database, runHooks } = await startWithHook(name, (state) => state.insert(name));
     runHooks();
     expect(database).toMatchObject({ rows: [name], savepoints: [] });
   });
@@ -219,28 +218,33 @@ describe('a failure of the store', () => {
 
   test('is assumed if isStoreFault throws', () => {
     const isStoreFault = (): boolean => expect.unreachable();
-    const { error, results } = executeOne(
-      start({ savepoints: { ...savepoints, isStoreFault } }),
-      'crash',
-    );
+    const { error, results } = executeOne(start({}, { isStoreFault }), 'crash');
     expect(error).toMatchObject({ code: 'RSL_STORAGE_FAILED' });
     expect(results).toEqual([]);
   });
 
   test('is assumed if a savepoint function returns a promise', () => {
-    const solo = start({ savepoints: { ...savepoints, release: () => Promise.resolve() } });
+    const solo = start({}, { release: () => Promise.resolve() });
     expect(executeOne(solo, 'insert')).toEqual({
-      error: errorWith('RSL_STORAGE_FAILED', 'savepoints.release returned a promise'),
+      error: errorWith('RSL_STORAGE_FAILED', 'store.release returned a promise'),
       results: [],
     });
   });
 
   describe.each(['insert', 'begin', 'release'] as const)('in %s', (failing) => {
-    test.each(hooks)('is not blamed on %s', (name) => {
-      const { database, runHooks } = startWithHook(name, (state) => state.insert(name));
+    test.each(hooks)('is not blamed on %s', async (name) => {
+      const { database, runHooks } = await startWithHook(name, (state) => state.insert(name));
       database.failing = failing;
       expect(runHooks).toThrow(storageFailed);
     });
+  });
+
+  test('in the middle of a slot hides that slot from a query that was waiting', async () => {
+    const solo = start();
+    const read = solo.queries.rows();
+    solo.database.failing = 'release';
+    executeOne(solo, 'insert');
+    await expect(read).rejects.toEqual(errorWith('RSL_QUERY_FAILED', 'in the middle of a slot'));
   });
 
   test.each(['begin', 'rollBack'] as const)('in %s gives a query no result', async (failing) => {
@@ -260,7 +264,7 @@ describe('a failure of the store', () => {
   });
 
   test.each(['insert', 'release'] as const)('in %s stops only its own replica', async (failing) => {
-    const group = await new MachineGroup(define()).bootstrap();
+    const group = await new MachineGroup(define(), { store: () => new Database() }).bootstrap();
     const { id } = await group.cluster.follower();
     const leader = await group.cluster.leader();
     group.machine(id).state.failing = failing;

@@ -1,14 +1,25 @@
-/** Tests a machine's own `save`, `load`, `commit` and `close`, without a replica. */
+/** Tests a store's `save`, `load`, `commit` and `close`, without a replica. */
 import { Readable } from 'node:stream';
 import type { StoredPosition } from '@rsl/core';
 import { ImageStream } from '@rsl/core/internal';
-import { defineMachine, type MachineDefinition } from '@rsl/machine';
+import { defineMachine, onDisk, type Store } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
-import { noSavepoints } from '../../core/test/no-savepoints.ts';
+import { FakeStore, storeWith } from './fake-store.ts';
 import { errorWith, Solo } from './fixture.ts';
 
 type Row = { id: number; text: string };
-type Overrides = Partial<Pick<MachineDefinition<{ rows: Row[] }, {}, {}, {}>, 'load' | 'save'>>;
+type Table = FakeStore & { rows: Row[] };
+type Overrides = Partial<Pick<Store, 'load' | 'save'>> & ThisType<Table>;
+
+const definition = defineMachine({
+  state: onDisk<Table>(),
+  commands: {
+    edit({ rows }, text: string) {
+      for (const row of rows) row.text = text;
+    },
+  },
+  queries: { count: ({ rows }) => rows.length },
+});
 
 /** A table of `count` rows of about 1 KiB. `counts.views` is the number of open views. */
 function table(count: number, overrides: Overrides = {}, { checks = false, isAsync = false } = {}) {
@@ -26,27 +37,18 @@ function table(count: number, overrides: Overrides = {}, { checks = false, isAsy
   async function* slowView(rows: readonly Row[]): AsyncGenerator<Row> {
     for (const row of view(rows)) yield await Promise.resolve(row);
   }
-  const machine = defineMachine({
-    state: () => ({
-      rows: Array.from({ length: count }, (_, id) => ({ id, text: 'x'.repeat(1_000) })),
-    }),
-    commands: {
-      edit({ rows }, text: string) {
-        for (const row of rows) row.text = text;
-      },
-    },
-    queries: { count: ({ rows }) => rows.length },
-    open: () => ({ slot: 0, version: 1 }),
-    savepoints: noSavepoints,
-    commit: ({ rows }, position) => commits.push({ ...position, rows: rows.length }),
-    save: ({ rows }) => (isAsync ? slowView(rows) : view(rows)),
-    async load(state, rows: AsyncIterable<Row>) {
-      state.rows = [];
-      for await (const row of rows) state.rows.push(row);
+  const store: Table = Object.assign(new FakeStore(), {
+    rows: Array.from({ length: count }, (_, id) => ({ id, text: 'x'.repeat(1_000) })),
+    commit: (position: StoredPosition) => commits.push({ ...position, rows: store.rows.length }),
+    save: () => (isAsync ? slowView(store.rows) : view(store.rows)),
+    async load(rows: AsyncIterable<Row>) {
+      store.rows = [];
+      for await (const row of rows) store.rows.push(row);
     },
     close: () => Object.assign(counts, { closes: counts.closes + 1, viewsAtClose: counts.views }),
     ...overrides,
-  }).create({ checks });
+  });
+  const machine = definition.create({ checks, store: () => store });
   const solo = new Solo(machine);
   /** Begins a save as a replica does. */
   const beginSave = () => new ImageStream(new Uint8Array(0), machine.save(1));
@@ -65,6 +67,12 @@ async function* split(bytes: Uint8Array, size = 65_536, onChunk = (_offset: numb
     yield bytes.subarray(offset, offset + size);
   }
 }
+
+const savedAs = (itemsOf: (rows: Row[]) => ReturnType<Store['save']>): Overrides => ({
+  save() {
+    return itemsOf(this.rows);
+  },
+});
 
 function* stream<T>(items: Iterable<T>): Generator<T> {
   yield* items;
@@ -86,7 +94,7 @@ describe.each([
     expect((await readAll(early)).equals(table(300).solo.save())).toBe(true);
     const { machine } = table(1);
     await machine.load(split(late, 7), 1);
-    expect(machine.state).toEqual(solo.machine.state);
+    expect(machine.state.rows).toEqual(solo.machine.state.rows);
     expect(counts.views).toBe(0);
   });
 
@@ -131,19 +139,18 @@ test('a save of small items yields to its reader often', () => {
 });
 
 describe('a save that reads the live state is discarded', () => {
-  const save = ({ rows }: { rows: Row[] }) => stream(rows);
+  const live = savedAs(stream);
   const unstable = invalidMachine('two calls of `save` at the same slot yielded different items');
 
   test.each([3, 300])('if a command changes its %i rows before they are read', async (count) => {
-    const { beginSave, solo } = table(count, { save });
+    const { beginSave, solo } = table(count, live);
     const image = beginSave();
     await solo.commands.edit('later');
     await expect(readAll(image)).rejects.toEqual(unstable);
   });
 
   test.each([false, true])('if a command runs halfway through (async: %s)', async (isAsync) => {
-    const saveAsync = ({ rows }: { rows: Row[] }) => Readable.from(rows);
-    const { beginSave, solo } = table(300, { save: isAsync ? saveAsync : save });
+    const { beginSave, solo } = table(300, isAsync ? savedAs((rows) => Readable.from(rows)) : live);
     const image = beginSave();
     for (let i = 0; i < 5; i += 1) await image.next();
     await solo.commands.edit('later');
@@ -151,7 +158,7 @@ describe('a save that reads the live state is discarded', () => {
   });
 
   test('even if only its last row changes, with the development checks', async () => {
-    const { beginSave, machine } = table(300, { save }, { checks: true });
+    const { beginSave, machine } = table(300, live, { checks: true });
     const image = beginSave();
     (machine.state.rows[299] as Row).text = 'later';
     await expect(readAll(image)).rejects.toEqual(unstable);
@@ -163,13 +170,13 @@ describe('a save that reads the live state is discarded', () => {
     ["a map's iterator", (rows) => new Map(rows.entries()).values()],
     ["a set's iterator", (rows) => new Set(rows).values()],
   ])('unless it returns %s, which the library copies', async (_, itemsOf) => {
-    const overrides = { save: ({ rows }: { rows: Row[] }) => itemsOf(rows) };
+    const overrides = savedAs(itemsOf);
     const { beginSave, solo } = table(300, overrides);
     const image = beginSave();
     await solo.commands.edit('later');
     const { machine } = table(0, overrides);
     await machine.load(split(await readAll(image)), 1);
-    expect(machine.state).toEqual(table(300).machine.state);
+    expect(machine.state.rows).toEqual(table(300).machine.state.rows);
   });
 });
 
@@ -223,13 +230,13 @@ describe('a load', () => {
   });
 
   const swallowing: Overrides = {
-    async load(_, rows) {
+    async load(rows) {
       await Readable.from(rows)
         .toArray()
         .catch(() => {});
     },
   };
-  const readingOne: Overrides = { load: (_, rows) => rows[Symbol.asyncIterator]().next() };
+  const readingOne: Overrides = { load: (rows) => rows[Symbol.asyncIterator]().next() };
   test.each<[string, Overrides, Uint8Array]>([
     ['is incomplete', {}, bytes.subarray(0, 100_000)],
     ['is incomplete', {}, bytes.subarray(0, -4)],
@@ -248,7 +255,7 @@ describe('a load', () => {
   test('of a foreign snapshot leaves the stored position alone', async () => {
     const { commits, machine } = table(2);
     const plain = new Solo(defineMachine({ state: () => ({}), commands: {} }).create());
-    await expect(machine.load(split(plain.save()), 1)).rejects.toThrow('without `open`');
+    await expect(machine.load(split(plain.save()), 1)).rejects.toThrow('from a state in memory');
     expect(commits).toEqual([]);
   });
 
@@ -266,16 +273,8 @@ test('a commit that fails does not only advise skipping the slot', () => {
   const commit = (): void => {
     throw new Error('disk full');
   };
-  const machine = defineMachine({
-    state: () => ({}),
-    commands: {},
-    open: () => ({ slot: 0, version: 1 }),
-    savepoints: noSavepoints,
-    commit,
-    save: () => [],
-    async load() {},
-  });
-  expect(() => new Solo(machine.create()).execute()).toThrow('remove it and restart this replica');
+  const machine = defineMachine({ state: onDisk(), commands: {} }).create(storeWith({ commit }));
+  expect(() => new Solo(machine).execute()).toThrow('remove it and restart this replica');
 });
 
 test('a save first commits an offline edit, once', async () => {

@@ -1,16 +1,16 @@
 /** `testMachine`, which runs a machine in a unit test. */
 import { ApplicationError, defaultLimits } from '@rsl/core';
-import { type Commands, defineMachine, effect, testMachine, timer } from '@rsl/machine';
+import { type Commands, defineMachine, effect, onDisk, testMachine, timer } from '@rsl/machine';
 import { describe, expect, expectTypeOf, test } from 'vitest';
 import { z } from 'zod';
+import { storeWith } from './fake-store.ts';
 import { errorWith, MachineGroup } from './fixture.ts';
-import { createDisk, storedMailerOn } from './stored-mailer.ts';
+import { createDisk, storedMailer, storeOn } from './stored-mailer.ts';
 
 const startMs = Date.UTC(2030, 0, 1);
 const mistake = (text: string): Error => errorWith('RSL_INVALID_MACHINE', text);
 
 const leases = defineMachine({
-  version: 2,
   state: () => ({
     held: new Map<string, { untilMs: number; session: string | undefined }>(),
     log: [] as string[],
@@ -36,7 +36,7 @@ const leases = defineMachine({
     roll: (_, __: undefined, { random }) => random(),
     crash: () => JSON.parse('{') as unknown,
     returnFunction: () => () => {},
-    readClock: () => Date.now(),
+    readClock: () => performance.now(),
     changeAndThrow({ log }) {
       log.push('partial');
       throw new ApplicationError('late', 'too late');
@@ -54,7 +54,7 @@ const leases = defineMachine({
 });
 
 describe('calls', () => {
-  test('run on the migrated state, with schemas, and return copies', async () => {
+  test('run on the unmigrated initial state, with schemas, and return copies', async () => {
     const tested = await testMachine(leases);
     const { commands, queries } = tested;
     expectTypeOf(commands).toEqualTypeOf<Commands<typeof leases>>();
@@ -64,7 +64,7 @@ describe('calls', () => {
     expect(tested.state.held.get('a')?.untilMs).toBe(startMs + 5);
     tested.state.log.push('changed');
     (await queries.log()).push('changed');
-    expect([await queries.isHeld('a'), tested.state.log]).toEqual([true, ['migrated']]);
+    expect([await queries.isHeld('a'), tested.state.log]).toEqual([true, []]);
   });
 
   test('fail as they do in a group', async () => {
@@ -129,7 +129,7 @@ describe('mistakes', () => {
   ] as const)('%s fails only its own call, and is undone', async (name, code) => {
     const { commands, queries } = await testMachine(leases);
     await expect(commands[name]()).rejects.toMatchObject({ code });
-    expect(await queries.log()).toEqual(['migrated']);
+    expect(await queries.log()).toEqual([]);
   });
 
   test('`checks: false` turns the checks off', async () => {
@@ -189,7 +189,7 @@ describe('time', () => {
     for (const ms of [300, 100, 200]) await tested.commands.take({ key: `${ms}`, ms });
     expect(tested.timers.map(({ args }) => args)).toEqual(['100', '200', '300']);
     await tested.advanceTime(299);
-    expect(tested.state.log).toEqual(['migrated', '100 at 100', '200 at 200']);
+    expect(tested.state.log).toEqual(['100 at 100', '200 at 200']);
     expect(tested.timeMs).toBe(startMs + 299);
     await tested.advanceTime(1);
     expect(tested.state.log.at(-1)).toBe('300 at 300');
@@ -277,27 +277,35 @@ describe('restarts', () => {
     expect([tested.state, tested.effects]).toEqual([state, effects]);
     await tested.advanceTime(1);
     await commands.note('end');
-    expect(tested.state.log).toEqual(['migrated', 'edited', 'a at 10', 'end']);
+    expect(tested.state.log).toEqual(['edited', 'a at 10', 'end']);
   });
 
   test('open, save, close and load a state on disk, which a later test can continue', async () => {
     const disk = createDisk();
-    const machine = storedMailerOn(disk);
-    const tested = await testMachine(machine, { edit: ({ data }) => (data.sent = 10) });
+    const options = storeOn(disk);
+    const tested = await testMachine(storedMailer, { ...options, edit: (s) => (s.sent = 10) });
     await tested.commands.send('a');
     await tested.restart();
     await tested.close();
     await tested.close();
     expect([disk.openCount, disk.data.sent]).toEqual([0, 11]);
     await expect(tested.commands.send('b')).rejects.toMatchObject({ code: 'RSL_CLOSED' });
-    await using next = await testMachine(machine);
+    await using next = await testMachine(storedMailer, options);
     await next.commands.send('b');
     expect(next.effects.map(({ payload }) => payload)).toEqual(['a', 'b']);
   });
 
+  test('a new state on disk runs the migrations, and one that throws fails the start', async () => {
+    const migrate = { 2: () => expect.fail('broken') };
+    const machine = defineMachine({ state: onDisk(), commands: {}, migrate });
+    await expect(testMachine(machine, storeWith())).rejects.toEqual(
+      errorWith('RSL_UPGRADE_FAILED', 'migration 2 failed: broken'),
+    );
+  });
+
   test('a start that fails closes the machine', async () => {
     const disk = createDisk();
-    const started = testMachine(storedMailerOn(disk), { edit: () => JSON.parse('{') });
+    const started = testMachine(storedMailer, { ...storeOn(disk), edit: () => JSON.parse('{') });
     await expect(started).rejects.toMatchObject({ option: 'edit' });
     expect(disk.openCount).toBe(0);
   });

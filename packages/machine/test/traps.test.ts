@@ -6,11 +6,11 @@ import {
   startReplica,
   type StateMachine,
 } from '@rsl/core';
-import { defineMachine, machineCodec } from '@rsl/machine';
+import { defineMachine, machineCodec, onDisk } from '@rsl/machine';
 import type { LogStore } from '@rsl/core/protocol';
 import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
-import { noSavepoints } from '../../core/test/no-savepoints.ts';
+import { storeWith } from './fake-store.ts';
 import { errorWith, MachineGroup, Solo } from './fixture.ts';
 
 const invalid = (text: string): Error => errorWith('RSL_INVALID_OPTION', text);
@@ -146,25 +146,6 @@ test('the queries of an instance refuse a replica that runs another instance', a
   expect(() => group.machine(2).queries(group.replica(1))).toThrow('runs another instance');
 });
 
-test('a migration that returns a new state fails instead of having no effect', () => {
-  type State = { items: number[]; backup?: object };
-  const migrateWith = (migration: (state: State) => object): void => {
-    const state = (): State => ({ items: [1] });
-    const machine = defineMachine({ version: 2, state, commands: {}, migrate: { 2: migration } });
-    Object.assign(new Solo(machine.create()), { version: 2 }).execute();
-  };
-  expect(() => migrateWith((state) => ({ ...state, backup: {} }))).toThrow(/migrate.2.*in place/);
-  expect(() => migrateWith((state) => Object.assign(state, { backup: {} }))).not.toThrow();
-  expect(() => migrateWith((state) => (state.backup = { ...state }))).not.toThrow();
-  expect(() => migrateWith(({ items }) => ({ renamed: items }))).toThrow(/migrate.2.*in place/);
-  const addFolder = (state: State): object => {
-    const trash = { items: [] };
-    state.backup = { folders: new Map([['trash', trash]]) };
-    return trash;
-  };
-  expect(() => migrateWith(addFolder)).not.toThrow();
-});
-
 describe('without the development checks', () => {
   const shop = defineMachine({
     state: () => ({ stock: 1, ranking: [1, 2], buffer: new ArrayBuffer(1) }),
@@ -214,23 +195,16 @@ test.each<[string, unknown]>([
 });
 
 test('a release that moves the state between memory and disk refuses a snapshot', async () => {
-  const definition = { state: () => ({ count: 0 }), commands: {} };
-  const plain = new Solo(defineMachine(definition).create());
-  const storage = {
-    open: () => ({ slot: 0, version: 1 }),
-    savepoints: noSavepoints,
-    commit() {},
-    save: (state: object) => [state],
-    load: () => expect.unreachable(),
-  };
-  const custom = new Solo(defineMachine({ ...definition, ...storage }).create());
-  await expect(plain.restoreFrom(custom)).rejects.toThrow('saved by a machine with `open`');
-  await expect(custom.restoreFrom(plain)).rejects.toThrow('saved by a machine without `open`');
+  const plain = new Solo(counter.create());
+  const options = storeWith({ load: () => expect.unreachable() });
+  const stored = new Solo(defineMachine({ state: onDisk(), commands: {} }).create(options));
+  await expect(plain.restoreFrom(stored)).rejects.toThrow('saved from a state on disk');
+  await expect(stored.restoreFrom(plain)).rejects.toThrow('saved from a state in memory');
 });
 
 test.each<[string, object]>([
   ['queries: expected a plain object', { queries: [() => {}] }],
-  ['migrate: expected a plain object', { version: 2, migrate: new Map([[2, () => {}]]) }],
+  ['migrate: expected a plain object', { migrate: new Map([[2, () => {}]]) }],
 ])('a list or map in place of names is refused with "%s"', (text, overrides) => {
   const definition = { state: () => ({}), commands: {}, ...overrides };
   expect(() => defineMachine(definition)).toThrow(invalid(text));

@@ -118,7 +118,7 @@ test('wrong definitions do not compile', () => {
     // @ts-expect-error A hook cannot be async.
     defineMachine({ state, commands, async sessionEnded() {} }),
     // @ts-expect-error A migration cannot be async.
-    defineMachine({ state, commands, version: 2, migrate: { async 2() {} } }),
+    defineMachine({ state, commands, migrate: { async 2() {} } }),
     // @ts-expect-error The state has no such field.
     defineMachine({ state, commands: { run: (s) => s.missing } }),
     // @ts-expect-error A query has no context.
@@ -166,7 +166,6 @@ const shop = defineMachine({
     note: (_s, text: number | string) => text,
   },
   roles: { release: 'internal' },
-  version: 2,
   migrate: { 2: (_s, { timers }) => timers.after(1).sweep() },
   sessionEnded: (_s, session, { timers }) => timers.after(1).release(session),
   timers: {

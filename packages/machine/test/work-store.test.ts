@@ -1,18 +1,17 @@
 /** The pending work of a machine whose state is on disk. */
 import { silentLogger } from '@rsl/core';
-import { defineMachine, effect, timer } from '@rsl/machine';
+import { defineMachine, onDisk } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { clock, until } from '../../core/test/cluster.ts';
-import { noSavepoints } from '../../core/test/no-savepoints.ts';
 import { decodeRecord, payloadOf } from '../src/work/work-item.ts';
-import { errorWith, MachineGroup, Solo } from './fixture.ts';
-import { createDisk, storedMailerOn } from './stored-mailer.ts';
+import { MachineGroup, Solo, withReleases } from './fixture.ts';
+import { createDisk, type Disk, MailStore, storedMailer, storeOn } from './stored-mailer.ts';
 
-const storedItemsOf = ({ data }: ReturnType<typeof createDisk>) =>
+const storedItemsOf = ({ data }: Disk) =>
   Array.from(data.work.values(), decodeRecord).filter((record) => typeof record !== 'number');
 
-async function open(disk = createDisk()) {
-  const solo = new Solo(storedMailerOn(disk).create());
+async function open(disk = createDisk(), machine = storedMailer) {
+  const solo = new Solo(machine.create(storeOn(disk)));
   await solo.machine.open?.();
   solo.slot = disk.position.slot;
   const stored = (): unknown[] => storedItemsOf(disk).map(payloadOf);
@@ -21,9 +20,8 @@ async function open(disk = createDisk()) {
 
 test('a restart executes nothing again, and still runs the pending effects', async () => {
   const disks = [createDisk(), createDisk(), createDisk()];
-  const group = new MachineGroup(storedMailerOn(createDisk()));
-  for (const [i, disk] of disks.entries()) group.releases.set(i + 1, storedMailerOn(disk));
-  await group.bootstrap();
+  const store = (id: number) => new MailStore(disks[id - 1] as Disk);
+  const group = await new MachineGroup(storedMailer, { store }).bootstrap();
   for (const text of ['a', 'b']) await group.commands().send(text);
   await group.states();
   const sent: string[] = [];
@@ -50,28 +48,12 @@ test('a restart executes nothing again, and still runs the pending effects', asy
   expect(sent).toEqual(['a', 'b', 'c']);
 });
 
-test('a release cannot drop stored effects by removing `effects` and `workStore`', async () => {
-  const disks = [createDisk(), createDisk(), createDisk()] as const;
-  const group = new MachineGroup(storedMailerOn(createDisk()));
-  for (const [i, disk] of disks.entries()) group.releases.set(i + 1, storedMailerOn(disk));
-  await group.bootstrap();
-  await group.commands().send('a');
-  await group.states();
-  await group.cluster.stop(1);
-  const [disk] = disks;
-  const withoutEffects = {
-    state: () => ({ data: structuredClone(disk.data) }),
-    commands: { send() {}, sendLater() {} },
-    open: () => disk.position,
-    savepoints: noSavepoints,
-    commit() {},
-    save: () => [],
-    async load() {},
-  };
-  group.releases.set(1, defineMachine(withoutEffects));
-  await expect(group.cluster.start(1)).rejects.toThrow('this code lacks `workStore`');
-  group.releases.set(1, defineMachine({ ...withoutEffects, workStore: () => disk.data.work }));
-  await expect(group.cluster.start(1)).rejects.toThrow('lacks the effect send, of which 1 are');
+test('a switch commits the effects that it sets aside', async () => {
+  const silent = defineMachine({ state: onDisk<MailStore>(), commands: {} });
+  const { disk, solo } = await open(createDisk(), withReleases(silent, storedMailer));
+  await solo.commands.send('a');
+  solo.switchTo(0);
+  expect(storedItemsOf(disk)).toMatchObject([{ status: { error: 'RSL_VERSION_NOT_ACTIVE' } }]);
 });
 
 test('a load replaces the stored effects, so a crash right after it loses none', async () => {
@@ -110,22 +92,4 @@ test("a timer's effect takes its place in the commit of its slot", async () => {
   expect(storedItemsOf(disk)).toMatchObject([{ kind: 'timer' }]);
   solo.execute();
   expect(storedItemsOf(disk)).toMatchObject([{ kind: 'effect' }]);
-});
-
-test('`workStore` is required with `open` and pending work, and refused without `open`', () => {
-  const base = { state: () => ({}), commands: { run() {} } };
-  const uses = [
-    { effects: { send: effect() } },
-    { timers: { run: timer() } },
-    { sessionEnded() {} },
-  ];
-  const storage = { savepoints: noSavepoints, commit() {}, save: () => [], async load() {} };
-  const openStore = () => ({ slot: 0, version: 1 });
-  for (const use of uses)
-    expect(() => defineMachine({ ...base, ...use, ...storage, open: openStore } as never)).toThrow(
-      errorWith('RSL_INVALID_OPTION', 'workStore: is required'),
-    );
-  expect(() => defineMachine({ ...base, workStore: () => new Map() })).toThrow(
-    errorWith('RSL_INVALID_OPTION', 'workStore: is only for'),
-  );
 });

@@ -1,6 +1,7 @@
 /** Runs generated handlers on a machine and on ordinary objects, and checks that they agree. */
 import assert from 'node:assert/strict';
 import { copyOf, defineMachine, type ReadSet } from '../../src/index.ts';
+import { Tracker } from '../../src/state/tracker.ts';
 import { saveState } from '../../src/values/state-codec.ts';
 import { createState, Program } from './program.ts';
 
@@ -32,24 +33,43 @@ const machine = defineMachine({
 const toHex = (...chunks: Uint8Array[]): string => Buffer.concat(chunks).toString('hex');
 const encodeState = (state: object): string => toHex(...saveState({ state, version: 1 }));
 
+const slotAt = (slot: number) => ({
+  slot,
+  timeMs: 0,
+  version: 1,
+  live: true,
+  requestSnapshot() {},
+});
+
+/** Calls `run`, in which the end of a slot yields its checksum, but does not drop its views. */
+function keepingViews(run: () => void): void {
+  const original = Object.getOwnPropertyDescriptors(Tracker.prototype);
+  Tracker.prototype.endSlot = () => {};
+  try {
+    run();
+  } finally {
+    Object.defineProperty(Tracker.prototype, 'endSlot', original.endSlot);
+  }
+}
+
 class Replica {
   instance = machine.create({ checks: false });
   /** The checksum of the latest command. */
   checksum = 0;
-  #slot = 0;
+  #slot = 1;
+
+  constructor() {
+    const { releases } = this.instance;
+    releases.switchTo(releases.own, slotAt(1));
+    this.instance.endSlot?.(slotAt(1));
+  }
 
   /** Returns the encoded result, or undefined if the command has thrown. */
   execute(code: Uint8Array, { endsSlot = true, logs = false } = {}): string | undefined {
     const { instance } = this;
     isLogging = logs;
     const bytes = instance.codec.encodeCommand({ name: 'run', args: code });
-    const slot = {
-      slot: (this.#slot += 1),
-      timeMs: 0,
-      version: 1,
-      live: true,
-      requestSnapshot() {},
-    };
+    const slot = slotAt((this.#slot += 1));
     const commands = { count: 1, bytes, start: () => 0, end: () => bytes.length };
     let result: string | undefined;
     let hasFailed = false;
@@ -61,8 +81,9 @@ class Replica {
         recordError: () => void (hasFailed = true),
       },
     );
-    this.checksum = hasFailed ? 0 : instance.release.slotChecksum;
     if (endsSlot) instance.endSlot?.(slot);
+    else keepingViews(() => instance.endSlot?.(slot));
+    this.checksum = hasFailed ? 0 : instance.releases.slotChecksum;
     return hasFailed ? undefined : result;
   }
 

@@ -28,7 +28,7 @@ function start() {
     solo,
     command: (next: typeof body) => ((body = next), solo.commands.run()),
     query: (next: typeof body) => ((body = next), solo.queries.run()),
-    checksum: () => solo.machine.release.slotChecksum,
+    checksum: () => solo.machine.releases.slotChecksum,
   };
 }
 

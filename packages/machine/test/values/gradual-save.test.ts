@@ -185,6 +185,7 @@ test('pauses within a part do not change the bytes', () => {
 test('the pauses within a part reach the reader of the snapshot', async () => {
   const state = () => ({ items: Array.from({ length: 500 }, () => ({})) });
   const machine = defineMachine({ state, commands: { touch() {} } }).create({ checks: false });
+  new Solo(machine).switchTo();
   let pauses = 0;
   for await (const chunk of new ImageStream(Uint8Array.of(1), machine.save(1)))
     if (chunk.length === 0) pauses += 1;

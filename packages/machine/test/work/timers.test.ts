@@ -7,7 +7,7 @@ import { timersMax } from '../../src/work/limits.ts';
 import { workOf } from '../../src/work/pending-work.ts';
 import { FollowUp, type Update, updateKinds } from '../../src/work/work-commands.ts';
 import { errorWith, Solo } from '../fixture.ts';
-import { createDisk, storedMailerOn } from '../stored-mailer.ts';
+import { createDisk, storedMailer, storeOn } from '../stored-mailer.ts';
 
 interface Plan {
   readonly name: 'note' | 'other' | 'mail' | 'fork' | 'again' | 'cancel';
@@ -293,16 +293,16 @@ test.each(['before', 'after'])('an attempt that ends %s the verdict clears it', 
 
 test('a partly loaded store opens, whatever remains of its work', async () => {
   const disk = createDisk();
-  const solo = new Solo(storedMailerOn(disk).create());
+  const solo = new Solo(storedMailer.create(storeOn(disk)));
   await solo.commands.sendLater('ann');
   const { data } = disk;
   const interrupted = (async function* () {
     yield solo.save().subarray(0, -1);
   })();
   await expect(solo.machine.load(interrupted, 1)).rejects.toThrow();
-  // The machine's `load` had begun to delete the old rows.
+  // The store's `load` had begun to delete the old rows.
   disk.data = { ...data, work: new Map([...data.work].slice(1)) };
-  const position = await storedMailerOn(disk).create().open?.();
+  const position = await storedMailer.create(storeOn(disk)).open?.();
   expect(position).toMatchObject({ history: 'incomplete load' });
 });
 
@@ -406,7 +406,7 @@ test("any difference in what is scheduled or canceled changes the slot's checksu
   const checksums = plans.map((args) => {
     const solo = startSolo();
     solo.execute({ name: 'schedule', args });
-    return solo.machine.release.slotChecksum;
+    return solo.machine.releases.slotChecksum;
   });
   expect(new Set(checksums).size).toBe(plans.length);
 });
