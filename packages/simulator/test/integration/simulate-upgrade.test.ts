@@ -174,7 +174,7 @@ describe.for([
       defineMachine({ state, migrate: { 3() {} }, commands: { add } }),
       /needs migration 2, which this release lacks/,
     ],
-    ['the data is newer', migrating, first, /has run migration 2|application version 2/],
+    ['the data is newer', migrating, first, /has run migration 2/],
   ])('if %s', async ([, machine, next, pattern]) => {
     const { kind, message, seed } = await failureOf(
       simulateMachine(next, { previous: { machine, ...previous }, command: addRandom, seed: 4 }),
