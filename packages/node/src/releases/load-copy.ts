@@ -40,8 +40,10 @@ export async function prepareCopy(copy: Copy, file: string): Promise<() => Loade
     [metaNames.current]: metaOf(importedFileName),
   };
   const run = (): void => {
-    const script = vm.compileFunction(copy.code, Object.keys(scope), { filename });
-    runWithoutClocks('its top-level code', () => void script(...Object.values(scope)));
+    // Unlike `vm.compileFunction` on Bun, this keeps the line numbers that the source map has.
+    const source = `(function (${Object.keys(scope).join()}) {${copy.code}\n})`;
+    const script = vm.runInThisContext(source, { filename }) as (...values: unknown[]) => void;
+    runWithoutClocks('its top-level code', () => script(...Object.values(scope)));
   };
   return () => {
     let definitions: LoadedRelease['definition'][];
