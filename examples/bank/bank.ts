@@ -8,6 +8,7 @@ interface Account {
 }
 
 export const bank = defineMachine({
+  module: import.meta.url,
   state: () => ({ accounts: new Map<string, Account>() }),
   commands: {
     open(state, id: string, { now }) {

@@ -8,14 +8,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { migrateLog, startReplica } from '@rsl/core';
 import { createOpenContext } from '@rsl/core/protocol';
-import { defineMachine } from '@rsl/machine';
 import { logStoreCases, MemoryNetwork, memoryTransport } from '@rsl/testing';
+import { notebook } from './notebook.ts';
 import { sqliteLog } from './sqlite-log.ts';
-
-const notebook = defineMachine({
-  state: () => ({ notes: [] as string[] }),
-  commands: { append: ({ notes }, note: string) => notes.push(note) },
-});
 
 /** Starts the only member of a group. `append` returns the number of notes. */
 async function start(directory: string) {

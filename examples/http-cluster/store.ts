@@ -3,6 +3,7 @@ import { ApplicationError, defineMachine } from '@rsl/node';
 import { z } from 'zod';
 
 export const store = defineMachine({
+  module: import.meta.url,
   state: () => ({ values: new Map<string, string>() }),
   schemas: { put: z.object({ key: z.string().min(1).max(100), value: z.string() }) },
   commands: {

@@ -9,6 +9,7 @@ export interface Job {
 }
 
 export const jobQueue = defineMachine({
+  module: import.meta.url,
   state: () => ({
     lastId: 0,
     waiting: [] as Job[],

@@ -2,6 +2,7 @@
 import { ApplicationError, defineMachine, type SessionId } from '@rsl/node';
 
 export const lockService = defineMachine({
+  module: import.meta.url,
   state: () => ({ lastToken: 0, locks: new Map<string, { session: SessionId; token: number }>() }),
   commands: {
     /** Returns a fencing token, or undefined if another session holds the lock. */

@@ -4,20 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { connect, defineMachine, startHost } from '@rsl/node';
-
-const counters = defineMachine({
-  state: () => ({ totals: new Map() }),
-  commands: {
-    increment({ totals }, key) {
-      totals.set(key, (totals.get(key) ?? 0) + 1);
-    },
-  },
-  queries: {
-    total: ({ totals }, key) => totals.get(key) ?? 0,
-    keyCount: ({ totals }) => totals.size,
-  },
-});
+import { connect, startHost } from '@rsl/node';
+import { counters } from './counters.mjs';
 
 // The number of shards decides where each key lives, so it cannot change without moving keys.
 const shards = Array.from({ length: 8 }, (_, i) => `shard-${i}`);

@@ -9,8 +9,9 @@ import {
   NodeTracerProvider,
   SimpleSpanProcessor,
 } from '@opentelemetry/sdk-trace-node';
-import { ApplicationError, connect, defineMachine, startNode } from '@rsl/node';
+import { connect, startNode } from '@rsl/node';
 import getPort from 'get-port';
+import { counter } from './counter.ts';
 import { traceRsl } from './tracing.ts';
 
 // In production, use a BatchSpanProcessor with the exporter for your collector.
@@ -19,21 +20,9 @@ const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcess
 provider.register();
 traceRsl();
 
-const counter = defineMachine({
-  state: () => ({ total: 0 }),
-  commands: {
-    add(state, amount: number) {
-      if (amount < 0) throw new ApplicationError('negative', `cannot add ${amount}`);
-      return (state.total += amount);
-    },
-  },
-  queries: { total: (state) => state.total },
-});
-
 const dataDir = await mkdtemp(join(tmpdir(), 'rsl-opentelemetry-'));
 const address = `127.0.0.1:${await getPort()}`;
-const node = await startNode({ machine: counter, id: 1, members: { 1: address }, dataDir });
-await node.createGroup();
+const node = await startNode({ machine: counter, dataDir, listen: address });
 const client = connect<typeof counter>({ addresses: [address] });
 
 const requestId = await trace.getTracer('example').startActiveSpan('request', async (span) => {

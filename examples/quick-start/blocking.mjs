@@ -1,14 +1,11 @@
 // A command blocks the main thread for longer than the election timeout. The protocol runs on a
 // worker thread, so the leader does not change.
 import assert from 'node:assert/strict';
-import { defineMachine } from '@rsl/node';
+import { blocker } from './blocker.mjs';
 import { startLocalGroup } from './local-group.mjs';
 
-const machine = defineMachine({
-  state: () => ({}),
-  commands: { block: (_, ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms) },
-});
-const nodes = await startLocalGroup({ machine, isolation: 'thread', slow: { executeMs: 5_000 } });
+const slow = { executeMs: 5_000 };
+const nodes = await startLocalGroup({ machine: blocker, isolation: 'thread', slow });
 const [node] = nodes;
 
 await node.commands.block(0);

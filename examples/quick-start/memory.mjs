@@ -1,22 +1,16 @@
-// A counter on three replicas in one process. Everything is in memory, so nothing is durable.
+// Three replicas in one process. Everything is in memory, so nothing is durable.
 import assert from 'node:assert/strict';
 import { startReplica } from '@rsl/core';
-import { defineMachine } from '@rsl/machine';
 import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
-
-const counter = defineMachine({
-  state: () => ({ total: 0 }),
-  commands: { add: (state, amount) => (state.total += amount) },
-  queries: { total: (state) => state.total },
-});
+import { stock } from './stock.mjs';
 
 const network = new MemoryNetwork();
 const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `replica-${id}` } }));
 
 async function start({ id, addresses }) {
-  const machine = counter.create();
+  const machine = stock.create();
   const replica = await startReplica({
-    group: 'counter',
+    group: 'stock',
     self: id,
     stateMachine: machine,
     log: memoryLog(),
@@ -29,8 +23,8 @@ const [first, second, third] = await Promise.all(members.map(start));
 await first.replica.bootstrap(members);
 
 // Any replica accepts commands and forwards them to the leader.
-assert.equal(await first.commands.add(5), 5);
-assert.equal(await third.commands.add(2), 7);
-assert.equal(await second.queries.total(), 7);
+await first.commands.add({ item: 'apple', count: 5 });
+assert.equal(await third.commands.take('apple'), 4);
+assert.equal(await second.queries.count('apple'), 4);
 
 await Promise.all([first, second, third].map(({ replica }) => replica.close()));

@@ -1,4 +1,4 @@
-// A single node with a log for persistent memory. The log mode shows whether the file is on real
+// A local node with a log for persistent memory. The log mode shows whether the file is on real
 // persistent memory or falls back to msync.
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -9,12 +9,9 @@ import { stock } from './stock.mjs';
 const folder = mkdtempSync('data-nvm-');
 const node = await startNode({
   machine: stock,
-  id: 1,
-  members: { 1: '127.0.0.1:7110' },
-  dataDir: `${folder}/data`, // Holds only the snapshots.
+  dataDir: `${folder}/data`, // Holds the snapshots and the copies of the code.
   log: nvmLog(`${folder}/stock.log`, { bytes: 32 * 1024 * 1024 }),
 });
-await node.createGroup();
 await node.commands.add({ item: 'apple', count: 5 });
 assert.equal(await node.queries.count('apple'), 5);
 console.log('log mode:', node.status().log.mode);

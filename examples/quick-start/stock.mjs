@@ -2,6 +2,7 @@
 import { ApplicationError, defineMachine } from '@rsl/node';
 
 export const stock = defineMachine({
+  module: import.meta.url,
   state: () => ({ counts: new Map() }),
   commands: {
     add({ counts }, { item, count }) {

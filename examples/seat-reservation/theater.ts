@@ -6,6 +6,7 @@ import { z } from 'zod';
 const claim = z.object({ seat: z.int().min(1).max(120), token: z.uuid() });
 
 export const theater = defineMachine({
+  module: import.meta.url,
   state: () => ({
     holds: new Map<number, { token: string; expiry: TimerId }>(),
     bookings: new Map<number, { token: string; email: string }>(),

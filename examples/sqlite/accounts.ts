@@ -1,15 +1,15 @@
 /** Accounts and transfers in SQL tables, which may be larger than memory. */
-import { ApplicationError, defineMachine, effect } from '@rsl/node';
-import { type Row, SqliteStore, savepoints } from './sqlite-store.ts';
+import { ApplicationError, defineMachine, effect, onDisk } from '@rsl/node';
+import type { SqliteStore } from './sqlite-store.ts';
 
 const schema = `
-  CREATE TABLE IF NOT EXISTS accounts (
+  CREATE TABLE accounts (
     id INTEGER PRIMARY KEY, name TEXT NOT NULL, balance INTEGER NOT NULL CHECK (balance >= 0)
   ) STRICT;
-  CREATE TABLE IF NOT EXISTS transfers (
+  CREATE TABLE transfers (
     id INTEGER PRIMARY KEY, payer INTEGER, payee INTEGER, amount INTEGER NOT NULL CHECK (amount > 0)
   ) STRICT;
-  CREATE INDEX IF NOT EXISTS transfers_by_payer ON transfers (payer)`;
+  CREATE INDEX transfers_by_payer ON transfers (payer)`;
 
 type Account = { id: number; name: string; balance: number };
 type Transfer = { from: number; to: number; amount: number };
@@ -19,43 +19,37 @@ function addToBalance(db: SqliteStore, id: number, amount: number): void {
     throw new ApplicationError('unknown', `no account ${id}`);
 }
 
-/** Each node needs a file of its own. */
-export const accountsIn = (file: string) =>
-  defineMachine({
-    state: () => ({ db: new SqliteStore(file, schema) }),
-    effects: { welcome: effect<string>() },
-    commands: {
-      add({ db }, account: Account, { effects }) {
-        db.run('INSERT INTO accounts VALUES (:id, :name, :balance)', account);
-        effects.welcome(account.name);
-      },
-      transfer({ db }, { from, to, amount }: Transfer) {
-        db.run('INSERT INTO transfers VALUES (NULL, ?, ?, ?)', from, to, amount);
-        addToBalance(db, to, amount);
-        addToBalance(db, from, -amount); // If this fails, the two changes above are undone.
-      },
+export const accounts = defineMachine({
+  module: import.meta.url,
+  state: onDisk<SqliteStore>(),
+  // A state on disk starts empty, at version 1. To change the tables later, add migration 3.
+  migrate: { 2: (db) => db.changeSchema(schema) },
+  effects: { welcome: effect<string>() },
+  commands: {
+    add(db, account: Account, { effects }) {
+      db.run('INSERT INTO accounts VALUES (:id, :name, :balance)', account);
+      effects.welcome(account.name);
     },
-    // A query blocks the event loop, so each one uses an index and reads a bounded number of rows.
-    queries: {
-      balances: ({ db }, afterId: number) =>
-        db
-          .sql<Omit<Account, 'name'>>(
-            'SELECT id, balance FROM accounts WHERE id > ? ORDER BY id LIMIT 1000',
-          )
-          .all(afterId),
-      latestPayments: ({ db }, payer: number) =>
-        db
-          .sql<{ name: string; amount: number }>(
-            `SELECT name, amount FROM transfers JOIN accounts ON accounts.id = payee
+    transfer(db, { from, to, amount }: Transfer) {
+      db.run('INSERT INTO transfers VALUES (NULL, ?, ?, ?)', from, to, amount);
+      addToBalance(db, to, amount);
+      addToBalance(db, from, -amount); // If this fails, the two changes above are undone.
+    },
+  },
+  // A query blocks the event loop, so each one uses an index and reads a bounded number of rows.
+  queries: {
+    balances: (db, afterId: number) =>
+      db
+        .sql<Omit<Account, 'name'>>(
+          'SELECT id, balance FROM accounts WHERE id > ? ORDER BY id LIMIT 1000',
+        )
+        .all(afterId),
+    latestPayments: (db, payer: number) =>
+      db
+        .sql<{ name: string; amount: number }>(
+          `SELECT name, amount FROM transfers JOIN accounts ON accounts.id = payee
              WHERE payer = ? ORDER BY transfers.id DESC LIMIT 10`,
-          )
-          .all(payer),
-    },
-    open: ({ db }) => db.open(),
-    commit: ({ db }, position) => db.commit(position),
-    savepoints,
-    workStore: ({ db }) => db.work,
-    save: ({ db }) => db.save(),
-    load: ({ db }, rows: AsyncIterable<Row>) => db.load(rows),
-    close: ({ db }) => db.close(),
-  });
+        )
+        .all(payer),
+  },
+});

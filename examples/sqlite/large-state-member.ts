@@ -2,7 +2,8 @@
 import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { type MemberAddresses, startNode } from '@rsl/node';
-import { accountsIn } from './accounts.ts';
+import { accounts as machine } from './accounts.ts';
+import { SqliteStore } from './sqlite-store.ts';
 
 const [id = '', members = '', dataDir = ''] = process.argv.slice(2);
 const patiently = { timeoutMs: 1_800_000 };
@@ -13,7 +14,8 @@ const ballots = new Set<string>();
 setInterval(() => (heapBytesMax = Math.max(heapBytesMax, process.memoryUsage().heapUsed)), 50);
 
 const node = await startNode({
-  machine: accountsIn(join(dataDir, 'accounts.sqlite')),
+  machine,
+  store: () => new SqliteStore(join(dataDir, 'accounts.sqlite')),
   id: Number(id),
   members: JSON.parse(members) as MemberAddresses,
   dataDir,

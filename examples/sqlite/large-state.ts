@@ -12,8 +12,9 @@ import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createSnapshot, type MemberAddresses, restoreBackup } from '@rsl/node';
 import getPort from 'get-port';
-import { accountsIn } from './accounts.ts';
+import { accounts as machine } from './accounts.ts';
 import type { Calls } from './large-state-member.ts';
+import { SqliteStore } from './sqlite-store.ts';
 
 const { values: flags } = parseArgs({
   options: { megabytes: { type: 'string', default: '5' }, 'check-speed': { type: 'boolean' } },
@@ -64,8 +65,9 @@ async function startMember(id: number, members: MemberAddresses, backup?: string
 const imported = await timed('import', () =>
   createSnapshot({
     dataDir: join(folder, 'import'),
-    machine: accountsIn(join(folder, 'import', 'accounts.sqlite')),
-    edit({ db }) {
+    machine,
+    store: () => new SqliteStore(join(folder, 'import', 'accounts.sqlite')),
+    edit(db) {
       const insert = db.sql('INSERT INTO accounts VALUES (?, ?, ?)');
       for (let id = 1; id <= accounts; id += 1) insert.run(id, `${id}`.padEnd(nameBytes), balance);
     },

@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type MemberAddresses, restoreBackup, startNode } from '@rsl/node';
 import getPort from 'get-port';
-import { accountsIn } from './accounts.ts';
+import { accounts } from './accounts.ts';
+import { SqliteStore } from './sqlite-store.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'rsl-sqlite-'));
 const freeAddress = async (): Promise<string> => `127.0.0.1:${await getPort()}`;
@@ -23,11 +24,12 @@ const effects = {
 
 function start(name: string, id: number, members: MemberAddresses) {
   const dataDir = join(folder, name);
-  const machine = accountsIn(join(dataDir, 'accounts.sqlite'));
+  const store = () => new SqliteStore(join(dataDir, 'accounts.sqlite'));
   // The defaults suit production. These values truncate the log after only a few commands.
   const snapshots = { keep: 1, retainSlots: 0 };
+  const options = { machine: accounts, store, id, members, dataDir, effects, snapshots };
   // The protocol gets its own thread, so that a slow statement or checkpoint causes no election.
-  return startNode({ machine, id, members, dataDir, effects, snapshots, isolation: 'thread' });
+  return startNode({ ...options, isolation: 'thread' });
 }
 
 const members = { 1: await freeAddress(), 2: await freeAddress(), 3: await freeAddress() };

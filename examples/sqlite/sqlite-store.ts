@@ -2,46 +2,30 @@
 import { mkdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { ApplicationError, type Savepoints, type StoredPosition, type WorkStore } from '@rsl/node';
+import { ApplicationError, type Store, type StoredPosition, type WorkStore } from '@rsl/node';
 import Database from 'better-sqlite3';
 
-/** An item of a snapshot: the name of a table, and the columns of one row. */
-export type Row = [table: string, ...columns: unknown[]];
+/** An item of a snapshot: a CREATE statement, or a table's name and the columns of one row. */
+type Item = string | [table: string, ...columns: unknown[]];
 
-const listTables = `SELECT name FROM sqlite_schema
-  WHERE type = 'table' AND name NOT IN ('position', 'pending_work') AND name NOT GLOB 'sqlite_*'
-  ORDER BY name`;
+type SchemaEntry = { type: string; name: string; sql: string };
+
+/** Lists the machine's tables, and then its indexes and views. */
+const listSchema = `SELECT type, name, sql FROM sqlite_schema
+  WHERE name NOT IN ('position', 'pending_work') AND name NOT GLOB 'sqlite_*'
+  ORDER BY type <> 'table', name`;
 
 /** The errors that every replica gets for the same statement on the same rows. */
 const deterministicErrors = /^SQLITE_(CONSTRAINT|MISMATCH|RANGE|TOOBIG|ERROR$)/;
 
-/** Lets the library undo a command that throws, and keep the other commands of its slot. */
-export const savepoints: Savepoints<{ readonly db: SqliteStore }> = {
-  begin: ({ db }) => void db.run('SAVEPOINT handler'),
-  release: ({ db }) => void db.run('RELEASE handler'),
-  rollBack({ db }) {
-    db.run('ROLLBACK TO handler');
-    db.run('RELEASE handler');
-  },
-  // Any other error, such as SQLITE_FULL, IOERR, CORRUPT, NOMEM or BUSY, may occur on only this
-  // node, which must then stop instead of failing the command.
-  isStoreFault: (error) =>
-    error instanceof Database.SqliteError && !deterministicErrors.test(error.code),
-};
-
-export class SqliteStore {
+/** Each node needs a file of its own. */
+export class SqliteStore implements Store {
   readonly #file: string;
-  readonly #schema: string;
   readonly #statements = new Map<string, Database.Statement>();
   #db: Database.Database | undefined;
 
-  constructor(file: string, schema: string) {
-    // A snapshot lacks the counters of AUTOINCREMENT, and a load would fire the triggers again.
-    const [unsupported] = /\b(AUTOINCREMENT|CREATE\s+TRIGGER)\b/i.exec(schema) ?? [];
-    if (unsupported !== undefined)
-      throw new Error(`${unsupported} would make the replicas differ; remove it from the schema`);
+  constructor(file: string) {
     this.#file = file;
-    this.#schema = schema;
   }
 
   /** Opens the database, and begins the transaction that the next `commit` ends. */
@@ -55,15 +39,28 @@ export class SqliteStore {
     this.#db.exec(`PRAGMA foreign_keys = OFF; BEGIN;
       CREATE TABLE IF NOT EXISTS position (id INTEGER PRIMARY KEY, slot, version, history);
       CREATE TABLE IF NOT EXISTS pending_work (key TEXT PRIMARY KEY, value BLOB);
-      ${this.#schema}; COMMIT; BEGIN`);
+      COMMIT; BEGIN`);
     const position = this.sql<StoredPosition>('SELECT slot, version, history FROM position').get();
     return position ?? { slot: 0, version: 1 };
   }
 
+  /** Runs statements such as CREATE TABLE and ALTER TABLE. Call it in a migration. */
+  changeSchema(statements: string): void {
+    // A snapshot lacks the counters of AUTOINCREMENT, and a load would fire the triggers again.
+    const [unsupported] = /\b(AUTOINCREMENT|CREATE\s+TRIGGER)\b/i.exec(statements) ?? [];
+    if (unsupported !== undefined)
+      throw new Error(`${unsupported} would make the replicas differ; remove it from the schema`);
+    this.#connection.exec(statements);
+  }
+
+  get #connection(): Database.Database {
+    if (this.#db === undefined) throw new Error(`${this.#file} is not open`);
+    return this.#db;
+  }
+
   /** Returns a prepared statement whose rows have the type `R`. */
   sql<R = unknown>(source: string): Database.Statement<unknown[], R> {
-    if (this.#db === undefined) throw new Error(`${this.#file} is not open`);
-    const statement = this.#statements.get(source) ?? this.#db.prepare(source);
+    const statement = this.#statements.get(source) ?? this.#connection.prepare(source);
     this.#statements.set(source, statement);
     return statement as Database.Statement<unknown[], R>;
   }
@@ -82,6 +79,25 @@ export class SqliteStore {
     }
   }
 
+  /** The savepoint lets the library undo a command that throws, and keep the rest of its slot. */
+  begin(): void {
+    this.run('SAVEPOINT handler');
+  }
+
+  release(): void {
+    this.run('RELEASE handler');
+  }
+
+  rollBack(): void {
+    this.run('ROLLBACK TO handler');
+    this.release();
+  }
+
+  /** An error such as SQLITE_FULL, IOERR, CORRUPT, NOMEM or BUSY may occur on only this node. */
+  isStoreFault(error: unknown): boolean {
+    return error instanceof Database.SqliteError && !deterministicErrors.test(error.code);
+  }
+
   /** Holds timers and side effects. `save` omits them, as the library puts them in snapshots. */
   readonly work: WorkStore = {
     values: () => this.sql<Uint8Array>('SELECT value FROM pending_work').pluck().all(),
@@ -97,15 +113,17 @@ export class SqliteStore {
   }
 
   /**
-   * Yields the rows in key order, because replicas compare their snapshots. The pages of the file
-   * would not do: they differ between a replica that has loaded a snapshot and one that has not.
+   * Yields the schema, and then the rows in key order, because replicas compare their snapshots.
+   * The pages of the file would not do: they differ on a replica that has loaded a snapshot.
    */
-  *save(): Generator<Row> {
+  *save(): Generator<Item> {
     // A transaction on a connection of its own sees none of the later commits.
     const view = new Database(this.#file, { readonly: true });
     try {
       view.exec('BEGIN');
-      for (const table of view.prepare<[], string>(listTables).pluck().all()) {
+      const schema = view.prepare<[], SchemaEntry>(listSchema).all();
+      for (const { sql } of schema) yield sql;
+      for (const { name: table } of schema.filter(({ type }) => type === 'table')) {
         const select = view.prepare<[], unknown[]>(`SELECT * FROM "${table}" ORDER BY id`);
         for (const columns of select.raw().safeIntegers().iterate()) yield [table, ...columns];
       }
@@ -114,14 +132,19 @@ export class SqliteStore {
     }
   }
 
-  async load(rows: AsyncIterable<Row>): Promise<void> {
+  async load(items: AsyncIterable<Item>): Promise<void> {
     // Start from a new file, because deleting gigabytes of rows would block the event loop.
     this.close();
     // Delete the main file first. Without its WAL, it could hold half of a checkpoint.
     for (const suffix of ['', '-wal', '-shm']) await rm(this.#file + suffix, { force: true });
     this.open();
-    for await (const [table, ...columns] of rows)
-      this.sql(`INSERT INTO "${table}" VALUES (${columns.map(() => '?').join()})`).run(columns);
+    for await (const item of items) {
+      if (typeof item === 'string') this.changeSchema(item);
+      else {
+        const [table, ...columns] = item;
+        this.sql(`INSERT INTO "${table}" VALUES (${columns.map(() => '?').join()})`).run(columns);
+      }
+    }
   }
 
   /** Closes the database, which rolls back the open transaction. */

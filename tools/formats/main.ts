@@ -6,7 +6,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readFiles, writeArchive } from './archive.ts';
-import { writeHostFixture, writeNodeFixture } from './node-fixtures.ts';
+import { writeHostFixture, writeLocalNodeFixture, writeNodeFixture } from './node-fixtures.ts';
 import { fixtureFile, releasesFolder } from './releases.ts';
 import { formatSamples, interfaceSamples } from './samples/index.ts';
 import { writeServerFixture } from './server-fixtures.ts';
@@ -14,6 +14,7 @@ import { writeServerFixture } from './server-fixtures.ts';
 const writers: Record<string, (folder: string, scratch: string) => Promise<void>> = {
   'node-file': (folder, scratch) => writeNodeFixture(folder, scratch, 'file'),
   'node-nvm': (folder, scratch) => writeNodeFixture(folder, scratch, 'nvm'),
+  'local-node': writeLocalNodeFixture,
   host: writeHostFixture,
   'server-file': (folder, scratch) => writeServerFixture(folder, scratch, 'file'),
   'server-nvm': (folder, scratch) => writeServerFixture(folder, scratch, 'nvm'),

@@ -16,6 +16,9 @@ import {
 } from '@rsl/node';
 import getPort, { portNumbers } from 'get-port';
 import pWaitFor from 'p-wait-for';
+import { watchSlots } from '../../packages/node/src/releases/slot-watchdog.ts';
+import { firstRelease } from './first-release.ts';
+import { ItemsStore } from './items-store.ts';
 import type { Phase } from './releases.ts';
 import { itemsMachine, plainValues, stateValues, valuesMachine } from './values.ts';
 
@@ -28,6 +31,9 @@ export const user = { username: 'ada', password: 'a password' };
 export const patiently = { timeoutMs: 100_000 };
 /** What each phase adds to the machine's `sum`: a burst, a session's command and a follow-up. */
 export const sumPerPhase = 1 + 2 + 3 + 10 + 100;
+export const itemsOptions = { machine: itemsMachine, store: () => new ItemsStore() };
+/** The slot that the local node seems to have been executing when its process ended. */
+export const unfinishedSlot = 2 ** 40;
 
 const MiB = 1024 * 1024;
 /** With these options, the log is truncated up to the newest snapshot. */
@@ -159,8 +165,8 @@ export async function writeHostFixture(folder: string): Promise<void> {
   const common = { snapshots, checks: false };
   const { deleted, items, values } = hostGroups;
   const node = await host.startNode({ ...common, group: values, machine: valuesMachine, effects });
-  const list = await host.startNode({ ...common, group: items, machine: itemsMachine });
-  const doomed = await host.startNode({ ...common, group: deleted, machine: itemsMachine });
+  const list = await host.startNode({ ...common, ...itemsOptions, group: items });
+  const doomed = await host.startNode({ ...common, ...itemsOptions, group: deleted });
   await Promise.all([node, list, doomed].map((one) => one.createGroup()));
   const sessions = [await sendCommands(node, 'snapshot')];
   await list.commands.push({ phase: 'snapshot' }, patiently);
@@ -171,4 +177,26 @@ export async function writeHostFixture(folder: string): Promise<void> {
   await host.deleteGroup(deleted);
   await host.close();
   writeContents(folder, sessions);
+}
+
+/** Writes `data`: a local node whose log holds two releases, and the migration between them. */
+export async function writeLocalNodeFixture(folder: string, scratch: string): Promise<void> {
+  const dataDir = scratch;
+  const common = { dataDir, log: fileLogOptions, logger: silentLogger };
+  const first = await startNode({ ...common, machine: firstRelease });
+  await first.commands.addTwice(10, patiently);
+  await first.close();
+  const second = await startNode({ ...common, machine: valuesMachine, effects });
+  await second.commands.add({ amount: 1 }, patiently);
+  await second.close();
+  // Without the snapshot of the switch, a start has to replay both releases.
+  fs.rmSync(join(dataDir, 'snapshots'), { recursive: true });
+
+  const marker = join(dataDir, 'executing-slot');
+  const onExecuting = watchSlots(dataDir, silentLogger);
+  onExecuting(unfinishedSlot);
+  await pWaitFor(() => (fs.statSync(marker, { throwIfNoEntry: false })?.size ?? 0) > 0);
+  // Move the data before the slot ends, which would remove the marker.
+  fs.renameSync(dataDir, join(folder, 'data'));
+  onExecuting(0);
 }

@@ -1,10 +1,10 @@
 /**
  * Every kind of value that `defineMachine` supports, and the machines that store them in the
- * fixtures. Old logs are replayed with this code, so add to it, but never change what it has.
+ * fixtures. Old data is compared with this code, so add to it, but never change what it has.
  */
 import { inspect } from 'node:util';
-import { ApplicationError, defineMachine, effect, timer } from '@rsl/node';
-import { noSavepoints } from '../../packages/core/test/no-savepoints.ts';
+import { ApplicationError, defineMachine, effect, onDisk, timer } from '@rsl/node';
+import type { ItemsStore } from './items-store.ts';
 
 const bytes = (): Uint8Array<ArrayBuffer> => Uint8Array.of(1, 2, 3, 4, 5, 6, 7, 0xc8);
 
@@ -85,7 +85,7 @@ interface Key {
 export const distantTimeMs = Date.UTC(3000, 0, 1);
 
 export const valuesMachine = defineMachine({
-  version: 2,
+  module: import.meta.url,
   state: () => ({ values: [] as (Key & { value: unknown })[], sum: 0, migrations: 0 }),
   migrate: { 2: (state) => void (state.migrations += 1) },
   effects: { deliver: effect<Key & { value: unknown }>() },
@@ -124,17 +124,10 @@ export const valuesMachine = defineMachine({
   },
 });
 
-/** A machine with `open`, whose snapshots have another layout. Its store is empty at each start. */
+/** A machine with a state on disk, whose snapshots have another layout. */
 export const itemsMachine = defineMachine({
-  state: () => ({ items: [] as unknown[] }),
+  module: import.meta.url,
+  state: onDisk<ItemsStore>(),
   commands: { push: ({ items }, item: unknown) => items.push(item) },
   queries: { items: ({ items }) => items },
-  open: () => ({ slot: 0, version: 1 }),
-  commit() {},
-  savepoints: noSavepoints,
-  save: ({ items }) => [...items],
-  async load(state, items) {
-    state.items = [];
-    for await (const item of items) state.items.push(item);
-  },
 });

@@ -15,7 +15,7 @@ import {
 } from '@rsl/core';
 import type { LogStore, ProcessContext, Transport } from '@rsl/core/protocol';
 import { withInternalOptions } from '@rsl/core/internal';
-import { type Commands, defineMachine, type Queries } from '@rsl/machine';
+import type { Commands, Queries } from '@rsl/machine';
 import { serveClients } from '@rsl/client';
 import { memoryLog, MemoryNetwork, memorySnapshots, memoryTransport } from '@rsl/testing';
 import { fileLog, sharedFileLog } from '@rsl/log-file';
@@ -24,6 +24,7 @@ import { startNode } from '@rsl/node';
 import { fileSnapshots, type Snapshots, snapshots } from '@rsl/snapshot';
 import { rdma } from '@rsl/transport-rdma';
 import { type TlsOptions, tcp, tcpEndpoint, type TcpOptions } from '@rsl/transport-tcp';
+import { journal } from './journal.ts';
 import { type Combination, storeOf } from './list.ts';
 
 export const groupName = 'combinations';
@@ -31,12 +32,6 @@ export const firstMembers = [1, 2, 3];
 export const joiner = 4;
 /** Each member has a port for TCP and one for RDMA. */
 export const portsPerGroup = 8;
-
-export const journal = defineMachine({
-  state: () => ({ entries: [] as string[] }),
-  commands: { append: ({ entries }, entry: string) => entries.push(entry) },
-  queries: { entries: ({ entries }) => [...entries] },
-});
 
 export interface Environment {
   readonly firstPort: number;
@@ -171,6 +166,7 @@ export class Group {
       ...storage,
       machine: journal,
       id,
+      dataDir: join(this.#folder, `${id}-data`),
       members: Object.fromEntries(members),
       // A shared endpoint is the default transport of a node.
       ...(this.combination.transport === 'shared endpoint'

@@ -4,15 +4,8 @@ import { silentLogger } from '@rsl/core';
 import { connect } from '@rsl/node';
 import pWaitFor from 'p-wait-for';
 import { hangTimeoutMs, waitOptions } from '../../cluster/deadline.ts';
-import {
-  type Environment,
-  firstMembers,
-  Group,
-  groupName,
-  joiner,
-  type journal,
-  type Member,
-} from './group.ts';
+import { type Environment, firstMembers, Group, groupName, joiner, type Member } from './group.ts';
+import type { journal } from './journal.ts';
 import { type Combination, nameOf, refusedOption } from './list.ts';
 
 const patiently = { timeoutMs: hangTimeoutMs };

@@ -10,7 +10,7 @@ import { serialize } from 'node:v8';
 import { adminHandler } from '@rsl/admin';
 import { type MemberAddresses, restoreBackup, startNode } from '@rsl/node';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
-import { journal } from './application-workload.ts';
+import { journal } from './application-machine.ts';
 
 const text = { type: 'string', default: '' } as const;
 const { positionals, values: flags } = parseArgs({
@@ -24,7 +24,8 @@ const { positionals, values: flags } = parseArgs({
     admin: text,
     'session-listen': text,
     'retain-slots': text,
-    'group-version-max': { type: 'string' },
+    // These two are ignored.
+    'group-version-max': text,
     'allow-plaintext': { type: 'boolean' },
   },
 });
@@ -49,7 +50,6 @@ const logAt = (level: number) => (fields: object, msg: string) => {
 };
 
 const ownEntry = `${flags.id}=${flags.listen}/${flags['session-listen']}`;
-const groupVersionMax = flags['group-version-max'];
 const node = await startNode({
   machine: journal,
   id: Number(flags.id),
@@ -60,7 +60,6 @@ const node = await startNode({
   // A member that cannot use its data must not get away with starting afresh.
   renewsLostStores: false,
   logger: { debug() {}, info: logAt(30), warn: logAt(40), error: logAt(50) },
-  ...(groupVersionMax === undefined ? {} : { groupVersionMax: Number(groupVersionMax) }),
 });
 logAt(30)({ event: 'open', executedThrough: node.status().executedThrough }, 'log opened');
 process.on('SIGTERM', () => void node.close().then(() => process.exit(0)));

@@ -19,7 +19,7 @@ export const workingTree: Revision = {
 
 /** `npm run release` creates a tag such as `@rsl/core@1.2.3` for each package that it publishes. */
 const releaseTags = '@rsl/*@*';
-/** The formats have been frozen since the commit that added this folder. */
+/** The formats have been frozen since the last commit that changed this folder. */
 const fixturesPath = 'tools/formats/releases';
 const unusedMsMax = 7 * 24 * 3_600_000;
 
@@ -50,9 +50,9 @@ function findLastRelease(): string {
     console.log(`The last release is ${tag}.`);
     return `refs/tags/${tag}`;
   }
-  const commit = git('rev-list', '--reverse', 'HEAD', '--', fixturesPath)?.split('\n')[0];
+  const commit = git('rev-list', '-1', 'HEAD', '--', fixturesPath);
   if (!commit) exitWithUsageError(`No release and no commit has ${fixturesPath}; pass --from.`);
-  console.log(`There is no release yet, so using the commit that added ${fixturesPath}.`);
+  console.log(`There is no release yet, so using the last commit that changed ${fixturesPath}.`);
   return commit;
 }
 

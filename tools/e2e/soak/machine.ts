@@ -3,6 +3,7 @@ import { defineMachine, effect, type SessionId } from '@rsl/node';
 import { tailLength } from './sequence.ts';
 
 export const machine = defineMachine({
+  module: import.meta.url,
   state: () => ({
     lists: new Map<string, number[]>(),
     /** The sessions that have called `register`, and have not ended. */

@@ -1,4 +1,7 @@
 /** Samples of the commands and results of `defineMachine` and of rsl-server. */
+import fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { addWaiterHeader, headerFlags } from '../../../apps/server/src/bundle/waiter-header.ts';
 import { snapshotEntryKinds } from '../../../apps/server/src/state/save.ts';
 import { stateCommandById } from '../../../apps/server/src/state-commands/state-commands.ts';
@@ -6,6 +9,7 @@ import { bundleOf, Database } from '../../../apps/server/test/database.ts';
 import { MachineCodec, resultKinds } from '../../../packages/machine/src/machine-codec.ts';
 import * as multicalls from '../../../packages/machine/src/multicalls/multicall-format.ts';
 import { ValueListWriter } from '../../../packages/machine/src/multicalls/value-lists.ts';
+import { refusalName } from '../../../packages/machine/src/refusals.ts';
 import { packTokens, tags } from '../../../packages/machine/src/values/tokens.ts';
 import {
   encodeReport,
@@ -19,6 +23,9 @@ import {
   toPayload,
   type WorkFields,
 } from '../../../packages/machine/src/work/work-item.ts';
+import { CopyFiles } from '../../../packages/node/src/releases/copy-files.ts';
+import { metaNames, releaseIdOf, requestOf } from '../../../packages/node/src/releases/copy.ts';
+import { readFiles } from '../archive.ts';
 import { wordsOf, writes } from '../server-fixtures.ts';
 import { plainValues } from '../values.ts';
 import { mapValues, type Samples, samplesOf } from './sample.ts';
@@ -45,6 +52,7 @@ function machineSamples(): Samples {
         [updateKinds.succeeded, 5, 1],
         [updateKinds.described, 6, 'text'],
       ]),
+      refusal: codec.encodeCommand({ name: refusalName, args: { message: 'text' } }),
       'follow-up': codec.encodeCommand(new FollowUp({ name: 'add', args: 1 })),
     }),
   };
@@ -70,6 +78,22 @@ function workSamples(): Samples {
   };
 }
 
+/** The fixtures of nodes have real copies of releases, whose code depends on the bundler. */
+function copySamples(): Samples {
+  const copy = { code: 'code', index: 1, map: '{}' };
+  const dataDir = fs.mkdtempSync(join(tmpdir(), 'rsl-sample-'));
+  try {
+    new CopyFiles(dataDir).save(releaseIdOf(copy), copy);
+    return samplesOf('release copy', {
+      file: JSON.stringify(readFiles(join(dataDir, 'releases'))),
+      'package import': requestOf({ kind: 'import', folder: '../a b', specifier: '@c/d' }),
+      ...metaNames,
+    });
+  } finally {
+    fs.rmSync(dataDir, { recursive: true });
+  }
+}
+
 function serverSamples(): Samples {
   const database = new Database();
   for (const command of writes.filter((line) => !line.startsWith('CONFIG')))
@@ -93,5 +117,6 @@ function serverSamples(): Samples {
 export const commandSamples = (): Samples => ({
   ...machineSamples(),
   ...workSamples(),
+  ...copySamples(),
   ...serverSamples(),
 });

@@ -2,7 +2,11 @@
 import { basename } from 'node:path';
 import { encodeImageHeader } from '../../../packages/core/src/application/image.ts';
 import { sealBatch } from '../../../packages/core/src/codec/batch.ts';
-import { initialGroupSettings } from '../../../packages/core/src/codec/group-settings.ts';
+import {
+  type GroupRelease,
+  initialGroupSettings,
+  releaseStampOf,
+} from '../../../packages/core/src/codec/group-settings.ts';
 import * as memberships from '../../../packages/core/src/codec/membership-codec.ts';
 import { encodeOutcomes } from '../../../packages/core/src/codec/recorded-outcomes.ts';
 import { encodeSubBatch } from '../../../packages/core/src/codec/sub-batch.ts';
@@ -67,13 +71,14 @@ const fileRecords: ByKind<file.FileRecord> = {
 };
 
 const key = { slot: 2 ** 33 + 6, offset: 7 };
+const release = { number: 4, slot: 2 ** 33, id: 'ab'.repeat(8), failedId: 'cd'.repeat(8) };
 const controls: ByKind<Control> = {
   open: { kind: 'open', ttlMs: 30_000, owner: 'ada' },
   close: { kind: 'close', key },
   'keep-alive': { kind: 'keep-alive', key, acknowledged: 9 },
   settings: { kind: 'settings', settings: initialGroupSettings },
   'reset-time': { kind: 'reset-time' },
-  'no-op': { kind: 'no-op' },
+  switch: { kind: 'switch', number: 3, id: release.id, version: 2 },
 };
 
 const segmentHeader: segments.SegmentHeader = {
@@ -144,11 +149,14 @@ function nvmLogSamples(): Samples {
   };
 }
 
+const encodeSettings = (groupRelease: GroupRelease): Uint8Array =>
+  encodeControl({ kind: 'settings', settings: { ...initialGroupSettings, release: groupRelease } });
+
 function slotValueSamples(): Samples {
   const { initialState, members } = membership;
   const origin = { origin: 2, runId: 3, firstSequence: 4, version: 5 };
   const subBatches = (['exclusive', 'last'] as const).map((placement) =>
-    encodeSubBatch({ ...origin, placement, isAudited: true }, [Uint8Array.of(6)]),
+    encodeSubBatch({ ...origin, placement }, [Uint8Array.of(6)]),
   );
   return {
     ...samplesOf('slot value', {
@@ -157,6 +165,11 @@ function slotValueSamples(): Samples {
       'no-op': noOp.bytes,
     }),
     ...samplesOf('control', mapValues(controls, encodeControl)),
+    ...samplesOf('settings', {
+      'failed release': encodeSettings(release),
+      'no active release': encodeSettings({ ...release, id: undefined }),
+      'release stamp': releaseStampOf({ ...initialGroupSettings, release }),
+    }),
     ...samplesOf('membership', {
       'group ID': memberships.groupIdOf('g', members, initialState),
       fingerprint: memberships.fingerprintOf(membership),

@@ -60,6 +60,11 @@ function enumerationSamples(): Samples {
         evidence: { ...evidence, obstacle },
       }),
     ),
+    releases: frames.frameOfEngineMessage({
+      ...status,
+      release: 'ab'.repeat(8),
+      missingRelease: 'cd'.repeat(8),
+    }),
     ...Object.fromEntries(
       (['peer-port', 'not-serving', 'too-many-connections', ...tlsRefusalReasons] as const).map(
         (refusal) => [`client ${refusal}`, encodeClientHello({ frameBytesMax: 0, refusal })],

@@ -67,7 +67,7 @@ export async function checkValues(
   expect(await node.queries.describe(undefined, patiently)).toEqual({
     values: describeAll([...contents.plainValues, ...contents.stateValues]),
     sum: expectedPhases.length * sumPerPhase,
-    migrations: 1,
+    migrations: 0,
   });
   expect(node.status().timers).toMatchObject([
     { name: 'add', pending: expectedPhases.length, dueAtMs: distantTimeMs },
@@ -115,7 +115,8 @@ export async function checkNodeFixture(release: string, kind: LogKind): Promise<
   const [former = ''] = /127[\d.:]+/.exec(history) ?? [];
   const expected = history.replaceAll(former, address).replace('["', `["${former}","`);
   await expect.poll(readHistory).toBe(expected);
-  expect(fs.readdirSync(dataDir)).toEqual(names);
+  // The marker of a slow slot may be there for a moment.
+  expect(fs.readdirSync(dataDir).filter((name) => name !== 'executing-slot')).toEqual(names);
 
   const client = connect({ addresses: [address], machine: valuesMachine, auth: user });
   await client.commands.add({ amount: 1 }, patiently);

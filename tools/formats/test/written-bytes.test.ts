@@ -6,6 +6,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import type { StateMachine } from '@rsl/core';
 import { openDecidedLog } from '@rsl/log-file/inspect';
+import { withReleases } from '@rsl/node';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
 import { replay } from '@rsl/snapshot/offline';
 import { describe, expect, test } from 'vitest';
@@ -16,6 +17,7 @@ import { binaryTypes } from '../../../packages/machine/src/values/object-types.t
 import { tags, unpackTokens } from '../../../packages/machine/src/values/tokens.ts';
 import { directoryNameOf } from '../../../packages/node/src/host/directory-names.ts';
 import { readArchive } from '../archive.ts';
+import { ItemsStore } from '../items-store.ts';
 import { hostGroups } from '../node-fixtures.ts';
 import { fixtureFile, listReleases } from '../releases.ts';
 import { formatSamples, interfaceSamples } from '../samples/index.ts';
@@ -27,15 +29,16 @@ const releases = listReleases();
 const newest = releases.at(-1) as string;
 const storedSamples = (release: string) => readArchive<string>(fixtureFile(release, 'samples'));
 
-/** Loads the snapshot of a fixture into `stateMachine`, saves it, and returns both files. */
+/** Loads the snapshot of a fixture into a new machine, saves it, and returns both files. */
 async function saveAgain(
   release: string,
   name: string,
-  stateMachine: StateMachine,
+  create: (directory: string) => Promise<StateMachine>,
   group?: string,
 ) {
   const folder = copyFixture(release, name);
   const groupPath = group === undefined ? '' : join('groups', directoryNameOf(group));
+  const stateMachine = await create(join(folder, 'data', groupPath));
   const snapshots = join(folder, 'data', groupPath, 'snapshots');
   const [original] = (await inspectSnapshots(snapshots)).snapshots;
   const log = await openDecidedLog(join(folder, 'data/log'), group === undefined ? {} : { group });
@@ -43,6 +46,11 @@ async function saveAgain(
   const { saved } = await replay({ log, snapshots, stateMachine, through, to: join(folder, 'to') });
   return [original?.file, saved?.location].map((file = '') => fs.readFileSync(file, 'latin1'));
 }
+
+const createValues = async (directory: string) =>
+  (await withReleases(valuesMachine, directory)).create();
+const createItems = async (directory: string) =>
+  (await withReleases(itemsMachine, directory)).create({ store: () => new ItemsStore() });
 
 describe.each(releases)('as in release %s', (release) => {
   test('every encoder gives the same bytes, and no name is removed or changed', () => {
@@ -54,16 +62,11 @@ describe.each(releases)('as in release %s', (release) => {
   });
 
   test.each([
-    ['a node', 'node-file', () => valuesMachine.create({ checks: false }), undefined],
-    [
-      'a machine with `save`',
-      'host',
-      () => itemsMachine.create({ checks: false }),
-      hostGroups.items,
-    ],
-    ['a server', 'server-file', () => new KeyValueMachine(0), undefined],
+    ['a node', 'node-file', createValues, undefined],
+    ['a state on disk', 'host', createItems, hostGroups.items],
+    ['a server', 'server-file', async () => new KeyValueMachine(0), undefined],
   ])('%s saves the same snapshot file', async (_, name, create, group) => {
-    const [original, saved] = await saveAgain(release, name, create(), group);
+    const [original, saved] = await saveAgain(release, name, create, group);
     expect(saved).toBe(original);
   });
 });

@@ -1,8 +1,6 @@
 /** What a slot can hold, and its parts: batches, sub-batches, control commands and member lists. */
 import { deepStrictEqual } from 'node:assert';
 import { BatchReader, sealBatch } from '../../../packages/core/src/codec/batch.ts';
-import { ByteReader } from '../../../packages/core/src/codec/bytes.ts';
-import { encodeManifest, readManifest } from '../../../packages/core/src/codec/manifest.ts';
 import {
   createStopValue,
   decodeMembership,
@@ -22,7 +20,6 @@ import {
   encodeControl,
 } from '../../../packages/core/src/sessions/control.ts';
 import {
-  manifest,
   membership,
   membershipWithInitialState,
 } from '../../../packages/core/test/frame-samples.ts';
@@ -30,15 +27,16 @@ import { type Decoder, type FuzzTarget, hasCode, oneOf, roundTrip } from '../tar
 
 const key = { slot: 6, offset: 7 };
 const settings = { protocolVersion: 1, applicationVersion: 2, payloadBytesMax: 3 };
+const release = { number: 4, slot: 5, id: 'ab'.repeat(8), failedId: 'cd'.repeat(8) };
 const controls: Control[] = [
   { kind: 'open', ttlMs: 30_000 },
   { kind: 'open', ttlMs: 30_000, owner: 'ann' },
   { kind: 'close', key },
   { kind: 'keep-alive', key, acknowledged: 9 },
   { kind: 'settings', settings },
-  { kind: 'settings', settings: { ...settings, manifest }, manifestChecksum: 4 },
+  { kind: 'settings', settings: { ...settings, release } },
   { kind: 'reset-time' },
-  { kind: 'no-op' },
+  { kind: 'switch', number: 4, id: release.id, version: 2 },
 ];
 
 const header = { origin: 2, runId: 5, firstSequence: 9 };
@@ -115,7 +113,7 @@ export const target: FuzzTarget = {
   files: [
     'packages/core/src/codec/batch.ts',
     'packages/core/src/codec/sub-batch.ts',
-    'packages/core/src/codec/manifest.ts',
+    'packages/core/src/codec/group-settings.ts',
     'packages/core/src/codec/membership-codec.ts',
     'packages/core/src/codec/row-reader.ts',
     'packages/core/src/sessions/control.ts',
@@ -131,6 +129,5 @@ export const target: FuzzTarget = {
       (stop) => createStopValue(stop).bytes,
       (bytes) => decodeStopValue({ bytes }),
     ),
-    roundTrip([manifest], encodeManifest, (bytes) => readManifest(new ByteReader(bytes))),
   ),
 };

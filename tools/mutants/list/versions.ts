@@ -1,4 +1,4 @@
-/** Mutants of the rules for versions and limits. */
+/** Mutants of the rules for versions, releases and limits. */
 import type { Mutant } from '../mutant.ts';
 
 export const versionMutants: readonly Mutant[] = [
@@ -12,14 +12,14 @@ export const versionMutants: readonly Mutant[] = [
   {
     name: "V2: executes a command that is newer than the group's version",
     file: 'packages/core/src/application/slot-plan.ts',
-    find: '} else if (version > this.version) {',
-    replace: '} else if (version < 0) {',
+    find: 'if (version <= settings.applicationVersion) return true;',
+    replace: 'if (version < firstReleaseStamp) return true;',
     killer: 'packages/core/test/members/versions.test.ts',
   },
   {
     name: 'V3: executes slots of a version that it does not support',
     file: 'packages/core/src/application/state-machine-runner.ts',
-    find: 'if (this.settings !== previousSettings) this.announceSettings(this.settings);',
+    find: 'if (this.settings !== previousSettings) this.checkSettings(this.settings);',
     replace: 'void previousSettings;',
     killer: 'packages/core/test/members/versions.test.ts',
   },
@@ -59,25 +59,24 @@ export const versionMutants: readonly Mutant[] = [
     killer: 'packages/core/src/engine/outcome-writer.test.ts',
   },
   {
-    name: 'V6: adds a feature while a voter is down',
-    file: 'packages/core/src/engine/members/group-manifest.ts',
-    find: 'const mayAdd = areAllCurrent && !isHeld',
-    replace: 'const mayAdd = !isHeld',
-    killer: 'packages/core/src/engine/members/group-manifest.test.ts',
+    name: 'V6: executes a switch to a release that it lacks',
+    file: 'packages/core/src/engine/members/release-monitor.ts',
+    find: 'if (!this.#lacks(id)) return true;',
+    replace: 'if (id !== "") return true;',
+    killer: 'packages/node/test/deploys.test.ts',
   },
   {
-    name: 'V6: applies settings that were derived from an older manifest',
+    name: 'V6: executes a command that an earlier release has checked',
     file: 'packages/core/src/application/slot-plan.ts',
-    find: 'control.manifestChecksum !== checksumOfManifest(current.manifest)',
-    replace: 'false',
-    killer: 'packages/core/test/members/manifests.test.ts',
+    find: 'version === releaseStampOf(settings)',
+    replace: 'version <= releaseStampOf(settings)',
+    killer: 'packages/node/test/deploys.test.ts',
   },
   {
-    name: 'V6: promotes a member that lacks a feature',
-    file: 'packages/config-change/src/protocol/compatibility-rule.ts',
-    find: 'isNew || isPromoted ?',
-    replace: 'isNew ?',
-    killer: 'packages/config-change/test/compatibility.test.ts',
-    unexplored: 'all replicas in the model have the same features',
+    name: 'V6: switches while a connected voter lacks the release',
+    file: 'packages/core/src/engine/members/release-monitor.ts',
+    find: 'awaited.filter((id) => this.#members.isConnected(id))',
+    replace: '[]',
+    killer: 'packages/node/test/deploys.test.ts',
   },
 ];

@@ -15,7 +15,7 @@ import { checkServersAndClient, copyPrograms } from '../packages/quick-start-pro
 import { packTarballs, root, run, withTempDir } from '../packages/tarballs.ts';
 import { describeMissingMicromamba, install, type Runtime, runtimes } from './install.ts';
 import { checkNodeUpgrade } from './node-upgrade.ts';
-import { checkLock, checkPermissionModel, checkSync, checkTls } from './safety.ts';
+import { checkDeploys, checkLock, checkPermissionModel, checkSync, checkTls } from './safety.ts';
 
 const words = process.argv.slice(2);
 const matches = ({ name, version }: Runtime, word: string): boolean =>
@@ -77,6 +77,7 @@ async function checkRuntime(runtime: Runtime, cwd: string): Promise<void> {
   const launcher = { executable, args, cwd };
   const checks: Record<string, () => unknown> = {
     'quick start': () => checkServersAndClient(launcher, [(apples += 2), (apples += 2)]),
+    deploys: () => checkDeploys(launcher),
     simulation: () => run(executable, [...testArgs, './stock-test.mjs'], cwd),
     ...(name === 'node' && { 'permission model': () => checkPermissionModel(launcher) }),
     ...(name !== 'node' && {

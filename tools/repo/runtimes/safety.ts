@@ -1,7 +1,7 @@
 /**
  * Checks the behavior of a runtime that the quick start cannot show: that it syncs files, that the
- * directory lock works, that TLS authenticates, and that a replica does not start where it could
- * not sync. The other side of each check runs on Node.
+ * directory lock works, that TLS authenticates, that copies of releases run, and that a replica
+ * does not start where it could not sync. The other side of each check runs on Node.
  */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
@@ -57,6 +57,14 @@ export async function checkSync(launcher: Launcher): Promise<void> {
   const seen = checkSyncTrace(calls, options.dataDir);
   const isComplete = seen.logWrites >= 20 && seen.logRenames >= 4 && seen.snapshotRenames >= 1;
   assert.ok(isComplete, `the trace lacks expected calls: ${JSON.stringify(seen)}`);
+}
+
+/** Each start replays the slots of the one before, with a copy that the other runtime has made. */
+export function checkDeploys(launcher: Launcher): void {
+  const folder = mkdtempSync(join(launcher.cwd, 'deploys-'));
+  assert.equal(runProgram(launcher, 'deploy.mjs', { folder, fee: 1 }), '2');
+  assert.equal(runProgram(nodeBeside(launcher), 'deploy.mjs', { folder, fee: 2 }), '2,4');
+  assert.equal(runProgram(launcher, 'deploy.mjs', { folder, fee: 3 }), '2,4,6');
 }
 
 /** Each round after the first also shows that the lock of a killed process can be taken over. */
@@ -127,10 +135,11 @@ export async function checkPermissionModel(launcher: Launcher): Promise<void> {
       const input = { address, ...(hasNetwork && { server: options.members[1] }) };
       const output = runProgram({ ...launcher, args }, 'restricted.mjs', input);
       const outcomes = JSON.parse(output) as Record<string, string>;
-      const { client, hashPassword = '', inMemory = '', ...withFiles } = outcomes;
+      const { client, copy = '', hashPassword = '', inMemory = '', ...withFiles } = outcomes;
       for (const outcome of Object.values(withFiles)) assert.match(outcome, refusal);
       assert.equal(client, hasNetwork ? 'works' : undefined);
       assert.match(inMemory, hasNetwork ? /^works$/ : /^RSL_LISTEN_FAILED.*--allow-net/);
+      assert.match(copy, args === all ? /^works$/ : /^RSL_INVALID_MACHINE.*cannot be copied/);
       assert.match(hashPassword, args === all ? /^works$/ : /^RSL_UNSUPPORTED.*--allow-worker/);
 
       const server = ['node_modules/@rsl/server/dist/production/main.js', 'start', '--id=1'];

@@ -26,7 +26,8 @@ export function checkSyncTrace(calls: readonly string[], dataDir: string) {
     if (from.includes('/log/draft-') && to.includes('/log/spare-')) continue;
     checkDirectorySync(call, to, calls.slice(index));
     assert.ok(isLog || calls.slice(0, index).some(isSyncOf(from)), `no file sync before ${call}`);
-    seen[isLog ? 'logRenames' : 'snapshotRenames'] += 1;
+    if (isLog) seen.logRenames += 1;
+    else if (to.includes('/snapshots/')) seen.snapshotRenames += 1;
   }
   return seen;
 }

@@ -1,43 +1,12 @@
-/** The state machine for `rsl-bench --api typed --load transfers`, and its callers. */
-import { type Commands, defineMachine, type Queries } from '@rsl/machine';
+/** The callers that generate the load of `rsl-bench --api typed --load transfers`. */
+import type { Commands, Queries } from '@rsl/machine';
 import type { Measurement } from '../workload.ts';
 import { type Callers, measureCallers } from './callers.ts';
+import { accountCount, accountsPerQuery, type bank, idOf } from './machines/bank.ts';
 
-interface Account {
-  readonly id: string;
-  /** May be negative, so that the final balances do not depend on the order of the transfers. */
-  balance: number;
-}
-
-const accountCount = 100_000;
-const accountsPerQuery = 10_000;
 const amountMax = 997;
 
-const idOf = (n: number): string => `account-${n}`;
 const randomBelow = (limit: number): number => Math.floor(Math.random() * limit);
-
-function createAccounts(): Map<string, Account> {
-  const ids = Array.from({ length: accountCount }, (_, n) => idOf(n));
-  return new Map(ids.map((id) => [id, { id, balance: 0 }]));
-}
-
-export const bank = defineMachine({
-  state: () => ({ accounts: createAccounts() }),
-  commands: {
-    transfer({ accounts }, { from, to, amount }: { from: string; to: string; amount: number }) {
-      const payer = accounts.get(from) as Account;
-      const payee = accounts.get(to) as Account;
-      payer.balance -= amount;
-      payee.balance += amount;
-      return payer.balance;
-    },
-  },
-  queries: {
-    balance: ({ accounts }, id: string) => accounts.get(id)?.balance ?? 0,
-    balancesFrom: ({ accounts }, first: number) =>
-      Array.from({ length: accountsPerQuery }, (_, i) => accounts.get(idOf(first + i))?.balance),
-  },
-});
 
 /** The bank's API, as provided by a node or a remote client. */
 export interface BankCalls {

@@ -1,22 +1,8 @@
-/** The state machine for `rsl-bench --api typed`, and the callers that generate its load. */
-import { type Commands, defineMachine, type Queries } from '@rsl/machine';
+/** The callers that generate the load of `rsl-bench --api typed`. */
+import type { Commands, Queries } from '@rsl/machine';
 import type { Measurement } from '../workload.ts';
 import { type Callers, measureCallers } from './callers.ts';
-
-export const ledger = defineMachine({
-  state: () => ({ balances: new Map<string, number>() }),
-  commands: {
-    deposit({ balances }, { id, amount }: { id: string; amount: number }) {
-      const balance = (balances.get(id) ?? 0) + amount;
-      balances.set(id, balance);
-      return balance;
-    },
-  },
-  queries: {
-    balance: ({ balances }, id: string) => balances.get(id) ?? 0,
-    balances: ({ balances }) => balances,
-  },
-});
+import type { ledger } from './machines/ledger.ts';
 
 /** The ledger's API, as provided by a node or a remote client. */
 export interface LedgerCalls {

@@ -12,9 +12,11 @@ import { LoadGenerator, LoadStats, type SendCommands } from '../load/load-genera
 import { RandomCommands } from '../load/random-commands.ts';
 import { profilerFunctions } from '../processes/profiler.ts';
 import type { Measurement, Workload } from '../workload.ts';
-import { BankCallers, bank, readBalances } from './bank.ts';
+import { BankCallers, readBalances } from './bank.ts';
 import type { Callers } from './callers.ts';
-import { LedgerCallers, ledger } from './ledger.ts';
+import { LedgerCallers } from './ledger.ts';
+import { bank } from './machines/bank.ts';
+import { ledger } from './machines/ledger.ts';
 
 const connectsAtOnceMax = 100;
 

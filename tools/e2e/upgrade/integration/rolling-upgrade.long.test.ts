@@ -5,21 +5,17 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import type { PeerAddress } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
 import { type Commands, type Invocation, machineCodec } from '@rsl/machine';
 import { type Client, connectClient, machineCalls } from '@rsl/client';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { freePort } from '../../../../apps/server/test/free-port.ts';
-import type { ledgerV2 } from '../ledger.ts';
+import type { releases } from '../ledger.ts';
 import type { LedgerOptions, LedgerReport } from '../ledger-process.ts';
 
-type Release = Pick<LedgerOptions, 'groupVersionMax' | 'release'>;
-
-const oldRelease: Release = { release: 1 };
-const heldRelease: Release = { release: 2, groupVersionMax: 1 };
-const newRelease: Release = { release: 2 };
+type Release = LedgerOptions['release'];
+type Ledger = typeof releases.extended;
 
 const ids = [1, 2, 3];
 const callOptions = { timeoutMs: 60_000 };
@@ -59,7 +55,7 @@ class LedgerProcess {
 class Depositor {
   readonly account: string;
   readonly client: Client<Invocation, unknown>;
-  readonly commands: Commands<typeof ledgerV2>;
+  readonly commands: Commands<Ledger>;
   readonly failures: unknown[] = [];
   balance = 0;
   #isRunning = true;
@@ -74,8 +70,8 @@ class Depositor {
       timings: withInternalOptions({ retryMsMax: 100 }),
     };
     this.account = account;
-    this.client = connectClient({ group: 'ledger', connector: tcpConnector(), ...options });
-    this.commands = machineCalls<typeof ledgerV2>(this.client).commands;
+    this.client = connectClient({ group: 'default', connector: tcpConnector(), ...options });
+    this.commands = machineCalls<Ledger>(this.client).commands;
     this.#done = this.#run().catch((error: unknown) => this.failures.push(error));
   }
 
@@ -96,31 +92,26 @@ class Depositor {
 }
 
 let folder: string;
-let members: readonly PeerAddress[];
+let members: Readonly<Record<number, string>>;
 let depositors: readonly Depositor[];
 const processes = new Map<number, LedgerProcess>();
 
 const processOf = (id: number): LedgerProcess => processes.get(id) as LedgerProcess;
 
 function start(id: number, release: Release): LedgerProcess {
-  const bootstraps = id === 1 && !processes.has(id);
-  const directory = join(folder, String(id));
-  processes.set(id, new LedgerProcess({ id, members, directory, bootstraps, ...release }));
+  const createsGroup = id === 1 && !processes.has(id);
+  const dataDir = join(folder, String(id));
+  processes.set(id, new LedgerProcess({ id, members, dataDir, createsGroup, release }));
   return processOf(id);
 }
 
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'rsl-upgrade-'));
   const freeAddress = async (): Promise<string> => `127.0.0.1:${await freePort()}`;
-  members = await Promise.all(
-    ids.map(async (id) => ({
-      id,
-      addresses: { tcp: await freeAddress(), client: await freeAddress() },
-    })),
-  );
-  for (const id of ids) start(id, oldRelease);
+  members = { 1: await freeAddress(), 2: await freeAddress(), 3: await freeAddress() };
+  for (const id of ids) start(id, 'first');
   // Each client prefers another replica, so that both releases receive commands.
-  const addresses = members.map((member) => member.addresses['client'] ?? '');
+  const addresses = Object.values(members);
   depositors = [
     new Depositor('leader', addresses, 'leader'),
     ...ids.map((id) => {
@@ -158,52 +149,47 @@ async function restart(release: Release, restartedIds = ids): Promise<void> {
 }
 
 const reports = (): Promise<LedgerReport[]> => Promise.all(ids.map((id) => processOf(id).report()));
-const groupVersions = async (): Promise<number[]> =>
-  (await reports()).map(({ status }) => status.settings.applicationVersion);
 
-test('an upgrade and a rollback under load fail no command and leave equal states', async () => {
+/** Restarts every process with `release`, and waits until all of them have switched to it. */
+async function deploy(release: Release): Promise<void> {
+  await restart(release);
+  const haveSwitched = async (): Promise<boolean[]> =>
+    (await reports()).map(({ status }) => status.release?.active === status.release?.own);
+  await expect.poll(haveSwitched, { timeout: 60_000 }).toEqual([true, true, true]);
+}
+
+test('deploys and a rollback under load fail no command and leave equal states', async () => {
   // This client stays with its replica, so a reconnect does not obscure a command's rejection.
   const { commands } = depositors[1] as Depositor;
   const transfer = (): Promise<number> =>
     commands.transfer({ from: 'savings', to: 'gift' }, callOptions);
-  const expectVersion1 = async (): Promise<void> => {
-    await expect(transfer()).rejects.toMatchObject({ code: 'RSL_VERSION_NOT_ACTIVE' });
-    expect(await groupVersions()).toEqual([1, 1, 1]);
-    for (const { state } of await reports()) expect(state).not.toHaveProperty('transfers');
-  };
+  const refusal = { code: 'RSL_VERSION_NOT_ACTIVE' };
   await expectProgress();
   await commands.deposit('savings', callOptions);
 
-  await restart(heldRelease);
-  await expectVersion1();
-  await restart(oldRelease);
-  await expectVersion1();
-  await restart(heldRelease);
-
-  // One voter is enough to hold the group.
-  await restart(newRelease, [1, 2]);
-  await expectVersion1();
-  await restart(newRelease, [3]);
-  await expect.poll(groupVersions).toEqual([2, 2, 2]);
+  // One connected voter is enough to hold the group.
+  await restart('extended', [1, 2]);
+  await expect(transfer()).rejects.toMatchObject(refusal);
+  for (const { state } of await reports()) expect(state).not.toHaveProperty('transfers');
+  await deploy('extended');
   expect(await transfer()).toBe(1);
 
-  await stop(2);
-  expect(await start(2, oldRelease).exit).toEqual({
-    code: 1,
-    stderr: expect.stringMatching(
-      /^RSL_INCOMPATIBLE: .*runs application version 2, but .* supports only up to version 1/,
-    ),
-  });
-  await start(2, newRelease).report();
-  await expectProgress();
+  await deploy('first');
+  await expect(transfer()).rejects.toMatchObject(refusal);
+  await deploy('migrated');
+  expect(await transfer()).toBe(101);
+
+  // A member whose own code is too old for the data runs its copy of the group's release.
+  await restart('first', [2]);
+  await restart('migrated', [2]);
 
   await Promise.all(depositors.map((depositor) => depositor.stop()));
   expect(depositors.flatMap(({ failures }) => failures)).toEqual([]);
-  const balances = [['gift', 1], ...depositors.map(({ account, balance }) => [account, balance])];
+  const balances = [['gift', 101], ...depositors.map(({ account, balance }) => [account, balance])];
   const final = await reports();
   for (const { state, status } of final) {
     expect(state).toEqual(final[0]?.state);
-    expect(state).toEqual({ balances: expect.arrayContaining(balances), transfers: 1 });
+    expect(state).toEqual({ balances: expect.arrayContaining(balances), transfers: 2 });
     // Timeouts grow on a busy machine.
     expect(status.alarms.filter(({ kind }) => kind !== 'timeouts-grown')).toEqual([]);
     // The restarts above have therefore started from snapshots.

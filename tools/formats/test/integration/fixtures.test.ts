@@ -1,11 +1,19 @@
 /** This code reads the file logs, snapshots and backups of every release. */
 import { join } from 'node:path';
-import { checkUpgrade, restoreBackup, silentLogger, startHost, startNode } from '@rsl/node';
+import { openDecidedLog } from '@rsl/log-file/inspect';
+import { restoreBackup, silentLogger, startHost, startNode, withReleases } from '@rsl/node';
+import { replay } from '@rsl/snapshot/offline';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { fileLogOptions, hostGroups, patiently } from '../../node-fixtures.ts';
+import {
+  fileLogOptions,
+  hostGroups,
+  itemsOptions,
+  patiently,
+  unfinishedSlot,
+} from '../../node-fixtures.ts';
 import { listReleases, phases } from '../../releases.ts';
 import { runCli } from '../../server-fixtures.ts';
-import { itemsMachine, valuesMachine } from '../../values.ts';
+import { valuesMachine } from '../../values.ts';
 import * as fixtures from '../open-fixtures.ts';
 
 const { checkValues, contentsOf, copyFixture, freeAddress, valuesOptions } = fixtures;
@@ -17,9 +25,32 @@ describe.each(listReleases())('the data of release %s', (release) => {
 
   test('a replay gives the recorded results and states', async () => {
     const dataDir = join(copyFixture(release, 'node-file'), 'data');
-    const report = await checkUpgrade({ machine: valuesMachine, dataDir });
-    expect(report).toMatchObject({ difference: undefined, commands: { unexercised: [] } });
-    expect(report.verifiedSlots).toBeGreaterThan(30);
+    const { verifiedSlots } = await replay({
+      stateMachine: (await withReleases(valuesMachine, dataDir)).create(),
+      log: await openDecidedLog(join(dataDir, 'log')),
+      snapshots: join(dataDir, 'snapshots'),
+    });
+    expect(verifiedSlots).toBeGreaterThan(30);
+  });
+
+  test('a local node replays two releases, and names its unfinished slot', async () => {
+    const dataDir = join(copyFixture(release, 'local-node'), 'data');
+    const errors: object[] = [];
+    const logger = { ...silentLogger, error: (fields: object) => void errors.push(fields) };
+    const log = { ...fileLogOptions, moved: true };
+    const options = { ...valuesOptions().options, dataDir, log };
+    const node = await startNode({ ...options, logger });
+    onTestFinished(() => node.close());
+    const state = await node.queries.describe(undefined, patiently);
+    expect(state).toEqual({ values: [], sum: 21, migrations: 1 });
+    expect(errors).toMatchObject([{ event: 'unfinished-slot', slot: unfinishedSlot }]);
+  });
+
+  test("a member refuses a local node's directory", async () => {
+    const dataDir = join(copyFixture(release, 'local-node'), 'data');
+    const own = { id: 1, members: { 1: await freeAddress() }, dataDir, logger: silentLogger };
+    const start = startNode({ ...valuesOptions().options, ...own });
+    await expect(start).rejects.toThrow('belongs to a single local node');
   });
 
   test('a host continues from its shared log', async () => {
@@ -33,7 +64,7 @@ describe.each(listReleases())('the data of release %s', (release) => {
       onTestFinished(() => host.close());
       return {
         host,
-        list: await host.startNode({ group: hostGroups.items, machine: itemsMachine }),
+        list: await host.startNode({ ...itemsOptions, group: hostGroups.items }),
       };
     };
     const { host, list } = await start();

@@ -17,13 +17,12 @@ import * as images from '../../../../packages/core/src/application/image.ts';
 import { sealBatch } from '../../../../packages/core/src/codec/batch.ts';
 import { sealValue } from '../../../../packages/core/src/codec/checksum.ts';
 import type { GroupSettings } from '../../../../packages/core/src/codec/group-settings.ts';
-import { checksumOfManifest } from '../../../../packages/core/src/codec/manifest.ts';
 import { encodeSubBatch } from '../../../../packages/core/src/codec/sub-batch.ts';
 import { encodeControl } from '../../../../packages/core/src/sessions/control.ts';
 import { streamContent } from '../../../../packages/snapshot/src/stream-content.ts';
-import { fileLogOptions, hostGroups } from '../../node-fixtures.ts';
+import { fileLogOptions, hostGroups, itemsOptions } from '../../node-fixtures.ts';
 import { startArgs } from '../../server-fixtures.ts';
-import { itemsMachine, valuesMachine as machine } from '../../values.ts';
+import { valuesMachine as machine } from '../../values.ts';
 import * as newer from '../newer-data.ts';
 import { copyFixture, freeAddress, valuesOptions } from '../open-fixtures.ts';
 
@@ -73,7 +72,6 @@ describe.each<readonly [string, (directory: string) => void]>([
     await expectRefusals(folder, 'log format', {
       start: () => start(dataDir),
       migrate: () => migrate(dataDir),
-      checkUpgrade: () => node.checkUpgrade({ machine, dataDir }),
       inspect: () => inspectLog(directory),
       lock: () => lockLog(directory),
       recover: () => openSurvivorLog(directory),
@@ -112,8 +110,6 @@ describe.each([
     await expectRefusals(folder, format, {
       start: () => start(dataDir),
       migrate: () => migrate(dataDir),
-      checkUpgrade: () => node.checkUpgrade({ machine, dataDir }),
-      checkBackup: () => node.checkUpgrade({ machine, dataDir: newestIn(snapshots) }),
       replay: () => replay({ log: decided, snapshots, stateMachine: machine.create() }),
       restoreDirectory: () => node.restoreBackup({ ...to, backup: snapshots }),
       restoreFile: () => node.restoreBackup({ ...to, backup: newestIn(snapshots) }),
@@ -152,7 +148,7 @@ describe.each([
       const group = hostGroups.items;
       raiseInSnapshot(newestIn(host.directoryOf(group)), key);
       await expectRefusals(host.directoryOf(group), format, {
-        start: () => host.startNode({ group, machine: itemsMachine }),
+        start: () => host.startNode({ ...itemsOptions, group }),
       });
       await host.startNode({ ...valuesOptions().options, group: hostGroups.values });
     } finally {
@@ -167,7 +163,15 @@ test('a newer address.json is refused', async () => {
   await expectRefusals(folder, 'format', {
     start: () => start(dataDir),
     migrate: () => migrate(dataDir),
-    checkUpgrade: () => node.checkUpgrade({ machine, dataDir }),
+  });
+});
+
+test('a newer copy of a release is refused', async () => {
+  const { dataDir, folder } = await copyAfterCrash('node-file');
+  fs.writeFileSync(filesIn(join(dataDir, 'releases'), '.json')[0] as string, '{"format":2}');
+  await expectRefusals(folder, 'format', {
+    start: () => start(dataDir),
+    withReleases: () => node.withReleases(machine, dataDir),
   });
 });
 
@@ -187,11 +191,10 @@ test('rsl-server reports a newer snapshot, and recovers no older state in its pl
 
 /** These files have known formats, so a start may tidy up the log before it reads their content. */
 describe('newer content in known files', () => {
-  const encoding = { features: [], requirements: ['encoding 2'] };
   const changes: readonly (readonly [string, Partial<GroupSettings>])[] = [
     ['protocol version 2', { protocolVersion: 2 }],
-    ['application version 3', { applicationVersion: 3 }],
-    ['value encoding version 2', { manifest: encoding }],
+    // A restored backup has no release.
+    ['application version 3', { applicationVersion: 3, release: undefined }],
   ];
 
   test.each(changes)('a snapshot of %s stops the start, and is kept', async (text, change) => {
@@ -218,7 +221,6 @@ describe('newer content in known files', () => {
   const raiseProtocol = encodeControl({
     kind: 'settings',
     settings: { protocolVersion: 2, applicationVersion: 2, payloadBytesMax: 2 ** 20 },
-    manifestChecksum: checksumOfManifest(machine.create().release?.manifestAt(2)),
   });
 
   test.each<readonly [string, Value]>([

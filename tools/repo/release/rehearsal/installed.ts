@@ -9,7 +9,14 @@ import { Server, sh, waitFor } from './processes.ts';
 import type { TutorialApp } from './tutorial-app.ts';
 
 /** All other example scripts are programs that check their own results. */
-const parts = new Set(['client.mjs', 'local-group.mjs', 'server.mjs', 'stock.mjs']);
+const parts = new Set([
+  'blocker.mjs',
+  'client.mjs',
+  'counters.mjs',
+  'local-group.mjs',
+  'server.mjs',
+  'stock.mjs',
+]);
 /** These load worker threads or addons, whose paths depend on the package manager. */
 const pathDependent = ['blocking.mjs', 'lanes.mjs', 'nvm.mjs'];
 

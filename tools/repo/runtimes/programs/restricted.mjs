@@ -1,7 +1,14 @@
 // Runs under Node's permission model. Prints how each use of the library ends, as JSON.
 import { fileLog } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
-import { connect, hashPassword, restoreBackup, startHost, startNode } from '@rsl/node';
+import {
+  connect,
+  defineMachine,
+  hashPassword,
+  restoreBackup,
+  startHost,
+  startNode,
+} from '@rsl/node';
 import { fileSnapshots } from '@rsl/snapshot';
 import { memoryLog, memorySnapshots } from '@rsl/testing';
 import { stock } from './stock.mjs';
@@ -9,7 +16,10 @@ import { stock } from './stock.mjs';
 const { address, server } = JSON.parse(process.argv[2]);
 const options = { id: 1, members: { 1: address } };
 const dataDir = 'restricted';
-const inMemory = { log: memoryLog(), snapshots: { store: memorySnapshots() } };
+async function startInMemory(machine) {
+  const storage = { log: memoryLog(), snapshots: { store: memorySnapshots() } };
+  await (await startNode({ ...options, ...storage, machine })).close();
+}
 const uses = {
   startNode: () => startNode({ ...options, machine: stock, dataDir }),
   startHost: () => startHost({ ...options, dataDir }),
@@ -18,7 +28,9 @@ const uses = {
   nvmLog: () => nvmLog(dataDir),
   fileSnapshots: () => fileSnapshots(dataDir),
   hashPassword: () => hashPassword('a long password'),
-  inMemory: async () => (await startNode({ ...options, ...inMemory, machine: stock })).close(),
+  inMemory: () => startInMemory(defineMachine({ state: () => ({}), commands: {} })),
+  // A child process makes the copy of a machine's module.
+  copy: () => startInMemory(stock),
   ...(server !== undefined && { client: () => connect({ addresses: [server] }).status() }),
 };
 const outcomes = {};

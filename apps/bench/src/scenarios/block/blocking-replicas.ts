@@ -53,7 +53,7 @@ export class BlockingReplicas {
 
   async open(group: string, folder: string, members: readonly PeerAddress[]): Promise<void> {
     const { id, isolation } = this.#options;
-    const stateMachine = defineCounter(id).create();
+    const stateMachine = defineCounter(id).create({ checks: false });
     const replica = await startReplica({
       group,
       self: id,

@@ -3,6 +3,7 @@
  * to three replicas, which have both layers and use neither a disk nor a network.
  */
 import { execFileSync } from 'node:child_process';
+import { devNull } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
 import { configChange } from '@rsl/config-change';
@@ -15,7 +16,7 @@ import {
   memoryTransport,
   SeededRandom,
 } from '@rsl/testing';
-import { ledger } from '../../typed/ledger.ts';
+import { ledger } from '../../typed/machines/ledger.ts';
 
 export type Api = 'bytes' | 'typed';
 
@@ -35,8 +36,8 @@ interface Workload {
   readonly command: unknown;
 }
 
-const workloads: Record<Api, Workload> = {
-  bytes: {
+const workloads: Record<Api, () => Promise<Workload>> = {
+  bytes: async () => ({
     createMachine: () => ({
       execute(batch, results) {
         for (let i = 0; i < batch.count; i += 1) results.push(result);
@@ -45,10 +46,15 @@ const workloads: Record<Api, Workload> = {
       async load() {},
     }),
     command: new Uint8Array(64).fill(7),
-  },
-  typed: {
-    createMachine: () => ledger.create({ checks: false }),
-    command: { name: 'deposit', args: { id: 'account-1', amount: 1 } },
+  }),
+  async typed() {
+    // Run a copy of the machine's code, as a node does. There are no earlier copies to read.
+    const { withReleases } = await import('@rsl/node');
+    const machine = await withReleases(ledger, /* dataDir */ devNull);
+    return {
+      createMachine: () => machine.create({ checks: false }),
+      command: { name: 'deposit', args: { id: 'account-1', amount: 1 } },
+    };
   },
 };
 
@@ -99,7 +105,7 @@ class SteppedClock implements Clock {
 export async function runCountedSlots(setup: CountedSlots): Promise<never> {
   // The first child process makes V8 discard optimized code, so start one before the warm-up.
   setCounting('off');
-  const workload = workloads[setup.api];
+  const workload = await workloads[setup.api]();
   const clock = new SteppedClock();
   const leader = await whileTimePasses(clock, startGroup(clock, workload));
   async function runSlots(count: number): Promise<void> {

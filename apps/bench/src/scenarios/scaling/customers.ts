@@ -69,6 +69,7 @@ const haveEqualPurchases = (a: Purchases, b: Purchases): boolean =>
   a.balance === b.balance && a.recent?.join() === b.recent?.join();
 
 export const shop = defineMachine({
+  module: import.meta.url,
   state: () => ({ purchaseCount: 0, isSmall: false, customers: new Map<string, Purchases>() }),
   commands: {
     /** With `isSmall`, a record has only a balance. All calls must pass the same value. */

@@ -1,8 +1,9 @@
 /** The child processes of `rsl-bench watches`: the nodes, and the process with all watchers. */
-import { connect, defineMachine, type RslClient, startNode, type Watch } from '@rsl/node';
+import { connect, type RslClient, startNode, type Watch } from '@rsl/node';
 import { coresUsedSince, sampleCpu } from '../../cpu-usage.ts';
 import { profilerFunctions } from '../../processes/profiler.ts';
 import { nowMs } from '../../tracing/clock.ts';
+import { machine } from './counters.ts';
 import { type Receipts, type Schedule, summarizeDeliveries } from './deliveries.ts';
 
 export interface Setup {
@@ -15,24 +16,6 @@ export interface Setup {
 
 export const watchesPerCounter = 10;
 export const callOptions = { timeoutMs: 120_000 };
-
-/** `view` has no effect, except that it makes the queries of one counter differ. */
-interface Query {
-  readonly counter: number;
-  readonly view: number;
-}
-
-const machine = defineMachine({
-  state: () => new Map<number, number>(),
-  commands: {
-    increment(values, counter: number) {
-      const value = (values.get(counter) ?? 0) + 1;
-      values.set(counter, value);
-      return value;
-    },
-  },
-  queries: { value: (values, { counter }: Query) => values.get(counter) ?? 0 },
-});
 
 export type Counters = typeof machine;
 

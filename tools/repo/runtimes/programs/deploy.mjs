@@ -1,0 +1,43 @@
+// Deploys an edit of a machine in the folder in the argument, and prints the resulting state. The
+// machine imports another file, an installed package and a module of Node.
+import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { startNode } from '@rsl/node';
+
+const { fee, folder } = JSON.parse(process.argv[2]);
+const files = {
+  'node_modules/twice/package.json': '{ "type": "module", "exports": "./index.js" }',
+  'node_modules/twice/index.js': 'export const twice = (n) => 2 * n;',
+  'fee.mjs': `export const fee = ${fee};`,
+  'fees.mjs': `import { randomUUID } from 'node:crypto';
+    import { defineMachine } from '@rsl/node';
+    import { twice } from 'twice';
+    import { fee } from './fee.mjs';
+    export const machine = defineMachine({
+      module: import.meta.url,
+      state: () => ({ fees: [] }),
+      commands: {
+        charge: ({ fees }) => (fees.push(twice(fee)), fees),
+        hasContextTime: (_, __, { timeMs }) => Date.now() === timeMs,
+        makeId: () => ({ id: randomUUID() }),
+      },
+    });`,
+};
+for (const [name, text] of Object.entries(files)) {
+  mkdirSync(dirname(join(folder, name)), { recursive: true });
+  writeFileSync(join(folder, name), text);
+}
+
+const { machine } = await import(pathToFileURL(join(folder, 'fees.mjs')).href);
+const errors = [];
+const record = (fields) => errors.push(fields.err?.stack);
+const logger = { debug() {}, info() {}, warn: record, error: record };
+const log = { segmentBytes: 262_144 };
+const node = await startNode({ machine, dataDir: join(folder, 'data'), log, logger });
+assert.equal(await node.commands.hasContextTime(), true);
+await assert.rejects(node.commands.makeId(), /differs between replicas/);
+assert.match(errors.join(), /fees\.mjs:11:/);
+console.log((await node.commands.charge()).join());
+await node.close();
