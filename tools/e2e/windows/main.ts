@@ -12,7 +12,7 @@ import { createPortReplacer, freePortRange } from '../../cluster/ports.ts';
 import { packTarballs, root, run, withTempDir } from '../../repo/packages/tarballs.ts';
 import { describeMissingMicromamba } from '../../repo/runtimes/install.ts';
 import { describeMissingPrograms, printCounts, skipSuite } from '../suite.ts';
-import { type WindowsProcess, Wine } from './wine.ts';
+import { installEsbuild, type WindowsProcess, Wine } from './wine.ts';
 
 type Check = (wine: Wine, cwd: string) => Promise<void>;
 
@@ -118,9 +118,7 @@ await withTempDir('windows', async (folder) => {
   writeFileSync(join(project, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
   const tarballs = packTarballs(folder, ['server']).values();
   run('npm', ['install', '--no-audit', '--no-fund', ...tarballs], project);
-  // npm has installed esbuild's program only for Linux.
-  const version = run('node', ['-p', 'require("esbuild").version'], project).trim();
-  run('npm', ['install', '--no-audit', '--force', `@esbuild/win32-x64@${version}`], project);
+  installEsbuild(project);
   const wine = new Wine(folder);
   for (const [name, check] of Object.entries(checks).filter(([key]) => key.includes(only))) {
     mkdirSync(join(project, name));

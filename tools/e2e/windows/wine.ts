@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import pWaitFor from 'p-wait-for';
@@ -14,6 +14,22 @@ export const nodeVersion = '22.22.2';
 const preload = fileURLToPath(new URL('./work-around-wine.cjs', import.meta.url));
 /** Only ends a run that hangs. */
 const timeout = 300_000;
+
+/** Adds the Windows build of esbuild's program to a project that npm has installed on Linux. */
+export function installEsbuild(project: string): void {
+  const version = run('node', ['-p', 'require("esbuild").version'], project).trim();
+  run('npm', ['install', '--no-audit', '--force', `@esbuild/win32-x64@${version}`], project);
+  // Wine 8 lacks the function that gives Go programs their random seeds. Bundling needs none, so
+  // call a function that only returns a success.
+  const file = join(project, 'node_modules/@esbuild/win32-x64/esbuild.exe');
+  const toUtf16 = (text: string): string => Buffer.from(text, 'utf16le').toString('latin1');
+  const patched = readFileSync(file, 'latin1')
+    .replace(toUtf16('bcryptprimitives.dll'), (old) =>
+      toUtf16('kernel32.dll').padEnd(old.length, '\0'),
+    )
+    .replaceAll('ProcessPrng', (old) => 'GetACP'.padEnd(old.length, '\0'));
+  writeFileSync(file, patched, 'latin1');
+}
 
 export class WindowsProcess {
   readonly exited: Promise<number | null>;

@@ -53,6 +53,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/platform',
     '@rsl/snapshot',
     '@rsl/transport-tcp',
+    'esbuild',
   ],
   'packages/certificates': ['@peculiar/x509', 'reflect-metadata'],
   'packages/simulator': [

@@ -158,7 +158,7 @@ async function deploy(release: Release): Promise<void> {
   await expect.poll(haveSwitched, { timeout: 60_000 }).toEqual([true, true, true]);
 }
 
-test('deploys and a rollback under load fail no command and leave equal states', async () => {
+test('an upgrade and a rollback under load fail no command and leave equal states', async () => {
   // This client stays with its replica, so a reconnect does not obscure a command's rejection.
   const { commands } = depositors[1] as Depositor;
   const transfer = (): Promise<number> =>
