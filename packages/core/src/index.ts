@@ -9,7 +9,7 @@ export type { Alarm } from './ports/alarm.ts';
 export * from './api/api.ts';
 export type { RelayOptions, SessionCommandRange, SessionLookup } from './api/relay-types.ts';
 export type { GroupHealth, MemberHealth, StopVerdict, TimeoutStatus } from './api/health.ts';
-export type { GroupRelease, GroupSettings } from './codec/group-settings.ts';
+export type { GroupRelease, GroupSettings, ReleaseId } from './codec/group-settings.ts';
 export type {
   AlarmMessage,
   CommandMessage,
@@ -83,7 +83,7 @@ export { silentLogger } from './system/silent-logger.ts';
 export { stderrLogger } from './system/stderr-logger.ts';
 export type { Factory } from './ports/factory.ts';
 export type { Random } from './ports/random.ts';
-export type { ReleaseId, Releases } from './ports/release.ts';
+export type { Releases } from './ports/release.ts';
 export type {
   Backlogs,
   Batch,

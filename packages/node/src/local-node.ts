@@ -8,6 +8,7 @@ import { resolve } from 'node:path';
 import timers from 'node:timers/promises';
 import { type Factory, InvalidOptionError, type Logger, RslError } from '@rsl/core';
 import type { Transport } from '@rsl/core/protocol';
+import { removeFileSync } from '@rsl/platform';
 import { isRecord } from './addresses.ts';
 import type { LocalNodeOptions, NodeOptions } from './api.ts';
 import { readLocation } from './log-location.ts';
@@ -90,7 +91,7 @@ export function markLocalDirectory(dataDir: string): () => void {
     throw new RslError('RSL_STORAGE_UNUSABLE', message, { cause });
   }
   return () => {
-    if (readLocation(dataDir) === undefined) fs.rmSync(marker, { force: true });
+    if (readLocation(dataDir) === undefined) removeFileSync(marker);
   };
 }
 

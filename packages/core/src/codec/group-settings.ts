@@ -3,7 +3,6 @@
  * changes them with a command in the log, so every replica switches at the same slot.
  */
 import type { Slot } from '../paxos/slot.ts';
-import type { ReleaseId } from '../ports/release.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
 
 /** The newest version of the log, snapshot and message formats that this library understands. */
@@ -11,6 +10,9 @@ export const protocolVersion = 1;
 
 /** The highest valid application version. */
 export const applicationVersionMax = 65_535;
+
+/** The hash of a release's code. The log holds only this, and never the code. */
+export type ReleaseId = string;
 
 /** The outcome of a group's latest attempt to switch to a release of the state machine's code. */
 export interface GroupRelease {

@@ -2,11 +2,9 @@
  * The interface through which a state machine runs each slot with the code that the group ran at
  * that slot. A *release* is one version of that code. See docs/guide/upgrades.md.
  */
+import type { ReleaseId } from '../codec/group-settings.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { SlotContext } from './state-machine.ts';
-
-/** The hash of a release's code. The log holds only this, and never the code. */
-export type ReleaseId = string;
 
 /** The releases that a state machine can run. A machine from `defineMachine` has them. */
 export interface Releases {

@@ -18,11 +18,11 @@ import { ByteReader, ByteWriter } from '../codec/bytes.ts';
 import {
   type GroupSettings,
   readGroupSettings,
+  type ReleaseId,
   writeGroupSettings,
 } from '../codec/group-settings.ts';
 import { frameError } from '../errors/errors.ts';
 import type { Value } from '../paxos/value.ts';
-import type { ReleaseId } from '../ports/release.ts';
 import type { SessionKey } from './session-key.ts';
 
 export type SessionControl =

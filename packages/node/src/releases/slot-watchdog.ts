@@ -4,7 +4,7 @@
  */
 import fs from 'node:fs';
 import { resolve } from 'node:path';
-import { Worker } from 'node:worker_threads';
+import threads from 'node:worker_threads';
 import type { Logger } from '@rsl/core';
 
 const pollMs = 50;
@@ -61,7 +61,7 @@ class SlotWatchdog {
     const workerData = { flags: this.#flags, slot: this.#slot, path: this.#path };
     try {
       const options = { eval: true, workerData, execArgv: [], env: {} };
-      new Worker(workerCode, options).on('error', warn).unref();
+      new threads.Worker(workerCode, options).on('error', warn).unref();
     } catch (error) {
       warn(error);
     }

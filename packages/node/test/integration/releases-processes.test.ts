@@ -64,14 +64,6 @@ test('sources run under tsx, with the paths of tsconfig.json and JSON files', as
   await expectDeploys(app, () => app.exec('--import', pathToFileURL(tsx).href, 'main.ts'));
 });
 
-test.runIf(Reflect.get(process.features, 'typescript'))(
-  "sources run with Node's own TypeScript",
-  async () => {
-    const app = createApp();
-    await expectDeploys(app, () => app.exec('main.ts'));
-  },
-);
-
 test('compiled output runs, and its source maps lead to the sources', async () => {
   const app = createApp();
   app.write({ 'machine.ts': source.replace('fee.ts', 'fee.js'), 'main.ts': plainMain });

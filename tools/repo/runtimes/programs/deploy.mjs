@@ -7,14 +7,16 @@ import { pathToFileURL } from 'node:url';
 import { startNode } from '@rsl/node';
 
 const { fee, folder } = JSON.parse(process.argv[2]);
+// Where the runtime strips types by itself, the machine is written in TypeScript.
+const [extension, type] = process.features.typescript ? ['mts', ': number'] : ['mjs', ''];
 const files = {
   'node_modules/twice/package.json': '{ "type": "module", "exports": "./index.js" }',
   'node_modules/twice/index.js': 'export const twice = (n) => 2 * n;',
-  'fee.mjs': `export const fee = ${fee};`,
-  'fees.mjs': `import { randomUUID } from 'node:crypto';
+  [`fee.${extension}`]: `export const fee${type} = ${fee};`,
+  [`fees.${extension}`]: `import { randomUUID } from 'node:crypto';
     import { defineMachine } from '@rsl/node';
     import { twice } from 'twice';
-    import { fee } from './fee.mjs';
+    import { fee } from './fee.${extension}';
     export const machine = defineMachine({
       module: import.meta.url,
       state: () => ({ fees: [] }),
@@ -30,7 +32,7 @@ for (const [name, text] of Object.entries(files)) {
   writeFileSync(join(folder, name), text);
 }
 
-const { machine } = await import(pathToFileURL(join(folder, 'fees.mjs')).href);
+const { machine } = await import(pathToFileURL(join(folder, `fees.${extension}`)).href);
 const errors = [];
 const record = (fields) => errors.push(fields.err?.stack);
 const logger = { debug() {}, info() {}, warn: record, error: record };
@@ -38,6 +40,6 @@ const log = { segmentBytes: 262_144 };
 const node = await startNode({ machine, dataDir: join(folder, 'data'), log, logger });
 assert.equal(await node.commands.hasContextTime(), true);
 await assert.rejects(node.commands.makeId(), /differs between replicas/);
-assert.match(errors.join(), /fees\.mjs:11:/);
+assert.match(errors.join(), /fees\.m[jt]s:11:/);
 console.log((await node.commands.charge()).join());
 await node.close();

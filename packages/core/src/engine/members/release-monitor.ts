@@ -5,7 +5,7 @@
  */
 import type { ReleaseStatus } from '../../api/api.ts';
 import type { Application } from '../../boundary.ts';
-import type { GroupRelease } from '../../codec/group-settings.ts';
+import type { GroupRelease, ReleaseId } from '../../codec/group-settings.ts';
 import type { StatusReply } from '../../codec/status-codec.ts';
 import { missingReleaseError } from '../../errors/missing-release.ts';
 import type { Support } from '../../options/options.ts';
@@ -15,7 +15,6 @@ import type { ExecutionGate } from '../../paxos/settings.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { Value } from '../../paxos/value.ts';
 import type { Alarm } from '../../ports/alarm.ts';
-import type { ReleaseId } from '../../ports/release.ts';
 import { releaseSwitchedToBy, type Switch } from '../../sessions/control.ts';
 
 interface ReleaseMonitorDeps {
