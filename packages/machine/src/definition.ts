@@ -103,7 +103,7 @@ export interface MachineDefinition<S, C, Q, V, E = unknown, T = unknown> {
   readonly module?: string;
   /**
    * Creates the state of a new group. Every call must return the same data, which the library
-   * copies. A top-level field that an existing group lacks is added when it switches to this code.
+   * copies. A new top-level field is added to an existing group when it switches to this code.
    * For a state on disk, pass `onDisk<MyStore>()` instead.
    */
   readonly state: (() => S) | OnDisk<S>;

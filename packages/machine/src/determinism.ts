@@ -106,7 +106,7 @@ type Source = keyof typeof advice;
 function checkUse(what: string, source: Source): void {
   if (running === undefined) return source === 'env' ? undefined : onUse?.();
   const action = hasContext ? advice[source] : 'set that value in a command instead';
-  const verb = source === 'env' ? 'read' : 'called';
+  const verb = what.endsWith('()') ? 'called' : 'read';
   throw new NondeterminismError(
     `${running} ${verb} ${what}, which differs between replicas; ${action}`,
   );
@@ -223,6 +223,12 @@ const overlay = (object: object, overrides: object): object =>
 const guardsOf = (object: object, functions: Forbidden): Record<string, object> =>
   Object.fromEntries(functions.keys.map((key) => [key, guardFunction(object, key, functions)]));
 
+/** Without a date, a formatter's methods would read the real clock. */
+function guardFormatter(formatter: Intl.DateTimeFormat, { now }: DateConstructor): object {
+  const format = (date = now()) => formatter.format(date);
+  return overlay(formatter, { format, formatToParts: (d = now()) => formatter.formatToParts(d) });
+}
+
 /**
  * Returns what a copy gets in place of some `globals`, and of some of Node's `modules`.
  * Call it while the globals are not patched.
@@ -234,10 +240,22 @@ export function createGuards(): Record<'globals' | 'modules', Readonly<Record<st
   const hrtime = guardFunction(process, 'hrtime', forbidden.process);
   // `Math` is not a proxy, which would slow down all arithmetic.
   const random = { value: guardRandom(Math.random, true) };
+  const date = guardDate(Date, true);
+  const DateTimeFormat = new Proxy(Intl.DateTimeFormat, {
+    apply: (target, _self, args) => guardFormatter(target(...args), date),
+    construct: (...args) => guardFormatter(Reflect.construct(...args), date),
+  });
   const globals: Record<string, object> = {
-    Date: guardDate(Date, true),
+    Date: date,
+    Intl: overlay(Intl, { DateTimeFormat }),
     Math: Object.defineProperties({}, { ...Object.getOwnPropertyDescriptors(Math), random }),
-    performance: overlay(performance, guardsOf(performance, forbidden.performance)),
+    performance: overlay(performance, {
+      ...guardsOf(performance, forbidden.performance),
+      get timeOrigin() {
+        checkUse('performance.timeOrigin', 'clock');
+        return performance.timeOrigin;
+      },
+    }),
     crypto: overlay(webcrypto, webGuards),
     process: overlay(process, {
       ...processGuards,
@@ -248,6 +266,12 @@ export function createGuards(): Record<'globals' | 'modules', Readonly<Record<st
       },
     }),
   };
+  const { Temporal } = globalThis as { Temporal?: { Now: object } };
+  if (Temporal !== undefined) {
+    const keys = Object.getOwnPropertyNames(Temporal.Now);
+    const Now = guardsOf(Temporal.Now, { label: 'Temporal.Now', source: 'clock', keys });
+    globals['Temporal'] = overlay(Temporal, { Now });
+  }
   globals['globalThis'] = globals['global'] = overlay(globalThis, globals);
   const modules = {
     'node:process': globals['process'] as object,

@@ -94,10 +94,12 @@ export class MachineReleases implements Releases {
   }
 
   #tryMigrate(release: LoadedRelease, slot: SlotContext): string | undefined {
-    const { transactions } = this.#parts;
+    const { active, transactions } = this.#parts;
+    const { staged } = transactions;
+    const previous = active.isChosen ? active.definition : undefined;
     let step = '`state()`';
     const onMigration = (version: number): void => void (step = `migration ${version}`);
-    const options = { slot, staged: transactions.staged, version: this.stateVersion, onMigration };
+    const options = { slot, staged, version: this.stateVersion, previous, onMigration };
     const run = (state: object): void => migrate(release.definition, state, options);
     try {
       this.guard(() => transactions.run('migration', slot, run), release);

@@ -24,19 +24,23 @@ interface MigrationOptions {
   readonly staged: StagedWork;
   /** The version of the state. */
   readonly version: number;
+  /** The release that the group leaves, unless the data comes from a backup. */
+  readonly previous: AnyDefinition | undefined;
   readonly onMigration: (version: number) => void;
 }
 
-/** Adds the top-level fields of `state()` that the state lacks, and runs the newer migrations. */
+/** Adds the new top-level fields of `state()`, and runs the newer migrations. */
 export function migrate(
   definition: AnyDefinition,
   state: object,
-  { onMigration, slot, staged, version }: MigrationOptions,
+  { onMigration, previous, slot, staged, version }: MigrationOptions,
 ): void {
   if (typeof definition.state === 'function') {
     const initial = createInitialState(definition.state);
+    // If the state lacks one of these fields, a command has deleted it.
+    const known = typeof previous?.state === 'function' ? createInitialState(previous.state) : {};
     for (const [key, value] of Array.isArray(initial) ? [] : Object.entries(initial))
-      if (!Object.hasOwn(state, key)) Reflect.set(state, key, value);
+      if (!Object.hasOwn(state, key) && !Object.hasOwn(known, key)) Reflect.set(state, key, value);
   }
   const pendingWork = staged.editorFor(definition);
   const context = { ...createHookContext(slot, staged.servicesOf(definition)), pendingWork };

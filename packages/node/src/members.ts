@@ -58,7 +58,7 @@ export interface MembersChangeResult {
  * The members of the group. A change can be made on any member, and needs a majority of the voters.
  * It waits for any other change in progress, and takes up to `timeoutMs`, 60,000 by default. A
  * change rejects with:
- * - RSL_INVALID_OPTION if an argument is invalid.
+ * - RSL_INVALID_OPTION if an argument is invalid, or on a single local node.
  * - RSL_NOT_LEADER or RSL_ILLEGAL_CHANGE if the change was refused and had no effect.
  * - RSL_CHANGE_UNFINISHED if the change has not taken effect but still may.
  */
@@ -122,8 +122,13 @@ const optionNames: OptionNames<AddOptions> = {
 
 type MembersReplica = Pick<Replica, 'barrier' | 'status'>;
 
-export function createMembers(replica: MembersReplica, layer: ConfigChange): Members {
+export function createMembers(
+  replica: MembersReplica,
+  layer: ConfigChange,
+  { isLocal = false } = {},
+): Members {
   const change: Members['change'] = async (changes, options = {}) => {
+    if (isLocal) throw localNodeError();
     const edit = parseChange(changes, options);
     const { role: _, timeoutMs = defaultTimeoutMs, ...rest } = options;
     const deadlineMs = performance.now() + timeoutMs;
@@ -155,6 +160,13 @@ export function createMembers(replica: MembersReplica, layer: ConfigChange): Mem
     layer,
   };
 }
+
+const localNodeError = (): Error =>
+  new InvalidOptionError(
+    'members',
+    'cannot change on a single local node. To move its data to a larger group, call ' +
+      'node.backup(), and restoreBackup() for each member',
+  );
 
 /** True if another change probably caused `error`, so that a retry may succeed. */
 const isBlockedByOtherChange = (error: unknown): boolean =>

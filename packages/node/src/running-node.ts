@@ -45,6 +45,8 @@ export interface NodeParts {
   readonly instance: MachineInstance | undefined;
   /** The `members` option. */
   readonly listedMembers: readonly PeerAddress[];
+  /** True for a node that was started without `id` and `members`. */
+  readonly isLocal: boolean;
   /** The directory in which backups are refused. On a host, that is the host's `dataDir`. */
   readonly dataDir: string | undefined;
   readonly snapshots: Snapshots;
@@ -106,7 +108,7 @@ export class RunningNode extends NodeEventEmitter {
     this.watch = instance ? localWatches(replica, instance, { clock, logger }) : noMethods;
     this.#effectRunner = instance?.runEffects(replica, { handlers: effects ?? {}, clock, logger });
     this.setAside = instance?.setAside(replica) ?? nothingSetAside;
-    this.members = createMembers(replica, configChange);
+    this.members = createMembers(replica, configChange, { isLocal: parts.isLocal });
     this.snapshots = snapshots;
     this.replica = replica;
     this.reloadTls = tls.reloadTls;

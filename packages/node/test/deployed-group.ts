@@ -46,6 +46,8 @@ export class DeployedGroup<Name extends string> {
   readonly #clientNetwork = new MemoryClientNetwork();
   readonly #random = new SeededRandom(1);
   skip: number[] = [];
+  /** The messages that the members have logged as errors. */
+  readonly errors: string[] = [];
 
   /** Each release has its name as its ID. */
   constructor(releases: Record<Name, Machine>, { usesWorker = false } = {}) {
@@ -63,6 +65,7 @@ export class DeployedGroup<Name extends string> {
 
   async start(id: number, own: Name): Promise<void> {
     const disks = this.disks.get(id) ?? createDisks();
+    this.disks.set(id, disks);
     const ids = [...new Set([own, ...disks.copies])];
     const loaded = new Map(
       ids.map((name) => {
@@ -74,7 +77,8 @@ export class DeployedGroup<Name extends string> {
     const copies = { own, ids, load: (name: string) => loaded.get(name), store };
     const instance = withCopies(this.#releases[own], copies).create({ checks: false });
     const changes = configChange({ renewsLostStores: true });
-    const common = { stateMachine: instance, clock, logger: silentLogger };
+    const error = (_: object, message: string): void => void this.errors.push(message);
+    const common = { stateMachine: instance, clock, logger: { ...silentLogger, error } };
     const replica = await (this.#usesWorker ? startReplicaWithInProcessWorker : startReplica)({
       ...common,
       group: 'deployed',

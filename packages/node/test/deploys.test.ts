@@ -18,6 +18,11 @@ const withSchema = (fee: number, transform: (n: number) => number) => {
   const charge: Schema<number, number> = { '~standard': { validate } };
   return defineMachine({ ...base(fee), schemas: { charge } });
 };
+const withSeeds = (seeds: Record<string, number>) =>
+  defineMachine({
+    state: () => seeds,
+    commands: { remove: (state, name: string) => delete state[name] },
+  });
 
 const releases = {
   a: defineMachine(base(1)),
@@ -29,6 +34,8 @@ const releases = {
     state: () => ({ log: [] as unknown[], total: 7 }),
     commands: { add: (state, n: number) => (state.total += n) },
   }),
+  seeded: withSeeds({ admin: 1 }),
+  reseeded: withSeeds({ admin: 1, guest: 2 }),
   migrated: defineMachine({ ...base(4), migrate: { 2: ({ log }) => void log.push('migrated') } }),
   broken: defineMachine({
     ...base(5),
@@ -114,7 +121,7 @@ describe.each([false, true])('with a worker: %s', (usesWorker) => {
       const stopping = group.stop(3);
       const calls: Promise<unknown>[] = [];
       for (let n = 1; group.status(1).release?.active === 'doubling' || n % 40 !== 1; n += 1) {
-        calls.push((charge?.(n) as Promise<unknown>).catch((error) => error));
+        calls.push(Promise.resolve(charge?.(n)).catch((error) => error));
         if (n % 40 === 0) await wait(usesWorker ? 0 : 0.01);
       }
       await stopping;
@@ -205,7 +212,7 @@ describe.each([false, true])('with a worker: %s', (usesWorker) => {
 
   test('a migration can cancel and rewrite timers, and other old work is set aside', async () => {
     const group = await createGroup('scheduling');
-    const [, , gone] = (await group.member(1).commands['plan']?.()) as number[];
+    const [, , gone] = ((await group.member(1).commands['plan']?.()) ?? []) as number[];
     await group.deploy('rescheduling');
     await group.untilActive('rescheduling');
     const { instance, replica } = group.member(1);
@@ -217,4 +224,12 @@ describe.each([false, true])('with a worker: %s', (usesWorker) => {
       expect.objectContaining({ name: 'renamed', pending: 1 }),
     );
   });
+});
+
+test('a switch does not bring back a top-level field that a command has deleted', async () => {
+  const group = await new DeployedGroup(releases).create('seeded');
+  await group.member(1).commands['remove']?.('admin');
+  await group.deploy('reseeded');
+  await group.untilActive('reseeded');
+  expect(group.member(1).instance.state).toEqual({ guest: 2 });
 });

@@ -1,6 +1,7 @@
 /** Tests members that lack a release of the machine's code. */
 import { defineMachine } from '@rsl/machine';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { ReleaseMonitor } from '../../core/src/engine/members/release-monitor.ts';
 import { until, wait } from '../../core/test/cluster.ts';
 import { DeployedGroup } from '../../node/test/deployed-group.ts';
 
@@ -104,4 +105,57 @@ test('a new disk fetches no snapshot whose release it lacks', async () => {
   }
   await group.untilActive('c');
   expect(await charge(group, 3)).toBe(110);
+});
+
+test('a snapshot that arrives before the news of its release is not reported as bad', async () => {
+  const group = await createGroup();
+  await group.deploy('b');
+  await group.untilActive('b');
+  await charge(group, 1);
+  await group.loseDisk(3);
+  const replies = vi.spyOn(ReleaseMonitor.prototype, 'onMemberReply').mockReturnValue();
+  onTestFinished(() => replies.mockRestore());
+  await group.start(3, 'c');
+  await until('the log to be refused', () => group.status(3).release?.missing !== undefined);
+  replies.mockRestore();
+  expect(group.errors).toEqual([]);
+  await group.deploy('c');
+  await group.untilActive('c');
+  expect(await charge(group, 3)).toBe(110);
+});
+
+test.each(['renewed', 'replaced'])(
+  'a member that lacks the release keeps voting after another is %s',
+  async (change) => {
+    const group = await createGroup();
+    await deployWithoutThird(group, 'b');
+    await group.start(3, 'c');
+    await untilMissing(group, 3, 'b');
+    await group.loseDisk(2);
+    const id = change === 'renewed' ? 2 : 4;
+    await group.start(id, 'b');
+    const add = [{ id, role: 'voter', addresses: { memory: `m${id}` } } as const];
+    if (id === 4) await group.member(1).changes.change({ remove: [2], add }, { timeoutMs: 5_000 });
+    await until('the next configuration', () => group.status(3).configuration === 2);
+    await group.stop(1);
+    expect(await charge(group, id)).toBe(10);
+    await group.restart(3, 'c');
+    expect(await charge(group, id)).toBe(20);
+    await group.restart(id, 'c');
+    await group.untilActive('c');
+    expect(await charge(group, 3)).toBe(120);
+  },
+);
+
+test('a rollback from a failed release does not need its copy', async () => {
+  const group = await createGroup();
+  await group.deploy('broken');
+  await until('the failure', () => group.status(1).release?.failed === 'broken');
+  await wait(1_000);
+  await group.stop(1, 2, 3);
+  for (const id of group.ids) {
+    group.disks.get(id)?.copies.delete('broken'); // As if a package that it imports were gone.
+    await group.start(id, 'a');
+  }
+  expect(await charge(group, 1)).toBe(1);
 });

@@ -27,9 +27,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
   {
     name: 'R2: leaves a configuration before its stop',
     file: 'packages/config-change/src/protocol/config-exchange.ts',
-    find:
-      'if (!isVoter(this.#membership, context.layerContext)) ' +
-      'context.adoptConfiguration(next, nowMs);',
+    find: 'if (this.#mayAdopt(next)) context.adoptConfiguration(next, nowMs);',
     replace: 'context.adoptConfiguration(next, nowMs);',
     killer: 'packages/config-change/test/protocol/announcements.test.ts',
   },

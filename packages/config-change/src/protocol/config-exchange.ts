@@ -8,6 +8,7 @@
  * - The *hand-over* to a new configuration is complete once all of its members have caught up.
  */
 import type { Membership, ReplicaId, StoreId } from '@rsl/core';
+import { Quorum } from '@rsl/core/internal';
 import {
   type Input,
   isVoter,
@@ -43,8 +44,8 @@ export interface ConfigExchangeContext {
   view(): ReplicaView;
   stepProtocol(input: Input, nowMs: number): void;
   /**
-   * Switches to `next` before this replica has learned the stop value. A voter must not do this,
-   * because peers may still need its votes in the current configuration.
+   * Switches to `next` before this replica has learned the stop value. A voter must not do this
+   * while peers may still need its votes in the current configuration.
    */
   adoptConfiguration(next: Membership, nowMs: number): void;
 }
@@ -53,6 +54,10 @@ export interface ConfigExchangeContext {
 const statusIntervalMs = 1_000;
 /** A change is assumed to have ended if its leader sends no `change-status` for this long. */
 const changeStatusTtlMs = 2.5 * statusIntervalMs;
+
+/** True if the group runs a release of the state machine's code that this replica cannot run. */
+export const lacksRelease = ({ firstUsableSnapshotSlot = () => 0 }: LayerContext): boolean =>
+  firstUsableSnapshotSlot() === undefined;
 
 export class ConfigExchange {
   readonly #context: ConfigExchangeContext;
@@ -220,13 +225,25 @@ export class ConfigExchange {
   }
 
   /**
-   * Handles an announced configuration. A non-voter switches to it at once. A voter first has to
-   * learn the stop value of its current configuration, because peers may need its votes until then.
+   * A non-voter switches to an announced configuration at once. A voter first has to learn the stop
+   * value of its current one, because peers may need its votes until then. But a voter that lacks a
+   * release cannot reach the stop, so it switches once a quorum of `next` has the earlier slots.
    */
+  #mayAdopt(next: Membership): boolean {
+    const { layerContext } = this.#context;
+    if (!isVoter(this.#membership, layerContext)) return true;
+    if (!lacksRelease(layerContext)) return false;
+    const caughtUp = next.members.filter(({ id, store }) => {
+      const peer = this.#peers.get(id);
+      return peer?.store === store && peer.availableThrough >= next.firstSlot - 1;
+    });
+    return new Quorum(next).isMetBy(new Set(caughtUp.map(({ id }) => id)));
+  }
+
   #onAnnounced(from: ReplicaId, next: Membership, nowMs: number): void {
     const context = this.#context;
     if (next.number > this.#membership.number) {
-      if (!isVoter(this.#membership, context.layerContext)) context.adoptConfiguration(next, nowMs);
+      if (this.#mayAdopt(next)) context.adoptConfiguration(next, nowMs);
       const availableThrough = next.firstSlot - 1;
       context.stepProtocol(
         { kind: 'decided-hint', from, through: availableThrough, leader: undefined },

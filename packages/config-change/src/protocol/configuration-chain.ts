@@ -6,7 +6,8 @@
  * A stop is the log value that ends a configuration and names the next one's members. A voter moves
  * to the next configuration only by reaching the stop in its log, or by loading a snapshot that
  * includes the stop. Until then, peers may need the voter's votes to learn what was decided. A
- * non-voter moves as soon as a peer announces the change.
+ * non-voter moves as soon as a peer announces the change. So does a voter that lacks a release,
+ * once its votes are no longer needed.
  *
  * IDs such as (R6) refer to rules in docs/internals/protocol.md.
  */
@@ -34,7 +35,7 @@ import {
 } from '../messages.ts';
 import { CarriedInputs } from './carried-inputs.ts';
 import { ChangeTimeouts } from './change-timeouts.ts';
-import { ConfigExchange } from './config-exchange.ts';
+import { ConfigExchange, lacksRelease } from './config-exchange.ts';
 import { EarlyMessageBuffer } from './early-message-buffer.ts';
 
 export interface ConfigurationChainOptions {
@@ -214,7 +215,7 @@ export class ConfigurationChain implements Protocol {
     requires(
       () => stateThrough >= next.firstSlot - 1,
       'chain-2: a voter advances only by its stop or a snapshot that includes it (R2)',
-      () => wasVoter,
+      () => wasVoter && !lacksRelease(layerContext),
     );
     // After a stop, the log holds every slot up to the stop, but possibly only as votes. The new
     // configuration discards votes, so record those slots as decided. Slots that came from a

@@ -36,6 +36,20 @@ test('a voter does not switch configurations on an announcement', () => {
   expect(cluster.node(3).executed).toEqual(['a', '(stop)']);
 });
 
+test('a voter that lacks a release stays while only one member has reached the stop', () => {
+  const cluster = createCluster();
+  cluster.node(3).lacksRelease = true;
+  cluster.isolate(3);
+  cluster.change(1, { cookie: 'x' });
+  cluster.wait(300);
+  cluster.isolate(2);
+  cluster.shouldDeliver = dropping('learn-reply', 3);
+  cluster.rejoin(3);
+  cluster.wait(3_000);
+  expect(cluster.node(1).membership.number).toBe(2);
+  expect(cluster.node(3).membership.number).toBe(1);
+});
+
 test('a non-voter switches configurations as soon as one is announced', () => {
   const cluster = createCluster();
   cluster.join(4, 1);

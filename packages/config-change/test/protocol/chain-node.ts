@@ -53,6 +53,7 @@ export interface NodeOptions {
 
 /** A `ConfigurationChain` of real Paxos instances, a fake disk, and a recording state machine. */
 export class ChainNode {
+  lacksRelease = false;
   readonly id: ReplicaId;
   disk = new FakeDisk();
   incarnation = 1;
@@ -133,6 +134,7 @@ export class ChainNode {
         timings,
         randomInt,
         links: () => zeroDelayLinks,
+        firstUsableSnapshotSlot: () => (this.lacksRelease ? undefined : 0),
         ...allCompatible,
       },
       renewsLostStores: this.#options.renewsLostStores,

@@ -315,6 +315,8 @@ export class StateMachineRunner {
       releases.activate(id);
     else failure = 'see the log from before the restart';
     this.switchFailure = failure;
+    // After this snapshot, no replica needs the previous release, or the one that has failed.
+    if (release?.id !== undefined && release.id !== id && !isSkipped) plan.requestSnapshot();
     const attempt = { number: number + 1, slot: plan.slot };
     if (failure !== undefined) {
       plan.settings = { ...plan.settings, release: { ...attempt, id: release?.id, failedId: id } };
@@ -322,8 +324,6 @@ export class StateMachineRunner {
     }
     const next = { ...attempt, id, failedId: undefined };
     plan.settings = { ...plan.settings, applicationVersion: version, release: next };
-    // After this snapshot, no replica needs the previous release.
-    if (release?.id !== undefined && release.id !== id) plan.requestSnapshot();
   }
 
   /** Call after a switch. None of the pending commands can execute as they were sent. */

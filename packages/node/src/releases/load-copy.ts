@@ -59,7 +59,8 @@ export async function prepareCopy(copy: Copy, file: string): Promise<() => Loade
     if (definition !== undefined) return { definition, isCopy: true, mapStack };
     throw new Error(
       'does not define this machine at its top level. Call defineMachine there, and not in a ' +
-        'function. Pass whatever is local to a node to startNode, as `effects` or `store`',
+        'function. Pass whatever is local to a node to startNode, as `effects` or `store`. If ' +
+        'the module was evaluated twice, as by a hot reload, restart the process',
     );
   };
 }

@@ -31,8 +31,19 @@ export async function makeCopy(file: string, index: number): Promise<Copy> {
   );
   checkExcludesLibrary(file, code);
   if (startsNode(code)) throw moduleError(file, startsNodeProblem);
-  return { code, index, map };
+  return { code, index: definesOneMachine(source) ? 0 : index, map };
 }
+
+/**
+ * True if the module names itself once, in its only call of `defineMachine`, which is outside any
+ * function. A further machine with this module then comes from evaluating it again, as a hot reload
+ * or a test runner does.
+ */
+const definesOneMachine = (source: string): boolean =>
+  source.match(/\bdefineMachine[(<]/g)?.length === 1 &&
+  source.match(/\bmodule: *(import\.meta\.url|__filename)\b/g)?.length === 1 &&
+  source.match(/\bimport\.meta\b|\b__filename\b/g)?.length === 1 &&
+  /^export (const [\w$]+ =|default) defineMachine\(/m.test(source);
 
 /** `defineMachine` sets this property, whose name survives minification. */
 function checkExcludesLibrary(file: string, code: string): void {

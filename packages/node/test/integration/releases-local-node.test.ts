@@ -28,6 +28,14 @@ test('a local node creates its group, and listens only if it is asked to', async
   });
 });
 
+test('a local node refuses to change its members', async () => {
+  const node = await startNode(optionsOf(new TestApp()));
+  onTestFinished(() => node.close());
+  const refusal = { code: 'RSL_INVALID_OPTION', message: expect.stringContaining('restoreBackup') };
+  await expect(node.members.move({ 1: '127.0.0.1:1' })).rejects.toMatchObject(refusal);
+  await expect(node.members.add({ 2: '127.0.0.1:2' })).rejects.toMatchObject(refusal);
+});
+
 test('a local node refuses the directory of a member, even one without a group', async () => {
   const options = optionsOf(new TestApp());
   await (await startNode({ ...options, ...(await asMember()) })).close();

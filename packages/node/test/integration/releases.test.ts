@@ -1,10 +1,11 @@
 /** Tests the copies that a node makes of its machine's code, and the guards in them. */
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { openDecidedLog } from '@rsl/log-file/inspect';
-import { restoreBackup, startHost, withReleases } from '@rsl/node';
+import { defineMachine, restoreBackup, startHost, withReleases } from '@rsl/node';
 import { replay } from '@rsl/snapshot/offline';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { CopyFiles } from '../../src/releases/copy-files.ts';
 import { releaseIdOf } from '../../src/releases/copy.ts';
 import { log, machineSource, TestApp } from '../test-app.ts';
@@ -67,6 +68,22 @@ describe('a copy', () => {
       defineMachine({ module: import.meta.url, state: () => ({}), commands: { run: () => 2 } });`;
     const files = { 'other.js': machineSource('1') };
     expect((await new TestApp().runOnce(machineSource('3', head), files)).value).toBe(3);
+  });
+
+  test('finds its machine in a module that was evaluated before, as by a hot reload', async () => {
+    const app = new TestApp();
+    const { file } = await app.deploy(machineSource('3'));
+    const empty = { state: () => ({}), commands: {} };
+    const module = pathToFileURL(file).href;
+    const again = defineMachine({ module, ...empty });
+    const node = await app.startMachine(again as never);
+    expect(await node.replica.propose({ name: 'run', args: undefined })).toBe(3);
+
+    // A function may define another machine at each call.
+    const factory = machineSource('fee').replace('const machine =', 'const create = (fee) =>');
+    const other = await app.deploy(`${factory} export const machine = create(1);`);
+    const second = defineMachine({ module: pathToFileURL(other.file).href, ...empty });
+    await expect(app.startMachine(second as never)).rejects.toThrow('at its top level');
   });
 
   test('reports errors with the lines of the source files', async () => {
@@ -203,6 +220,12 @@ test('handlers get the time and random numbers of their context, and nothing els
     const { random } = Math;
     const sources = {
       times: (c) => [Date.now(), +new Date(), globalThis.Date.now()].map((t) => t - c.timeMs),
+      formatted(c) {
+        const format = new Intl.DateTimeFormat('en', { fractionalSecondDigits: 3 });
+        return format.format() === format.format(c.now);
+      },
+      origin: () => performance.timeOrigin,
+      temporal: () => Temporal.Now.instant(),
       random: () => (console.log(), [Math.random(), random()]),
       performance: () => performance.now(),
       imported: () => imported.now(),
@@ -214,14 +237,17 @@ test('handlers get the time and random numbers of their context, and nothing els
       importedEnv: () => env.HOME,
       now,
     };`;
+  if (!('Temporal' in globalThis)) vi.stubGlobal('Temporal', { Now: { instant: () => 0 } });
+  onTestFinished(() => void vi.unstubAllGlobals());
   app.write(installed('clock', 'export const now = () => Date.now();'));
   const { machine } = await app.deploy(machineSource('sources[argument](context)', head));
   const node = await app.startMachine(machine, { checks: true });
   expect(await node.commands.run('times')).toEqual([0, 0, 0]);
+  expect(await node.commands.run('formatted')).toBe(true);
   const randoms = await node.commands.run('random');
   expect(new Set(randoms as number[]).size).toBe(2);
   for (const [names, advice] of [
-    [['performance', 'imported', 'hrtime', 'now'], 'use `now` or `timeMs`'],
+    [['performance', 'origin', 'temporal', 'imported', 'hrtime', 'now'], 'use `now` or `timeMs`'],
     [['uuid', 'bytes', 'int'], 'use `random()`'],
     [['env', 'importedEnv'], 'pass the value as an argument'],
   ] as const)
@@ -235,5 +261,5 @@ test('handlers get the time and random numbers of their context, and nothing els
   expect(await watch.next()).toEqual({ done: false, value: expect.toSatisfy((v) => v !== value) });
   await node.close();
   const restarted = await app.startMachine(machine);
-  expect(await restarted.queries.read()).toEqual([[0, 0, 0], randoms, [0, 0, 0]]);
+  expect(await restarted.queries.read()).toEqual([[0, 0, 0], true, randoms, [0, 0, 0]]);
 });

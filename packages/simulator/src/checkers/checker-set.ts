@@ -135,10 +135,11 @@ export class CheckerSet {
   /**
    * Checks that a voter stays in its configuration until the stop (R2). Leaving early does visible
    * harm only if the replicas that know the stop are then lost, which happens in few seeds. A voter
-   * that has just restarted is exempt, because its bootstrapper may skip ahead.
+   * that has just restarted is exempt, because its bootstrapper may skip ahead. So is one
+   * that lacks a release.
    */
-  #checkVoterReachedStop({ id, log }: SimProcess, { firstSlot, number }: Membership): void {
-    if (!log.isVoting) return;
+  #checkVoterReachedStop({ id, log, node }: SimProcess, { firstSlot, number }: Membership): void {
+    if (!log.isVoting || node?.status().release?.missing !== undefined) return;
     const reached = Math.max(log.decidedThrough, this.snapshots.highestSlotOf(id));
     check(reached >= firstSlot - 1, () => {
       return `voter ${id} entered configuration ${number} before reaching slot ${firstSlot - 1}`;

@@ -88,9 +88,14 @@ export class SnapshotCatalog {
 
   /** Takes a corrupt or diverged snapshot out of use. */
   async quarantine(meta: SnapshotMeta, error: Error): Promise<void> {
-    const { slot } = meta;
-    this.#logger.error({ err: error, slot }, 'quarantining a bad snapshot');
+    this.#logger.error({ err: error, slot: meta.slot }, 'quarantining a bad snapshot');
     this.#reporter.report({ kind: 'quarantined', meta, error });
+    return this.exclude(meta);
+  }
+
+  /** Takes a snapshot out of use, without reporting it as bad. */
+  async exclude(meta: SnapshotMeta): Promise<void> {
+    const { slot } = meta;
     try {
       await this.store.quarantine(meta);
     } catch (err) {

@@ -501,8 +501,11 @@ export class SnapshotService implements ApplicationLayer {
       if (isFatal(error)) return replica.fail(error);
       // Quarantine the snapshot, except after an I/O error. Such an error may be transient, and
       // this may be the only snapshot.
-      if (errorCodeOf(error) !== 'RSL_STORAGE_FAILED') await catalog.quarantine(meta, error);
-      this.#sendToEngine({ kind: 'install-failed', code: errorCodeOf(error) });
+      const code = errorCodeOf(error);
+      // A snapshot of a missing release is intact, but the next start could not load it either.
+      if (code === 'RSL_RELEASE_MISSING') await catalog.exclude(meta);
+      else if (code !== 'RSL_STORAGE_FAILED') await catalog.quarantine(meta, error);
+      this.#sendToEngine({ kind: 'install-failed', code });
       hasher.resume();
       return saver.resume();
     }
