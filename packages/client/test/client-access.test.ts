@@ -396,7 +396,7 @@ describe('roles', () => {
 
   test.each([
     [{ sett: 'admin' }, 'roles.sett: no handler has this name'],
-    [{ set: 'root' }, 'roles.set: expected one of'],
+    [{ set: 'root' }, 'roles.set: expected read-only, read-write, admin or internal'],
     [{ set: 'read-only' }, 'roles.set: a command needs the role read-write or admin'],
   ])('defineMachine rejects the roles %j', (roles, message) => {
     const definition = { state: () => ({}), commands: { set() {} }, roles };

@@ -1,6 +1,7 @@
 /** Runs generated handlers on a machine and on ordinary objects, and checks that they agree. */
 import assert from 'node:assert/strict';
 import { copyOf, defineMachine, type ReadSet } from '../../src/index.ts';
+import { Tracker } from '../../src/state/tracker.ts';
 import { saveState } from '../../src/values/state-codec.ts';
 import { createState, Program } from './program.ts';
 
@@ -32,6 +33,17 @@ const machine = defineMachine({
 const toHex = (...chunks: Uint8Array[]): string => Buffer.concat(chunks).toString('hex');
 const encodeState = (state: object): string => toHex(...saveState({ state, version: 1 }));
 
+/** Calls `run`, in which the end of a slot yields its checksum, but does not drop its views. */
+function keepingViews(run: () => void): void {
+  const original = Object.getOwnPropertyDescriptors(Tracker.prototype);
+  Tracker.prototype.endSlot = () => {};
+  try {
+    run();
+  } finally {
+    Object.defineProperty(Tracker.prototype, 'endSlot', original.endSlot);
+  }
+}
+
 class Replica {
   instance = machine.create({ checks: false });
   /** The checksum of the latest command. */
@@ -61,8 +73,9 @@ class Replica {
         recordError: () => void (hasFailed = true),
       },
     );
-    this.checksum = hasFailed ? 0 : instance.release.slotChecksum;
     if (endsSlot) instance.endSlot?.(slot);
+    else keepingViews(() => instance.endSlot?.(slot));
+    this.checksum = hasFailed ? 0 : instance.release.slotChecksum;
     return hasFailed ? undefined : result;
   }
 
