@@ -13,6 +13,7 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
   counter: (i) => ({ reset: undefined, add: i }),
   counters: (i) => ({ increment: `key ${i % 5}` }),
   deployed: (i) => ({ add: i }),
+  holds: (i) => ({ hold: `seat ${i % 5}`, release: `seat ${i % 3}` }),
   jobQueue: (i) => ({
     put: `job ${i}`,
     claim: 1_000,

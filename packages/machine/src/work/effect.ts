@@ -25,9 +25,9 @@ export interface EffectOptions<Payload = unknown> {
 }
 
 /** A kind of side effect, as `effect` declares it. */
-export interface Effect<Payload = unknown>
-  extends Required<Omit<EffectOptions, 'key'>>,
-    Pick<EffectOptions<Payload>, 'key'> {
+export interface Effect<Payload = unknown> extends Required<Omit<EffectOptions, 'key'>> {
+  /** See `EffectOptions.key`. */
+  key?(this: void, payload: Payload): string | number | bigint;
   /** Never present. It only carries the type. */
   readonly payload?: Payload;
 }
