@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type Logger, RslError, silentLogger } from '@rsl/core';
+import { InvalidOptionError, type Logger, RslError, silentLogger } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import type { Machine } from '@rsl/machine';
 import {
@@ -14,6 +14,7 @@ import {
   type ReleaseCopies,
   withCopies,
 } from '@rsl/machine/internal';
+import { hasMethod } from '../options.ts';
 import { CopyFiles } from './copy-files.ts';
 import { type Copy, releaseIdOf } from './copy.ts';
 import { prepareCopy } from './load-copy.ts';
@@ -115,6 +116,10 @@ function evaluateEarlier(id: string, evaluate: () => LoadedRelease): LoadedRelea
  * RSL_INVALID_MACHINE if the machine's module cannot be copied.
  */
 export async function withReleases<M extends Machine>(machine: M, dataDir: string): Promise<M> {
+  if (!hasMethod(machine, 'create'))
+    throw new InvalidOptionError('machine', 'expected the result of defineMachine');
+  if (typeof dataDir !== 'string')
+    throw new InvalidOptionError('dataDir', `expected a path, got ${typeof dataDir}`);
   const copies = await openCopies(machine, dataDir, silentLogger);
   return copies ? (withCopies(machine, { ...copies, store: async () => {} }) as M) : machine;
 }

@@ -1,7 +1,6 @@
 /** Deploys edits to three processes under load. */
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { isRslError } from '../../src/index.ts';
 import { type Files, TestApp } from '../test-app.ts';
 import { freePort, patiently } from '../test-group.ts';
 import { connectTo, filesOf, spawnApp, withMain } from './app-process.ts';
@@ -16,7 +15,7 @@ function startLoad({ pay }: Payer): () => Promise<unknown> {
   async function call(cents: number): Promise<void> {
     while (isRunning) {
       await pay(cents).catch((error: unknown) => {
-        if (cents >= 10 || !isRslError(error, 'RSL_INVALID_ARGUMENT')) throw error;
+        if (cents >= 10 || !String(error).includes('too little')) throw error;
       });
     }
   }

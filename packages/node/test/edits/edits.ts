@@ -1,6 +1,6 @@
 /** An application's sources, and eleven ordinary edits that a developer makes to them in turn. */
 import { expect } from 'vitest';
-import type { Machine, RslClient } from '../../src/index.ts';
+import { isRslError, type Machine, type RslClient } from '../../src/index.ts';
 import type { Files } from '../test-app.ts';
 import { patiently } from '../test-group.ts';
 
@@ -84,6 +84,7 @@ edit('a revert', receipt({ total: 96 }), ['cents + fee', 'cents - fee']);
 export class Payer {
   readonly client: PayingClient;
   readonly #receipts = new Map<number, unknown>();
+  readonly #idsInDoubt: number[] = [];
   #callCount = 0;
 
   constructor(client: PayingClient) {
@@ -92,7 +93,11 @@ export class Payer {
 
   readonly pay = async (cents = 100.5): Promise<unknown> => {
     const id = (this.#callCount += 1);
-    const result = await this.client.commands.pay({ id, cents, tip: 10 }, patiently);
+    const call = this.client.commands.pay({ id, cents, tip: 10 }, patiently);
+    const result = await call.catch((error: unknown) => {
+      if (isRslError(error, 'RSL_OUTCOME_UNKNOWN')) this.#idsInDoubt.push(id);
+      throw error;
+    });
     this.#receipts.set(id, result);
     return result;
   };
@@ -101,6 +106,7 @@ export class Payer {
   async expectReceipts(client = this.client): Promise<void> {
     const state = await client.queries.state(undefined, patiently);
     const { receipts } = state as { receipts: Map<number, unknown> };
+    for (const id of this.#idsInDoubt) receipts.delete(id);
     const sorted = (map: Map<number, unknown>) => [...map].sort(([a], [b]) => a - b);
     expect(sorted(receipts)).toEqual(sorted(this.#receipts));
   }

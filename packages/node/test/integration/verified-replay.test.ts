@@ -2,13 +2,14 @@
  * Tests that a node refuses to start if its code does not reproduce the history in its log. The
  * edits are made to closures, which stand for the packages that a release does not contain.
  */
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { inspectLog, openDecidedLog } from '@rsl/log-file/inspect';
 import { replay } from '@rsl/snapshot/offline';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import type { ReplayMismatchError } from '../../src/index.ts';
 import { patiently } from '../test-group.ts';
 import { adding, shopWith, withAdd } from '../shop/shop.ts';
@@ -52,8 +53,12 @@ test('a process that was killed refuses an edited handler', () =>
   onFiles(1, {}, async (group) => {
     const program = fileURLToPath(new URL('../shop/shop-process.ts', import.meta.url));
     const { dataDir, id, log, members } = group.hosts.nodeOptions(1);
-    const args = [...process.execArgv, program, JSON.stringify({ id, members, dataDir, log })];
-    const child = spawn(process.execPath, args, { stdio: 'ignore' });
+    const argsFor = (amount: number): string[] => [
+      ...process.execArgv,
+      program,
+      JSON.stringify({ amount, id, members, dataDir, log }),
+    ];
+    const child = spawn(process.execPath, argsFor(5), { stdio: 'ignore' });
     const exited = once(child, 'close');
     try {
       await group.add(group.client);
@@ -68,9 +73,11 @@ test('a process that was killed refuses an edited handler', () =>
       child.kill('SIGKILL');
       await exited;
     }
-    await expect(group.start(1, doubling)).rejects.toMatchObject({ code: 'RSL_REPLAY_MISMATCH' });
-    await group.start(1, {});
-    await group.expectIntact();
+    const edited = promisify(execFile)(process.execPath, argsFor(10));
+    await expect(edited).rejects.toThrow('RSL_REPLAY_MISMATCH');
+    const original = spawn(process.execPath, argsFor(5), { stdio: 'ignore' });
+    onTestFinished(() => void original.kill('SIGKILL'));
+    expect(await group.client.queries.state(undefined, patiently)).toMatchObject({ total: 5 });
   }));
 
 test('acceptMismatchAt accepts the mismatch of that slot only, and is needed only once', () =>
