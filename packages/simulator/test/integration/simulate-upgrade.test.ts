@@ -139,12 +139,14 @@ describe('a simulation with releases', () => {
   });
 
   test('finds a replica that runs a slot under another release', async () => {
+    // Any given replica may get past the switch with a snapshot, so the first to execute it fails.
+    let faulty: number | undefined;
     const stateMachine = (replica: number, deployed?: Machine) => {
       const instance = (deployed as Machine).create();
       const { releases } = instance;
       const switchTo = releases.switchTo.bind(releases);
-      if (replica === 1)
-        releases.switchTo = (id, slot) => (id === 'next' ? 'refused' : switchTo(id, slot));
+      releases.switchTo = (id, slot) =>
+        id === 'next' && (faulty ??= replica) === replica ? 'refused' : switchTo(id, slot);
       return instance;
     };
     const run = new Simulation({ ...options, stateMachine, seed: 4, faults: 'none' }).run();
