@@ -499,7 +499,8 @@ export class RunningMachine implements StateMachine {
   /** A state on disk commits this with the next slot. A restart before that skips again. */
   slotSkipped(endedSessions: readonly SessionId[], slot: SlotContext): void {
     const sessions = this.#hasSessionHook ? endedSessions : [];
-    this.#timers.skip(sessions, /* hasTimers */ this.#stateVersion === slot.version, slot);
+    const wouldRunTimers = this.#stateVersion === slot.version;
+    this.#timers.skip(sessions, wouldRunTimers, slot);
     this.#slot = slot.slot;
     this.#alarms.update(slot.timeMs);
   }

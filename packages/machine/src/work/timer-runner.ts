@@ -72,10 +72,10 @@ export class TimerRunner {
   }
 
   /** Sets aside what a slot would have run: these sessions' hooks, and perhaps due timers. */
-  skip(sessions: readonly SessionId[], hasTimers: boolean, slot: SlotContext): void {
+  skip(sessions: readonly SessionId[], wouldRunTimers: boolean, slot: SlotContext): void {
     const error = new RslError('RSL_SLOT_SKIPPED', `an operator has skipped slot ${slot.slot}`);
     const setAside = (item: WorkFields): void => this.#setAside(item, error, slot);
-    if (hasTimers) this.#work.skipDueTimers(slot.timeMs, setAside);
+    if (wouldRunTimers) this.#work.skipDueTimers(slot.timeMs, setAside);
     for (const session of sessions) setAside(this.#work.createSessionItem(session, slot.timeMs));
   }
 }
