@@ -417,7 +417,7 @@ export class RunningMachine implements StateMachine {
   slotSkipped(endedSessions: readonly SessionId[], slot: SlotContext): void {
     const { definition, isChosen } = this.#active;
     const hasHook = !isChosen || definition.sessionEnded !== undefined;
-    this.#timers.skip(hasHook ? endedSessions : [], /* hasTimers */ isChosen, slot);
+    this.#timers.skip(hasHook ? endedSessions : [], /* wouldRunTimers */ isChosen, slot);
     this.#slot = slot.slot;
     this.#alarms.update(slot.timeMs);
   }
