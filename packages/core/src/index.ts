@@ -8,7 +8,13 @@ export type { ElectionStatus } from './paxos/election/policy.ts';
 export type { Alarm } from './ports/alarm.ts';
 export * from './api/api.ts';
 export type { RelayOptions, SessionCommandRange, SessionLookup } from './api/relay-types.ts';
-export type { GroupHealth, MemberHealth, StopVerdict, TimeoutStatus } from './api/health.ts';
+export type {
+  GroupHealth,
+  MemberHealth,
+  ReleaseStatus,
+  StopVerdict,
+  TimeoutStatus,
+} from './api/health.ts';
 export type { GroupRelease, GroupSettings, ReleaseId } from './codec/group-settings.ts';
 export type {
   AlarmMessage,
@@ -83,17 +89,17 @@ export { silentLogger } from './system/silent-logger.ts';
 export { stderrLogger } from './system/stderr-logger.ts';
 export type { Factory } from './ports/factory.ts';
 export type { Random } from './ports/random.ts';
-export type { Releases } from './ports/release.ts';
 export type {
   Backlogs,
   Batch,
-  CommandCodec,
   BatchResults,
   CallGate,
+  CommandCodec,
   EffectBacklog,
+  Releases,
   SlotContext,
-  StoredPosition,
   StateMachine,
+  StoredPosition,
   TimerBacklog,
 } from './ports/state-machine.ts';
 export type { PeerAddress } from './ports/transport.ts';

@@ -224,7 +224,7 @@ const guardsOf = (object: object, functions: Forbidden): Record<string, object> 
   Object.fromEntries(functions.keys.map((key) => [key, guardFunction(object, key, functions)]));
 
 /** Without a date, a formatter's methods would read the real clock. */
-function guardFormatter(formatter: Intl.DateTimeFormat, { now }: DateConstructor): object {
+function guardFormatter(formatter: Intl.DateTimeFormat, now: () => number): object {
   const format = (date = now()) => formatter.format(date);
   return overlay(formatter, { format, formatToParts: (d = now()) => formatter.formatToParts(d) });
 }
@@ -241,9 +241,10 @@ export function createGuards(): Record<'globals' | 'modules', Readonly<Record<st
   // `Math` is not a proxy, which would slow down all arithmetic.
   const random = { value: guardRandom(Math.random, true) };
   const date = guardDate(Date, true);
+  const now = (): number => date.now();
   const DateTimeFormat = new Proxy(Intl.DateTimeFormat, {
-    apply: (target, _self, args) => guardFormatter(target(...args), date),
-    construct: (...args) => guardFormatter(Reflect.construct(...args), date),
+    apply: (target, _self, args) => guardFormatter(target(...args), now),
+    construct: (...args) => guardFormatter(Reflect.construct(...args), now),
   });
   const globals: Record<string, object> = {
     Date: date,

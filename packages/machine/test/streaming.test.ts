@@ -91,7 +91,7 @@ describe.each([
     const early = beginSave();
     await solo.commands.edit('later');
     const late = await readAll(beginSave());
-    expect((await readAll(early)).equals(table(300).solo.save())).toBe(true);
+    expect((await readAll(early)).equals(await readAll(table(300).beginSave()))).toBe(true);
     const { machine } = table(1);
     await machine.load(split(late, 7), 1);
     expect(machine.state.rows).toEqual(solo.machine.state.rows);

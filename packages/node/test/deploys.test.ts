@@ -67,7 +67,8 @@ const releases = {
       2(_, { pendingWork }) {
         for (const { args, id, name } of pendingWork.timers()) {
           if (args === 1) pendingWork.cancel(id);
-          else if (name === 'old') pendingWork.rewrite(id, { name: 'renamed', args: `n${args}` });
+          else if (name === 'old')
+            pendingWork.rewrite(id, { name: 'renamed', args: `n${String(args)}` });
         }
       },
     },
@@ -127,7 +128,7 @@ describe.each([false, true])('with a worker: %s', (usesWorker) => {
       await stopping;
       const fees = await Promise.all(calls);
       expect(fees).toContain(2);
-      expect(fees).toEqual(fees.toSorted());
+      expect(fees).toEqual(fees.toSorted((a, b) => Number(a) - Number(b)));
       const expected = fees.map((fee, i) => [fee === 1 ? 2 * (i + 1) : -(i + 1), fee]);
       expect(await group.member(2).queries['log']?.()).toEqual([[2, 1], ...expected]);
       await expect(charge?.(0)).rejects.toMatchObject({ code: 'RSL_INVALID_ARGUMENT' });

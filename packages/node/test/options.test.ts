@@ -26,7 +26,7 @@ test.each<[object, RegExp]>([
   [{ machine: mailer, effects: { sned() {} } }, /^effects\.sned: .*did you mean send\?/],
   [{ machine: mailer, effects: null }, /^effects\b/],
   [{ effects: { send() {} } }, /^effects\.send: unknown option/],
-  [{ members: undefined }, /^members: expected addresses by ID/],
+  [{ members: undefined }, /^members: is required with `id`/],
   [{ members: ['127.0.0.1:7001'] }, /^members: .*got an array/],
   [{ members: new Map([[1, '127.0.0.1:7001']]) }, /^members: expected addresses by ID/],
   [{ members: { a: '127.0.0.1:7001' } }, /^members: expected an ID/],

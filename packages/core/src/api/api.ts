@@ -24,7 +24,7 @@ import type {
 } from '../ports/state-machine.ts';
 import type { PeerAddress, Transport } from '../ports/transport.ts';
 import type { SessionId } from '../sessions/session-key.ts';
-import type { GroupHealth, StopVerdict, TimeoutStatus } from './health.ts';
+import type { GroupHealth, ReleaseStatus, StopVerdict, TimeoutStatus } from './health.ts';
 import type { RelayOptions, SessionCommandRange, SessionLookup } from './relay-types.ts';
 
 /** Options for `startReplica`. Only the first five are required. */
@@ -229,21 +229,6 @@ export interface PeerReport {
   readonly executedThrough: Slot;
   /** The text that the peer passed to `setMetadata`. Only members receive it. */
   readonly metadata: string | undefined;
-}
-
-/** The releases of the state machine's code that matter to a replica, by their hashes. */
-export interface ReleaseStatus {
-  /** The one that this replica was started with. */
-  readonly own: string;
-  /** The one that executes the slots. Undefined until the group's first slot. */
-  readonly active: string | undefined;
-  /** The one whose switch was undone, and is not tried again; see the alarm `release-failed`. */
-  readonly failed: string | undefined;
-  /** The one that this replica needs, and has no copy of; see the alarm `release-missing`. */
-  readonly missing: string | undefined;
-  /** The one that is being deployed, and the voters that have yet to start with it. */
-  readonly next: string | undefined;
-  readonly waitsFor: readonly ReplicaId[];
 }
 
 /** The status of a replica at one instant, as a JSON-serializable object. */

@@ -88,3 +88,18 @@ export function stopVerdictOf(health: GroupHealth, id: ReplicaId): StopVerdict {
     : `Member ${id} must not be stopped: the others are not known to work without it.`;
   return { canStop, message: `${answer} ${health.message}` };
 }
+
+/** The releases of the state machine's code that matter to a replica, by their hashes. */
+export interface ReleaseStatus {
+  /** The one that this replica was started with. */
+  readonly own: string;
+  /** The one that executes the slots. Undefined until the group's first slot. */
+  readonly active: string | undefined;
+  /** The one whose switch was undone, and is not tried again; see the alarm `release-failed`. */
+  readonly failed: string | undefined;
+  /** The one that this replica needs, and has no copy of; see the alarm `release-missing`. */
+  readonly missing: string | undefined;
+  /** The one that is being deployed, and the voters that have yet to start with it. */
+  readonly next: string | undefined;
+  readonly waitsFor: readonly ReplicaId[];
+}

@@ -2,7 +2,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { OutcomeCollector } from '../codec/recorded-outcomes.ts';
 import type { OutcomesRecord } from '../paxos/log-record.ts';
-import type { Releases } from '../ports/release.ts';
+import type { Releases } from '../ports/state-machine.ts';
 import { jsRuntime } from '../system/js-runtime.ts';
 import { type JournalOptions, OutcomeJournal, skippedSlotHash as skip } from './outcome-journal.ts';
 

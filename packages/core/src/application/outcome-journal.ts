@@ -18,7 +18,7 @@ import {
 import { ReplayMismatchError } from '../errors/replay-mismatch.ts';
 import type { OutcomesRecord } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { Releases } from '../ports/release.ts';
+import type { Releases } from '../ports/state-machine.ts';
 import { jsRuntime } from '../system/js-runtime.ts';
 
 /** The outcomes hash of a slot that an operator chose to skip. Differs from a no-op's hash, 0. */

@@ -504,9 +504,7 @@ export class LocalEngine implements Engine, TransportEvents {
         counters.increment('alarms');
         return logger.error({ what: effect.reason }, 'alarm');
       case 'installed':
-        this.#components.divergenceRecord.onSnapshotInstalled(effect.slot);
-        this.#components.memberMonitor.releases.onSnapshotInstalled();
-        return application.onSnapshotInstalled(effect.slot);
+        return this.#onSnapshotInstalled(effect.slot);
       case 'layer-send':
         return this.#sendLayerMessage(effect.channel, effect.to, effect.message);
       case 'layer-send-durable':
@@ -516,6 +514,12 @@ export class LocalEngine implements Engine, TransportEvents {
       default:
         return unreachable(effect);
     }
+  }
+
+  #onSnapshotInstalled(slot: Slot): void {
+    this.#components.divergenceRecord.onSnapshotInstalled(slot);
+    this.#components.memberMonitor.releases.onSnapshotInstalled();
+    this.#application.onSnapshotInstalled(slot);
   }
 
   /** Calls `run` once the writes so far are durable, if the engine is still active then. */

@@ -28,7 +28,7 @@ import {
 } from '../limits.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import { leaseMsMax, leaseMsMin } from '../paxos/reads/lease.ts';
-import type { Releases } from '../ports/release.ts';
+import type { Releases } from '../ports/state-machine.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Layer } from '../ports/layer.ts';
 import type { PeerAddress } from '../ports/transport.ts';

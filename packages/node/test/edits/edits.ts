@@ -35,7 +35,7 @@ export interface Edit {
   readonly name: string;
   readonly sources: Files;
   /** Fails unless the edit has taken effect. `pay` pays 100.5 cents, with a tip of 10. */
-  check(pay: () => Promise<unknown>, client: PayingClient): Promise<unknown>;
+  readonly check: (pay: () => Promise<unknown>, client: PayingClient) => Promise<unknown>;
 }
 
 const receipt =

@@ -18,7 +18,7 @@ async function setUp() {
   const histories: string[][] = [];
   const define = (overrides: object = {}) => ({
     machine,
-    store() {
+    store: () => {
       const events = histories[histories.push([]) - 1] as string[];
       const close = () => Promise.resolve().then(() => events.push('closed'));
       return storeWith({ close, ...overrides })();

@@ -97,7 +97,7 @@ describe('a correct deploy passes', () => {
         schemas: { add: schema },
         commands: {
           add({ names }, args) {
-            if (args[0] !== name || typeof args[1] !== 'number') throw new TypeError(`got ${args}`);
+            if (args[0] !== name || typeof args[1] !== 'number') throw new TypeError(args.join());
             if (names.at(-1) !== name) names.push(name);
           },
         },

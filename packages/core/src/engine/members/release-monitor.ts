@@ -3,7 +3,7 @@
  * chooses the release to switch to. On any replica, it stops execution before a switch to a release
  * that the replica lacks, and says which snapshots would get it past that.
  */
-import type { ReleaseStatus } from '../../api/api.ts';
+import type { ReleaseStatus } from '../../api/health.ts';
 import type { Application } from '../../boundary.ts';
 import type { GroupRelease, ReleaseId } from '../../codec/group-settings.ts';
 import type { StatusReply } from '../../codec/status-codec.ts';
