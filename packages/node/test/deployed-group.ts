@@ -5,7 +5,7 @@ import { type Replica, type ReplicaStatus, silentLogger, startReplica } from '@r
 import { startReplicaWithInProcessWorker } from '@rsl/core/internal';
 import { type Machine, machineCodec, type MachineInstance } from '@rsl/machine';
 import { definitionOf, withCopies } from '@rsl/machine/internal';
-import { snapshots } from '@rsl/snapshot';
+import { type Snapshots, snapshots } from '@rsl/snapshot';
 import {
   MemoryClientNetwork,
   MemoryDisk,
@@ -25,6 +25,7 @@ interface Member {
   readonly instance: MachineInstance;
   readonly server: ClientServer;
   readonly changes: ConfigChange;
+  readonly snapshots: Snapshots;
   readonly commands: Calls;
   readonly queries: Calls;
 }
@@ -77,6 +78,7 @@ export class DeployedGroup<Name extends string> {
     const copies = { own, ids, load: (name: string) => loaded.get(name), store };
     const instance = withCopies(this.#releases[own], copies).create({ checks: false });
     const changes = configChange({ renewsLostStores: true });
+    const snapshotLayer = snapshots({ store: disks.snapshots });
     const error = (_: object, message: string): void => void this.errors.push(message);
     const common = { stateMachine: instance, clock, logger: { ...silentLogger, error } };
     const replica = await (this.#usesWorker ? startReplicaWithInProcessWorker : startReplica)({
@@ -87,7 +89,7 @@ export class DeployedGroup<Name extends string> {
       log: memoryLog({ disk: disks.log }),
       transport: memoryTransport(this.#network, `m${id}`),
       peers: this.ids.filter((other) => other !== id).map(addressOf),
-      layers: [snapshots({ store: disks.snapshots }), changes],
+      layers: [snapshotLayer, changes],
       skip: this.skip,
     });
     replica.on('error', () => {}); // Tests read the reason for a stop from the status.
@@ -100,6 +102,7 @@ export class DeployedGroup<Name extends string> {
       instance,
       server,
       changes,
+      snapshots: snapshotLayer,
       commands,
       queries,
     });

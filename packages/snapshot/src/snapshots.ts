@@ -50,10 +50,10 @@ export interface Snapshots extends Layer {
   saveNow(): Promise<SavedSnapshot>;
   /**
    * Downloads a member's snapshot that is newer than any local snapshot, and resolves once it is
-   * durable. Resolves with undefined if no connected member has a newer snapshot. The snapshot is
-   * stored but not loaded. Concurrent calls share one download. Rejects with RSL_UNREACHABLE after
-   * a minute without progress, with RSL_SNAPSHOT_CORRUPT if the copy is bad, or with the errors
-   * of `saveNow`.
+   * durable. Resolves with undefined if no connected member has a newer snapshot, or if this
+   * replica lacks the group's release. The snapshot is stored but not loaded. Concurrent calls
+   * share one download. Rejects with RSL_UNREACHABLE after a minute without progress, with
+   * RSL_SNAPSHOT_CORRUPT if the copy is bad, or with the errors of `saveNow`.
    */
   fetchNow(): Promise<SavedSnapshot | undefined>;
   /** Pauses automatic saves, and aborts any automatic save in progress. */

@@ -147,6 +147,40 @@ test.each(['renewed', 'replaced'])(
   },
 );
 
+test('a member that lacks the release follows the changes that it has missed', async () => {
+  const group = await createGroup();
+  await deployWithoutThird(group, 'b');
+  await group.start(4, 'b');
+  const add = [{ id: 4, role: 'voter', addresses: { memory: 'm4' } } as const];
+  for (const edit of [{ add }, { remove: [2] }])
+    await group.member(1).changes.change(edit, { timeoutMs: 1_000 });
+  await group.stop(2);
+  await wait(1_000); // The members have now reported their progress.
+  await group.start(3, 'c');
+  await until('the last configuration', () => group.status(3).configuration === 3);
+  await group.stop(1);
+  expect(await charge(group, 4)).toBe(10);
+});
+
+test('a member that lacks the release learns that it was removed', async () => {
+  const group = await createGroup();
+  await deployWithoutThird(group, 'b');
+  await group.start(3, 'c');
+  await untilMissing(group, 3, 'b');
+  await group.member(1).changes.change({ remove: [3] });
+  await until('the next configuration', () => group.status(3).configuration === 2);
+  expect(group.status(3).members.map(({ id }) => id)).toEqual([1, 2]);
+});
+
+test('fetchNow stores no snapshot that the next start could not load', async () => {
+  const group = await createGroup();
+  await deployWithoutThird(group, 'b');
+  await group.start(3, 'c');
+  await untilMissing(group, 3, 'b');
+  await group.member(1).snapshots.saveNow();
+  expect(await group.member(3).snapshots.fetchNow()).toBeUndefined();
+});
+
 test('a rollback from a failed release does not need its copy', async () => {
   const group = await createGroup();
   await group.deploy('broken');

@@ -417,9 +417,14 @@ export class ConfigExchange {
     const change = this.#broadcastActiveChange(nowMs) ?? this.#changeReportedByLeader(nowMs);
     this.#wasChangingAtLastReport = change !== undefined;
     this.#reportedAtMs = nowMs;
-    if (view.dispatchedThrough !== this.#reportedThrough || isFirstReport) {
-      this.#reportedThrough = view.dispatchedThrough;
-      for (const to of peerIdsOf(this.#membership.members, layerContext.self)) this.#sendStatus(to);
+    const isNews = view.dispatchedThrough !== this.#reportedThrough || isFirstReport;
+    this.#reportedThrough = view.dispatchedThrough;
+    const memberIds = peerIdsOf(this.#membership.members, layerContext.self);
+    for (const to of new Set([...memberIds, ...this.#extraPeers.leavingIds])) {
+      // A voter that lacks a release needs this status to leave an earlier configuration. It may
+      // have missed the last one, and an idle group has no news.
+      const isLacking = layerContext.capabilitiesOf(to)?.missingRelease !== undefined;
+      if (isLacking || (isNews && memberIds.includes(to))) this.#sendStatus(to);
     }
     this.#reportHandOver();
     const groupView = { membership: this.#membership, peers, waitingFor, change };

@@ -518,7 +518,7 @@ export class LocalEngine implements Engine, TransportEvents {
 
   #onSnapshotInstalled(slot: Slot): void {
     this.#components.divergenceRecord.onSnapshotInstalled(slot);
-    this.#components.memberMonitor.releases.onSnapshotInstalled();
+    this.#components.memberMonitor.releases.onSnapshotInstalled(slot);
     this.#application.onSnapshotInstalled(slot);
   }
 

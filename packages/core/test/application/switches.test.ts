@@ -3,12 +3,19 @@ import { expect, onTestFinished, test } from 'vitest';
 import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
 import { sealBatch } from '../../src/codec/batch.ts';
 import { encodeSubBatch } from '../../src/codec/sub-batch.ts';
+import { ReleaseMonitor } from '../../src/engine/members/release-monitor.ts';
 import { defaultLimits as limits } from '../../src/limits.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { encodeControl } from '../../src/sessions/control.ts';
 import { Cluster, until } from '../cluster.ts';
 import { ballot } from '../paxos/fixture.ts';
 import { withReleases } from '../with-releases.ts';
+
+function batchWithSwitch(timeMs: number, number: number, id: string) {
+  const header = { origin: 0, runId: 0, firstSequence: 0, isControl: true };
+  const control = encodeControl({ kind: 'switch', number, id, version: 1 });
+  return sealBatch(timeMs, ballot(1, 1), [encodeSubBatch(header, [control])]);
+}
 
 /** Executes one switch per slot. Each is given as its number and its release. */
 function executeSwitches(switches: [number, string][], { failing = '', skip = 0 } = {}) {
@@ -17,11 +24,8 @@ function executeSwitches(switches: [number, string][], { failing = '', skip = 0 
   machine.releases.switchTo = (id) => (attempted.push(id), id === failing ? 'it threw' : undefined);
   const proposals = new ProposalQueue({ self: 1, runId: 7, limits });
   const runner = new StateMachineRunner(machine, 1, proposals, new Set([skip]));
-  const header = { origin: 0, runId: 0, firstSequence: 0, isControl: true };
-  for (const [i, [number, id]] of switches.entries()) {
-    const control = encodeControl({ kind: 'switch', number, id, version: 1 });
-    runner.execute(i + 1, sealBatch(i, ballot(1, 1), [encodeSubBatch(header, [control])]), true);
-  }
+  for (const [i, [number, id]] of switches.entries())
+    runner.execute(i + 1, batchWithSwitch(i, number, id), true);
   return { attempted, release: runner.settings.release, checksums: runner.checksums.latest };
 }
 
@@ -67,4 +71,15 @@ test('the end of a session does not overtake the commands that a switch makes st
   expect(leader.status().release?.active).toBe('a');
   await Promise.all([session.propose(Uint8Array.of(1)), session.close()]);
   expect(leader.status().release?.active).toBe('b');
+});
+
+test('a release stays missing until a snapshot covers the switch to it', () => {
+  // The protocol may reach the switch before the engine has handled the install that precedes it.
+  const deps = { self: 1, support: withReleases('a'), application: { onReleaseMissing() {} } };
+  const monitor = new ReleaseMonitor(deps as never, { setAlarms() {} } as never);
+  expect(monitor.admits(8, batchWithSwitch(0, 1, 'b'))).toBe(false);
+  monitor.onSnapshotInstalled(7);
+  expect(monitor.missing).toBe('b');
+  monitor.onSnapshotInstalled(8);
+  expect(monitor.missing).toBeUndefined();
 });

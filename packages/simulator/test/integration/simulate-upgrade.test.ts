@@ -138,6 +138,25 @@ describe('a simulation with releases', () => {
     );
   });
 
+  const seedCount = process.env['RSL_LONG'] === '1' ? 24 : 0;
+  const longSeeds = Array.from({ length: seedCount }, (_, i) => i + 1);
+  test.for(longSeeds)(
+    'passes seed %i with membership changes, lost disks and random other faults',
+    async (seed) => {
+      const { operator } = await new Simulation({
+        ...options,
+        stateMachine: (_, deployed) => (deployed as Machine).create(),
+        seed,
+        faults: { crash: 1, wipe: 2, replicaLoss: 1, membershipChange: 3 },
+        safetyOnly: false,
+        clients: 2,
+        spares: 2,
+        durationMs: 1,
+      }).run();
+      expect(operator).toHaveProperty('upgrades');
+    },
+  );
+
   test('finds a replica that runs a slot under another release', async () => {
     // Any given replica may get past the switch with a snapshot, so the first to execute it fails.
     let faulty: number | undefined;

@@ -334,6 +334,10 @@ export class SnapshotLayer implements Protocol {
   }
 
   #onFetchRequested(nowMs: number): void {
+    // A snapshot of a release that this replica lacks would replace those that it can start from.
+    const { firstUsableSnapshotSlot = () => 0 } = this.#context;
+    if (firstUsableSnapshotSlot() === undefined)
+      return this.#endRequestedFetchIfDone({ kind: 'nothing-newer' }, nowMs);
     const neededSlot = (this.#server.snapshots[0]?.slot ?? 0) + 1;
     this.#requestedFetch = new RequestedFetch(neededSlot, this.#options.noSourceMs, nowMs);
     // Download a snapshot without installing it. First cancel any earlier download of that kind,

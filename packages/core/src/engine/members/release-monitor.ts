@@ -112,8 +112,8 @@ export class ReleaseMonitor implements ExecutionGate {
     this.#update();
   }
 
-  onSnapshotInstalled(): void {
-    this.#refused = undefined;
+  onSnapshotInstalled(slot: Slot): void {
+    if (slot >= (this.#refused?.slot ?? 0)) this.#refused = undefined;
     this.#update();
   }
 
