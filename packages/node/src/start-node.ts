@@ -43,7 +43,8 @@ import { logWhileWaiting } from './waiting-log.ts';
  * A failed start leaves nothing open. It rejects with:
  *
  * - RSL_INVALID_OPTION, before anything is created.
- * - RSL_UNSUPPORTED_ENVIRONMENT under `node --permission`, or if the packages were bundled.
+ * - RSL_UNSUPPORTED_ENVIRONMENT under `node --permission`, if the packages were bundled, or if
+ *   esbuild cannot run.
  * - RSL_INVALID_MACHINE if the machine's module cannot be copied or loaded, or starts a node.
  * - RSL_WRONG_STORE if `dataDir` belongs to another ID or group, to a host, or to the other kind of
  *   node (local or not), or if `log` was changed without `migrateLog`.

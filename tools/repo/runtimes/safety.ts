@@ -139,7 +139,7 @@ export async function checkPermissionModel(launcher: Launcher): Promise<void> {
       for (const outcome of Object.values(withFiles)) assert.match(outcome, refusal);
       assert.equal(client, hasNetwork ? 'works' : undefined);
       assert.match(inMemory, hasNetwork ? /^works$/ : /^RSL_LISTEN_FAILED.*--allow-net/);
-      assert.match(copy, args === all ? /^works$/ : /^RSL_INVALID_MACHINE.*cannot be copied/);
+      assert.match(copy, args === all ? /^works$/ : /^RSL_UNSUPPORTED.*--allow-child-process/);
       assert.match(hashPassword, args === all ? /^works$/ : /^RSL_UNSUPPORTED.*--allow-worker/);
 
       const server = ['node_modules/@rsl/server/dist/production/main.js', 'start', '--id=1'];

@@ -4,6 +4,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import vm from 'node:vm';
 import { messageOf } from '@rsl/core/protocol';
+import { defineMachine } from '@rsl/machine';
 import {
   collectDefinitions,
   createGuards,
@@ -104,9 +105,16 @@ async function importFor(
   }
 }
 
+/** Bundlers would follow a literal name in `import()`, and keep all of the package in a client. */
+const machinePackage = '@rsl/machine';
+
 /** Prefers this package's own dependencies, because those are the instances that are running. */
 async function importLibrary(specifier: string, file: string): Promise<object> {
-  const exports = (await import(specifier).catch(() => importFrom(file, specifier))) as object;
+  // In a CommonJS project, tsx converts the library, and `import` then gives a second instance.
+  const isConverted = (await import(machinePackage)).defineMachine !== defineMachine;
+  const load = async (): Promise<object> =>
+    isConverted ? createRequire(import.meta.url)(specifier) : import(specifier);
+  const exports = await load().catch(() => importFrom(file, specifier));
   const refuse = (): never => {
     throw new Error(`it ${startsNodeProblem}`);
   };

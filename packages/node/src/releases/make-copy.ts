@@ -12,9 +12,10 @@ export const moduleError = (file: string, problem: string, cause?: unknown): Rsl
 
 export const startsNodeProblem =
   'also starts a node, which would happen again whenever its code is loaded. Move ' +
-  'defineMachine to a file of its own, and import that file where you start the node';
+  'defineMachine to a file of its own, and import that file where you start the node. With a ' +
+  'bundler, make that file a separate entry point';
 
-/** `file` is a real path. Rejects with RSL_INVALID_MACHINE. */
+/** `file` is a real path. Rejects with RSL_INVALID_MACHINE or RSL_UNSUPPORTED_ENVIRONMENT. */
 export async function makeCopy(file: string, index: number): Promise<Copy> {
   let source = '';
   let outputs: Esbuild.OutputFile[];
@@ -22,7 +23,10 @@ export async function makeCopy(file: string, index: number): Promise<Copy> {
     source = fs.readFileSync(file, 'utf8');
     // A bundle of the whole application may have no esbuild to load.
     checkExcludesLibrary(file, source);
-    outputs = await bundle(file, source);
+    outputs = await bundle(file, source).catch((cause: unknown) => {
+      // Only a build that has run lists errors.
+      throw cause instanceof Error && 'errors' in cause ? cause : esbuildError(file, cause);
+    });
   } catch (cause) {
     throw cause instanceof RslError ? cause : bundlingError(file, source, cause);
   }
@@ -63,6 +67,15 @@ function startsNode(code: string): boolean {
       binding.startsWith('{') ? binding.includes(name) : code.includes(`${binding}.${name}`),
     ),
   );
+}
+
+function esbuildError(file: string, cause: unknown): RslError {
+  const advice =
+    (cause as NodeJS.ErrnoException).code === 'ERR_ACCESS_DENIED'
+      ? 'Start Node without --permission, or add --allow-child-process and let it read node_modules'
+      : 'Run npm install on this platform, with optional dependencies, and allow child processes';
+  const problem = `cannot run esbuild to copy the machine's module ${file} (${messageOf(cause)})`;
+  return new RslError('RSL_UNSUPPORTED_ENVIRONMENT', `${problem}. ${advice}`, { cause });
 }
 
 function bundlingError(file: string, source: string, cause: unknown): RslError {
@@ -176,6 +189,8 @@ const excludePackages = (moduleFolder: string): Esbuild.Plugin => ({
       const owner = packageOf(found.path);
       // The application may itself be an installed package.
       if (owner === undefined || owner === packageOf(importer)) return undefined;
+      // Copy JSON, because a copy imports packages without the attribute that Node needs for it.
+      if (extname(found.path) === '.json') return undefined;
       const folder = relative(moduleFolder, resolveDir).replaceAll(sep, '/');
       return kind === 'require-call'
         ? { path: requestOf({ kind: 'require', folder, specifier: path }), external: true }

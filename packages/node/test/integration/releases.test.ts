@@ -1,5 +1,7 @@
 /** Tests the copies that a node makes of its machine's code, and the guards in them. */
+import childProcess from 'node:child_process';
 import fs from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { openDecidedLog } from '@rsl/log-file/inspect';
@@ -61,6 +63,25 @@ describe('a copy', () => {
     expect(value).toEqual([...texts.map((name) => `${name} text`), 1]);
     const copy = fs.readFileSync(join(app.dataDir, 'releases', `${id}.json`), 'utf8');
     expect(copy.match(/\w+ text/g)).toEqual(['own text', 'linked text']);
+  });
+
+  test('can import a JSON file of an installed package', async () => {
+    const app = new TestApp();
+    app.write({ 'node_modules/rates/fees.json': '{ "fee": 4 }' });
+    const head = "import fees from 'rates/fees.json' with { type: 'json' };";
+    expect((await app.runOnce(machineSource('fees.fee', head))).value).toBe(4);
+  });
+
+  test('uses the running library if tsx has converted that to CommonJS', async () => {
+    const app = new TestApp();
+    app.write({
+      'package.json': '{}',
+      'machine.ts': machineSource('5'),
+      'main.ts': `import { withReleases } from '@rsl/node'; import { machine } from './machine';
+        withReleases(machine, 'data').then(() => console.log('loaded'));`,
+    });
+    const tsx = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
+    expect((await app.exec('--import', tsx, 'main.ts')).stdout).toBe('loaded\n');
   });
 
   test('finds its machine among those of the module and of imported files', async () => {
@@ -203,6 +224,25 @@ describe('the start fails and creates nothing if the module', () => {
     });
     expect(fs.existsSync(app.dataDir)).toBe(false);
   });
+});
+
+test('the start says what to do if esbuild cannot run', async () => {
+  const app = new TestApp();
+  const { machine } = await app.deploy(machineSource('1'));
+  const spawn = vi.spyOn(childProcess, 'spawn');
+  onTestFinished(() => spawn.mockRestore());
+  for (const [code, advice] of [
+    ['ERR_ACCESS_DENIED', '--allow-child-process'],
+    ['ENOEXEC', 'optional dependencies'],
+  ] as const) {
+    spawn.mockImplementation(() => {
+      throw Object.assign(new Error('refused'), { code });
+    });
+    await expect(app.startMachine(machine)).rejects.toMatchObject({
+      code: 'RSL_UNSUPPORTED_ENVIRONMENT',
+      message: expect.stringContaining(advice),
+    });
+  }
 });
 
 test('a name like startNode in the machine is not taken for the start of a node', async () => {
