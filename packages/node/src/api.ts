@@ -131,7 +131,7 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   readonly renewsLostStores?: boolean;
   /**
    * Also keeps the packages that handlers call from clocks and random sources, which is slow.
-   * Defaults to true under `node -C development`, and for a machine without a `module`.
+   * Defaults to true for a single local node, under `node -C development`, and without a `module`.
    */
   readonly checks?: boolean;
   /** Options for the file log in `dataDir/log`, or another log, such as `nvmLog(path)`. */

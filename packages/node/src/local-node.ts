@@ -49,7 +49,10 @@ export function completeOptions(options: NodeOptions | LocalNodeOptions): NodeOp
     const reason = 'does not apply to a single local node; remove it, or pass `id` and `members`';
     throw new InvalidOptionError(unsupported, reason);
   }
-  const local = { ...options, id: 1, members: { 1: { local: address } }, transport: noPeers };
+  const members = { 1: { local: address } };
+  // This is where a machine is developed, so find its mistakes before a group can diverge.
+  const defaults = hasMethod(given.machine, 'execute') ? {} : { checks: given.checks ?? true };
+  const local = { ...options, ...defaults, id: 1, members, transport: noPeers };
   const { clients = {}, tls } = options;
   if (tls === undefined || !isRecord(clients) || hasMethod(clients, 'open')) return local;
   // Clients are the only traffic to encrypt.

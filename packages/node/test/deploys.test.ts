@@ -160,6 +160,9 @@ describe.each([false, true])('with a worker: %s', (usesWorker) => {
     await group.deploy('broken');
     await group.member(1).commands['charge']?.(1);
     expect(group.status(1).settings.release).toEqual(release);
+    await group.restart(2, 'migrated');
+    await group.member(2).queries['log']?.();
+    expect(alarmsOf(group, 2)).not.toContain('release-failed');
     await group.deploy('migrated');
     await group.untilActive('migrated');
     expect(await group.member(2).queries['log']?.()).toEqual([[0, 1], [1, 1], 'migrated']);

@@ -448,9 +448,12 @@ export class LocalApplication implements Application, ProposalSink {
     const alarms = (own ?? []).map((alarm): Alarm => ({ ...alarm, member }));
     if (timers.isStuck)
       alarms.push({ kind: 'timer-stuck', member, message: timers.describeProblem() });
-    const failure = settings.release?.failedId && describeFailure(settings.release, switchFailure);
+    const { release } = settings;
+    // A third release is the correction that the alarm asks for.
+    const isAffected = [release?.id, release?.failedId].includes(stateMachine.releases?.own);
+    const failure = isAffected && release?.failedId && describeFailure(release, switchFailure);
     if (failure) alarms.push({ kind: 'release-failed', message: failure });
-    const isStopped = failure && settings.release?.id === undefined;
+    const isStopped = failure && release.id === undefined;
     if (!this.#isReleaseMissing)
       this.#setReleaseError(isStopped ? new RslError('RSL_UPGRADE_FAILED', failure) : undefined);
     this.#machineAlarms = alarms;

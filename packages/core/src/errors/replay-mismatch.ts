@@ -26,8 +26,8 @@ export class ReplayMismatchError extends RslError {
         (suspects === undefined ? '' : `That slot ran ${suspects}. `) +
         (original === current ? 'Either' : runtimeChange) +
         ' a package that the machine uses was changed, or the code of a byte-level machine, or ' +
-        'the code breaks a rule in docs/guide/machines.md, as by reading a variable that ' +
-        'changes. The data is intact: undo that change, and see docs/guide/upgrades.md',
+        'the code breaks a rule in docs/guide/machines.md, as by calling a package that reads ' +
+        'the clock. The data is intact: undo that change, and see docs/guide/upgrades.md',
     );
     this.slot = slot;
   }

@@ -84,6 +84,20 @@ describe('a copy', () => {
     expect((await app.exec('--import', tsx, 'main.ts')).stdout).toBe('loaded\n');
   });
 
+  test("keeps packages from the clock on a local node, also in Node's default mode", async () => {
+    const app = new TestApp();
+    app.write({
+      'node_modules/today/index.js': 'module.exports = () => Date.now();',
+      'machine.js': machineSource('today()', "import today from 'today';"),
+      'main.js': `import { silentLogger, startNode } from '@rsl/node';
+        import { machine } from './machine.js';
+        const node = await startNode({ machine, dataDir: 'data', logger: silentLogger });
+        await node.commands.run().catch((error) => console.log(error.message));
+        await node.close();`,
+    });
+    expect((await app.exec('main.js')).stdout).toContain('run called Date.now()');
+  });
+
   test('finds its machine among those of the module and of imported files', async () => {
     const head = `import './other.js';
       defineMachine({ module: import.meta.url, state: () => ({}), commands: { run: () => 2 } });`;
