@@ -1,32 +1,144 @@
 /**
- * Limits the work that clients cause: the total number of unanswered commands, and the time for
- * which their requests occupy the event loop. Excess work waits unread in the sockets, where it
- * costs nothing and its timeouts have not started.
+ * Limits the time for which clients occupy the event loop, and their total number of unanswered
+ * commands. Work runs in *slices*, between which the replicas vote, send heartbeats and execute.
+ * Excess input waits unread in the sockets, where it costs nothing and its timeouts have not
+ * started. Each piece of work follows this pattern:
+ *
+ *     if (lane.mustWait) await lane.turn(user);
+ *     const startMs = lane.clock.nowMs();
+ *     do step(); while (hasMore && !lane.shouldYield(startMs));
+ *     lane.charge(startMs);
  */
 import type { Clock } from '@rsl/core';
 import { systemClock } from '@rsl/core/internal';
+import { FairQueue, turnMs } from './fair-queue.ts';
+
+type ShareClock = Pick<Clock, 'defer' | 'everyMs' | 'nowMs'>;
 
 /** This many connections can each use the whole per-connection limit. */
 const fullShareConnectionsMax = 8;
 /** The smallest share of the limit, which leaves each connection enough commands for batching. */
 const fractionMin = 1 / 256;
 
-/** After this much work for clients, the replica gets a turn to vote and to send heartbeats. */
 export const workSliceMs = 10;
+/** After a piece of work that takes this long, all clients pause for as long as it took. */
+const longWorkMs = 50;
+const pauseMsMax = 1_000;
 
-/** Divides one listener's time, and its capacity for pending commands, among its connections. */
-export class WorkShare {
-  /** The number of connections with pending work. The connections update this count themselves. */
-  busyCount = 0;
-  readonly clock: Pick<Clock, 'defer' | 'nowMs'>;
+/** Gives one kind of work its slices. Users take turns, and so do the callers of one user. */
+export class WorkLane {
+  readonly clock: ShareClock;
+  readonly #restShare: number;
+  readonly #onLongWork: (untilMs: number) => void;
+  readonly #waiting = new FairQueue<() => void>();
   /** The time that has been charged to the current slice. */
   #spentMs = 0;
   #chargedAtMs = 0;
-  readonly #waiting: (() => void)[] = [];
+  #pausedUntilMs = 0;
   #isSliceScheduled = false;
 
-  constructor(clock: Pick<Clock, 'defer' | 'nowMs'> = systemClock) {
+  /** After each full slice, the lane pauses for `restShare` times its length. */
+  constructor(clock: ShareClock, restShare: number, onLongWork: (untilMs: number) => void) {
     this.clock = clock;
+    this.#restShare = restShare;
+    this.#onLongWork = onLongWork;
+  }
+
+  /** True if work must first wait for its `turn`. */
+  get mustWait(): boolean {
+    return this.#spentMs >= workSliceMs || !this.#waiting.isEmpty;
+  }
+
+  /**
+   * Resolves when the caller may do one piece of work. The caller should then call `charge` even if
+   * it has nothing left to do. A connection should wait for only one turn at a time.
+   */
+  turn(user: unknown): Promise<void> {
+    this.#scheduleSlice();
+    return new Promise((resolve) => this.#waiting.push(user, resolve));
+  }
+
+  /** True if the piece of work that began at `startMs` should end. */
+  shouldYield(startMs: number): boolean {
+    const elapsedMs = this.clock.nowMs() - startMs;
+    return elapsedMs >= turnMs && (this.#spentMs + elapsedMs >= workSliceMs || this.mustWait);
+  }
+
+  /**
+   * Records work that ran from `startMs` until now, and gives the next turn if time is left. Pieces
+   * of work must not be nested.
+   */
+  charge(startMs: number): void {
+    const nowMs = this.clock.nowMs();
+    const workMs = nowMs - startMs;
+    // Deduct the time since the last work, so that a moderate load never has to wait.
+    this.#spentMs = Math.max(0, this.#spentMs - Math.max(0, startMs - this.#chargedAtMs)) + workMs;
+    this.#chargedAtMs = nowMs;
+    if (workMs >= longWorkMs) this.#onLongWork(nowMs + Math.min(workMs, pauseMsMax));
+    else if (this.#spentMs >= workSliceMs) this.pauseUntil(nowMs + this.#restShare * this.#spentMs);
+    else if (nowMs >= this.#pausedUntilMs) this.#waiting.shift(nowMs)?.();
+  }
+
+  /** Ends the slice. The next one starts no earlier than `untilMs`. */
+  pauseUntil(untilMs: number): void {
+    this.#spentMs = Math.max(this.#spentMs, workSliceMs);
+    this.#pausedUntilMs = Math.max(this.#pausedUntilMs, untilMs);
+  }
+
+  /** Runs `steps` to their end, in as many turns as they need. The first may run synchronously. */
+  async run(user: unknown, steps: Iterator<unknown>): Promise<void> {
+    for (let isDone = false; !isDone; ) {
+      if (this.mustWait) await this.turn(user);
+      const startMs = this.clock.nowMs();
+      do isDone = steps.next().done === true;
+      while (!isDone && !this.shouldYield(startMs));
+      this.charge(startMs);
+    }
+  }
+
+  #scheduleSlice(): void {
+    if (this.#isSliceScheduled) return;
+    this.#isSliceScheduled = true;
+    // Defer twice, because the first callback can run before any timer or socket has had a turn.
+    this.clock.defer(() => this.clock.defer(this.#startSlice));
+  }
+
+  readonly #startSlice = (): void => {
+    const nowMs = this.clock.nowMs();
+    if (nowMs < this.#pausedUntilMs) {
+      const cancel = this.clock.everyMs(Math.ceil(this.#pausedUntilMs - nowMs), () => {
+        cancel();
+        this.#startSlice();
+      });
+      return;
+    }
+    this.#isSliceScheduled = false;
+    this.#spentMs = 0;
+    this.#waiting.shift(nowMs)?.();
+    // Do not rely on `charge`, which a caller may delay or skip.
+    if (!this.#waiting.isEmpty) this.#scheduleSlice();
+  };
+}
+
+/** The time that the clients of a process share, and their capacity for pending commands. */
+export class WorkShare {
+  /** For work that a client waits for: parsing, validating, queries and replies. */
+  readonly requests: WorkLane;
+  /**
+   * For work that a client causes later: evaluating and sending watches, delivering messages, and
+   * cleaning up. It gets at most two thirds of the time, and requests never queue behind it.
+   */
+  readonly background: WorkLane;
+  /** The number of connections with pending commands. They update this count themselves. */
+  busyCount = 0;
+
+  constructor(clock: ShareClock = systemClock) {
+    const pauseAll = (untilMs: number): void => {
+      this.requests.pauseUntil(untilMs);
+      this.background.pauseUntil(untilMs);
+    };
+    this.requests = new WorkLane(clock, /* restShare */ 0, pauseAll);
+    this.background = new WorkLane(clock, /* restShare */ 1 / 2, pauseAll);
   }
 
   /**
@@ -39,39 +151,13 @@ export class WorkShare {
       ? 1
       : Math.max(fractionMin, fullShareConnectionsMax / busyCount);
   }
+}
 
-  /** True if work must first wait for its `turn`. */
-  get mustWait(): boolean {
-    return this.#spentMs >= workSliceMs || this.#waiting.length > 0;
-  }
+const shares = new WeakMap<Clock, WorkShare>();
 
-  /** Resolves when the caller may do one piece of work. Callers get their turns in order. */
-  turn(): Promise<void> {
-    this.#scheduleSlice();
-    return new Promise((resolve) => void this.#waiting.push(resolve));
-  }
-
-  /** Records work that ran from `startMs` until now. Gives the next turn if time is left. */
-  charge(startMs: number): void {
-    // Deduct the time since the last work, so that a moderate load never has to wait.
-    const earlierMs = Math.max(0, this.#spentMs - (startMs - this.#chargedAtMs));
-    this.#chargedAtMs = this.clock.nowMs();
-    this.#spentMs = earlierMs + this.#chargedAtMs - startMs;
-    if (this.#spentMs < workSliceMs) this.#waiting.shift()?.();
-  }
-
-  #scheduleSlice(): void {
-    if (this.#isSliceScheduled) return;
-    this.#isSliceScheduled = true;
-    // Defer twice, because the first callback can run before any timer or socket has had a turn.
-    this.clock.defer(() => this.clock.defer(this.#startSlice));
-  }
-
-  readonly #startSlice = (): void => {
-    this.#isSliceScheduled = false;
-    this.#spentMs = 0;
-    this.#waiting.shift()?.();
-    // Do not rely on `charge`, which a caller skips if its connection has closed.
-    if (this.#waiting.length > 0) this.#scheduleSlice();
-  };
+/** Returns the share of the process. Each simulated process has its own clock, and so a share. */
+export function shareOf(clock: Clock = systemClock): WorkShare {
+  const share = shares.get(clock) ?? new WorkShare(clock);
+  shares.set(clock, share);
+  return share;
 }

@@ -9,6 +9,11 @@ export interface Heap {
    * subtracts its share. Up to a third of `sizeBytes`, it does not count towards the heap's limit.
    */
   saveBytes?: number;
+  /**
+   * The estimated part of the usage that clients hold, such as watches. It has a budget of its own,
+   * and does not count towards the heap's limit, so that it cannot make the group refuse commands.
+   */
+  clientBytes?: number;
   /** Returns the current usage. Called a few hundred times per second under load. */
   measure(): HeapUsage;
   /** Starts a full garbage collection, and resolves when it has ended. Never rejects. */

@@ -38,6 +38,7 @@ export function readProcessLimits(): ProcessLimits {
 class ProcessHeap implements Heap {
   readonly sizeBytes: number;
   saveBytes = 0;
+  clientBytes = 0;
   readonly #systemBytes: number;
   #collection: Promise<void> | undefined;
 

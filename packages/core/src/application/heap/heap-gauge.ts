@@ -43,6 +43,8 @@ export class HeapGauge {
   #hasExecutedSinceCollection = false;
   /** Doubles while slots leave the heap full, so that collections do not hold up a drain. */
   #waitFactor = 1;
+  /** The most that clients have held during the running collection, which cannot free it. */
+  #clientBytes = 0;
 
   constructor(heap: Heap, clock: Clock, onCollected: () => void) {
     this.#heap = heap;
@@ -71,8 +73,10 @@ export class HeapGauge {
   }
 
   #countedBytesOf({ oldBytes }: HeapUsage): number {
-    const { saveBytes = 0, sizeBytes } = this.#heap;
-    return Math.max(0, oldBytes - Math.floor(Math.min(saveBytes, saveShareMax * sizeBytes)));
+    const { clientBytes = 0, saveBytes = 0, sizeBytes } = this.#heap;
+    this.#clientBytes = Math.max(clientBytes, this.#isCollecting ? this.#clientBytes : 0);
+    const uncountedBytes = this.#clientBytes + Math.min(saveBytes, saveShareMax * sizeBytes);
+    return Math.max(0, oldBytes - Math.floor(uncountedBytes));
   }
 
   #isCollectionDue(): boolean {
@@ -94,11 +98,12 @@ export class HeapGauge {
     this.#waitFactor = isRepeat ? Math.min(waitFactorMax, 2 * this.#waitFactor) : 1;
     this.#isCollecting = true;
     this.#hasExecutedSinceCollection = false;
+    this.#clientBytes = this.#heap.clientBytes ?? 0;
     await this.#heap.collectGarbage();
-    this.#isCollecting = false;
     this.#collectedAtMs = this.#clock.nowMs();
     this.#collectionMs = this.#collectedAtMs - startMs;
     this.liveBytes = this.#countedBytesOf(this.#heap.measure());
+    this.#isCollecting = false;
     if (this.liveBytes > this.limitBytes) this.state = this.state === 'ok' ? 'suspect' : 'full';
     this.#onCollected();
   }
