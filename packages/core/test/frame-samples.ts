@@ -33,7 +33,12 @@ export const subBatch = encodeSubBatch({ ...origin, firstSequence: 9 }, commands
 const session = { slot: 2 ** 33 + 6, offset: 7, firstSequence: 2 ** 34 + 8, acknowledged: 2 ** 34 };
 const [id, failedId] = ['0123456789abcdef', 'fedcba9876543210'];
 const release = { number: 65_538, slot: 2 ** 33 + 7, id, failedId };
-const settings = { protocolVersion: 258, applicationVersion: 515, payloadBytesMax: 2 ** 20 + 4 };
+const settings = {
+  protocolVersion: 258,
+  applicationVersion: 515,
+  payloadBytesMax: 2 ** 20 + 4,
+  memoryBytesMax: 2 ** 34 + 6,
+};
 /** A plain sub-batch, a session sub-batch and a control sub-batch. */
 const subBatches = Buffer.concat([
   subBatch,
@@ -155,7 +160,7 @@ export const engineMessages: readonly EngineMessage[] = [
     requestId,
     runId: 2 ** 40 + 6,
     wallMs: 1_700_000_000_456,
-    supported: { protocolVersion: 259, applicationVersion: 516, payloadBytesMax: 2 ** 21 + 5 },
+    supported: { protocolVersion: 259, applicationVersion: 516, payloadBytesMax: 2 ** 21 + 5, memoryBytesMax: 2 ** 35 + 7 },
     settings: { ...settings, release },
     membersMax: 31,
     firstSlot: 5,

@@ -68,6 +68,7 @@ function executeSlot(machine: StateMachine, slot: number, ...commands: Uint8Arra
       timeMs: 5,
       version: 1,
       live: true,
+      memoryBytesMax: 2 ** 30,
       requestSnapshot: () => {},
       count: commands.length,
       bytes: Buffer.concat(commands),

@@ -29,6 +29,7 @@ export class Solo<S, C, Q> {
   /** The next slot gets this time. */
   timeMs = 1_700_000_000_000;
   slot = 0;
+  memoryBytesMax = 2 ** 30;
 
   constructor(machine: MachineInstance<S, C, Q>) {
     this.machine = machine;
@@ -44,6 +45,7 @@ export class Solo<S, C, Q> {
       timeMs: this.timeMs,
       version: (this.machine.releases as MachineReleases).stateVersion || 1,
       live: true,
+      memoryBytesMax: this.memoryBytesMax,
       requestSnapshot: () => {},
     };
   }

@@ -340,6 +340,10 @@ class UnprefixedBatch implements Batch {
     return this.#current().version;
   }
 
+  get memoryBytesMax(): number {
+    return this.#current().memoryBytesMax;
+  }
+
   get history(): string | undefined {
     return this.#current().history;
   }

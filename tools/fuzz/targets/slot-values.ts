@@ -26,7 +26,8 @@ import {
 import { type Decoder, type FuzzTarget, hasCode, oneOf, roundTrip } from '../target.ts';
 
 const key = { slot: 6, offset: 7 };
-const settings = { protocolVersion: 1, applicationVersion: 2, payloadBytesMax: 3 };
+const limits = { payloadBytesMax: 3, memoryBytesMax: 8 };
+const settings = { protocolVersion: 1, applicationVersion: 2, ...limits };
 const release = { number: 4, slot: 5, id: 'ab'.repeat(8), failedId: 'cd'.repeat(8) };
 const controls: Control[] = [
   { kind: 'open', ttlMs: 30_000 },

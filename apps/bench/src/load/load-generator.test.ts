@@ -59,6 +59,7 @@ test('the state depends on every command and on their order', async () => {
       ...offsets,
       bytes,
       count: commandIds.length,
+      memoryBytesMax: 2 ** 30,
       requestSnapshot: () => {},
     };
     machine.execute(batch, { isWanted: () => true, push: () => {}, recordError: () => {} });

@@ -61,7 +61,8 @@ function startMachine<S>(state: () => S) {
     execute(next: typeof handler): void {
       handler = next;
       slot += 1;
-      const context = { slot, timeMs: 0, version: 1, live: false, requestSnapshot() {} };
+      const position = { slot, timeMs: 0, version: 1, memoryBytesMax: 2 ** 30 };
+      const context = { ...position, live: false, requestSnapshot() {} };
       machine.execute({ ...context, ...commands, session: () => undefined }, results);
       machine.endSlot?.(context);
     },

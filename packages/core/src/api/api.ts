@@ -185,6 +185,8 @@ export interface MemberStatus extends PeerStatus {
   readonly role: 'voter' | 'observer';
   /** The highest version that the member allows (`groupVersionMax`). Undefined until it replies. */
   readonly applicationVersion: number | undefined;
+  /** The member's offer for `settings.memoryBytesMax`. Undefined until it replies. */
+  readonly memoryBytesMax: number | undefined;
   /** The release that the member was last started with, if its machine has releases. */
   readonly release: string | undefined;
   /** The member's election settings, up to 500 ms old. Undefined until it replies. */

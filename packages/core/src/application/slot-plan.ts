@@ -107,6 +107,10 @@ export class SlotPlan implements Batch {
     return this.settings.applicationVersion;
   }
 
+  get memoryBytesMax(): number {
+    return this.settings.memoryBytesMax;
+  }
+
   get bytes(): Uint8Array {
     return this.#reader.bytes;
   }
@@ -337,6 +341,7 @@ const mergeSettings = (next: GroupSettings, current: GroupSettings): GroupSettin
   protocolVersion: Math.max(next.protocolVersion, current.protocolVersion),
   applicationVersion: Math.max(next.applicationVersion, current.applicationVersion),
   payloadBytesMax: next.payloadBytesMax,
+  memoryBytesMax: next.memoryBytesMax,
   ...(current.release && { release: current.release }),
 });
 

@@ -411,8 +411,8 @@ export class StateMachineRunner {
 
   /** A copy of the current slot's context, which the state machine may keep. */
   #copyContext(): SlotContext {
-    const { history, live, requestSnapshot, slot, timeMs, version } = this.#plan;
-    return { slot, timeMs, version, history, live, requestSnapshot };
+    const { history, live, memoryBytesMax, requestSnapshot, slot, timeMs, version } = this.#plan;
+    return { slot, timeMs, version, memoryBytesMax, history, live, requestSnapshot };
   }
 
   #executeBatch(slot: Slot): void {

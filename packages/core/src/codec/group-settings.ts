@@ -26,7 +26,7 @@ export interface GroupRelease {
   readonly failedId: ReleaseId | undefined;
 }
 
-/** The versions, the size limit and the release that are in effect in a group. */
+/** The versions, the size limits and the release that are in effect in a group. */
 export interface GroupSettings {
   /** The version of the library's formats. It never decreases. */
   readonly protocolVersion: number;
@@ -34,6 +34,8 @@ export interface GroupSettings {
   readonly applicationVersion: number;
   /** The size of the largest command or batch that every member can handle. */
   readonly payloadBytesMax: number;
+  /** The lowest of the members' offers of memory; see `StateMachine.memoryBytesMax`. */
+  readonly memoryBytesMax: number;
   /** Present once a machine with `releases` has executed its first slot. */
   readonly release?: GroupRelease | undefined;
 }
@@ -43,6 +45,7 @@ export const initialGroupSettings: GroupSettings = {
   protocolVersion: 1,
   applicationVersion: 1,
   payloadBytesMax: 1024 * 1024,
+  memoryBytesMax: 1024 * 1024 * 1024,
 };
 
 /** The version of a command that no release knows is just below this. */
@@ -59,6 +62,7 @@ export function writeGroupSettings(settings: GroupSettings, out: ByteWriter): vo
   out.u16(settings.protocolVersion);
   out.u16(settings.applicationVersion);
   out.u32(settings.payloadBytesMax);
+  out.u64(settings.memoryBytesMax);
   const { release } = settings;
   out.u32(release?.number ?? 0);
   if (release === undefined) return;
@@ -69,7 +73,7 @@ export function writeGroupSettings(settings: GroupSettings, out: ByteWriter): vo
 
 export function readGroupSettings(reader: ByteReader): GroupSettings {
   const versions = { protocolVersion: reader.u16(), applicationVersion: reader.u16() };
-  const settings = { ...versions, payloadBytesMax: reader.u32() };
+  const settings = { ...versions, payloadBytesMax: reader.u32(), memoryBytesMax: reader.u64() };
   const number = reader.u32();
   if (number === 0) return settings;
   const readId = (): ReleaseId | undefined => reader.shortText() || undefined;

@@ -208,7 +208,11 @@ export class Batcher {
     const { execution, group } = this.#options;
     const timestampMs = group.timestampMs();
     if (timestampMs === undefined || this.#isAwaitingMembers()) return undefined;
-    const subBatches = this.#nextSubBatches(ballot);
+    // Commands wait until a lower memory limit has executed. To propose it ahead of them is not
+    // enough, because the next leader may find their slot but not that of the limit.
+    const { memoryBytesMax } = group.targetSettings(execution.settings);
+    const isLimitFalling = memoryBytesMax < execution.settings.memoryBytesMax;
+    const subBatches = isLimitFalling ? [] : this.#nextSubBatches(ballot);
     // Replicas resend their pending commands only after a batch of the new ballot has executed, so
     // always propose a first batch, even if it is empty.
     const isFirst = !sameBallot(ballot, this.#lastBallot);

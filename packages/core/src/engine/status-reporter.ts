@@ -97,10 +97,10 @@ export class StatusReporter {
     const { id, role, store } = member;
     const { clock, lifecycle, memberMonitor, peers, progress, self, userData } = this.#deps;
     const { release, supported } = memberMonitor.capabilitiesOf(id) ?? {};
-    const applicationVersion = supported?.applicationVersion;
+    const { applicationVersion, memoryBytesMax } = supported ?? {};
     const election = memberMonitor.electionStatusOfMember(id);
     // In Node 20, `{ ...a, b }` is 30 times slower, and callers may poll the status.
-    const details = { store, role, applicationVersion, release, election };
+    const details = { store, role, applicationVersion, memoryBytesMax, release, election };
     const status = Object.assign(peers.statusOf(member), details);
     // Only a leader reports the progress of members.
     if (view?.role !== 'phase2' || lifecycle.isStopped) return status;

@@ -1,6 +1,6 @@
 /** Validates replica options and fills in defaults. Every check throws InvalidOptionError. */
 import { findAddressProblem } from '../codec/membership-codec.ts';
-import { applicationVersionMax } from '../codec/group-settings.ts';
+import { applicationVersionMax, initialGroupSettings } from '../codec/group-settings.ts';
 import { leaderCookieBytesMax } from '../codec/message-codec.ts';
 import type {
   CallOptions,
@@ -60,6 +60,8 @@ export interface Support {
   readonly applicationVersion: number;
   /** The highest application version that this replica lets the group move to. */
   readonly groupVersionMax: number;
+  /** This replica's offer for the group's `memoryBytesMax`. */
+  readonly memoryBytesMax: number;
   readonly releases?: Pick<Releases, 'available' | 'own'> | undefined;
   readonly layers: readonly string[];
   /** The JavaScript runtime and the processor; see `jsRuntime.describe`. */
@@ -213,12 +215,19 @@ function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
   return {
     applicationVersion,
     groupVersionMax,
+    memoryBytesMax: memoryOfferOf(options),
     releases: releases && { own: releases.own, available: [...releases.available] },
     layers: names,
     truncatesLog,
     leaderCookie,
     jsRuntime: jsRuntime.describe(),
   };
+}
+
+function memoryOfferOf<C, R>({ heap, stateMachine }: ReplicaOptions<C, R>): number {
+  const fromHeap = heap && Math.min(Math.ceil(heap.sizeBytes / 4), Number.MAX_SAFE_INTEGER);
+  const bytes = stateMachine.memoryBytesMax ?? fromHeap ?? initialGroupSettings.memoryBytesMax;
+  return checkInteger('stateMachine.memoryBytesMax', bytes, 1, Number.MAX_SAFE_INTEGER);
 }
 
 /** Validates the `leaderCookie` option. Returns undefined if it is absent or empty. */

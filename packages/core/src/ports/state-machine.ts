@@ -14,6 +14,8 @@ export interface SlotContext {
   readonly timeMs: number;
   /** The application version that the group runs in this slot; see `StateMachine.version`. */
   readonly version: number;
+  /** The group's memory limit in this slot; see `StateMachine.memoryBytesMax`. */
+  readonly memoryBytesMax: number;
   /** False while the log is being replayed at startup. Use it to avoid repeating side effects. */
   readonly live: boolean;
   /**
@@ -148,6 +150,13 @@ export interface StateMachine {
    * docs/guide/upgrades.md.
    */
   readonly version?: number;
+  /**
+   * The memory that this replica offers for what every replica must hold, in bytes. Defaults to a
+   * quarter of the replica's `heap`, or to 1 GiB without one. The group's limit is the lowest offer
+   * of any member, from its first command on. It bounds sessions and results, and a machine may
+   * bound its state by `SlotContext.memoryBytesMax`. See docs/reference/limits.md.
+   */
+  readonly memoryBytesMax?: number | undefined;
   /**
    * Lets the group switch between releases of the code, instead of moving between versions. If you
    * wrap a machine from `defineMachine`, pass its `releases` on.

@@ -261,6 +261,8 @@ export class EngineProxy implements Engine {
   /** Starts the engine after the replay. Its first turn writes what the replay has recorded. */
   run(): void {
     if (this.#stopped === undefined) this.#sendOutcomes();
+    // The engine must know the settings of a restored state before it proposes anything.
+    this.#executeSlotsAndSendCommands();
     this.#options.send({ kind: 'run' });
   }
 

@@ -27,7 +27,7 @@ import { createGossipLayer, GossipApplicationLayer } from '../gossip-layer.ts';
 /** The first byte of a command is the version that introduced it. The result is the group's. */
 export class VersionedMachine implements StateMachine {
   readonly version: number;
-  readonly slots: Omit<SlotContext, 'requestSnapshot'>[] = [];
+  readonly slots: Omit<SlotContext, 'memoryBytesMax' | 'requestSnapshot'>[] = [];
   readonly resets: (SlotContext & { previousTimeMs: number })[] = [];
   commandCount = 0;
   loadedVersion: number | undefined;

@@ -38,6 +38,7 @@ const slotAt = (slot: number) => ({
   timeMs: 0,
   version: 1,
   live: true,
+  memoryBytesMax: 2 ** 30,
   requestSnapshot() {},
 });
 

@@ -88,7 +88,7 @@ export class TopicMachine {
 
   /** Executes the due timers, and this machine's commands. Returns their outcomes by offset. */
   execute(batch: Batch): ReadonlyMap<number, Outcome> {
-    const { bytes, live, reportProgress, requestSnapshot, slot, timeMs } = batch;
+    const { bytes, live, memoryBytesMax, reportProgress, requestSnapshot, slot, timeMs } = batch;
     const offsets: number[] = [];
     for (let i = 0; i < batch.count; i += 1) if (isTopicCommand(batch, i)) offsets.push(i);
     const isDue = (this.#model.nextTimer?.dueAtMs ?? Infinity) <= timeMs;
@@ -96,6 +96,7 @@ export class TopicMachine {
     const inner: Batch = {
       bytes,
       live,
+      memoryBytesMax,
       reportProgress,
       requestSnapshot,
       slot,

@@ -28,9 +28,10 @@ export interface Step {
  * Copies a slot's context. The copy's `requestSnapshot` does nothing, because the step may be
  * replayed later.
  */
-export const contextOf = ({ live, slot, timeMs, version }: SlotContext): SlotContext => {
-  return { live, slot, timeMs, version, requestSnapshot: () => {} };
-};
+export function contextOf(context: SlotContext): SlotContext {
+  const { live, memoryBytesMax, slot, timeMs, version } = context;
+  return { live, memoryBytesMax, slot, timeMs, version, requestSnapshot: () => {} };
+}
 
 /**
  * Returns the step that executes `batch`. Copies the batch's fields, because a `Batch` is valid

@@ -5,6 +5,7 @@ import {
   checkInteger,
   checkOptionNames,
   createEmptyImage,
+  initialGroupSettings,
   OfflineState,
   type OptionNames,
 } from '@rsl/core/internal';
@@ -229,6 +230,8 @@ function startOwnRelease(
   { releases }: StateMachine,
   slot: Pick<Batch, 'slot' | 'timeMs' | 'version'>,
 ): void {
-  const failure = releases?.switchTo(releases.own, { ...slot, live: false, requestSnapshot() {} });
+  const { memoryBytesMax } = initialGroupSettings;
+  const context = { ...slot, memoryBytesMax, live: false, requestSnapshot() {} };
+  const failure = releases?.switchTo(releases.own, context);
   if (failure !== undefined) throw new InvalidOptionError('machine', failure);
 }

@@ -59,6 +59,7 @@ function batchOf(
     timeMs,
     version: versionOf(machine),
     live: true,
+    memoryBytesMax: machine.memoryBytesMax ?? 2 ** 30,
     requestSnapshot: () => {},
     count: commands.length,
     bytes,

@@ -57,6 +57,7 @@ export class Compatibility {
       protocolVersion: lowest(voters, ({ supported }) => supported.protocolVersion),
       applicationVersion: lowest(voters, ({ supported }) => supported.applicationVersion),
       payloadBytesMax: lowest(peers, ({ supported }) => supported.payloadBytesMax),
+      memoryBytesMax: lowest(peers, ({ supported }) => supported.memoryBytesMax),
     };
     this.#areVotersKnown = voters.every(({ id }) => this.#statuses.get(id)?.isCurrent);
     this.#areMembersKnown = peers.every(({ id }) => this.#statuses.get(id)?.isCurrent);
@@ -70,7 +71,7 @@ export class Compatibility {
 
   /**
    * Returns the settings that the group should run with, which is `current` itself if nothing needs
-   * to change. Versions rise only while all voters are connected, and the size limit rises only
+   * to change. Versions rise only while all voters are connected, and the size limits rise only
    * while all members are connected.
    */
   targetSettings(current: GroupSettings): GroupSettings {
@@ -86,15 +87,17 @@ export class Compatibility {
     // With releases, only a switch changes the version.
     const offered = this.#local.release === undefined ? versions : current;
     const applicationVersion = Math.max(current.applicationVersion, offered.applicationVersion);
-    const payloadBytesMax = this.#areMembersKnown
-      ? lowest.payloadBytesMax
-      : Math.min(current.payloadBytesMax, lowest.payloadBytesMax);
+    const limitOf = (name: 'memoryBytesMax' | 'payloadBytesMax'): number =>
+      this.#areMembersKnown ? lowest[name] : Math.min(current[name], lowest[name]);
+    const payloadBytesMax = limitOf('payloadBytesMax');
+    const memoryBytesMax = limitOf('memoryBytesMax');
     const isUnchanged =
       protocolVersion === current.protocolVersion &&
       applicationVersion === current.applicationVersion &&
-      payloadBytesMax === current.payloadBytesMax;
+      payloadBytesMax === current.payloadBytesMax &&
+      memoryBytesMax === current.memoryBytesMax;
     if (isUnchanged) return current;
-    return { protocolVersion, applicationVersion, payloadBytesMax };
+    return { protocolVersion, applicationVersion, payloadBytesMax, memoryBytesMax };
   }
 
   /** Given a member's status reply, returns why this replica is incompatible, or undefined. */

@@ -671,9 +671,9 @@ export class MemberMonitor implements GroupView {
 }
 
 function capabilitiesOf({ limits, support }: MemberMonitorDeps): Capabilities {
-  const { groupVersionMax: applicationVersion, layers, releases } = support;
+  const { groupVersionMax: applicationVersion, layers, memoryBytesMax, releases } = support;
   const payloadBytesMax = payloadBytesMaxOf(limits);
-  const supported = { protocolVersion, applicationVersion, payloadBytesMax };
+  const supported = { protocolVersion, applicationVersion, payloadBytesMax, memoryBytesMax };
   return { supported, membersMax: limits.membersMax, layers, release: releases?.own };
 }
 
