@@ -412,6 +412,9 @@ importers:
         specifier: 'catalog:'
         version: 2.9.1
     devDependencies:
+      '@rsl/bytes':
+        specifier: workspace:*
+        version: link:../../packages/bytes
       '@rsl/certificates':
         specifier: workspace:*
         version: link:../../packages/certificates

@@ -100,6 +100,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   ],
   'apps/server': [
     '@rsl/admin',
+    '@rsl/bytes',
     '@rsl/certificates',
     '@rsl/client',
     '@rsl/config-change',

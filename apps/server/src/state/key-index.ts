@@ -1,5 +1,5 @@
 /** Looks up entries by key, without the size limit or long resize pauses of a single Map. */
-import { indexKeyOf } from './collections/index-key.ts';
+import { indexKeyOf } from '@rsl/bytes';
 import { NameIndex } from './collections/name-index.ts';
 import type { Entry } from './entry.ts';
 

@@ -3,6 +3,7 @@
  * Linearizable reads that arrive in one pass of the event loop share one read request, identified
  * by a `ReadId`. An `{ atLeast: slot }` read needs no request: it waits for that slot to execute.
  */
+import { SeededMap } from '@rsl/bytes';
 import { abortedError, OverloadedError, RslError, slotNotReachedError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import type { ReadId } from '../paxos/input.ts';
@@ -25,7 +26,7 @@ export class ReadBarriers {
   readonly #limits: Limits;
   #queued: Waiter[] = [];
   readonly #inFlight = new Map<ReadId, Waiter[]>();
-  readonly #waitersBySlot = new Map<Slot, Set<Waiter>>();
+  readonly #waitersBySlot = new SeededMap<Slot, Set<Waiter>>();
   /** Reads that are ready, but must wait for the state to be valid, as after a snapshot load. */
   readonly #deferredReads: ReadId[] = [];
   #lastReadId: ReadId = 0;

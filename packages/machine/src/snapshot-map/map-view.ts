@@ -2,6 +2,7 @@
  * A point-in-time view of a `SnapshotMap`. The view shares the map's shards, and keeps the old
  * value of each key that changes before the view has visited its shard.
  */
+import { SeededMap } from '@rsl/bytes';
 import { RslError } from '@rsl/core';
 import { ensures } from '@rsl/contracts';
 import { type Key, sortedPositions } from './key-order.ts';
@@ -21,13 +22,13 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
   readonly size: number;
   readonly #onClosed: () => void;
   /** The unvisited shards in hash order, each with the old values of keys that have changed. */
-  readonly #shards = new Map<ReadonlyMap<K, V>, Map<K, V | typeof wasAbsent> | undefined>();
+  readonly #shards = new Map<SeededMap<K, V>, SeededMap<K, V | typeof wasAbsent> | undefined>();
   #takenCount = 0;
   #hasBeenIterated = false;
   #isClosed = false;
 
   /** `shards` must be in hash order. */
-  constructor(size: number, shards: Iterable<ReadonlyMap<K, V>>, onClosed: () => void) {
+  constructor(size: number, shards: Iterable<SeededMap<K, V>>, onClosed: () => void) {
     this.size = size;
     for (const shard of shards) this.#shards.set(shard, undefined);
     this.#onClosed = onClosed;
@@ -37,10 +38,10 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
    * Records the old value of `key`. Call before changing the key. Ignores shards that were already
    * visited or were created after the freeze.
    */
-  preserve(shard: ReadonlyMap<K, V>, key: K): void {
+  preserve(shard: SeededMap<K, V>, key: K): void {
     if (!this.#shards.has(shard)) return;
     let oldValues = this.#shards.get(shard);
-    if (oldValues === undefined) this.#shards.set(shard, (oldValues = new Map()));
+    if (oldValues === undefined) this.#shards.set(shard, (oldValues = new SeededMap()));
     if (oldValues.has(key)) return;
     oldValues.set(key, shard.has(key) ? (shard.get(key) as V) : wasAbsent);
   }

@@ -1,4 +1,5 @@
 /** `SnapshotMap`: a map with cheap point-in-time views, for state machines that save snapshots. */
+import { SeededMap } from '@rsl/bytes';
 import { ensures } from '@rsl/contracts';
 import { RslError } from '@rsl/core';
 import { ChangeStamp } from '@rsl/core/internal';
@@ -21,10 +22,10 @@ const mergedEntriesMax = 512;
 /** The entries whose hashes start with the same `depth` bits. */
 interface Shard<K, V> {
   readonly depth: number;
-  readonly entries: Map<K, V>;
+  readonly entries: SeededMap<K, V>;
 }
 
-const createShard = <K, V>(depth: number): Shard<K, V> => ({ depth, entries: new Map() });
+const createShard = <K, V>(depth: number): Shard<K, V> => ({ depth, entries: new SeededMap() });
 
 /** A node in the list of keys that were added during an iteration. */
 interface Addition<K> {
@@ -126,14 +127,14 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
   *keys(): IterableIterator<K> {
     // Visit keys added during the iteration last. Otherwise their order would depend on the shard
     // boundaries, which can differ on a replica that restored a snapshot.
-    const added = new Set<K>();
+    const added = new SeededMap<K, true>();
     let lastCollected = (this.#lastAddition ??= { key: undefined, next: undefined });
     const collectAddedKeys = (): void => {
       this.#stamp.checkUnchangedSinceSaveBegan();
       for (; lastCollected.next !== undefined; lastCollected = lastCollected.next) {
-        // Delete first, so that a key that is added again moves to the end of the set.
+        // Delete first, so that a key that is added again moves to the end.
         added.delete(lastCollected.next.key as K);
-        added.add(lastCollected.next.key as K);
+        added.set(lastCollected.next.key as K, true);
       }
     };
     this.#iteratorCount += 1;
@@ -153,7 +154,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
           collectAddedKeys();
         }
       }
-      for (const key of added) {
+      for (const key of added.keys()) {
         added.delete(key);
         if (this.has(key)) yield key;
         collectAddedKeys();
@@ -250,7 +251,8 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
       const { depth, entries } = shard;
       const sibling = this.#shardAt(hash ^ (1 << (hashBits - depth)));
       if (sibling.depth !== depth || entries.size + sibling.entries.size > mergedEntriesMax) return;
-      shard = { depth: depth - 1, entries: new Map([...entries, ...sibling.entries]) };
+      shard = createShard(depth - 1);
+      for (const [key, value] of [...entries, ...sibling.entries]) shard.entries.set(key, value);
       const length = 1 << (this.#depth - shard.depth);
       const start = (hash >>> (hashBits - shard.depth)) * length;
       this.#directory.fill(shard, start, start + length);

@@ -1,4 +1,6 @@
 /** The view of a plain object in the state: a proxy, whose handler is the view itself. */
+import { SeededMap } from '@rsl/bytes';
+import { keyLengthMax, longNameProblem } from '../values/argument-limits.ts';
 import { type Contents, viewKey } from '../values/contents.ts';
 import { setProperty } from '../values/value-reader.ts';
 import { Cell, cellFlags, type Fields } from './cell.ts';
@@ -75,7 +77,7 @@ const none = Object.create(null) as object;
 
 export class ObjectView extends ProxyView {
   /** The keys that were added since a deleted key was added again. The commit moves them last. */
-  #lateKeys: Set<string> | undefined;
+  #lateKeys: SeededMap<string, true> | undefined;
 
   constructor(owner: ViewOwner, cell: Cell) {
     super(owner, cell, objectTarget);
@@ -102,7 +104,7 @@ export class ObjectView extends ProxyView {
     const keys = Object.keys(data).filter((key) => data[key] !== deleted);
     if (late === undefined) return keys;
     // Let an object order the keys, because those that are integers stay first.
-    const all = [...keys.filter((key) => !late.has(key)), ...late];
+    const all = [...keys.filter((key) => !late.has(key)), ...late.keys()];
     return Object.keys(Object.fromEntries(all.map((key) => [key, 0])));
   }
 
@@ -112,6 +114,7 @@ export class ObjectView extends ProxyView {
 
   assign(key: string, value: unknown): void {
     const { owner } = this;
+    if (key.length > keyLengthMax) this.refuse(longNameProblem);
     const item = owner.prepare(this, key, value);
     const data = this.#beginWrite(key);
     owner.addToChecksum(item);
@@ -128,12 +131,12 @@ export class ObjectView extends ProxyView {
   }
 
   #addLateKey(data: Fields, key: string): void {
-    if (this.#lateKeys !== undefined) return void this.#lateKeys.add(key);
-    const keys = (this.#lateKeys = new Set([key]));
+    if (this.#lateKeys !== undefined) return void this.#lateKeys.set(key, true);
+    const keys = (this.#lateKeys = new SeededMap<string, true>().set(key, true));
     this.owner.undoSteps.push(() => (this.#lateKeys = undefined));
     this.owner.commitSteps.push(() => {
       this.#lateKeys = undefined;
-      for (const late of keys) {
+      for (const late of keys.keys()) {
         const item = data[late];
         delete data[late];
         setProperty(data, late, item);

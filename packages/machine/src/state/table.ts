@@ -3,6 +3,7 @@
  * so a table keeps its entries in an array, in which a deletion leaves a hole. V8 builds its own
  * maps in the same way (J. Orendorff, "Deterministic hash tables").
  */
+import { indexKeyOf } from '@rsl/bytes';
 import { ensures } from '@rsl/contracts';
 
 const deleted = Symbol('deleted');
@@ -20,7 +21,10 @@ export class Table {
   readonly width: number;
   items: unknown[] = [];
   size = 0;
-  /** Maps each key to its *position*, which is its index in `items`, or was until a deletion. */
+  /**
+   * Maps `indexKeyOf(key)`, which clients cannot make collide, to the key's *position*. That is its
+   * index in `items`, or was until a deletion.
+   */
   #index: Map<unknown, number>[] | undefined;
   /** All entries before this position are deleted, so that a queue finds its head at once. */
   #head = 0;
@@ -40,8 +44,9 @@ export class Table {
       for (let at = 0; at < items.length; at += width) if (isSameKey(items[at], key)) return at;
       return -1;
     }
+    const indexKey = indexKeyOf(key);
     for (let i = 0; i < index.length; i += 1) {
-      const position = (index[i] as Map<unknown, number>).get(key);
+      const position = (index[i] as Map<unknown, number>).get(indexKey);
       if (position === undefined) continue;
       return position < items.length && isSameKey(items[position], key) ? position : -1;
     }
@@ -71,7 +76,7 @@ export class Table {
     const isNew = position === items.length || items[position] === deleted;
     // Index first: a call may overflow the stack, and must not leave the change half done.
     if (isNew && (this.#index !== undefined || position >= unindexedEntriesMax * width))
-      this.#addToIndex(key, position);
+      this.#addToIndex(indexKeyOf(key), position);
     items[position] = key === 0 ? 0 : key; // As in a `Map`, -0 becomes 0.
     if (width === 2) items[position + 1] = value;
     if (!isNew) return;
@@ -82,22 +87,24 @@ export class Table {
   #createIndex(): Map<unknown, number>[] {
     const map = new Map<unknown, number>();
     for (let at = this.next(0); at >= 0; at = this.next(at + this.width))
-      map.set(this.items[at], at);
+      map.set(indexKeyOf(this.items[at]), at);
     return [map];
   }
 
-  #addToIndex(key: unknown, position: number): void {
+  #addToIndex(indexKey: unknown, position: number): void {
     const index = (this.#index ??= this.#createIndex());
     let map =
       index.length === 1 && (index[0] as Map<unknown, number>).size < keysPerMapMax
         ? index[0]
-        : (index.find((one) => one.has(key)) ?? index.find((one) => one.size < keysPerMapMax));
+        : (index.find((one) => one.has(indexKey)) ?? index.find((one) => one.size < keysPerMapMax));
     if (map === undefined) index.push((map = new Map()));
-    map.set(key, position);
+    map.set(indexKey, position);
   }
 
   #removeFromIndex(key: unknown): void {
-    this.#index?.some((map) => map.delete(key));
+    if (this.#index === undefined) return;
+    const indexKey = indexKeyOf(key);
+    this.#index.some((map) => map.delete(indexKey));
   }
 
   /** Must be followed by `put` at the same position, or by `completeDeletion`. */
@@ -143,8 +150,8 @@ export class Table {
 
   #move(from: number, to: number): void {
     const { items, width } = this;
-    const key = items[from];
-    this.#index?.find((map) => map.has(key))?.set(key, to);
+    const indexKey = this.#index && indexKeyOf(items[from]);
+    this.#index?.find((map) => map.has(indexKey))?.set(indexKey, to);
     for (let i = 0; i < width; i += 1) {
       items[to + i] = items[from + i];
       items[from + i] = deleted;

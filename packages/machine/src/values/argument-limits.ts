@@ -65,6 +65,8 @@ export const tooManyTokensProblem =
 export const tooDeepProblem = ` is nested more than ${argumentDepthMax} levels deep, or is a cycle`;
 export const longBigintProblem = ` is a bigint of more than ${keyLengthMax} hexadecimal digits`;
 const longKeyProblem = ` has a key of more than ${keyLengthMax} characters`;
+/** It also applies to the state, because V8 keeps all property names in one table of its own. */
+export const longNameProblem = `${longKeyProblem}; use a Map in the state`;
 const collisionProblem =
   ' has too many keys whose hashes collide; use strings that are not integers';
 const smallIndexProblem = ' is one of too many objects with integers as property names; use a Map';

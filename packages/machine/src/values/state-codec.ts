@@ -13,7 +13,7 @@
  * A repeated property name is written as a number. The numbering restarts in each part,
  * which keeps the table of names small.
  */
-import { put32, u32At } from '@rsl/bytes';
+import { put32, SeededMap, u32At } from '@rsl/bytes';
 import { packTokens, unpackTokens } from './tokens.ts';
 import { LiveSource, readValue, tokensOf } from './value-codec.ts';
 import { type ObjectBuilder, ValueReader } from './value-reader.ts';
@@ -70,7 +70,7 @@ export function* saveState(
     slot === undefined ? [formats.plainState, version] : [formats.customSave, version, slot];
   const writer = new ValueWriter(header, source, 'state');
   try {
-    writer.names = new Map();
+    writer.names = new SeededMap();
     writer.write(state);
     for (let isDone = false; !isDone; ) {
       isDone = writer.resume(Math.min(partWeight, writer.weight + stepWeight));

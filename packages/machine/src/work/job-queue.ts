@@ -3,6 +3,7 @@
  * the others. Untried effects go before retries, and some jobs have a *quota*: a share of the
  * concurrency that they may not exceed together. Nothing here is replicated.
  */
+import { indexKeyOf } from '@rsl/bytes';
 import type { Effect } from './effect.ts';
 import { type Positioned, PriorityQueue } from './priority-queue.ts';
 import { payloadOf, type WorkItem } from './work-item.ts';
@@ -119,7 +120,8 @@ export class JobQueue {
     const hung = hasHung ? [hungQuota] : noQuotas;
     const { key } = this.#effect;
     try {
-      return key === undefined ? hung : [`key ${key(payloadOf(effect))}`, ...hung];
+      if (key === undefined) return hung;
+      return [String(indexKeyOf(`key ${key(payloadOf(effect))}`)), ...hung];
     } catch (exception) {
       this.#onKeyFailed(effect, exception);
       return ['no key', ...hung];

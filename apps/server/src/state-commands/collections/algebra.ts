@@ -1,6 +1,6 @@
 /** Computes unions, intersections and differences. A member of a plain set has the score 1. */
+import { type IndexKey, indexKeyOf } from '@rsl/bytes';
 import type { SetValue } from '../../state/collections/item-table.ts';
-import { type IndexKey, indexKeyOf } from '../../state/collections/index-key.ts';
 import type { ScoredMember, SortedSet } from '../../state/collections/sorted-set.ts';
 
 export type Operation = 'union' | 'inter' | 'diff';

@@ -3,9 +3,9 @@
  * of such a command is a *dry run*: the command itself, with its changes discarded and its reply
  * only measured. Costs are in *steps*, the server's deterministic units of work.
  */
+import { type IndexKey, indexKeyOf } from '@rsl/bytes';
 import type { Args } from '../../args.ts';
 import { type LazyString, nullReplySink, type ReplySink } from '../../resp/reply-sink.ts';
-import { type IndexKey, indexKeyOf } from '../../state/collections/index-key.ts';
 import { wrongType } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import { memoryModel } from '../../state/memory-model.ts';

@@ -1,5 +1,5 @@
 /** The storage of hashes, sets and sorted sets: a dense array of items with unique names. */
-import { type IndexKey, indexKeyOf } from './index-key.ts';
+import { type IndexKey, indexKeyOf } from '@rsl/bytes';
 import { NameIndex } from './name-index.ts';
 
 /** Up to this size, a hash keeps its fields in order when one is removed. */

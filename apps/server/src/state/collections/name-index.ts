@@ -1,6 +1,6 @@
 /** An index of Redis keys, hash fields or set members that avoids the slow cases of V8's Map. */
+import type { IndexKey } from '@rsl/bytes';
 import { SnapshotMap } from '@rsl/machine';
-import type { IndexKey } from './index-key.ts';
 
 /** A Map below this size needs no tombstones (see `NameIndex`), because V8 rebuilds it often. */
 const tombstoneMapSizeMin = 1_024;

@@ -2,7 +2,7 @@
  * The consumer groups of a stream, as immutable values. An entry is *pending* from its delivery to
  * a consumer until it is acknowledged. Times are on the keyspace's clock, which never goes back.
  */
-import { type IndexKey, indexKeyOf } from '../collections/index-key.ts';
+import { type IndexKey, indexKeyOf } from '@rsl/bytes';
 import type { Integer } from '../integers.ts';
 import { memoryModel, withHeapOverhead } from '../memory-model.ts';
 import type { StreamId } from './stream-id.ts';

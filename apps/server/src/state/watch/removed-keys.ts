@@ -2,8 +2,8 @@
  * Remembers recently removed keys. WATCH could not otherwise notice that a missing key was created
  * and then removed again.
  */
+import { type IndexKey, indexKeyOf } from '@rsl/bytes';
 import type { Cursor } from '../../encoding.ts';
-import { indexKeyOfInteger } from '../collections/index-key.ts';
 
 /** At least this many of the last removed keys are remembered, and at most twice as many. */
 export const rememberedKeysMin = 16_384;
@@ -16,10 +16,10 @@ class Generation {
   readonly hashes: number[] = [];
   versionMax = 0;
   /** Clients can compute the hashes, so the hashes must not be the keys of this Map. */
-  readonly #versions = new Map<number, number>();
+  readonly #versions = new Map<IndexKey, number>();
 
   add(hash: number, version: number): void {
-    const indexKey = indexKeyOfInteger(hash);
+    const indexKey = indexKeyOf(hash);
     const previous = this.#versions.get(indexKey);
     if (previous === undefined) this.hashes.push(hash);
     this.#versions.set(indexKey, Math.max(version, previous ?? 0));
@@ -27,7 +27,7 @@ class Generation {
   }
 
   versionOf(hash: number): number {
-    return this.#versions.get(indexKeyOfInteger(hash)) ?? 0;
+    return this.#versions.get(indexKeyOf(hash)) ?? 0;
   }
 }
 
