@@ -11,7 +11,7 @@ import { readOptionFile } from '../src/cli-common/read-secret.ts';
 test.each([
   ['--tls-key', '-----BEGIN PRIVATE KEY-----\nhunter2\n-----END PRIVATE KEY-----'],
   ['--tls-key', '-----BEGIN PRIVATE KEY----- hunter2 -----END PRIVATE KEY-----'],
-  ['--users-file', 'ann admin $scrypt$ln=15,r=8,p=1$hunter2'],
+  ['--users-file', 'ann admin $scrypt-sha256$ln=15,r=8,p=1$hunter2'],
   ['--password-file', 'hunter2'],
   ['--shared-key-file', 'hunter2'],
 ])(

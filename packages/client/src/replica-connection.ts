@@ -103,6 +103,8 @@ export class ReplicaConnection {
   /** The ID of the group that this client uses, once a replica has reported one. */
   #groupId: string | undefined;
   #knownMembers: KnownMembers;
+  /** Makes logins cheap, so that all clients can fail over at once. See `Welcome.ticket`. */
+  #ticket: Uint8Array | undefined;
 
   constructor(options: ReplicaConnectionOptions) {
     this.#options = options;
@@ -278,7 +280,9 @@ export class ReplicaConnection {
     const objection = this.#knownMembers.findObjection(serverIds);
     if (objection) return this.disconnect(objection.text, { isRefusal: objection.isFinal });
     const hello = { kind: 'hello', group, version: clientProtocolVersion } as const;
-    const frame = encodeClientMessage(auth === undefined ? hello : { ...hello, auth });
+    const frame = encodeClientMessage(
+      auth === undefined ? hello : { ...hello, auth: { ...auth, ticket: this.#ticket } },
+    );
     this.#helloSentAtMs = this.#options.clock.nowMs();
     try {
       this.#connection?.send(frame);
@@ -335,6 +339,8 @@ export class ReplicaConnection {
       return this.#options.on.message(message);
     }
     this.#isUp = true;
+    // Copy the ticket, because it may be a view of a much larger buffer.
+    if (message.ticket !== undefined) this.#ticket = Uint8Array.from(message.ticket);
     this.#upSinceMs = this.#options.clock.nowMs();
     this.#connectTimeout.onConnected(this.#upSinceMs - this.#dialedAtMs);
     this.#failureCount = 0;

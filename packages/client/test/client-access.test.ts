@@ -20,7 +20,7 @@ import { z } from 'zod';
 import { encodeControl } from '../../core/src/sessions/control.ts';
 import { encodeSubBatch } from '../../core/src/codec/sub-batch.ts';
 import { parseSessionId } from '../../core/src/sessions/session-key.ts';
-import type { ScryptJob } from '../src/access/scrypt-thread.ts';
+import { runScrypt, type ScryptJob } from '../src/access/scrypt-thread.ts';
 import {
   type ClientMessage,
   encodeClientMessage,
@@ -34,7 +34,9 @@ import { bytesOf, Cluster, clock, until } from '../../core/test/cluster.ts';
 
 // The simulated clock would run ahead of a real thread.
 vi.mock('../src/access/scrypt-thread.ts', () => ({
-  runScrypt: async (job: ScryptJob) => scryptSync(job.password, job.salt, job.keyBytes, { N: 2 }),
+  runScrypt: vi.fn(async (job: ScryptJob) =>
+    scryptSync(job.password, job.salt, job.keyBytes, { N: 2 }),
+  ),
 }));
 
 const password = 'correct horse';
@@ -210,6 +212,21 @@ describe('logging in', () => {
     await wait(5_100);
     expect([silent.isClosed, silent.received, ann.isClosed]).toEqual([true, [], false]);
     expect(events()).toEqual(['auth-timeout']);
+  });
+
+  test('fails over, again and again, without another run of scrypt', async () => {
+    const { cluster, connect, lines, servers } = await startGroup({ users, replicas: 3 });
+    const addresses = cluster.ids.map((id) => `client:${id}`);
+    vi.mocked(runScrypt).mockClear();
+    const ann = connect('ann', { addresses, connectTo: 'any' });
+    await ann.commands.add(1);
+    const { session } = ann.client;
+    for (const total of [2, 3]) {
+      await servers[addresses.indexOf(ann.client.connectedTo ?? '')]?.close();
+      expect(await ann.commands.add(1)).toBe(total);
+    }
+    expect([ann.client.session, vi.mocked(runScrypt).mock.calls.length]).toEqual([session, 1]);
+    expect(inspect([lines, ann.client], { showHidden: true, depth: 9 })).not.toContain('ticket');
   });
 
   test('closes a connection that sends a second hello', async () => {
@@ -454,7 +471,7 @@ describe('sessions', () => {
   test('a snapshot keeps the owners of sessions', () => {
     const table = new SessionTable();
     for (const [offset, owner] of [undefined, 'ann', undefined, 'bob'].entries())
-      Object.assign(table.open({ slot: 1, offset }, 1_000) ?? {}, { owner });
+      table.open({ slot: 1, offset }, 1_000, owner);
     const owners = [...decodeSessions(encodeSessions(table)).all()].map(({ owner }) => owner);
     expect(owners).toEqual([undefined, 'ann', undefined, 'bob']);
   });

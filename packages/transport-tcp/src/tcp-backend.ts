@@ -159,6 +159,7 @@ export class SocketListener {
   readonly #detector: ProtocolDetector;
   readonly #security: Security;
   readonly #tlsHandshakes: TlsHandshakes | undefined;
+  readonly #backlog: number;
 
   constructor(
     context: HandshakeContext,
@@ -170,6 +171,9 @@ export class SocketListener {
     const { tls } = port.security;
     this.#context = context;
     this.#security = port.security;
+    // After a failover, all clients connect at once. One that finds the kernel's queue full tries
+    // again only after a second. 511 is Node's default.
+    this.#backlog = Math.max(511, unidentifiedMax);
     // Refuse clients when the process is close to its limit of open files.
     const routeOrRefuse: Router = (protocol, inbound) =>
       protocol === 'client' && descriptorBudget.isInReserve(inbound.stream)
@@ -206,7 +210,7 @@ export class SocketListener {
       if (isNetworkForbidden())
         return onError(new Error("Node's permission model forbids it; add --allow-net"));
       this.#server.once('error', onError);
-      this.#server.listen({ host, port }, () => {
+      this.#server.listen({ host, port, backlog: this.#backlog }, () => {
         this.#server.off('error', onError);
         this.#server.on('error', (error) => this.#onAcceptError(error));
         const bound = this.#server.address();

@@ -175,7 +175,7 @@ const adminCommands = [membersCommand, leaderCommand, ...snapshotCommand].map(
   }),
 );
 
-const hash = `$scrypt$ln=15,r=8,p=1$${'A'.repeat(22)}$${'B'.repeat(43)}`;
+const hash = `$scrypt-sha256$ln=15,r=8,p=1$${'A'.repeat(22)}$${'B'.repeat(43)}`;
 
 const usersFiles: Decoder = {
   seeds: () => bytesOf([`# users\nann admin ${hash} # a\r\n\n b.c@d\tread-only ${hash}`]),

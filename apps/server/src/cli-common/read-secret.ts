@@ -31,7 +31,7 @@ export function readOptionFile(option: string, path: string, bytesMax = fileByte
   } catch (error) {
     // The user may have passed the secret instead of a path. In that case, report neither `path`
     // nor Node's error message, which quotes `path`.
-    if (optionsWithHiddenPath.has(option) || /-----BEGIN|\$scrypt\$|\n/.test(path)) {
+    if (optionsWithHiddenPath.has(option) || /-----BEGIN|\$scrypt|\n/.test(path)) {
       const problem = `cannot read the file (${(error as NodeJS.ErrnoException).code})`;
       throw new InvalidOptionError(option, `${problem}; pass its path, not its contents`);
     }

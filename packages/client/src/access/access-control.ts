@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { type Clock, type Logger, type Role, RslError } from '@rsl/core';
 import type { ClientConnection } from '@rsl/core/protocol';
-import type { Credentials } from './credentials.ts';
+import type { Hello } from '../client-messages.ts';
 import type { Users } from './users.ts';
 
 /** The client of a connection, once it has logged in. */
@@ -14,6 +14,8 @@ export interface Principal {
   readonly owner: string | undefined;
   /** Aborts when the user is removed, or when its role or password changes. */
   readonly revoked?: AbortSignal;
+  /** Lets the client log in at other replicas without scrypt. It is as secret as the password. */
+  readonly ticket?: Uint8Array | undefined;
 }
 
 const refusalMessages = {
@@ -22,6 +24,7 @@ const refusalMessages = {
   'auth-timeout': 'closed a client connection that took too long to log in',
   'permission-denied': 'refused a client that lacks a role',
   'foreign-session': "refused a client's use of another user's session",
+  'memory-full': 'refused a client because its user has too many connections for the heap',
   'buffers-full': 'closed a client connection to free memory',
 } as const;
 
@@ -62,7 +65,7 @@ export class AccessControl {
    */
   logIn(
     connection: ClientConnection,
-    auth: Credentials | undefined,
+    auth: Hello['auth'],
     signal: AbortSignal,
   ): Principal | Promise<Principal> {
     const { identity, remote } = connection;
@@ -71,10 +74,13 @@ export class AccessControl {
       // owns its sessions, so that they stay usable if authentication is turned on later.
       return { name: undefined, role: 'admin', owner: auth && ownerOf('user', auth.username) };
     }
-    if (auth !== undefined && this.#users !== undefined) {
-      return this.#users
-        .authenticate(auth.username, auth.password, { remote, signal })
-        .then((user) => ({ ...user, owner: ownerOf('user', user.name) }));
+    const users = this.#users;
+    if (auth !== undefined && users !== undefined) {
+      const { password, ticket, username } = auth;
+      const owner = ownerOf('user', username);
+      return users
+        .authenticate(username, password, { remote, signal, ticket })
+        .then((user) => ({ ...user, owner, ticket: users.ticketOf(user) }));
     }
     if (identity?.role !== undefined) {
       const { name, role } = identity;

@@ -1,5 +1,11 @@
-/** Creates, parses and verifies password hashes: `$scrypt$ln=15,r=8,p=1$SALT$KEY` (PHC format). */
-import { randomBytes, timingSafeEqual } from 'node:crypto';
+/**
+ * Creates, parses and verifies password hashes: `$scrypt-sha256$ln=15,r=8,p=1$SALT$KEY`.
+ *
+ * The output of scrypt is the user's *ticket*, and KEY is the SHA-256 of the ticket, like ClientKey
+ * and StoredKey in SCRAM (RFC 5802). A ticket is therefore cheap to verify. It cannot be derived
+ * from a hash, and deriving it from a password takes the salt and a run of scrypt.
+ */
+import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { InvalidOptionError } from '@rsl/core';
 import { checkInteger, checkOptionNames } from '@rsl/core/internal';
 import { runScrypt } from './scrypt-thread.ts';
@@ -19,7 +25,7 @@ export const keyBytes = 32;
 const passwordBytesMax = 1024;
 
 export const passwordFormatText = `1 to ${passwordBytesMax} bytes without a NUL character`;
-export const hashFormatText = `$scrypt$ln=${costMin}…${costMax},r=8,p=1$SALT$KEY`;
+export const hashFormatText = `$scrypt-sha256$ln=${costMin}…${costMax},r=8,p=1$SALT$KEY`;
 
 /** Checks the length, and rejects NULs because scrypt hashes `a\0` and `a` alike. */
 export const isValidPassword = (password: Uint8Array): boolean =>
@@ -41,11 +47,11 @@ export async function hashPassword(
   if (!(bytes instanceof Uint8Array) || !isValidPassword(bytes))
     throw new InvalidOptionError('password', `expected ${passwordFormatText}`);
   const salt = randomBytes(saltBytes);
-  const key = await deriveKey(bytes, salt, cost);
-  return `$scrypt$ln=${cost},r=8,p=1$${toBase64(salt)}$${toBase64(key)}`;
+  const key = keyOf(await deriveTicket(bytes, { cost, salt }));
+  return `$scrypt-sha256$ln=${cost},r=8,p=1$${toBase64(salt)}$${toBase64(key)}`;
 }
 
-const hashPattern = /^\$scrypt\$ln=(\d\d),r=8,p=1\$([A-Za-z\d+/]{22})\$([A-Za-z\d+/]{43})$/;
+const hashPattern = /^\$scrypt-sha256\$ln=(\d\d),r=8,p=1\$([A-Za-z\d+/]{22})\$([A-Za-z\d+/]{43})$/;
 
 /** Returns undefined if `text` is not a hash, or if its cost is out of range. */
 export function parsePasswordHash(text: string): PasswordHash | undefined {
@@ -55,11 +61,15 @@ export function parsePasswordHash(text: string): PasswordHash | undefined {
   return { cost, salt: Buffer.from(salt, 'base64'), key: Buffer.from(key, 'base64') };
 }
 
-export async function matchesHash(password: Uint8Array, hash: PasswordHash): Promise<boolean> {
-  return timingSafeEqual(await deriveKey(password, hash.salt, hash.cost), hash.key);
-}
+const keyOf = (ticket: Uint8Array): Uint8Array => createHash('sha256').update(ticket).digest();
 
-function deriveKey(password: Uint8Array, salt: Uint8Array, cost: number): Promise<Uint8Array> {
+export const matchesKey = (ticket: Uint8Array, key: Uint8Array): boolean =>
+  timingSafeEqual(keyOf(ticket), key);
+
+export function deriveTicket(
+  password: Uint8Array,
+  { cost, salt }: Omit<PasswordHash, 'key'>,
+): Promise<Uint8Array> {
   const neededBytes = 1024 * 2 ** cost;
   const options = { N: 2 ** cost, r: 8, p: 1, maxmem: 2 * neededBytes };
   return runScrypt({ password, salt, keyBytes, options });

@@ -1,5 +1,5 @@
 /** Tests the users file, password hashes and the verifier. */
-import { scryptSync } from 'node:crypto';
+import { createHash, scryptSync } from 'node:crypto';
 import { inspect } from 'node:util';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { hashPassword } from './password-hash.ts';
@@ -22,11 +22,11 @@ const codeOf = (attempt: Promise<unknown>): Promise<string> =>
 beforeEach(() => void vi.mocked(runScrypt).mockClear());
 
 describe('hashPassword', () => {
-  test('returns a salted scrypt hash', async () => {
+  test('returns the SHA-256 of a salted scrypt hash', async () => {
     const [, , parameters, salt = '', key = ''] = hash.split('$');
     expect(parameters).toBe('ln=10,r=8,p=1');
     const expected = scryptSync('secret', Buffer.from(salt, 'base64'), 32, { N: 1024 });
-    expect(Buffer.from(key, 'base64')).toEqual(expected);
+    expect(Buffer.from(key, 'base64')).toEqual(createHash('sha256').update(expected).digest());
     expect(await hashPassword('secret', { cost: 10 })).not.toBe(hash);
   });
 
@@ -77,6 +77,34 @@ describe('the verifier', () => {
     const wrong = await users.authenticate('ann', 'guess').catch(String);
     expect(await users.authenticate('nobody', 'guess').catch(String)).toBe(wrong);
     expect(scryptCosts()).toEqual([1024, 1024]);
+  });
+
+  test('accepts a ticket from another process without scrypt, for its own hash only', async () => {
+    const [first, second] = [createUsers(file), createUsers(file)];
+    const ticket = first.ticketOf(await first.authenticate('ann', 'secret'));
+    expect(await second.authenticate('ann', 'guess', { ticket })).toMatchObject({ name: 'ann' });
+    expect(scryptCosts()).toHaveLength(1);
+    const storedKey = Buffer.from(hash.split('$')[4] ?? '', 'base64');
+    const attempts = [
+      second.authenticate('ann', 'guess'),
+      second.authenticate('ann', 'guess', { ticket: storedKey }),
+      second.authenticate('ann', 'guess', { ticket: Buffer.from('secret') }),
+      second.authenticate('bob', 'guess', { ticket }),
+      second.authenticate('nobody', 'guess', { ticket }),
+    ];
+    expect(await Promise.all(attempts.map(codeOf))).toEqual(attempts.map(() => failed.code));
+  });
+
+  test("checks the password, and issues a new ticket, once a user's hash has changed", async () => {
+    const users = createUsers(file);
+    const before = await users.authenticate('ann', 'secret');
+    const ticket = users.ticketOf(before);
+    users.reload(`ann admin ${otherHash}`);
+    await expect(users.authenticate('ann', 'secret', { ticket })).rejects.toMatchObject(failed);
+    const after = await users.authenticate('ann', 'other', { ticket });
+    expect(users.ticketOf(after)).toHaveLength(32);
+    expect(users.ticketOf(after)).not.toEqual(ticket);
+    expect(users.ticketOf(before)).toBeUndefined();
   });
 
   test('runs scrypt once for a storm of valid logins', async () => {

@@ -6,9 +6,10 @@ import { abortedError } from '@rsl/core/protocol';
 import { CheckQueue, type QueuedCheck } from './check-queue.ts';
 import {
   defaultScryptCost,
+  deriveTicket,
   isValidPassword,
   keyBytes,
-  matchesHash,
+  matchesKey,
   type PasswordHash,
   saltBytes,
 } from './password-hash.ts';
@@ -31,6 +32,8 @@ export interface AuthenticateOptions {
   readonly remote?: string;
   /** Abandons the check, for example when the connection closes. */
   readonly signal?: AbortSignal;
+  /** A result of `ticketOf`, from any process. It logs the user in whatever the password is. */
+  readonly ticket?: Uint8Array | undefined;
 }
 
 /** The users of a users file. One instance can serve several listeners. */
@@ -38,8 +41,9 @@ export interface Users {
   /** The number of users. */
   readonly size: number;
   /**
-   * Resolves with the user if the password is correct. A password that was accepted before is
-   * accepted at once. Any other password waits for scrypt, which runs on a separate thread.
+   * Resolves with the user if the ticket or the password is correct. A ticket, or a password that
+   * was accepted before, is accepted at once. Any other password waits for scrypt, which runs on a
+   * separate thread.
    *
    * Rejects with:
    *
@@ -53,6 +57,11 @@ export interface Users {
     password: string | Uint8Array,
     options?: AuthenticateOptions,
   ): Promise<User>;
+  /**
+   * Returns the user's *ticket*, if the user's password has been accepted. Any process with the
+   * same hash accepts the ticket without running scrypt. Keep it as secret as the password.
+   */
+  ticketOf(user: User): Uint8Array | undefined;
   /**
    * Replaces the users with those in `contents`, and revokes the removed and changed ones. Throws
    * RSL_INVALID_OPTION, and changes nothing, if the file is invalid.
@@ -80,6 +89,7 @@ interface Entry {
   readonly revocation: AbortController;
   /** The HMAC of the last credentials that passed scrypt, or random bytes until a first login. */
   acceptedDigest: Uint8Array;
+  ticket?: Uint8Array;
 }
 
 /** One run of scrypt, shared by all concurrent attempts with the same credentials. */
@@ -125,16 +135,18 @@ class UserTable implements Users {
   async authenticate(
     username: string,
     password: string | Uint8Array,
-    { remote = '', signal }: AuthenticateOptions = {},
+    { remote = '', signal, ticket }: AuthenticateOptions = {},
   ): Promise<User> {
     if (signal?.aborted) throw abortedError(signal.reason);
     const bytes = Buffer.from(password);
     if (!isValidUsername(username) || !isValidPassword(bytes)) throw wrongPasswordError();
     const digest = this.#digestOf(username, bytes);
     const entry = this.#entries.get(username);
-    // Run the comparison even for an unknown user, so that the timing is the same.
-    const decoyDigest = this.#digestKey; // Any bytes of the right length would do.
-    const isAccepted = timingSafeEqual(digest, entry?.acceptedDigest ?? decoyDigest);
+    // Run the comparisons even for an unknown user, so that the timing is the same.
+    const decoy = this.#digestKey; // Any bytes of the right length would do.
+    const isAccepted =
+      (ticket !== undefined && matchesKey(ticket, entry?.hash.key ?? decoy)) ||
+      timingSafeEqual(digest, entry?.acceptedDigest ?? decoy);
     if (isAccepted && entry !== undefined) return entry.user;
     const existing = this.#checks.get(digest.toString('hex'));
     const host = remote.replace(/:\d+$/, '');
@@ -142,6 +154,11 @@ class UserTable implements Users {
     const outcome = this.#waitFor(check, signal);
     if (existing === undefined) this.#enqueue(check);
     return outcome;
+  }
+
+  ticketOf(user: User): Uint8Array | undefined {
+    const entry = this.#entries.get(user.name);
+    return entry?.user === user ? entry.ticket : undefined;
   }
 
   #digestOf(username: string, password: Uint8Array): Buffer {
@@ -189,11 +206,13 @@ class UserTable implements Users {
   async #verify(check: Check): Promise<User> {
     const entry = this.#entries.get(check.username);
     const decoy = this.#decoyHash(check.username);
-    const isMatch = await matchesHash(check.password, entry?.hash ?? decoy);
+    const hash = entry?.hash ?? decoy;
+    const ticket = await deriveTicket(check.password, hash);
     // Verify again if a reload changed this user while scrypt was running.
     if (this.#entries.get(check.username) !== entry) return this.#verify(check);
-    if (!isMatch || entry === undefined) throw wrongPasswordError();
+    if (!matchesKey(ticket, hash.key) || entry === undefined) throw wrongPasswordError();
     entry.acceptedDigest = check.digest;
+    entry.ticket = ticket;
     return entry.user;
   }
 

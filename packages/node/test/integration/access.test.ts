@@ -49,7 +49,7 @@ test.each(['inline', 'thread'] as const)(
     expect(group.warnings).toContain('1: refused a client that failed to authenticate');
     expect(group.warnings).toContain('1: refused a client that lacks a role');
     const shown = inspect([node, ann, node.status()], { showHidden: true, depth: 6 });
-    expect(shown).not.toMatch(/horse|scrypt\$/);
+    expect(shown).not.toMatch(/horse|scrypt-sha256/);
   },
 );
 
