@@ -38,6 +38,8 @@ const requestBody: Arbitrary<RequestBody> = fc.oneof(
   fc.record({ what: kind('status') }),
   fc.record({ what: kind('ping') }),
 );
+const value = fc.record({ bytes });
+const changes = fc.array(fc.record({ id: u32, isFailure: fc.boolean(), value }));
 const ids = fc.array(fc.integer({ min: 0, max: 2 ** 32 - 1 }));
 
 const message: Arbitrary<ClientMessage> = fc.oneof(
@@ -65,7 +67,7 @@ const message: Arbitrary<ClientMessage> = fc.oneof(
   fc.record({ kind: kind('response'), number: u32, slot: u53, bytes }),
   fc.record({ kind: kind('denied'), number: u32, error: wireError }),
   fc.record({ kind: kind('watch'), removed: ids, added: ids, bytes }),
-  fc.record({ kind: kind('changes'), slot: fc.nat(), isConfirmed: fc.boolean(), ids, bytes }),
+  fc.record({ kind: kind('changes'), slot: fc.nat(), isConfirmed: fc.boolean(), changes }),
 );
 
 const frameOf = (original: ClientMessage): Uint8Array =>

@@ -11,7 +11,7 @@
  *     │ ◀─ results 1 … 64 ─────────── │
  *     │ ◀─ leader (address) ───────── │  the client reconnects there and resends 65 … 80
  */
-import { put32, u32At } from '@rsl/bytes';
+import { crc32, put32, u32At } from '@rsl/bytes';
 import { unreachable } from '@rsl/contracts';
 import type { Outcome, ReadLevel } from '@rsl/core';
 import {
@@ -44,7 +44,8 @@ export interface Hello {
   /** The highest protocol version that the client supports. */
   readonly version: number;
   readonly group: string;
-  readonly auth?: Credentials;
+  /** `ticket` is that of the latest welcome that had one. */
+  readonly auth?: Credentials & { readonly ticket?: Uint8Array | undefined };
 }
 
 /** Which group the replica belongs to, as in `ReplicaStatus`. Several groups can share a name. */
@@ -78,6 +79,8 @@ export interface Welcome extends GroupIdentity {
   readonly replica: number;
   readonly leader: string; // The leader's client address, as in `LeaderHint`.
   readonly condition: string; // As in `LeaderHint`.
+  /** Spares the next replica the slow check of the password. It is as secret as the password. */
+  readonly ticket?: Uint8Array | undefined;
   /** This and the next three fields are the replica's limits, which the client must respect. */
   readonly commandBytesMax: number;
   readonly multicallBytesMax: number;
@@ -189,9 +192,14 @@ export interface WatchChanges {
   readonly slot: number;
   /** True if a quorum has confirmed the replica's state since the last such message. */
   readonly isConfirmed: boolean;
-  readonly ids: readonly number[];
-  /** One result for each ID, encoded like the response to a batch of queries, or empty. */
-  readonly bytes: Uint8Array;
+  readonly changes: readonly WatchChange[];
+}
+
+export interface WatchChange {
+  readonly id: number;
+  readonly isFailure: boolean;
+  /** The result, or the error as JSON. With its CRC-32, many frames can use it at no cost. */
+  readonly value: { readonly bytes: Uint8Array; readonly checksum?: number };
 }
 
 export type ClientMessage =
@@ -251,7 +259,8 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
       writeText(message.group, out);
       if (message.auth === undefined) return;
       writeText(message.auth.username, out);
-      return writeText(message.auth.password, out);
+      writeText(message.auth.password, out);
+      return message.auth.ticket && out.bytes(message.auth.ticket);
     case 'welcome':
       return writeWelcome(message, out);
     case 'refused':
@@ -292,8 +301,7 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
     case 'changes':
       fields.u64(message.slot);
       fields.u8(Number(message.isConfirmed));
-      writeIds(message.ids, out);
-      return out.bytes(message.bytes);
+      return writeChanges(message.changes, out);
     default:
       return unreachable(message);
   }
@@ -308,6 +316,7 @@ function writeWelcome(message: Welcome, out: FrameWriter): void {
   fields.u32(message.pendingCommandsMax);
   writeText(message.leader, out);
   writeText(message.condition, out);
+  out.bytes(message.ticket ?? new Uint8Array(0));
   writeGroupIdentity(message, out);
 }
 
@@ -344,13 +353,17 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
     case 'hello': {
       const hello = { kind, version: fields.u16(), group: textOf(next()) };
       if (fields.remaining === 0) return hello;
-      return { ...hello, auth: { username: textOf(next()), password: textOf(next()) } };
+      const credentials = { username: textOf(next()), password: textOf(next()) };
+      return {
+        ...hello,
+        auth: { ...credentials, ...(fields.remaining > 0 && { ticket: next() }) },
+      };
     }
     case 'welcome': {
       const replica = fields.u16();
       const sizes = { commandBytesMax: fields.u32(), multicallBytesMax: fields.u32() };
       const limits = { pendingBytesMax: fields.u32(), pendingCommandsMax: fields.u32() };
-      const hint = { leader: textOf(next()), condition: textOf(next()) };
+      const hint = { leader: textOf(next()), condition: textOf(next()), ...readTicket(next()) };
       return { kind, replica, ...sizes, ...limits, ...hint, ...readGroupIdentity(fields, next) };
     }
     case 'refused':
@@ -386,12 +399,14 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
       return { kind, removed: readIds(next()), added: readIds(next()), bytes: next() };
     case 'changes': {
       const header = { slot: fields.slot(), isConfirmed: readBoolean(fields.u8()) };
-      return { kind, ...header, ids: readIds(next()), bytes: next() };
+      return { kind, ...header, changes: readChanges(fields, values) };
     }
     default:
       return unreachable(kind);
   }
 }
+
+const readTicket = (ticket: Uint8Array) => (ticket.length === 0 ? {} : { ticket });
 
 const idsMax = 4_096;
 
@@ -405,6 +420,24 @@ function readIds(bytes: Uint8Array): number[] {
   if (bytes.length % 4 !== 0 || bytes.length > 4 * idsMax)
     throw frameError(`expected up to ${idsMax} watch IDs of 4 bytes, got ${bytes.length} bytes`);
   return Array.from({ length: bytes.length / 4 }, (_, i) => u32At(bytes, 4 * i));
+}
+
+function writeChanges(changes: readonly WatchChange[], out: FrameWriter): void {
+  for (const { id, isFailure, value } of changes) {
+    out.fields.u32(id);
+    out.fields.u8(Number(isFailure));
+    out.value({ bytes: value.bytes, checksum: value.checksum ?? crc32(value.bytes) });
+  }
+}
+
+function readChanges(fields: Frame['fields'], values: Frame['values']): WatchChange[] {
+  const changes: WatchChange[] = [];
+  while (fields.remaining > 0) {
+    if (changes.length === idsMax) throw frameError(`expected up to ${idsMax} changed watches`);
+    const [id, isFailure] = [fields.u32(), readBoolean(fields.u8())];
+    changes.push({ id, isFailure, value: { bytes: values.nextBytes(fields) } });
+  }
+  return changes;
 }
 
 function readBoolean(byte: number): boolean {

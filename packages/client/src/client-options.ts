@@ -39,8 +39,6 @@ export const defaultClientLimits = {
 
 export const fixedClientLimits = {
   pendingQueriesMax: 65_536,
-  /** The maximum number of watches. A replica enforces it for each connection too. */
-  watchesMax: 16_384,
   /** The maximum number of pending requests other than commands and queries, such as `status`. */
   pendingRequestsMax: 1_024,
   /**

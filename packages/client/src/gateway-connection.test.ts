@@ -14,9 +14,9 @@ import {
 import { checkSubBatch, encodeSubBatch, iterateCommands } from '../../core/src/codec/sub-batch.ts';
 import { AccessControl } from './access/access-control.ts';
 import { createUsers, type Users } from './access/users.ts';
-import { BufferBudget } from './buffer-budget.ts';
 import { encodeClientMessage, type ClientMessage, readClientMessage } from './client-messages.ts';
-import { GatewayConnection } from './gateway-connection.ts';
+import { connectionBytes, GatewayConnection } from './gateway-connection.ts';
+import { MemoryBudget } from './memory-budget.ts';
 import { encodeQueries, readResponse } from './query-batch.ts';
 import { WorkShare } from './work-share.ts';
 
@@ -35,10 +35,15 @@ interface Proposed {
 }
 
 /** What the connections of a listener share. Time passes only when a test advances `time`. */
-function createShared(budget = new BufferBudget()) {
+function createShared(budget = new MemoryBudget(2 ** 28)) {
   const deferred: (() => void)[] = [];
   const time = { nowMs: 0 };
-  const share = new WorkShare({ nowMs: () => time.nowMs, defer: (run) => void deferred.push(run) });
+  const defer = (run: () => void): void => void deferred.push(run);
+  const share = new WorkShare({
+    nowMs: () => time.nowMs,
+    defer,
+    everyMs: () => expect.unreachable(),
+  });
   return { budget, share, deferred, time };
 }
 
@@ -62,8 +67,6 @@ function createFixture(commandsMax = 100, users?: Users, shared = createShared()
       commandBytesMax: 99,
       pendingBytesMax: 98,
       pendingCommandsMax: 97,
-      frameBytesMax: 0,
-      sendQueueBytesMax: 0,
     },
     status: () => ({ group: 'tested', self: 3 }),
     // Later than the barrier's slot: more slots execute before the query runs.
@@ -200,15 +203,17 @@ test('aborts pending reads when the client disconnects', async () => {
   // Their timeout may be days away, and a replica limits the number of pending reads.
   const warned = vi.fn();
   process.on('warning', warned);
-  const { calls, gateway, handshake, receive } = createFixture();
+  const shared = createShared();
+  const { calls, gateway, handshake, receive } = createFixture(1_000, undefined, shared);
   handshake();
   const body = { what: 'queries', consistency: 'linearizable' } as const;
-  for (let number = 0; number < 20; number += 1) {
+  for (let number = 0; number < 200; number += 1) {
     receive({ kind: 'request', number, timeoutMs: 2 ** 31 - 1, body, bytes: bytes('x') });
   }
-  expect(calls).toEqual(new Array(20).fill('barrier linearizable'));
+  expect(calls).toEqual(new Array(200).fill('barrier linearizable'));
   gateway.closed();
-  expect(calls.slice(20)).toEqual(new Array(20).fill('aborted'));
+  for (const run of shared.deferred.splice(0)) run();
+  expect(calls.slice(200)).toEqual(new Array(200).fill('aborted'));
   // By default, Node warns of a leak above ten listeners.
   await new Promise(setImmediate);
   process.off('warning', warned);
@@ -308,11 +313,10 @@ test('holds the multicalls that have already arrived while it is at commandsMax'
   const sequences = (): number[] => proposed.map(({ range }) => range.firstSequence);
   expect(sequences()).toEqual([1, 2]);
   proposed[0]?.results.result(0, bytes('1'));
-  await turn();
-  await turn();
+  for (let i = 0; i < 4; i += 1) await turn();
   expect(sequences()).toEqual([1, 2, 3]);
   for (const i of [1, 2]) proposed[i]?.results.error(0, new RslError('RSL_CLOSED', 'no'));
-  await turn();
+  for (let i = 0; i < 4; i += 1) await turn();
   expect(sequences()).toEqual([1, 2, 3, 4, 5]);
 });
 
@@ -469,7 +473,7 @@ test('delays further queries until the client has read earlier responses', async
 });
 
 test('closes a client whose unread results exceed the budget of all connections', async () => {
-  const shared = createShared(new BufferBudget(50_000));
+  const shared = createShared(new MemoryBudget(80_000));
   const clients = [createFixture(100, undefined, shared), createFixture(100, undefined, shared)];
   for (const { handshake, proposed, receive, state, turn } of clients) {
     handshake();
@@ -587,8 +591,8 @@ test('a connection with many waiting queries delays another by one turn at most'
   expect([other.proposed.length, greedy.state.queryCount]).toEqual([1, 2]);
 });
 
-test('validates at most 256 commands at once, and lets none overtake a refused part', () => {
-  const { handshake, proposed, receive, sent, state } = createFixture(9_999);
+test('validates at most 256 commands at once, and lets none overtake a refused part', async () => {
+  const { handshake, proposed, receive, sent, state, turn } = createFixture(9_999);
   handshake();
   receive(commands(1, ...Array<string>(600).fill('')));
   expect(proposed.map(({ commands: part }) => part.length)).toEqual([256, 256, 88]);
@@ -598,5 +602,39 @@ test('validates at most 256 commands at once, and lets none overtake a refused p
   Object.defineProperty(state, 'proposeError', { get });
   receive(commands(601, ...Array<string>(600).fill('')));
   expect(proposed).toHaveLength(3);
+  await turn();
   expect(sent.filter(({ kind }) => kind === 'failed')).toHaveLength(600);
+});
+
+test('pending commands stay charged after their connection closes, until they end', async () => {
+  const shared = createShared();
+  const { gateway, handshake, proposed, receive, turn } = createFixture(100, undefined, shared);
+  handshake();
+  receive(commands(1, 'a'.repeat(50_000), 'b'));
+  gateway.closed();
+  await turn();
+  proposed[0]?.results.result(0, bytes('1'));
+  expect(shared.budget.bytes).toBeGreaterThan(connectionBytes + 50_000);
+  proposed[1]?.results.error(0, new RslError('RSL_CLOSED', 'no'));
+  expect(shared.budget.bytes).toBe(0);
+});
+
+test("one user's queries cannot use up a replica's pending reads", () => {
+  const shared = createShared(new MemoryBudget(2 ** 32));
+  const { calls, handshake, receive, sent } = createFixture(99_999, undefined, shared);
+  handshake();
+  for (let number = 0; sent.length === 1; number += 1) receive(queryRequest(number, 'x'));
+  expect(sent[1]).toMatchObject({ kind: 'denied', error: { fields: { limit: 'clientBytesMax' } } });
+  expect(calls.length).toBeLessThan(65_536 / 4);
+});
+
+test('refuses a login for which there is no memory, and names the limit', () => {
+  const { flow, handshake, sent } = createFixture(
+    100,
+    undefined,
+    createShared(new MemoryBudget(1)),
+  );
+  handshake();
+  expect(sent).toMatchObject([{ kind: 'denied', error: { fields: { limit: 'clientBytesMax' } } }]);
+  expect(flow).toEqual(['close']);
 });

@@ -1,9 +1,7 @@
 /** The replica's end of one client connection: relays its commands and answers its requests. */
-import { setMaxListeners } from 'node:events';
 import { unreachable } from '@rsl/contracts';
 import {
   isRslError,
-  type ReadLevel,
   type Replica,
   type Role,
   QueryFailedError,
@@ -13,12 +11,9 @@ import {
 import { type ClientConnection, type ClientConnectionEvents, frameError } from '@rsl/core/protocol';
 import { checkRole, decodeSubBatch, encodeSessionId } from '@rsl/core/internal';
 import type { AccessControl, Principal, RefusalEvent } from './access/access-control.ts';
-import type { BufferAccount, BufferBudget } from './buffer-budget.ts';
 import {
   type ClientRequest,
   type ClientCommands,
-  encodeClientMessage,
-  type ClientMessage,
   clientProtocolVersion,
   closingCondition,
   type Hello,
@@ -26,26 +21,27 @@ import {
   type RequestBody,
   readMessageFromClient,
   type SessionKey,
+  type WireError,
 } from './client-messages.ts';
-import { fixedClientLimits, replicaSideTimeoutMs } from './client-options.ts';
+import { replicaSideTimeoutMs } from './client-options.ts';
 import { partAt } from './commands/command-parts.ts';
-import { ResultQueue } from './commands/result-queue.ts';
-import { executeQueryBatch, shortenResponse } from './query-batch.ts';
+import { ConnectionQueries, requestOverheadBytes } from './gateway/connection-queries.ts';
+import { type FrameSteps, Inbox } from './gateway/inbox.ts';
+import { Outbox, type OutgoingMessage } from './gateway/outbox.ts';
+import type { MemoryAccount, MemoryBudget } from './memory-budget.ts';
 import { toWireError } from './wire-error.ts';
 import { ConnectionWatches } from './watches/connection-watches.ts';
 import type { WatchHub } from './watches/watch-hub.ts';
-import { type WorkShare, workSliceMs } from './work-share.ts';
+import type { WorkShare } from './work-share.ts';
 
-type SubBatch = ReturnType<typeof decodeSubBatch>;
+/** The commands of one frame, whose bytes stay in memory while any part of it is pending. */
+type SubBatch = ReturnType<typeof decodeSubBatch> & { pendingPartCount: number };
 type Query = (query: Uint8Array) => Uint8Array;
 
 interface Answer {
   readonly slot: number;
   readonly bytes: Uint8Array;
 }
-
-/** `isQueryBatch` marks a response that can be shortened if it does not fit in a frame. */
-type OutgoingMessage = ClientMessage & { readonly isQueryBatch?: boolean };
 
 export interface GatewayContext {
   readonly replica: Pick<Replica, 'barrier' | 'executedThrough' | 'limits' | 'relay' | 'status'>;
@@ -60,7 +56,7 @@ export interface GatewayContext {
   /** Reading from the client pauses while this many commands and requests are pending. */
   readonly commandsMax: number;
   /** Divides memory among the connections. */
-  readonly budget: BufferBudget;
+  readonly budget: MemoryBudget;
   /** Divides time, and the capacity for pending commands, among the connections. */
   readonly share: WorkShare;
   readonly onClosed: () => void;
@@ -71,9 +67,13 @@ export const gatewayTickMs = 500;
 /** The login timeout. It is counted in ticks, so that a blocked event loop does not use it up. */
 export const loginTicksMax = 5_000 / gatewayTickMs;
 const timeoutMsMax = 2 ** 31 - 1;
-/** The estimated memory overhead of a queued message, and of a pending request. */
-const messageOverheadBytes = 512;
-const requestOverheadBytes = 4_096;
+/** The heap that a connection takes, with its socket. */
+export const connectionBytes = 12 * 1024;
+/** The heap that a pending part of a frame takes, and each command in it. */
+const partOverheadBytes = 2_560;
+const commandOverheadBytes = 160;
+/** Between two flushes, further failures are queued, and are sent in the time of clients. */
+const directFailuresMax = 8;
 /** A client with more queued output than this may be paused when memory is scarce. */
 const slowReaderBytes = 1024 * 1024;
 /** A hello has no request number, so the reply to a failed login uses this one. */
@@ -86,84 +86,78 @@ const refusalEventsByCode: Readonly<Record<string, RefusalEvent>> = {
 
 export class GatewayConnection implements ClientConnectionEvents {
   readonly #context: GatewayContext;
-  readonly #results = new ResultQueue();
-  /** Aborts the login and pending reads when the connection closes. */
+  readonly #account: MemoryAccount;
+  readonly #inbox: Inbox;
+  readonly #outbox: Outbox;
+  /** Aborts the login, or the wait for a session, when the connection closes. */
   readonly #abort = new AbortController();
-  /** Messages that are waiting for space in the send queue. Results wait in `#results` instead. */
-  #unsent: OutgoingMessage[] = [];
   #hasHello = false;
   /** The logged-in user. Undefined until the login succeeds. */
   #principal: Principal | undefined;
   #loginTicks = 0;
-  /** Incoming messages that wait behind an earlier one. See `#hold`. */
-  #held: ClientMessage[] | undefined;
   /** The last slot that `#awaitSlot` waited for. Sessions opened up to this slot need no wait. */
   #awaitedSlot = 0;
   #isClosed = false;
+  #isCleanedUp = false;
   #isReadingPaused = false;
-  /** Whether the last flush left results in `#results`, because the send queue was full. */
+  /** Whether the last flush left results in the outbox. */
   #hasUnsentResults = false;
   #isFlushScheduled = false;
-  /** The pending commands and requests. A multicall counts as the calls that it holds. */
+  /** The pending commands and requests, except queries. A multicall counts as its calls. */
   #pendingCount = 0;
+  /** Their memory, and its part on the heap. The replica keeps it even after a close. */
+  #pendingBytes = 0;
+  #pendingHeapBytes = 0;
   /** Resumes the commands that wait for `#pendingCount` to fall below `commandsMax`. */
   #onBelowCommandsMax: (() => void) | undefined;
   /** How many of the pending commands have results that are waiting for the scheduled flush. */
   #newResultCount = 0;
-  readonly #account: BufferAccount;
-  /** The memory used by `#unsent`, `#held` and the pending requests. */
-  #messageBytes = 0;
-  /** The resume callbacks of query requests that are waiting for `#unsent` to empty. */
-  #waitingQueries: (() => void)[] = [];
-  #lastTurn = Promise.resolve();
-  /** Undefined until the client starts a watch. */
+  #newFailureCount = 0;
+  /** Set until the next flush, because many commands often fail with one error. */
+  #lastFailure: { readonly cause: unknown; readonly error: WireError } | undefined;
+  /** Each is undefined until the client first needs it. */
+  #queries: ConnectionQueries | undefined;
   #watches: ConnectionWatches | undefined;
 
   constructor(context: GatewayContext) {
     this.#context = context;
-    const { frameBytesMax, sendQueueBytesMax } = context.replica.limits;
-    // The connection may exceed the budget by this much, so that the largest message always fits.
-    const overBudgetBytesMax = sendQueueBytesMax + 2 * frameBytesMax;
-    this.#account = context.budget.open(
-      {
-        measure: () => this.#measureMemory(),
-        isLoggedIn: () => this.#principal !== undefined,
-        evict: (reason) => this.#evict(reason),
-      },
-      overBudgetBytesMax,
-    );
-    // Each pending read adds a listener. `commandsMax` bounds their number, so this is not a leak.
-    setMaxListeners(0, this.#abort.signal);
+    this.#account = context.budget.open({
+      measure: () => this.#measureMemory(),
+      measureHeap: () => this.#measureHeap(),
+      evict: (reason) => this.#evict(reason),
+    });
+    this.#inbox = new Inbox({
+      lane: context.share.requests,
+      user: () => this.#user,
+      handle: (frame) => this.#onFrame(frame),
+      onChange: () => this.#pauseOrResumeReading(),
+      // Disconnect, so that the client resends its commands to another replica.
+      onFailed: () => this.end(),
+    });
+    this.#outbox = new Outbox(context.connection, () => this.end());
     context.connection.setAuthenticated?.(false);
   }
 
+  /** The party with which the connection shares memory and time. Undefined before the login. */
+  get #user(): string | undefined {
+    return this.#principal && (this.#principal.name ?? '');
+  }
+
   frame(bytes: Uint8Array): void {
+    this.#inbox.receive(bytes);
+  }
+
+  *#onFrame(bytes: Uint8Array): FrameSteps {
     const message = readMessageFromClient(bytes);
     if (message.kind === 'hello' && !this.#hasHello) return this.#onHello(message);
     const principal = this.#principal;
     if (principal === undefined)
       throw frameError('the client must send hello first, and wait for the welcome');
-    this.#onMessage(message, principal);
-  }
-
-  #onMessage(message: ClientMessage, principal: Principal): void {
-    if (this.#isClosed) return;
-    if (this.#held !== undefined) {
-      this.#messageBytes += memoryBytesOf(message);
-      return void this.#held.push(message);
-    }
-    if (message.kind === 'commands') return this.#onCommands(message, principal);
-    if (message.kind !== 'request' && message.kind !== 'watch')
-      throw frameError(`unexpected ${message.kind} message from a client`);
-    const { share } = this.#context;
-    const start = (): void => {
-      const startMs = share.clock.nowMs();
-      if (message.kind === 'request') void this.#onRequest(message, principal);
-      else (this.#watches ??= this.#createWatches(principal)).onRequest(message);
-      share.charge(startMs);
-    };
-    if (share.mustWait) this.#hold(message, principal, share.turn(), start);
-    else start();
+    if (message.kind === 'commands') yield* this.#onCommands(message, principal);
+    else if (message.kind === 'request') void this.#onRequest(message, principal);
+    else if (message.kind === 'watch')
+      yield* (this.#watches ??= this.#createWatches(principal)).onRequest(message);
+    else throw frameError(`unexpected ${message.kind} message from a client`);
   }
 
   received(): void {
@@ -171,21 +165,32 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   drain(): void {
-    this.#flush();
+    if (!this.#isFlushScheduled) this.#flushInTurn();
+    this.#watches?.scheduleFlush();
   }
 
   closed(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#account.close();
-    if (this.#pendingCount > 0) this.#context.share.busyCount -= 1;
-    this.#waitingQueries = [];
+    const { onClosed, share } = this.#context;
+    if (this.#pendingCount > 0) share.busyCount -= 1;
     this.#abort.abort();
-    this.#watches?.close();
     this.#principal?.revoked?.removeEventListener('abort', this.#onRevoked);
-    this.#results.clear();
-    this.#unsent = [];
-    this.#context.onClosed();
+    this.#inbox.close();
+    this.#outbox.clear();
+    this.#account.update();
+    this.#account.takeOver(this.#pendingBytes, this.#pendingHeapBytes);
+    const steps = this.#cleanUp(this.#watches?.close() ?? []);
+    share.background.clock.defer(() => void share.background.run(this.#user, steps));
+    onClosed();
+  }
+
+  /** The account stays open until its memory is free, or reconnecting would evade the budget. */
+  *#cleanUp(watchRemovals: Iterable<undefined>): Iterator<undefined> {
+    yield* this.#queries?.close() ?? [];
+    yield* watchRemovals;
+    this.#isCleanedUp = true;
+    if (this.#pendingBytes === 0) this.#account.close();
   }
 
   end(): void {
@@ -193,19 +198,33 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.closed();
     // Announce the close, so that the client does not suspect its queries of crashing the replica.
     if (this.#principal !== undefined)
-      this.#send({ kind: 'leader', address: '', condition: closingCondition });
+      this.#outbox.sendOrQueue({ kind: 'leader', address: '', condition: closingCondition });
     this.#context.connection.close();
   }
 
   #measureMemory(): number {
+    if (this.#isClosed) return 0;
     const { queuedBytes, receiveBufferBytes = 0 } = this.#context.connection;
-    const heldBytes = this.#results.memoryBytes + (this.#watches?.memoryBytes ?? 0);
-    return queuedBytes + receiveBufferBytes + heldBytes + this.#messageBytes;
+    const socketBytes = receiveBufferBytes + (this.#watches?.measureQueuedBytes() ?? queuedBytes);
+    const heldBytes = this.#inbox.bytes + this.#outbox.bytes + this.#pendingBytes;
+    return socketBytes + heldBytes + this.#otherHeapBytes;
+  }
+
+  #measureHeap(): number {
+    if (this.#isClosed) return 0;
+    const heldBytes = this.#inbox.heapBytes + this.#outbox.heapBytes + this.#pendingHeapBytes;
+    return heldBytes + this.#otherHeapBytes;
+  }
+
+  /** From the login on, the connection itself is a reservation. */
+  get #otherHeapBytes(): number {
+    return this.#principal === undefined ? connectionBytes : (this.#watches?.failureBytes ?? 0);
   }
 
   #updateMemory(): void {
     this.#account.update();
     this.#pauseOrResumeReading();
+    this.#queries?.resume();
   }
 
   /**
@@ -262,12 +281,13 @@ export class GatewayConnection implements ClientConnectionEvents {
       .catch((error: unknown) => this.#onLoginFailed(error));
   }
 
-  #onLoginFailed(thrown: unknown): void {
+  #onLoginFailed(thrown: unknown, knownEvent?: RefusalEvent): void {
     if (this.#isClosed) return;
     const { access, connection } = this.#context;
     const error = toWireError(thrown);
     const fields = { certificate: connection.identity?.name, error: error.message };
-    access.logRefusal(refusalEventsByCode[error.code] ?? 'auth-failed', connection.remote, fields);
+    const event = knownEvent ?? refusalEventsByCode[error.code] ?? 'auth-failed';
+    access.logRefusal(event, connection.remote, fields);
     this.#sendOrQueue({ kind: 'denied', number: helloRequestNumber, error });
     this.end();
   }
@@ -278,6 +298,11 @@ export class GatewayConnection implements ClientConnectionEvents {
   #onLoggedIn(principal: Principal): void {
     if (this.#isClosed || principal.revoked?.aborted === true) return this.end();
     const { connection, leaderHint, replica } = this.#context;
+    try {
+      this.#account.logIn(principal.name ?? '', connectionBytes);
+    } catch (error) {
+      return this.#onLoginFailed(error, 'memory-full');
+    }
     this.#principal = principal;
     principal.revoked?.addEventListener('abort', this.#onRevoked);
     connection.setAuthenticated?.(true);
@@ -286,7 +311,8 @@ export class GatewayConnection implements ClientConnectionEvents {
     const { multicallBytesMax } = replica.relay;
     const limits = { commandBytesMax, multicallBytesMax, pendingBytesMax, pendingCommandsMax };
     const { kind: _, address: leader, ...hint } = leaderHint();
-    this.#sendOrQueue({ kind: 'welcome', replica: self, leader, ...hint, ...limits });
+    const { ticket } = principal;
+    this.#sendOrQueue({ kind: 'welcome', replica: self, leader, ticket, ...hint, ...limits });
   }
 
   /** Throws unless the client may write and may use this session. */
@@ -309,32 +335,6 @@ export class GatewayConnection implements ClientConnectionEvents {
     );
   }
 
-  /**
-   * Calls `resume` to continue with `message` once `until` has resolved, and holds all later
-   * messages until then. Refusing commands instead would reorder them.
-   */
-  #hold(
-    message: ClientMessage,
-    principal: Principal,
-    until: Promise<void>,
-    resume: () => void,
-  ): void {
-    const held: ClientMessage[] = (this.#held = []);
-    this.#messageBytes += memoryBytesOf(message);
-    this.#pauseOrResumeReading();
-    const release = (): void => {
-      if (this.#isClosed) return;
-      this.#held = undefined;
-      for (const next of [message, ...held]) this.#messageBytes -= memoryBytesOf(next);
-      resume();
-      for (const next of held) this.#onMessage(next, principal);
-      this.#pauseOrResumeReading();
-    };
-    // If the wait fails or a held message is invalid, disconnect, so that the client resends its
-    // commands to another replica.
-    until.then(release).catch(() => this.end());
-  }
-
   /** Waits for the slot that opened a session. Until then, its owner cannot be checked. */
   async #awaitSlot(slot: number): Promise<void> {
     const options = { timeoutMs: replicaSideTimeoutMs, signal: this.#abort.signal };
@@ -350,8 +350,8 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   /** Proposes the message's *sub-batch*: consecutively numbered commands of one session. */
-  #onCommands(message: ClientCommands, principal: Principal): void {
-    const commands = decodeSubBatch(message.subBatch);
+  *#onCommands(message: ClientCommands, principal: Principal): FrameSteps {
+    const commands = Object.assign(decodeSubBatch(message.subBatch), { pendingPartCount: 0 });
     const { header, sessionId: id } = commands;
     const { count, session } = header;
     if (!session || !id || header.bytes !== message.subBatch.length || count === 0) {
@@ -366,25 +366,14 @@ export class GatewayConnection implements ClientConnectionEvents {
       isAuthenticatedWriter &&
       session.slot > this.#awaitedSlot &&
       this.#context.replica.relay.lookUp(id) === 'unknown';
-    const { commandsMax, share } = this.#context;
-    let from = 0;
-    const proposeRest = (hasTurn = false): void => {
-      for (let mayRun = hasTurn; from < count && !this.#isClosed; mayRun = false) {
-        // To pause reading is not enough: one read can hold tens of thousands of calls.
-        if (this.#pendingCount >= commandsMax) {
-          const isBelowMax = new Promise<void>((resolve) => (this.#onBelowCommandsMax = resolve));
-          return this.#hold(message, principal, isBelowMax, proposeRest);
-        }
-        if (!mayRun && share.mustWait)
-          return this.#hold(message, principal, share.turn(), () => proposeRest(true));
-        const startMs = share.clock.nowMs();
-        from = this.#proposePart(commands, from, message.timeoutMs, principal);
-        share.charge(startMs);
-      }
-    };
-    if (isSessionUnknown)
-      this.#hold(message, principal, this.#awaitSlot(session.slot), proposeRest);
-    else proposeRest();
+    if (isSessionUnknown) yield this.#awaitSlot(session.slot);
+    for (let from = 0; from < count; ) {
+      if (from > 0) yield;
+      // To pause reading is not enough: one read can hold tens of thousands of calls.
+      if (this.#pendingCount >= this.#context.commandsMax)
+        yield new Promise<void>((resolve) => (this.#onBelowCommandsMax = resolve));
+      from = this.#proposePart(commands, from, message.timeoutMs, principal);
+    }
   }
 
   /** Proposes some commands, starting at index `from`. Returns the index of the next one. */
@@ -394,6 +383,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     const { relay } = this.#context.replica;
     const { to, weight } = partAt(commands, from, relay);
     this.#updatePending(weight * (to - from));
+    const onSettled = this.#chargePart(commands, to - from);
     const firstSequence = session.firstSequence + from;
     const range = {
       session: sessionId as string,
@@ -402,12 +392,15 @@ export class GatewayConnection implements ClientConnectionEvents {
       isExclusive: header.placement === 'exclusive',
     };
     let overload: unknown;
+    const resultRange = (i: number, result: Uint8Array, start: number, end: number): void => {
+      onSettled();
+      this.#onResult(session, firstSequence + i, weight, result, start, end);
+    };
     const results = {
-      result: (i: number, result: Uint8Array) =>
-        this.#onResult(session, firstSequence + i, weight, result, 0, result.length),
-      resultRange: (i: number, result: Uint8Array, start: number, end: number) =>
-        this.#onResult(session, firstSequence + i, weight, result, start, end),
+      result: (i: number, result: Uint8Array) => resultRange(i, result, 0, result.length),
+      resultRange,
       error: (i: number, error: unknown) => {
+        onSettled();
         if (isRslError(error, 'RSL_OVERLOADED')) overload = error;
         this.#updatePending(-weight);
         this.#sendFailure(session, firstSequence + i, error);
@@ -430,6 +423,29 @@ export class GatewayConnection implements ClientConnectionEvents {
     return header.count;
   }
 
+  /** Charges for `count` commands. Returns the function to call when one of them has settled. */
+  #chargePart(commands: SubBatch, count: number): () => void {
+    const heapBytes = partOverheadBytes + commandOverheadBytes * count;
+    const bytesOf = (): number =>
+      heapBytes + (commands.pendingPartCount === 0 ? commands.bytes.length : 0);
+    this.#addPendingBytes(bytesOf(), heapBytes);
+    commands.pendingPartCount += 1;
+    let pendingCount = count;
+    return () => {
+      pendingCount -= 1;
+      if (pendingCount !== 0) return;
+      commands.pendingPartCount -= 1;
+      this.#addPendingBytes(-bytesOf(), -heapBytes);
+    };
+  }
+
+  #addPendingBytes(bytes: number, heapBytes: number): void {
+    this.#pendingBytes += bytes;
+    this.#pendingHeapBytes += heapBytes;
+    if (this.#isClosed) this.#account.takeOver(bytes, heapBytes);
+    if (this.#isCleanedUp && this.#pendingBytes === 0) this.#account.close();
+  }
+
   #onResult(
     session: SessionKey,
     sequence: number,
@@ -440,37 +456,53 @@ export class GatewayConnection implements ClientConnectionEvents {
   ): void {
     if (this.#isClosed) return;
     this.#newResultCount += weight;
-    if (!this.#results.add(session, sequence, bytes, start, end))
+    if (!this.#outbox.results.add(session, sequence, bytes, start, end))
       this.#sendFailure(session, sequence, resultTooLargeError(end - start));
     this.#scheduleFlush();
   }
 
   #sendFailure({ slot, offset }: SessionKey, sequence: number, cause: unknown, call?: number) {
     if (this.#isClosed) return;
-    this.#logIfDenied(cause);
-    this.#sendOrQueue({ kind: 'failed', slot, offset, sequence, call, error: toWireError(cause) });
+    if (this.#lastFailure === undefined || this.#lastFailure.cause !== cause) {
+      this.#logIfDenied(cause);
+      this.#lastFailure = { cause, error: toWireError(cause) };
+    }
+    const { error } = this.#lastFailure;
+    const message = { kind: 'failed', slot, offset, sequence, call, error } as const;
+    this.#newFailureCount += 1;
+    if (this.#newFailureCount <= directFailuresMax) this.#sendOrQueue(message);
+    else this.#outbox.queue(message);
+    this.#scheduleFlush();
   }
 
   async #onRequest(request: ClientRequest, principal: Principal): Promise<void> {
-    const { bytes, number, body, timeoutMs } = request;
-    const memoryBytes = requestOverheadBytes + bytes.length;
-    this.#messageBytes += memoryBytes;
+    const { number, body } = request;
+    const timeoutMs = clampTimeout(request.timeoutMs);
+    if (body.what === 'queries') {
+      try {
+        this.#queries ??= this.#createQueries(principal);
+        return this.#queries.add(request, body.consistency, timeoutMs);
+      } catch (error) {
+        return this.#deny(number, error);
+      }
+    }
+    const bytes = requestOverheadBytes + request.bytes.length;
+    this.#addPendingBytes(bytes, requestOverheadBytes);
     this.#updatePending(1);
     try {
-      const options = { timeoutMs: clampTimeout(timeoutMs) };
-      if (body.what === 'queries') await this.#query(request, body.consistency, options, principal);
-      else {
-        const response = await this.#handleRequest(body, options, principal);
-        this.#sendOrQueue({ kind: 'response', number, ...response });
-      }
+      const response = await this.#handleRequest(body, { timeoutMs }, principal);
+      this.#sendOrQueue({ kind: 'response', number, ...response });
     } catch (error) {
-      this.#logIfDenied(error);
-      if (!this.#isClosed) this.#sendOrQueue({ kind: 'denied', number, error: toWireError(error) });
+      this.#deny(number, error);
     }
-    this.#messageBytes -= memoryBytes;
+    this.#addPendingBytes(-bytes, -requestOverheadBytes);
     this.#account.update();
     this.#updatePending(-1);
-    this.#resumeNextQuery();
+  }
+
+  #deny(number: number, error: unknown): void {
+    this.#logIfDenied(error);
+    if (!this.#isClosed) this.#sendOrQueue({ kind: 'denied', number, error: toWireError(error) });
   }
 
   async #handleRequest(
@@ -493,7 +525,7 @@ export class GatewayConnection implements ClientConnectionEvents {
       case 'close':
         await relay.close(body.session, options);
         // Send the last results first, because the client disconnects when it gets this response.
-        this.#flush();
+        this.#outbox.flush(() => false);
         return { slot: 0, bytes: emptyBytes };
       case 'status':
         return { slot: 0, bytes: Buffer.from(JSON.stringify(this.#context.replica.status())) };
@@ -504,47 +536,28 @@ export class GatewayConnection implements ClientConnectionEvents {
     }
   }
 
-  /** Runs all queries after one barrier. Sends the results and the slot that they reflect. */
-  async #query(
-    { bytes: queries, number }: ClientRequest,
-    consistency: ReadLevel,
-    options: { readonly timeoutMs: number },
-    { role }: Principal,
-  ): Promise<void> {
-    const { query, replica, share } = this.#context;
+  #createQueries({ role }: Principal): ConnectionQueries {
+    const { budget, connection, query, replica, share } = this.#context;
     if (query === undefined) throw new QueryFailedError('this replica does not support queries');
-    const barrierOptions = { ...options, signal: this.#abort.signal };
-    await replica.barrier(consistency, barrierOptions);
-    // Run the queries only once earlier messages have been sent. A small request can have a large
-    // response, and unsent responses would pile up in memory.
-    for (let hasTurn = false; this.#unsent.length > 0 || (share.mustWait && !hasTurn); ) {
-      hasTurn = this.#unsent.length === 0;
-      if (hasTurn) await this.#queueForTurn();
-      else await new Promise<void>((resolve) => void this.#waitingQueries.push(resolve));
-      // This throws if the replica has diverged or stopped during the wait.
-      await replica.barrier('local', barrierOptions);
-    }
-    if (this.#isClosed) return;
-    const startMs = share.clock.nowMs();
-    const isTimeUp = (): boolean => share.clock.nowMs() - startMs >= workSliceMs;
-    const bytes = executeQueryBatch(queries, this.#withRoleCheck(query, role), isTimeUp);
-    share.charge(startMs);
-    // Report the current slot, because more slots may have executed since the barrier resolved.
-    const slot = replica.executedThrough;
-    this.#sendOrQueue({ kind: 'response', number, slot, bytes, isQueryBatch: true });
-    this.#account.update();
-  }
-
-  /** Lets only one query request at a time wait for the listener, so that connections alternate. */
-  #queueForTurn(): Promise<void> {
-    const { share } = this.#context;
-    this.#lastTurn = this.#lastTurn.then(() => (this.#isClosed ? undefined : share.turn()));
-    return this.#lastTurn;
-  }
-
-  /** Resumes the oldest waiting query request. When that request completes, it resumes the next. */
-  #resumeNextQuery(): void {
-    if (this.#unsent.length === 0) this.#waitingQueries.shift()?.();
+    const isBehind = (): boolean =>
+      connection.queuedBytes > slowReaderBytes && this.#account.isOverShare();
+    return new ConnectionQueries({
+      replica,
+      query: this.#withRoleCheck(query, role),
+      budget,
+      account: this.#account,
+      lane: share.requests,
+      user: this.#user,
+      canSend: () => !this.#isClosed && !this.#outbox.hasMessages && !isBehind(),
+      send: (response) => {
+        this.#sendOrQueue(response);
+        this.#updateMemory();
+      },
+      deny: (number, error) => {
+        this.#deny(number, error);
+        this.#updateMemory();
+      },
+    });
   }
 
   /** Wraps `query` so that it first checks the role that each query needs. */
@@ -567,14 +580,18 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   #createWatches({ role }: Principal): ConnectionWatches {
-    const { connection, hub, replica } = this.#context;
+    const { connection, hub, replica, share } = this.#context;
     return new ConnectionWatches({
       hub,
-      watchesMax: fixedClientLimits.watchesMax,
+      owner: { account: this.#account, user: this.#user },
+      lane: share.background,
+      connection,
       checkRole: (query) => this.#checkQueryRole(query, role),
       executedThrough: () => replica.executedThrough,
-      send: (message) => connection.send(encodeClientMessage(message)),
-      scheduleFlush: () => this.#scheduleFlush(),
+      onFlushed: () => {
+        if (connection.queuedBytes < slowReaderBytes) this.#account.onProgress();
+        this.#updateMemory();
+      },
       close: () => this.end(),
     });
   }
@@ -597,10 +614,10 @@ export class GatewayConnection implements ClientConnectionEvents {
     const { connection, commandsMax, share } = this.#context;
     const hasPendingWork = this.#pendingCount > 0 || connection.queuedBytes > slowReaderBytes;
     const shouldPause =
-      this.#pendingCount >= commandsMax * share.fraction ||
+      this.#pendingCount + (this.#queries?.count ?? 0) >= commandsMax * share.fraction ||
       (hasPendingWork && this.#account.isOverShare()) ||
-      this.#held !== undefined ||
-      this.#unsent.length > 0 ||
+      this.#inbox.isHolding ||
+      this.#outbox.hasMessages ||
       this.#hasUnsentResults;
     if (shouldPause === this.#isReadingPaused) return;
     this.#isReadingPaused = shouldPause;
@@ -609,69 +626,40 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   #sendOrQueue(message: OutgoingMessage): void {
-    if (this.#isClosed) return;
-    if (this.#unsent.length === 0 && this.#send(message)) return;
-    this.#unsent.push(message);
-    this.#messageBytes += memoryBytesOf(message);
-    this.#updateMemory();
-  }
-
-  /**
-   * Sends a message, or returns false if the send queue is full.
-   *
-   * An oversized message must not cause an exception, because any client can ask for a low frame
-   * limit. An oversized response is shortened or replaced with an error. Any other oversized
-   * message closes the connection.
-   */
-  #send(message: OutgoingMessage): boolean {
-    const { connection } = this.#context;
-    try {
-      return connection.send(encodeClientMessage(message));
-    } catch (error) {
-      if (!(error instanceof RangeError)) throw error;
-      if (message.kind !== 'response') {
-        this.end();
-        return true;
-      }
-      const reason = `the response is too large: ${error.message}`;
-      const tooLarge = new QueryFailedError(reason, { cause: error });
-      const bytes = message.isQueryBatch ? shortenResponse(message.bytes, tooLarge) : undefined;
-      if (bytes !== undefined) return this.#send({ ...message, bytes });
-      return this.#send({ kind: 'denied', number: message.number, error: toWireError(tooLarge) });
-    }
+    if (!this.#isClosed && !this.#outbox.sendOrQueue(message)) this.#updateMemory();
   }
 
   #scheduleFlush(): void {
     if (this.#isFlushScheduled) return;
     this.#isFlushScheduled = true;
-    this.#context.share.clock.defer(this.#runFlush);
+    this.#context.share.requests.clock.defer(this.#flushInTurn);
   }
 
   /** This is a field so that `#scheduleFlush` does not allocate a closure on every call. */
-  readonly #runFlush = (): void => {
-    this.#isFlushScheduled = false;
-    const count = this.#newResultCount;
-    this.#newResultCount = 0;
-    this.#updatePending(-count);
-    this.#flush();
+  readonly #flushInTurn = (): void => {
+    const lane = this.#context.share.requests;
+    // A few results do not wait, because sending them costs less than executing them did.
+    const isCostly = this.#outbox.hasMessages || this.#outbox.bytes > slowReaderBytes;
+    if (!isCostly || !lane.mustWait) return this.#flush();
+    this.#isFlushScheduled = true;
+    this.#updateMemory();
+    void lane.turn(this.#user).then(() => this.#flush());
   };
 
   #flush(): void {
-    while (this.#unsent.length > 0) {
-      const [next] = this.#unsent;
-      if (next === undefined || !this.#send(next)) return this.#updateMemory();
-      this.#unsent.shift();
-      this.#messageBytes -= memoryBytesOf(next);
-    }
-    if (this.#isClosed) return;
-    const { connection } = this.#context;
-    if (!this.#results.flush((parts) => connection.send(parts))) return this.end();
-    this.#hasUnsentResults = !this.#results.isEmpty;
-    this.#watches?.flush();
-    if (connection.queuedBytes < slowReaderBytes && !this.#hasUnsentResults)
-      this.#account.onProgress();
+    const { connection, share } = this.#context;
+    const startMs = share.requests.clock.nowMs();
+    const count = this.#newResultCount;
+    this.#isFlushScheduled = false;
+    this.#newResultCount = this.#newFailureCount = 0;
+    this.#lastFailure = undefined;
+    this.#updatePending(-count);
+    if (!this.#outbox.flush(() => share.requests.shouldYield(startMs))) this.#scheduleFlush();
+    this.#hasUnsentResults = !this.#outbox.results.isEmpty;
+    const isSent = !this.#hasUnsentResults && !this.#outbox.hasMessages;
+    if (isSent && connection.queuedBytes < slowReaderBytes) this.#account.onProgress();
     this.#updateMemory();
-    this.#resumeNextQuery();
+    share.requests.charge(startMs);
   }
 }
 
@@ -680,17 +668,5 @@ const resultTooLargeError = (bytes: number): RslError =>
     'RSL_RESULT_GONE',
     `the command executed, but its ${bytes}-byte result is too large`,
   );
-
-function memoryBytesOf(message: ClientMessage): number {
-  if ('subBatch' in message) return messageOverheadBytes + message.subBatch.length;
-  if ('error' in message) return messageOverheadBytes + JSON.stringify(message.error).length;
-  if (message.kind === 'watch')
-    return (
-      messageOverheadBytes +
-      message.bytes.length +
-      8 * (message.added.length + message.removed.length)
-    );
-  return messageOverheadBytes + ('bytes' in message ? message.bytes.length : 0);
-}
 
 const clampTimeout = (timeoutMs: number): number => Math.min(timeoutMsMax, Math.max(1, timeoutMs));

@@ -1,23 +1,86 @@
-/** Tests when a BufferBudget holds connections back, and which ones it closes. */
+/** Tests what a MemoryBudget refuses, when it holds connections back, and which ones it closes. */
 import { expect, test } from 'vitest';
-import { BufferBudget } from './buffer-budget.ts';
+import { type MemoryAccount, MemoryBudget } from './memory-budget.ts';
 
-function createFixture(extraBytesMax = 0) {
-  const budget = new BufferBudget(1_000);
+function createFixture(bytesMax = 1_000) {
+  const measure = () => ({ oldBytes: 0, youngBytes: 0 });
+  const heap = { sizeBytes: 0, clientBytes: 0, measure, collectGarbage: async () => {} };
+  const budget = new MemoryBudget(bytesMax, heap);
   const evicted: string[] = [];
-  const open = (name: string, initialBytes: number, isLoggedIn = true) => {
+  const open = (name: string, initialBytes: number, user = '') => {
     const state = { bytes: initialBytes };
-    const holder = {
+    const account = budget.open({
       measure: () => state.bytes,
-      isLoggedIn: () => isLoggedIn,
+      measureHeap: () => state.bytes / 2,
       evict: () => void evicted.push(name),
-    };
-    const account = budget.open(holder, extraBytesMax);
+    });
+    if (user !== 'guest') account.logIn(user, /* connectionBytes */ 0);
     account.update();
     return { account, state };
   };
-  return { budget, evicted, open };
+  return { budget, evicted, heap, open };
 }
+
+/** Returns how often `reserve` succeeds. */
+function countUntilRefused(reserve: () => void): number {
+  for (let count = 0; ; count += 1) {
+    try {
+      reserve();
+    } catch (error) {
+      expect(error).toMatchObject({ code: 'RSL_OVERLOADED', limit: 'clientBytesMax' });
+      return count;
+    }
+  }
+}
+
+const fill = (account: MemoryAccount): number => countUntilRefused(() => account.reserve(1_000));
+
+test('a connection may reserve a quarter of the budget, and a user three eighths', () => {
+  const { budget, open } = createFixture(8_000_000);
+  const counts = ['a', 'a', 'a', 'b'].map((user) => fill(open('', 0, user).account));
+  // The third connection gets only what any small one may have.
+  expect(counts).toEqual([2_000, 1_000, 2, 999]);
+  expect(budget.bytes).toBe(4_001_000);
+});
+
+test('what was accepted may grow after new reservations are refused', () => {
+  const { account } = createFixture(8_000_000).open('', 0);
+  fill(account);
+  expect(countUntilRefused(() => account.reserveMore(1_000))).toBe(1_000);
+});
+
+test.each([0, 1_000])('a user with any number of connections leaves room (%i)', (bytes) => {
+  const { budget } = createFixture(16_000_000);
+  const connect = (user: string): MemoryAccount => {
+    const account = budget.open();
+    account.logIn(user, 12_000);
+    return account;
+  };
+  const count = countUntilRefused(() => (bytes === 0 ? connect('a') : fill(connect('a'))));
+  expect(count).toBeGreaterThan(200);
+  expect(fill(connect('b'))).toBeGreaterThan(400);
+});
+
+test('reports what is on the heap, and returns everything when an account closes', () => {
+  const { budget, heap, open } = createFixture(100_000);
+  const { account } = open('', 20);
+  account.logIn('a', 100);
+  account.reserve(5_000, 1_000);
+  account.takeOver(200_000, 0);
+  expect([budget.bytes, heap.clientBytes]).toEqual([205_120, 1_110]);
+  account.close();
+  account.release(5_000, 1_000);
+  expect([budget.bytes, heap.clientBytes]).toEqual([0, 0]);
+});
+
+test('keeps the reservations of an evicted connection until its account closes', () => {
+  const { budget, evicted, open } = createFixture();
+  const { account, state } = open('large', 0);
+  account.reserve(200);
+  state.bytes = 900;
+  account.update();
+  expect([evicted, budget.bytes]).toEqual([['large'], 200]);
+});
 
 test('holds back only connections above an equal share, once half of the budget is used', () => {
   const { evicted, open } = createFixture();
@@ -52,21 +115,16 @@ test('measures again before it closes anything', () => {
   expect(evicted).toEqual([]);
 });
 
-test('lets only the largest connection exceed the budget, and only by its allowance', () => {
-  const { evicted, open } = createFixture(5_000);
-  open('first', 4_000);
-  open('small', 500);
-  expect(evicted).toEqual([]);
-  const second = open('second', 4_000);
-  expect(evicted).toEqual(['first']);
-  second.state.bytes = 7_000;
-  second.account.update();
-  expect(evicted).toContain('second');
+test('closes no connection of a user that holds little, however long it has stalled', () => {
+  const { evicted, open } = createFixture();
+  open('victim', 300, 'a');
+  for (let i = 0; i < 20; i += 1) open('flood', 100, 'b');
+  expect(new Set(evicted)).toEqual(new Set(['flood']));
 });
 
-test('closes no client that has logged in for the sake of those that have not', () => {
+test('closes connections that have not logged in first, except for a few', () => {
   const { evicted, open } = createFixture();
-  open('user', 950);
-  for (const name of ['a', 'b']) open(name, 40, /* isLoggedIn */ false);
+  open('user', 900);
+  for (const name of ['a', 'b', 'c']) open(name, 40, 'guest');
   expect(evicted).toEqual(['a', 'b']);
 });

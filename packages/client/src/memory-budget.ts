@@ -95,6 +95,8 @@ class Account extends Usage {
 }
 
 const reservableShare = 3 / 4;
+/** Eviction spares this much of the buffers of connections that have not logged in. */
+const guestShare = 1 / 16;
 /** The most that each may hold, as a multiple of the reservable memory that remains free. */
 const freeMultiples = {
   connectionsOfUser: 2,
@@ -239,8 +241,9 @@ export class MemoryBudget {
     this.#isEvicting = true;
     try {
       for (const other of this.#accounts) this.#measure(other);
-      // Strangers cannot displace a user, and no user can displace one that holds little.
-      this.#evict(({ userName }) => userName === undefined);
+      // Strangers go first. No user can displace a few logins, or a user that holds little.
+      const guestBytesMax = guestShare * this.bytesMax;
+      this.#evict((one) => one.userName === undefined && one.user.bufferBytes > guestBytesMax);
       if (this.#total.bufferBytes <= this.#bufferBytesMax) return;
       const userCount = [...this.#users.values()].filter((user) => user.bufferBytes > 0).length;
       this.#evict(({ user }) => user.bufferBytes * userCount > this.#evictionTargetBytes);

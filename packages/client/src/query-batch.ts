@@ -20,7 +20,20 @@ const emptyBytes = new Uint8Array(0);
 const resultsMax = 4_096;
 const responseBytesMax = 256 * 1024;
 
+export const isResponseFull = (resultCount: number, bytes: number): boolean =>
+  resultCount >= resultsMax || bytes >= responseBytesMax;
+
 const errorMessageLengthMax = 8_192;
+
+/** `at` is the index of the query in its batch. A watch has none. */
+export function encodeFailure(error: RslError, at?: number): Uint8Array {
+  const message = error.message.slice(0, errorMessageLengthMax);
+  return Buffer.from(JSON.stringify({ at, ...toWireError(error), message }));
+}
+
+/** Throws RSL_FRAME_INVALID. */
+export const decodeFailure = (bytes: Uint8Array): RslError =>
+  fromWireError(checkWireError(parseJsonObject(bytes)));
 
 export function encodeQueries(queries: readonly Uint8Array[]): Uint8Array {
   const bytes = queries.reduce((sum, { length }) => sum + length, 0);
@@ -114,13 +127,12 @@ export function readResponse(bytes: Uint8Array, countMax: number): QueryResponse
   return { count: header.count, offsets, failures };
 }
 
-export class ResponseBuilder {
+class ResponseBuilder {
   readonly #results = new SubBatchBuilder();
   readonly #failures = new SubBatchBuilder();
 
   get isFull(): boolean {
-    const usedBytes = this.#results.usedBytes + this.#failures.usedBytes;
-    return this.#results.count >= resultsMax || usedBytes >= responseBytesMax;
+    return isResponseFull(this.#results.count, this.#results.usedBytes + this.#failures.usedBytes);
   }
 
   addResult(result: Uint8Array): void {
@@ -128,9 +140,7 @@ export class ResponseBuilder {
   }
 
   addFailure(error: RslError): void {
-    const message = error.message.slice(0, errorMessageLengthMax);
-    const at = this.#results.count;
-    const failure = Buffer.from(JSON.stringify({ at, ...toWireError(error), message }));
+    const failure = encodeFailure(error, this.#results.count);
     this.#failures.add(failure, 0, failure.length);
     this.#results.add(emptyBytes, 0, 0);
   }

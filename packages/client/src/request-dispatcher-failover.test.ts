@@ -28,7 +28,7 @@ test('leaves an unresponsive replica, doubling the timeout each time', async () 
     let waited = 0;
     // The changes of watches do not count as responses.
     for (; !current.isClosed && waited <= 2 * responseTimeoutMsMax; waited += 20) {
-      current.send({ kind: 'changes', slot: 1, isConfirmed: true, ids: [], bytes: bytes('') });
+      current.send({ kind: 'changes', slot: 1, isConfirmed: true, changes: [] });
       await wait(20);
     }
     waits.push(waited);

@@ -18,12 +18,12 @@ import {
 } from '@rsl/core/internal';
 import { AccessControl } from './access/access-control.ts';
 import { resolveUsers, type Users } from './access/users.ts';
-import { BufferBudget } from './buffer-budget.ts';
 import { connectionLimitsOf, type LeaderHint, noLeaderCondition } from './client-messages.ts';
 import { GatewayConnection, gatewayTickMs } from './gateway-connection.ts';
+import { budgetOf } from './memory-budget.ts';
 import { type QueryMachine, withExceptionLog } from './watches/query-machine.ts';
 import { watchHubOf } from './watches/local-watches.ts';
-import { WorkShare } from './work-share.ts';
+import { shareOf, type WorkLane } from './work-share.ts';
 
 /** Options for `serveClients`. */
 export interface ServeClientsOptions {
@@ -107,28 +107,6 @@ export async function serveClients<C, R>(
   });
 }
 
-/**
- * The memory budget that all listeners of a process share. It is keyed by clock so that each
- * simulated process, which has its own clock, gets a separate budget.
- */
-const budgets = new WeakMap<Clock, BufferBudget>();
-
-function budgetOf(clock: Clock): BufferBudget {
-  const budget = budgets.get(clock) ?? new BufferBudget();
-  budgets.set(clock, budget);
-  return budget;
-}
-
-/** The groups that share a listener also share the time that its clients may take. */
-const shares = new WeakMap<Factory<ClientListener>, WorkShare>();
-
-function shareOf({ clock, listen }: GatewayOptions): WorkShare {
-  const existing = shares.get(listen);
-  const share = existing?.clock === clock ? existing : new WorkShare(clock);
-  shares.set(listen, share);
-  return share;
-}
-
 type GatewayOptions = ServeClientsOptions &
   typeof internalOptions &
   Required<Omit<ServeClientsOptions, 'stateMachine'>> & { readonly users: Users | undefined };
@@ -139,6 +117,7 @@ class Gateway<C, R> implements ClientServer {
   readonly #replica: Replica<C, R>;
   readonly #users: Users | undefined;
   readonly #unsubscribe: () => void;
+  #hintSteps: Generator<undefined, void> | undefined;
   #closing: Promise<void> | undefined;
 
   constructor(replica: Replica<C, R>, listener: ClientListener, options: GatewayOptions) {
@@ -151,7 +130,7 @@ class Gateway<C, R> implements ClientServer {
     const queryRole = stateMachine?.queryRole?.bind(stateMachine);
     const access = new AccessControl(options.users, logger, clock);
     const leaderHint = (): LeaderHint => this.#leaderHint();
-    const bounds = { commandsMax, budget: budgetOf(clock), share: shareOf(options) };
+    const bounds = { commandsMax, budget: budgetOf(clock), share: shareOf(clock) };
     const hub = watchHubOf(replica, stateMachine, { clock, logger });
     const sharedOptions = { replica, query, queryRole, hub, access, leaderHint, ...bounds };
     listener.serve((connection: ClientConnection) => {
@@ -160,7 +139,7 @@ class Gateway<C, R> implements ClientServer {
       this.#connections.add(gatewayConnection);
       return gatewayConnection;
     });
-    const onChange = (): void => this.#sendLeaderHints();
+    const onChange = (): void => this.#sendLeaderHints(bounds.share.requests);
     replica.on('leading', onChange);
     replica.on('following', onChange);
     replica.on('configuration', onChange);
@@ -221,9 +200,18 @@ class Gateway<C, R> implements ClientServer {
     return { kind: 'leader', address, condition, groupId, restoredFrom, members };
   }
 
-  #sendLeaderHints(): void {
-    const hint = this.#leaderHint();
-    for (const connection of this.#connections) connection.sendLeaderHint(hint);
+  /** Stops sending the previous hint, which would otherwise arrive after this one. */
+  #sendLeaderHints(lane: WorkLane): void {
+    this.#hintSteps?.return();
+    this.#hintSteps = this.#sendToAll(this.#leaderHint());
+    void lane.run(this, this.#hintSteps);
+  }
+
+  *#sendToAll(hint: LeaderHint): Generator<undefined, void> {
+    for (const connection of this.#connections) {
+      connection.sendLeaderHint(hint);
+      yield;
+    }
   }
 
   /**

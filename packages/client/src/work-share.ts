@@ -25,23 +25,32 @@ export const workSliceMs = 10;
 const longWorkMs = 50;
 const pauseMsMax = 1_000;
 
+/** What the lanes of a share have in common. */
+interface Timeline {
+  chargedAtMs: number;
+  /** The total time in which no lane was working. */
+  idleMs: number;
+  pauseAll(untilMs: number): void;
+}
+
 /** Gives one kind of work its slices. Users take turns, and so do the callers of one user. */
 export class WorkLane {
   readonly clock: ShareClock;
   readonly #restShare: number;
-  readonly #onLongWork: (untilMs: number) => void;
+  readonly #timeline: Timeline;
   readonly #waiting = new FairQueue<() => void>();
   /** The time that has been charged to the current slice. */
   #spentMs = 0;
-  #chargedAtMs = 0;
+  /** The value of `#timeline.idleMs` at the last charge. */
+  #idleMs = 0;
   #pausedUntilMs = 0;
   #isSliceScheduled = false;
 
   /** After each full slice, the lane pauses for `restShare` times its length. */
-  constructor(clock: ShareClock, restShare: number, onLongWork: (untilMs: number) => void) {
+  constructor(clock: ShareClock, restShare: number, timeline: Timeline) {
     this.clock = clock;
     this.#restShare = restShare;
-    this.#onLongWork = onLongWork;
+    this.#timeline = timeline;
   }
 
   /** True if work must first wait for its `turn`. */
@@ -71,10 +80,13 @@ export class WorkLane {
   charge(startMs: number): void {
     const nowMs = this.clock.nowMs();
     const workMs = nowMs - startMs;
-    // Deduct the time since the last work, so that a moderate load never has to wait.
-    this.#spentMs = Math.max(0, this.#spentMs - Math.max(0, startMs - this.#chargedAtMs)) + workMs;
-    this.#chargedAtMs = nowMs;
-    if (workMs >= longWorkMs) this.#onLongWork(nowMs + Math.min(workMs, pauseMsMax));
+    const timeline = this.#timeline;
+    timeline.idleMs += Math.max(0, startMs - timeline.chargedAtMs);
+    timeline.chargedAtMs = nowMs;
+    // Deduct the idle time since the last work, so that a moderate load never has to wait.
+    this.#spentMs = Math.max(0, this.#spentMs - (timeline.idleMs - this.#idleMs)) + workMs;
+    this.#idleMs = timeline.idleMs;
+    if (workMs >= longWorkMs) timeline.pauseAll(nowMs + Math.min(workMs, pauseMsMax));
     else if (this.#spentMs >= workSliceMs) this.pauseUntil(nowMs + this.#restShare * this.#spentMs);
     else if (nowMs >= this.#pausedUntilMs) this.#waiting.shift(nowMs)?.();
   }
@@ -87,12 +99,14 @@ export class WorkLane {
 
   /** Runs `steps` to their end, in as many turns as they need. The first may run synchronously. */
   async run(user: unknown, steps: Iterator<unknown>): Promise<void> {
+    if (this.mustWait) await this.turn(user);
     for (let isDone = false; !isDone; ) {
-      if (this.mustWait) await this.turn(user);
       const startMs = this.clock.nowMs();
       do isDone = steps.next().done === true;
       while (!isDone && !this.shouldYield(startMs));
+      const turn = isDone ? undefined : this.turn(user);
       this.charge(startMs);
+      await turn;
     }
   }
 
@@ -137,8 +151,9 @@ export class WorkShare {
       this.requests.pauseUntil(untilMs);
       this.background.pauseUntil(untilMs);
     };
-    this.requests = new WorkLane(clock, /* restShare */ 0, pauseAll);
-    this.background = new WorkLane(clock, /* restShare */ 1 / 2, pauseAll);
+    const timeline = { chargedAtMs: 0, idleMs: 0, pauseAll };
+    this.requests = new WorkLane(clock, /* restShare */ 0, timeline);
+    this.background = new WorkLane(clock, /* restShare */ 1 / 2, timeline);
   }
 
   /**

@@ -6,6 +6,7 @@ import { onTestFinished } from 'vitest';
 import { clock, Cluster, type ClusterOptions, until } from '../../core/test/cluster.ts';
 import type { ClientOptions } from '../src/client-options.ts';
 import { machineCalls } from '../src/machine-client.ts';
+import { budgetOf } from '../src/memory-budget.ts';
 import { localWatches } from '../src/watches/local-watches.ts';
 
 /** Each evaluation of a query, as `<query> <argument>`. */
@@ -32,6 +33,8 @@ export const counters = defineMachine({
     sum: (state, keys: string[]) => keys.reduce((sum, key) => sum + (state.get(key) ?? 0), 0),
     /** Reads the clock if the counter is positive. */
     timed: (state, key: string) => read(state, 'timed', key) > 0 && Date.now() > 0,
+    /** Takes `ms` of simulated time. */
+    slow: (_, [ms]: [number, unknown]) => void clock.block(ms),
     padding: (state, key: string) => 'x'.repeat(state.get(key) ?? 0),
     positive(state, key: string) {
       if ((state.get(key) ?? 0) < 0) throw new ApplicationError('negative', 'below zero');
@@ -42,6 +45,15 @@ export const counters = defineMachine({
 });
 
 type Instance = ReturnType<typeof counters.create>;
+
+/** Sets the size of the memory budget, which all replicas share, until the test ends. */
+export function limitMemory(bytesMax: number) {
+  const budget = budgetOf(clock);
+  const original = budget.bytesMax;
+  budget.bytesMax = bytesMax;
+  onTestFinished(() => void (budget.bytesMax = original));
+  return budget;
+}
 
 export class WatchedGroup {
   readonly network = new MemoryClientNetwork();

@@ -1,15 +1,14 @@
 /** Some watches must not be able to stall a replica, exhaust its memory, or end the others. */
 import { expect, test } from 'vitest';
-import { EvaluationQueue } from '../src/watches/evaluation-queue.ts';
-import { Consumer, WatchedGroup } from './watch-fixture.ts';
-
-const limits = { commandBytesMax: 10_000, batchBytesMax: 10_000, pendingBytesMax: 100_000 };
+import { clock, until } from '../../core/test/cluster.ts';
+import { Consumer, limitMemory, WatchedGroup } from './watch-fixture.ts';
 
 test('new watches leave room for the results of running ones to grow', async () => {
-  const group = await new WatchedGroup({ limits }).start();
-  const running = new Consumer(group.connect().watch.padding('a'));
-  await running.reach('');
+  limitMemory(1_000_000);
+  const group = await new WatchedGroup().start();
   const { watch } = group.connect();
+  const running = new Consumer(watch.padding('a'));
+  await running.reach('');
   const flood = Array.from({ length: 500 }, (_, i) => new Consumer(watch.get(String(i))));
   expect(await flood.at(-1)?.ended()).toBe('RSL_OVERLOADED');
   await group.commandsOn(await group.cluster.leader()).set(['a', 10_000]);
@@ -17,7 +16,8 @@ test('new watches leave room for the results of running ones to grow', async () 
 });
 
 test('the reads of a watch count toward the limit on memory, until it ends', async () => {
-  const group = await new WatchedGroup({ limits }).start();
+  limitMemory(1_000_000);
+  const group = await new WatchedGroup().start();
   const watch = group.watchOn(await group.cluster.leader());
   const countAccepted = async (keyOf: (i: number) => string): Promise<number> => {
     const keys = Array.from({ length: 50 }, (_, i) => keyOf(i));
@@ -35,20 +35,56 @@ test('the reads of a watch count toward the limit on memory, until it ends', asy
   expect(await countAccepted((i) => String(10 + i))).toBe(accepted);
 });
 
-test("one owner's slow queries do not hold up those of other owners", () => {
-  const queue = new EvaluationQueue<{ owner: string }>(1 / 2);
-  for (const owner of ['slow', 'fast']) for (let i = 0; i < 100; i += 1) queue.add({ owner });
-  const owners: string[] = [];
-  let nowMs = 0;
-  const evaluate = (entry: { owner: string }): void => {
-    queue.delete(entry);
-    owners.push(entry.owner);
-    nowMs += entry.owner === 'slow' ? 50 : 0.1;
-  };
-  while (nowMs !== Infinity) {
-    const restMs = queue.run({ nowMs: () => nowMs }, () => true, evaluate);
-    nowMs += restMs;
+test('a client that has used up its share leaves room for others, and returns it all', async () => {
+  const budget = limitMemory(2_000_000);
+  const group = await new WatchedGroup().start();
+  const [greedy, other] = [group.connect(), group.connect()];
+  const flood = Array.from({ length: 1_000 }, (_, i) => greedy.watch.get(String(i)).next());
+  const refusal = { code: 'RSL_OVERLOADED', limit: 'clientBytesMax' };
+  expect((await Promise.allSettled(flood)).at(-1)).toMatchObject({ reason: refusal });
+  const consumer = new Consumer(other.watch.get('a'));
+  await other.commands.set(['a', 1]);
+  await consumer.reach(1);
+  expect(await greedy.queries.get('a')).toBe(1);
+  await Promise.all([greedy.client.close(), other.client.close()]);
+  await until('all memory is returned', () => budget.bytes === 0);
+});
+
+test('a shared result is charged once, and stays charged when its first watcher leaves', async () => {
+  const budget = limitMemory(4_000_000);
+  const group = await new WatchedGroup().start();
+  await group.commandsOn(await group.cluster.leader()).set(['a', 500_000]);
+  const clients = Array.from({ length: 4 }, () => group.connect());
+  for (const { watch } of clients) await watch.padding('a').next();
+  for (const { client } of clients) {
+    await until('one charge', () => Math.floor(budget.bytes / 100_000) === 5);
+    await client.close();
   }
-  expect(owners).toHaveLength(200);
-  expect(owners.lastIndexOf('fast')).toBeLessThan(120);
+  await until('all memory is returned', () => budget.bytes === 0);
+});
+
+test('a watcher without room for a shared result does not end the others', async () => {
+  limitMemory(2_000_000);
+  const group = await new WatchedGroup().start();
+  const leader = await group.cluster.leader();
+  const { watch } = group.connect();
+  const first = new Consumer(watch.padding('a'));
+  await first.reach('');
+  const second = new Consumer(group.watchOn(leader).padding('a'));
+  await Promise.allSettled(Array.from({ length: 500 }, (_, i) => watch.get(String(i)).next()));
+  await group.commandsOn(leader).set(['a', 400_000]);
+  expect(await first.ended()).toBe('RSL_OVERLOADED');
+  await second.reach('x'.repeat(400_000));
+});
+
+test("one client's slow queries do not hold up those of another", async () => {
+  const group = await new WatchedGroup().start();
+  const [slow, fast] = [group.connect(), group.connect()];
+  const flood = Array.from({ length: 100 }, (_, i) => slow.watch.slow([20, i]).next());
+  await flood[0];
+  const startMs = clock.nowMs();
+  await fast.watch.get('a').next();
+  expect(clock.nowMs() - startMs).toBeLessThan(1_000);
+  await Promise.all(flood);
+  expect(clock.nowMs() - startMs).toBeGreaterThan(2_000);
 });

@@ -2,7 +2,7 @@
 import { getEventListeners } from 'node:events';
 import { describe, expect, test } from 'vitest';
 import { clock, until, wait } from '../../core/test/cluster.ts';
-import { Consumer, counters, evaluations, WatchedGroup } from './watch-fixture.ts';
+import { Consumer, counters, evaluations, limitMemory, WatchedGroup } from './watch-fixture.ts';
 
 async function setUp(place: string, options?: ConstructorParameters<typeof WatchedGroup>[0]) {
   const group = await new WatchedGroup(options).start();
@@ -195,14 +195,14 @@ describe.each(['a follower', 'a client'])('a watch on %s', (place) => {
   });
 
   test('fails once its result outgrows the limit, and frees the room', async () => {
-    const limits = { commandBytesMax: 10_000, batchBytesMax: 10_000, pendingBytesMax: 100_000 };
-    const { commands, watch } = await setUp(place, { limits });
+    limitMemory(1_000_000);
+    const { commands, watch } = await setUp(place);
     const consumer = new Consumer(watch.padding('a'));
     await consumer.reach('');
-    await commands.set(['a', 100_000]);
+    await commands.set(['a', 400_000]);
     expect(await consumer.ended()).toBe('RSL_OVERLOADED');
-    await commands.set(['a', 90_000]);
-    await new Consumer(watch.padding('a')).reach('x'.repeat(90_000));
+    await commands.set(['a', 200_000]);
+    await new Consumer(watch.padding('a')).reach('x'.repeat(200_000));
   });
 
   test('ends at once on `return`, even while `next` waits', async () => {
@@ -269,13 +269,8 @@ test('a watch leaves the only pending read to its confirmations and to queries',
   await consumer.reach(1);
 });
 
-test('a client is refused an unknown query, and watches beyond its limit', async () => {
+test('a client is refused an unknown query', async () => {
   const { watch } = await setUp('a client');
   const unknown = Reflect.get(watch, 'missing') as typeof watch.get;
   expect(await new Consumer(unknown('a')).ended()).toBe('RSL_VERSION_NOT_ACTIVE');
-  const watches = Array.from({ length: 16_384 }, () => watch.get('a'));
-  await Promise.all(watches.map((one) => one.next()));
-  expect(await new Consumer(watch.get('a')).ended()).toBe('RSL_OVERLOADED');
-  await watches[0]?.return();
-  await new Consumer(watch.get('a')).reach(0);
 });

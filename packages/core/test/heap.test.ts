@@ -17,6 +17,7 @@ class GrowingMachine extends DigestMachine implements Heap {
   otherBytes = 0;
   garbageBytes = 0;
   saveBytes = 0;
+  clientBytes = 0;
   peakBytes = 0;
 
   constructor(sizeBytes: number) {
@@ -190,6 +191,19 @@ test('the memory of saves does not count, up to a third of the heap', async () =
   await until('a collection', () => machineOf(3).garbageBytes === 0);
   expect(await outcomeOf(leader, 'other')).toBe('ok');
   machineOf(3).otherBytes = 80 * MiB;
+  await untilAlarms(3);
+});
+
+test('what clients hold does not count', async () => {
+  const { leader, machineOf, untilAlarms } = await startGroup();
+  Object.assign(machineOf(3), {
+    otherBytes: 50 * MiB,
+    clientBytes: 30 * MiB,
+    garbageBytes: 30 * MiB,
+  });
+  await until('a collection', () => machineOf(3).garbageBytes === 0);
+  expect(await outcomeOf(leader, 'other')).toBe('ok');
+  machineOf(3).clientBytes = 0;
   await untilAlarms(3);
 });
 

@@ -51,13 +51,13 @@ export class RemoteValidator {
     });
     const args = this.#validateArgument(handler, call.args, tokens);
     if (handler.schema === undefined) {
-      this.validated.add(bytes, () => call);
+      this.validated.add(bytes, tokens.length, returning(call));
       return bytes;
     }
     const validTokens = tokensOf(handler.name, args, 'args');
     if (!areSameTokens(validTokens, tokens)) return packTokens(validTokens);
     // The schema may still refer to the objects that it has seen, so build new ones.
-    this.validated.add(bytes, () => readCall(validTokens));
+    this.validated.add(bytes, tokens.length, readCall.bind(undefined, validTokens));
     return bytes;
   }
 
@@ -72,11 +72,11 @@ export class RemoteValidator {
     let result = bytes;
     if (calls.every((similar) => this.#passesUnchanged(similar, gate))) {
       for (const { label } of calls) handlers.push(this.#active.commands.get(label as string));
-      this.validated.add(bytes, () => calls);
+      this.validated.add(bytes, tokens.length, returning(calls));
     } else {
       const validTokens = this.#rewrite(calls, gate, handlers);
       if (!areSameTokens(validTokens, tokens)) result = packTokens(validTokens);
-      else this.validated.add(bytes, () => readMulticall(validTokens));
+      else this.validated.add(bytes, tokens.length, readMulticall.bind(undefined, validTokens));
     }
     this.#last = { bytes: result, handlers };
     return result;
@@ -150,6 +150,11 @@ export class RemoteValidator {
     if (handler.schema === undefined) return args;
     return applySchemaWithinLimits(handler, args, tokens);
   }
+}
+
+/** A closure in a method would also refer to the validator. */
+function returning<T>(value: T): () => T {
+  return () => value;
 }
 
 function decodeOrRefuse<T>(decode: () => T): T {

@@ -70,7 +70,7 @@ export {
 } from './options.ts';
 export type { SendQueue } from './connection/write-scheduler.ts';
 export { PeerTransport } from './transport/peer-transport.ts';
-export { ChunkQueue, SlabPool } from './connection/chunk-queue.ts';
+export { ChunkQueue, SlabPool, zeroCopyBytesMin } from './connection/chunk-queue.ts';
 export {
   type ConnectionContext,
   type HandshakeContext,

@@ -79,7 +79,10 @@ export interface SimMachineOptions extends TopicMachineOptions {
 export class SimMachine implements StateMachine {
   readonly version: number;
   readonly topics: TopicMachine;
-  readonly changes: ChangeFeed = { createReadSet: (onChange) => this.#createReadSet(onChange) };
+  readonly changes: ChangeFeed = {
+    createReadSet: (onChange) => this.#createReadSet(onChange),
+    notifyChanged: () => this.topics.instance.changes.notifyChanged(),
+  };
   readonly #options: SimMachineOptions;
   readonly #digest = new DigestMachine();
   #slotQueryCount = 0;
@@ -193,6 +196,9 @@ export class SimMachine implements StateMachine {
       },
       get isPolled() {
         return hasReadSlot || reads.isPolled;
+      },
+      get isStale() {
+        return reads.isStale;
       },
       get bytes() {
         return reads.bytes;

@@ -35,6 +35,8 @@ export class RelayedStream extends Duplex {
   #inFlightBytes = 0;
   /** Bytes that were received and not yet reported as consumed. */
   #unreportedBytes = 0;
+  /** The rest of the write in progress. It is copied only as the window allows. */
+  #unsent: Buffer[] = [];
   #resumeWriting: (() => void) | undefined;
 
   constructor(id: number, host: string | undefined, post: (message: RelayMessage) => void) {
@@ -52,7 +54,7 @@ export class RelayedStream extends Duplex {
       if (this.push(message.bytes)) this.#reportConsumed();
     } else if (message.kind === 'consumed') {
       this.#inFlightBytes -= message.count;
-      this.#resumeIfBelowWindow();
+      this.#sendWithinWindow();
     } else if (message.kind === 'end') this.push(null);
     else this.destroy(message.error && Object.assign(new Error(), message.error));
   }
@@ -67,14 +69,9 @@ export class RelayedStream extends Duplex {
    * that the other end has read some data.
    */
   override _writev(chunks: { readonly chunk: Buffer }[], done: () => void): void {
-    // Copy into an exactly sized buffer. Posting a chunk would clone its whole backing ArrayBuffer.
-    const bytes = Buffer.allocUnsafeSlow(chunks.reduce((sum, { chunk }) => sum + chunk.length, 0));
-    let offset = 0;
-    for (const { chunk } of chunks) offset += chunk.copy(bytes, offset);
-    this.#post({ kind: 'data', id: this.#id, bytes });
-    this.#inFlightBytes += bytes.length;
+    this.#unsent = chunks.map(({ chunk }) => chunk);
     this.#resumeWriting = done;
-    this.#resumeIfBelowWindow();
+    this.#sendWithinWindow();
   }
 
   override _final(done: () => void): void {
@@ -98,7 +95,21 @@ export class RelayedStream extends Duplex {
     this.#unreportedBytes = 0;
   }
 
-  #resumeIfBelowWindow(): void {
+  #sendWithinWindow(): void {
+    const unsentBytes = this.#unsent.reduce((sum, { length }) => sum + length, 0);
+    const count = Math.min(unsentBytes, windowBytes - this.#inFlightBytes);
+    if (count > 0) {
+      // Copy into an exactly sized buffer. Posting a chunk would clone its whole ArrayBuffer.
+      const bytes = Buffer.allocUnsafeSlow(count);
+      let offset = 0;
+      this.#unsent = this.#unsent.flatMap((chunk) => {
+        const copiedBytes = chunk.copy(bytes, offset);
+        offset += copiedBytes;
+        return copiedBytes < chunk.length ? [chunk.subarray(copiedBytes)] : [];
+      });
+      this.#post({ kind: 'data', id: this.#id, bytes });
+      this.#inFlightBytes += count;
+    }
     if (this.#inFlightBytes >= windowBytes) return;
     const resume = this.#resumeWriting;
     this.#resumeWriting = undefined;

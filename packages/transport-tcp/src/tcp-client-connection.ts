@@ -15,6 +15,7 @@ import {
   describeDialTimeout,
   type DialFailure,
   type SendQueue,
+  zeroCopyBytesMin,
 } from '@rsl/peering';
 import { type ClientHello, describeClientRefusal } from './client-handshake.ts';
 import type { Inbound } from './protocol-detector.ts';
@@ -42,6 +43,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
   identity: ClientIdentity | undefined;
   /** Whether an inbound client connected with TLS. */
   readonly isEncrypted: boolean;
+  readonly uncopiedBytesMin: number | undefined;
   readonly #owner: ClientConnectionOwner;
   readonly #session: TlsSession | undefined;
   #events: ClientConnectionEvents | undefined;
@@ -56,6 +58,8 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     this.remote = remote;
     this.identity = inbound?.client?.identity;
     this.isEncrypted = inbound?.client?.isEncrypted === true;
+    // A TLS socket encrypts a whole write at once. The relay to another thread copies it in pieces.
+    this.uncopiedBytesMin = inbound?.stream.security === undefined ? zeroCopyBytesMin : undefined;
     this.#session = inbound?.stream.security;
     this.#owner = owner;
     this.#frameBytesMax = owner.limits.frameBytesMax;

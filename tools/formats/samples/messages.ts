@@ -68,14 +68,19 @@ const limits = {
   pendingCommandsMax: 3,
 };
 
+const auth = { username: 'ann', password: 'secret' };
+const ticket = new Uint8Array(32).fill(7);
+
 export const clientMessages: ClientMessage[] = [
   { kind: 'hello', version: 1, group: 'bank' },
-  { kind: 'hello', version: 1, group: 'bank', auth: { username: 'ann', password: 'secret' } },
+  { kind: 'hello', version: 1, group: 'bank', auth },
+  { kind: 'hello', version: 1, group: 'bank', auth: { ...auth, ticket } },
   { kind: 'commands', timeoutMs: 5, subBatch },
   ...bodies.map(
     (body) => ({ kind: 'request', number: 1, timeoutMs: 5, body, bytes: queries }) as const,
   ),
   { kind: 'welcome', replica: 1, leader: 'db1:7001', ...hint, ...limits },
+  { kind: 'welcome', replica: 1, leader: '', ticket, ...hint, ...limits },
   { kind: 'refused', reason: 'another group' },
   { kind: 'leader', address: 'db1:7001', ...hint },
   { kind: 'leader', address: '', ...hint, restoredFrom: 'cd'.repeat(8), members },
@@ -86,5 +91,17 @@ export const clientMessages: ClientMessage[] = [
   { kind: 'response', number: 1, slot: 2, bytes: queries },
   { kind: 'denied', number: 1, error: { ...error, fields: { limit: 'pendingReadsMax' } } },
   { kind: 'watch', removed: [1], added: [2, 3, 4], bytes: queries },
-  { kind: 'changes', slot: 9, isConfirmed: true, ids: [2, 3, 4], bytes: queries },
+  {
+    kind: 'changes',
+    slot: 9,
+    isConfirmed: true,
+    changes: [
+      { id: 2, isFailure: false, value: { bytes: queries } },
+      {
+        id: 3,
+        isFailure: true,
+        value: { bytes: new TextEncoder().encode(JSON.stringify(error)) },
+      },
+    ],
+  },
 ];

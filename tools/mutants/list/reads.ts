@@ -32,9 +32,9 @@ export const readMutants: readonly Mutant[] = [
   },
   {
     name: 'Q1: runs a query without waiting for its read level',
-    file: 'packages/client/src/gateway-connection.ts',
-    find: 'await replica.barrier(consistency, barrierOptions);',
-    replace: "await replica.barrier('local', options);",
+    file: 'packages/client/src/gateway/connection-queries.ts',
+    find: 'replica.barrier(consistency, barrierOptions);',
+    replace: "replica.barrier('local', barrierOptions);",
     killer: 'packages/client/src/gateway-connection.test.ts',
   },
   {

@@ -10,14 +10,20 @@ import {
   frameError,
   type ProcessContext,
 } from '@rsl/core/protocol';
-import { AccessControl } from '../access/access-control.ts';
+import { AccessControl, type RefusalEvent } from '../access/access-control.ts';
 import {
   type ClientMessage,
   connectionLimitsOf,
   encodeClientMessage,
   readMessageFromClient,
 } from '../client-messages.ts';
-import { gatewayTickMs, helloRequestNumber, loginTicksMax } from '../gateway-connection.ts';
+import {
+  connectionBytes,
+  gatewayTickMs,
+  helloRequestNumber,
+  loginTicksMax,
+} from '../gateway-connection.ts';
+import { budgetOf, type MemoryAccount, type MemoryBudget } from '../memory-budget.ts';
 import { toWireError } from '../wire-error.ts';
 
 type Accept = Parameters<ClientListener['serve']>[0];
@@ -32,7 +38,8 @@ export class GroupRouter {
   readonly #access: AccessControl;
   readonly #acceptByGroup = new Map<string, Accept>();
   /** The connections that have not sent a hello, with the number of ticks that each has waited. */
-  readonly #waiting = new Map<ClientConnection, number>();
+  readonly #waiting = new Map<ClientConnection, { ticks: number; account: MemoryAccount }>();
+  readonly #budget: MemoryBudget;
   readonly #stopTicks: () => void;
 
   /** Opens the listener. `context.limits` determine the size of its frames. */
@@ -49,6 +56,7 @@ export class GroupRouter {
   private constructor(listener: ClientListener, context: ProcessContext, isStored: IsStored) {
     this.#listener = listener;
     this.#isStored = isStored;
+    this.#budget = budgetOf(context.clock);
     this.#access = new AccessControl(undefined, context.logger, context.clock);
     this.#stopTicks = context.clock.everyMs(gatewayTickMs, () => this.#onTick());
     listener.serve((connection) => this.#accept(connection));
@@ -69,23 +77,28 @@ export class GroupRouter {
   /** Closes the listener and all connections. */
   close(): Promise<void> {
     this.#stopTicks();
-    this.#waiting.clear();
+    for (const connection of this.#waiting.keys()) this.#forget(connection);
     return this.#listener.close();
   }
 
   #accept(connection: ClientConnection): ClientConnectionEvents {
     let target: ClientConnectionEvents | undefined;
     connection.setAuthenticated?.(false);
-    this.#waiting.set(connection, 0);
+    const account = this.#budget.open({
+      measure: () => connectionBytes + (connection.receiveBufferBytes ?? 0),
+      measureHeap: () => connectionBytes,
+      evict: (reason) => this.#drop(connection, 'buffers-full', { reason }),
+    });
+    this.#waiting.set(connection, { ticks: 0, account });
     return {
       frame: (bytes) => {
         target ??= this.#route(connection, bytes);
         target?.frame(bytes);
       },
-      received: () => target?.received?.(),
+      received: () => (target === undefined ? account.update() : target.received?.()),
       drain: () => target?.drain(),
       closed: (error) => {
-        this.#waiting.delete(connection);
+        this.#forget(connection);
         target?.closed(error);
       },
     };
@@ -96,7 +109,7 @@ export class GroupRouter {
     const hello = readMessageFromClient(bytes);
     if (hello.kind !== 'hello')
       throw frameError('the client must send hello first, and wait for the welcome');
-    this.#waiting.delete(connection);
+    this.#forget(connection);
     // Check the certificate first, so that its holder learns nothing about other groups.
     const problem = connection.selectGroup?.(hello.group);
     if (problem !== undefined) {
@@ -115,13 +128,21 @@ export class GroupRouter {
   }
 
   #onTick(): void {
-    for (const [connection, ticks] of this.#waiting) {
-      this.#waiting.set(connection, ticks + 1);
-      if (ticks + 1 < loginTicksMax) continue;
-      this.#waiting.delete(connection);
-      this.#access.logRefusal('auth-timeout', connection.remote);
-      connection.close();
+    for (const [connection, waiting] of this.#waiting) {
+      waiting.ticks += 1;
+      if (waiting.ticks >= loginTicksMax) this.#drop(connection, 'auth-timeout');
     }
+  }
+
+  #drop(connection: ClientConnection, event: RefusalEvent, fields?: object): void {
+    this.#forget(connection);
+    this.#access.logRefusal(event, connection.remote, fields);
+    connection.close();
+  }
+
+  #forget(connection: ClientConnection): void {
+    this.#waiting.get(connection)?.account.close();
+    this.#waiting.delete(connection);
   }
 }
 

@@ -1,53 +1,73 @@
 /** Tests the replica's end of a client's watches, against low frame limits and bad messages. */
+import { crc32 } from '@rsl/bytes';
 import { expect, test } from 'vitest';
 import { bytes, text } from '../../test/request-dispatcher-fixture.ts';
 import {
   encodeClientMessage,
+  readClientMessage,
   readMessageFromClient,
   type WatchChanges,
 } from '../client-messages.ts';
-import { encodeQueries, readResponse } from '../query-batch.ts';
+import { MemoryBudget } from '../memory-budget.ts';
+import { decodeFailure, encodeQueries } from '../query-batch.ts';
+import { WorkShare } from '../work-share.ts';
 import { ConnectionWatches } from './connection-watches.ts';
+import type { HubSubscriber } from './watch-entry.ts';
 import type { WatchHub } from './watch-hub.ts';
-import type { Subscriber } from './watchers.ts';
+
+const resultOf = (result: Uint8Array) => ({
+  bytes: result,
+  checksum: crc32(result),
+  senderCount: 0,
+});
 
 function createFixture(frameBytesMax = Infinity) {
-  const subscribers = new Map<string, Subscriber>();
-  const subscribe = (query: Uint8Array, subscriber: Subscriber) => {
+  const subscribers = new Map<string, HubSubscriber>();
+  const subscribe = (query: Uint8Array, subscriber: HubSubscriber) => {
     const name = text(query);
     subscribers.set(name, subscriber);
     return () => void subscribers.delete(name);
   };
   const events: string[] = [];
-  const send = (message: WatchChanges): boolean => {
-    const { length } = Buffer.concat(encodeClientMessage(message));
-    if (length > frameBytesMax) throw new RangeError(`a frame of ${length} bytes`);
-    const { failures } = readResponse(message.bytes, message.ids.length);
-    events.push(message.ids.map((id, i) => `${id} ${failures.get(i)?.code ?? 'ok'}`).join());
+  const sentParts: Uint8Array[] = [];
+  const send = (parts: readonly Uint8Array[]): boolean => {
+    const frame = Buffer.concat(parts);
+    if (frame.length > frameBytesMax) throw new RangeError(`a frame of ${frame.length} bytes`);
+    const outcomes = (readClientMessage(frame) as WatchChanges).changes.map(
+      ({ id, isFailure, value }) => `${id} ${isFailure ? decodeFailure(value.bytes).code : 'ok'}`,
+    );
+    events.push(outcomes.join());
+    sentParts.push(...parts);
+    connection.queuedBytes += frame.length;
     return true;
   };
+  const connection = { send, queuedBytes: 0, uncopiedBytesMin: 10_000 };
+  const deferred: (() => void)[] = [];
+  const defer = (run: () => void): void => void deferred.push(run);
   const watches = new ConnectionWatches({
     hub: { subscribe, confirmationListeners: new Set() } as unknown as WatchHub,
-    watchesMax: 4,
+    owner: { account: new MemoryBudget().open(), user: '' },
+    lane: new WorkShare({ nowMs: () => 0, defer, everyMs: () => () => {} }).background,
+    connection,
     checkRole() {},
     executedThrough: () => 1,
-    send,
-    scheduleFlush() {},
+    onFlushed() {},
     close: () => void events.push('closed'),
   });
   const request = (added: number[], batch = encodeQueries(added.map((id) => bytes(`${id}`)))) =>
-    watches.onRequest({ kind: 'watch', added, removed: [], bytes: batch });
+    void Array.from(watches.onRequest({ kind: 'watch', added, removed: [], bytes: batch }));
   const acknowledge = (): void => request([], new Uint8Array(0));
-  return { acknowledge, events, request, subscribers, watches };
+  const flush = (): void => deferred.shift()?.();
+  return { acknowledge, connection, events, flush, request, sentParts, subscribers, watches };
 }
 
 test('splits changes to fit the frame limit, and fails only a result that cannot fit', () => {
-  const { acknowledge, events, request, subscribers, watches } = createFixture(1_000);
+  const { acknowledge, events, flush, request, subscribers } = createFixture(1_000);
   request([1, 2, 3, 4]);
   for (const [i, length] of [400, 400, 2_000, 400].entries())
-    subscribers.get(`${i + 1}`)?.onResult(new Uint8Array(length));
+    subscribers.get(`${i + 1}`)?.onResult(resultOf(new Uint8Array(length)));
   for (let i = 0; i < 5; i += 1) {
-    watches.flush();
+    flush();
     acknowledge();
   }
   expect(events).toEqual(['1 ok,2 ok', '3 RSL_QUERY_FAILED', '4 ok']);
@@ -55,23 +75,23 @@ test('splits changes to fit the frame limit, and fails only a result that cannot
 });
 
 test('closes a client whose frame limit is too low even for an error', () => {
-  const { events, request, subscribers, watches } = createFixture(10);
+  const { events, flush, request, subscribers } = createFixture(10);
   request([1]);
-  subscribers.get('1')?.onResult(bytes('x'));
-  watches.flush();
+  subscribers.get('1')?.onResult(resultOf(bytes('x')));
+  flush();
   expect(events).toEqual(['closed']);
 });
 
 test('sends one message for each request, with only the newest result', () => {
-  const { acknowledge, events, request, subscribers, watches } = createFixture();
+  const { acknowledge, events, flush, request, subscribers } = createFixture();
   request([1]);
   for (const result of ['a', 'b', 'c']) {
-    subscribers.get('1')?.onResult(bytes(result));
-    watches.flush();
+    subscribers.get('1')?.onResult(resultOf(bytes(result)));
+    flush();
   }
   expect(events).toEqual(['1 ok']);
   acknowledge();
-  watches.flush();
+  flush();
   expect(events).toEqual(['1 ok', '1 ok']);
 });
 
@@ -81,18 +101,42 @@ test.each<[string, number[], Uint8Array?]>([
   ['too many queries', [1], encodeQueries([bytes('1'), bytes('2')])],
   ['a truncated batch', [1], encodeQueries([bytes('123')]).subarray(0, -1)],
   ['a repeated ID', [1, 1]],
-  ['far too many watches', [1, 2, 3, 4, 5, 6, 7, 8, 9]],
 ])('a request with %s is malformed, and a close then frees its watches', (_, added, batch) => {
   const { request, subscribers, watches } = createFixture();
   expect(() => request(added, batch)).toThrow(
     expect.objectContaining({ code: 'RSL_FRAME_INVALID' }),
   );
-  watches.close();
-  expect([subscribers.size, watches.memoryBytes]).toEqual([0, 0]);
+  Array.from(watches.close());
+  expect(subscribers.size).toBe(0);
 });
 
 test('a request with too many IDs is not decoded', () => {
   const removed = Array.from({ length: 4_097 }, (_, i) => i);
   const frame = encodeClientMessage({ kind: 'watch', removed, added: [], bytes: bytes('') });
   expect(() => readMessageFromClient(Buffer.concat(frame))).toThrow('up to 4096 watch IDs');
+});
+
+test('connections send a large result without a copy, and divide its size among them', () => {
+  const result = resultOf(new Uint8Array(100_000));
+  const clients = Array.from({ length: 4 }, () => createFixture());
+  for (const { flush, request, sentParts, subscribers } of clients) {
+    request([1]);
+    subscribers.get('1')?.onResult(result);
+    flush();
+    expect(sentParts.at(-1)).toBe(result.bytes);
+  }
+  const measureKb = () =>
+    clients.map(({ watches }) => Math.floor(watches.measureQueuedBytes() / 1e3));
+  expect(measureKb()).toEqual([25, 25, 25, 25]);
+  for (const { connection } of clients.slice(0, 3)) connection.queuedBytes = 0;
+  expect(measureKb()).toEqual([0, 0, 0, 100]);
+});
+
+test('the errors of ended watches count as memory until they are sent', () => {
+  const { flush, request, subscribers, watches } = createFixture();
+  request([1, 2]);
+  for (const { onError } of subscribers.values()) onError(new Error('x'.repeat(5_000)));
+  expect(watches.failureBytes).toBeGreaterThan(10_000);
+  flush();
+  expect(watches.failureBytes).toBe(0);
 });

@@ -3,148 +3,222 @@
  * `changes` message in reply. Results that change in the meantime replace each other, so neither a
  * slow client nor a slow network makes them pile up.
  */
-import { OverloadedError, QueryFailedError, type RslError, type Slot } from '@rsl/core';
+import { SeededMap } from '@rsl/bytes';
+import { QueryFailedError, type Slot } from '@rsl/core';
 import { decodeSubBatch } from '@rsl/core/internal';
-import { frameError } from '@rsl/core/protocol';
-import type { WatchChanges, WatchRequest } from '../client-messages.ts';
-import { asQueryError, ResponseBuilder } from '../query-batch.ts';
+import { type ClientConnection, frameError } from '@rsl/core/protocol';
+import { encodeClientMessage, type WatchChange, type WatchRequest } from '../client-messages.ts';
+import { asQueryError, encodeFailure, isResponseFull } from '../query-batch.ts';
+import type { WorkLane } from '../work-share.ts';
+import type { SharedResult, WatchOwner } from './watch-entry.ts';
 import type { WatchHub } from './watch-hub.ts';
 
 export interface ConnectionWatchesOptions {
   /** Undefined if the state machine does not support queries. */
   readonly hub: WatchHub | undefined;
-  readonly watchesMax: number;
+  readonly owner: WatchOwner;
+  readonly lane: WorkLane;
+  readonly connection: Pick<ClientConnection, 'queuedBytes' | 'send' | 'uncopiedBytesMin'>;
   /** Throws unless the client may run this query. */
   readonly checkRole: (query: Uint8Array) => void;
   readonly executedThrough: () => Slot;
-  /** Returns false if the send queue is full. Throws RangeError if the message is too large. */
-  readonly send: (message: WatchChanges) => boolean;
-  /** Asks for a call of `flush`. */
-  readonly scheduleFlush: () => void;
+  /** Called after each attempt to send, which may have changed the connection's memory. */
+  readonly onFlushed: () => void;
   readonly close: () => void;
 }
 
-/** The estimated memory of a watch. The hub limits the memory of the queries and their results. */
-const watchOverheadBytes = 512;
-const emptyBytes = new Uint8Array(0);
+/** The heap of a failed watch, and of its error apart from the bytes. Most share their errors. */
+const failedWatchBytes = 80;
+const errorOverheadBytes = 256;
 
 export class ConnectionWatches {
   readonly #options: ConnectionWatchesOptions;
-  /** The function that cancels each watch, by ID. A failed watch stays until its error is sent. */
-  readonly #cancels = new Map<number, () => void>();
-  readonly #unsent = new Map<number, Uint8Array | RslError>();
-  /** Identifies this client to the hub, which divides its time among clients. */
-  readonly #owner = Symbol('client');
+  /** The function that cancels each watch, by ID. */
+  readonly #cancels = new SeededMap<number, () => void>();
+  readonly #unsent = new SeededMap<number, SharedResult>();
+  /** The encoded errors of the watches that have ended, until they are sent. */
+  readonly #failures = new SeededMap<number, WatchChange['value']>();
+  #lastFailure: { readonly error: unknown; readonly value: WatchChange['value'] } | undefined;
+  /** The memory of all errors since `#failures` was last empty. */
+  #errorBytes = 0;
+  /** The results that the send queue refers to, instead of holding copies. */
+  #uncopied: SharedResult[] = [];
   #maySend = false;
   #isConfirmed = false;
+  #isFlushScheduled = false;
 
   constructor(options: ConnectionWatchesOptions) {
     this.#options = options;
+    options.hub?.confirmationListeners.add(this.#onConfirmed);
   }
 
-  get memoryBytes(): number {
-    return this.#cancels.size * watchOverheadBytes;
+  /** The memory of the unsent errors. Running watches are reservations, which the hub makes. */
+  get failureBytes(): number {
+    return failedWatchBytes * this.#failures.size + this.#errorBytes;
   }
 
-  /** Throws RSL_FRAME_INVALID if the request is malformed. */
-  onRequest({ added, bytes, removed }: WatchRequest): void {
-    const { hub, scheduleFlush } = this.#options;
-    hub?.confirmationListeners.add(this.#onConfirmed);
-    for (const id of removed) this.#remove(id);
+  /** Returns the queued bytes of the connection, with only its part of each shared result. */
+  measureQueuedBytes(): number {
+    const { queuedBytes } = this.#options.connection;
+    let [resultBytes, ownBytes] = [0, 0];
+    for (const { bytes, senderCount } of this.#uncopied) {
+      resultBytes += bytes.length;
+      ownBytes += Math.ceil(bytes.length / senderCount);
+    }
+    if (queuedBytes >= resultBytes) return queuedBytes - resultBytes + ownBytes;
+    this.#forgetUncopied();
+    return queuedBytes;
+  }
+
+  #forgetUncopied(): void {
+    for (const result of this.#uncopied.splice(0)) result.senderCount -= 1;
+  }
+
+  /** Yields after each watch. Throws RSL_FRAME_INVALID if the request is malformed. */
+  *onRequest({ added, bytes, removed }: WatchRequest): Generator<undefined, void, void> {
+    for (const id of removed) {
+      this.#remove(id);
+      yield;
+    }
     if (added.length > 0) {
       const { header, offsets } = decodeSubBatch(bytes);
       if (header.count !== added.length) throw frameError('expected one query for each new watch');
-      for (const [i, id] of added.entries())
+      for (const [i, id] of added.entries()) {
         this.#add(id, bytes.subarray(offsets[i], offsets[i + 1]));
+        yield;
+      }
     }
     this.#maySend = true;
-    if (this.#unsent.size > 0 || this.#isConfirmed) scheduleFlush();
+    this.scheduleFlush();
   }
 
   #add(id: number, query: Uint8Array): void {
-    const { checkRole, hub, scheduleFlush, watchesMax } = this.#options;
-    if (this.#cancels.has(id)) throw frameError(`the watch ${id} already exists`);
-    const report = (outcome: Uint8Array | RslError): void => {
-      this.#unsent.set(id, outcome);
-      if (this.#maySend) scheduleFlush();
+    if (this.#cancels.has(id) || this.#failures.has(id))
+      throw frameError(`the watch ${id} already exists`);
+    const { checkRole, hub, owner } = this.#options;
+    const subscriber = {
+      onResult: this.#onResult.bind(this, id),
+      onError: this.#onError.bind(this, id),
     };
-    const onError = (error: unknown): void => report(asQueryError(error));
     try {
       if (hub === undefined) throw new QueryFailedError('this replica does not support queries');
-      if (this.#cancels.size >= watchesMax) throw tooManyWatchesError(watchesMax);
       checkRole(query);
-      this.#cancels.set(id, hub.subscribe(query, { onResult: report, onError }, this.#owner));
+      this.#cancels.set(id, hub.subscribe(query, subscriber, owner));
     } catch (error) {
-      // A client never exceeds the limit by this much. Each refusal takes memory until it is sent.
-      if (this.#cancels.size >= 2 * watchesMax) throw frameError('far too many watches');
-      this.#cancels.set(id, () => {});
-      onError(error);
+      this.#onError(id, error);
     }
+  }
+
+  #onResult(id: number, result: SharedResult): void {
+    this.#unsent.set(id, result);
+    this.scheduleFlush();
+  }
+
+  /** Keeps only the encoded error, because its cause can be anything. */
+  #onError(id: number, error: unknown): void {
+    this.#remove(id);
+    if (this.#lastFailure === undefined || this.#lastFailure.error !== error) {
+      const bytes = new Uint8Array(encodeFailure(asQueryError(error)));
+      this.#lastFailure = { error, value: { bytes } };
+      this.#errorBytes += errorOverheadBytes + bytes.length;
+    }
+    this.#failures.set(id, this.#lastFailure.value);
+    this.scheduleFlush();
   }
 
   #remove(id: number): void {
     this.#cancels.get(id)?.();
     this.#cancels.delete(id);
     this.#unsent.delete(id);
+    if (!this.#failures.delete(id) || this.#failures.size > 0) return;
+    this.#lastFailure = undefined;
+    this.#errorBytes = 0;
   }
 
   readonly #onConfirmed = (): void => {
     if (this.#cancels.size === 0) return;
     this.#isConfirmed = true;
-    if (this.#maySend) this.#options.scheduleFlush();
+    this.scheduleFlush();
   };
 
-  /** Sends the oldest changes that fit in one message, if the client has asked for one. */
-  flush(countMax = Infinity): void {
-    if (!this.#maySend || (this.#unsent.size === 0 && !this.#isConfirmed)) return;
-    const message = this.#createMessage(countMax);
+  get #hasMessage(): boolean {
+    return this.#maySend && (this.#isConfirmed || this.#unsent.size + this.#failures.size > 0);
+  }
+
+  scheduleFlush(): void {
+    if (this.#isFlushScheduled || !this.#hasMessage) return;
+    this.#isFlushScheduled = true;
+    this.#options.lane.clock.defer(this.#flushInTurn);
+  }
+
+  readonly #flushInTurn = async (): Promise<void> => {
+    const { lane, onFlushed, owner } = this.#options;
+    if (lane.mustWait) await lane.turn(owner.user);
+    const startMs = lane.clock.nowMs();
+    if (this.#hasMessage) this.#flush(Infinity);
+    this.#isFlushScheduled = false;
+    onFlushed();
+    lane.charge(startMs);
+  };
+
+  /** Sends the oldest changes that fit in one message, unless the send queue is full. */
+  #flush(countMax: number): void {
+    const { connection, executedThrough } = this.#options;
+    const changes = this.#firstChanges(countMax);
+    const header = { slot: executedThrough(), isConfirmed: this.#isConfirmed };
     try {
-      if (!this.#options.send(message)) return;
+      if (!connection.send(encodeClientMessage({ kind: 'changes', ...header, changes }))) return;
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
-      return this.#onTooLarge(message.ids, error);
+      return this.#onTooLarge(changes, error);
     }
     this.#maySend = this.#isConfirmed = false;
-    for (const id of message.ids) {
-      if (this.#unsent.get(id) instanceof Uint8Array) this.#unsent.delete(id);
-      else this.#remove(id);
+    this.#forgetUncopied();
+    for (const { id, isFailure, value } of changes) {
+      if (isFailure) this.#remove(id);
+      else this.#unsent.delete(id);
+      if (isFailure || value.bytes.length < (connection.uncopiedBytesMin ?? Infinity)) continue;
+      (value as SharedResult).senderCount += 1;
+      this.#uncopied.push(value as SharedResult);
     }
   }
 
-  #createMessage(countMax: number): WatchChanges {
-    const response = new ResponseBuilder();
-    const ids: number[] = [];
-    for (const [id, outcome] of this.#unsent) {
-      if (response.isFull || ids.length >= countMax) break;
-      ids.push(id);
-      if (outcome instanceof Uint8Array) response.addResult(outcome);
-      else response.addFailure(outcome);
+  #firstChanges(countMax: number): WatchChange[] {
+    const changes: WatchChange[] = [];
+    let bytes = 0;
+    for (const outcomes of [this.#failures, this.#unsent]) {
+      for (const [id, value] of outcomes) {
+        if (changes.length >= countMax || isResponseFull(changes.length, bytes)) break;
+        changes.push({ id, isFailure: outcomes === this.#failures, value });
+        bytes += value.bytes.length;
+      }
     }
-    const bytes = ids.length === 0 ? emptyBytes : response.encode();
-    const slot = this.#options.executedThrough();
-    return { kind: 'changes', slot, isConfirmed: this.#isConfirmed, ids, bytes };
+    return changes;
   }
 
   /** Halves the message, or fails its only watch. Any client can ask for a low frame limit. */
-  #onTooLarge(ids: readonly number[], cause: RangeError): void {
-    if (ids.length > 1) return this.flush(ids.length >> 1);
-    const [id = 0] = ids;
-    if (!(this.#unsent.get(id) instanceof Uint8Array)) return this.#options.close();
-    this.#cancels.get(id)?.();
+  #onTooLarge(changes: readonly WatchChange[], cause: RangeError): void {
+    if (changes.length > 1) return this.#flush(changes.length >> 1);
+    const [change] = changes;
+    if (change === undefined || change.isFailure) return this.#options.close();
     const reason = `the watched result is too large: ${cause.message}`;
-    this.#unsent.set(id, new QueryFailedError(reason, { cause }));
-    this.flush(1);
+    this.#onError(change.id, new QueryFailedError(reason, { cause }));
+    this.#flush(1);
   }
 
-  close(): void {
+  /** Stops sending. The returned steps end the watches, one in each step. */
+  close(): Iterable<undefined> {
     this.#options.hub?.confirmationListeners.delete(this.#onConfirmed);
-    for (const id of this.#cancels.keys()) this.#remove(id);
     this.#maySend = false;
+    this.#forgetUncopied();
+    this.#failures.clear();
+    return this.#removeAll();
+  }
+
+  *#removeAll(): Iterable<undefined> {
+    for (const id of this.#cancels.keys()) {
+      this.#remove(id);
+      yield;
+    }
   }
 }
-
-export const tooManyWatchesError = (max: number): OverloadedError =>
-  new OverloadedError(
-    'watchesMax',
-    `the client has too many watches (watchesMax = ${max}); end some, or use another client`,
-  );

@@ -3,8 +3,10 @@ import { type Clock, type Logger, RslError } from '@rsl/core';
 import { systemClock } from '@rsl/core/internal';
 import type { MachineInstance } from '@rsl/machine';
 import { callsByName } from '@rsl/machine/internal';
+import { budgetOf } from '../memory-budget.ts';
 import { decodeQueryResult, encodeQuery, type QueryCodec } from '../query-api.ts';
 import { type QueryMachine, withExceptionLog } from './query-machine.ts';
+import type { SharedResult } from './watch-entry.ts';
 import { WatchHub, type WatchHubOptions } from './watch-hub.ts';
 import { Watchers } from './watchers.ts';
 
@@ -14,6 +16,9 @@ export interface WatchContext {
   readonly clock?: Clock | undefined;
   readonly logger: Logger;
 }
+
+/** The user of the application's own watches, which have a share like any other user's. */
+const application = Symbol('application');
 
 const hubs = new WeakMap<HubReplica, WatchHub>();
 
@@ -39,15 +44,23 @@ export function createLocalWatchers(
 ): Watchers {
   const hub = watchHubOf(replica, machine, context) as WatchHub;
   const { codec = {} } = machine;
+  const owner = { account: budgetOf(context.clock).open(), user: application };
+  owner.account.logIn(application, /* connectionBytes */ 0);
   const watchers = new Watchers({
-    subscribe: (query, subscriber) => hub.subscribe(query, subscriber),
+    subscribe(query, subscriber) {
+      const onResult = ({ bytes }: SharedResult): void => subscriber.onResult(bytes);
+      return hub.subscribe(query, { onResult, onError: (e) => subscriber.onError(e) }, owner);
+    },
     encodeQuery: (query) => encodeQuery(codec, query),
     decodeResult: (result) => decodeQueryResult(codec, result),
     timeoutError: () => unconfirmedError(hub.lastError),
     clock: context.clock ?? systemClock,
   });
   hub.confirmationListeners.add(() => watchers.onConfirmed());
-  const onEnded = (): void => watchers.close(stoppedError(replica.ended.reason as RslError));
+  const onEnded = (): void => {
+    watchers.close(stoppedError(replica.ended.reason as RslError));
+    owner.account.close();
+  };
   if (replica.ended.aborted) onEnded();
   else replica.ended.addEventListener('abort', onEnded);
   return watchers;

@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { checkSubBatch, iterateCommands } from '../../../core/src/codec/sub-batch.ts';
 import { bytes, createConnectedFixtureAt, text } from '../../test/request-dispatcher-fixture.ts';
 import { closingCondition } from '../client-messages.ts';
-import { encodeQueries, executeQueryBatch } from '../query-batch.ts';
+
+const value = { bytes: bytes('x') };
 
 async function createFixture(queries: readonly string[], frameBytesMax = Infinity) {
   const fixture = await createConnectedFixtureAt(['a', 'b', 'c']);
@@ -30,8 +31,8 @@ async function createFixture(queries: readonly string[], frameBytesMax = Infinit
     for (const { added: ids, bytes: batch } of replicas.last.takeReceived('watch')) {
       if (ids.length === 0) continue;
       if ([...iterateCommands(batch, checkSubBatch(batch))].map(text).includes('bad')) break;
-      const results = executeQueryBatch(batch, (query) => query);
-      replicas.last.send({ kind: 'changes', slot: 1, isConfirmed: true, ids, bytes: results });
+      const changes = ids.map((id) => ({ id, isFailure: false, value }));
+      replicas.last.send({ kind: 'changes', slot: 1, isConfirmed: true, changes });
     }
     await turn();
   }
@@ -89,15 +90,11 @@ test('splits new watches to fit the frame limit, and fails only one that cannot 
   expect(outcomes).toEqual(['c: RSL_COMMAND_TOO_LARGE', 'a: ok', 'b: ok', 'd: ok']);
 });
 
-test('changes with fewer results than IDs, or with none, are malformed', async () => {
-  const { outcomes, replicas } = await createFixture(['x', 'y']);
-  const changes = { kind: 'changes', slot: 1, isConfirmed: true, ids: [1, 2] } as const;
-  for (const results of [
-    bytes(''),
-    executeQueryBatch(encodeQueries([bytes('x')]), (query) => query),
-  ])
-    expect(() => replicas.last.send({ ...changes, bytes: results })).toThrow(
-      expect.objectContaining({ code: 'RSL_FRAME_INVALID' }),
-    );
+test('a failure that is not an error is malformed', async () => {
+  const { outcomes, replicas } = await createFixture(['x']);
+  const changes = [{ id: 1, isFailure: true, value }];
+  expect(() =>
+    replicas.last.send({ kind: 'changes', slot: 1, isConfirmed: true, changes }),
+  ).toThrow(expect.objectContaining({ code: 'RSL_FRAME_INVALID' }));
   expect(outcomes).toEqual([]);
 });

@@ -8,14 +8,11 @@
  * again. Suspects are resent a few at a time, so that the others do not fail with the one at fault.
  */
 import { RslError, type Slot } from '@rsl/core';
-import { frameError } from '@rsl/core/protocol';
-import { copyBytes } from '@rsl/bytes';
 import type { WatchChanges, WatchRequest } from '../client-messages.ts';
 import type { ClientLimits } from '../client-options.ts';
 import { abandonedError, lossesMax, suspectRequestsMax } from '../pending-queries.ts';
 import { tooLargeError } from '../pending-requests.ts';
-import { encodeQueries, readResponse } from '../query-batch.ts';
-import { tooManyWatchesError } from './connection-watches.ts';
+import { decodeFailure, encodeQueries } from '../query-batch.ts';
 import type { Subscriber } from './watchers.ts';
 
 interface Subscription {
@@ -55,9 +52,8 @@ export class RemoteWatches {
     return this.#subscriptions.size;
   }
 
-  /** Returns a function that cancels. Throws RSL_OVERLOADED. */
+  /** Returns a function that cancels. */
   add(query: Uint8Array, subscriber: Subscriber): () => void {
-    if (this.count >= this.#limits.watchesMax) throw tooManyWatchesError(this.#limits.watchesMax);
     do this.#lastId = (this.#lastId + 1) % 2 ** 32;
     while (this.#subscriptions.has(this.#lastId));
     const id = this.#lastId;
@@ -164,24 +160,18 @@ export class RemoteWatches {
   }
 
   /** `groupId` is that of the replica. Throws RSL_FRAME_INVALID if the message is malformed. */
-  onChanges({ bytes, ids, slot }: WatchChanges, groupId: string | undefined): void {
+  onChanges({ changes, slot }: WatchChanges, groupId: string | undefined): void {
     this.#mustAcknowledge = true;
-    if (ids.length === 0) return;
-    const { count, failures, offsets } = readResponse(bytes, ids.length);
-    // Unlike a query, a watch is not sent again if its result is missing, so it would go quiet.
-    if (count !== ids.length) throw frameError('expected one result for each changed watch');
-    this.seenThrough = Math.max(this.seenThrough, slot);
-    for (let i = 0; i < count; i += 1) {
-      const subscription = this.#subscriptions.get(ids[i] as number);
+    if (changes.length > 0) this.seenThrough = Math.max(this.seenThrough, slot);
+    for (const { id, isFailure, value } of changes) {
+      const failure = isFailure ? decodeFailure(value.bytes) : undefined;
+      const subscription = this.#subscriptions.get(id);
       if (subscription === undefined) continue;
       this.#markAnswered(subscription);
       subscription.groupId ??= groupId;
-      const failure = subscription.groupId === groupId ? failures.get(i) : restoredError();
-      if (failure !== undefined) this.#fail(subscription, failure);
-      else {
-        const result = copyBytes(bytes, offsets[i] as number, offsets[i + 1] as number);
-        subscription.subscriber.onResult(result);
-      }
+      if (subscription.groupId !== groupId) this.#fail(subscription, restoredError());
+      else if (failure !== undefined) this.#fail(subscription, failure);
+      else subscription.subscriber.onResult(value.bytes);
     }
   }
 }

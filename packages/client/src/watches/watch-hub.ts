@@ -4,20 +4,21 @@
  * it read. The hub reads the state only after a read barrier, like any query. See
  * docs/decisions/0068-watches.md.
  */
-import {
-  type Clock,
-  OverloadedError,
-  type Replica,
-  RslError,
-  type Slot,
-  type StateMachine,
-} from '@rsl/core';
+import { type Clock, type Replica, RslError, type StateMachine } from '@rsl/core';
 import type { ChangeFeed, ReadSet } from '@rsl/machine';
 import { runNotingClocks } from '@rsl/machine/internal';
-import { copyBytes } from '@rsl/bytes';
+import { indexKeyOf } from '@rsl/bytes';
+import { FairQueue, turnMs } from '../fair-queue.ts';
 import { asQueryError, checkQueryResult } from '../query-batch.ts';
-import { EvaluationQueue } from './evaluation-queue.ts';
-import { confirmIntervalMs, type Subscriber } from './watchers.ts';
+import { shareOf, type WorkLane } from '../work-share.ts';
+import {
+  type HubSubscriber,
+  type SharedResult,
+  type Subscription,
+  WatchEntry,
+  type WatchOwner,
+} from './watch-entry.ts';
+import { confirmIntervalMs } from './watchers.ts';
 
 export interface WatchHubOptions {
   readonly replica: Pick<Replica, 'barrier' | 'ended' | 'executedThrough' | 'limits'>;
@@ -27,58 +28,43 @@ export interface WatchHubOptions {
   readonly clock: Clock;
 }
 
-interface Entry {
-  /** The encoded query, and the same bytes as text. */
-  readonly query: Uint8Array;
-  readonly text: string;
-  /** The client that watched the query first, or undefined for this process. */
-  readonly owner: symbol | undefined;
-  /** What the last evaluation read. */
-  readonly reads: ReadSet;
-  result: Uint8Array | undefined;
-  /** The slot of the last evaluation. Undefined if there is none, or its reads have changed. */
-  slot: Slot | undefined;
-  /** The memory that is charged for this entry. */
-  bytes: number;
-  /** All subscriptions, including those that have no result yet. */
-  readonly subscriptions: Set<Subscription>;
-  /** The subscriptions whose first result is due. */
-  readonly starting: Set<Subscription>;
-}
+/** Work that yields wherever other work may run. Slots may execute at each of those points. */
+type Steps = Generator<undefined, void, void>;
+type Party = Pick<WatchOwner, 'user'>;
 
-interface Subscription {
-  readonly entry: Entry;
-  readonly subscriber: Subscriber;
-  hasResult: boolean;
-}
-
-/** The estimated memory of an entry, apart from its query, its reads and its result. */
-const entryOverheadBytes = 256;
 const barrierTimeoutMs = 10_000;
+/** The number of subscribers that are notified in one step. */
+const notificationsPerStep = 256;
 const untrackedReads: ReadSet = {
   record: (query) => query(),
   isPolled: true,
+  isStale: false,
   bytes: 0,
   clear() {},
 };
+/** Stands for the owner of entries that several users watch, so that none of them delays those. */
+const severalUsers: Party = { user: Symbol('several users') };
 
 export class WatchHub {
   readonly #options: WatchHubOptions;
-  readonly #entries = new Map<string, Entry>();
-  /** Entries that have a starting subscription, or whose reads have changed. */
-  readonly #due = new EvaluationQueue<Entry>(1 / 2);
+  readonly #lane: WorkLane;
+  readonly #entries = new Map<unknown, WatchEntry>();
+  /** The entries that wait for an evaluation, by owner. Each owner here is also in `#owners`. */
+  readonly #due = new Map<Party, Set<WatchEntry>>();
+  readonly #owners = new FairQueue<Party>();
   /** Entries that any slot may change, in the order of their last evaluation. */
-  readonly #polled = new EvaluationQueue<Entry>(1 / 3);
-  /** Subscriptions that wait for the next confirmation to begin, so that they start up to date. */
+  readonly #polled = new Set<WatchEntry>();
+  /** Subscriptions that wait for a confirmation, so that they start up to date. Oldest first. */
   readonly #unconfirmed = new Set<Subscription>();
-  #subscriptionCount = 0;
-  #bytes = 0;
+  /** The numbers of the last confirmation that began, that succeeded, and that is needed. */
+  readonly #confirmations = { begun: 0, succeeded: 0, needed: 0 };
+  /** The work in progress. It stays here while the state cannot be read. */
+  #steps: Steps | undefined;
   /** Defined while there are entries. */
   #stopConfirming: (() => void) | undefined;
-  #cancelRest: (() => void) | undefined;
   #isConfirming = false;
   #isAwaitingSlot = false;
-  #isEvaluationScheduled = false;
+  #isWorking = false;
   /** Called whenever a quorum has confirmed that this replica's state is current. */
   readonly confirmationListeners = new Set<() => void>();
   /** Why the last confirmation failed, if it did. */
@@ -86,93 +72,73 @@ export class WatchHub {
 
   constructor(options: WatchHubOptions) {
     this.#options = options;
+    this.#lane = shareOf(options.clock).background;
   }
 
   /**
    * Passes `subscriber` a linearizable result, and then the changed ones, never synchronously.
    * Returns a function that cancels. Throws RSL_OVERLOADED.
    */
-  subscribe(query: Uint8Array, subscriber: Subscriber, owner?: symbol): () => void {
-    const { clock, replica } = this.#options;
-    const { pendingReadsMax } = replica.limits;
-    if (this.#subscriptionCount >= pendingReadsMax)
-      throw overloadedError('pendingReadsMax', pendingReadsMax, 'has too many watches');
-    const entry = this.#entryOf(query, owner);
-    const subscription = { entry, subscriber, hasResult: false };
-    entry.subscriptions.add(subscription);
-    this.#subscriptionCount += 1;
-    this.#stopConfirming ??= clock.everyMs(confirmIntervalMs, () => void this.#confirm());
-    if (this.#unconfirmed.size === 0) clock.defer(() => void this.#confirm());
+  subscribe(query: Uint8Array, subscriber: HubSubscriber, owner: WatchOwner): () => void {
+    const { clock } = this.#options;
+    const text = Buffer.from(query.buffer, query.byteOffset, query.length).toString('latin1');
+    const key = indexKeyOf(text);
+    const entry = this.#entries.get(key) ?? this.#createEntry(query, key);
+    const needed = this.#confirmations.begun + 1;
+    const subscription = entry.subscribe(subscriber, owner, needed);
+    this.#entries.set(key, entry);
     this.#unconfirmed.add(subscription);
-    return () => this.#cancel(subscription);
+    this.#stopConfirming ??= clock.everyMs(confirmIntervalMs, () => void this.#confirm());
+    if (this.#confirmations.needed < needed) clock.defer(() => void this.#confirm());
+    this.#confirmations.needed = needed;
+    return this.#cancel.bind(this, subscription);
   }
 
-  #entryOf(bytes: Uint8Array, owner: symbol | undefined): Entry {
-    const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
-    const existing = this.#entries.get(text);
-    if (existing !== undefined) return existing;
-    // This runs inside a slot, so it must take constant time.
-    const onChange = (): void => {
-      entry.slot = undefined;
-      this.#due.add(entry);
-    };
-    const entry: Entry = {
-      query: new Uint8Array(bytes),
-      text,
-      owner,
-      reads: this.#options.changes?.createReadSet(onChange) ?? untrackedReads,
-      result: undefined,
-      slot: undefined,
-      bytes: 0,
-      subscriptions: new Set(),
-      starting: new Set(),
-    };
-    this.#charge(entry, /* resultBytes */ 0);
-    this.#entries.set(text, entry);
+  #createEntry(query: Uint8Array, key: unknown): WatchEntry {
+    const reads = this.#options.changes?.createReadSet(() => this.#markDue(entry));
+    const entry: WatchEntry = new WatchEntry(query, key, reads ?? untrackedReads);
     return entry;
   }
 
-  /** New entries are refused once half of the room is used, so that running watches can grow. */
-  #charge(entry: Entry, resultBytes: number): void {
-    const { pendingBytesMax } = this.#options.replica.limits;
-    const bytes = entryOverheadBytes + 2 * entry.text.length + entry.reads.bytes + resultBytes;
-    const addedBytes = bytes - entry.bytes;
-    const isClosedToEntry = entry.result === undefined && this.#bytes > pendingBytesMax / 2;
-    if (addedBytes > 0 && (isClosedToEntry || this.#bytes + addedBytes > pendingBytesMax))
-      throw overloadedError('pendingBytesMax', pendingBytesMax, 'has no room for watched results');
-    this.#bytes += addedBytes;
-    entry.bytes = bytes;
-  }
-
   #cancel(subscription: Subscription): void {
+    if (subscription.index < 0) return;
     const { entry } = subscription;
-    if (!entry.subscriptions.delete(subscription)) return;
-    entry.starting.delete(subscription);
+    entry.unsubscribe(subscription);
     this.#unconfirmed.delete(subscription);
-    this.#subscriptionCount -= 1;
-    if (entry.subscriptions.size > 0) return;
-    this.#entries.delete(entry.text);
-    this.#bytes -= entry.bytes;
+    if (entry.payer !== undefined) return;
+    this.#entries.delete(entry.key);
     this.#suspend(entry);
+    entry.queue?.delete(entry);
     if (this.#entries.size > 0) return;
     this.#stopConfirming?.();
     this.#stopConfirming = undefined;
-    this.#cancelRest?.();
+    this.#confirmations.needed = 0;
   }
 
   /** Stops evaluating `entry` until another subscription to it is confirmed. */
-  #suspend(entry: Entry): void {
+  #suspend(entry: WatchEntry): void {
     entry.reads.clear();
     entry.slot = undefined;
-    this.#due.delete(entry);
     this.#polled.delete(entry);
+  }
+
+  #markDue(entry: WatchEntry): void {
+    const owner = entry.isShared ? severalUsers : (entry.payer as Subscription).owner;
+    let queue = this.#due.get(owner);
+    if (queue === undefined) {
+      this.#due.set(owner, (queue = new Set()));
+      this.#owners.push(owner.user, owner);
+    }
+    if (entry.queue !== queue) entry.queue?.delete(entry);
+    entry.queue = queue.add(entry);
   }
 
   /** Runs one linearizable barrier at a time. After a failure, the next tick tries again. */
   async #confirm(): Promise<void> {
     if (this.#isConfirming || this.#entries.size === 0) return;
     this.#isConfirming = true;
-    const starting = [...this.#unconfirmed];
+    const confirmations = this.#confirmations;
+    confirmations.begun += 1;
     try {
       await this.#options.replica.barrier('linearizable', { timeoutMs: barrierTimeoutMs });
     } catch (error) {
@@ -182,14 +148,10 @@ export class WatchHub {
       this.#isConfirming = false;
     }
     this.lastError = undefined;
-    for (const subscription of starting) {
-      if (!this.#unconfirmed.delete(subscription)) continue;
-      subscription.entry.starting.add(subscription);
-      this.#due.add(subscription.entry);
-    }
+    confirmations.succeeded = confirmations.begun;
     for (const listener of this.confirmationListeners) listener();
-    this.#scheduleEvaluation();
-    if (this.#unconfirmed.size > 0) void this.#confirm();
+    this.#scheduleWork();
+    if (confirmations.needed > confirmations.begun) void this.#confirm();
   }
 
   /** Waiting in a barrier also makes a follower execute each slot as soon as it is decided. */
@@ -203,7 +165,7 @@ export class WatchHub {
     const level = { atLeast: replica.executedThrough + 1 };
     const resume = (): void => {
       this.#isAwaitingSlot = false;
-      this.#scheduleEvaluation();
+      this.#scheduleWork();
     };
     replica.barrier(level, { timeoutMs: barrierTimeoutMs }).then(resume, (error: unknown) => {
       // After any other error, wait for the next confirmation. The error would recur at once.
@@ -212,83 +174,136 @@ export class WatchHub {
     });
   }
 
-  #scheduleEvaluation(): void {
-    if (this.#isEvaluationScheduled || this.#entries.size === 0) return;
-    this.#isEvaluationScheduled = true;
-    this.#options.clock.defer(() => void this.#evaluate());
+  #scheduleWork(): void {
+    if (this.#isWorking || this.#entries.size === 0) return;
+    this.#isWorking = true;
+    this.#options.clock.defer(() => void this.#work());
   }
 
-  async #evaluate(): Promise<void> {
-    const { changes, clock, replica } = this.#options;
-    try {
-      // This waits while a snapshot loads, and throws if the replica has diverged or stopped.
-      await replica.barrier('local', { timeoutMs: barrierTimeoutMs });
-    } catch {
-      return; // Confirmations fail for the same reason, and the next one to succeed resumes.
-    } finally {
-      this.#isEvaluationScheduled = false;
+  async #work(): Promise<void> {
+    const { changes, replica } = this.#options;
+    const lane = this.#lane;
+    let turn = lane.mustWait ? lane.turn(this) : undefined;
+    do {
+      await turn;
+      try {
+        // This waits while a snapshot loads, and throws if the replica has diverged or stopped.
+        await replica.barrier('local', { timeoutMs: barrierTimeoutMs });
+      } catch {
+        break; // Confirmations fail for the same reason, and the next one to succeed resumes.
+      }
+      const startMs = lane.clock.nowMs();
+      const steps = (this.#steps ??= this.#evaluateAll());
+      const run = (): boolean => {
+        while (!lane.shouldYield(startMs)) if (steps.next().done === true) return true;
+        return false;
+      };
+      // A read set intercepts the global clocks, which takes longer than a small query. Intercept
+      // them once for all evaluations, after a first step has shown that there is work.
+      const isDone =
+        steps.next().done === true || (changes ? runNotingClocks(run, () => {}) : run());
+      if (isDone) this.#steps = undefined;
+      turn = isDone ? undefined : lane.turn(this);
+      lane.charge(startMs);
+      this.#awaitNextSlot();
+    } while (turn !== undefined);
+    this.#isWorking = false;
+  }
+
+  /** Users take turns, and so do the connections of a user. Ends once nothing is due. */
+  *#evaluateAll(): Steps {
+    const { clock } = this.#options;
+    for (;;) {
+      yield* this.#markAllDue();
+      const startMs = clock.nowMs();
+      const owner = this.#owners.shift(startMs);
+      if (owner === undefined) return;
+      const queue = this.#due.get(owner) as Set<WatchEntry>;
+      for (const entry of queue) {
+        queue.delete(entry);
+        entry.queue = undefined;
+        yield* this.#refresh(entry);
+        yield;
+        if (clock.nowMs() - startMs >= turnMs) break;
+      }
+      if (queue.size > 0) this.#owners.push(owner.user, owner);
+      else this.#due.delete(owner);
     }
+  }
+
+  /** If this yields at all, it leaves an owner in the queue, so that it is called again. */
+  *#markAllDue(): Steps {
+    const { changes, replica } = this.#options;
+    for (const subscription of this.#unconfirmed) {
+      if (subscription.confirmation > this.#confirmations.succeeded) break;
+      this.#unconfirmed.delete(subscription);
+      (subscription.entry.starting ??= new Set()).add(subscription);
+      this.#markDue(subscription.entry);
+      yield;
+    }
+    for (const entry of this.#polled) {
+      if (entry.slot === replica.executedThrough) break;
+      this.#polled.delete(entry);
+      this.#markDue(entry);
+      yield;
+    }
+    if (changes !== undefined) yield* changes.notifyChanged();
+  }
+
+  /** Brings an entry up to date, and notifies its subscribers. */
+  *#refresh(entry: WatchEntry): Steps {
+    const { query, replica } = this.#options;
+    const { reads, result: oldResult, starting = [] } = entry;
     const slot = replica.executedThrough;
-    const refresh = (entry: Entry): void => this.#refresh(entry, slot);
-    const run = (): number =>
-      Math.min(
-        this.#due.run(clock, () => true, refresh),
-        this.#polled.run(clock, (entry) => entry.slot !== slot, refresh),
-      );
-    // A read set intercepts the global clocks, which takes longer than a small query. Intercept
-    // them once for all evaluations.
-    const mayRecord = changes !== undefined && !(this.#due.isEmpty && this.#polled.isEmpty);
-    const restMs = mayRecord ? runNotingClocks(run, () => {}) : run();
-    this.#awaitNextSlot();
-    this.#cancelRest?.();
-    if (restMs === Infinity || this.#entries.size === 0) return;
-    const cancel = clock.everyMs(Math.max(1, Math.ceil(restMs)), () => {
-      cancel();
-      this.#scheduleEvaluation();
-    });
-    this.#cancelRest = cancel;
+    entry.starting = undefined;
+    for (const subscription of starting) subscription.isStarted = true;
+    if (entry.slot === undefined || (reads.isPolled ? entry.slot !== slot : reads.isStale)) {
+      let result: Uint8Array;
+      try {
+        result = checkQueryResult(reads.record(() => query(entry.query)));
+      } catch (thrown) {
+        this.#suspend(entry);
+        const error = asQueryError(thrown);
+        return yield* this.#notify(entry.subscriptions, (one) => this.#fail(one, error));
+      }
+      entry.slot = slot;
+      this.#polled.delete(entry);
+      if (reads.isPolled) this.#polled.add(entry);
+      if (!this.#trySetResult(entry, result)) {
+        // The query may reuse its buffer during the next step.
+        const copy = new Uint8Array(result);
+        do yield;
+        while (entry.payer !== undefined && !this.#trySetResult(entry, copy));
+      }
+    }
+    const result = entry.result as SharedResult;
+    const notified = result === oldResult ? starting : entry.subscriptions;
+    yield* this.#notify(notified, ({ subscriber }) => subscriber.onResult(result));
   }
 
-  /** Brings an entry up to `slot`, and notifies its subscribers. */
-  #refresh(entry: Entry, slot: Slot): void {
-    this.#due.delete(entry);
-    const isStale = entry.reads.isPolled ? entry.slot !== slot : entry.slot === undefined;
-    let hasChanged: boolean;
+  /** Ends the payer's subscription if it has no room, so that the next one can try. */
+  #trySetResult(entry: WatchEntry, result: Uint8Array): boolean {
     try {
-      hasChanged = isStale && this.#updateResult(entry, slot);
+      entry.setResult(result);
+      return true;
     } catch (error) {
-      return this.#fail(entry, asQueryError(error));
+      this.#fail(entry.payer as Subscription, error);
+      return false;
     }
-    for (const subscription of entry.starting) subscription.hasResult = true;
-    for (const { hasResult, subscriber } of hasChanged ? entry.subscriptions : entry.starting)
-      if (hasResult) subscriber.onResult(entry.result as Uint8Array);
-    if (entry.starting.size > 0) entry.starting.clear();
   }
 
-  /** Returns true if the result has changed. */
-  #updateResult(entry: Entry, slot: Slot): boolean {
-    const result = checkQueryResult(entry.reads.record(() => this.#options.query(entry.query)));
-    this.#charge(entry, result.length);
-    entry.slot = slot;
-    this.#polled.delete(entry);
-    if (entry.reads.isPolled) this.#polled.add(entry);
-    if (entry.result !== undefined && Buffer.compare(result, entry.result) === 0) return false;
-    entry.result = copyBytes(result, 0, result.length);
-    return true;
+  /** Skips the unconfirmed subscriptions, since the state may be too old for them. */
+  *#notify(subscriptions: Iterable<Subscription>, notify: (one: Subscription) => void): Steps {
+    let count = 0;
+    for (const subscription of Array.from(subscriptions)) {
+      if (subscription.isStarted && subscription.index >= 0) notify(subscription);
+      count += 1;
+      if (count % notificationsPerStep === 0) yield;
+    }
   }
 
-  /**
-   * Spares the subscriptions that are not confirmed yet, since the state may be too old for them.
-   */
-  #fail(entry: Entry, error: RslError): void {
-    this.#suspend(entry);
-    for (const subscription of entry.subscriptions) {
-      if (this.#unconfirmed.has(subscription)) continue;
-      this.#cancel(subscription);
-      subscription.subscriber.onError(error);
-    }
+  #fail(subscription: Subscription, error: unknown): void {
+    this.#cancel(subscription);
+    subscription.subscriber.onError(error);
   }
 }
-
-const overloadedError = (limit: string, max: number, problem: string): OverloadedError =>
-  new OverloadedError(limit, `the replica ${problem} (${limit} = ${max}); end some watches`);

@@ -65,6 +65,11 @@ export interface ClientConnection {
   send(parts: readonly Uint8Array[]): boolean;
   /** The number of bytes waiting to be sent. */
   readonly queuedBytes: number;
+  /**
+   * If set, the connection queues no copy of a part of at least this size, so a part that many
+   * connections have queued takes memory only once.
+   */
+  readonly uncopiedBytesMin?: number | undefined;
   /** The bytes of memory that are allocated for a partly received frame. */
   readonly receiveBufferBytes?: number;
   /** Stops reading until `resume`. Frames that have already arrived may still be delivered. */

@@ -1,5 +1,7 @@
 /** Records what each watched query has read, and tells its watch when any of that is written. */
+import { indexKeyOf } from '@rsl/bytes';
 import { runNotingClocks } from '../determinism.ts';
+import { Cell } from './cell.ts';
 import { allKeys, type View } from './view.ts';
 
 /** The parts of the state that one watched query has read. For `@rsl/client`. */
@@ -11,7 +13,9 @@ export interface ReadSet {
    * then change its result, and `onChange` is not called.
    */
   readonly isPolled: boolean;
-  /** The estimated memory of the set, which is bounded. */
+  /** True if something in the set has been written since `record`. */
+  readonly isStale: boolean;
+  /** The estimated heap of the set, with the keys that it keeps. */
   readonly bytes: number;
   /** Empties the set, which ends the notifications. */
   clear(): void;
@@ -19,25 +23,33 @@ export interface ReadSet {
 
 /** Says which watched results the executed slots may have changed. For `@rsl/client`. */
 export interface ChangeFeed {
-  /**
-   * `onChange` is called at most once after each `record`, in the middle of the slot or the load
-   * that writes something in the set. It must not throw.
-   */
+  /** `onChange` is called by `notifyChanged`, at most once after each `record`. */
   createReadSet(onChange: () => void): ReadSet;
+  /**
+   * Calls `onChange` of each stale set, in short steps. A write itself visits no set,
+   * so the time of a slot does not depend on the number of watchers.
+   */
+  notifyChanged(): Iterable<undefined>;
 }
 
 /** A larger set is *coarsened*: it keeps only the fields of the root that the query has read. */
 const readsMax = 64;
-const bytesPerRead = 400;
+const bytesPerRead = 512;
 /** Stands for a cell in the reads of a coarsened set. Its keys are the fields of the root. */
 const underRoot = {};
 
-type Read = readonly [cell: object, key: unknown];
-type ReadersByKey = Map<unknown, Set<TrackedReadSet>>;
+/** The sets that have read one key of one cell since it was last written. */
+interface Readers {
+  readonly cell: object;
+  readonly key: unknown;
+  readonly sets: Set<TrackedReadSet>;
+  isWritten: boolean;
+}
 
 export class ReadSets implements ChangeFeed {
   readonly isTracked: boolean;
-  readonly readers = new Map<object, ReadersByKey>();
+  readonly readers = new Map<object, Map<unknown, Readers>>();
+  readonly #written = new Set<Readers>();
   /** The set of the query that is running, if it is watched. */
   recording: TrackedReadSet | undefined;
 
@@ -49,29 +61,75 @@ export class ReadSets implements ChangeFeed {
     return new TrackedReadSet(this, onChange);
   }
 
+  *notifyChanged(): Iterable<undefined> {
+    for (const readers of this.#written) {
+      for (const set of readers.sets) {
+        this.remove(readers, set);
+        set.notify();
+        yield;
+      }
+    }
+  }
+
   onWrite({ cell, field, parent }: View, key: unknown): void {
     if (this.readers.size === 0) return;
-    this.#notify(cell, key);
-    this.#notify(underRoot, parent === undefined ? key : field);
+    this.#onWrite(cell, key);
+    this.#onWrite(underRoot, parent === undefined ? key : field);
   }
 
   onReplaced(): void {
-    for (const cell of this.readers.keys()) this.#notify(cell, allKeys);
+    for (const cell of this.readers.keys()) this.#onWrite(cell, allKeys);
   }
 
-  #notify(cell: object, key: unknown): void {
+  #onWrite(cell: object, key: unknown): void {
     const byKey = this.readers.get(cell);
     if (byKey === undefined) return;
-    for (const sets of key === allKeys ? byKey.values() : [byKey.get(key), byKey.get(allKeys)])
-      for (const set of sets ?? []) set.notify();
+    const all = key === allKeys ? byKey.values() : [byKey.get(indexKeyOf(key)), byKey.get(allKeys)];
+    for (const readers of all) {
+      if (readers === undefined) continue;
+      // If the stack overflows in these steps, the sets are at worst notified without need.
+      this.#written.add(readers);
+      readers.isWritten = true;
+      this.#unlink(readers);
+    }
+  }
+
+  /** Returns the readers that `set` has joined, or undefined if it already was one of them. */
+  add(cell: object, key: unknown, set: TrackedReadSet): Readers | undefined {
+    let byKey = this.readers.get(cell);
+    if (byKey === undefined) this.readers.set(cell, (byKey = new Map()));
+    let readers = byKey.get(key);
+    if (readers === undefined || readers.isWritten) {
+      readers = { cell, key: detached(key), sets: new Set(), isWritten: false };
+      byKey.set(readers.key, readers);
+    }
+    if (readers.sets.has(set)) return undefined;
+    readers.sets.add(set);
+    return readers;
+  }
+
+  remove(readers: Readers, set: TrackedReadSet): void {
+    if (!readers.sets.delete(set) || readers.sets.size > 0) return;
+    this.#written.delete(readers);
+    this.#unlink(readers);
+  }
+
+  #unlink(readers: Readers): void {
+    const byKey = this.readers.get(readers.cell);
+    if (byKey?.get(readers.key) !== readers) return;
+    byKey.delete(readers.key);
+    if (byKey.size === 0) this.readers.delete(readers.cell);
   }
 }
+
+/** Copies a string, which may be a slice that keeps a much longer one in memory. */
+const detached = (key: unknown): unknown => (typeof key === 'string' ? ` ${key}`.slice(1) : key);
 
 class TrackedReadSet implements ReadSet {
   readonly #all: ReadSets;
   readonly #onChange: () => void;
   /** A query mostly repeats its reads, so `record` keeps those that match, without allocating. */
-  readonly #reads: Read[] = [];
+  readonly #reads: Readers[] = [];
   /** How many of `#reads` the latest query has made. Any others are left from the one before. */
   #readCount = 0;
   #isNotified = false;
@@ -84,6 +142,10 @@ class TrackedReadSet implements ReadSet {
   constructor(all: ReadSets, onChange: () => void) {
     this.#all = all;
     this.#onChange = onChange;
+  }
+
+  get isStale(): boolean {
+    return this.#reads.some(({ isWritten }) => isWritten);
   }
 
   record<T>(query: () => T): T {
@@ -103,36 +165,36 @@ class TrackedReadSet implements ReadSet {
       if (this.isCoarsened && !this.isPolled)
         for (const field of this.#fields ?? [allKeys]) this.#add(underRoot, field);
       this.#fields = undefined;
-      this.bytes = this.#reads.length * bytesPerRead;
+      this.bytes = 0;
+      for (const { key } of this.#reads)
+        this.bytes += bytesPerRead + (typeof key === 'string' ? 2 * key.length : 0);
     }
   }
 
   onRead({ cell, parent }: View, key: unknown): void {
+    // An object from outside the state, such as an argument, can never become one of its keys.
+    if (typeof key === 'object' && key !== null && !(key instanceof Cell)) return;
     if (parent === undefined && (this.#fields?.add(key).size ?? 0) > readsMax)
       this.#fields = undefined;
     this.isCoarsened ||= this.#readCount >= readsMax;
     if (!this.isCoarsened) this.#add(cell, key);
   }
 
-  #add(cell: object, key: unknown): void {
+  #add(cell: object, stateKey: unknown): void {
+    const key = indexKeyOf(stateKey);
     const old = this.#reads[this.#readCount];
-    if (old?.[0] === cell && old[1] === key) return void (this.#readCount += 1);
-    this.#truncate(this.#readCount);
-    const { readers } = this.#all;
-    let byKey = readers.get(cell);
-    if (byKey === undefined) readers.set(cell, (byKey = new Map()));
-    let sets = byKey.get(key);
-    if (sets === undefined) byKey.set(key, (sets = new Set()));
-    if (!sets.has(this)) this.#readCount = this.#reads.push([cell, key]);
-    sets.add(this);
+    const isRepeated = old?.cell === cell && old.key === key;
+    if (isRepeated && !old.isWritten) return void (this.#readCount += 1);
+    if (isRepeated) this.#all.remove(old, this);
+    else this.#truncate(this.#readCount);
+    const readers = this.#all.add(cell, key, this);
+    if (readers !== undefined) this.#reads[this.#readCount++] = readers;
   }
 
   notify(): void {
-    // Drop the reads at the second write, so that further writes need not visit this set.
-    if (this.#isNotified) return this.clear();
-    // If the stack overflows here, the write does not happen, and the set must stay as it is.
-    this.#onChange();
+    if (this.#isNotified) return;
     this.#isNotified = true;
+    this.#onChange();
   }
 
   clear(): void {
@@ -140,15 +202,7 @@ class TrackedReadSet implements ReadSet {
   }
 
   #truncate(count: number): void {
-    const { readers } = this.#all;
-    while (this.#reads.length > count) {
-      const [cell, key] = this.#reads.pop() as Read;
-      const byKey = readers.get(cell) as ReadersByKey;
-      const sets = byKey.get(key) as Set<TrackedReadSet>;
-      sets.delete(this);
-      if (sets.size === 0) byKey.delete(key);
-      if (byKey.size === 0) readers.delete(cell);
-    }
+    while (this.#reads.length > count) this.#all.remove(this.#reads.pop() as Readers, this);
     this.#readCount = count;
   }
 }

@@ -182,7 +182,9 @@ export async function compareWithModel(steps: readonly Step[]): Promise<void> {
       assert.equal(result, expected, 'the results differ');
     assert.equal(plain.encodedState, after, 'the states differ');
     assert.equal(busy.checksum, plain.checksum, 'the checksums differ');
+    Array.from(busy.instance.changes.notifyChanged());
     for (const watch of watches) {
+      assert.equal(watch.readSet.isStale, watch.isNotified);
       if (watch.isNotified) refresh(watch);
       assert.equal(watch.result, model.run(watch.code, false), 'a watch has missed a change');
     }

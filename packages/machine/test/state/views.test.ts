@@ -389,8 +389,14 @@ describe('a read set', () => {
       );
     };
     await record(read);
-    const isWokenBy = (write: (state: State) => unknown) =>
-      machine.command((state) => void write(state)).then(() => notifications > 0);
+    const isWokenBy = async (write: (state: State) => unknown) => {
+      const before = notifications;
+      await machine.command((state) => void write(state));
+      expect(notifications, 'notifications inside the slot').toBe(before);
+      Array.from(changes.notifyChanged());
+      expect(readSet.isStale).toBe(notifications > 0);
+      return notifications > 0;
+    };
     return { readSet, record, isWokenBy, notifications: () => notifications };
   }
 
@@ -420,6 +426,13 @@ describe('a read set', () => {
     expect(await isWokenBy(({ list, rows }) => list.push(rows.get('999') as never))).toBe(false);
     // This row is now also under another field.
     expect(await isWokenBy(({ list }) => ((list[2] as { n: number }).n = 0))).toBe(true);
+  });
+
+  test('counts the keys that it keeps, and keeps no object from outside the state', async () => {
+    const bytesOf = async (key: unknown): Promise<number> =>
+      (await watch(({ rows }) => rows.has(key as string), 0)).readSet.bytes;
+    expect(await bytesOf('k'.repeat(10_000))).toBeGreaterThan(10_000);
+    expect(await bytesOf(['k'])).toBeLessThan(await bytesOf('k'));
   });
 
   test('is polled if its query has read the clock', async () => {

@@ -1,0 +1,18 @@
+/** Tests what a HeapGauge counts as live objects. */
+import { expect, test } from 'vitest';
+import { systemClock } from '../../system/system-clock.ts';
+import { HeapGauge } from './heap-gauge.ts';
+
+test('does not count what clients release during a collection, which cannot free it', async () => {
+  const heap = {
+    sizeBytes: 1_000,
+    clientBytes: 100,
+    measure: () => ({ oldBytes: 490, youngBytes: 0 }),
+    collectGarbage: async () => void (heap.clientBytes = 0),
+  };
+  const gauge = new HeapGauge(heap, systemClock, () => {});
+  await gauge.collect();
+  expect([gauge.liveBytes, gauge.state === 'full']).toEqual([390, false]);
+  await gauge.collect();
+  expect([gauge.liveBytes, gauge.state]).toEqual([490, 'full']);
+});
