@@ -49,8 +49,8 @@ export interface CommandSource {
   readonly hasQueued: boolean;
   /**
    * Dequeues commands to send to the leader of `ballot`, and returns them as sub-batches (encoded
-   * lists of consecutive commands). Stays within both limits, except that the first command is
-   * always taken. If `scratch` is passed, the sub-batches may be views into that buffer.
+   * lists of consecutive commands). Stays within both limits and `batchMsMax`, except that the
+   * first command is always taken. If `scratch` is passed, the sub-batches may be views into it.
    */
   takeSubBatches(
     ballot: Ballot,
@@ -87,6 +87,8 @@ export interface Application {
   readonly isIdle: boolean; // True if no command or read is pending.
   /** True if a caller or client of this replica may be waiting for another slot to execute. */
   readonly awaitsDecisions: boolean;
+  /** True while no slot may execute. Absent if the engine has a thread of its own. */
+  readonly isLoading?: boolean;
   /** Executes a decided slot. Called once per slot, in order. */
   execute(slot: Slot, value: Value): void;
   /** True if `takeOutcomes` would return records. */

@@ -38,6 +38,7 @@ export { TransferTimer } from './paxos/links/transfer-timer.ts';
 export { Quorum } from './paxos/quorum.ts';
 export { decodeSubBatch } from './proposals/command-list.ts';
 export { SessionSender } from './proposals/session-sender.ts';
+export { slotResultBytesMaxOf, smallResultBytes } from './sessions/session-limits.ts';
 export { callListener } from './system/guarded-logger.ts';
 export { jsRuntime } from './system/js-runtime.ts';
 export { resolveLogger } from './system/stderr-logger.ts';

@@ -160,7 +160,12 @@ export const engineMessages: readonly EngineMessage[] = [
     requestId,
     runId: 2 ** 40 + 6,
     wallMs: 1_700_000_000_456,
-    supported: { protocolVersion: 259, applicationVersion: 516, payloadBytesMax: 2 ** 21 + 5, memoryBytesMax: 2 ** 35 + 7 },
+    supported: {
+      protocolVersion: 259,
+      applicationVersion: 516,
+      payloadBytesMax: 2 ** 21 + 5,
+      memoryBytesMax: 2 ** 35 + 7,
+    },
     settings: { ...settings, release },
     membersMax: 31,
     firstSlot: 5,

@@ -9,18 +9,17 @@ import {
   CommandExceptionError,
   RslError,
   type Slot,
+  type SlotContext,
   StateMachineFailedError,
 } from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';
-import { applicationErrorOf, type MachineCodec, resultKinds } from './machine-codec.ts';
+import { type MachineCodec, resultKinds } from './machine-codec.ts';
 import { errorOfRefusal } from './refusals.ts';
 import { StoreFaultError } from './state/transactions.ts';
 import { UnsupportedValueError } from './state/view.ts';
 import { backlogFullError } from './work/limits.ts';
 
 type ResultEncoder = Pick<MachineCodec, 'encodeResult'>;
-
-const emptyBytes = new Uint8Array(0);
 
 /** Fails a command that could not be decoded. `exception` is what the decoder threw. */
 export function pushDecodeError(
@@ -51,16 +50,15 @@ export function pushBacklogFull(
   results.push(codec.encodeResult(resultKinds.backlogFull, effect), error);
 }
 
-/** If `exception` is an ApplicationError, returns its code and the command's result. */
-export function encodeApplicationError(
-  exception: unknown,
-  isWanted: boolean,
+/** Fails a command that has had no effect, because the results of its slot are too large. */
+export function pushResultsFull(
+  { memoryBytesMax }: SlotContext,
   codec: ResultEncoder,
-): { readonly code: string; readonly bytes: Uint8Array } | undefined {
-  const fields = applicationErrorOf(exception);
-  if (fields === undefined) return undefined;
-  const bytes = isWanted ? codec.encodeResult(resultKinds.applicationError, fields) : emptyBytes;
-  return { code: fields.code, bytes };
+  results: BatchResults,
+): void {
+  results.recordError('RSL_OVERLOADED');
+  // Pass no error. A client would resend the command under its number, which is now used.
+  results.push(codec.encodeResult(resultKinds.resultsFull, memoryBytesMax));
 }
 
 /** Fails a command whose handler threw something other than an ApplicationError. */

@@ -13,6 +13,7 @@ import {
   CommandExceptionError,
   InvalidOptionError,
   isRslError,
+  OverloadedError,
   RslError,
 } from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';
@@ -28,6 +29,7 @@ import { readCall, unpackCall } from './call-format.ts';
 import {
   type CoalescedCalls,
   countCalls,
+  forEachCall,
   multicallHeader,
   readMulticall,
   refusedLabel,
@@ -52,7 +54,11 @@ export const resultKinds = {
   refused: 5, // The value is a `Refusal`.
   backlogFull: 6, // The value names the effect whose backlog is full, or is null for timers.
   unsupportedValue: 7, // The value says what the command could not store. It was undone.
+  resultsFull: 8, // The value is `memoryBytesMax`. The command has had no effect.
 } as const;
+
+/** Stops the encoding of a query's result that holds one large value many times. */
+const resultWeightMax = 256 * 1024 * 1024;
 
 function checkInvocation(option: string, call: unknown): Invocation {
   if (typeof (call as Partial<Invocation> | undefined)?.name === 'string')
@@ -76,6 +82,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   readonly #active: ActiveRelease | undefined;
   /** The calls as they were made, by their encoded commands, while a switch is expected. */
   readonly #originals = new WeakMap<Uint8Array, Invocation>();
+  readonly forEachCall = forEachCall;
   readonly failures = new RecentFailures();
   /** Undefined in a client. */
   readonly validator: RemoteValidator | undefined;
@@ -201,11 +208,9 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   encodeResult(kind: number, value: unknown): Uint8Array {
     try {
       const name = kind === resultKinds.value ? 'result' : 'error';
-      return packTokensIntoScratch(tokensOf(kind, value, name));
+      return packTokensIntoScratch(tokensOf(kind, value, name, resultWeightMax));
     } catch (error) {
-      const reason = isRslError(error, 'RSL_UNSUPPORTED_VALUE')
-        ? error.message
-        : 'reading it failed';
+      const reason = reasonOf(error);
       if (kind === resultKinds.applicationError && (value as ErrorFields).data !== undefined)
         return this.encodeResult(kind, withoutErrorData(value as ErrorFields, reason));
       return this.encodeResult(resultKinds.unsupportedResult, reason);
@@ -246,6 +251,8 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     if (kind === resultKinds.unreadable) throw commandUnreadableError();
     if (kind === resultKinds.refused) throw errorOfRefusal(value);
     if (kind === resultKinds.unsupportedValue) throw unsupportedResultError(String(value));
+    if (kind === resultKinds.resultsFull)
+      throw resultsFullError(typeof value === 'number' ? value : 0);
     if (kind === resultKinds.backlogFull)
       throw backlogFullError(typeof value === 'string' ? value : null);
     const { command, slot } = (value ?? {}) as Record<string, unknown>;
@@ -265,6 +272,17 @@ function copyOfCall(call: Invocation): Invocation {
   }
   return call instanceof FollowUp ? new FollowUp(copy) : copy;
 }
+
+/** Says why a value could not be encoded, in the same words on all replicas. */
+export const reasonOf = (error: unknown): string =>
+  isRslError(error, 'RSL_UNSUPPORTED_VALUE') ? error.message : 'reading it failed';
+
+export const resultsFullError = (memoryBytesMax: number): RslError =>
+  new OverloadedError(
+    'memoryBytesMax',
+    'the results of the calls that ran together with this one are too large ' +
+      `(memoryBytesMax = ${memoryBytesMax}), so it has had no effect; send it again`,
+  );
 
 export const lostResultError = (reason: string, options?: ErrorOptions): Error =>
   new RslError(

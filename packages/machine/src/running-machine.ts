@@ -23,6 +23,7 @@ import {
 } from '@rsl/core';
 import { applicationVersionMax, checkInteger, type MulticallTarget } from '@rsl/core/internal';
 import { coreModuleUrl } from '@rsl/core/protocol';
+import { packTokensIntoScratch } from './values/tokens.ts';
 import { copyValue } from './values/value-codec.ts';
 import { type CoalescedCalls, isMulticall, refusedLabel } from './multicalls/multicall-format.ts';
 import { MulticallResults } from './multicalls/multicall-results.ts';
@@ -31,11 +32,11 @@ import { ActiveRelease } from './active-release.ts';
 import { callNameOf, handlerOfCall } from './call-format.ts';
 import { callsByName, checkCommandOptions, consistencyOf } from './calls.ts';
 import {
-  encodeApplicationError,
   pushBacklogFull,
   pushDecodeError,
   pushException,
   pushRefusal,
+  pushResultsFull,
   stopOnException,
 } from './command-errors.ts';
 import { createCommandContext, createHookContext } from './context.ts';
@@ -55,6 +56,7 @@ import { MachineReleases, noState } from './machine-releases.ts';
 import { refusalName } from './refusals.ts';
 import { type ReleaseCopies, versionOf } from './release-copies.ts';
 import type { RemoteValidator } from './remote-validator.ts';
+import { ResultMeter, slotFull } from './result-meter.ts';
 import { ReadSets } from './state/read-sets.ts';
 import { Tracker } from './state/tracker.ts';
 import { StoreTransactions, type Transactions } from './state/transactions.ts';
@@ -69,7 +71,7 @@ import {
   LeaderEffectRunner,
   type RunEffectsOptions,
 } from './work/effect-runner.ts';
-import { headroom, tooManyFailedSessionsError } from './work/limits.ts';
+import { tooManyFailedSessionsError } from './work/limits.ts';
 import { PendingWork, sessionHook } from './work/pending-work.ts';
 import { createSetAside, type SetAside, type SetAsideReplica } from './work/set-aside.ts';
 import { type Origin, StagedWork } from './work/staged-work.ts';
@@ -103,6 +105,7 @@ export class RunningMachine implements StateMachine {
   readonly #storage: StateStorage;
   readonly #state: Transactions;
   readonly #transactions: TransactionRunner;
+  readonly #meter = new ResultMeter();
   /** Exactly one of these is defined: the owner of a state in memory, or a state on disk. */
   readonly #tracker: Tracker | undefined;
   readonly #store: Store | undefined;
@@ -236,6 +239,8 @@ export class RunningMachine implements StateMachine {
     this.#active.copies.onExecuting?.(batch.slot);
     this.#isMutatingState = true;
     this.#callCount = this.#endedSessionCount = 0;
+    this.#meter.beginSlot(batch.memoryBytesMax);
+    this.work.setMemoryLimit(batch.memoryBytesMax);
     // Without a replica, nothing switches to the release.
     if (this.#active.isChosen) this.releases.stateVersion ||= this.version;
     this.releases.guard(() => {
@@ -269,8 +274,10 @@ export class RunningMachine implements StateMachine {
     const origin = decoded instanceof FollowUp ? 'follow-up' : 'call';
     const result = this.#executeCall(handler, decoded.args, batch, i, results, origin);
     if (result === callFailed) return;
-    const isWanted = results.isWanted(i);
-    results.push(isWanted ? this.codec.encodeResult(resultKinds.value, result) : emptyBytes);
+    const { tokens } = this.#meter;
+    if (!results.isWanted(i)) results.push(emptyBytes);
+    else if (tokens !== undefined) results.push(packTokensIntoScratch(tokens));
+    else results.push(this.codec.encodeResult(resultKinds.value, result));
   }
 
   #decodeCommand(bytes: Uint8Array, start: number, end: number) {
@@ -317,7 +324,8 @@ export class RunningMachine implements StateMachine {
         continue;
       }
       const result = this.#executeCall(handler, args, batch, i, results);
-      if (result !== callFailed) results.pushValue(result);
+      if (result !== callFailed) results.pushValue(result, this.#meter);
+      batch.warnIfSlow?.();
     }
   }
 
@@ -330,11 +338,8 @@ export class RunningMachine implements StateMachine {
 
   /**
    * Runs a handler for command `i` of the batch, and returns its result. If the handler throws,
-   * undoes its changes, pushes the error to `results` and returns `callFailed`.
-   *
-   * Do not encode the result inside this `try`. Replicas compare the errors caught here to detect
-   * divergence. Only the replicas that need a result encode it, so only they would record an
-   * encoding error, and the comparison would fail.
+   * undoes its changes, pushes the error to `results` and returns `callFailed`. So it does if the
+   * result is too large.
    */
   #executeCall(
     handler: Handler,
@@ -344,17 +349,26 @@ export class RunningMachine implements StateMachine {
     results: BatchResults,
     origin: Origin = 'call',
   ) {
+    if (this.#meter.isRefused(handler)) {
+      this.#callCount += 1;
+      pushResultsFull(batch, this.codec, results);
+      return callFailed;
+    }
     const state = this.#transactions.begin(origin, batch);
     try {
-      const result = this.#runCommand(handler, state, args, batch, i);
-      this.#transactions.commit(checkSynchronous(handler.name, result));
+      const result = checkSynchronous(
+        handler.name,
+        this.#runCommand(handler, state, args, batch, i),
+      );
+      this.#transactions.commit(this.#meter.addResult(handler, result));
       return result;
     } catch (exception) {
       // Encode an ApplicationError first, because its data may be a part of the state.
-      const refusal = encodeApplicationError(exception, results.isWanted(i), this.codec);
+      const refusal = this.#encodeApplicationError(handler, exception, results.isWanted(i));
       this.#transactions.rollBack(exception);
       const { fullBacklog } = this.#transactions.staged;
       if (fullBacklog !== undefined) pushBacklogFull(fullBacklog, this.codec, results);
+      else if (exception === slotFull) pushResultsFull(batch, this.codec, results);
       else if (refusal === undefined)
         pushException(exception, handler.name, batch.slot, this.codec, results);
       else {
@@ -363,6 +377,18 @@ export class RunningMachine implements StateMachine {
       }
       return callFailed;
     }
+  }
+
+  /** If `exception` is an ApplicationError, returns its code and the command's result. */
+  #encodeApplicationError(handler: Handler, exception: unknown, isWanted: boolean) {
+    const thrown = applicationErrorOf(exception);
+    if (thrown === undefined) return undefined;
+    const fields = this.#meter.addError(handler, thrown);
+    const kind = resultKinds.applicationError;
+    return {
+      code: fields.code,
+      bytes: isWanted ? this.codec.encodeResult(kind, fields) : emptyBytes,
+    };
   }
 
   /** `i` is the command's index in the batch, or undefined for a timer. */
@@ -379,6 +405,7 @@ export class RunningMachine implements StateMachine {
   }
 
   endSlot(slot: SlotContext): void {
+    this.#meter.endSlot();
     this.releases.slotChecksum = this.#transactions.endSlot();
     this.#alarms.update(slot.timeMs);
     if (this.#store !== undefined)
@@ -417,6 +444,7 @@ export class RunningMachine implements StateMachine {
   slotSkipped(endedSessions: readonly SessionId[], slot: SlotContext): void {
     const { definition, isChosen } = this.#active;
     const hasHook = !isChosen || definition.sessionEnded !== undefined;
+    this.work.setMemoryLimit(slot.memoryBytesMax);
     this.#timers.skip(hasHook ? endedSessions : [], /* wouldRunTimers */ isChosen, slot);
     this.#slot = slot.slot;
     this.#alarms.update(slot.timeMs);
@@ -428,7 +456,7 @@ export class RunningMachine implements StateMachine {
 
   sessionRefusal(): RslError | undefined {
     const count = this.work.timers.get(sessionHook)?.setAside ?? 0;
-    return count < headroom.count ? undefined : tooManyFailedSessionsError(count);
+    return count < this.work.limits.headroom.count ? undefined : tooManyFailedSessionsError(count);
   }
 
   runEffects(replica: EffectReplica, options: RunEffectsOptions): EffectRunner {

@@ -4,7 +4,7 @@
  */
 import type { SlotContext } from '@rsl/core';
 import { leaveHandler } from './determinism.ts';
-import { mix } from './state/checksum.ts';
+import { mix, mixPrimitive } from './state/checksum.ts';
 import type { Transactions } from './state/transactions.ts';
 import type { Origin, StagedWork } from './work/staged-work.ts';
 
@@ -27,11 +27,11 @@ export class TransactionRunner {
     return state;
   }
 
-  /** If this throws, the caller must roll back. */
-  commit(result: unknown): void {
+  /** `summary` is a primitive that stands for the result. If this throws, roll back. */
+  commit(summary: unknown): void {
     leaveHandler();
     this.staged.throwIfRefused();
-    this.addToChecksum(this.staged.commit(this.#state.commit(result)));
+    this.addToChecksum(this.staged.commit(mixPrimitive(this.#state.commit(), summary)));
   }
 
   /** Throws StoreFaultError if `exception` is a fault of the store. */

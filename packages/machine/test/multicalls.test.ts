@@ -27,10 +27,15 @@ const recorder = defineMachine({
 const times = <T>(count: number, create: (i: number) => T): T[] =>
   Array.from({ length: count }, (_, i) => create(i));
 
+/** Multicalls stay small until their commands are known to be fast. */
+const warmUp = (echo: (value: unknown) => Promise<unknown>) =>
+  Promise.all(times(15, (i) => echo(i)));
+
 test.each([1, 2])('a burst on replica %i executes in order, in few commands', async (id) => {
   const group = await new MachineGroup(recorder).bootstrap();
   const commands = group.commands(id);
   const stream = group.replica(3).executed();
+  const earlier = await warmUp(commands.echo);
   const shapes = [
     (i: number) => ({ id: `a${i % 2}`, amount: i }),
     (i: number) => ({ bytes: Uint8Array.of(i), nested: [new Map([[i, -0]])] }),
@@ -43,13 +48,14 @@ test.each([1, 2])('a burst on replica %i executes in order, in few commands', as
   );
   expect(group.replica(id).status().pendingCommands).toBeLessThan(50);
   expect(await Promise.all(calls)).toStrictEqual(values);
-  for (const { log } of await group.states()) expect(log).toStrictEqual(values);
+  const all = [...earlier, ...values];
+  for (const { log } of await group.states()) expect(log).toStrictEqual(all);
   const streamed = [];
   for await (const slot of stream) {
     streamed.push(...slot.commands.map(({ args }) => args));
-    if (streamed.length >= values.length) break;
+    if (streamed.length >= all.length) break;
   }
-  expect(streamed).toStrictEqual(values);
+  expect(streamed).toStrictEqual(all);
 });
 
 test('a burst of similar calls is split into multicalls that every replica accepts', async () => {
@@ -65,6 +71,7 @@ test('a burst of similar calls is split into multicalls that every replica accep
 test('only the burst after a large burst is coalesced from its first call', async () => {
   const group = await new MachineGroup(recorder).bootstrap();
   const commands = group.commands();
+  await warmUp(commands.echo);
   const commandCounts = [];
   for (const count of [200, 5, 5]) {
     const calls = times(count, (i) => commands.echo(i));

@@ -63,11 +63,18 @@ async function start(groupOptions?: GroupOptions, clientOptions?: ClientOptions)
     commandCount += batch.count;
     execute(batch, results);
   };
-  return { client, commands, group, leader, commandsExecuted: () => commandCount };
+  /** Multicalls stay small until their commands are known to be fast. */
+  const warmUp = async (call: () => Promise<unknown>): Promise<void> => {
+    await Promise.all(times(4, call));
+    await commands.clear();
+    commandCount = 0;
+  };
+  return { client, commands, group, leader, warmUp, commandsExecuted: () => commandCount };
 }
 
 test('a burst executes in order, in few commands, and in the session', async () => {
-  const { client, commands, commandsExecuted, group } = await start();
+  const { client, commands, commandsExecuted, group, warmUp } = await start();
+  await warmUp(() => commands.echo(0));
   const shapes = [
     (i: number) => ({ id: `a${i % 2}`, amount: i }),
     (i: number) => ({ bytes: Uint8Array.of(i), nested: [new Map([[i, { n: 1 }]])] }),
@@ -84,7 +91,8 @@ test('a burst executes in order, in few commands, and in the session', async () 
 });
 
 test('calls from separate callbacks share a multicall until the client sends', async () => {
-  const { commands, commandsExecuted } = await start();
+  const { commands, commandsExecuted, warmUp } = await start();
+  await warmUp(() => commands.echo(0));
   const calls = [];
   for (let i = 0; i < 50; i += 1) calls.push(commands.echo(await Promise.resolve(i)));
   expect(await Promise.all(calls)).toEqual(times(50, Number));
@@ -92,7 +100,7 @@ test('calls from separate callbacks share a multicall until the client sends', a
 });
 
 test('each call gets the result or error that it would get on its own', async () => {
-  const { commands, commandsExecuted, group } = await start();
+  const { commands, commandsExecuted, group, warmUp } = await start();
   const untyped = commands as unknown as Record<string, (...args: unknown[]) => Promise<unknown>>;
   const calls: [string, unknown][] = [
     ['echo', Uint8Array.of(1)],
@@ -120,6 +128,7 @@ test('each call gets the result or error that it would get on its own', async ()
         .flat()
         .map(async ([name, args]) => untyped[name]?.(args, options).catch(describeError)),
     );
+  await warmUp(() => run());
   const together = await run();
   expect(commandsExecuted()).toBeLessThan(3);
   expect(together).toEqual(await run({}));
@@ -228,7 +237,8 @@ describe('limits', () => {
   });
 
   test('calls that schemas make too large together fail once, and then go alone', async () => {
-    const { commands } = await start();
+    const { commands, warmUp } = await start();
+    await warmUp(() => commands.padded(0));
     const calls = times(100, (i) => commands.padded(i).catch((error: unknown) => error));
     expect((await Promise.all(calls))[99]).toEqual(errorWith('RSL_COMMAND_TOO_LARGE', 'retry'));
     expect(await Promise.all(times(100, (i) => commands.padded(i)))).toEqual(

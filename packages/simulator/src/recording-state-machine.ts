@@ -109,6 +109,8 @@ export class RecordingStateMachine implements StateMachine {
   /** The group's application version as of `slot`. */
   groupVersion = 1;
   readonly version: number;
+  /** The node's offer. Set it before the node starts. */
+  memoryBytesMax: number | undefined;
   /** These two are defined only if the machine has releases. */
   declare readonly releases?: Releases;
   declare readonly codec?: CommandCodec<Uint8Array, Uint8Array>;
@@ -172,12 +174,13 @@ export class RecordingStateMachine implements StateMachine {
   }
 
   execute(batch: Batch, results: BatchResults): void {
-    const { slot, timeMs, version } = batch;
+    const { memoryBytesMax, slot, timeMs, version } = batch;
     const checksum = crc32(batch.bytes);
     this.slot = slot;
     this.groupVersion = version;
     const isTimeReset = this.#timeResetSlot === slot;
-    this.digest = crc32OfText(`${slot} ${timeMs} ${version} ${checksum}`, this.digest);
+    const facts = `${slot} ${timeMs} ${version} ${memoryBytesMax} ${checksum}`;
+    this.digest = crc32OfText(facts, this.digest);
     const commandIds: number[] = [];
     for (let i = 0; i < batch.count; i += 1) {
       const offset = idOffsetOf(batch.bytes, batch.start(i), batch.end(i));

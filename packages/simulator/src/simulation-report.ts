@@ -17,6 +17,7 @@ export type OperatorStep =
   | 'rollingRestarts'
   | 'upgrades'
   | 'rollbacks'
+  | 'sessionsRefused'
   | 'failedSwitches'
   | 'switchesWithDeadMembers'
   | 'disksLostInDeploys'

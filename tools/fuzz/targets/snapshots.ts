@@ -100,12 +100,16 @@ const file: Decoder = {
 function encodeImageSample(): Uint8Array {
   const sessions = new SessionTable();
   for (const slot of [1, 2, 3]) {
-    const session = sessions.open({ slot, offset: 0 }, 5_000);
+    const session = sessions.open({ slot, offset: 0 }, 5_000, slot === 3 ? undefined : 'user');
     if (session === undefined || slot === 3) continue;
-    session.owner = 'user';
     for (const sequence of [1, 3, 4_000]) {
       session.begin(sequence);
-      sessions.finish(session, sequence, sequence === 3 ? undefined : Uint8Array.of(slot));
+      if (sequence !== 3)
+        sessions.retain(session, {
+          firstSequence: sequence,
+          bytes: Uint8Array.of(slot),
+          ends: [1],
+        });
     }
   }
   const state = { sessions, settings: initialGroupSettings, checksums: { values: 1, outcomes: 2 } };

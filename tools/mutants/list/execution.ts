@@ -84,7 +84,7 @@ export const executionMutants: readonly Mutant[] = [
   {
     name: 'P9: executes a session command twice',
     file: 'packages/core/src/sessions/session-state.ts',
-    find: "if (state !== stateNew) return 'executed';",
+    find: "if (sequence <= this.highestSequence && !this.#isGap(sequence)) return 'executed';",
     replace: '',
     killer: 'packages/core/src/sessions/session-state.test.ts',
   },

@@ -9,7 +9,12 @@ const voter = { id: 1, role: 'voter', store: '00000000000000aa' } as const;
 const state: MembersReport = {
   number: 3,
   firstSlot: 17,
-  settings: { protocolVersion: 1, applicationVersion: 1, payloadBytesMax: 1_048_576 },
+  settings: {
+    protocolVersion: 1,
+    applicationVersion: 1,
+    payloadBytesMax: 1_048_576,
+    memoryBytesMax: 2 ** 30,
+  },
   alarms: [{ kind: 'clock-skew', member: 1, message: 'correct that clock' }],
   members: [
     {

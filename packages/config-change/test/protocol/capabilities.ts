@@ -3,7 +3,12 @@ import { defaultLimits } from '@rsl/core';
 import type { LayerContext } from '@rsl/core/protocol';
 import type { CompatibilityContext } from '../../src/protocol/compatibility-rule.ts';
 
-const supported = { protocolVersion: 1, applicationVersion: 1, payloadBytesMax: 1024 * 1024, memoryBytesMax: 2 ** 30 };
+const supported = {
+  protocolVersion: 1,
+  applicationVersion: 1,
+  payloadBytesMax: 1024 * 1024,
+  memoryBytesMax: 2 ** 30,
+};
 const { membersMax } = defaultLimits;
 const capabilities = { supported, membersMax, layers: ['config-change'] };
 

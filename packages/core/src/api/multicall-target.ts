@@ -15,6 +15,8 @@ export interface MulticallTarget {
   afterBurst(run: () => void): void;
   /** Returns how large a multicall may be now. Either number is 0 if none would be accepted. */
   multicallCapacity(): { readonly calls: number; readonly bytes: number };
+  /** Returns the fraction of a multicall that one call fills; see `CommandCodec.forEachCall`. */
+  callShareOf(kind: number): number;
   propose(call: unknown): Promise<unknown>;
   /** Proposes a command that counts as `calls` commands towards `pendingCommandsMax`. */
   proposeMulticall(bytes: Uint8Array, calls: number, listener: MulticallListener): void;

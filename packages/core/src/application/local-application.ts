@@ -36,7 +36,7 @@ import type { Clock } from '../ports/clock.ts';
 import type { Heap } from '../ports/heap.ts';
 import type { LayerRequest } from '../ports/layer.ts';
 import type { Logger } from '../ports/logger.ts';
-import type { SlotContext, StateMachine } from '../ports/state-machine.ts';
+import type { CommandCodec, SlotContext, StateMachine } from '../ports/state-machine.ts';
 import { OutcomeJournal } from './outcome-journal.ts';
 import { ReadBarriers } from './read-barriers.ts';
 import type { ApplicationLayers, ApplicationLayersOptions } from './application-layers.ts';
@@ -44,6 +44,8 @@ import type { ProposalSink } from '../proposals/proposal-api.ts';
 import { StateMachineRunner } from './state-machine-runner.ts';
 import type { Application, Engine, HeapNews } from '../boundary.ts';
 import { HeapGuard } from './heap/heap-guard.ts';
+import { SharedHeap } from './heap/shared-heap.ts';
+import { CommandCosts } from '../proposals/command-costs.ts';
 import { commandAt, commandCountOf } from '../proposals/command-list.ts';
 import { sessionIdOf, type SessionKey } from '../sessions/session-key.ts';
 import { LeadershipTracker } from './leadership-tracker.ts';
@@ -76,7 +78,9 @@ export interface LocalApplicationOptions {
   readonly truncatesLog?: boolean | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly stateMachine: StateMachine;
+  readonly stateMachine: StateMachine & {
+    readonly codec?: Pick<CommandCodec<never, unknown>, 'forEachCall'> | undefined;
+  };
   readonly metrics: Metrics;
   readonly emit: EmitEvent;
 }
@@ -93,6 +97,7 @@ export class LocalApplication implements Application, ProposalSink {
   readonly emit: EmitEvent;
   readonly leadership: LeadershipTracker;
   readonly metrics: Metrics;
+  readonly costs: CommandCosts;
   /** Lets layers save and load snapshots. */
   readonly state: LocalReplicatedState;
   /** Set once the engine, which needs the application, has been created. */
@@ -102,6 +107,7 @@ export class LocalApplication implements Application, ProposalSink {
   readonly #proposals: ProposalQueue;
   readonly #barriers: ReadBarriers;
   #heapGuard: HeapGuard | undefined;
+  #sharedHeap: SharedHeap | undefined;
   #layers: ApplicationLayers | undefined;
   /** The unresolved divergences, keyed by the channel that reported them. */
   readonly #divergences = new Map<number, RslError>();
@@ -130,10 +136,12 @@ export class LocalApplication implements Application, ProposalSink {
     this.emit = options.emit;
     this.metrics = metrics;
     this.leadership = new LeadershipTracker(this.emit);
+    this.costs = new CommandCosts(stateMachine.codec?.forEachCall?.bind(stateMachine.codec));
     this.#proposals = new ProposalQueue({
       self,
       runId,
       limits,
+      costs: this.costs,
       versionOf: createVersionReader(stateMachine),
       stampOf: stateMachine.releases && (() => releaseStampOf(this.#runner.settings)),
       onSize: (bytes, bytesMax) => metrics.checkCommandSize(bytes, bytesMax),
@@ -142,7 +150,7 @@ export class LocalApplication implements Application, ProposalSink {
     const instrumented = new InstrumentedStateMachine(stateMachine, clock, metrics);
     this.#runner = new StateMachineRunner(instrumented, self, this.#proposals, skip, limits);
     this.#runner.onException((...details) => this.#onException(...details));
-    this.#runner.onSlowExecution(() => this.engine?.onSlowExecution?.());
+    this.#runner.timeSlots(clock, this.costs, () => this.engine?.onSlowExecution?.());
     this.#runner.journal = createJournal(options);
     this.#runner.isVerifyingReplay = true;
     this.state = new LocalReplicatedState(this.#runner, stateMachine);
@@ -223,6 +231,8 @@ export class LocalApplication implements Application, ProposalSink {
   guardHeap(heap: Heap, engine: Engine): void {
     if (this.#closed !== undefined) return;
     this.state.heap = heap;
+    this.#sharedHeap = SharedHeap.of(heap);
+    this.#sharedHeap.sessionTables.add(this.#runner.sessions);
     this.#heapGuard = new HeapGuard({
       ...this.#options,
       heap,
@@ -282,6 +292,11 @@ export class LocalApplication implements Application, ProposalSink {
   heapRefusalOf(session: SessionKey, sequence: number): RslError | undefined {
     const refusal = this.#heapGuard?.refusal;
     return refusal === undefined || this.#hasExecuted(session, sequence) ? undefined : refusal;
+  }
+
+  /** Returns an error while the heap has no room for another session of this group. */
+  sessionRefusal(): RslError | undefined {
+    return this.#sharedHeap?.sessionRefusalOf(this.#runner.sessions);
   }
 
   #refuseQueuedCommands(): void {
@@ -558,6 +573,7 @@ export class LocalApplication implements Application, ProposalSink {
     if (this.#closed !== undefined) return;
     this.#closed = { failure };
     this.#heapGuard?.stop();
+    this.#sharedHeap?.sessionTables.delete(this.#runner.sessions);
     this.#proposals.pending.rejectEach((mayExecute) => closedError(failure, mayExecute));
     this.#barriers.rejectAll(closedError(failure));
     if (this.#layers !== undefined) this.#layers.failure = failure;

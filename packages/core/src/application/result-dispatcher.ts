@@ -11,8 +11,12 @@ import type { BatchReader } from '../codec/batch.ts';
 import { mixHash } from '../codec/checksum-history.ts';
 import { OverloadedError, RslError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
-import type { BatchResults } from '../ports/state-machine.ts';
-import { sessionLimits } from '../sessions/session-limits.ts';
+import type { BatchResults, SlotContext } from '../ports/state-machine.ts';
+import {
+  sessionLimits,
+  slotResultBytesMaxOf,
+  smallResultBytes,
+} from '../sessions/session-limits.ts';
 import type { ProposalQueue } from '../proposals/proposal-queue.ts';
 import type { CommandOutcome, RejectionReason, SlotPlan } from './slot-plan.ts';
 
@@ -38,6 +42,12 @@ export class ResultDispatcher implements BatchResults {
   #lastSummarized = -1;
   /** The errors that local callers receive instead of results, by position. */
   readonly #errors = new Map<number, RslError>();
+  /**
+   * The size of this slot's results for sessions, and for other local callers. They are counted
+   * apart, so that all replicas retain the same results.
+   */
+  #sessionBytes = 0;
+  #localBytes = 0;
   resultCount = 0;
   /** A hash of this slot's errors and, if the slot is sampled, of its other results. */
   outcomesHash = 0;
@@ -64,7 +74,7 @@ export class ResultDispatcher implements BatchResults {
    * is the replicated time before the slot.
    */
   begin(live: boolean, valueChecksum: number, previousTimeMs: number): void {
-    this.resultCount = 0;
+    this.resultCount = this.#sessionBytes = this.#localBytes = 0;
     // Hash the number of executing commands, to detect a command that only some replicas refuse
     // (for example, as a duplicate).
     this.outcomesHash = mixHash(0, this.#plan.count);
@@ -75,6 +85,7 @@ export class ResultDispatcher implements BatchResults {
     if (this.#errors.size > 0) this.#errors.clear();
     this.#hasLocalCommands = false;
     if (live) this.#findLocalCommands();
+    this.#plan.timer?.begin(live, this.#hasLocalCommands);
   }
 
   /** True if the result of command `i` is needed for the hash, a session or a local caller. */
@@ -92,10 +103,28 @@ export class ResultDispatcher implements BatchResults {
     if (this.#isSampled && i !== this.#lastFailed && i !== this.#lastSummarized) {
       this.outcomesHash = mixHash(mixHash(this.outcomesHash, result.length), crc32(result));
     }
+    const plan = this.#plan;
     // If the state machine pushes too many results, `StateMachineRunner` reports the error.
-    if (i >= this.#plan.count || !this.#isAwaited(i)) return;
-    this.#plan.storeResult(i, result);
-    if (error !== undefined) this.#errors.set(this.#plan.positionOf(i), error);
+    if (i >= plan.count) return;
+    if (this.#isAwaited(i)) this.#store(i, result, error);
+    if (i < plan.count - 1) plan.warnIfSlow?.();
+    else plan.timer?.onLastResult(plan, this.#sessionBytes + this.#localBytes);
+  }
+
+  #store(i: number, result: Uint8Array, error: RslError | undefined): void {
+    const plan = this.#plan;
+    const { length } = result;
+    const bytes = plan.isResultRetained(i)
+      ? (this.#sessionBytes += length)
+      : (this.#localBytes += length);
+    // The factor spares a machine that stops producing large results once it has reached the limit.
+    if (
+      length > smallResultBytes &&
+      bytes - length >= 2 * slotResultBytesMaxOf(plan.memoryBytesMax)
+    )
+      plan.dropResult(i);
+    else plan.storeResult(i, result);
+    if (error !== undefined) this.#errors.set(plan.positionOf(i), error);
   }
 
   /**
@@ -157,7 +186,7 @@ export class ResultDispatcher implements BatchResults {
     else if (outcome === 'gone' && this.#hasSkippedSlots)
       this.#pending.reject(sequence, maybeSkippedError());
     else if (typeof outcome === 'string')
-      this.#pending.reject(sequence, rejectionError(outcome, this.#plan.version));
+      this.#pending.reject(sequence, rejectionError(outcome, this.#plan));
     else this.#pending.resolve(sequence, outcome);
   }
 
@@ -224,8 +253,11 @@ const maybeSkippedError = (): RslError =>
     'the command either executed earlier or was in a skipped slot; read the state to find out',
   );
 
-function rejectionError(reason: Exclude<RejectionReason, 'stale'>, groupVersion: number): RslError {
-  const { sessionsMax, sessionWindowMax } = sessionLimits;
+function rejectionError(
+  reason: Exclude<RejectionReason, 'stale'>,
+  { memoryBytesMax, version: groupVersion }: SlotContext,
+): RslError {
+  const { sessionWindowMax } = sessionLimits;
   switch (reason) {
     case 'expired':
       return new RslError('RSL_SESSION_EXPIRED', 'the session has ended; open a new one');
@@ -244,15 +276,23 @@ function rejectionError(reason: Exclude<RejectionReason, 'stale'>, groupVersion:
         'RSL_RESULT_GONE',
         'the command executed earlier, but its result was discarded',
       );
-    case 'too-many-sessions': {
-      const message = `too many open sessions (sessionsMax = ${sessionsMax}); try again later`;
-      return new OverloadedError('sessionsMax', message);
-    }
+    case 'dropped':
+      return new RslError(
+        'RSL_RESULT_GONE',
+        'the command executed, but the results of its slot were too large to keep ' +
+          `(memoryBytesMax = ${memoryBytesMax}); send fewer such commands at a time`,
+      );
+    case 'too-many-sessions':
+      return new OverloadedError(
+        'memoryBytesMax',
+        `this user has too many open sessions (memoryBytesMax = ${memoryBytesMax}); close ` +
+          'clients that are not needed, or give every member more memory',
+      );
     case 'window-full':
       return new OverloadedError(
         'sessionWindowMax',
-        `too many unacknowledged session results (sessionWindowMax = ${sessionWindowMax}), ` +
-          'or they are too large; wait for results before sending more commands',
+        `too many unacknowledged session results (sessionWindowMax = ${sessionWindowMax}); ` +
+          'wait for results before sending more commands',
       );
   }
 }

@@ -5,7 +5,8 @@ import { encodeSubBatch } from '../codec/sub-batch.ts';
 import { defaultLimits } from '../limits.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Batch, BatchResults, StateMachine } from '../ports/state-machine.ts';
-import { type SessionControl, encodeControl } from '../sessions/control.ts';
+import { type Control, type SessionControl, encodeControl } from '../sessions/control.ts';
+import { initialGroupSettings } from '../codec/group-settings.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
 import { StateMachineRunner } from './state-machine-runner.ts';
 import { ProposalQueue } from '../proposals/proposal-queue.ts';
@@ -53,7 +54,7 @@ function setUp(appliedThrough = 0): { runner: StateMachineRunner; machine: Machi
 }
 
 const header = { origin: 9, runId: 1, firstSequence: 1 };
-const controlSubBatch = (...controls: SessionControl[]): Uint8Array =>
+const controlSubBatch = (...controls: Control[]): Uint8Array =>
   encodeSubBatch({ ...header, isControl: true }, controls.map(encodeControl));
 const sessionSubBatch = (
   [slot, offset]: readonly [number, number],
@@ -155,4 +156,12 @@ test('a retained result does not keep the other results of its slot in memory', 
   const [session] = runner.sessions.all();
   expect(session?.resultOf(1)).toEqual(new Uint8Array(1));
   expect(session?.resultOf(1)?.buffer.byteLength).toBeLessThanOrEqual(8);
+});
+
+test('a memory limit applies to the sessions that open after it in the same slot', () => {
+  const { runner } = setUp();
+  const settings = { ...initialGroupSettings, memoryBytesMax: 1 };
+  const opens = Array.from({ length: 5 }, () => open());
+  run(runner, [batchAt(1, controlSubBatch({ kind: 'settings', settings }, ...opens))]);
+  expect(runner.sessions.count).toBe(3);
 });

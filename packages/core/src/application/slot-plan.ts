@@ -14,6 +14,7 @@ import {
   releaseStampOf,
 } from '../codec/group-settings.ts';
 import type { SubBatchHeader, SubBatchSession } from '../codec/sub-batch.ts';
+import type { SlotTimer } from '../metrics/slot-timer.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Batch } from '../ports/state-machine.ts';
 import { decodeControl, encodeSessionKey, type Switch } from '../sessions/control.ts';
@@ -27,8 +28,9 @@ import type { SessionTable } from '../sessions/session-table.ts';
  *
  * - `expired`: its session has ended.
  * - `gone`: it is a duplicate, and the original result was discarded.
+ * - `dropped`: it has executed after all, but the results of its slot were too large to keep.
  * - `window-full`: its session has too many results that the client has not acknowledged.
- * - `too-many-sessions`: it opens a session, but the session limit has been reached.
+ * - `too-many-sessions`: it opens a session, but its user has too many.
  * - `version`: it requires a higher application version than the group runs.
  * - `stale`: another release has checked it. Its origin sends it again when it executes the switch.
  * - `clocks-disagree`: it is a `reset-time` command, but no quorum of clocks agreed on the time.
@@ -36,6 +38,7 @@ import type { SessionTable } from '../sessions/session-table.ts';
 export type RejectionReason =
   | 'expired'
   | 'gone'
+  | 'dropped'
   | 'window-full'
   | 'too-many-sessions'
   | 'version'
@@ -49,8 +52,6 @@ interface Run {
   readonly sequence: number;
   readonly position: number;
   readonly count: number;
-  /** True if the run is a single command that repeats an earlier one. */
-  readonly isDuplicate: boolean;
 }
 
 const emptyResult = new Uint8Array(0);
@@ -67,8 +68,10 @@ export class SlotPlan implements Batch {
   readonly #outcomes = new Map<number, CommandOutcome>();
   /** For each position, the last slot that stored a result there, so it never needs clearing. */
   #resultSlots = new Float64Array(16);
-  /** The session commands that execute or are duplicates. Usually a whole sub-batch is one run. */
+  /** The session commands that execute. Usually a whole sub-batch is one run. */
   #runs: Run[] = [];
+  /** The duplicates whose sessions have no result for them, by position. */
+  readonly #duplicates = new Map<number, Pick<Run, 'sequence' | 'session'>>();
   /**
    * For each position, the index of its run in `#runs` plus one, or 0 if it is in no run. Unused if
    * `#executesAll` is true.
@@ -89,6 +92,8 @@ export class SlotPlan implements Batch {
   /** Identifies this slot's batch. Set only for a state machine that persists its own state. */
   history: string | undefined;
   warnOfSlowExecution: (() => void) | undefined;
+  warnIfSlow: (() => void) | undefined;
+  timer: SlotTimer | undefined;
   reportProgress: (() => void) | undefined;
   /** The last slot in which the state machine called `requestSnapshot`. */
   snapshotRequestedAt: Slot | undefined;
@@ -116,6 +121,7 @@ export class SlotPlan implements Batch {
   }
 
   start(i: number): number {
+    if (i === 0) this.timer?.onFirstCommand();
     return this.#reader.start(this.positionOf(i));
   }
 
@@ -172,6 +178,7 @@ export class SlotPlan implements Batch {
   #clear(count: number): void {
     this.results.reset(count);
     if (this.#outcomes.size > 0) this.#outcomes.clear();
+    if (this.#duplicates.size > 0) this.#duplicates.clear();
     if (this.#runs.length > 0) this.#runs = [];
     if (this.closedSessions.length > 0) this.closedSessions = [];
     if (this.#includedPositions.length >= count) return;
@@ -202,7 +209,7 @@ export class SlotPlan implements Batch {
         this.#outcomes.set(position, 'expired');
       return;
     }
-    this.#sessions.acknowledge(session, header.acknowledged, count);
+    this.#sessions.acknowledge(session, header.acknowledged);
     for (let i = 0; i < count; ) {
       i += this.#planRun(session, header.firstSequence + i, first + i, count - i);
     }
@@ -211,16 +218,17 @@ export class SlotPlan implements Batch {
   /** Plans the next run, or rejects one command. Returns the number of commands consumed. */
   #planRun(session: SessionState, sequence: number, position: number, countMax: number): number {
     const status = session.statusOf(sequence);
-    if (status === 'gone' || status === 'window-full') {
-      this.#outcomes.set(position, status);
-      return 1;
+    if (status === 'new') {
+      const count = session.begin(sequence, countMax);
+      this.#runs.push({ session, sequence, position, count });
+      this.#runNumbers.fill(this.#runs.length, position, position + count);
+      this.#include(position, count);
+      return count;
     }
-    const isNew = status === 'new';
-    const count = isNew ? session.begin(sequence, countMax) : 1;
-    this.#runs.push({ session, sequence, position, count, isDuplicate: !isNew });
-    this.#runNumbers.fill(this.#runs.length, position, position + count);
-    if (isNew) this.#include(position, count);
-    return count;
+    const outcome = status === 'executed' ? session.resultOf(sequence) : status;
+    if (outcome === undefined) this.#duplicates.set(position, { session, sequence });
+    else this.#outcomes.set(position, outcome);
+    return 1;
   }
 
   #runAt(position: number): Run | undefined {
@@ -242,6 +250,7 @@ export class SlotPlan implements Batch {
     );
     if (control.kind === 'settings') {
       this.settings = mergeSettings(control.settings, this.settings);
+      this.#sessions.setMemoryLimit(this.memoryBytesMax);
       return emptyResult;
     }
     if (control.kind === 'switch') {
@@ -255,8 +264,8 @@ export class SlotPlan implements Batch {
       return emptyResult;
     }
     if (control.kind === 'open') {
-      const session = this.#sessions.open({ slot: this.slot, offset: position }, control.ttlMs);
-      if (session !== undefined) session.owner = control.owner;
+      const key = { slot: this.slot, offset: position };
+      const session = this.#sessions.open(key, control.ttlMs, control.owner);
       return session === undefined ? 'too-many-sessions' : encodeSessionKey(session);
     }
     const session = this.#sessions.touch(control.key);
@@ -283,30 +292,20 @@ export class SlotPlan implements Batch {
     this.#resultSlots[position] = this.slot;
   }
 
-  /**
-   * Stores results in their sessions. `didMachineRun` is false if the state machine did not run,
-   * because an operator chose to skip the slot, or the state already reflects the slot.
-   */
-  finish(didMachineRun: boolean): void {
-    for (const run of this.#runs) if (!run.isDuplicate) this.#retainResults(run, didMachineRun);
-    for (const run of this.#runs)
-      if (run.isDuplicate) this.#outcomes.set(run.position, this.#outcomeOfDuplicate(run));
+  dropResult(i: number): void {
+    this.#outcomes.set(this.positionOf(i), 'dropped');
   }
 
-  /**
-   * Stores a run's results in its session. Packs many results into each buffer, because one object
-   * per result would be expensive.
-   */
-  #retainResults({ count, position, sequence, session }: Run, didMachineRun: boolean): void {
-    if (!this.#sessions.isOpen(session)) return;
-    if (!didMachineRun) {
-      for (let i = 0; i < count; i += 1) this.#sessions.finish(session, sequence + i, undefined);
-      return;
-    }
-    for (let i = 0; i < count; ) {
-      const packed = this.results.copyPacked(position + i, count - i);
-      this.#sessions.finishAll(session, sequence + i, packed);
-      i += packed.ends.length;
+  /** Copies the stored results to their sessions, many to a buffer to save objects. */
+  retainResults(): void {
+    for (const { count, position, sequence, session } of this.#runs) {
+      if (!this.#sessions.isOpen(session)) continue;
+      for (let i = 0, end = 0; i < count; ) {
+        for (end = Math.max(i, end); end < count && this.hasResult(position + end); ) end += 1;
+        const chunk = end > i && this.results.copyChunk(sequence + i, position + i, end - i);
+        if (chunk) this.#sessions.retain(session, chunk);
+        i += chunk ? chunk.ends.length : 1;
+      }
     }
   }
 
@@ -317,19 +316,16 @@ export class SlotPlan implements Batch {
 
   /** The outcome of a control, duplicate or rejected command. Undefined for any other. */
   outcomeAt(position: number): CommandOutcome | undefined {
-    return this.#outcomes.get(position);
-  }
-
-  #outcomeOfDuplicate({ sequence, session }: Run): CommandOutcome {
-    const retained = session.resultOf(sequence);
-    if (retained !== undefined) return retained;
-    // The session did not retain the result. Copy it from the original, if that is in this slot.
-    const containsCommand = (run: Run): boolean =>
-      run.session === session && containsSequence(run, sequence);
-    // The search always succeeds, because the duplicate's own run matches too.
-    const run = this.#runs.find(containsCommand) as Run;
+    const duplicate = this.#duplicates.get(position);
+    if (duplicate === undefined) return this.#outcomes.get(position);
+    // The original may be in this slot.
+    const { sequence, session } = duplicate;
+    const run = this.#runs.find(
+      (one) => one.session === session && containsSequence(one, sequence),
+    );
+    if (run === undefined) return 'gone';
     const original = run.position + sequence - run.sequence;
-    return this.hasResult(original) ? this.results.copy(original) : 'gone';
+    return this.hasResult(original) ? this.results.at(original) : 'gone';
   }
 }
 

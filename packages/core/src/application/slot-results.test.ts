@@ -13,11 +13,11 @@ test('copies results, so the caller can reuse its buffer', () => {
   scratch.fill(2);
   results.put(2, scratch);
   results.put(3, filled(10_000, 3));
-  expect([0, 2].map((position) => results.copy(position))).toEqual([filled(3, 1), filled(3, 2)]);
-  expect(results.copy(3)).toEqual(filled(10_000, 3));
+  expect([0, 2].map((position) => results.at(position))).toEqual([filled(3, 1), filled(3, 2)]);
+  expect(results.at(3)).toEqual(filled(10_000, 3));
   results.reset(100);
   results.put(99, filled(1, 9));
-  expect(results.copy(99)).toEqual(filled(1, 9));
+  expect(results.at(99)).toEqual(filled(1, 9));
 });
 
 test('packs small results into a copy that holds nothing else', () => {
@@ -27,8 +27,8 @@ test('packs small results into a copy that holds nothing else', () => {
   for (let position = 0; position < 3_000; position += 1) {
     results.put(position, filled(1_024 * KiB, position).subarray(5, 15));
   }
-  expect(results.copyPacked(0, 3_000).ends.length).toBe(1_638);
-  const { bytes, ends } = results.copyPacked(1_000, 2);
+  expect(results.copyChunk(1, 0, 3_000).ends.length).toBe(1_638);
+  const { bytes, ends } = results.copyChunk(1, 1_000, 2);
   expect([...ends]).toEqual([10, 20]);
   expect(bytes).toEqual(Uint8Array.from([...filled(10, 1_000), ...filled(10, 1_001)]));
   expect(bytes.buffer.byteLength).toBe(20);
@@ -39,7 +39,7 @@ test('copies a large result on its own, and the next slot does not overwrite it'
   results.reset(2);
   results.put(0, filled(17 * KiB, 1));
   results.put(1, filled(1, 2));
-  const { bytes, ends } = results.copyPacked(0, 2);
+  const { bytes, ends } = results.copyChunk(1, 0, 2);
   expect([...ends]).toEqual([17 * KiB]);
   results.reset(1);
   results.put(0, filled(1, 3));

@@ -10,10 +10,12 @@ import { ChecksumHistory, type Checksums, mixHash } from '../codec/checksum-hist
 import { type GroupSettings, releaseStampOf, versionProblemOf } from '../codec/group-settings.ts';
 import { RslError, slotSkippedError, StateMachineFailedError } from '../errors/errors.ts';
 import { defaultLimits, type Limits } from '../limits.ts';
+import { SlotTimer } from '../metrics/slot-timer.ts';
 import { type Ballot, compareBallots, zeroBallot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { valueKindOf, type Value } from '../paxos/value.ts';
+import type { Clock } from '../ports/clock.ts';
 import type { Releases, SlotContext, StateMachine } from '../ports/state-machine.ts';
 import type { Switch } from '../sessions/control.ts';
 import type { SessionState } from '../sessions/session-state.ts';
@@ -21,6 +23,7 @@ import { SessionTable } from '../sessions/session-table.ts';
 import { ResultDispatcher } from './result-dispatcher.ts';
 import { ExecutedSlots } from './executed-slots.ts';
 import { OutcomeJournal, skippedSlotHash } from './outcome-journal.ts';
+import type { CommandCosts } from '../proposals/command-costs.ts';
 import type { ProposalQueue } from '../proposals/proposal-queue.ts';
 import { SlotPlan } from './slot-plan.ts';
 import { StoredState } from './stored-state.ts';
@@ -148,9 +151,12 @@ export class StateMachineRunner {
     this.#dispatcher.onException = (exception, code) => listener(exception, code, this.#plan);
   }
 
-  /** Sets the listener for `Batch.warnOfSlowExecution`. */
-  onSlowExecution(listener: () => void): void {
-    this.#plan.warnOfSlowExecution = listener;
+  /** Starts to time slots. `warn` handles `Batch.warnOfSlowExecution`. */
+  timeSlots(clock: Clock, costs: CommandCosts, warn: () => void): void {
+    const timer = new SlotTimer(clock, costs, warn);
+    this.#plan.timer = timer;
+    this.#plan.warnIfSlow = timer.warnIfSlow;
+    this.#plan.warnOfSlowExecution = warn;
   }
 
   /**
@@ -208,6 +214,7 @@ export class StateMachineRunner {
     this.timeMs = timeMs;
     this.highestBatchBallot = highestBatchBallot;
     this.sessions.replaceWith(sessions);
+    this.sessions.setMemoryLimit(settings.memoryBytesMax);
     this.executedSlots.skipThrough(slot);
     const previous = this.settings;
     this.#plan.settings = settings;
@@ -393,7 +400,6 @@ export class StateMachineRunner {
     if (!isApplied) this.#dispatcher.begin(live, value.checksum, previousTimeMs);
     if (!isApplied && !isSkipped) return this.#executeBatch(slot);
     // Execute no commands, but still update sessions as every other replica does.
-    this.#plan.finish(/* didMachineRun */ false);
     const expired = this.sessions.expire();
     if (isApplied) return;
     this.skippedBatches += 1;
@@ -423,7 +429,7 @@ export class StateMachineRunner {
       const message = `the state machine pushed ${resultCount} results for ${plan.count} commands`;
       throw new StateMachineFailedError(slot, new Error(message));
     }
-    plan.finish(/* didMachineRun */ true);
+    plan.retainResults();
     this.commandsExecuted += plan.count;
     this.#notifySessionsEnded(plan.closedSessions);
     this.#notifySessionsEnded(this.sessions.expire());
@@ -432,6 +438,9 @@ export class StateMachineRunner {
   }
 
   #notifySessionsEnded(sessions: readonly SessionState[]): void {
-    for (const { id } of sessions) this.#machine.sessionEnded?.(id, this.#copyContext());
+    for (const { id } of sessions) {
+      this.#plan.warnIfSlow?.();
+      this.#machine.sessionEnded?.(id, this.#copyContext());
+    }
   }
 }

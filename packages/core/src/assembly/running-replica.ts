@@ -25,6 +25,7 @@ import type {
   SessionOptions,
 } from '../api/api.ts';
 import { metadataBytesMax } from '../codec/status-codec.ts';
+import { batchMsMax } from '../codec/sub-batch.ts';
 import { type DiagnosticSource, readChannel } from '../api/diagnostics.ts';
 import { abortedError, InvalidOptionError, RslError } from '../errors/errors.ts';
 import { ReplicaEmitter, type ReplicaEventQueue } from '../api/events.ts';
@@ -129,6 +130,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine, {
       lookUp: (id) => application.state.lookUpSession(id),
       heapRefusalOf: (session, sequence) => application.heapRefusalOf(session, sequence),
+      sessionRefusal: () => application.sessionRefusal(),
       commandBytesMax: () => this.#commandBytesMax,
     });
   }
@@ -166,6 +168,10 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const bytes = Math.min(alwaysFitsBytes, Math.max(multicallBytesMin, commands.windowBytes));
     const roomBytes = Math.min(this.#commandBytesMax, this.limits.pendingBytesMax - pending.bytes);
     return { calls: Math.max(0, freeWeight), bytes: bytes <= roomBytes ? bytes : 0 };
+  }
+
+  callShareOf(kind: number): number {
+    return this.#context.application.costs.callMsOf(kind) / batchMsMax;
   }
 
   /** The size of the largest command that both this replica and its group accept. */

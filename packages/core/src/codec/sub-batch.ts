@@ -4,7 +4,8 @@
  *
  *    0  u16  origin replica ID
  *    2  u8   kind: 0 plain commands, 1 commands of one client session, 2 control commands
- *    3  u8   placement: 0 shared, 1 exclusive, 2 last (see `Placement`)
+ *    3  u8   low 2 bits: placement, 0 shared, 1 exclusive, 2 last (see `Placement`); high 6 bits:
+ *            the execution time that the origin expects, in ms, which only affects batching
  *    4  u32  command count; always 1 unless the placement is shared
  *    8  u64  run ID: a random number that the origin picks each time it starts
  *   16  u64  the origin's sequence number for the first command
@@ -43,7 +44,34 @@ export type Placement = (typeof placements)[number];
 
 /** Reads the placement of a valid sub-batch, without parsing the rest of its header. */
 export const placementOf = (subBatch: Uint8Array): Placement =>
-  placements[subBatch[3] as number] as Placement;
+  placements[(subBatch[3] as number) & 3] as Placement;
+
+/** The longest execution time that a sub-batch can state. */
+export const expectedMsMax = 63;
+/** A batch takes local commands, and also forwarded ones, that should execute within this time. */
+export const batchMsMax = 20;
+
+export function setExpectedMs(subBatch: Uint8Array, wholeMs: number): void {
+  (subBatch[3] as number) |= wholeMs << 2;
+}
+
+/** Returns how many of the first `items` fit into one batch: at least one, if there are any. */
+export function countFitting<T>(
+  items: readonly T[],
+  subBatchOf: (item: T) => Uint8Array,
+  commandsMax: number,
+  bytesMax: number,
+): number {
+  let count = 0;
+  for (let bytes = 0, commands = 0, ms = 0; count < items.length; count += 1) {
+    const subBatch = subBatchOf(items[count] as T);
+    bytes += subBatch.length;
+    commands += u32At(subBatch, 4);
+    ms += (subBatch[3] as number) >> 2;
+    if (count > 0 && (bytes > bytesMax || commands > commandsMax || ms > batchMsMax)) break;
+  }
+  return count;
+}
 
 export const isControlAt = (bytes: Uint8Array, offset: number): boolean =>
   kinds[bytes[offset + 2] ?? 0] === 'control';
@@ -184,7 +212,7 @@ export function checkSubBatch(bytes: Uint8Array, offset = 0): SubBatchHeader {
   if (availableBytes < plainHeaderBytes) throw frameError('sub-batch is shorter than its header');
   const kind = kinds[bytes[offset + 2] as number];
   if (kind === undefined) throw frameError('unknown sub-batch kind');
-  const placement = placements[bytes[offset + 3] as number];
+  const placement = placements[(bytes[offset + 3] as number) & 3];
   if (placement === undefined) throw frameError('unknown sub-batch placement');
   const count = u32At(bytes, offset + 4);
   if (placement !== 'shared' && count !== 1)

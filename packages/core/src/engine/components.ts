@@ -11,6 +11,8 @@ import { Batcher } from './batcher.ts';
 import { Bootstrapper } from './bootstrapper.ts';
 import { CatchUpServer } from './catch-up-server.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
+import { ExecutionQueue } from './execution/execution-queue.ts';
+import { SlowExecution } from './execution/slow-execution.ts';
 import { GroupCommit } from './group-commit.ts';
 import { DelayMonitor } from './health/delay-monitor.ts';
 import { HealthMonitor } from './health/health-monitor.ts';
@@ -46,7 +48,10 @@ export function createComponents(options: LocalEngineOptions) {
   const leadership = createLeadership(options, io, monitors.memberMonitor);
   const { application, clock, log, timings } = options;
   const outcomeWriter = new OutcomeWriter({ ...io, application, clock, log, timings });
-  return { ...io, ...membership, ...monitors, ...reporters, ...leadership, outcomeWriter };
+  const bytesMax = options.limits.logQueueBytesMax;
+  const executionQueue = new ExecutionQueue({ ...io, application, clock, bytesMax });
+  const execution = { executionQueue, outcomeWriter, slowExecution: new SlowExecution(clock) };
+  return { ...io, ...membership, ...monitors, ...reporters, ...leadership, ...execution };
 }
 
 /** Creates the components that schedule turns, send messages and write the log. */

@@ -9,8 +9,12 @@
  * would waste bandwidth resending them.
  */
 import { ensures, invariant } from '@rsl/contracts';
-import { u32At } from '@rsl/bytes';
-import { checkSubBatches, iterateCommands, type SubBatchHeader } from '../codec/sub-batch.ts';
+import {
+  checkSubBatches,
+  countFitting,
+  iterateCommands,
+  type SubBatchHeader,
+} from '../codec/sub-batch.ts';
 import type { ForwardMessage, ForwardAck, EngineMessage } from '../codec/engine-codec.ts';
 import { frameError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
@@ -261,15 +265,7 @@ export class ForwardQueue {
 
   /** Dequeues sub-batches up to the given limits, but always at least one if any are queued. */
   take(commandsMax: number, bytesMax: number): Uint8Array[] {
-    let count = 0;
-    let bytes = 0;
-    let commands = 0;
-    for (const subBatch of this.#subBatches) {
-      bytes += subBatch.length;
-      commands += u32At(subBatch, 4); // The command count in the sub-batch header.
-      if (count > 0 && (bytes > bytesMax || commands > commandsMax)) break;
-      count += 1;
-    }
+    const count = countFitting(this.#subBatches, (bytes) => bytes, commandsMax, bytesMax);
     const taken = this.#subBatches.splice(0, count);
     for (const subBatch of taken) this.#bytes -= subBatch.length;
     invariant(

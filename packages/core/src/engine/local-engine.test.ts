@@ -180,7 +180,13 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     peers: [],
     runId: 1,
     detectSuspends: true,
-    support: { applicationVersion: 1, groupVersionMax: 1, layers: [], jsRuntime: 'Node' },
+    support: {
+      applicationVersion: 1,
+      groupVersionMax: 1,
+      layers: [],
+      jsRuntime: 'Node',
+      memoryBytesMax: 2 ** 30,
+    },
     userData: { leaderCookie: undefined, votePayload: 0n },
     election: { policy: resolveElectionPolicy({}, timings), timings: { ...timings } },
   });

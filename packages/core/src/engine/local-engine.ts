@@ -33,7 +33,6 @@ import { denied, otherConfigurationOf, routeFrame } from './inbound.ts';
 import type { Inbox } from './inbox.ts';
 import type { Lifecycle } from './lifecycle.ts';
 import { performLeadershipEffect } from './leadership/leadership-effects.ts';
-import { SlowExecution } from './leadership/slow-execution.ts';
 import { describeConnections } from './members/connection-report.ts';
 import { checkMemberCount } from './members/member-count.ts';
 import { carriesValues } from './outbound.ts';
@@ -53,7 +52,6 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #components: EngineComponents;
   readonly #lifecycle: Lifecycle;
   readonly #inbox: Inbox;
-  readonly #slowExecution: SlowExecution;
   readonly #makeProtocol: ProtocolFactory;
   readonly #calls: EngineCalls;
   readonly #valueAllocator = createValueAllocator();
@@ -75,7 +73,6 @@ export class LocalEngine implements Engine, TransportEvents {
     const { health, memberMonitor, transferCalls } = this.#components;
     this.#lifecycle = lifecycle;
     this.#inbox = inbox;
-    this.#slowExecution = new SlowExecution(clock);
     this.#makeProtocol = options.createProtocolFactory({
       capabilitiesOf: (id) =>
         id === self || memberMonitor.hasStatusOf(id) ? memberMonitor.capabilitiesOf(id) : undefined,
@@ -156,9 +153,9 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   onSlowExecution(): void {
-    const { outbound, peers } = this.#components;
+    const { outbound, peers, slowExecution } = this.#components;
     if (this.protocol !== undefined && this.#lifecycle.isActive)
-      this.#slowExecution.onWarning(this.protocol, outbound, peers.endpoint);
+      slowExecution.onWarning(this.protocol, outbound, peers.endpoint);
   }
 
   call<Name extends keyof EngineCalls>(
@@ -295,8 +292,9 @@ export class LocalEngine implements Engine, TransportEvents {
   // ---- the loop
 
   #turn(): void {
-    const { disk, election, groupCommit, links, outbound } = this.#components;
+    const { disk, election, executionQueue, groupCommit, links, outbound } = this.#components;
     const { outcomeWriter, ticker, timer, transferCalls } = this.#components;
+    executionQueue.onTurnStart();
     const isTick = this.#inbox.isTickDue;
     if (isTick) this.#tick();
     // Session expiry uses a clock called *leader time*, which must advance even without ticks.
@@ -323,7 +321,7 @@ export class LocalEngine implements Engine, TransportEvents {
   #proposeAndAnnounce(protocol: Protocol): void {
     const { batcher, logSpace, outcomeWriter } = this.#components;
     const { view } = protocol;
-    if (!this.#isLogQueueFull() && !logSpace.pausesProposals)
+    if (!this.#isBacklogged() && !logSpace.pausesProposals)
       batcher.proposeOrForward(view, (value, isLast) => this.#propose(protocol, value, isLast));
     const { isClosing } = outcomeWriter;
     const awaitsDecisions = isClosing || this.#application.awaitsDecisions;
@@ -358,9 +356,12 @@ export class LocalEngine implements Engine, TransportEvents {
     memberMonitor.requestAllStatuses();
   }
 
-  /** True if too many log writes are pending for the replica to accept new values. */
-  #isLogQueueFull(): boolean {
-    return this.#components.groupCommit.pendingBytes > this.#options.limits.logQueueBytesMax;
+  /** True if too many values wait to be written or executed for the replica to accept new ones. */
+  #isBacklogged(): boolean {
+    const { executionQueue, groupCommit } = this.#components;
+    return (
+      groupCommit.pendingBytes > this.#options.limits.logQueueBytesMax || executionQueue.isFull
+    );
   }
 
   /** Returns false if the log or its queue has no room for a message of size `bytes`. */
@@ -368,17 +369,18 @@ export class LocalEngine implements Engine, TransportEvents {
     const { appends, logSpace } = this.#components;
     if (appends.isOverfull) return false;
     if (!carriesValues(kind)) return true;
-    return !this.#isLogQueueFull() && logSpace.tryReserveForValues(kind, bytes);
+    return !this.#isBacklogged() && logSpace.tryReserveForValues(kind, bytes);
   }
 
   /** True if no API call, input, write or forwarded command is pending. */
   #isIdle(): boolean {
     const { admission, batcher, bootstrapper, groupCommit, logSpace } = this.#components;
     const { health, memberMonitor, rollbackDetector, transferCalls } = this.#components;
+    const { executionQueue, outcomeWriter } = this.#components;
     if (!this.#application.isIdle || !batcher.isIdle || !groupCommit.isIdle) return false;
     if (!memberMonitor.isIdle || !bootstrapper.isIdle || !admission.isIdle) return false;
     if (!transferCalls.isIdle || !rollbackDetector.isCheckComplete || !health.isIdle) return false;
-    if (!this.#components.outcomeWriter.isIdle) return false;
+    if (!executionQueue.isEmpty || !outcomeWriter.isIdle) return false;
     return this.#inbox.inputs.length === 0 && logSpace.isHealthy;
   }
 
@@ -413,7 +415,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #advanceLeaderTime(nowMs: number): void {
-    const acceptsCommands = !this.#isLogQueueFull() && !this.isBlockedByFullLog;
+    const acceptsCommands = !this.#isBacklogged() && !this.isBlockedByFullLog;
     this.#components.batcher.onTick(this.protocol, acceptsCommands, nowMs);
   }
 
@@ -422,6 +424,7 @@ export class LocalEngine implements Engine, TransportEvents {
     for (;;) {
       const inputs = this.#inbox.inputs;
       if (inputs.length === 0) {
+        this.#components.executionQueue.executeWaiting();
         const through = this.#application.progress.executedThrough;
         if (this.protocol === undefined || through <= this.#reportedExecutedThrough) return;
         this.#reportedExecutedThrough = through;
@@ -446,7 +449,7 @@ export class LocalEngine implements Engine, TransportEvents {
     for (const effect of protocol.step(input, nowMs)) this.#perform(effect);
     this.#flushAdmission();
     // Report a pause before any queued tick, which would find that the peers have timed out.
-    const report = this.#slowExecution.takeReport();
+    const report = this.#components.slowExecution.takeReport();
     if (report !== undefined) this.#step(report);
     if (this.#configurationEndSlot === undefined) return;
     const problem = `the group changed its members in slot ${this.#configurationEndSlot}`;
@@ -467,7 +470,7 @@ export class LocalEngine implements Engine, TransportEvents {
         return outbound.sendPaxosMessage(effect.to, effect.message);
       case 'execute':
         metrics.onDecided(effect.slot);
-        return application.execute(effect.slot, effect.value);
+        return this.#components.executionQueue.add(effect.slot, effect.value);
       case 'reject':
         return counters.increment('valuesRejected');
       case 'read-ready':

@@ -96,7 +96,7 @@ const descriptions = {
     outcome: 'executed',
     meaning:
       'The command already executed in this session, but its result is unavailable: it was ' +
-      'acknowledged by the client, is no longer retained, or is larger than 256 MiB.',
+      'acknowledged by the client, is no longer retained, or is too large.',
     action: 'Do not retry the command. Read the state to see its effect.',
   },
   RSL_QUERY_FAILED: {
@@ -141,7 +141,7 @@ const descriptions = {
     outcome: 'not-executed',
     meaning:
       'A value in the state, in an argument or in a query result is not plain data. A command ' +
-      'that stores such a value is undone.',
+      'that stores such a value, or whose result is too large, is undone.',
     action: 'Replace the value at the path in the message; see docs/guide/machines.md.',
   },
   RSL_INVALID_MACHINE: {

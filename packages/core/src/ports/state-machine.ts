@@ -64,6 +64,11 @@ export interface Batch extends SlotContext {
    */
   readonly warnOfSlowExecution?: (() => void) | undefined;
   /**
+   * Calls `warnOfSlowExecution` if the slot has already taken long. It is cheap, and the replica
+   * calls it after each result. Call it between the parts of a command that has many.
+   */
+  readonly warnIfSlow?: (() => void) | undefined;
+  /**
    * Call this in a slot that has done some of the work that was due; see `StateMachine.wakeAtMs`.
    * It may be called until `endSlot` returns, and may be absent in offline tools.
    */
@@ -80,6 +85,9 @@ export interface BatchResults {
   /**
    * Adds the result of the next command. The bytes are copied, so the buffer can be reused. If
    * `error` is given, a caller that waits on this replica receives it instead of the result.
+   *
+   * Push each result before you start the next command, so that the replica can time the commands.
+   * Once a slot's results take too much memory, further large ones are lost (RSL_RESULT_GONE).
    */
   push(result: Uint8Array, error?: RslError): void;
   /**
@@ -333,6 +341,18 @@ export interface CommandCodec<C, R> {
    * not throw. Without it, clients send no multicalls.
    */
   countCalls?(bytes: Uint8Array, start: number, end: number): number | undefined;
+  /**
+   * Calls `visit` for the calls in the command [start, end), with a *kind* from 0 to 1,023 and a
+   * positive count. Replicas learn how long the calls of each kind take, and size batches by that.
+   * By default, a command's kind is its first byte. The bytes are untrusted, and this method must
+   * not throw.
+   */
+  forEachCall?(
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+    visit: (kind: number, count: number) => void,
+  ): void;
   /**
    * Given the result of a multicall that has just executed, returns the errors that say more than
    * the result does. Each comes with the index of its call.

@@ -9,15 +9,16 @@
  */
 import type { CommandList, ResultListener } from '../api/api.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
-import { encodedCommandBytesOf, subBatchHeaderBytesMax } from '../codec/sub-batch.ts';
+import { batchMsMax, encodedCommandBytesOf, subBatchHeaderBytesMax } from '../codec/sub-batch.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import { RslError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
+import type { CommandCosts } from './command-costs.ts';
 import { commandSizesOf } from './command-list.ts';
 import { CommandSizeLimit } from './command-size-limit.ts';
-import { InFlightBytes } from './in-flight-bytes.ts';
+import { InFlight } from './in-flight.ts';
 import { PendingCommands, type PendingCommandsOptions } from './pending-commands.ts';
 import { controlMarker, type ProposalTag } from './proposal-ring.ts';
 import { SentBallots } from './sent-ballots.ts';
@@ -30,14 +31,22 @@ export interface ProposalQueueOptions extends PendingCommandsOptions {
   readonly limits: Pick<Limits, 'commandBytesMax' | 'pendingBytesMax' | 'pendingCommandsMax'>;
   /** Called by `add` with the size of the largest command being added, and the size limit. */
   readonly onSize?: (bytes: number, bytesMax: number) => void;
+  /** Without this, commands are expected to take no time. */
+  readonly costs?: CommandCosts;
 }
+
+/**
+ * No further command is sent while those in flight are expected to take this long. The others wait
+ * here, where they profit from better predictions, and where a timeout has a known outcome.
+ */
+const windowMs = 16 * batchMsMax;
 
 export class ProposalQueue {
   readonly runId: number;
   readonly pending: PendingCommands;
   /** No further command is sent while at least this many bytes of commands are in flight. */
   windowBytes = Infinity;
-  readonly #inFlight = new InFlightBytes();
+  readonly #inFlight = new InFlight();
   readonly #packer: SubBatchPacker;
   readonly #sizeLimit: CommandSizeLimit;
   readonly #onSize: ProposalQueueOptions['onSize'];
@@ -46,7 +55,7 @@ export class ProposalQueue {
   constructor(options: ProposalQueueOptions) {
     this.runId = options.runId;
     this.pending = new PendingCommands(options);
-    this.#packer = new SubBatchPacker(this.pending, options.self, options.runId);
+    this.#packer = new SubBatchPacker(this.pending, options.self, options.runId, options.costs);
     this.#sizeLimit = new CommandSizeLimit(options.limits.commandBytesMax);
     this.#onSize = options.onSize;
   }
@@ -94,25 +103,27 @@ export class ProposalQueue {
     commandsMax: number,
     bytesMax: number,
     scratch?: ScratchBuffer,
+    msMax = batchMsMax,
   ): Uint8Array | undefined {
     const { pending } = this;
     const { sendableBytesMax } = this.#sizeLimit;
     if (pending.queuedCount === 0 || sendableBytesMax === 0) return undefined;
-    const freeBytes = this.windowBytes - this.#inFlight.count(pending);
-    if (freeBytes <= 0) return undefined;
+    this.#inFlight.update(pending);
+    const freeBytes = this.windowBytes - this.#inFlight.bytes;
+    if (freeBytes <= 0 || this.#inFlight.ms >= windowMs) return undefined;
     const { firstQueued, queuedCount } = pending;
     const packedBytesMax = Math.min(bytesMax, sendableBytesMax, freeBytes);
-    const subBatch = this.#packer.pack(commandsMax, packedBytesMax, scratch);
+    const subBatch = this.#packer.pack(commandsMax, packedBytesMax, scratch, msMax);
     const end = firstQueued + queuedCount - pending.queuedCount;
     this.#sent.forgetThrough(pending.doneThrough);
     this.#sent.add(ballot, firstQueued, end);
-    this.#inFlight.add(end - 1, subBatch.length);
+    this.#inFlight.add(end - 1, subBatch.length, this.#packer.packedMs);
     return subBatch;
   }
 
   /**
-   * Encodes queued commands until `commandsMax` or `bytesMax` is reached. Returns several
-   * sub-batches if the commands cannot share one, for example because their sessions differ.
+   * Encodes queued commands until `commandsMax`, `bytesMax` or `batchMsMax` is reached. Returns
+   * several sub-batches if the commands cannot share one, as when their sessions differ.
    */
   takeSubBatches(
     ballot: Ballot,
@@ -122,17 +133,21 @@ export class ProposalQueue {
   ): Uint8Array[] {
     const subBatches: Uint8Array[] = [];
     const queuedBefore = this.pending.queuedCount;
+    let msLeft = batchMsMax;
     for (let bytes = 0; this.hasQueued && (bytes < bytesMax || subBatches.length === 0); ) {
       const commandsLeft = commandsMax - (queuedBefore - this.pending.queuedCount);
       if (
         commandsLeft <= 0 ||
+        msLeft <= 0 ||
         (subBatches.length > 0 && this.#nextSubBatchBytes > bytesMax - bytes)
       )
         break;
-      const subBatch = this.takeSubBatch(ballot, commandsLeft, bytesMax - bytes, scratch);
+      const subBatch = this.takeSubBatch(ballot, commandsLeft, bytesMax - bytes, scratch, msLeft);
       if (subBatch === undefined) break;
       subBatches.push(subBatch);
       bytes += subBatch.length;
+      // A run that the time has cut short leaves too little of it for another command.
+      msLeft = this.#packer.hasRunOutOfTime ? 0 : msLeft - this.#packer.packedMs;
     }
     return subBatches;
   }

@@ -52,6 +52,8 @@ export interface Call {
   pendingCount: number;
 }
 
+type CommandReader = (bytes: Uint8Array, start: number, end: number) => number;
+
 export class ProposalRing {
   /** Whether each command is queued, sent or done; see the constants in pending-commands.ts. */
   states = new Uint8Array(0);
@@ -139,12 +141,15 @@ export class ProposalRing {
   }
 
   /** Fills in `versions` for the commands of `call`, by passing each command's bytes to `read`. */
-  readVersions(call: Call, read: (bytes: Uint8Array, start: number, end: number) => number): void {
-    for (let s = call.from; s < call.to; s += 1) {
-      const i = this.indexOf(s);
-      const bytes = this.#buffers[i] ?? (call.packed as Uint8Array);
-      this.versions[i] = read(bytes, this.#starts[i] as number, this.#ends[i] as number);
-    }
+  readVersions(call: Call, read: CommandReader): void {
+    for (let s = call.from; s < call.to; s += 1)
+      this.versions[this.indexOf(s)] = this.read(call, this.indexOf(s), read);
+  }
+
+  /** Passes the command at `index`, which belongs to `call`, to `read`. */
+  read(call: Call, index: number, read: CommandReader): number {
+    const bytes = this.#buffers[index] ?? (call.packed as Uint8Array);
+    return read(bytes, this.#starts[index] as number, this.#ends[index] as number);
   }
 
   /** Returns the bytes of a pending command, without copying them. */

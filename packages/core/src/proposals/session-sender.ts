@@ -14,6 +14,7 @@ import { decodeSessionKey } from '../sessions/control.ts';
 import { type SessionId, sessionIdOf, type SessionKey } from '../sessions/session-key.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
 import { commandSizesOf } from './command-list.ts';
+import { MulticallSizer } from './multicall-sizer.ts';
 import { PendingCommands } from './pending-commands.ts';
 import { ProposalApi, type ProposalSink } from './proposal-api.ts';
 import type { ProposalTag } from './proposal-ring.ts';
@@ -63,14 +64,18 @@ export class SessionSender<C, R> implements ProposalSink {
     this.#packer = new SubBatchPacker(this.pending, /* origin */ 0, /* runId */ 0);
     const source = { group, replica: undefined };
     this.api = new ProposalApi({ target: this, codec, clock, logger, source });
+    const sizer = new MulticallSizer(clock, codec.forEachCall?.bind(codec));
     this.multicallTarget = {
       // Nothing is sent before the event loop's next pass, so a burst lasts until then.
       singleCallsPerBurst: 1,
       afterBurst: (run) => clock.defer(run),
       multicallCapacity: () => this.#multicallCapacity(limits),
+      callShareOf: (kind) => sizer.callShareOf(kind),
       propose: (call) => this.api.propose(call as C),
-      proposeMulticall: (bytes, weight, listener) =>
-        void this.propose([bytes], listener, this.api.computeDeadline(), { weight }),
+      proposeMulticall: (bytes, weight, listener) => {
+        const observed = sizer.observe(bytes, weight, listener);
+        this.propose([bytes], observed, this.api.computeDeadline(), { weight });
+      },
       beforeNextProposal: (flush) => this.api.beforeNextProposal(flush),
     };
   }

@@ -3,11 +3,14 @@ import { ensures } from '@rsl/contracts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import {
   encodedCommandBytesOf,
+  expectedMsMax,
+  setExpectedMs,
   type SubBatchFields,
   subBatchHeaderBytesOf,
   type SubBatchSession,
 } from '../codec/sub-batch.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
+import type { CommandCosts } from './command-costs.ts';
 import type { PendingCommands } from './pending-commands.ts';
 import { type Call, controlMarker } from './proposal-ring.ts';
 
@@ -15,8 +18,15 @@ export class SubBatchPacker {
   readonly #pending: PendingCommands;
   readonly #origin: ReplicaId;
   readonly #runId: number;
+  readonly #costs: CommandCosts | undefined;
+  /** Sub-batches state whole milliseconds. The rest carries over, so that their sum is right. */
+  #unstatedMs = 0;
+  /** The expected execution time of the last sub-batch, and whether `msMax` has ended it. */
+  packedMs = 0;
+  hasRunOutOfTime = false;
 
-  constructor(pending: PendingCommands, origin: ReplicaId, runId: number) {
+  constructor(pending: PendingCommands, origin: ReplicaId, runId: number, costs?: CommandCosts) {
+    this.#costs = costs;
     this.#pending = pending;
     this.#origin = origin;
     this.#runId = runId;
@@ -24,16 +34,22 @@ export class SubBatchPacker {
 
   /**
    * Encodes the first queued commands, of which there must be one, and marks them as sent. Stays
-   * within both limits, except that the first command is taken whatever its size.
+   * within the limits, except that the first command is taken whatever its size.
    */
-  pack(commandsMax: number, bytesMax: number, scratch?: ScratchBuffer): Uint8Array {
+  pack(commandsMax: number, bytesMax: number, scratch?: ScratchBuffer, msMax = 0): Uint8Array {
     const from = this.#pending.firstQueued;
     const header = this.#headerAt(from);
     const countMax = header.placement === 'shared' ? commandsMax : 1;
-    const to = this.#endOfRun(from, from + countMax, bytesMax - subBatchHeaderBytesOf(header));
+    const commandBytesMax = bytesMax - subBatchHeaderBytesOf(header);
+    const to = this.#endOfRun(from, from + countMax, commandBytesMax, msMax);
     ensures(() => to > from, 'proposals-1: a sub-batch has at least one command');
     this.#pending.markSent(from, to);
-    return this.#pending.ring.encodeSubBatch(header, from, to, scratch);
+    const subBatch = this.#pending.ring.encodeSubBatch(header, from, to, scratch);
+    this.packedMs = Math.min(this.packedMs, expectedMsMax);
+    const ms = this.#unstatedMs + this.packedMs;
+    setExpectedMs(subBatch, Math.min(Math.floor(ms), expectedMsMax));
+    this.#unstatedMs = ms % 1;
+    return subBatch;
   }
 
   #headerAt(firstSequence: number): SubBatchFields {
@@ -51,10 +67,13 @@ export class SubBatchPacker {
   }
 
   /** Returns the first sequence that cannot join the sub-batch of `from`, or `end` if all can. */
-  #endOfRun(from: number, end: number, bytesMax: number): number {
+  #endOfRun(from: number, end: number, bytesMax: number, msMax: number): number {
     const { ring } = this.#pending;
     const version = ring.versions[ring.indexOf(from)];
     let call = ring.callOf(from);
+    const expectedMsOf = call.session === controlMarker ? undefined : this.#costs?.expectedMsOf;
+    this.packedMs = 0;
+    this.hasRunOutOfTime = false;
     for (let s = from, bytes = 0; s < end; s += 1) {
       const index = ring.indexOf(s);
       if (!this.#pending.isQueued(s) || ring.versions[index] !== version) return s;
@@ -64,6 +83,11 @@ export class SubBatchPacker {
       }
       bytes += encodedCommandBytesOf(ring.byteLengthAt(index));
       if (s > from && bytes > bytesMax) return s;
+      if (expectedMsOf === undefined) continue;
+      const ms = this.packedMs + ring.read(call, index, expectedMsOf);
+      this.hasRunOutOfTime = s > from && ms > msMax;
+      if (this.hasRunOutOfTime) return s;
+      this.packedMs = ms;
     }
     return end;
   }

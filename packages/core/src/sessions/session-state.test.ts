@@ -1,20 +1,18 @@
 /** Tests deduplication and result retention within one session. */
 import { expect, test } from 'vitest';
+import { chunkOf } from '../../test/session-table-fixture.ts';
 import { SessionState } from './session-state.ts';
 import { sessionLimits } from './session-limits.ts';
 
-const { resultOverheadBytes, sessionWindowMax } = sessionLimits;
+const { sessionWindowMax } = sessionLimits;
+const chunkOverheadBytes = 520;
 const key = { slot: 7, offset: 2 };
 const createSession = (): SessionState => new SessionState(key, 1_000, 50);
 const result = (bytes: number): Uint8Array => new Uint8Array(bytes);
 
-function execute(
-  session: SessionState,
-  sequence: number,
-  bytes: Uint8Array | undefined = result(1),
-): void {
+function execute(session: SessionState, sequence: number, bytes = result(1)): void {
   session.begin(sequence);
-  session.finish(sequence, bytes);
+  session.retain(chunkOf(sequence, bytes));
 }
 
 test('derives its ID from its key, and expires one TTL after its last use', () => {
@@ -32,10 +30,12 @@ test('a sequence number goes from new to executed to gone', () => {
   expect(session.statusOf(1), 'while it executes').toBe('executed');
   expect(session.resultOf(1)).toBeUndefined();
   const bytes = result(5);
-  expect(session.finish(1, bytes)).toBe(5 + resultOverheadBytes);
+  session.retain(chunkOf(1, bytes));
+  expect(session.bytes).toBe(5 + chunkOverheadBytes);
   expect(session.statusOf(1)).toBe('executed');
   expect(session.resultOf(1)).toEqual(bytes);
-  expect(session.acknowledge(1)).toBe(5 + resultOverheadBytes);
+  session.acknowledge(1);
+  expect(session.bytes).toBe(0);
   expect(session.statusOf(1)).toBe('gone');
   expect(session.resultOf(1)).toBeUndefined();
 });
@@ -46,7 +46,7 @@ test('a skipped sequence number stays new after higher ones execute (P9)', () =>
   execute(session, 5);
   for (const sequence of [1, 2, 3, 4]) expect(session.statusOf(sequence)).toBe('new');
   execute(session, 2);
-  expect([...session.executedEntries()].map(([sequence]) => sequence)).toEqual([2, 5]);
+  expect([1, 2, 3, 4, 5].filter((s) => session.statusOf(s) === 'executed')).toEqual([2, 5]);
   expect(session.statusOf(3)).toBe('new');
   expect(session.highestSequence).toBe(5);
 });
@@ -58,7 +58,7 @@ test('acknowledged sequence numbers are gone forever, whether or not they execut
   for (const sequence of [1, 3, 10]) expect(session.statusOf(sequence)).toBe('gone');
   expect(session.statusOf(11)).toBe('new');
   expect(session.highestSequence).toBe(10);
-  expect(session.acknowledge(4), 'a lower acknowledgement').toBe(0);
+  session.acknowledge(4);
   expect(session.acknowledged).toBe(10);
 });
 
@@ -76,51 +76,55 @@ test('refuses sequence numbers more than sessionWindowMax above the acknowledged
 test('retains the right results when a full window executes out of order', () => {
   const session = createSession();
   const order = Array.from({ length: sessionWindowMax }, (_, i) => i + 1);
-  // Use large strides, so that the ring has gaps when it grows.
+  // Use large strides, so that most commands arrive late.
   const shuffled = order.map((_, i) => 1 + ((i * 1_777) % sessionWindowMax));
   expect(new Set(shuffled).size).toBe(sessionWindowMax);
   for (const s of shuffled) execute(session, s, new Uint8Array([s & 255, s >> 8]));
   expect(order.every((s) => session.statusOf(s) === 'executed')).toBe(true);
   const results = order.map((s) => [...(session.resultOf(s) ?? [])]);
   expect(results).toEqual(order.map((s) => [s & 255, s >> 8]));
-  expect(session.bytes).toBe(sessionWindowMax * (2 + resultOverheadBytes));
+  expect(session.bytes).toBe(sessionWindowMax * (2 + chunkOverheadBytes));
   session.acknowledge(sessionWindowMax);
   expect(session.bytes).toBe(0);
-  // The ring has shrunk and holds none of the old entries.
   const next = order.slice(0, 20).map((s) => s + sessionWindowMax);
   expect(next.every((s) => session.statusOf(s) === 'new')).toBe(true);
 });
 
-test('an unknown result prevents re-execution and takes no bytes', () => {
-  const session = createSession();
-  session.begin(1);
-  expect(session.finish(1, undefined)).toBe(0);
-  expect(session.statusOf(1)).toBe('gone');
-  expect([...session.executedEntries()]).toEqual([[1, undefined]]);
-});
-
-test('evicted results still prevent re-execution', () => {
+test('a missing or evicted result still prevents re-execution', () => {
   const session = createSession();
   execute(session, 1, result(10));
   execute(session, 3, result(20));
+  expect(session.hasAllResults).toBe(true);
+  session.evictResults();
   session.begin(4);
-  expect(session.evictResults()).toBe(30 + 2 * resultOverheadBytes);
-  expect(session.bytes).toBe(0);
-  expect([1, 2, 3].map((s) => session.statusOf(s))).toEqual(['gone', 'new', 'gone']);
-  // A command that was executing during the eviction still gets its result stored.
-  expect(session.finish(4, result(1))).toBe(1 + resultOverheadBytes);
-  expect(session.resultOf(4)).toHaveLength(1);
+  expect([session.bytes, session.hasAllResults]).toEqual([0, false]);
+  expect([1, 2, 3, 4].filter((s) => session.statusOf(s) === 'new')).toEqual([2]);
+  session.acknowledge(4);
+  expect(session.hasAllResults).toBe(true);
 });
 
 test('retains no result for a command acknowledged while it executes', () => {
   const session = createSession();
   session.begin(1);
-  session.begin(2);
   session.acknowledge(1);
-  expect(session.finish(1, result(9))).toBe(0);
+  session.retain(chunkOf(1, result(9)));
   expect(session.bytes).toBe(0);
-  expect(session.finish(2, result(9))).toBe(9 + resultOverheadBytes);
-  expect(session.statusOf(1)).toBe('gone');
+});
+
+test('a chunk is charged in full until its last result is acknowledged', () => {
+  const session = createSession();
+  expect(session.begin(1, 2)).toBe(2);
+  session.retain({ firstSequence: 1, bytes: Uint8Array.of(7, 8, 9), ends: [2, 3] });
+  expect([1, 2].map((sequence) => [...(session.resultOf(sequence) ?? [])])).toEqual([[7, 8], [9]]);
+  const { bytes } = session;
+  session.acknowledge(1);
+  expect([session.bytes, session.resultOf(1), session.hasAllResults]).toEqual([
+    bytes,
+    undefined,
+    true,
+  ]);
+  session.acknowledge(2);
+  expect(session.bytes).toBe(0);
 });
 
 test('distinguishes sequence numbers near 2^53', () => {
@@ -129,25 +133,6 @@ test('distinguishes sequence numbers near 2^53', () => {
   session.acknowledge(high);
   execute(session, high + 3, Uint8Array.of(3));
   execute(session, high + 1, Uint8Array.of(1));
-  expect([...session.executedEntries()]).toEqual([
-    [high + 1, Uint8Array.of(1)],
-    [high + 3, Uint8Array.of(3)],
-  ]);
+  expect([1, 2, 3].map((n) => session.resultOf(high + n)?.[0])).toEqual([1, undefined, 3]);
   expect(session.statusOf(high + 2)).toBe('new');
-});
-
-test('restores only sequence numbers that are ascending and within the window', () => {
-  const session = createSession();
-  session.acknowledge(5);
-  session.restore(7, result(3));
-  session.restore(9, undefined);
-  expect([6, 7, 8, 9].map((s) => session.statusOf(s))).toEqual(['new', 'executed', 'new', 'gone']);
-  expect(session.bytes).toBe(3 + resultOverheadBytes);
-  for (const invalid of [5, 7, 9, 8, 5 + sessionWindowMax + 1]) {
-    expect(() => session.restore(invalid, undefined), String(invalid)).toThrowError(
-      expect.objectContaining({ code: 'RSL_FRAME_INVALID' }),
-    );
-  }
-  session.restore(5 + sessionWindowMax, undefined);
-  expect(session.statusOf(5 + sessionWindowMax)).toBe('gone');
 });

@@ -1,5 +1,6 @@
 /** Tests the serialization of the session table. */
 import { expect, test } from 'vitest';
+import { execute, openSession } from '../../test/session-table-fixture.ts';
 import { SessionTable } from './session-table.ts';
 import { decodeSessions, encodeSessions } from './session-table-codec.ts';
 
@@ -24,27 +25,28 @@ interface SessionFields {
   readonly ttlMs?: number;
   readonly usedMs?: number;
   readonly acknowledged?: number;
-  readonly executed?: readonly string[];
+  /** From `acknowledged` to the highest executed number. */
+  readonly distance?: number;
+  readonly gaps?: string;
+  readonly chunks?: readonly string[];
 }
 
-const executed = (sequence: number, result?: string): string =>
-  u64(sequence) + (result === undefined ? u32(0) : u32(result.length / 2 + 1) + result);
+const chunk = (first: number, results: string, ends = [results.length / 2]): string =>
+  u64(first) + u32(ends.length) + ends.map(u32).join('') + results;
 
-/** Encodes one session as hex, field by field. */
-const session = ({
-  slot,
-  ttlMs,
-  usedMs,
-  acknowledged,
-  executed: all = [],
-}: SessionFields): string =>
-  u64(slot ?? 1) +
+/** Encodes one session without an owner as hex, field by field. */
+const session = ({ chunks = [], gaps = '', ...fields }: SessionFields): string =>
+  u64(fields.slot ?? 1) +
   u32(0) +
-  u32(ttlMs ?? 1_000) +
-  u64(usedMs ?? 0) +
-  u64(acknowledged ?? 0) +
-  u32(all.length) +
-  all.join('');
+  u32(fields.ttlMs ?? 1_000) +
+  u64(fields.usedMs ?? 0) +
+  '00' +
+  u64(fields.acknowledged ?? 0) +
+  u32(fields.distance ?? 0).slice(0, 4) +
+  u32(gaps.length / 2) +
+  gaps +
+  u32(chunks.length) +
+  chunks.join('');
 
 const table = (leaderTimeMs: number, sessions: readonly string[], lruIndexes: readonly number[]) =>
   bytesOf(
@@ -53,32 +55,34 @@ const table = (leaderTimeMs: number, sessions: readonly string[], lruIndexes: re
     ...sessions,
     u32(lruIndexes.length),
     ...lruIndexes.map(u32),
-    u32(/* owners */ 0),
   );
 
 /** Two sessions that both retain results. The first one was used last. */
 function createTable(): SessionTable {
   const sessions = new SessionTable();
-  const a = sessions.open({ slot: 1, offset: 0 }, 1_000);
-  const b = sessions.open({ slot: 2, offset: 0 }, 2_000);
-  if (a === undefined || b === undefined) throw new Error('too many sessions');
+  const [a, b] = [openSession(sessions, 1, 1_000), openSession(sessions, 2, 2_000)];
   sessions.advanceTime(7);
   for (const entry of [b, a]) {
     sessions.touch(entry);
-    entry.begin(2);
-    sessions.finish(entry, 2, Uint8Array.of(entry.slot));
+    execute(sessions, entry, 2, Uint8Array.of(entry.slot));
   }
   sessions.acknowledge(a, 1);
-  b.begin(4);
-  sessions.finish(b, 4, undefined);
+  execute(sessions, b, 4);
   return sessions;
 }
 
 const encoded = table(
   7,
   [
-    session({ slot: 1, usedMs: 7, acknowledged: 1, executed: [executed(2, '01')] }),
-    session({ slot: 2, ttlMs: 2_000, usedMs: 7, executed: [executed(2, '02'), executed(4)] }),
+    session({ slot: 1, usedMs: 7, acknowledged: 1, distance: 1, chunks: [chunk(2, '01')] }),
+    session({
+      slot: 2,
+      ttlMs: 2_000,
+      usedMs: 7,
+      distance: 4,
+      gaps: '05',
+      chunks: [chunk(2, '02')],
+    }),
   ],
   [1, 0],
 );
@@ -92,7 +96,7 @@ test('restores the time, results, expiries and LRU order of a table', () => {
   const [before, after] = [createTable(), decodeSessions(encoded)];
   expect(hex(encodeSessions(after))).toBe(hex(encoded));
   for (const sessions of [before, after]) {
-    expect([sessions.count, sessions.leaderTimeMs, sessions.bytes]).toEqual([2, 7, 130]);
+    expect([sessions.count, sessions.leaderTimeMs, sessions.bytes]).toEqual([2, 7, 1_042]);
     expect(sessions.nextExpiryInMs).toBe(1_001);
     expect([...sessions.sessionsWithResults()].map(({ slot }) => slot)).toEqual([2, 1]);
     const b = sessions.touch({ slot: 2, offset: 0 });
@@ -100,7 +104,7 @@ test('restores the time, results, expiries and LRU order of a table', () => {
       'new',
       'executed',
       'new',
-      'gone',
+      'executed',
       'new',
     ]);
   }
@@ -122,7 +126,9 @@ test('a decoded table does not alias its input (P12)', () => {
   expect(hex(encodeSessions(sessions))).toBe(hex(encoded));
 });
 
-const withResult = { executed: [executed(1, '01')] };
+const withResult = { distance: 1, chunks: [chunk(1, '01')] };
+const withChunks = (...chunks: string[]): Uint8Array =>
+  table(0, [session({ acknowledged: 1, distance: 3, chunks })], [0]);
 
 test.each<readonly [string, Uint8Array]>([
   ['empty input', new Uint8Array(0)],
@@ -135,14 +141,16 @@ test.each<readonly [string, Uint8Array]>([
   ['an LRU entry without results', table(0, [session({})], [0])],
   ['a duplicate LRU entry', table(0, [session(withResult)], [0, 0])],
   ['an LRU index out of range', table(0, [session(withResult)], [1])],
-  ['unsorted sequences', table(0, [session({ executed: [executed(2), executed(1)] })], [])],
-  ['a duplicate sequence', table(0, [session({ executed: [executed(2), executed(2)] })], [])],
-  ['a sequence of 0', table(0, [session({ executed: [executed(0)] })], [])],
-  [
-    'an acknowledged sequence',
-    table(0, [session({ acknowledged: 2, executed: [executed(2)] })], []),
-  ],
-  ['a sequence beyond the window', table(0, [session({ executed: [executed(4_097)] })], [])],
+  ['unsorted chunks', withChunks(chunk(3, ''), chunk(2, ''))],
+  ['overlapping chunks', withChunks(chunk(2, '', [0, 0]), chunk(3, ''))],
+  ['an empty chunk', withChunks(chunk(3, '', []))],
+  ['unsorted offsets', withChunks(chunk(2, '01', [2, 1]))],
+  ['a sequence of 0', withChunks(chunk(0, '', [0, 0, 0]))],
+  ['an acknowledged chunk', withChunks(chunk(1, ''), chunk(2, ''))],
+  ['a result of a command that has not executed', withChunks(chunk(5, ''))],
+  ['a sequence beyond the window', table(0, [session({ distance: 4_097 })], [])],
+  ['a gap at the highest sequence', table(0, [session({ distance: 2, gaps: '02' })], [])],
+  ['gaps with a leading zero', table(0, [session({ distance: 2, gaps: '0001' })], [])],
   ['unsorted sessions', table(0, [session({ slot: 2 }), session({ slot: 1 })], [])],
   ['a last use in the future', table(5, [session({ usedMs: 6 })], [])],
 ])('rejects %s', (_, bytes) => {

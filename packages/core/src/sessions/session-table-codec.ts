@@ -4,29 +4,26 @@
  * leader can propose. A session's slot and offset locate the command that opened the session. Its
  * owner, if any, is the remote user who opened it.
  *
- * A list is a u32 count followed by its items. A `command` is one that the session has executed.
+ * A list is a u32 count followed by its items. A chunk holds the results of consecutive commands.
  *
- *   table     u64 current time; sessions; LRU; owners
+ *   table     u64 current time; sessions; LRU
  *   sessions  list of session, in the order they were opened
  *   LRU       list of u32 session index: the sessions with results, least recently used first
- *   owners    list of (u32 session index; owner)
- *   session   u64 slot; u32 offset; u32 TTL in ms; u64 time of last use;
- *             u64 last sequence number that the client acknowledged; list of command
- *   command   u64 sequence number; u32 (result length + 1), or 0 if not retained; the result
+ *   session   u64 slot; u32 offset; u32 TTL in ms; u64 time of last use; u8 1 and owner, or u8 0;
+ *             u64 last sequence number that the client acknowledged; u16 distance from there to
+ *             the highest executed one; gaps; list of chunk
+ *   gaps      list of u8: `SessionState.gaps`, big-endian and without leading zeros
+ *   chunk     u64 first sequence number; list of u32 end offset; the results
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
 import { frameError } from '../errors/errors.ts';
 import { readOwner, writeOwner } from './control.ts';
-import type { SessionState } from './session-state.ts';
+import { lastSequenceOf, SessionState } from './session-state.ts';
 import { sessionLimits } from './session-limits.ts';
 import { compareSessionKeys } from './session-key.ts';
 import { SessionTable } from './session-table.ts';
 
-const sessionBytesMin = 36;
-const indexBytes = 4;
-const ownerEntryBytesMin = 6;
-const executedEntryBytesMin = 12;
-const { sessionsMax, sessionTtlMsMax, sessionTtlMsMin } = sessionLimits;
+const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
 
 export function encodeSessions(sessions: SessionTable): Uint8Array {
   const out = new ByteWriter();
@@ -44,12 +41,6 @@ export function writeSessions(sessions: SessionTable, out: ByteWriter): void {
   const withResults = [...sessions.sessionsWithResults()];
   out.u32(withResults.length);
   for (const { id } of withResults) out.u32(indexes.get(id) as number);
-  const owned = sessionList.filter(({ owner }) => owner !== undefined);
-  out.u32(owned.length);
-  for (const { id, owner = '' } of owned) {
-    out.u32(indexes.get(id) as number);
-    writeOwner(owner, out);
-  }
 }
 
 /** Throws RSL_FRAME_INVALID if `bytes` is not a valid session table. */
@@ -57,80 +48,87 @@ export function decodeSessions(bytes: Uint8Array): SessionTable {
   const reader = new ByteReader(bytes);
   const sessions = new SessionTable();
   sessions.advanceTime(reader.u64());
-  const sessionList: SessionState[] = [];
-  for (let left = readCount(reader, sessionBytesMin); left > 0; left -= 1) {
-    sessionList.push(readSession(reader, sessions, sessionList.at(-1)));
+  const sessionList = reader.list(reader.u32(), () => readSession(reader, sessions.leaderTimeMs));
+  for (const [i, session] of sessionList.entries()) {
+    if (i > 0 && compareSessionKeys(sessionList[i - 1] as SessionState, session) >= 0)
+      throw frameError(`session ${session.id} is duplicated or out of order`);
+    sessions.add(session);
   }
   const notInLru = new Set(sessionList.filter((session) => session.bytes > 0));
-  for (let left = readCount(reader, indexBytes); left > 0; left -= 1) {
-    const session = sessionList[reader.u32()];
+  for (const session of reader.list(reader.u32(), () => sessionList[reader.u32()])) {
     if (session === undefined || !notInLru.delete(session)) {
       throw frameError('session LRU list has a duplicate or a session without results');
     }
     sessions.registerLoadedResults(session);
   }
   if (notInLru.size > 0) throw frameError(`session LRU list omits ${notInLru.size} sessions`);
-  readOwners(reader, sessionList);
   reader.end();
   return sessions;
 }
 
-function readOwners(reader: ByteReader, sessionList: readonly SessionState[]): void {
-  const count = readCount(reader, ownerEntryBytesMin);
-  for (let left = count, previous = -1; left > 0; left -= 1) {
-    const index = reader.u32();
-    const session = sessionList[index];
-    if (session === undefined || index <= previous)
-      throw frameError(`session owner ${index} is out of range or out of order`);
-    session.owner = readOwner(reader);
-    previous = index;
-  }
-}
-
 function writeSession(session: SessionState, out: ByteWriter): void {
-  const executed = [...session.executedEntries()];
+  const { acknowledged, chunks, gaps, owner } = session;
   out.u64(session.slot);
   out.u32(session.offset);
   out.u32(session.ttlMs);
   out.u64(session.lastUsedMs);
-  out.u64(session.acknowledged);
-  out.u32(executed.length);
-  for (const [sequence, result] of executed) {
-    out.u64(sequence);
-    out.u32(result === undefined ? 0 : result.length + 1);
-    if (result !== undefined) out.raw(result);
+  out.u8(owner === undefined ? 0 : 1);
+  if (owner !== undefined) writeOwner(owner, out);
+  out.u64(acknowledged);
+  out.u16(session.highestSequence - acknowledged);
+  const digits = gaps === 0n ? '' : gaps.toString(16);
+  const gapBytes = Buffer.from(digits.length % 2 === 0 ? digits : `0${digits}`, 'hex');
+  out.u32(gapBytes.length);
+  out.raw(gapBytes);
+  out.u32(chunks.length);
+  for (const { bytes, ends, firstSequence } of chunks) {
+    out.u64(firstSequence);
+    out.u32(ends.length);
+    for (const end of ends) out.u32(end);
+    out.raw(bytes);
   }
 }
 
-function readSession(
-  reader: ByteReader,
-  sessions: SessionTable,
-  previous: SessionState | undefined,
-): SessionState {
+function readSession(reader: ByteReader, leaderTimeMs: number): SessionState {
   const key = { slot: reader.slot(), offset: reader.u32() };
   const ttlMs = reader.u32();
   const lastUsedMs = reader.u64();
-  if (previous !== undefined && compareSessionKeys(previous, key) >= 0) {
-    throw frameError(`session ${key.slot}.${key.offset} is duplicated or out of order`);
-  }
-  if (ttlMs < sessionTtlMsMin || ttlMs > sessionTtlMsMax || lastUsedMs > sessions.leaderTimeMs) {
+  if (ttlMs < sessionTtlMsMin || ttlMs > sessionTtlMsMax || lastUsedMs > leaderTimeMs) {
     throw frameError(`invalid session TTL (${ttlMs} ms) or time of last use (${lastUsedMs} ms)`);
   }
-  const session = sessions.open(key, ttlMs, lastUsedMs);
-  if (session === undefined) throw frameError(`more than ${sessionsMax} sessions`);
+  const ownerCount = reader.u8();
+  if (ownerCount > 1) throw frameError(`a session has ${ownerCount} owners`);
+  const owner = ownerCount === 0 ? undefined : readOwner(reader);
+  const session = new SessionState(key, ttlMs, lastUsedMs, owner);
   session.acknowledge(reader.u64());
-  for (let left = readCount(reader, executedEntryBytesMin); left > 0; left -= 1) {
-    const sequence = reader.u64();
-    const lengthPlusOne = reader.u32();
-    const result = lengthPlusOne === 0 ? undefined : reader.copy(lengthPlusOne - 1);
-    session.restore(sequence, result);
-  }
+  readWindow(reader, session);
+  reader.list(reader.u32(), () => readChunk(reader, session));
   return session;
 }
 
-/** Reads a count, and checks that the input can hold that many items of `bytesMin` bytes each. */
-function readCount(reader: ByteReader, bytesMin: number): number {
-  const count = reader.u32();
-  if (count * bytesMin > reader.remaining) throw frameError(`count ${count} exceeds the input`);
-  return count;
+function readWindow(reader: ByteReader, session: SessionState): void {
+  const distance = reader.u16();
+  const gapBytes = Buffer.from(reader.raw(reader.u32()));
+  session.highestSequence += distance;
+  const fits = distance <= sessionWindowMax && Number.isSafeInteger(session.highestSequence);
+  if (!fits || gapBytes.length > distance || gapBytes[0] === 0)
+    throw frameError(`session ${session.id} has commands outside its window`);
+  session.gaps = BigInt(`0x0${gapBytes.toString('hex')}`);
+  if (session.gaps >> BigInt(Math.max(0, distance - 1)) !== 0n)
+    throw frameError(`session ${session.id} has a gap after its last command`);
+}
+
+function readChunk(reader: ByteReader, session: SessionState): void {
+  const firstSequence = reader.u64();
+  // The copy has no spare capacity, for which the chunk would not be charged.
+  const ends = reader.list(reader.u32(), () => reader.u32()).slice();
+  const chunk = { firstSequence, bytes: reader.copy(ends.at(-1) ?? 0), ends };
+  const previous = session.chunks.at(-1);
+  const isValid =
+    ends.length > 0 &&
+    ends.every((end, i) => end >= (ends[i - 1] ?? 0)) &&
+    firstSequence > (previous === undefined ? 0 : lastSequenceOf(previous)) &&
+    session.statusOf(lastSequenceOf(chunk)) === 'executed';
+  if (!isValid) throw frameError(`the results from number ${firstSequence} on are invalid`);
+  session.retain(chunk);
 }

@@ -2,33 +2,20 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
+import { execute, openSession } from '../../test/session-table-fixture.ts';
 import type { SessionState } from './session-state.ts';
-import { sessionLimits } from './session-limits.ts';
+import { sessionBytes, sessionLimits } from './session-limits.ts';
 import { SessionTable } from './session-table.ts';
 
-const {
-  resultOverheadBytes,
-  sessionResultBytesMax,
-  sessionsMax,
-  sessionTtlMsMax,
-  sessionTtlMsMin,
-} = sessionLimits;
+const { sessionResultBytesMax, sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
+const KiB = 1024;
+const chunkOverheadBytes = 520;
 const keyAt = (slot: number, offset = 0) => ({ slot, offset });
 
-function openSession(sessions: SessionTable, slot: number, ttlMs = 10_000): SessionState {
-  const session = sessions.open(keyAt(slot), ttlMs);
-  if (session === undefined) throw new Error('too many sessions');
-  return session;
-}
-
-function execute(
-  sessions: SessionTable,
-  session: SessionState,
-  sequence: number,
-  bytes: Uint8Array,
-): void {
-  session.begin(sequence);
-  sessions.finish(session, sequence, bytes);
+function createTable(memoryBytesMax: number): SessionTable {
+  const sessions = new SessionTable();
+  sessions.setMemoryLimit(memoryBytesMax);
+  return sessions;
 }
 
 const idsOf = (sessions: Iterable<SessionState>): string[] => [...sessions].map(({ id }) => id);
@@ -93,14 +80,42 @@ test.each([
   expect(openSession(new SessionTable(), 1, requestedMs).ttlMs).toBe(expectedMs);
 });
 
-test('refuses more than sessionsMax sessions until one is closed', () => {
+test('expires at most 256 sessions in one slot', () => {
   const sessions = new SessionTable();
-  for (let slot = 1; slot <= sessionsMax; slot += 1) openSession(sessions, slot);
-  expect(sessions.open(keyAt(sessionsMax + 1), 1_000)).toBeUndefined();
-  expect(sessions.count).toBe(sessionsMax);
-  expect(sessions.close(keyAt(77))).toBe(true);
-  expect(sessions.close(keyAt(77)), 'already closed').toBe(false);
-  expect(openSession(sessions, sessionsMax + 2).id).toBe(`${sessionsMax + 2}.0`);
+  for (let slot = 1; slot <= 300; slot += 1) openSession(sessions, slot, 1_000);
+  sessions.advanceTime(1_001);
+  expect([sessions.expire().length, sessions.nextExpiryInMs]).toEqual([256, 0]);
+  expect(sessions.expire()).toHaveLength(44);
+});
+
+test.each([
+  [1, 3],
+  [1_024 * KiB, 192],
+  [32_768 * KiB, 3_072],
+  [2 ** 40, 49_152],
+])('with a memoryBytesMax of %i, one user can open %i sessions', (memoryBytesMax, count) => {
+  const sessions = createTable(memoryBytesMax);
+  let slot = 1;
+  while (sessions.open(keyAt(slot), 1_000, 'ann') !== undefined) slot += 1;
+  expect(sessions.count).toBe(count);
+  expect(sessions.close(keyAt(2))).toBe(true);
+  expect(sessions.close(keyAt(2)), 'already closed').toBe(false);
+  expect(sessions.open(keyAt(slot), 1_000, 'ann')).toBeDefined();
+  expect(sessions.open(keyAt(slot + 1), 1_000, 'ann')).toBeUndefined();
+  expect(sessions.open(keyAt(slot + 1), 1_000, 'bob')).toBeDefined();
+});
+
+test("a user's results evict those of its least recently used session, but no other user's", () => {
+  const sessions = createTable(80 * KiB); // 50 KiB for results.
+  const bob = openSession(sessions, 1, 1_000, 'bob');
+  const [a, b, c] = [2, 3, 4].map((slot) => openSession(sessions, slot, 1_000, 'ann'));
+  for (const session of [bob, a, b, c] as SessionState[]) {
+    if (session === c) sessions.touch(keyAt(2));
+    execute(sessions, session, 1, new Uint8Array(10 * KiB));
+  }
+  expect([...sessions.sessionsWithResults()]).toEqual([bob, a, c]);
+  sessions.setMemoryLimit(20 * KiB);
+  expect([[...sessions.sessionsWithResults()], sessions.count]).toEqual([[c], 4]);
 });
 
 test('frees result bytes on acknowledgement, close and expiry', () => {
@@ -110,7 +125,7 @@ test('frees result bytes on acknowledgement, close and expiry', () => {
     SessionState,
     SessionState,
   ];
-  const resultBytes = 100 + resultOverheadBytes;
+  const resultBytes = 100 + chunkOverheadBytes;
   for (const session of [a, b, c]) {
     for (const sequence of [1, 2]) execute(sessions, session, sequence, new Uint8Array(100));
   }
@@ -131,43 +146,39 @@ test('evicts a session’s results above sessionResultBytesMax but prevents re-e
   const sessions = new SessionTable();
   const [a, b] = [openSession(sessions, 1), openSession(sessions, 2)];
   execute(sessions, a, 1, new Uint8Array(10));
-  execute(sessions, b, 1, new Uint8Array(sessionResultBytesMax - resultOverheadBytes));
-  expect(sessions.bytes).toBe(sessionResultBytesMax + 10 + resultOverheadBytes);
+  execute(sessions, b, 1, new Uint8Array(sessionResultBytesMax - chunkOverheadBytes));
+  expect(sessions.bytes).toBe(sessionResultBytesMax + 10 + chunkOverheadBytes);
   execute(sessions, b, 2, new Uint8Array(0));
-  expect([a, b].map((session) => session.statusOf(1))).toEqual(['executed', 'gone']);
-  expect([b.statusOf(2), b.statusOf(3)]).toEqual(['gone', 'new']);
-  expect(sessions.bytes).toBe(10 + resultOverheadBytes);
+  expect([a, b].map((session) => session.resultOf(1)?.length)).toEqual([10, undefined]);
+  expect([1, 2, 3].map((s) => b.statusOf(s))).toEqual(['executed', 'executed', 'new']);
+  expect(sessions.bytes).toBe(10 + chunkOverheadBytes);
 });
 
-test('does not leak closed sessions', async () => {
-  // Many sessions with a one-day TTL are closed while they retain a result. One session with a
-  // shorter TTL stays open, so it is always at the top of the expiry queue.
+test('sessions use no more memory than they are charged, and return it when they end', () => {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
+  const measure = (): number => {
+    collect();
+    collect(); // The first collection may not have freed the buffers yet.
+    const { arrayBuffers, heapUsed } = process.memoryUsage();
+    return heapUsed + arrayBuffers;
+  };
   const sessions = new SessionTable();
-  const refs: WeakRef<SessionState>[] = [];
+  // This session stays at the top of the expiry queue, which therefore keeps the closed ones.
   openSession(sessions, 1, sessionTtlMsMin);
-  for (let slot = 2; slot <= 2 * sessionsMax; slot += 1) {
-    const session = openSession(sessions, slot, sessionTtlMsMax);
-    execute(sessions, session, 1, new Uint8Array(8));
-    refs.push(new WeakRef(session));
-    sessions.close(session);
-    sessions.expire();
-  }
-  expect(sessions.count).toBe(1);
-  // The target of a new WeakRef stays alive until the current turn ends.
-  await new Promise((resolve) => setImmediate(resolve));
-  collect();
-  const alive = refs.filter((ref) => ref.deref() !== undefined).length;
-  expect(alive).toBeLessThanOrEqual(sessionsMax);
-});
-
-test('tracks, counts and returns packed results like single ones', () => {
-  const sessions = new SessionTable();
-  const session = openSession(sessions, 1);
-  expect(session.begin(1, 2)).toBe(2);
-  sessions.finishAll(session, 1, { bytes: Uint8Array.of(7, 8, 9), ends: Uint32Array.of(1, 3) });
-  expect([...sessions.sessionsWithResults()]).toEqual([session]);
-  expect(sessions.bytes).toBe(3 + 2 * resultOverheadBytes);
-  expect([1, 2].map((sequence) => [...(session.resultOf(sequence) ?? [])])).toEqual([[7], [8, 9]]);
+  const before = measure();
+  const count = 2_000;
+  for (let slot = 2; slot < 2 + count; slot += 1)
+    openSession(sessions, slot, sessionTtlMsMax, 'u'.repeat(64)).begin(sessionWindowMax);
+  const withoutResults = measure();
+  expect(withoutResults - before).toBeLessThan(count * sessionBytes);
+  for (const session of [...sessions.all()].slice(1, 201))
+    for (let s = 1; s <= 10; s += 1) execute(sessions, session, s, new Uint8Array(1_000));
+  expect(measure() - withoutResults).toBeLessThan(sessions.bytes);
+  for (let slot = 2; slot < 2 + count; slot += 1) sessions.close(keyAt(slot));
+  expect(measure() - before).toBeLessThan(count * sessionBytes);
+  sessions.close(keyAt(1));
+  sessions.expire();
+  expect(measure() - before).toBeLessThan((count * sessionBytes) / 4);
+  expect(sessions.bytes).toBe(0);
 });

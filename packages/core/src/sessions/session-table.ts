@@ -6,26 +6,37 @@
  * IDs such as (P10) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, invariant, requires } from '@rsl/contracts';
+import { initialGroupSettings } from '../codec/group-settings.ts';
 import { ExpiryQueue } from './expiry-queue.ts';
-import { retainedBytesOf, SessionState, type PackedResults } from './session-state.ts';
-import { sessionLimits } from './session-limits.ts';
+import { type ResultChunk, SessionState } from './session-state.ts';
+import { sessionCapacityOf, sessionLimits } from './session-limits.ts';
 import { type SessionId, sessionIdOf, type SessionKey } from './session-key.ts';
 
-const {
-  totalResultBytesMax,
-  sessionResultBytesMax,
-  sessionsMax,
-  sessionTtlMsMax,
-  sessionTtlMsMin,
-} = sessionLimits;
+const { sessionResultBytesMax, sessionTtlMsMax, sessionTtlMsMin } = sessionLimits;
+
+/**
+ * A user may hold this many times as much as remains free, which is three quarters of what the
+ * other users leave. This applies to the number of sessions and to the memory of their results.
+ */
+const heldPerFree = 3;
+/** The state machine is told of each session that ends, so further ones wait for the next slot. */
+const expiriesPerSlotMax = 256;
+
+/** What the sessions of one user hold. The sessions without an owner count as one user's. */
+interface Usage {
+  sessions: number;
+  resultBytes: number;
+  /** The sessions that retain results, least recently used first. */
+  readonly withResults: Set<SessionState>;
+}
 
 export class SessionTable {
-  readonly #byId = new Map<SessionId, SessionState>();
-  /** The sessions that retain results, least recently used first. */
-  readonly #withResults = new Map<SessionId, SessionState>();
+  #byId = new Map<SessionId, SessionState>();
+  #usages = new Map<string | undefined, Usage>();
   #expiries = new ExpiryQueue<SessionState>((session) => this.isOpen(session));
+  #capacity = sessionCapacityOf(initialGroupSettings.memoryBytesMax);
   leaderTimeMs = 0;
-  /** The size of all retained results, including overhead. */
+  /** The memory of all retained results. */
   bytes = 0;
 
   get count(): number {
@@ -37,18 +48,40 @@ export class SessionTable {
     this.leaderTimeMs += ms;
   }
 
+  /** A lower limit evicts the results of the oldest sessions if necessary, but ends no session. */
+  setMemoryLimit(memoryBytesMax: number): void {
+    this.#capacity = sessionCapacityOf(memoryBytesMax);
+    for (const session of this.#byId.values()) {
+      if (this.bytes <= this.#capacity.resultBytes) return;
+      this.#evict(session);
+    }
+  }
+
   /**
    * Opens a session, with `ttlMs` clamped to the allowed range. Returns undefined if too many
    * sessions are open.
    */
-  open(key: SessionKey, ttlMs: number, lastUsedMs = this.leaderTimeMs): SessionState | undefined {
-    requires(() => !this.#byId.has(sessionIdOf(key)), 'sessions-2: a session is opened once (P9)');
-    if (this.#byId.size >= sessionsMax) return undefined;
+  open(key: SessionKey, ttlMs: number, owner?: string): SessionState | undefined {
+    const held = this.#usages.get(owner)?.sessions ?? 0;
+    if (held >= heldPerFree * (this.#capacity.sessions - this.count)) return undefined;
     const clampedMs = Math.min(sessionTtlMsMax, Math.max(sessionTtlMsMin, ttlMs));
-    const session = new SessionState(key, clampedMs, lastUsedMs);
+    const session = new SessionState(key, clampedMs, this.leaderTimeMs, owner);
+    this.add(session);
+    return session;
+  }
+
+  /** Adds a session regardless of the limits. Its results need `registerLoadedResults`. */
+  add(session: SessionState): void {
+    requires(() => !this.#byId.has(session.id), 'sessions-2: a session is opened once (P9)');
+    if (!this.#usages.has(session.owner))
+      this.#usages.set(session.owner, { sessions: 0, resultBytes: 0, withResults: new Set() });
+    this.#usageOf(session).sessions += 1;
     this.#byId.set(session.id, session);
     this.#expiries.add(session);
-    return session;
+  }
+
+  #usageOf({ owner }: SessionState): Usage {
+    return this.#usages.get(owner) as Usage;
   }
 
   /**
@@ -59,7 +92,8 @@ export class SessionTable {
     const session = this.#byId.get(sessionIdOf(key));
     if (session === undefined) return undefined;
     session.lastUsedMs = this.leaderTimeMs;
-    if (this.#withResults.delete(session.id)) this.#withResults.set(session.id, session);
+    const { withResults } = this.#usageOf(session);
+    if (withResults.delete(session)) withResults.add(session);
     return session;
   }
 
@@ -71,74 +105,61 @@ export class SessionTable {
     return this.#byId.get(session.id) === session;
   }
 
-  /**
-   * Frees the results up to sequence number `through`. `incoming` is the number of commands about
-   * to be added, a hint for sizing the session's buffer.
-   */
-  acknowledge(session: SessionState, through: number, incoming = 0): void {
-    this.bytes -= session.acknowledge(through, incoming);
-    if (session.bytes === 0) this.#withResults.delete(session.id);
+  /** Frees the results up to sequence number `through`. */
+  acknowledge(session: SessionState, through: number): void {
+    const { bytes } = session;
+    session.acknowledge(through);
+    this.#recount(session, bytes);
   }
 
-  /**
-   * Stores `bytes` from `start` to `end` as a command's result, and evicts results if over a limit.
-   * `bytes` is not copied and must not be modified. Pass undefined if there is no result.
-   */
-  finish(
-    session: SessionState,
-    sequence: number,
-    bytes: Uint8Array | undefined,
-    start = 0,
-    end = bytes?.length ?? 0,
-  ): void {
-    const bytesBefore = session.bytes;
-    this.bytes += session.finish(sequence, bytes, start, end);
-    if (bytesBefore === 0 && session.bytes > 0) this.#withResults.set(session.id, session);
-    if (session.bytes > sessionResultBytesMax) this.#evict(session);
-    while (this.bytes > totalResultBytesMax) this.#evictOldest();
+  /** Retains results of an open session. Above a limit, evicts only results of the same user. */
+  retain(session: SessionState, chunk: ResultChunk): void {
+    const { bytes } = session;
+    session.retain(chunk);
+    if (session.bytes > sessionResultBytesMax) session.evictResults();
+    const usage = this.#recount(session, bytes);
+    while (usage.resultBytes > heldPerFree * Math.max(0, this.#capacity.resultBytes - this.bytes))
+      this.#evict(usage.withResults.values().next().value as SessionState);
     invariant(
-      () => this.#bytesAddUp(),
+      () => this.bytes === [...this.all()].reduce((sum, open) => sum + open.bytes, 0),
       'sessions-3: the byte count is the sum over all open sessions',
     );
   }
 
-  /** Like `finish`, for consecutive sequence numbers. Stores them in bulk if they all fit. */
-  finishAll(session: SessionState, firstSequence: number, packed: PackedResults): void {
-    const addedBytes = retainedBytesOf(packed);
-    const freeBytes = Math.min(
-      sessionResultBytesMax - session.bytes,
-      totalResultBytesMax - this.bytes,
-    );
-    if (addedBytes <= freeBytes && firstSequence > session.acknowledged) {
-      if (session.bytes === 0) this.#withResults.set(session.id, session);
-      session.finishAll(firstSequence, packed);
-      this.bytes += addedBytes;
-      invariant(() => this.#bytesAddUp(), 'sessions-6: bytes stays correct after finishAll');
-      return;
-    }
-    const { bytes, ends } = packed;
-    for (const [i, end] of ends.entries()) {
-      this.finish(session, firstSequence + i, bytes, ends[i - 1] ?? 0, end);
-    }
+  /** Updates the totals after a session's results have changed. Returns its owner's usage. */
+  #recount(session: SessionState, previousBytes: number): Usage {
+    const usage = this.#usageOf(session);
+    usage.resultBytes += session.bytes - previousBytes;
+    this.bytes += session.bytes - previousBytes;
+    if (session.bytes === 0) usage.withResults.delete(session);
+    else if (previousBytes === 0) usage.withResults.add(session);
+    return usage;
+  }
+
+  #evict(session: SessionState): void {
+    const { bytes } = session;
+    session.evictResults();
+    this.#recount(session, bytes);
   }
 
   /** Closes a session. Returns false if the session was not open. */
   close(key: SessionKey): boolean {
     const session = this.#byId.get(sessionIdOf(key));
     if (session === undefined) return false;
+    // The expiry queue may still refer to the session, so free its results now.
+    this.#evict(session);
     this.#byId.delete(session.id);
-    this.#withResults.delete(session.id);
-    this.bytes -= session.bytes;
+    if ((this.#usageOf(session).sessions -= 1) === 0) this.#usages.delete(session.owner);
     return true;
   }
 
-  /** Closes the expired sessions and returns them in order of expiry. */
+  /** Closes the sessions that expire in this slot, and returns them in order of expiry. */
   expire(): readonly SessionState[] {
     const expired: SessionState[] = [];
     for (let next = this.#expiries.first; next !== undefined; next = this.#expiries.first) {
       if (next.expiresAtMs >= this.leaderTimeMs) break;
       this.close(next);
-      expired.push(next);
+      if (expired.push(next) === expiriesPerSlotMax) return expired;
     }
     ensures(
       () => [...this.#byId.values()].every(({ expiresAtMs }) => expiresAtMs >= this.leaderTimeMs),
@@ -155,15 +176,10 @@ export class SessionTable {
 
   /** Takes over the contents of `restored`, which must not be used afterwards. */
   replaceWith(restored: SessionTable): void {
-    this.#byId.clear();
-    this.#withResults.clear();
+    this.#byId = restored.#byId;
+    this.#usages = restored.#usages;
     this.#expiries = new ExpiryQueue<SessionState>((session) => this.isOpen(session));
-    for (const session of restored.all()) {
-      this.#byId.set(session.id, session);
-      this.#expiries.add(session);
-    }
-    for (const session of restored.sessionsWithResults())
-      this.#withResults.set(session.id, session);
+    for (const session of this.all()) this.#expiries.add(session);
     this.leaderTimeMs = restored.leaderTimeMs;
     this.bytes = restored.bytes;
   }
@@ -179,28 +195,15 @@ export class SessionTable {
     return true;
   }
 
-  sessionsWithResults(): Iterable<SessionState> {
-    return this.#withResults.values();
+  /** Lists them by owner, in an order that a restore preserves, and least recently used first. */
+  *sessionsWithResults(): Iterable<SessionState> {
+    for (const usage of new Set(Array.from(this.all(), (session) => this.#usageOf(session))))
+      yield* usage.withResults;
   }
 
   /** Registers results loaded from a snapshot. Call in order, least recently used session first. */
   registerLoadedResults(session: SessionState): void {
     requires(() => session.bytes > 0, 'sessions-5: a tracked session has results');
-    this.#withResults.set(session.id, session);
-    this.bytes += session.bytes;
-  }
-
-  #bytesAddUp(): boolean {
-    return this.bytes === [...this.#byId.values()].reduce((sum, { bytes }) => sum + bytes, 0);
-  }
-
-  #evictOldest(): void {
-    const [oldest] = this.#withResults.values();
-    if (oldest !== undefined) this.#evict(oldest);
-  }
-
-  #evict(session: SessionState): void {
-    this.#withResults.delete(session.id);
-    this.bytes -= session.evictResults();
+    this.#recount(session, /* previousBytes */ 0);
   }
 }

@@ -7,12 +7,9 @@
  * thread itself resends them once it has executed a batch from a later leader.
  */
 import { ensures } from '@rsl/contracts';
-import { u32At } from '@rsl/bytes';
 import type { CommandSource } from '../boundary.ts';
+import { countFitting } from '../codec/sub-batch.ts';
 import { type Ballot, compareBallots, sameBallot } from '../paxos/ballot.ts';
-
-/** The offset of the command count in a sub-batch's header. */
-const commandCountOffset = 4;
 
 interface StagedSubBatch {
   readonly ballot: Ballot;
@@ -53,15 +50,7 @@ export class StagedSubBatches implements CommandSource {
 
   takeSubBatches(ballot: Ballot, commandsMax: number, bytesMax: number): Uint8Array[] {
     this.#retainOnly((subBatch) => sameBallot(subBatch.ballot, ballot));
-    let count = 0;
-    let bytes = 0;
-    let commands = 0;
-    for (const subBatch of this.#subBatches) {
-      bytes += subBatch.bytes.length;
-      commands += u32At(subBatch.bytes, commandCountOffset);
-      if (count > 0 && (bytes > bytesMax || commands > commandsMax)) break;
-      count += 1;
-    }
+    const count = countFitting(this.#subBatches, ({ bytes }) => bytes, commandsMax, bytesMax);
     const taken = this.#subBatches.splice(0, count);
     ensures(
       () => taken.every((subBatch) => sameBallot(subBatch.ballot, ballot)),

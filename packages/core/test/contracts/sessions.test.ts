@@ -5,6 +5,7 @@ import { LocalSession } from '../../src/application/local-session.ts';
 import { systemClock } from '../../src/system/system-clock.ts';
 import { SessionState } from '../../src/sessions/session-state.ts';
 import { SessionTable } from '../../src/sessions/session-table.ts';
+import { chunkOf, execute, openSession } from '../session-table-fixture.ts';
 import { testViolation } from './test-violation.ts';
 
 const key = { slot: 4, offset: 2 };
@@ -14,12 +15,11 @@ const bytes = new Uint8Array(8);
 testViolation('session-1: a command executes once (P9)', () => {
   const session = createSession();
   session.begin(1);
-  session.finish(1, bytes);
   session.begin(1);
 });
 
-testViolation('session-2: finish follows begin (P9)', () => {
-  createSession().finish(1, bytes);
+testViolation('session-2: a result follows begin (P9)', () => {
+  createSession().retain(chunkOf(1, bytes));
 });
 
 testViolation('session-3: an acknowledgement is final (P9)', () => {
@@ -29,29 +29,8 @@ testViolation('session-3: an acknowledgement is final (P9)', () => {
 testViolation('session-4: a fully acknowledged session retains no bytes', () => {
   const session = createSession();
   session.begin(1);
-  session.finish(1, bytes);
   session.bytes += 1;
   session.acknowledge(1);
-});
-
-testViolation('session-5: eviction frees all bytes', () => {
-  const session = createSession();
-  session.begin(1);
-  session.finish(1, bytes);
-  session.bytes += 1;
-  session.evictResults();
-});
-
-function openSession(sessions: SessionTable, slot: number, ttlMs: number): SessionState {
-  const session = sessions.open({ slot, offset: 0 }, ttlMs);
-  if (session === undefined) throw new Error('too many open sessions');
-  return session;
-}
-
-testViolation('session-6: finishAll follows begin (P9)', () => {
-  const session = createSession();
-  session.begin(1);
-  session.finishAll(1, { bytes, ends: Uint32Array.of(4, 8) });
 });
 
 testViolation('sessions-1: leader time never decreases (P10)', () => {
@@ -65,12 +44,9 @@ testViolation('sessions-2: a session is opened once (P9)', () => {
 });
 
 testViolation('sessions-3: the byte count is the sum over all open sessions', () => {
-  // The result is stored in a session that was closed while its command executed.
   const sessions = new SessionTable();
-  const session = openSession(sessions, 1, 1_000);
-  session.begin(1);
-  sessions.close(session);
-  sessions.finish(session, 1, bytes);
+  sessions.bytes += 1;
+  execute(sessions, openSession(sessions, 1), 1, bytes);
 });
 
 testViolation('sessions-4: no session outlives its TTL (P9)', () => {
@@ -85,12 +61,6 @@ testViolation('sessions-4: no session outlives its TTL (P9)', () => {
 testViolation('sessions-5: a tracked session has results', () => {
   const sessions = new SessionTable();
   sessions.registerLoadedResults(openSession(sessions, 1, 1_000));
-});
-
-testViolation('sessions-6: bytes stays correct after finishAll', () => {
-  const untracked = createSession();
-  untracked.begin(1);
-  new SessionTable().finishAll(untracked, 1, { bytes, ends: Uint32Array.of(8) });
 });
 
 testViolation('local-session-1: only proposed sequences are acknowledged (P9)', () => {

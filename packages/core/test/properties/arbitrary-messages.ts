@@ -129,7 +129,12 @@ const requestId = fc.record({ runId: u64, sentAtMs: u64, sentAtWallMs: u64 });
 const releaseId = fc.option(fc.string({ minLength: 1, maxLength: 255 }), { nil: undefined });
 const switchCount = fc.integer({ min: 1, max: 2 ** 32 - 1 });
 const release = fc.record({ number: switchCount, slot: u64, id: releaseId, failedId: releaseId });
-const versions = { protocolVersion: u16, applicationVersion: u16, payloadBytesMax: u32, memoryBytesMax: fc.maxSafeNat() };
+const versions = {
+  protocolVersion: u16,
+  applicationVersion: u16,
+  payloadBytesMax: u32,
+  memoryBytesMax: fc.maxSafeNat(),
+};
 const settings = fc.oneof(fc.record(versions), fc.record({ ...versions, release }));
 
 const checksumHistory: Arbitrary<ChecksumHistory> = fc

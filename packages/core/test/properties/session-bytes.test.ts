@@ -6,6 +6,7 @@ import { isRslError } from '../../src/errors/errors.ts';
 import { decodeControl, encodeControl } from '../../src/sessions/control.ts';
 import { SessionTable } from '../../src/sessions/session-table.ts';
 import { decodeSessions, encodeSessions } from '../../src/sessions/session-table-codec.ts';
+import { execute } from '../session-table-fixture.ts';
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 interface ExecutedCommand {
@@ -34,8 +35,7 @@ const encodedTable = fc.tuple(ttls, executed).map(([sessionTtls, commands]) => {
     sessions.advanceTime(1);
     const session = sessions.touch({ slot: 1 + sessionIndex, offset: 0 });
     if (session?.statusOf(sequence) !== 'new') continue;
-    session.begin(sequence);
-    sessions.finish(session, sequence, size === undefined ? size : new Uint8Array(size));
+    execute(sessions, session, sequence, size === undefined ? size : new Uint8Array(size));
   }
   return encodeSessions(sessions);
 });

@@ -1,14 +1,14 @@
-/** A reference model of the session table that uses only lists and maps, and caches nothing. */
+/** A reference model of the session table that uses only lists and maps, and has one user. */
 import type { SequenceStatus } from '../../src/sessions/session-state.ts';
 
 export interface SessionLimits {
-  readonly totalResultBytesMax: number;
-  readonly resultOverheadBytes: number;
+  /** The two parts of `sessionCapacityOf`. */
+  readonly sessions: number;
+  readonly resultBytes: number;
   readonly sessionResultBytesMax: number;
   readonly sessionTtlMsMax: number;
   readonly sessionTtlMsMin: number;
   readonly sessionWindowMax: number;
-  readonly sessionsMax: number;
 }
 
 interface ModelSession {
@@ -19,6 +19,8 @@ interface ModelSession {
   acknowledged: number;
   /** The results of unacknowledged sequences. A result that is not retained is undefined. */
   readonly executed: Map<number, Uint8Array | undefined>;
+  /** The last sequence and the size of each chunk of results. */
+  chunks: (readonly [last: number, bytes: number])[];
 }
 
 export class SessionsModel {
@@ -33,10 +35,10 @@ export class SessionsModel {
   }
 
   add(slot: number, offset: number, ttlMs: number): boolean {
-    const { sessionTtlMsMax, sessionTtlMsMin, sessionsMax } = this.#limits;
-    if (this.open.size >= sessionsMax) return false;
+    const { sessionTtlMsMax, sessionTtlMsMin, sessions } = this.#limits;
+    if (this.open.size >= 0.75 * sessions) return false;
     const clampedTtlMs = Math.max(sessionTtlMsMin, Math.min(sessionTtlMsMax, ttlMs));
-    const rest = { usedMs: this.leaderTimeMs, acknowledged: 0, executed: new Map() };
+    const rest = { usedMs: this.leaderTimeMs, acknowledged: 0, executed: new Map(), chunks: [] };
     this.open.set(`${slot}.${offset}`, { slot, offset, ttlMs: clampedTtlMs, ...rest });
     return true;
   }
@@ -53,25 +55,31 @@ export class SessionsModel {
     const session = this.sessionOf(id);
     session.acknowledged = Math.max(session.acknowledged, through);
     for (const s of session.executed.keys()) if (s <= through) session.executed.delete(s);
+    session.chunks = session.chunks.filter(([last]) => last > through);
     if (this.bytesOf(id) === 0) this.resultLru = this.resultLru.filter((other) => other !== id);
   }
 
   statusOf(id: string, sequence: number): SequenceStatus {
     const { acknowledged, executed } = this.sessionOf(id);
     if (sequence <= acknowledged) return 'gone';
-    if (executed.has(sequence)) return executed.get(sequence) === undefined ? 'gone' : 'executed';
+    if (executed.has(sequence)) return 'executed';
     return sequence > acknowledged + this.#limits.sessionWindowMax ? 'window-full' : 'new';
   }
 
-  finish(id: string, sequence: number, result: Uint8Array | undefined): void {
+  /** Records consecutive commands as executed. Their results form one chunk, if they are known. */
+  finish(id: string, first: number, results: readonly (Uint8Array | undefined)[]): void {
     const session = this.sessionOf(id);
-    if (sequence > session.acknowledged) session.executed.set(sequence, result);
+    for (const [i, result] of results.entries())
+      if (first + i > session.acknowledged) session.executed.set(first + i, result);
+    const last = first + results.length - 1;
+    const bytes = results.reduce((sum, result) => sum + 8 + (result?.length ?? 0), 512);
+    if (last > session.acknowledged && results[0] !== undefined) session.chunks.push([last, bytes]);
     if (this.bytesOf(id) > this.#limits.sessionResultBytesMax) {
       this.#evictResults(id);
       this.resultLru = this.resultLru.filter((other) => other !== id);
     }
     if (this.bytesOf(id) > 0 && !this.resultLru.includes(id)) this.resultLru.push(id);
-    while (this.bytes > this.#limits.totalResultBytesMax)
+    while (this.bytes > 0.75 * this.#limits.resultBytes)
       this.#evictResults(this.resultLru.shift() as string);
   }
 
@@ -104,8 +112,7 @@ export class SessionsModel {
   }
 
   bytesOf(id: string): number {
-    const retained = [...this.sessionOf(id).executed.values()].filter((r) => r !== undefined);
-    return retained.reduce((sum, { length }) => sum + length + this.#limits.resultOverheadBytes, 0);
+    return this.sessionOf(id).chunks.reduce((sum, [, bytes]) => sum + bytes, 0);
   }
 
   sessionOf(id: string): ModelSession {
@@ -122,8 +129,9 @@ export class SessionsModel {
   }
 
   #evictResults(id: string): void {
-    const { executed } = this.sessionOf(id);
-    for (const s of executed.keys()) executed.set(s, undefined);
+    const session = this.sessionOf(id);
+    for (const s of session.executed.keys()) session.executed.set(s, undefined);
+    session.chunks = [];
   }
 
   #markRecentlyUsed(id: string): void {

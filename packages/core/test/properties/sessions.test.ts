@@ -3,25 +3,27 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import type { SessionState } from '../../src/sessions/session-state.ts';
-import { sessionLimits } from '../../src/sessions/session-limits.ts';
+import { sessionCapacityOf, sessionLimits } from '../../src/sessions/session-limits.ts';
 import { parseSessionId, type SessionKey } from '../../src/sessions/session-key.ts';
 import { SessionTable } from '../../src/sessions/session-table.ts';
 import { decodeSessions, encodeSessions } from '../../src/sessions/session-table-codec.ts';
+import { chunkOf } from '../session-table-fixture.ts';
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 import { SessionsModel } from './sessions-model.ts';
 
-// Limits that a short run reaches. The window exceeds the size above which a ring is shrunk.
-vi.mock('../../src/sessions/session-limits.ts', () => ({
+// Limits that a short run reaches.
+vi.mock('../../src/sessions/session-limits.ts', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
   sessionLimits: {
-    sessionsMax: 5,
     sessionWindowMax: 300,
-    sessionResultBytesMax: 1_200,
-    totalResultBytesMax: 3_000,
-    resultOverheadBytes: 64,
+    sessionResultBytesMax: 4_000,
     sessionTtlMsMin: 10,
     sessionTtlMsMax: 200,
   },
+  sessionCapacityOf: () => ({ sessions: 6, resultBytes: 10_000 }),
 }));
+
+const limits = { ...sessionLimits, ...sessionCapacityOf(/* unused */ 0) };
 
 const { sessionTtlMsMax, sessionWindowMax } = sessionLimits;
 
@@ -92,7 +94,7 @@ const coverage = {
 /** Applies each action to the table and to the model, and compares them. */
 class TableTester {
   #sessions = new SessionTable();
-  readonly #model = new SessionsModel(sessionLimits);
+  readonly #model = new SessionsModel(limits);
   readonly #ids: string[] = [];
 
   run(action: Action): void {
@@ -160,8 +162,8 @@ class TableTester {
       this.#running.delete(key);
       const result = length === undefined ? undefined : new Uint8Array(length).fill(sequence);
       const before = this.#sessions.bytes;
-      this.#sessions.finish(session, sequence, result);
-      this.#model.finish(session.id, sequence, result);
+      if (result !== undefined) this.#sessions.retain(session, chunkOf(sequence, result));
+      this.#model.finish(session.id, sequence, [result]);
       if (this.#sessions.bytes < before) coverage.evicted += 1;
     };
   }
@@ -186,11 +188,7 @@ class TableTester {
     assertSame(sessions.count, model.open.size, 'count');
     assertSame(sessions.leaderTimeMs, model.leaderTimeMs, 'leaderTimeMs');
     assertSame(sessions.bytes, model.bytes, 'bytes');
-    assertSame(
-      sessions.bytes <= sessionLimits.totalResultBytesMax,
-      true,
-      'within totalResultBytesMax',
-    );
+    assertSame(sessions.bytes <= limits.resultBytes, true, 'within the limit on results');
     assertSame(sessions.nextExpiryInMs, model.nextExpiryInMs, 'nextExpiryInMs');
     assertSame(idsOf(sessions.all()), [...model.open.keys()].join(), 'order of opening');
     assertSame(idsOf(sessions.sessionsWithResults()), model.resultLru.join(), 'LRU order');
@@ -204,6 +202,7 @@ class TableTester {
     assertSame(session.expiresAtMs, modelSession.usedMs + modelSession.ttlMs, 'expiresAtMs');
     assertSame(session.acknowledged, acknowledged, 'acknowledged');
     assertSame(session.bytes, this.#model.bytesOf(session.id), 'bytes');
+    assertSame(session.hasAllResults, ![...executed.values()].includes(undefined), 'hasAllResults');
     const nearExecuted = [...executed.keys()].flatMap((s) => [s - 1, s, s + 1]);
     const last = acknowledged + sessionWindowMax;
     for (const s of new Set([acknowledged, acknowledged + 1, ...nearExecuted, last, last + 1])) {

@@ -29,9 +29,7 @@ export interface ModelSlot {
 
 /** A duplicate command, whose outcome is known only once the whole slot has executed. */
 interface Duplicate {
-  readonly executed: ReadonlyMap<number, Uint8Array | undefined>;
   readonly key: string;
-  readonly sequence: number;
 }
 
 export class SlotModel {
@@ -80,7 +78,10 @@ class SlotExecution {
   readonly #resultOf: (command: string) => string;
   readonly #outcomes: (string | Duplicate)[] = [];
   /** The sequences that execute in this slot, with their results. */
-  readonly #begun = new Map<string, { id: string; sequence: number; result: string }>();
+  readonly #begun = new Map<string, string>();
+  /** The same results, in chunks. */
+  readonly #chunks: { id: string; first: number; results: Buffer[] }[] = [];
+  #isChunkOpen = false;
   readonly executed: string[] = [];
   readonly opened: string[] = [];
   readonly closed: string[] = [];
@@ -99,6 +100,7 @@ class SlotExecution {
       for (const control of subBatch.controls) this.#outcomes.push(this.#applyControl(control));
     } else if (this.#sessions.touch(subBatch.id)) {
       this.#sessions.acknowledge(subBatch.id, subBatch.acknowledged);
+      this.#isChunkOpen = false;
       for (const [i, command] of subBatch.commands.entries()) {
         this.#outcomes.push(this.#planCommand(subBatch.id, subBatch.first + i, command));
       }
@@ -108,11 +110,11 @@ class SlotExecution {
   }
 
   finish(): readonly string[] {
-    for (const { id, sequence, result } of this.#begun.values()) {
-      if (this.#sessions.open.has(id)) this.#sessions.finish(id, sequence, Buffer.from(result));
+    for (const { id, first, results } of this.#chunks) {
+      if (this.#sessions.open.has(id)) this.#sessions.finish(id, first, results);
     }
     return this.#outcomes.map((outcome) =>
-      typeof outcome === 'string' ? outcome : this.#resolveDuplicate(outcome),
+      typeof outcome === 'string' ? outcome : (this.#begun.get(outcome.key) ?? 'RSL_RESULT_GONE'),
     );
   }
 
@@ -137,20 +139,21 @@ class SlotExecution {
     const key = `${id} ${sequence}`;
     const { acknowledged, executed } = this.#sessions.sessionOf(id);
     const isAcknowledged = sequence <= acknowledged;
-    if (!isAcknowledged && this.#begun.has(key)) return { executed, key, sequence };
+    if (!isAcknowledged && this.#begun.has(key)) return { key };
     const status = this.#sessions.statusOf(id, sequence);
     if (status === 'gone') return 'RSL_RESULT_GONE';
     if (status === 'window-full') return 'RSL_OVERLOADED';
-    if (status === 'executed') return { executed, key, sequence };
+    const retained = executed.get(sequence);
+    if (status === 'executed') return retained ? Buffer.from(retained).toString() : { key };
     const result = this.#resultOf(command);
-    this.#begun.set(key, { id, sequence, result });
+    // A command that arrives after a higher one forms a chunk of its own.
+    const begun = this.#chunks.filter((chunk) => chunk.id === id);
+    const lasts = [...executed.keys(), ...begun.map((c) => c.first + c.results.length - 1)];
+    if (!this.#isChunkOpen) this.#chunks.push({ id, first: sequence, results: [] });
+    this.#chunks.at(-1)?.results.push(Buffer.from(result));
+    this.#isChunkOpen = lasts.every((last) => last < sequence);
+    this.#begun.set(key, result);
     this.executed.push(command);
     return result;
-  }
-
-  #resolveDuplicate({ executed, key, sequence }: Duplicate): string {
-    const retained = executed.get(sequence);
-    if (retained !== undefined) return Buffer.from(retained).toString();
-    return this.#begun.get(key)?.result ?? 'RSL_RESULT_GONE';
   }
 }

@@ -18,7 +18,7 @@ import type {
   StateMachine,
 } from '../../src/ports/state-machine.ts';
 import { decodeSessionKey, encodeControl } from '../../src/sessions/control.ts';
-import { sessionLimits } from '../../src/sessions/session-limits.ts';
+import { sessionCapacityOf, sessionLimits } from '../../src/sessions/session-limits.ts';
 import { sessionIdOf, parseSessionId, type SessionKey } from '../../src/sessions/session-key.ts';
 import { encodeSessions } from '../../src/sessions/session-table-codec.ts';
 import { ballot } from '../paxos/fixture.ts';
@@ -32,17 +32,18 @@ import {
 import { trustedThrough } from '../stored-state-fixture.ts';
 
 // Limits that a short run reaches.
-vi.mock('../../src/sessions/session-limits.ts', () => ({
+vi.mock('../../src/sessions/session-limits.ts', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
   sessionLimits: {
-    sessionsMax: 4,
     sessionWindowMax: 20,
-    sessionResultBytesMax: 700,
-    totalResultBytesMax: 1_500,
-    resultOverheadBytes: 64,
+    sessionResultBytesMax: 1_800,
     sessionTtlMsMin: 10,
     sessionTtlMsMax: 200,
   },
+  sessionCapacityOf: () => ({ sessions: 5, resultBytes: 4_000 }),
 }));
+
+const limits = { ...sessionLimits, ...sessionCapacityOf(/* unused */ 0) };
 
 /** Selects one of the last five sessions opened. 6 selects a session that never existed. */
 type SessionIndex = number;
@@ -160,7 +161,7 @@ const coverage = { reported: 0, resultGone: 0, void: 0, ended: 0 };
 
 /** Builds a log slot by slot and executes it on two replicas and on the model. */
 class History {
-  readonly model = new SlotModel(sessionLimits, resultOf);
+  readonly model = new SlotModel(limits, resultOf);
   /** The replica through which local sub-batches are proposed. */
   readonly local = createReplica(1);
   readonly remote = createReplica(2);
@@ -388,18 +389,13 @@ test(
           replica.machine.ended,
           local.machine.ended.slice(prefixMachine.ended.length),
         );
-        for (const session of replica.runner.sessions.all()) {
-          for (const [sequence, result] of session.executedEntries()) {
-            const status = result === undefined ? 'gone' : 'executed';
-            assert.equal(session.statusOf(sequence), status, `${session.id} ${sequence}`);
-          }
-        }
         const summarizeSessions = ({ runner }: TestReplica) =>
           [...runner.sessions.all()].map((s) => [
             s.id,
             s.expiresAtMs,
             s.acknowledged,
-            [...s.executedEntries()].map(([sequence]) => sequence),
+            s.highestSequence,
+            s.gaps,
           ]);
         assert.deepEqual(summarizeSessions(replica), summarizeSessions(local));
       }),

@@ -13,7 +13,7 @@ import type { Invocation } from '../definition.ts';
 import { type MachineCodec, ValidatedCall } from '../machine-codec.ts';
 import { validateArgument } from '../schemas.ts';
 import { packTokens } from '../values/tokens.ts';
-import { multicallHeader } from './multicall-format.ts';
+import { kindOf, multicallHeader } from './multicall-format.ts';
 import { PendingMulticall } from './pending-multicall.ts';
 import { bytesMaxOfEntry, ValueListWriter } from './value-lists.ts';
 
@@ -30,6 +30,8 @@ interface OpenMulticall {
   readonly calls: PendingMulticall;
   readonly callsMax: number;
   readonly bytesMax: number;
+  /** The sum of `MulticallTarget.callShareOf` over its calls. */
+  share: number;
 }
 
 export class CallCoalescer {
@@ -38,6 +40,10 @@ export class CallCoalescer {
   /** Undefined in a client, which does not have the machine's definition. */
   readonly #active: ActiveRelease | undefined;
   #open: OpenMulticall | undefined;
+  readonly #kinds = new Map<string, number>();
+  /** The name of the last call in the open multicall, and the share that such a call takes. */
+  #lastName: string | undefined;
+  #lastShare = 0;
   #callsInBurst = 0;
   /** How many calls at the start of the current burst are proposed individually. */
   #singleCallsMax: number;
@@ -73,6 +79,8 @@ export class CallCoalescer {
   }
 
   #addValid(name: string, args: unknown): Promise<unknown> {
+    const share = name === this.#lastName ? this.#lastShare : this.#lookUpShare(name);
+    if (this.#open !== undefined && this.#open.share + share > 1) this.#flush();
     let multicall = this.#open;
     if (multicall?.writer.tryAddToRun(name, args) !== true) {
       const tokens = this.#codec.tokenizeCall(name, args);
@@ -80,9 +88,17 @@ export class CallCoalescer {
       if (multicall === undefined) return this.#target.propose(new ValidatedCall(name, args));
       multicall.writer.add(tokens);
     }
+    multicall.share += share;
     const promise = new Promise(multicall.calls.addCall);
     if (multicall.writer.count >= multicall.callsMax) this.#flush();
     return promise;
+  }
+
+  #lookUpShare(name: string): number {
+    let kind = this.#kinds.get(name);
+    if (kind === undefined) this.#kinds.set(name, (kind = kindOf(name)));
+    this.#lastName = name;
+    return (this.#lastShare = this.#target.callShareOf(kind));
   }
 
   /** Returns a multicall with room for `bytes`, or undefined if the call should go alone. */
@@ -95,7 +111,8 @@ export class CallCoalescer {
     const { bytes: bytesMax, calls: callsMax } = this.#target.multicallCapacity();
     const writer = new ValueListWriter(multicallHeader, bytesMax);
     if (callsMax === 0 || bytes > Math.min(bytesMax / 2, writer.freeBytes)) return undefined;
-    return (this.#open = { writer, calls: new PendingMulticall(this.#codec), callsMax, bytesMax });
+    const calls = new PendingMulticall(this.#codec);
+    return (this.#open = { writer, calls, callsMax, bytesMax, share: 0 });
   }
 
   readonly #endBurst = (): void => {
@@ -108,6 +125,7 @@ export class CallCoalescer {
 
   /** Proposes the open multicall, so that its calls execute before any command proposed later. */
   readonly #flush = (): void => {
+    this.#lastName = undefined;
     if (this.#open === undefined) return;
     const { calls, writer } = this.#open;
     this.#open = undefined;

@@ -2,12 +2,13 @@
  * The format of a *multicall*: one command that holds many calls. It is a list of their arguments,
  * each labeled with the name of its command; see value-lists.ts. See docs/decisions/0046.
  */
-import { firstTokenAt, unsignedAt } from '../values/tokens.ts';
+import { endOfScalar, firstTokenAt, packTokens, unsignedAt } from '../values/tokens.ts';
 import { type LabeledValues, readValueList } from './value-lists.ts';
 
 /** The first token of a multicall, in place of a call's name. */
 export const multicallHeader = true;
 const multicallHeaderByte = 0xc3; // `true` in MessagePack.
+const runMarkerByte = 0xc3;
 
 /**
  * The label of a call that a replica has refused before the multicall entered the log. The call's
@@ -30,6 +31,52 @@ export function countCalls(bytes: Uint8Array, start: number, end: number): numbe
     return unsignedAt(bytes, firstTokenAt(bytes, start) + 1, end) || undefined;
   } catch {
     return undefined;
+  }
+}
+
+/** Hashes the encoded name at `position` to a *kind*; see `CommandCodec.forEachCall`. */
+function kindAt(bytes: Uint8Array, position: number): number {
+  const end = Math.min(endOfScalar(bytes, position), position + 128);
+  let hash = 0;
+  for (let i = position; i < end; i += 1) hash = Math.imul(hash ^ (bytes[i] ?? 0), 0x9e37_79b1);
+  return hash >>> 22;
+}
+
+export const kindOf = (name: string): number => kindAt(packTokens([name]), /* position */ 1);
+
+function skipTokens(bytes: Uint8Array, start: number, end: number, count: number): number {
+  let position = start;
+  for (let i = 0; i < count && position < end; i += 1) position = endOfScalar(bytes, position);
+  return position;
+}
+
+/** Implements `CommandCodec.forEachCall` for any command, without decoding it. */
+export function forEachCall(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  visit: (kind: number, count: number) => void,
+): void {
+  try {
+    const first = firstTokenAt(bytes, start);
+    // The name of a call from a side effect follows a nil.
+    if (bytes[first] !== multicallHeaderByte)
+      return visit(kindAt(bytes, bytes[first] === 0xc0 ? first + 1 : first), 1);
+    for (let position = skipTokens(bytes, first, end, 2); position < end; ) {
+      const length = unsignedAt(bytes, position, end) ?? 0;
+      const labelAt = endOfScalar(bytes, position);
+      position = skipTokens(bytes, labelAt, end, length);
+      const hasRun = position < end && bytes[position] === runMarkerByte;
+      const runCount = hasRun
+        ? Math.min(unsignedAt(bytes, position + 1, end) ?? 0, end - start)
+        : 0;
+      // An entry for an object has four tokens, and two for each property.
+      const width = Math.max(1, (length - 4) / 2);
+      if (hasRun) position = skipTokens(bytes, position, end, 2 + runCount * width);
+      visit(kindAt(bytes, labelAt), 1 + runCount);
+    }
+  } catch {
+    // The command is malformed, so it fails without running a handler.
   }
 }
 

@@ -4,17 +4,20 @@
  */
 import type { BatchResults, RslError, Slot } from '@rsl/core';
 import { type MachineCodec, resultKinds } from '../machine-codec.ts';
-import { packTokens } from '../values/tokens.ts';
+import type { ResultMeter } from '../result-meter.ts';
+import { packTokens, packTokensIntoScratch } from '../values/tokens.ts';
 import { ValueListWriter } from './value-lists.ts';
 
 /** The label of each call's value in the list. */
 export const callOutcomes = {
-  succeeded: 0, // The value is the call's result.
-  failed: 1, // The value holds the bytes that the call would have as its result on its own.
+  succeeded: resultKinds.value, // The value is the call's result.
+  encoded: 1, // The value holds the bytes that the call would have as its result on its own.
   refused: 2, // The call did not enter the log. The value is the error's code.
 } as const;
 
 const emptyBytes = new Uint8Array(0);
+/** A larger result is encoded at once, because its tokens would stay on the heap. */
+const tokenizedBytesMax = 1_024;
 
 export class MulticallResults implements BatchResults {
   readonly #results: BatchResults;
@@ -48,31 +51,29 @@ export class MulticallResults implements BatchResults {
     return this.#writer !== undefined;
   }
 
-  /** Adds the result of a call that succeeded. */
-  pushValue(value: unknown): void {
-    try {
-      this.#add(callOutcomes.succeeded, value);
-    } catch {
-      // The value cannot be encoded. `encodeResult` returns an encoded error that explains why.
-      this.push(this.#codec.encodeResult(resultKinds.value, value));
-    }
+  /** Adds the result of a call that succeeded, which `meter` has just measured. */
+  pushValue(value: unknown, { bytes, tokens }: ResultMeter): void {
+    const isLarge = tokens !== undefined && bytes > tokenizedBytesMax;
+    const isUnsupported = tokens !== undefined && tokens[0] !== resultKinds.value;
+    if (this.isWanted() && (isLarge || isUnsupported)) this.push(packTokensIntoScratch(tokens));
+    else this.#add(callOutcomes.succeeded, value, tokens);
   }
 
-  /** Adds the result of a call that failed. Successful calls use `pushValue`. */
+  /** Adds the result of a call that failed, or one that `pushValue` has encoded. */
   push(result: Uint8Array, error?: RslError): void {
     if (error !== undefined && this.#writer !== undefined)
       this.#codec.failures.add(this.#header, this.#writer.count, error);
-    this.#add(callOutcomes.failed, this.isWanted() ? new Uint8Array(result) : undefined);
+    this.#add(callOutcomes.encoded, result);
   }
 
   pushRefusal(code: string): void {
     this.#add(callOutcomes.refused, code);
   }
 
-  #add(outcome: number, value: unknown): void {
+  #add(outcome: number, value: unknown, tokens?: unknown[]): void {
     const writer = this.#writer;
     if (writer !== undefined && !writer.tryAddToRun(outcome, value))
-      writer.add(this.#codec.tokenizeResult(outcome, value));
+      writer.add(tokens ?? this.#codec.tokenizeResult(outcome, value));
     this.#offset += 1;
   }
 

@@ -51,7 +51,7 @@ export class PendingMulticall {
         const hasSucceeded = outcome.label === callOutcomes.succeeded && !outcome.isUndecodable;
         for (const value of outcome.values) {
           if (hasSucceeded) resolves[i]?.(value);
-          else this.#rejects[i]?.(this.#withDetail(i, this.#errorOf(outcome, value)));
+          else this.#settle(i, outcome, value);
           i += 1;
         }
       }
@@ -66,14 +66,13 @@ export class PendingMulticall {
     return error instanceof RslError && detailed?.code === error.code ? detailed : error;
   }
 
-  #errorOf({ isUndecodable, label }: LabeledValues, value: unknown): unknown {
-    if (isUndecodable) return lostResultError(messageOf(value), { cause: value });
-    if (label === callOutcomes.refused) return lostRefusalError(String(value));
+  #settle(call: number, { isUndecodable, label }: LabeledValues, value: unknown): void {
     try {
-      this.#codec.decodeResult(value as Uint8Array); // Throws the encoded error.
-      return lostResultError('it could not be encoded');
+      if (isUndecodable) throw lostResultError(messageOf(value), { cause: value });
+      if (label === callOutcomes.refused) throw lostRefusalError(String(value));
+      this.#resolves[call]?.(this.#codec.decodeResult(value as Uint8Array));
     } catch (error) {
-      return error;
+      this.#rejects[call]?.(this.#withDetail(call, error));
     }
   }
 }

@@ -38,24 +38,17 @@ export const mixLeaf = (hash: number, name: string, item: unknown): number =>
     ? mixPrimitive(hash, item)
     : mix(mixPrimitive(hash, name), crc32(item as Uint8Array));
 
-/**
- * Adds all of `root` to `hash`. If `idOf` returns a number for an object, that stands for the
- * object's contents. Never throws.
- */
-export function mixValue(
-  hash: number,
-  root: unknown,
-  idOf?: (object: object) => number | undefined,
-): number {
+export const mixToken = (hash: number, token: unknown): number =>
+  typeof token === 'object' && token !== null
+    ? mixLeaf(hash, '', token)
+    : mixPrimitive(hash, token);
+
+/** Adds all of `root` to `hash`. Never throws. */
+export function mixValue(hash: number, root: unknown): number {
   if (typeof root !== 'object' || root === null) return mixPrimitive(hash, root);
   let mixed = hash;
   const numbers = new Map<object, number>().set(root, 0);
   for (const object of numbers.keys()) {
-    const id = idOf?.(object);
-    if (id !== undefined) {
-      mixed = mix(mix(mixed, 11), id);
-      continue;
-    }
     const { items, name, problem, tag } = readContents(object);
     mixed = mix(mix(mixed, tag), problem === undefined ? items.length : -1);
     if (problem !== undefined) continue;

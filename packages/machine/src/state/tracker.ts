@@ -11,14 +11,14 @@
  * - A query gets the frozen data of a small object without cells, which is faster than a view.
  */
 import { RslError } from '@rsl/core';
-import { startsWithDigit } from '../values/argument-limits.ts';
+import { keyLengthMax, longNameProblem, startsWithDigit } from '../values/argument-limits.ts';
 import { type Contents, hole, readContents } from '../values/contents.ts';
 import { binaryTypes, type ObjectType, typeOf } from '../values/object-types.ts';
 import { tags } from '../values/tokens.ts';
 import { addProperty, createStateArray, createStateObject } from '../values/value-reader.ts';
 import { ArrayView } from './array-view.ts';
 import { Cell, cellFlags, createTable, type Fields, toKey } from './cell.ts';
-import { mix, mixLeaf, mixPrimitive, mixValue } from './checksum.ts';
+import { mix, mixLeaf, mixPrimitive } from './checksum.ts';
 import { CollectionView } from './collection-view.ts';
 import { ObjectView } from './object-view.ts';
 import { bytesOf, hasItems, Originals } from './originals.ts';
@@ -73,7 +73,7 @@ export class Tracker implements Transactions, ViewOwner {
     this.#startCall('write');
     try {
       const cell = this.#createCell(undefined, undefined, state);
-      this.commit(undefined);
+      this.commit();
       return cell;
     } finally {
       this.#mode = 'idle';
@@ -97,19 +97,15 @@ export class Tracker implements Transactions, ViewOwner {
     return this.reach(undefined, undefined, this.#root) as object;
   }
 
-  commit(result: unknown): number {
+  commit(): number {
     // This loop also visits the new objects that are found in other new objects.
     if (this.#copies !== undefined) for (const view of this.#copies.values()) this.#copyIn(view);
     this.#mode = 'idle';
     const { commitSteps, undoSteps } = this;
     for (let step; (step = commitSteps.pop()) !== undefined; ) step();
     while (undoSteps.length > 0) undoSteps.pop();
-    return mixValue(this.#checksum ^ this.#leavesChecksum, result, this.#idOf);
+    return this.#checksum ^ this.#leavesChecksum;
   }
-
-  /** A part of the state counts in a result by its path, because its writes have all counted. */
-  readonly #idOf = (object: object): number | undefined =>
-    (this.#copies?.get(object) ?? viewOf(object))?.id;
 
   rollBack(): void {
     this.#mode = 'idle';
@@ -340,6 +336,7 @@ export class Tracker implements Transactions, ViewOwner {
     const fields = tag === tags.object ? createStateObject(items.length) : Object.create(null);
     const container = { target: fields as object, indexCount: 0 };
     for (let i = 0; i < items.length; i += 2) {
+      if ((items[i] as string).length > keyLengthMax) view.refuse(longNameProblem);
       this.addToChecksum(items[i]);
       addProperty(container, items[i] as string, copy(items[i], items[i + 1]));
     }

@@ -3,16 +3,12 @@ import { QueryFailedError, RslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import type { Store } from '../storage/store.ts';
 import { checkSynchronous } from '../synchronous.ts';
-import { mixValue } from './checksum.ts';
 
 export interface Transactions {
   /** Starts a transaction, and returns the state for its handler. */
   begin(): object;
-  /**
-   * Keeps the changes, and returns a checksum of them and of the handler's result. If this throws,
-   * the caller must roll back.
-   */
-  commit(result: unknown): number;
+  /** Keeps the changes, and returns their checksum. If this throws, the caller must roll back. */
+  commit(): number;
   /** Discards the changes of a handler that has thrown `exception`. May throw StoreFaultError. */
   rollBack(exception: unknown): void;
   /** Runs `query`, which cannot change the state. Its result must not hold parts of the state. */
@@ -45,9 +41,9 @@ export class StoreTransactions implements Transactions {
     return this.#store;
   }
 
-  commit(result: unknown): number {
+  commit(): number {
     this.#call('release');
-    return mixValue(0, result);
+    return 0;
   }
 
   rollBack(exception: unknown): void {

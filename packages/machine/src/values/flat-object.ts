@@ -10,6 +10,8 @@ import { writePrimitive } from './value-writer.ts';
 
 /** An object with this many properties is still far below the limit on an argument's size. */
 const propertiesMax = 1_024;
+/** Longer strings are left to `ValueWriter`, which stops once a value is too large. */
+const stringLengthMax = 4_096;
 
 /** Returns `header` followed by the tokens of `value`, or undefined if `value` is not flat. */
 export function flatObjectTokens(header: unknown, value: unknown): unknown[] | undefined {
@@ -40,6 +42,7 @@ function encodeProperties(header: unknown, object: object): unknown[] | undefine
     const isAccessor = descriptor.writable === undefined;
     if (isAccessor || descriptor.enumerable !== true || !isOrdinaryName(key)) return undefined;
     const value: unknown = descriptor.value;
+    if (typeof value === 'string' && value.length > stringLengthMax) return undefined;
     if (isSingleToken(key) && isSingleToken(value)) {
       tokens[position] = key;
       tokens[position + 1] = value;

@@ -166,7 +166,8 @@ function checkScalarArray(bytes: Uint8Array, start: number, end: number): void {
 /** The payload sizes of the types 0xca (float 32) to 0xd3 (int 64). */
 const numberSizes = [4, 8, 1, 2, 4, 8, 1, 2, 4, 8];
 
-function endOfScalar(bytes: Uint8Array, position: number): number {
+/** Returns the position after the token at `position`. Throws if that is not a scalar. */
+export function endOfScalar(bytes: Uint8Array, position: number): number {
   const type = bytes[position] as number;
   const next = position + 1;
   if (type < 0x80 || type >= 0xe0) return next; // fixint

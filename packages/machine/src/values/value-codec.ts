@@ -43,11 +43,23 @@ export type ValueName = 'args' | 'result' | 'error' | 'error.data' | 'item' | 'v
  */
 const argumentWeightMax = 32 * 1024 * 1024;
 
+/** A value's `ValueWriter.weight` has reached the limit that was given. */
+export class ValueTooLargeError extends RslError {
+  constructor(name: ValueName, weightMax: number) {
+    super('RSL_UNSUPPORTED_VALUE', `${name} takes more than ${weightMax} bytes`);
+  }
+}
+
 /**
  * Appends the tokens of `value` and returns `tokens`. Throws RSL_UNSUPPORTED_VALUE if decoding
  * would not give back the same value. The property path in that error starts with `name`.
  */
-export function writeValue(tokens: unknown[], value: unknown, name: ValueName): unknown[] {
+export function writeValue(
+  tokens: unknown[],
+  value: unknown,
+  name: ValueName,
+  weightMax = Infinity,
+): unknown[] {
   if (typeof value !== 'bigint' && writePrimitive(tokens, value)) return tokens;
   const isArgument = name === 'args';
   const writer = new ValueWriter(
@@ -58,15 +70,21 @@ export function writeValue(tokens: unknown[], value: unknown, name: ValueName): 
   );
   writer.write(value);
   // Write the nested values.
-  if (writer.resume(isArgument ? argumentWeightMax : Infinity)) return tokens;
+  if (writer.resume(isArgument ? argumentWeightMax : weightMax)) return tokens;
+  if (!isArgument) throw new ValueTooLargeError(name, weightMax);
   const message = 'args takes more than 16 MiB, counting an object each time that it occurs';
   throw new RslError('RSL_COMMAND_TOO_LARGE', `${message}; split the call`);
 }
 
 /** Like `writeValue([header], …)`, but faster for primitives and for objects of primitives. */
-export function tokensOf(header: unknown, value: unknown, name: ValueName): unknown[] {
+export function tokensOf(
+  header: unknown,
+  value: unknown,
+  name: ValueName,
+  weightMax?: number,
+): unknown[] {
   if (isSingleToken(value)) return [header, value];
-  return flatObjectTokens(header, value) ?? writeValue([header], value, name);
+  return flatObjectTokens(header, value) ?? writeValue([header], value, name, weightMax);
 }
 
 /** Returns the value whose tokens run from `position` to the end. Throws if they are malformed. */

@@ -6,9 +6,9 @@ import { highestBacklogMax } from './limits.ts';
 /** Options for `effect`. */
 export interface EffectOptions<Payload = unknown> {
   /**
-   * While calls have this many effects of the kind pending, or 64 MiB of them, a call that records
-   * another is undone, and fails with RSL_EFFECT_BACKLOG_FULL. Timers may have as many pending, and
-   * then wait. 1 to 1,000,000, default 10,000.
+   * While calls have this many effects of the kind pending, or 64 MiB of them (less with a small
+   * heap), a call that records another is undone, and fails with RSL_EFFECT_BACKLOG_FULL. Timers
+   * may have as many pending, and then wait. 1 to 1,000,000, default 10,000.
    */
   readonly backlogMax?: number;
   /** How many effects of the kind run at a time: 1 to 10,000, default 16. */

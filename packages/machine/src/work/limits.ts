@@ -1,6 +1,6 @@
 /**
  * The limits on pending work. They decide which commands execute, so they are part of the protocol,
- * and depend only on replicated counts.
+ * and depend only on replicated counts and on the group's `memoryBytesMax`.
  *
  * Work from calls and work from timers are counted apart, so that timers never cause a call to be
  * refused. Work that is set aside still counts.
@@ -23,22 +23,34 @@ export const sumOf = (a: Usage, b: Usage): Usage => ({
   bytes: a.bytes + b.bytes,
 });
 
-/** The size at which the backlog of one kind of effect is full, whatever its `backlogMax`. */
-export const backlogBytesMax = 64 * mebibyte;
 /** The highest `backlogMax`. */
 export const highestBacklogMax = 1_000_000;
-/** The timers that calls have scheduled, or that have taken the place of those. */
-export const timersMax: Usage = { count: 2_000_000, bytes: 256 * mebibyte };
-/**
- * A full heap refuses calls, but not timers, `sessionEnded` or the calls of effects, because those
- * drain the work. They may add only this much beyond what calls could.
- */
-export const headroom: Usage = { count: 100_000, bytes: 16 * mebibyte };
-/**
- * The limit on the timers that timers add, given the timers of calls. Those may fill half of a heap
- * before it refuses calls, so doubling them would exhaust it.
- */
-export const addedTimersMaxOf = ({ bytes, count }: Usage): Usage =>
+
+/** Returns the limits that shrink in proportion to a `memoryBytesMax` from 1 GiB to 16 MiB. */
+export function workLimitsOf(memoryBytesMax: number) {
+  const scale = Math.min(1, Math.max(1 / 64, memoryBytesMax / (1024 * mebibyte)));
+  const scaled = (count: number, mebibytes: number): Usage => ({
+    count: scale * count,
+    bytes: scale * mebibytes * mebibyte,
+  });
+  return {
+    memoryBytesMax,
+    /** The size at which the backlog of one kind of effect is full, whatever its `backlogMax`. */
+    backlogBytes: Math.min(64, scale * 256) * mebibyte,
+    /** The timers that calls have scheduled, or that have taken the place of those. */
+    timers: scaled(2_000_000, 256),
+    /**
+     * A full heap refuses calls, but not timers, `sessionEnded` or the calls of effects, because
+     * those drain the work. They may add only this much beyond what calls could.
+     */
+    headroom: scaled(100_000, 16),
+  };
+}
+
+export type WorkLimits = ReturnType<typeof workLimitsOf>;
+
+/** The limit on the timers that timers add, given the timers of calls. */
+export const addedTimersMaxOf = ({ bytes, count }: Usage, { headroom }: WorkLimits): Usage =>
   sumOf({ count: count / 2, bytes: bytes / 2 }, headroom);
 /** A timer may always replace itself with one whose payload has its own size, or at most this. */
 export const successorBytes = 256;
@@ -52,9 +64,8 @@ export const backlogFullError = (effect: string | null): RslError =>
   effect === null
     ? new RslError(
         'RSL_TIMER_BACKLOG_FULL',
-        `too many timers are pending, so the command was undone. Calls may schedule ` +
-          `${timersMax.count}, and timers may add half as many as calls have, plus ` +
-          `${headroom.count}; retry later, or cancel timers, or drop those that are set aside`,
+        "too many timers are pending for the group's memoryBytesMax, so the command was undone; " +
+          'retry later, or cancel timers, or drop those that are set aside',
       )
     : new RslError(
         'RSL_EFFECT_BACKLOG_FULL',

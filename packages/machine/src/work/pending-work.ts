@@ -5,7 +5,7 @@
  */
 import type { Backlogs, SessionId } from '@rsl/core';
 import type { AnyDefinition } from '../definition.ts';
-import { backlogBytesMax, hasReached, messagesMax, timerBatchMax, type Usage } from './limits.ts';
+import { hasReached, messagesMax, timerBatchMax, type Usage, workLimitsOf } from './limits.ts';
 import { PriorityQueue } from './priority-queue.ts';
 import { isGuilty } from './suspects.ts';
 import { type Update, updateKinds } from './work-commands.ts';
@@ -78,6 +78,8 @@ export class PendingWork {
   timerUsages = new Usages();
   /** This replica's messages for the items that are set aside without one. Not replicated. */
   readonly localMessages = new Map<number, { readonly text: string; isReported: boolean }>();
+  /** Those of the last slot. After a load they are the highest, so that no due timer is missed. */
+  limits = workLimitsOf(Infinity);
   nextId = 1;
   listener: WorkListener | undefined;
 
@@ -88,6 +90,12 @@ export class PendingWork {
         if (queue.size + setAside === 0 && !this.#isDefined(backlogs, name)) backlogs.delete(name);
     for (const name of Object.keys(definition?.timers ?? {})) this.backlogOf('timer', name);
     for (const name of Object.keys(definition?.effects ?? {})) this.backlogOf('effect', name);
+    for (const backlog of this.effects.values()) backlog.limit = this.#limitOf(backlog.name);
+  }
+
+  setMemoryLimit(memoryBytesMax: number): void {
+    if (memoryBytesMax === this.limits.memoryBytesMax) return;
+    this.limits = workLimitsOf(memoryBytesMax);
     for (const backlog of this.effects.values()) backlog.limit = this.#limitOf(backlog.name);
   }
 
@@ -128,7 +136,8 @@ export class PendingWork {
   #limitOf(name: string): Usage {
     const { effects = {} } = this.#definition ?? {};
     const count = Object.hasOwn(effects, name) ? effects[name]?.backlogMax : undefined;
-    return { count: count ?? Infinity, bytes: count === undefined ? Infinity : backlogBytesMax };
+    const bytes = count === undefined ? Infinity : this.limits.backlogBytes;
+    return { count: count ?? Infinity, bytes };
   }
 
   // ---- changes
@@ -341,6 +350,7 @@ export class PendingWork {
     this.nextId = loaded.nextId;
     this.#unstored = 'all';
     this.localMessages.clear();
+    this.limits = loaded.limits;
     this.setDefinition(this.#definition);
     this.listener?.onLoaded();
   }

@@ -11,10 +11,8 @@ import {
   addedTimersMaxOf,
   backlogFullError,
   hasReached,
-  headroom,
   successorBytes,
   sumOf,
-  timersMax,
   type Usage,
 } from './limits.ts';
 import { type PendingWork, Usages } from './pending-work.ts';
@@ -34,10 +32,6 @@ import {
  * call from an effect's function, or `sessionEnded`. A migration has no limits.
  */
 export type Origin = 'call' | 'follow-up' | 'migration' | { readonly timer: WorkItem };
-
-const hasRoom = (origin: Origin, usage: Usage, limit: Usage): boolean =>
-  origin === 'migration' ||
-  !hasReached(usage, origin === 'follow-up' ? sumOf(limit, headroom) : limit);
 
 /** The latest time that a `Date` can hold. */
 const timeMsMax = 8.64e15;
@@ -182,7 +176,8 @@ export class StagedWork {
     const payload = toPayload(value);
     const { limit, usages } = this.#work.backlogOf('effect', name);
     const isFromTimer = typeof origin === 'object';
-    if (!hasRoom(origin, isFromTimer ? usages.ofTimers : usages.ofCalls, limit)) this.#refuse(name);
+    const usage = isFromTimer ? usages.ofTimers : usages.ofCalls;
+    if (!this.#hasRoom(origin, usage, limit)) this.#refuse(name);
     const dueAtMs = this.#timeMs;
     this.#add({ kind: 'effect', name, payload, dueAtMs, isRelative: false, isFromTimer });
   }
@@ -221,11 +216,18 @@ export class StagedWork {
     this.#usages.add(added);
   }
 
+  #hasRoom(origin: Origin, usage: Usage, limit: Usage): boolean {
+    if (origin === 'migration') return true;
+    const { headroom } = this.#work.limits;
+    return !hasReached(usage, origin === 'follow-up' ? sumOf(limit, headroom) : limit);
+  }
+
   #hasRoomForTimer(origin: Origin): boolean {
+    const { limits } = this.#work;
     const { ofCalls, ofTimers } = this.#work.timerUsages;
     return typeof origin === 'object'
-      ? !hasReached(sumOf(ofTimers, this.#usages.ofTimers), addedTimersMaxOf(ofCalls))
-      : hasRoom(origin, sumOf(ofCalls, this.#usages.ofCalls), timersMax);
+      ? !hasReached(sumOf(ofTimers, this.#usages.ofTimers), addedTimersMaxOf(ofCalls, limits))
+      : this.#hasRoom(origin, sumOf(ofCalls, this.#usages.ofCalls), limits.timers);
   }
 
   /** Returns an item as this transaction sees it. A running timer does not see itself. */

@@ -30,7 +30,10 @@ export class TimerRunner {
   runDue(batch: Batch): void {
     if ((this.#work.nextTimer()?.dueAtMs ?? Infinity) > batch.timeMs) return;
     batch.reportProgress?.();
-    for (const timer of this.#work.dueTimers(batch.timeMs)) this.#run(timer, batch);
+    for (const timer of this.#work.dueTimers(batch.timeMs)) {
+      this.#run(timer, batch);
+      batch.warnIfSlow?.();
+    }
   }
 
   #run(timer: WorkItem, batch: Batch): void {

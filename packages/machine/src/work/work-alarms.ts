@@ -1,6 +1,6 @@
 /** Derives a machine's alarms from its pending work. */
 import type { Alarm } from '@rsl/core';
-import { addedTimersMaxOf, hasReached, timersMax } from './limits.ts';
+import { addedTimersMaxOf, hasReached } from './limits.ts';
 import { dueSinceOf, type PendingWork } from './pending-work.ts';
 
 const lateMs = 10_000;
@@ -49,7 +49,7 @@ export class WorkAlarms {
       if (isAt(this.#causes.get(kind)?.includes(cause) === true ? 0.5 : 1))
         causes.set(kind, [...(causes.get(kind) ?? []), cause]);
     };
-    const { effects, timers, timerUsages } = this.#work;
+    const { effects, limits, timers, timerUsages } = this.#work;
     for (const backlog of timers.values()) {
       const lateByMs = timeMs - (dueSinceOf(backlog) ?? Infinity);
       check('work-set-aside', backlog.name, () => backlog.setAside > 0);
@@ -63,8 +63,8 @@ export class WorkAlarms {
     }
     const { ofCalls, ofTimers } = timerUsages;
     const hasTooManyTimers = (share: number): boolean =>
-      hasReached(ofCalls, timersMax, share) ||
-      hasReached(ofTimers, addedTimersMaxOf(ofCalls), share);
+      hasReached(ofCalls, limits.timers, share) ||
+      hasReached(ofTimers, addedTimersMaxOf(ofCalls, limits), share);
     check('backlog-full', 'timers', hasTooManyTimers);
     return causes;
   }

@@ -3,7 +3,6 @@ import { ApplicationError } from '@rsl/core';
 import { defineMachine, effect, testMachine, timer, type TimerId } from '@rsl/machine';
 import { SeededRandom } from '@rsl/testing';
 import { expect, test } from 'vitest';
-import { timersMax } from '../../src/work/limits.ts';
 import { workOf } from '../../src/work/pending-work.ts';
 import { FollowUp, type Update, updateKinds } from '../../src/work/work-commands.ts';
 import { errorWith, Solo } from '../fixture.ts';
@@ -266,9 +265,19 @@ test('after an outage, a recurring timer catches up in order with the other time
   expect(solo.machine.state.ran).toEqual([10, 11, 15, 20, 21, 25, 30, 31, 35]);
 });
 
+test('less memory allows fewer timers', () => {
+  const solo = startSolo();
+  workOf(solo.machine).timerUsages.ofCalls.count = 62_500;
+  const call = { name: 'schedule', args: { name: 'note', ms: 1 } };
+  solo.memoryBytesMax = 32 * 2 ** 20;
+  expect(() => solo.execute(call)).toThrow(errorWith('RSL_TIMER_BACKLOG_FULL', 'memoryBytesMax'));
+  solo.memoryBytesMax *= 2;
+  expect(solo.execute(call)).toEqual([1]);
+});
+
 test("an effect's command can schedule a timer while calls cannot", () => {
   const solo = startSolo();
-  workOf(solo.machine).timerUsages.ofCalls.count = timersMax.count;
+  workOf(solo.machine).timerUsages.ofCalls.count = 2_000_000;
   const call = { name: 'schedule', args: { name: 'note', ms: 1 } };
   expect(() => solo.execute(call)).toThrow(errorWith('RSL_TIMER_BACKLOG_FULL', 'too many'));
   expect(solo.execute(new FollowUp(call))).toEqual([1]);

@@ -46,7 +46,7 @@ export const faultKinds = {
   replicaLoss: 'a replica and its disks are lost permanently',
   lostTail: 'a replica restarts without the newest records of its log',
   wrongClock: 'one wall clock, or most of them, is years ahead or behind for a while',
-  limitsChange: 'replicas restart with a different commandBytesMax',
+  limitsChange: 'replicas restart with a different commandBytesMax and memoryBytesMax',
   versionChange: 'replicas restart with a newer or an older application version',
   throwingCommand: 'a command throws an exception, or cannot be decoded, on every replica',
   divergence: 'some replicas get a different result, error or decided value than the others',

@@ -100,9 +100,10 @@ export class SimProcess {
   readonly options: SimProcessOptions;
   /** The limits with which the process was last started. */
   limits: Limits;
-  // The next start uses the following six settings.
+  // The next start uses the following seven settings.
   nextLimits: Limits;
   nextVersion = 1;
+  nextMemoryBytesMax: number | undefined;
   electionOptions: ElectionOptions = {};
   address: string;
   /** If set, `members` lists this address for the node, which listens on `address` all the same. */
@@ -218,6 +219,7 @@ export class SimProcess {
     };
     const onState: OnState = (event, state) => !running.isKilled && this.onState(event, state);
     const recorder = new RecordingStateMachine(this.stateMachine, executed, onState, this.recorder);
+    recorder.memoryBytesMax = this.nextMemoryBytesMax ?? this.stateMachine.memoryBytesMax;
     this.recorder = recorder;
     running
       .call(() => startNode<StateMachine>({ ...this.#nodeOptionsOf(running), machine: recorder }))

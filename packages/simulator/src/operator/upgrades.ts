@@ -1,8 +1,8 @@
 /**
- * Restarts one replica, or all replicas in turn, with a different application version or size
- * limit. Also upgrades a replica that has stopped with RSL_INCOMPATIBLE.
+ * Restarts one replica, or all replicas in turn, with a different application version or with
+ * other limits. Also upgrades a replica that has stopped with RSL_INCOMPATIBLE.
  */
-import type { Limits } from '@rsl/core';
+import { type Limits, OverloadedError } from '@rsl/core';
 import { frameOverheadBytes } from '../resources/frame-overhead.ts';
 import type { ResourcePlan } from '../resources/resource-plan.ts';
 import { Quorum } from '@rsl/core/internal';
@@ -15,6 +15,9 @@ import type { OperatorContext } from './operator-context.ts';
 const KiB = 1024;
 export const largeCommandBytesMax = 128 * KiB;
 const commandBytesMaxChoices = [4 * KiB, 24 * KiB, largeCommandBytesMax, largeCommandBytesMax];
+/** The lowest two hold 64 and 80 sessions, so that a burst of sessions reaches the limit. */
+const memoryBytesMaxChoices = [256 * KiB, 320 * KiB, 2 ** 26, 2 ** 30, 2 ** 32];
+const sessionsPerBurst = 64;
 /** As in production, the frame size limit is the same on all replicas. */
 const frameBytesMax = 2 * largeCommandBytesMax + frameOverheadBytes;
 
@@ -33,10 +36,13 @@ export class Upgrades {
   readonly #checkers: CheckerSet;
   readonly #resources: ResourcePlan;
   readonly #random: SeededRandom;
+  readonly #onSessionRefused: () => void;
   /** The number of times that a replica stopped with RSL_INCOMPATIBLE for a valid reason. */
   incompatibleStops = 0;
 
-  constructor({ checkers, faults: context, plan }: OperatorContext) {
+  constructor(operator: OperatorContext) {
+    const { checkers, faults: context, plan } = operator;
+    this.#onSessionRefused = () => operator.count('sessionsRefused');
     this.#resources = plan.resources;
     this.#context = context;
     this.#checkers = checkers;
@@ -64,7 +70,25 @@ export class Upgrades {
     if (context.shouldInject('limitsChange', random)) {
       const commandBytesMax = random.pick(commandBytesMaxChoices);
       this.#restartSome('limitsChange', (process) => this.#setLimits(process, commandBytesMax));
+      context.world.schedule(random.nextInt(2_000), () => this.#openManySessions());
     }
+  }
+
+  /**
+   * Lets one user open sessions until the group refuses more. The replicas' digests cover the end
+   * of each session, so they differ if the replicas refuse different ones.
+   */
+  #openManySessions(): void {
+    if (!this.#context.isFaultPhase) return;
+    const ttlMs = this.#random.pick([1_000, 3_000]);
+    const onError = (error: unknown): void => {
+      if (error instanceof OverloadedError && error.limit === 'memoryBytesMax')
+        this.#onSessionRefused();
+    };
+    void this.#random.pick(this.#context.processes).call(({ replica }) => {
+      for (let i = 0; i < sessionsPerBurst; i += 1)
+        replica.relay.open(ttlMs, { owner: 'greedy' }).catch(onError);
+    });
   }
 
   /**
@@ -103,6 +127,7 @@ export class Upgrades {
   #setLimits(process: SimProcess, limit: number | 'random'): void {
     const bytesMax = limit === 'random' ? this.#random.pick(commandBytesMaxChoices) : limit;
     process.nextLimits = withCommandLimit(process.nextLimits, bytesMax);
+    process.nextMemoryBytesMax = this.#random.pick(memoryBytesMaxChoices);
   }
 
   #restartSome(

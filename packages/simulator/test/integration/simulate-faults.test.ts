@@ -92,7 +92,9 @@ test('replicas refuse code that changes old results, and start with the old code
 test('a group keeps working while its replicas restart with other size limits', async () => {
   const hasChangedOften = ({ faults }: { faults: Record<string, number> }): boolean =>
     (faults['limitsChange'] ?? 0) > 1;
-  await simulateUntil({ limitsChange: 3 }, [hasChangedOften], { clients: 4 });
+  const hasRefusedSessions = ({ operator }: SimulationReport): boolean =>
+    (operator.sessionsRefused ?? 0) > 0;
+  await simulateUntil({ limitsChange: 3 }, [hasChangedOften, hasRefusedSessions], { clients: 4 });
 });
 
 test('a custom state machine gets its version, its command versions and time resets', async () => {

@@ -19,5 +19,10 @@ export const createLayerContext = (
   unfitnessOf: () => undefined,
   runtimeDifferenceTo: () => undefined,
   capabilitiesOf: () => undefined,
-  groupSettings: () => ({ protocolVersion: 1, applicationVersion: 1, payloadBytesMax: 2 ** 20, memoryBytesMax: 2 ** 30 }),
+  groupSettings: () => ({
+    protocolVersion: 1,
+    applicationVersion: 1,
+    payloadBytesMax: 2 ** 20,
+    memoryBytesMax: 2 ** 30,
+  }),
 });

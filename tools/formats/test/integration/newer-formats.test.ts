@@ -220,7 +220,12 @@ describe('newer content in known files', () => {
   const control = { origin: 0, runId: 1, firstSequence: 1, isControl: true };
   const raiseProtocol = encodeControl({
     kind: 'settings',
-    settings: { protocolVersion: 2, applicationVersion: 2, payloadBytesMax: 2 ** 20, memoryBytesMax: 2 ** 30 },
+    settings: {
+      protocolVersion: 2,
+      applicationVersion: 2,
+      payloadBytesMax: 2 ** 20,
+      memoryBytesMax: 2 ** 30,
+    },
   });
 
   test.each<readonly [string, Value]>([

@@ -1,0 +1,85 @@
+/**
+ * Predicts how long commands take to execute, from the slots that this replica has timed. A command
+ * consists of one or more *calls*, and calls of one *kind* are expected to take equally long. The
+ * predictions affect only how commands are batched, so they may differ between replicas.
+ */
+import type { Batch, CommandCodec } from '../ports/state-machine.ts';
+
+export type ForEachCall = NonNullable<CommandCodec<never, unknown>['forEachCall']>;
+
+/** The time that recent calls of one kind have taken. Older calls weigh less. */
+interface Cost {
+  ms: number;
+  calls: number;
+  /** `ms / calls`. */
+  callMs: number;
+  /** The calls in the slot that `learn` is counting. */
+  newCalls: number;
+}
+
+/** A kind starts as if one call had taken this long, so its batches start small and then grow. */
+const initialMs = 1;
+/** A slot that takes this long halves the weight of earlier calls. */
+const memoryMs = 20;
+/** Copying and sending this many bytes of results counts as at least a millisecond. */
+const resultBytesPerMs = 128 * 1024;
+
+/** Most encodings start with the type of the command, and larger commands tend to take longer. */
+const byFirstByte: ForEachCall = (bytes, start, end, visit) =>
+  visit(start < end ? (bytes[start] as number) : 0, 1 + (end - start) / 256);
+
+export class CommandCosts {
+  readonly #forEachCall: ForEachCall;
+  /** By kind. */
+  readonly #costs: (Cost | undefined)[] = [];
+  readonly #counted: Cost[] = [];
+  #sumMs = 0;
+
+  constructor(forEachCall = byFirstByte) {
+    this.#forEachCall = forEachCall;
+  }
+
+  callMsOf(kind: number): number {
+    return this.#costs[kind]?.callMs ?? initialMs;
+  }
+
+  /** Returns the expected time of the command in the range [start, end). */
+  readonly expectedMsOf = (bytes: Uint8Array, start: number, end: number): number => {
+    this.#sumMs = 0;
+    this.#forEachCall(bytes, start, end, this.#addToSum);
+    return this.#sumMs;
+  };
+
+  readonly #addToSum = (kind: number, calls: number): void => {
+    this.#sumMs += calls * this.callMsOf(kind);
+  };
+
+  readonly #count = (kind: number, calls: number): void => {
+    const cost = (this.#costs[kind] ??= {
+      ms: initialMs,
+      calls: 1,
+      callMs: initialMs,
+      newCalls: 0,
+    });
+    if (cost.newCalls === 0) this.#counted.push(cost);
+    cost.newCalls += calls;
+  };
+
+  /** Divides the time of a slot's commands among their kinds, in the expected proportions. */
+  learn(batch: Pick<Batch, 'bytes' | 'count' | 'end' | 'start'>, tookMs: number, resultBytes = 0) {
+    const { bytes, count } = batch;
+    for (let i = 0; i < count; i += 1)
+      this.#forEachCall(bytes, batch.start(i), batch.end(i), this.#count);
+    const counted = this.#counted;
+    let expectedMs = 0;
+    for (const { callMs, newCalls } of counted) expectedMs += newCalls * callMs;
+    const ms = Math.max(tookMs, resultBytes / resultBytesPerMs);
+    const weight = memoryMs / (memoryMs + ms);
+    for (let cost; (cost = counted.pop()) !== undefined; cost.newCalls = 0) {
+      cost.ms = weight * cost.ms + (ms * cost.newCalls * cost.callMs) / expectedMs;
+      cost.calls = weight * cost.calls + cost.newCalls;
+      // A kind whose expected time was 0 would never again get a share.
+      cost.callMs = Math.max(1e-6, cost.ms / cost.calls);
+    }
+  }
+}

@@ -1,0 +1,87 @@
+/** Tests how a group agrees on `memoryBytesMax`, and what the library bounds by it. */
+import { afterEach, expect, test } from 'vitest';
+import type { Batch, BatchResults, Heap } from '@rsl/core';
+import { SharedHeap } from '../src/application/heap/shared-heap.ts';
+import { SessionTable } from '../src/sessions/session-table.ts';
+import { Cluster, clusterMode, proposeAll, until } from './cluster.ts';
+import { openSession } from './session-table-fixture.ts';
+
+const MiB = 1024 * 1024;
+
+let cluster: Cluster | undefined;
+afterEach(async () => {
+  await cluster?.close();
+  clusterMode.useWorker = false;
+});
+
+/** Returns the limit of the slot, or 4 MiB of spaces for the command `large`. */
+const createMachine = (memoryBytesMax?: number) => ({
+  memoryBytesMax,
+  execute(batch: Batch, results: BatchResults): void {
+    for (let i = 0; i < batch.count; i += 1) {
+      const isLarge = batch.end(i) - batch.start(i) === 'large'.length;
+      results.push(isLarge ? largeResult : Buffer.from(String(batch.memoryBytesMax)));
+    }
+  },
+  save: () => [],
+  load: async () => {},
+});
+const largeResult = Buffer.alloc(4 * MiB, ' ');
+
+const heapOf = (sizeBytes: number): Heap => ({
+  sizeBytes,
+  measure: () => ({ oldBytes: 0, youngBytes: 0 }),
+  collectGarbage: async () => {},
+});
+
+test.each([false, true])(
+  'the lowest offer applies to the first command (worker: %s)',
+  async (useWorker) => {
+    clusterMode.useWorker = useWorker;
+    const machine = (id: number) => createMachine(id === 1 ? 2 ** 32 : undefined);
+    const group = (cluster = new Cluster({ machine, heap: (id) => heapOf(id * 64 * MiB) }));
+    await Promise.all(group.ids.map((id) => group.start(id)));
+    const first = group.ids.map((id) => proposeAll(group.replica(id), ['a']));
+    await group.replica(1).bootstrap(group.members);
+    expect((await Promise.all(first)).flat().map(Number)).toEqual([32 * MiB, 32 * MiB, 32 * MiB]);
+    const offers = (await group.leader()).status().members.map((m) => m.memoryBytesMax);
+    expect(offers).toEqual([2 ** 32, 32 * MiB, 48 * MiB]);
+  },
+);
+
+test('the limit falls at once, and rises only while all members are connected', async () => {
+  const offers = [0, 8 * MiB, 4 * MiB, 8 * MiB];
+  const group = (cluster = new Cluster({ machine: (id) => createMachine(offers[id]) }));
+  await group.bootstrap();
+  const untilLimit = (bytes: number) =>
+    until('the limit', () => group.replica(1).status().settings.memoryBytesMax === bytes);
+  const restart = async (id: number, bytes: number) => {
+    offers[id] = bytes;
+    await group.stop(id);
+    await group.start(id);
+  };
+  await untilLimit(4 * MiB);
+  await group.stop(3);
+  await restart(2, MiB);
+  await untilLimit(MiB);
+  await restart(2, 16 * MiB);
+  expect(await proposeAll(group.replica(2), ['a'])).toEqual([String(MiB)]);
+  await group.start(3);
+  await untilLimit(8 * MiB);
+});
+
+test("a slot's large results beyond the limit are lost, but its small ones are not", async () => {
+  const group = (cluster = new Cluster({ replicas: 1, machine: () => createMachine(MiB) }));
+  await group.bootstrap();
+  const results = await proposeAll(group.replica(1), [...Array<string>(10).fill('large'), 'a']);
+  const expected = [...Array<string>(8).fill(''), 'RSL_RESULT_GONE', 'RSL_RESULT_GONE', `${MiB}`];
+  expect(results.map((text) => text.trim())).toEqual(expected);
+});
+
+test('groups that share a heap share its room for sessions', () => {
+  const shared = SharedHeap.of(heapOf(128 * MiB));
+  const [busy, idle] = [new SessionTable(), new SessionTable()];
+  shared.sessionTables.add(busy).add(idle);
+  while (shared.sessionRefusalOf(busy) === undefined) openSession(busy, busy.count + 1);
+  expect([busy.count, shared.sessionRefusalOf(idle)]).toEqual([8_192, undefined]);
+});

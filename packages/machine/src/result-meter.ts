@@ -1,0 +1,110 @@
+/**
+ * Bounds the memory and the encoding time of a slot's results. Every replica flattens each result
+ * into tokens before its transaction commits, whether or not the replica needs the result. So all
+ * replicas undo the same calls, and no call takes effect only to lose its result.
+ */
+import { slotResultBytesMaxOf, smallResultBytes } from '@rsl/core/internal';
+import type { Handler } from './handler-table.ts';
+import { type ErrorFields, reasonOf, resultKinds, withoutErrorData } from './machine-codec.ts';
+import { mixToken } from './state/checksum.ts';
+import { UnsupportedValueError } from './state/view.ts';
+import { tokensOf, type ValueName, ValueTooLargeError } from './values/value-codec.ts';
+
+/** What a token counts as, besides the length of its text or its bytes. */
+const tokenBytes = 8;
+/** One result may take a quarter of `memoryBytesMax`, because its tokens are on the heap. */
+const resultBytesMin = 4 * 1024 * 1024;
+/** An error's text may differ between runtimes, so it is shortened instead of counted. */
+const errorTextLengthMax = 4_096;
+
+/** Unwinds a transaction whose result has no room. Never reaches a caller. */
+export const slotFull = new Error('the results of the slot are too large');
+
+export class ResultMeter {
+  #memoryBytesMax = 0;
+  #resultBytesMax = 0;
+  #freeBytes = 0;
+  /** The handlers whose results had no room in this slot. Measuring more would take long. */
+  readonly #refused = new Set<Handler>();
+  /** The last result as its kind and its tokens, or undefined if it is a small primitive. */
+  tokens: unknown[] | undefined;
+  /** The size of `tokens`. */
+  bytes = 0;
+
+  beginSlot(memoryBytesMax: number): void {
+    this.#memoryBytesMax = memoryBytesMax;
+    this.#freeBytes = slotResultBytesMaxOf(memoryBytesMax);
+    const share = Math.max(resultBytesMin, Math.floor(memoryBytesMax / 4));
+    this.#resultBytesMax = Math.min(share, this.#freeBytes);
+    if (this.#refused.size > 0) this.#refused.clear();
+  }
+
+  endSlot(): void {
+    this.tokens = undefined;
+  }
+
+  isRefused(handler: Handler): boolean {
+    return this.#refused.size > 0 && this.#refused.has(handler);
+  }
+
+  /** Returns a primitive for the checksum. Throws `slotFull`, or RSL_UNSUPPORTED_VALUE. */
+  addResult(handler: Handler, result: unknown): unknown {
+    this.tokens = undefined;
+    if (typeof result === 'number' || typeof result === 'boolean' || result === undefined)
+      return result;
+    if (typeof result === 'string' && result.length <= smallResultBytes - 2 * tokenBytes) {
+      this.#freeBytes -= result.length;
+      return result;
+    }
+    const isFull = this.#freeBytes <= 0;
+    try {
+      this.tokens = this.#tokenize(handler, result, 'result');
+    } catch (error) {
+      if (error instanceof ValueTooLargeError) throw isFull ? slotFull : this.#tooLargeError();
+      this.tokens = tokensOf(resultKinds.unsupportedResult, reasonOf(error), 'error');
+      return undefined;
+    }
+    return this.tokens.reduce(mixToken, 0);
+  }
+
+  /** Returns the fields of an ApplicationError, without its data if that is too large. */
+  addError(handler: Handler, { code, data, message }: ErrorFields): ErrorFields {
+    const shorten = (text: string): string => text.slice(0, errorTextLengthMax);
+    const fields = { code: shorten(code), message: shorten(message), data };
+    try {
+      if (data !== undefined) this.#tokenize(handler, data, 'error.data');
+      return fields;
+    } catch (error) {
+      return withoutErrorData(fields, reasonOf(error));
+    }
+  }
+
+  #tokenize(handler: Handler, value: unknown, name: ValueName): unknown[] {
+    const isFull = this.#freeBytes <= 0;
+    const bytesMax = isFull ? smallResultBytes : this.#resultBytesMax;
+    try {
+      const tokens = tokensOf(resultKinds.value, value, name, bytesMax);
+      this.bytes = tokens.reduce(addSize, 0);
+      if (this.bytes > bytesMax) throw new ValueTooLargeError(name, bytesMax);
+      this.#freeBytes -= this.bytes;
+      return tokens;
+    } catch (error) {
+      if (!(error instanceof ValueTooLargeError)) throw error;
+      this.#freeBytes -= bytesMax;
+      if (isFull) this.#refused.add(handler);
+      throw error;
+    }
+  }
+
+  #tooLargeError(): Error {
+    return new UnsupportedValueError(
+      `the result takes more than ${this.#resultBytesMax} bytes, the limit for memoryBytesMax = ` +
+        `${this.#memoryBytesMax}, so the command was undone; return less, or use a query`,
+    );
+  }
+}
+
+const addSize = (bytes: number, token: unknown): number =>
+  typeof token === 'string' || (typeof token === 'object' && token !== null)
+    ? bytes + tokenBytes + (token as string | Uint8Array).length
+    : bytes + tokenBytes;
