@@ -1,5 +1,7 @@
-/** Limits on the memory and time that this process spends on Redis clients. */
-import { defaultBufferBytesMax } from '@rsl/client/internal';
+/**
+ * Limits on the connections and requests of Redis clients. Their memory and time are limited by the
+ * process's `MemoryBudget` and `WorkShare`.
+ */
 
 const KiB = 1024;
 const MiB = 1024 * KiB;
@@ -34,8 +36,6 @@ export const defaultClientLimits = {
   /** The maximum size of a command or transaction. */
   commandBytesMax: 1_000_000,
   argumentsMax: 65_536,
-  /** The maximum length of a command in the inline (telnet) syntax. */
-  inlineBytesMax: 64 * KiB,
   /**
    * The size limit of a *bundle*: a batch of one client's consecutive writes or consecutive reads.
    */
@@ -48,16 +48,10 @@ export const defaultClientLimits = {
   pendingBytesMax: 192 * KiB,
   /** A blocked command, such as BLPOP, fails if more than this much input is queued behind it. */
   blockedInputBytesMax: 4 * MiB,
-  /** The total memory for all connections' input, transactions, watched keys and unsent replies. */
-  bufferedBytesMax: defaultBufferBytesMax(),
   /** The server stops executing a connection's commands while its unsent replies exceed this. */
   outputPauseBytes: 1 * MiB,
-  /** The maximum size of a reply that bypasses the log. A larger reply closes the connection. */
+  /** The maximum size of a reply that bypasses the log. A larger one becomes an error. */
   outputBytesMax: 64 * MiB,
-  /** A subscriber is disconnected if a message arrives while its unsent output exceeds this. */
-  subscriberBytesMax: 32 * MiB,
-  /** The size limit of the queue of published messages that await delivery to subscribers. */
-  messageQueueBytesMax: Math.min(64 * MiB, defaultBufferBytesMax()),
   /** How often a server reports its subscriber counts to the group. Old reports expire. */
   subscriptionRenewalMs: 2_000,
   /** A client is disconnected if it stalls this long while sending a command or reading replies. */

@@ -10,23 +10,20 @@ import {
   type SlotContext,
   type StateMachine,
 } from '@rsl/core';
-import { estimateNextCommands, isFastCommandById } from './bundle/estimate.ts';
 import { BundleExecutor } from './bundle/execute.ts';
-import { execCommandId, narrowToNextCommand } from './bundle/framing.ts';
 import { inspectBundle, noBundleLimits } from './bundle/inspect-bundle.ts';
 import { parseWaitingCommand } from './bundle/waiter-executor.ts';
 import { Cursor, MalformedError } from './encoding.ts';
-import { heapBytesNeededFor } from './memory/memory-plan.ts';
-import { type ReplySink, nullReplySink } from './resp/reply-sink.ts';
+import { heapBytesNeededFor, type MemoryPlan } from './memory/memory-plan.ts';
+import { nullReplySink } from './resp/reply-sink.ts';
 import { ReplyWriter } from './resp/reply-writer.ts';
 import { Slab } from './resp/slab.ts';
 import { applicationVersion } from './state/application-version.ts';
 import type { Keyspace } from './state/keyspace.ts';
 import { loadKeyspace } from './state/load.ts';
 import { saveKeyspace } from './state/save.ts';
-import { type ReadConditions, UnloggedRead } from './state/scripts/unlogged-read.ts';
-import { type Refusal, Work, workLimits } from './state/work.ts';
-import { stateCommandById } from './state-commands/state-commands.ts';
+import { UnloggedRead } from './state/scripts/unlogged-read.ts';
+import { type Refusal, workLimits } from './state/work.ts';
 
 /**
  * The size limit for one bundle's replies. Replicas compare results, and cache them in the
@@ -35,22 +32,18 @@ import { stateCommandById } from './state-commands/state-commands.ts';
  */
 const resultBytesMax = 64 * 1024 * 1024;
 
-/**
- * The budget for queries grows by this many *steps* (units of work) per millisecond between
- * queries. 10,000 steps take about a millisecond, so queries get at most about half of the CPU.
- */
-const queryStepsPerIdleMs = 10_000;
-
-const queryConditions: ReadConditions = { hasCurrentTime: false, allowsCostlyScripts: true };
-
-/** The least work of a script, in steps. The rest is known only once the script has run. */
-const scriptStepsMin = 400;
-
 /** A bundle's result if its replies are not needed here, or exceed `resultBytesMax`. */
 const noResult = Buffer.alloc(0);
 
+interface ReadConditions {
+  /** A slot that was proposed after the read arrived has executed, or old times are acceptable. */
+  readonly hasCurrentTime: boolean;
+}
+
 export class KeyValueMachine implements StateMachine {
   readonly version = applicationVersion;
+  /** This member's `--max-memory`. The group enforces the lowest value of any member. */
+  readonly memoryBytesMax: number | undefined;
   /** Counts the commands and transactions refused since startup, except during log replay. */
   readonly refusals: Record<Refusal, number> = { memory: 0, 'too-costly': 0, busy: 0 };
   #isLive = true; // False during log replay.
@@ -60,22 +53,19 @@ export class KeyValueMachine implements StateMachine {
     if (this.#isLive) this.refusals[refusal]++;
   });
   readonly #capacityBytes: number;
-  /** Rate-limits the work of `query`. */
-  readonly #query = new UnloggedRead();
-  #lastQueryEndMs = 0;
-  /** Limits the work of a single `read`. Limiting the rate of reads is up to the caller. */
+  /** Limits the work of one read or query. Limiting their rate is up to the caller. */
   readonly #read = new UnloggedRead();
-  readonly #readWork = new Work();
   readonly #cursor = new Cursor();
   /** Separate from `#cursor`, so that proposing never disturbs execution. */
   readonly #proposalCursor = new Cursor();
   readonly #writer: ReplyWriter;
   readonly #queryWriter: ReplyWriter;
 
-  /** If the keys outgrow `capacityBytes`, the replica stops with an error. */
-  constructor(queryReplyBytesMax: number, capacityBytes = Infinity) {
+  /** If the keys outgrow `memory.capacityBytes`, the replica stops with an error. */
+  constructor(queryReplyBytesMax: number, memory?: Omit<MemoryPlan, 'safeBytesMax'>) {
     const slab = new Slab();
-    this.#capacityBytes = capacityBytes;
+    this.memoryBytesMax = memory?.bytesMax;
+    this.#capacityBytes = memory?.capacityBytes ?? Infinity;
     this.#writer = new ReplyWriter(slab, resultBytesMax);
     this.#queryWriter = new ReplyWriter(slab, queryReplyBytesMax);
   }
@@ -111,8 +101,8 @@ export class KeyValueMachine implements StateMachine {
     const writer = this.#writer;
     keyspace.groupVersion = batch.version;
     const keysBefore = keyspace.size;
-    keyspace.advanceTime(batch.timeMs);
-    // Expired keys are the only work that a slot can leave for the next one.
+    keyspace.beginSlot(batch.timeMs, batch.memoryBytesMax, batch.bytes.length);
+    // Expired keys are the only work for which the next slot is needed at once.
     if (keyspace.size < keysBefore) batch.reportProgress?.();
     keyspace.waiters.updateReadiness();
     keyspace.random.beginSlot(batch.slot, batch.timeMs);
@@ -141,44 +131,19 @@ export class KeyValueMachine implements StateMachine {
   }
 
   /**
-   * Estimates the steps that the next `read` will spend on the items of lists, hashes and sets.
-   * Does not move the cursor. A read over the work limit will be refused, so its estimate is 0.
+   * Executes the next command or transaction of a read-only bundle from a Redis connection. Returns
+   * false, and advances neither `cursor` nor `reply`, if it needs the current time and lacks it.
    */
-  estimateRead(cursor: Cursor): number {
-    const { end, offset } = cursor;
-    const id = narrowToNextCommand(cursor);
-    const commandBytes = cursor.end - cursor.offset;
-    cursor.offset = offset;
-    cursor.end = end;
-    // Count one step per byte of a transaction. Estimating its commands would take too long.
-    if (id === execCommandId) return commandBytes;
-    if (isFastCommandById[id] === true) return 0;
-    const work = this.#readWork.reset(/* stepsAvailable */ 0);
-    estimateNextCommands(cursor, 1, this.keyspace, work);
-    const fixedSteps = stateCommandById[id]?.kind === 'read-script' ? scriptStepsMin : 0;
-    return fixedSteps + (work.steps > workLimits.stepsMax ? 0 : work.itemSteps);
-  }
-
-  /**
-   * Executes the next command or transaction of a read-only bundle from a Redis connection. If the
-   * result has an `unmetCondition`, neither `cursor` nor `reply` has advanced, and the caller must
-   * meet that condition and call again. The result is valid until the next call.
-   */
-  read(
-    cursor: Cursor,
-    reply: ReplySink,
-    conditions: ReadConditions,
-  ): Pick<UnloggedRead, 'steps' | 'unmetCondition'> {
-    const read = this.#read.reset(conditions);
+  tryRead(cursor: Cursor, reply: ReplyWriter, { hasCurrentTime }: ReadConditions): boolean {
+    const read = this.#read.reset(hasCurrentTime);
     const { offset } = cursor;
     const replyStart = reply.length;
-    read.workMeter.steps = 0;
     this.#executor.executeOneRead(cursor, reply, read);
-    if (read.unmetCondition !== undefined) {
-      cursor.offset = offset;
-      reply.truncate(replyStart);
-    }
-    return read;
+    if (!read.lacksTime) return true;
+    cursor.offset = offset;
+    reply.truncate(replyStart);
+    reply.overflowed = false;
+    return false;
   }
 
   /** Executes a read-only bundle from @rsl/client, and returns its RESP-encoded replies. */
@@ -189,25 +154,21 @@ export class KeyValueMachine implements StateMachine {
     const writer = this.#queryWriter;
     writer.version = bundle[0] === 3 ? 3 : 2;
     cursor.offset = 1; // Rewind to just after the RESP version.
-    const idleMs = performance.now() - this.#lastQueryEndMs;
-    this.#query.workMeter.drain(Math.floor(idleMs * queryStepsPerIdleMs));
     try {
-      this.#executor.executeQuery(cursor, writer, this.#query.reset(queryConditions));
+      this.#executor.executeQuery(cursor, writer, this.#read.reset(/* hasCurrentTime */ false));
       if (writer.overflowed) throw new Error('the reply is larger than --max-output-bytes');
       return writer.take();
     } catch (error) {
       writer.clear();
       throw error;
-    } finally {
-      this.#lastQueryEndMs = performance.now();
     }
   }
 
   wakeAtMs(): number | undefined {
-    const { nextExpiryMs = Infinity, pubsub, timeOffsetMs } = this.keyspace;
+    const { nextExpiryMs = Infinity, pubsub, timeMs, timeOffsetMs, waiters } = this.keyspace;
     // Convert to the group's time. The expiry clock is ahead if an operator has set that time back.
-    const subscriptionExpiryMs = pubsub.counts.nextExpiryMs - timeOffsetMs;
-    const firstMs = Math.min(nextExpiryMs, subscriptionExpiryMs);
+    const otherMs = Math.min(pubsub.counts.nextExpiryMs, waiters.wakeAtMs(timeMs)) - timeOffsetMs;
+    const firstMs = Math.min(nextExpiryMs, otherMs);
     return firstMs === Infinity ? undefined : firstMs;
   }
 

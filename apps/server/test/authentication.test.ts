@@ -203,7 +203,7 @@ test('removing a user, or CLIENT KILL, closes only the connections of that user'
 
 test.each([
   ['a long argument', '*2\r\n$4\r\nAUTH\r\n$5000\r\n'],
-  ['many arguments', '*17\r\n'],
+  ['many arguments', '*17\r\n$4\r\nAUTH\r\n$1\r\n'],
   ['a long line', 'x'.repeat(5_000)],
   ['many empty lines', '\r\n'.repeat(3_000)],
   ['many commands', `${'RESET\n'.repeat(200)}PING\n`],

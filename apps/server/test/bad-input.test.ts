@@ -1,16 +1,15 @@
 /** Malformed input, slow clients and resource limits must not affect other clients. */
 import { afterEach, expect, test } from 'vitest';
-import type { ClientLimits } from '../src/client-limits.ts';
 import type { RedisClient } from './redis-client.ts';
 import { encodeRequest } from './redis-client.ts';
 import { respError } from './resp-reader.ts';
-import { ServerUnderTest } from './server-under-test.ts';
+import { ServerUnderTest, type TestLimits } from './server-under-test.ts';
 
 let server: ServerUnderTest | undefined;
 
 afterEach(() => server?.close());
 
-async function startAndConnect(limits: Partial<ClientLimits> = {}): Promise<RedisClient> {
+async function startAndConnect(limits: TestLimits = {}): Promise<RedisClient> {
   server = await ServerUnderTest.start(limits);
   return await server.client();
 }
@@ -19,7 +18,7 @@ async function startAndConnect(limits: Partial<ClientLimits> = {}): Promise<Redi
 async function expectServing(): Promise<void> {
   const client = await server?.client();
   expect(await client?.call('SET', 'still', 'here')).toBe('OK');
-  await expect.poll(() => server?.server.counters.bufferedBytes).toBe(0);
+  await expect.poll(() => server?.heldBytes).toBe(0);
   client?.close();
 }
 
@@ -36,39 +35,41 @@ test('replies to invalid RESP with one error, after earlier replies, and closes'
   await expectServing();
 });
 
-test('rejects an oversized command without waiting for the rest of it', async () => {
-  const client = await startAndConnect({ commandBytesMax: 10_000 });
-  client.send('*3\r\n$3\r\nSET\r\n$1\r\na\r\n$10001\r\n');
-  expect(await client.reply()).toEqual(respError('ERR Protocol error: invalid bulk length'));
-  await client.waitForClose();
+const tooLarge = respError('ERR a command may have at most 10000 bytes');
+const aborted = respError('EXECABORT Transaction discarded because of previous errors.');
 
-  const second = await server?.client();
-  second?.send(encodeRequest('MSET', 'a', 'x'.repeat(6_000), 'b', 'x'.repeat(6_000)));
-  expect(await second?.reply()).toEqual(
-    respError('ERR Protocol error: a command may have at most 10000 bytes'),
-  );
+test('rejects an oversized command at once, skips it, and keeps the connection', async () => {
+  const client = await startAndConnect({ commandBytesMax: 10_000 });
+  client.send('SET a 1\r\n*3\r\n$3\r\nSET\r\n$1\r\na\r\n$210000\r\n');
+  expect(await client.replies(2)).toEqual(['OK', tooLarge]);
+  client.send(`${'DEL a\r\n'.repeat(30_000)}\r\n`);
+  expect(await client.call('GET', 'a')).toBe('1');
   await expectServing();
 });
 
-test('limits the size of a transaction and of the watched keys', async () => {
+test('an oversized command aborts its transaction, and so does an oversized WATCH', async () => {
+  const client = await startAndConnect({ commandBytesMax: 10_000 });
+  const [long, write] = ['x'.repeat(20_000), ['SET', 'a', 1]];
+  const replies = await client.pipeline(['MULTI'], write, ['SET', 'b', long], write, ['EXEC']);
+  expect(replies).toEqual(['OK', 'QUEUED', tooLarge, 'QUEUED', aborted]);
+  for (const keys of [[long], new Array<string>(1_000).fill('a')]) {
+    expect((await client.pipeline(['WATCH', ...keys], ['MULTI'], write, ['EXEC'])).at(-1)).toEqual(
+      respError('EXECABORT Transaction discarded because a WATCH before it failed'),
+    );
+  }
+  expect(await client.pipeline(['MULTI'], ['DBSIZE'], ['EXEC'])).toEqual(['OK', 'QUEUED', [0]]);
+});
+
+test('limits the size of a transaction, including its watched keys', async () => {
   const client = await startAndConnect({ commandBytesMax: 10_000 });
   const value = 'x'.repeat(4_000);
-  expect(
-    await client.pipeline(
-      ['MULTI'],
-      ['SET', 'a', value],
-      ['SET', 'b', value],
-      ['SET', 'c', value],
-      ['EXEC'],
-      ['WATCH', value],
-    ),
-  ).toEqual([
+  const write = ['SET', 'a', value];
+  expect(await client.pipeline(['WATCH', value], ['MULTI'], write, write, ['EXEC'])).toEqual([
+    'OK',
     'OK',
     'QUEUED',
-    'QUEUED',
-    respError('ERR a transaction may have at most 10000 bytes'),
-    respError('EXECABORT Transaction discarded because of previous errors.'),
-    respError('ERR watched keys may have at most 2500 bytes'),
+    respError('ERR a transaction may have at most 10000 bytes, including its watched keys'),
+    aborted,
   ]);
 });
 
@@ -138,25 +139,33 @@ test('stops reading from a client that has too many pending commands', async () 
   expect((await client.replies(10_000)).at(-1)).toBe(10_000);
 });
 
-test('closes the connection if a read has too large a reply, but not after a write', async () => {
+test('a reply that is too large becomes an error, but not after a write', async () => {
   const client = await startAndConnect({ outputBytesMax: 100_000 });
-  for (let i = 0; i < 20; i++) await client.call('RPUSH', 'l', 'x'.repeat(10_000));
-  client.send(encodeRequest('LRANGE', 'l', 0, -1));
-  await client.waitForClose();
+  for (let i = 0; i < 30; i++) await client.call('RPUSH', 'l', 'x'.repeat(10_000));
+  const error = respError(expect.stringMatching(/at most 100000 bytes \(--max-output-bytes\)/));
+  const lengths = [6, 9, 11, 30].map((count) => ['LRANGE', 'l', -count, -1]);
+  expect(await client.pipeline(...lengths, ['ECHO', 'x'.repeat(200_000)], ['PING'])).toEqual([
+    expect.objectContaining({ length: 6 }),
+    expect.objectContaining({ length: 9 }),
+    error,
+    error,
+    error,
+    'PONG',
+  ]);
   const other = await server?.client();
   await other?.pipeline(['MULTI'], ['LRANGE', 'l', 0, -1], ['SET', 'after', 1]);
-  expect(await other?.call('EXEC')).toEqual([Array(20).fill('x'.repeat(10_000)), 'OK']);
+  expect(await other?.call('EXEC')).toEqual([Array(30).fill('x'.repeat(10_000)), 'OK']);
 });
 
 test('closes the oldest stalled client if all connections together hold too much', async () => {
-  const first = await startAndConnect({ bufferedBytesMax: 100_000 });
+  const first = await startAndConnect({ clientBytesMax: 500_000 });
   const partialCommand = `*2\r\n$4\r\nECHO\r\n$200000\r\n${'x'.repeat(180_000)}`;
   first.send(partialCommand);
-  await expect.poll(() => server?.server.counters.bufferedBytes).toBeGreaterThan(180_000);
+  await expect.poll(() => server?.heldBytes).toBeGreaterThan(180_000);
   const second = await server?.client();
   second?.send(partialCommand);
   expect(await first.reply()).toMatchObject({
-    text: expect.stringMatching(/^RSL_OVERLOADED .* more than the 100000 /),
+    text: expect.stringMatching(/^RSL_OVERLOADED .*clientBytesMax = 500000/),
   });
   await first.waitForClose();
   second?.send(`${'x'.repeat(20_000)}\r\n`);

@@ -15,7 +15,7 @@ export class Database {
   readonly replica: FakeReplica;
 
   constructor(capacityBytes = Infinity) {
-    this.machine = new KeyValueMachine(64 * 1024 * 1024, capacityBytes);
+    this.machine = new KeyValueMachine(64 * 1024 * 1024, { bytesMax: 2 ** 30, capacityBytes });
     this.replica = new FakeReplica(this.machine);
   }
 
@@ -31,6 +31,7 @@ export class Database {
     const copy = new Database(capacityBytes);
     await copy.machine.load(Readable.from(this.machine.save(1)));
     copy.replica.timeMs = this.replica.timeMs;
+    copy.replica.memoryBytesMax = this.replica.memoryBytesMax;
     return copy;
   }
 

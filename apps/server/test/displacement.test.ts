@@ -183,7 +183,7 @@ describe('on the Redis port,', () => {
 
   test('input behind wrong passwords does not take the memory of a user', async () => {
     const { setSlow, users } = createSlowUsers();
-    const limits = { bufferedBytesMax: 256 * 1024, outputBytesMax: 1_024, commandBytesMax: 65_536 };
+    const limits = { clientBytesMax: 512 * 1024, outputBytesMax: 1_024, commandBytesMax: 65_536 };
     const server = await start(users, limits);
     const user = await server.client();
     setSlow(false);

@@ -107,7 +107,7 @@ test('expired keys beyond the per-batch limit are hidden at once and deleted lat
   expect(database.machine.keyspace.find('key-10499')).toBeUndefined();
   expect(database.machine.wakeAtMs()).toBe(database.replica.timeMs);
   expect(database.replica.progressReports).toBe(1);
-  database.advanceTime(0);
+  database.advanceTime(2);
   expect(database.machine.keyspace.size).toBe(0);
 });
 
@@ -132,6 +132,15 @@ test('after time is set back, a key keeps its time to live and expires on time',
   expect(database.run('PTTL', 'a')).toBe(1);
   database.advanceTime(1);
   expect(database.run('DBSIZE')).toBe(0);
+});
+
+test('a burst of small slots removes few expired keys', () => {
+  const database = new Database();
+  database.runBundle(...Array.from({ length: 4_000 }, (_, i) => `SET ${i} 1 PX 1`));
+  for (const elapsedMs of [1, 0, 0]) database.advanceTime(elapsedMs);
+  expect(database.machine.keyspace.size).toBeGreaterThan(3_000);
+  database.advanceTime(20);
+  expect(database.machine.keyspace.size).toBe(0);
 });
 
 test('setting time back revives no key, even one that has expired but is not yet removed', () => {

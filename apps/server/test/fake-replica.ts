@@ -41,6 +41,8 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
   timeMs = clockMs;
   /** The group's application version. */
   version = 1;
+  /** The group's memory limit. */
+  memoryBytesMax = 2 ** 30;
   alarms: readonly Alarm[] = [];
   /** If false, the state machine is told that no result is needed, as on another replica. */
   wantsResults = true;
@@ -101,6 +103,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
       slot: this.#slot + 1,
       timeMs,
       version: this.version,
+      memoryBytesMax: this.memoryBytesMax,
       live: true,
       requestSnapshot: () => {},
     };
@@ -180,7 +183,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
     this.#schedule();
   }
 
-  async barrier(level: ReadLevel): Promise<number> {
+  async barrier(level: ReadLevel, _options?: CallOptions): Promise<number> {
     this.calls.push(level);
     const failure = this.#failures.shift();
     return await new Promise((resolve, reject) => {
@@ -240,6 +243,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
         protocolVersion: 1,
         applicationVersion: this.version,
         payloadBytesMax: 1_048_576,
+        memoryBytesMax: this.memoryBytesMax,
       },
       release: undefined,
       isQuiescent: false,
@@ -260,6 +264,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
           addresses,
           connected: true,
           applicationVersion: 1,
+          memoryBytesMax: this.memoryBytesMax,
           release: undefined,
           election: this.#election,
         },
@@ -335,6 +340,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
         slot: ++this.#slot,
         timeMs: this.timeMs,
         version: this.version,
+        memoryBytesMax: this.memoryBytesMax,
         live: true,
         requestSnapshot: () => {},
         warnOfSlowExecution: () => void this.slowExecutionWarnings++,

@@ -2,7 +2,10 @@
  * Fills a keyspace with data of several shapes, and prints the counted and the real bytes of each
  * as JSON. It needs its own process, because other tests' garbage would distort the heap's size.
  */
-import { Database } from './database.ts';
+import { encodeServerBundle } from '../src/bundle/server-bundle.ts';
+import { addWaiterHeader, headerFlags } from '../src/bundle/waiter-header.ts';
+import { subscriberCountsCommand } from '../src/state-commands/pubsub.ts';
+import { bundleOf, Database } from './database.ts';
 
 function heapBytes(): number {
   // One collection can leave garbage behind that only the next one frees.
@@ -28,6 +31,17 @@ const sparse = (add: string, remove: string) => (database: Database) => {
   repeat(database, 16_400, (i) => [add.replace('$', text(i))]);
   repeat(database, 8_100, (i) => [remove.replace('$', text(i))]);
 };
+
+/** Makes each command that `lineOf` returns for a number below `count` a waiter of server 2. */
+function block(database: Database, count: number, lineOf: (i: number) => string): void {
+  for (let i = 0; i < count; i++) {
+    const header = { member: 2, token: 7, sequence: i + 1, flags: headerFlags.blocks };
+    const bundle = addWaiterHeader(bundleOf(lineOf(i)), { ...header, canceledIds: [] });
+    database.replica.executeNow(bundle);
+  }
+}
+
+const texts = (count: number): string[] => Array.from({ length: count }, (_, i) => text(i));
 
 const shapes: Readonly<Record<string, (database: Database) => void>> = {
   'keys with expiries': sparse('SET $ 123456789 EX 999', 'DEL $'),
@@ -56,6 +70,19 @@ const shapes: Readonly<Record<string, (database: Database) => void>> = {
   'long values': (db) => repeat(db, 100, (i) => [`SET ${text(i)} ${text(i, 140_000)}`]),
   'appended values': (db) =>
     repeat(db, 20_000, (i) => [`APPEND ${i % 100} ${text(i, i < 100 ? 100_000 : 2)}`]),
+  'blocked commands': (db) => block(db, 2_000, (i) => `BLPOP ${text(i)} 0`),
+  'a blocked command with many keys': (db) =>
+    block(db, 1, () => `BLPOP ${texts(5_000).join(' ')} 0`),
+  'blocked consumers': (db) => {
+    db.runBundle('XGROUP CREATE s g $ MKSTREAM');
+    block(db, 2_000, (i) => `XREADGROUP GROUP g ${text(i)} BLOCK 0 STREAMS s >`);
+  },
+  subscriptions: (db) => {
+    const counts = texts(8_200).flatMap((name) => [`c${name}`, 1]);
+    db.replica.executeNow(
+      encodeServerBundle(subscriberCountsCommand, [2, 7, 1, 'OPEN', ...counts]),
+    );
+  },
 };
 
 const results = Object.entries(shapes).map(([shape, fill]) => {
@@ -63,11 +90,12 @@ const results = Object.entries(shapes).map(([shape, fill]) => {
   const database = new Database();
   fill(database);
   const { keyspace } = database.machine;
-  const { usedBytes } = keyspace;
+  const usedBytes = keyspace.totalBytes;
   // Recording the removals for WATCH would allocate memory, and hide some of what is freed.
   keyspace.removedKeys.add = () => {};
   const fullBytes = heapBytes();
   keyspace.clear();
+  database.advanceTime(60_000); // Drops what silent servers have registered.
   const realBytes = fullBytes - heapBytes();
   return { shape, usedBytes, realBytes };
 });

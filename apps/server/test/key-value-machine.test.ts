@@ -165,6 +165,7 @@ test('a command whose result is not needed still executes, and returns an empty 
     version: 1,
     live: true,
     requestSnapshot: () => {},
+    memoryBytesMax: 2 ** 30,
     count: 2,
     bytes: Buffer.concat([bytes, bytes]),
   };

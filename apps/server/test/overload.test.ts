@@ -2,10 +2,10 @@
 import { once } from 'node:events';
 import { connect, Socket } from 'node:net';
 import { type Replica, RslError, silentLogger } from '@rsl/core';
-import { BufferBudget, WorkShare } from '@rsl/client/internal';
+import { MemoryBudget, WorkShare } from '@rsl/client/internal';
 import { descriptorBudget } from '@rsl/transport-tcp';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { type ClientLimits, defaultClientLimits } from '../src/client-limits.ts';
+import { defaultClientLimits } from '../src/client-limits.ts';
 import { OutputBuffer } from '../src/connection/output-buffer.ts';
 import { Waiters } from '../src/blocking/waiters.ts';
 import { Pipeline } from '../src/connection/pipeline.ts';
@@ -15,14 +15,14 @@ import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { Slab } from '../src/resp/slab.ts';
 import { encodeRequest } from './redis-client.ts';
 import { respError } from './resp-reader.ts';
-import { ServerUnderTest } from './server-under-test.ts';
+import { ServerUnderTest, type TestLimits } from './server-under-test.ts';
 
 const full = respError('ERR max number of clients reached');
 const poll = <T>(read: () => T) => expect.poll(read, { interval: 2, timeout: 15_000 });
 
 afterEach(() => void vi.restoreAllMocks());
 
-async function start(limits: Partial<ClientLimits>) {
+async function start(limits: TestLimits) {
   const events: unknown[] = [];
   const warn = (fields: object): void => void events.push((fields as { event?: string }).event);
   const logger = { ...silentLogger, warn };
@@ -86,15 +86,12 @@ test('releases a closing client that never reads its replies', async () => {
 });
 
 const large = 'x'.repeat(100_000);
-const keys = Array.from({ length: 2_000 }, (_, i) => `k${i}`);
 
 test.each([
   ['half-sent commands', encodeRequest('SET', 'a', large).subarray(0, -2)],
-  ['open transactions', Buffer.concat([encodeRequest('MULTI'), encodeRequest('SET', 'a', large)])],
-  ['watched keys', encodeRequest('WATCH', ...keys)],
   ['unread replies', Buffer.from('GET big\r\n'.repeat(200))],
 ])('%s are limited in total, and do not starve a good client', async (_, input) => {
-  const limits = { bufferedBytesMax: 1_000_000, outputBytesMax: 200_000, commandBytesMax: 200_000 };
+  const limits = { clientBytesMax: 1_000_000, outputBytesMax: 200_000, commandBytesMax: 200_000 };
   const { tested, counters, events } = await start(limits);
   const good = await tested.client();
   await good.call('SET', 'big', large);
@@ -105,14 +102,14 @@ test.each([
   }
   await poll(() => events).toContain('buffers-full');
   expect(await good.call('PING')).toBe('PONG');
-  expect(counters.bufferedBytes).toBeLessThan(2 * limits.bufferedBytesMax);
+  expect(counters.bufferedBytes).toBeLessThanOrEqual(limits.clientBytesMax);
 });
 
 test('counts the slabs that small unsent replies keep alive', () => {
   const socket = new Socket();
   vi.spyOn(socket, 'write').mockReturnValue(true);
   vi.spyOn(socket, 'writableLength', 'get').mockReturnValue(100);
-  const shared = { budget: new BufferBudget(), slab: new Slab() };
+  const shared = { budget: new MemoryBudget(), slab: new Slab() };
   const callbacks = { onDrained() {}, onFlushed() {} };
   const output = new OutputBuffer(socket, shared, defaultClientLimits, callbacks);
   for (let i = 0; i < 20; i++) {
@@ -178,10 +175,10 @@ test.each([
 );
 
 test('a connection above its share of the buffers still sends whole bundles', async () => {
-  const { tested, counters } = await start({ bufferedBytesMax: 1 });
+  const { tested } = await start({ clientBytesMax: 1_000_000 });
   const client = await tested.client();
-  client.send('INCR');
-  await poll(() => counters.bufferedBytes).toBeGreaterThan(1);
+  client.send(`INCR${' '.repeat(300_000)}`);
+  await poll(() => tested.heldBytes).toBeGreaterThan(300_000);
   const proposeMany = vi.spyOn(tested.replica, 'proposeMany');
   client.send(` a\r\n${'INCR a\r\n'.repeat(199)}`);
   expect((await client.replies(200)).at(-1)).toBe(200);
@@ -191,15 +188,15 @@ test('a connection above its share of the buffers still sends whole bundles', as
 test('clients that do not read take no share of the pending commands', () => {
   const share = new WorkShare();
   const output = { isFull: true } as OutputBuffer;
-  const callbacks = { onProgress() {}, onReplyOverflow() {} };
+  const callbacks = { onProgress() {}, onRepliesLost() {}, user: () => '' };
   const [replica, machine] = [{} as Replica, new KeyValueMachine(Infinity)];
   const timeRefresher = new TimeRefresher(replica, 1);
-  const waiters = new Waiters(replica, machine, 1);
+  const waiters = new Waiters(replica, machine, 1, share.background);
   const server = { limits: defaultClientLimits, machine, replica, timeRefresher, waiters };
   const pipeline = new Pipeline(
-    server,
+    { ...server, workShare: share },
     output,
-    { retries: new RetryQueue(), workShare: share },
+    new RetryQueue(),
     callbacks,
   );
   pipeline.enqueueSlotQuery(2);

@@ -1,38 +1,59 @@
 /** A server on a real socket, backed by a `FakeReplica`. */
+import { MemoryBudget, WorkShare } from '@rsl/client/internal';
 import { silentLogger } from '@rsl/core';
+import { systemClock } from '@rsl/core/internal';
 import { type ClientLimits, defaultClientLimits } from '../src/client-limits.ts';
+import { connectionBytes } from '../src/connection/client-memory.ts';
 import { RespServer, type RespServerOptions } from '../src/connection/resp-server.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
 import type { SnapshotAdmin } from '../src/snapshots/snapshot-admin.ts';
 import { FakeReplica } from './fake-replica.ts';
 import { RedisClient } from './redis-client.ts';
 
+/** `clientBytesMax` is the size of the memory budget. */
+export type TestLimits = Partial<ClientLimits & { readonly clientBytesMax: number }>;
+
 export class ServerUnderTest {
+  /** The time that the `WorkShare` sees. Work takes no time unless a test adds to it. */
+  readonly work: { ms: number };
   readonly machine: KeyValueMachine;
   readonly replica: FakeReplica;
   readonly server: RespServer;
 
   static async start(
-    limits: Partial<ClientLimits> = {},
+    limits: TestLimits = {},
     snapshots?: SnapshotAdmin,
     security: Partial<Pick<RespServerOptions, 'logger' | 'tls' | 'users'>> = {},
   ): Promise<ServerUnderTest> {
     const allLimits = { ...defaultClientLimits, ...limits };
     const machine = new KeyValueMachine(allLimits.outputBytesMax);
     const replica = new FakeReplica(machine);
+    const work = { ms: 0 };
     const server = await RespServer.listen({
       listen: { host: '127.0.0.1', port: 0 },
       replica,
       machine,
       ...(snapshots === undefined ? {} : { snapshots }),
       limits: allLimits,
+      budget: new MemoryBudget(limits.clientBytesMax ?? 2 ** 29),
+      workShare: new WorkShare({
+        defer: (callback) => systemClock.defer(callback),
+        everyMs: (ms, callback) => systemClock.everyMs(ms, callback),
+        nowMs: () => work.ms,
+      }),
       logger: silentLogger,
       ...security,
     });
-    return new ServerUnderTest(machine, replica, server);
+    return new ServerUnderTest(machine, replica, server, work);
   }
 
-  private constructor(machine: KeyValueMachine, replica: FakeReplica, server: RespServer) {
+  private constructor(
+    machine: KeyValueMachine,
+    replica: FakeReplica,
+    server: RespServer,
+    work: { ms: number },
+  ) {
+    this.work = work;
     this.machine = machine;
     this.replica = replica;
     this.server = server;
@@ -40,6 +61,12 @@ export class ServerUnderTest {
 
   get port(): number {
     return Number(this.server.address.split(':').at(-1));
+  }
+
+  /** The memory that clients hold, apart from the fixed cost of their connections. */
+  get heldBytes(): number {
+    const { bufferedBytes, connections } = this.server.counters;
+    return bufferedBytes - connections * connectionBytes;
   }
 
   client(): Promise<RedisClient> {

@@ -27,9 +27,11 @@ const pingIntervalMs = 10;
 
 if (process.platform !== 'linux') skipSuite('worst-requests', 'it needs Linux');
 const counts = { passed: 0, failed: 0 };
+let longestStall = { ms: 0, name: '' };
 for (const heapMiB of heapsMiB) for (const target of targets) await runTarget(target, heapMiB);
 if (counts.passed + counts.failed === 0)
   exitWithUsageError(`No request has a name that contains "${filters.join('" or "')}".`);
+console.log(`\nThe longest stall was ${longestStall.ms.toFixed(0)} ms: ${longestStall.name}.`);
 printCounts(counts);
 process.exitCode = counts.failed > 0 ? 1 : 0;
 
@@ -76,6 +78,7 @@ async function measure(
   const stopWatching = watchForStalls(group, leaderIndex);
   const reply = await request.send().catch(String);
   const stallMs = await stopWatching();
+  if (stallMs > longestStall.ms) longestStall = { ms: stallMs, name };
   await Promise.all(group.pids.map((_, index) => group.ping(index)));
   const costs = meters.map((read) => read());
   const cpuMs = Math.max(...costs.map((cost) => cost.cpuMs));

@@ -1,7 +1,7 @@
 /** Three rsl-server processes, and the ways to send them raw requests. */
 import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { connectClient } from '@rsl/client';
 import { tcpConnector } from '@rsl/transport-tcp';
 import type { Redis } from 'ioredis';
@@ -26,6 +26,8 @@ const replyStartBytes = 64;
 export class ServerGroup implements Group {
   readonly #servers: readonly ServerProcess[];
   readonly #clients: readonly Redis[];
+  /** The connections of `leaveWaiting`. */
+  readonly #waiting: Socket[] = [];
   #leaderIndex = 0;
 
   private constructor(servers: readonly ServerProcess[]) {
@@ -57,7 +59,9 @@ export class ServerGroup implements Group {
   }
 
   async reset(): Promise<number> {
+    this.#closeWaiting();
     this.#leaderIndex = (await waitForLeader(this.#clients)) - 1;
+    await this.store(['CONFIG', 'SET', 'notify-keyspace-events', '']);
     await this.store(['FLUSHALL']);
     return this.#leaderIndex;
   }
@@ -72,6 +76,7 @@ export class ServerGroup implements Group {
   }
 
   async close(): Promise<void> {
+    this.#closeWaiting();
     for (const client of this.#clients) client.disconnect();
     await Promise.all(this.#servers.map((server) => server.kill()));
   }
@@ -86,6 +91,17 @@ export class ServerGroup implements Group {
     };
     const write = (): Promise<boolean> => client.call(name, args).then(() => true, isSettled);
     await pWaitFor(write, waitOptions(`${name} to succeed`));
+  }
+
+  /** Sends each text to the leader, on a connection that stays open until the next `reset`. */
+  async leaveWaiting(texts: readonly string[]): Promise<void> {
+    const { clientPort, host } = this.#leader.options;
+    for (const text of texts) {
+      const socket = connect(clientPort, host.address).resume();
+      this.#waiting.push(socket.on('error', () => {})); // The server may disconnect the client.
+      await new Promise((resolve) => socket.write(text, 'latin1', resolve));
+      await this.ping(this.#leaderIndex);
+    }
   }
 
   /** Prepares to send `text`, one byte per character, on a new Redis connection. */
@@ -123,6 +139,10 @@ export class ServerGroup implements Group {
       }
     };
     return { bytes: count * bundle.length, send };
+  }
+
+  #closeWaiting(): void {
+    for (const socket of this.#waiting.splice(0)) socket.destroy();
   }
 
   get #leader(): ServerProcess {

@@ -15,7 +15,8 @@ import type { PreparedRequest, Target } from './target.ts';
 type Words = readonly string[];
 /** Returns the writes that store the data for a request. */
 type Data = () => readonly Words[];
-type Row = readonly [name: string, encode: (group: ServerGroup) => PreparedRequest, data?: Data];
+type Encode = (group: ServerGroup) => PreparedRequest | Promise<PreparedRequest>;
+type Row = readonly [name: string, encode: Encode, data?: Data];
 
 const MiB = 2 ** 20;
 /** The most commands that a transaction may have. */
@@ -241,16 +242,100 @@ const largeEffects: readonly Row[] = [
   ['BLPOP', command(() => ['BLPOP', ...names(52_000), '0.01'])],
 ];
 
+const longNames = (): Words => times(16, (i) => `${'g'.repeat(400_000)}${100 + i}`);
+const longStreamKey = 'k'.repeat(200_000);
+const consume = (group: string, streams: Words): Words =>
+  ['XREADGROUP', 'GROUP', group, 'c', 'BLOCK', '0', 'STREAMS'].concat(
+    streams,
+    copies(streams.length, '>'),
+  );
+const groupsOf = (streams: Words, groups: Words): Words[] =>
+  streams.flatMap((key) => groups.map((name) => ['XGROUP', 'CREATE', key, name, '$', 'MKSTREAM']));
+/** Other clients first send `idle`, each on a connection that stays open. */
+const beside =
+  (idle: () => readonly Words[], request: Encode): Encode =>
+  async (group) => {
+    await group.leaveWaiting(idle().map(encode));
+    return await request(group);
+  };
+
+/** Requests whose cost comes from what other clients keep, and requests that keep much. */
+const laterWork: readonly Row[] = [
+  ['a command over the limit', command(() => ['SET', 'k', 'a'.repeat(64 * MiB)])],
+  ['too many arguments', command(() => ['DEL', ...copies(1_000_000, '')])],
+  ['an inline command of 490,000 words', line(`DEL${' a'.repeat(490_000)}`, 4)],
+  ['WATCH', command(() => ['WATCH', ...names(48_000)])],
+  ['a transaction of COMMAND', transaction('COMMAND', 256)],
+  ['XREAD', command(() => ['XREAD', 'BLOCK', '10', 'STREAMS', ...names(3e4), ...copies(3e4, '$')])],
+  [
+    'BLPOP beside large waiters',
+    beside(
+      () => times(24, (i) => ['BLPOP', ...names(2_000, 2_000 * i), '0']),
+      command(() => ['BLPOP', ...names(52_000), '0.01']),
+    ),
+  ],
+  [
+    'XADD to groups with long names',
+    beside(
+      () => longNames().map((name) => consume(name, ['k'])),
+      line('XADD k MAXLEN 0 * a b', 4_000),
+    ),
+    () => groupsOf(['k'], longNames()),
+  ],
+  [
+    'XADD to many groups',
+    beside(
+      () => names(500).map((name) => consume(name, ['k'])),
+      line('XADD k MAXLEN 0 * a b', 4_000),
+    ),
+    () => groupsOf(['k'], names(500)),
+  ],
+  [
+    'XADD to readers of a long key',
+    beside(
+      () => copies(200, ['XREAD', 'BLOCK', '0', 'STREAMS', longStreamKey, '9-0']),
+      command(() => ['XADD', longStreamKey, '1', 'a', 'b']),
+    ),
+  ],
+  [
+    'bundle: undone FLUSHALLs beside waiters',
+    beside(
+      () => times(20, (i) => consume('g', names(100, 100 * i))),
+      proposal(() => bundleOf({ multi: [['FLUSHALL'], lateFailure] }, 1_000)),
+    ),
+    () => groupsOf(names(2_000), ['g']),
+  ],
+  [
+    'PUBLISH to costly patterns',
+    beside(
+      () => times(8, (i) => ['PSUBSCRIBE', `*${'a'.repeat(200)}${i}`]),
+      line(`PUBLISH ${'a'.repeat(900)} a\nGET k`, 200),
+    ),
+  ],
+  [
+    'PUBLISH to many subscribers',
+    beside(() => copies(500, ['SUBSCRIBE', 'k']), line('PUBLISH k a', 4_000)),
+  ],
+  [
+    'MSET with notifications',
+    beside(
+      () => [['PSUBSCRIBE', '*']],
+      proposal(() => bundleOf(['MSET', ...pairs(names(65_536), '')])),
+    ),
+    () => [['CONFIG', 'SET', 'notify-keyspace-events', 'KEAn']],
+  ],
+];
+
+const rows = [parsing, bundles, numbersAndPatterns, collisions, largeEffects, laterWork].flat();
+
 export const serverTarget: Target<ServerGroup> = {
   name: 'rsl-server',
   start: ServerGroup.start,
-  requests: [...parsing, ...bundles, ...numbersAndPatterns, ...collisions, ...largeEffects].map(
-    ([name, encodeFor, data]) => ({
-      name,
-      async prepare(group) {
-        for (const words of data?.() ?? []) await group.store(words);
-        return encodeFor(group);
-      },
-    }),
-  ),
+  requests: rows.map(([name, encodeFor, data]) => ({
+    name,
+    async prepare(group) {
+      for (const words of data?.() ?? []) await group.store(words);
+      return await encodeFor(group);
+    },
+  })),
 };

@@ -10,7 +10,6 @@ import { BundleWriter } from '../../../apps/server/src/bundle/bundle-writer.ts';
 import { execCommandId } from '../../../apps/server/src/bundle/framing.ts';
 import { inspectBundle } from '../../../apps/server/src/bundle/inspect-bundle.ts';
 import { Cursor, MalformedError } from '../../../apps/server/src/encoding.ts';
-import { MemoryLimits } from '../../../apps/server/src/state/memory-limits.ts';
 import { CommandError } from '../../../apps/server/src/state-commands/command.ts';
 import { decodePayload, encodePayload } from '../../../apps/server/src/state-commands/keys/dump.ts';
 import { long, samples } from '../../../apps/server/test/command-samples.ts';
@@ -32,7 +31,7 @@ const latin1 = (text: string): Buffer => Buffer.from(text, 'latin1');
 
 function createDatabase(): Database {
   const database = new Database();
-  database.machine.keyspace.memoryLimits = new MemoryLimits([[1, 64 * 1024]]);
+  database.replica.memoryBytesMax = 64 * 1024;
   database.replica.executeNow(initialData);
   return database;
 }

@@ -1,16 +1,19 @@
 /** The Redis protocol: requests that arrive in arbitrary chunks, and the replies to sessions. */
 import { deepStrictEqual } from 'node:assert';
 import { decodeReply, type Reply } from '../../../apps/server/src/codec/reply-reader.ts';
-import { ProtocolError } from '../../../apps/server/src/resp/protocol-error.ts';
+import {
+  ProtocolError,
+  RequestTooLargeError,
+} from '../../../apps/server/src/resp/protocol-error.ts';
 import { RequestParser } from '../../../apps/server/src/resp/request-parser.ts';
 import { parse } from '../../../apps/server/test/properties/reference-parser.ts';
 import { type Decoder, type FuzzTarget, hasCode, oneOf } from '../target.ts';
 
 /** Low enough for short inputs to exceed them. */
-const limits = { commandBytesMax: 512, argumentsMax: 80, inlineBytesMax: 256 };
+const limits = { commandBytesMax: 512, argumentsMax: 80 };
 const latin1 = (text: string): Buffer => Buffer.from(text, 'latin1');
 
-/** Calls `onCommand` for each command, and returns whether a protocol error follows them. */
+/** Calls `onCommand` for each command, and returns whether an error follows them. */
 function parseChunks(
   chunks: readonly Buffer[],
   onCommand: (parser: RequestParser) => void,
@@ -20,7 +23,7 @@ function parseChunks(
     for (const chunk of chunks) for (parser.push(chunk); parser.next(); ) onCommand(parser);
     return false;
   } catch (error) {
-    if (error instanceof ProtocolError) return true;
+    if (error instanceof ProtocolError || error instanceof RequestTooLargeError) return true;
     throw error;
   }
 }

@@ -24,11 +24,11 @@ export function registerServerMetrics(registry: Registry, server: ServerContext)
     const metric = name.endsWith('_total') ? new Counter(options) : new Gauge(options);
   };
   add('keys', 'The number of keys.', () => machine.keyspace.size);
-  add('memory_used_bytes', 'The estimated size of the data.', () => machine.keyspace.usedBytes);
+  add('memory_used_bytes', 'The estimated size of the data.', () => machine.keyspace.totalBytes);
   add(
     'memory_max_bytes',
-    "The group's limit on the size of the data, or 0 if it has none yet.",
-    () => machine.keyspace.memoryLimits.reportedBytesMax,
+    "The group's limit on the size of the data.",
+    () => replica.status().settings.memoryBytesMax,
   );
   add('connections', 'Open connections of Redis clients.', () => counters.connections);
   add('connections_max', 'The value of --max-connections.', () => limits.connectionsMax);

@@ -20,8 +20,10 @@ export const nullArrayByVersion = { 2: Buffer.from('*-1\r\n'), 3: Buffer.from('_
 const waitingBytes = Buffer.from(`+${waitingReply}\r\n`);
 const retryBytes = Buffer.from(`+${retryReply}\r\n`);
 const busyBytes = Buffer.from(`-${overloaded}\r\n`);
-/** The estimated memory overhead per key: a string header and a queue of waiters. */
-export const keyOverheadBytes = 360;
+/** The header of a key's string, and its place in an array. */
+const keyOverheadBytes = 32;
+/** The objects, functions and timer of a blocking command. */
+export const blockingCallBytes = 2_048;
 /** Room for the RESP version and the length that precede an encoded command. */
 const bundleHeaderBytesMax = 8;
 const slab = new Slab();
@@ -86,7 +88,8 @@ export class BlockedCommand implements BlockingCall, LocalWaiter, Retrier {
 
   get memoryBytes(): number {
     // The keys are held twice: encoded in `#bundle`, and as strings in `#request`.
-    return 2 * this.#bundle.capacity + keyOverheadBytes * this.#request.keys.length;
+    const keyBytes = 2 * this.#bundle.capacity + keyOverheadBytes * this.#request.keys.length;
+    return blockingCallBytes + keyBytes;
   }
 
   start(listener: BlockedCommandListener, retries: RetryQueue): void {

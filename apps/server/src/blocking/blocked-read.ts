@@ -3,11 +3,11 @@
  * an ordinary read at the connection's level. If that read finds nothing, `$` is resolved in the
  * same state, and the command waits until this replica has executed a slot that adds an entry.
  */
+import type { WorkShare } from '@rsl/client/internal';
 import type { ReadLevel } from '@rsl/core';
 import { Args } from '../args.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import { parseWaitingCommand } from '../bundle/waiter-executor.ts';
-import { type ReadAllowance, readScheduler } from '../connection/read-scheduler.ts';
 import { Cursor } from '../encoding.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
@@ -18,22 +18,33 @@ import { resolveLastIds } from '../state-commands/streams/blocking.ts';
 import {
   type BlockedCommandListener,
   type BlockingCall,
+  blockingCallBytes,
   type BlockingServer,
-  keyOverheadBytes,
   nullArrayByVersion,
 } from './blocked-command.ts';
 import { LongTimer } from './long-timer.ts';
 import type { Reader } from './readers.ts';
 
-/** XREAD runs no script, and does not use the time. */
-const conditions = { hasCurrentTime: false, allowsCostlyScripts: false };
+/** XREAD does not use the time. */
+const conditions = { hasCurrentTime: false };
+/** The memory overhead per key: a set of readers, an ID, and an entry in each of two Maps. */
+const keyOverheadBytes = 512;
 /** The estimated memory overhead per argument: a string header and an array slot. */
 const argumentOverheadBytes = 32;
 // These objects serve all commands, because each use of them is synchronous.
 const cursor = new Cursor();
 const writer = new ReplyWriter(new Slab(), /* bytesMax */ Infinity); // The work limits bound it.
 
-type Server = BlockingServer & { readonly machine: KeyValueMachine };
+type Server = BlockingServer & { readonly machine: KeyValueMachine; readonly workShare: WorkShare };
+
+interface Call {
+  readonly command: StateCommand;
+  readonly args: Args;
+  readonly version: RespVersion;
+  readonly level: ReadLevel;
+  /** The user whose turns the command takes. */
+  readonly user: string;
+}
 
 export class BlockedRead implements BlockingCall, Reader {
   readonly memoryBytes: number;
@@ -42,7 +53,10 @@ export class BlockedRead implements BlockingCall, Reader {
   readonly #words: readonly string[];
   readonly #version: RespVersion;
   readonly #level: ReadLevel;
+  readonly #user: string;
   readonly #timer = new LongTimer();
+  /** Ends the read barrier, which could keep the command alive long after its client has left. */
+  readonly #abortController = new AbortController();
   /** Once the command waits, this request has IDs in place of `$`. */
   #request: BlockingRequest;
   #listener: BlockedCommandListener | undefined;
@@ -50,20 +64,18 @@ export class BlockedRead implements BlockingCall, Reader {
   #state: 'starting' | 'waiting' | 'woken' | 'done' = 'starting';
   #hasTimedOut = false;
 
-  constructor(
-    server: Server,
-    request: BlockingRequest,
-    call: { command: StateCommand; args: Args; version: RespVersion; level: ReadLevel },
-  ) {
+  constructor(server: Server, request: BlockingRequest, call: Call) {
     this.#server = server;
     this.#request = request;
     this.#command = call.command;
     this.#words = call.args.texts(0);
     this.#version = call.version;
     this.#level = call.level;
+    this.#user = call.user;
     // The arguments are held twice: in `#words` and in `#request`.
     const argumentBytes = commandLength(call.args) + argumentOverheadBytes * call.args.count;
-    this.memoryBytes = 2 * argumentBytes + keyOverheadBytes * request.keys.length;
+    this.memoryBytes =
+      blockingCallBytes + 2 * argumentBytes + keyOverheadBytes * request.keys.length;
   }
 
   get keys(): readonly string[] {
@@ -79,7 +91,7 @@ export class BlockedRead implements BlockingCall, Reader {
     this.#listener = listener;
     if (timeoutMs > 0) this.#timer.start(timeoutMs, () => this.#onTimeout());
     this.#server.waiters.startReader(this);
-    void this.#read(this.#level, readScheduler, undefined);
+    void this.#read(this.#level, undefined);
   }
 
   unblock(error: unknown): void {
@@ -90,6 +102,7 @@ export class BlockedRead implements BlockingCall, Reader {
   abandon(): void {
     this.#listener = undefined;
     this.unblock(undefined);
+    this.#abortController.abort();
   }
 
   /**
@@ -110,7 +123,7 @@ export class BlockedRead implements BlockingCall, Reader {
   onKeyChanged(key: string): void {
     if (this.#state !== 'waiting' || !this.#hasEntries(key)) return;
     this.#state = 'woken';
-    void this.#read('local', readScheduler, key);
+    void this.#read('local', key);
   }
 
   onQuorumLost(error: unknown): void {
@@ -125,28 +138,35 @@ export class BlockedRead implements BlockingCall, Reader {
    * Reads the key that has woken the command, or at first all keys. Even a local barrier is needed,
    * because it fails if the replica has diverged or stopped.
    */
-  async #read(level: ReadLevel, allowance: ReadAllowance, key: string | undefined): Promise<void> {
-    const { limits, machine, replica } = this.#server;
+  async #read(level: ReadLevel, key: string | undefined): Promise<void> {
+    const { limits, replica, workShare } = this.#server;
+    const lane = workShare.requests;
+    const options = { signal: this.#abortController.signal, timeoutMs: limits.timeoutMs };
     try {
-      await replica.barrier(level, { timeoutMs: limits.timeoutMs });
-      if (this.#state !== (key === undefined ? 'starting' : 'woken')) return;
-      if (key !== undefined && !this.#hasEntries(key)) return this.#waitAgain();
-      const args = Args.of(key === undefined ? this.#words : this.#request.argumentsFor(key));
-      const bundle = new BundleWriter(this.#version, 0);
-      bundle.add(this.#command.id, args);
-      cursor.reset(bundle.bytes, /* after the RESP version */ 1, bundle.bytes.length);
-      const estimate = machine.estimateRead(cursor);
-      if (!allowance.tryCharge(estimate))
-        return readScheduler.enqueue((later) => this.#read('local', later, key));
-      writer.version = this.#version;
-      const { steps } = machine.read(cursor, writer, conditions);
-      allowance.chargeResult(bundle.length, writer.length, Math.max(0, steps - estimate));
-      const reply = writer.take();
-      if (nullArrayByVersion[this.#version].equals(reply)) this.#startWaiting(this.#resolve());
-      else this.#reply(reply);
+      await replica.barrier(level, options);
+      if (lane.mustWait) await lane.turn(this.#user).then(() => replica.barrier('local', options));
+      const startMs = lane.clock.nowMs();
+      try {
+        if (this.#state === (key === undefined ? 'starting' : 'woken')) this.#execute(key);
+      } finally {
+        lane.charge(startMs);
+      }
     } catch (error) {
       this.unblock(error);
     }
+  }
+
+  #execute(key: string | undefined): void {
+    if (key !== undefined && !this.#hasEntries(key)) return this.#waitAgain();
+    const args = Args.of(key === undefined ? this.#words : this.#request.argumentsFor(key));
+    const bundle = new BundleWriter(this.#version, 0);
+    bundle.add(this.#command.id, args);
+    cursor.reset(bundle.bytes, /* after the RESP version */ 1, bundle.bytes.length);
+    writer.version = this.#version;
+    this.#server.machine.tryRead(cursor, writer, conditions);
+    const reply = writer.take();
+    if (nullArrayByVersion[this.#version].equals(reply)) this.#startWaiting(this.#resolve());
+    else this.#reply(reply);
   }
 
   /** Resolves `$` in the current state. Throws CommandError for a wrong type or an invalid ID. */

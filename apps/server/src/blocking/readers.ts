@@ -2,7 +2,8 @@
  * Tracks this server's *readers*: blocked commands that only read, which are the calls of XREAD.
  * Readers do not compete for entries, so they need neither an order nor replicated state.
  */
-import { type IndexKey, indexKeyOf } from '../state/collections/index-key.ts';
+import { type IndexKey, indexKeyOf } from '@rsl/bytes';
+import type { WorkLane } from '@rsl/client/internal';
 
 export interface Reader {
   readonly keys: readonly string[];
@@ -28,6 +29,12 @@ export class Readers {
   readonly starting = new Map<Reader, number>();
   readonly #byKey = new Map<IndexKey, ReadersOfKey>();
   readonly #changed = new Set<ReadersOfKey>();
+  readonly #lane: WorkLane;
+  #isNotifying = false;
+
+  constructor(lane: WorkLane) {
+    this.#lane = lane;
+  }
 
   add(reader: Reader): void {
     this.starting.delete(reader);
@@ -44,7 +51,7 @@ export class Readers {
   remove(reader: Reader): void {
     this.starting.delete(reader);
     if (!this.all.delete(reader)) return;
-    for (const indexKey of reader.keys.map(indexKeyOf)) {
+    for (const indexKey of reader.keys.map((key) => indexKeyOf(key))) {
       const readers = this.#byKey.get(indexKey)?.readers;
       readers?.delete(reader);
       if (readers?.size === 0) this.#byKey.delete(indexKey);
@@ -64,9 +71,11 @@ export class Readers {
   onKeyChanged(key: string): void {
     const ofKey = this.all.size === 0 ? undefined : this.#byKey.get(indexKeyOf(key));
     if (ofKey === undefined) return;
-    // Defer the calls, so that readers do not see a half-executed transaction.
-    if (this.#changed.size === 0) queueMicrotask(() => this.#notify());
     this.#changed.add(ofKey);
+    if (this.#isNotifying) return;
+    this.#isNotifying = true;
+    // Defer the calls, so that readers do not see a half-executed transaction.
+    queueMicrotask(() => void this.#lane.run(this, this.#notify()));
   }
 
   /** Called when a snapshot has replaced all keys. */
@@ -74,9 +83,14 @@ export class Readers {
     for (const { key } of this.#byKey.values()) this.onKeyChanged(key);
   }
 
-  #notify(): void {
-    const changed = [...this.#changed];
-    this.#changed.clear();
-    for (const { key, readers } of changed) for (const reader of readers) reader.onKeyChanged(key);
+  *#notify(): Generator<undefined, void> {
+    for (const ofKey of this.#changed) {
+      this.#changed.delete(ofKey);
+      for (const reader of ofKey.readers) {
+        reader.onKeyChanged(ofKey.key);
+        yield;
+      }
+    }
+    this.#isNotifying = false;
   }
 }

@@ -5,12 +5,13 @@
  * canceled, it also proposes an *update*: a bundle with only a header.
  */
 import { randomInt } from 'node:crypto';
+import type { WorkLane } from '@rsl/client/internal';
 import { type Replica, isRslError } from '@rsl/core';
 import { addWaiterHeader, canceledIdsMax, headerFlags } from '../bundle/waiter-header.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import { nullReplySink, type ReplySink } from '../resp/reply-sink.ts';
 import type { Keyspace } from '../state/keyspace.ts';
-import type { Registration, WaiterListener } from '../state/waiter-registry.ts';
+import { type Registration, type WaiterListener, waiterLimits } from '../state/waiter-registry.ts';
 import { type Reader, Readers } from './readers.ts';
 
 /** How long a waiter leaves an item to an older waiter of another server. */
@@ -21,6 +22,8 @@ const servedBeforePause = 2;
 const retryDelayMs = 50;
 /** A read waits for at most this many updates, because other servers may keep adding items. */
 const updatesPerReadMax = 3;
+/** While it has waiters, a server sends a header this often, or up to twice as rarely. */
+const renewalMs = waiterLimits.lifetimeMs / 6;
 const emptyBundle = Uint8Array.of(/* RESP version */ 2);
 
 export interface LocalWaiter {
@@ -37,13 +40,14 @@ export interface LocalWaiter {
 
 export class Waiters implements WaiterListener {
   /** The blocked commands that only read. They are not in the replicated state. */
-  readonly readers = new Readers();
+  readonly readers: Readers;
   readonly #replica: Replica;
   readonly #machine: KeyValueMachine;
   readonly #timeoutMs: number;
   readonly #token = randomInt(2 ** 48 - 1);
   /** The sequence number of the last header that has been handed out. */
   #sequence = 0;
+  #lastHeaderAtMs = 0;
   readonly #byId = new Map<number, LocalWaiter>();
   /**
    * The canceled waiters that may still be in the replicated state, by ID. Each has the sequence
@@ -65,7 +69,9 @@ export class Waiters implements WaiterListener {
   readonly #paused: (() => void)[] = [];
   #isCheckingQuorum = false;
 
-  constructor(replica: Replica, machine: KeyValueMachine, timeoutMs: number) {
+  /** `lane` provides the time to wake readers. */
+  constructor(replica: Replica, machine: KeyValueMachine, timeoutMs: number, lane: WorkLane) {
+    this.readers = new Readers(lane);
     this.#replica = replica;
     this.#machine = machine;
     this.#timeoutMs = timeoutMs;
@@ -157,7 +163,7 @@ export class Waiters implements WaiterListener {
   get #isYielding(): boolean {
     const registration = this.#registration;
     if (registration === undefined || !this.hasReadyKeys || this.#isOverdue) return false;
-    return this.#machine.keyspace.waiters.findServable(registration, true).next().done === true;
+    return !this.#machine.keyspace.waiters.hasServable(registration);
   }
 
   /** Lets the waiters take the items that are there, so that a read does not see those items. */
@@ -191,7 +197,10 @@ export class Waiters implements WaiterListener {
     if (this.hasWaiters || this.#canceled.size + this.#paused.length > 0) this.#scheduleCheck();
   }
 
-  /** A waiter that is missing from a snapshot may have executed in one of the skipped slots. */
+  /**
+   * A waiter that is missing from a snapshot may have executed in one of the skipped slots. The
+   * registration is also replaced if it expires.
+   */
   #findLostWaiters(previous: Registration | undefined): void {
     for (const id of previous?.waiters.keys() ?? [])
       if (!this.isRegistered(id)) this.#byId.get(id)?.onLost();
@@ -200,6 +209,7 @@ export class Waiters implements WaiterListener {
   #addHeader(bundle: Uint8Array, flags: number): Uint8Array {
     const canceledIds: number[] = [];
     for (const id of this.#canceled.keys()) if (canceledIds.push(id) === canceledIdsMax) break;
+    this.#lastHeaderAtMs = performance.now();
     return addWaiterHeader(bundle, {
       member: this.#replica.id,
       token: this.#token,
@@ -244,9 +254,11 @@ export class Waiters implements WaiterListener {
       return void this.#proposeUpdate(headerFlags.isUrgent | headerFlags.isOverdue);
     }
     const { waiters } = this.#machine.keyspace;
-    const canServe = isReady && waiters.findServable(registration, true).next().done !== true;
+    const canServe = isReady && waiters.hasServable(registration);
     const isLate = this.hasWaiters && registration?.isLate === true;
-    if (canServe || isLate || this.#canceled.size > 0) void this.#proposeUpdate(/* flags */ 0);
+    const needsRenewal = this.hasWaiters && performance.now() - this.#lastHeaderAtMs >= renewalMs;
+    if (canServe || isLate || needsRenewal || this.#canceled.size > 0)
+      void this.#proposeUpdate(/* flags */ 0);
   }
 
   #onYieldEnded(): void {
@@ -283,7 +295,7 @@ export class Waiters implements WaiterListener {
   #scheduleQuorumCheck(): void {
     if (this.#isCheckingQuorum) return;
     this.#isCheckingQuorum = true;
-    setTimeout(() => void this.#checkQuorum(), this.#timeoutMs / 2).unref();
+    setTimeout(() => void this.#checkQuorum(), Math.min(renewalMs, this.#timeoutMs / 2)).unref();
   }
 
   /**
@@ -300,6 +312,7 @@ export class Waiters implements WaiterListener {
           waiter.onQuorumLost(error);
     }
     this.#isCheckingQuorum = false;
+    if (this.hasWaiters) this.#scheduleCheck(); // The registration may need renewal.
     if (this.hasBlockedClients) this.#scheduleQuorumCheck();
   }
 }

@@ -76,16 +76,16 @@ export class BundleBudget {
     this.#replyBytesBefore = this.replyBytes;
     this.#estimationSteps = work.estimationSteps;
     // As in Redis, the write that first exceeds `bytesMax` succeeds.
-    if (work.growthBytes > 0 && keyspace.usedBytes > keyspace.memoryLimits.bytesMax)
+    if (work.growthBytes > 0 && keyspace.totalBytes > keyspace.memoryLimits.bytesMax)
       this.#refuse(work, outOfMemory, 'memory');
     this.checkNext(work, keyspace);
   }
 
   /** Like `checkStart`, for the next command of a transaction that has started. */
-  checkNext(work: Work, { memoryLimits, usedBytes }: Keyspace): void {
+  checkNext(work: Work, { memoryLimits, totalBytes }: Keyspace): void {
     if (
       work.growthBytes + work.drainingGrowthBytes >
-      Math.max(0, memoryLimits.hardLimitBytes - usedBytes)
+      Math.max(0, memoryLimits.hardLimitBytes - totalBytes)
     )
       this.#refuse(work, outOfMemory, 'memory');
     const steps = this.steps - this.#stepsBefore + work.steps;

@@ -39,11 +39,11 @@ const itemBytesMax = 256;
 const argumentBytesMax = memoryModel.keyBytes + memoryModel.collectionBytes + itemBytesMax;
 
 /** True if storing `args` cannot push the keyspace over its memory limit, whatever the command. */
-export function isFarFromMemoryLimit({ memoryLimits, usedBytes }: Keyspace, args: Args): boolean {
+export function isFarFromMemoryLimit({ memoryLimits, totalBytes }: Keyspace, args: Args): boolean {
   const textBytes = args.count === 0 ? 0 : args.end(args.count - 1) - args.start(0);
   const textWithOverheadBytesMax = 2 * textBytes;
   const growthBytesMax = args.count * argumentBytesMax + textWithOverheadBytesMax;
-  return usedBytes + growthBytesMax <= memoryLimits.bytesMax;
+  return totalBytes + growthBytesMax <= memoryLimits.bytesMax;
 }
 
 /** Adds the command's estimated cost to `work`. `args` must match the command's arity. */

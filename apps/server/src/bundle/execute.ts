@@ -133,6 +133,7 @@ export class BundleExecutor {
       this.#executeNext(cursor);
     }
     waiters?.afterLastCommand();
+    this.#waiters = undefined; // It would keep the waiters alive even after they have been dropped.
     keyspace.waiters.updateReadiness();
     // Add the change count and size of the keyspace to the summary.
     if (this.#isSummarized) results.summarize?.((keyspace.changes + keyspace.usedBytes) | 0);
@@ -196,7 +197,7 @@ export class BundleExecutor {
       // could make this replica diverge.
       if (this.#results !== undefined && isRslError(error, 'RSL_INCOMPATIBLE')) throw error;
       if (isInTransaction && this.#stopsTransaction(error)) throw error;
-      const willBeRepeated = this.keyspace.scripts.unloggedRead?.unmetCondition !== undefined;
+      const willBeRepeated = this.keyspace.scripts.unloggedRead?.lacksTime === true;
       if (error instanceof LimitError && error.refusal !== undefined && !willBeRepeated) {
         this.#onRefusal(error.refusal);
         this.#isBusy = error.refusal === 'busy';
@@ -224,8 +225,6 @@ export class BundleExecutor {
    */
   #replyWithError(error: unknown, offset: number): void {
     const reply = this.#reply;
-    const { unloggedRead } = this.keyspace.scripts;
-    if (unloggedRead !== undefined) unloggedRead.errorCount++;
     const errors = this.#isSkippableRead ? undefined : this.#results;
     if (error instanceof CommandError || error instanceof MalformedError) {
       const { message } = error;

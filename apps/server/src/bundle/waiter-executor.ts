@@ -12,7 +12,6 @@ import {
   bytesOfWaiter,
   type Registration,
   type Waiter,
-  waiterLimits,
   type WaitingCommand,
 } from '../state/waiter-registry.ts';
 import { type Refusal, Work } from '../state/work.ts';
@@ -32,6 +31,9 @@ export const waitingReply = 'WAITING';
 /** The simple string that a blocking command gets if it has had no effect, and must be resent. */
 export const retryReply = 'RETRY';
 
+/** Larger waiters get only half of the room for waiters, so that a few cannot take all of it. */
+const smallWaiterBytesMax = 8 * 1024;
+
 const work = new Work();
 
 /** Throws MalformedError if the command is not a valid blocking command. */
@@ -41,6 +43,17 @@ export function parseWaitingCommand(commandId: number, texts: readonly string[])
   const request = isValid ? command.parseBlocking?.(Args.of(texts)) : undefined;
   if (request === undefined) throw new MalformedError(`command ${commandId} cannot wait`);
   return { commandId, args: texts, request };
+}
+
+function checkRoomFor(bytes: number, { memoryLimits, totalBytes, waiters }: Keyspace): void {
+  const roomBytes = memoryLimits.clientBytesMaxBeside(totalBytes - waiters.bytes);
+  const bytesMax = bytes > smallWaiterBytesMax ? Math.floor(roomBytes / 2) : roomBytes;
+  if (waiters.bytes + bytes <= bytesMax) return;
+  throw new LimitError(
+    `RSL_OVERLOADED the group's blocked commands would take ${waiters.bytes + bytes} bytes, more ` +
+      `than the ${bytesMax} that --max-memory leaves them; wait for fewer keys, or retry later`,
+    'memory',
+  );
 }
 
 export interface WaiterExecutorCallbacks {
@@ -108,10 +121,7 @@ export class WaiterExecutor {
     const { request } = waiting;
     if (request.keys.some((key) => request.countItems(keyspace.find(key)?.value, key) > 0))
       return command.execute(keyspace, args, reply);
-    if (registration.bytes + bytesOfWaiter(waiting) > waiterLimits.bytesMax) {
-      const problem = `this server's blocked commands would exceed ${waiterLimits.bytesMax} bytes`;
-      throw new LimitError(`RSL_OVERLOADED ${problem}; retry with backoff`, 'busy');
-    }
+    checkRoomFor(bytesOfWaiter(waiting), keyspace);
     // The command takes no item, but it can still fail, for example with WRONGTYPE.
     command.execute(keyspace, args, nullReplySink);
     keyspace.waiters.add(registration, this.#header.sequence, waiting);
@@ -129,6 +139,7 @@ export class WaiterExecutor {
     for (let hasServed = true; hasServed; ) {
       waiters.updateReadiness();
       if (registration === undefined || registration.readyQueues.size === 0) return;
+      if (!this.#mayServe) return;
       hasServed = false;
       for (const [waiter, key] of waiters.findServable(registration, mayYield)) {
         if (!this.#mayServe) break;

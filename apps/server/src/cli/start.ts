@@ -63,7 +63,7 @@ export async function startServer(settings: StartSettings): Promise<void> {
     logger.warn({ event: 'ignored-option', option }, `ignoring ${option}: ${reason}`);
   reduceFullGcFrequency();
   const memory = chooseMemoryLimit(settings, logger);
-  const machine = new KeyValueMachine(settings.maxOutputBytes, memory.capacityBytes);
+  const machine = new KeyValueMachine(settings.maxOutputBytes, memory);
   const snapshotAdmin = new SnapshotAdmin(logger);
   // Open the admin port before `openNode` replays the log. Otherwise liveness probes would fail
   // during a long replay, which could get the server killed.

@@ -1,32 +1,33 @@
 /** A run is one or more consecutive commands of a connection that are executed as a unit. */
+import { type IndexKey, indexKeyOf } from '@rsl/bytes';
 import type { ReadLevel } from '@rsl/core';
 import type { BlockingCall } from '../blocking/blocked-command.ts';
-import type { BundleWriter, WatchedKey } from '../bundle/bundle-writer.ts';
+import { BundleWriter, type WatchedKey } from '../bundle/bundle-writer.ts';
+import { bundleLimits } from '../bundle/inspect-bundle.ts';
+import type { ClientLimits } from '../client-limits.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import type { DeferredReply } from '../server-commands/command-types.ts';
-import { type IndexKey, indexKeyOf } from '../state/collections/index-key.ts';
 import { WriteProgress } from './write-progress.ts';
 
-const watchedKeyOverheadBytes = 16;
+/** What a watched key takes besides its text: in an encoded transaction, and on the heap. */
+const watchedKeyOverheadBytes = { encoded: 16, heap: 240 } as const;
 
 /** The keys that a connection watches, each with the version that it had when first watched. */
 export class WatchedKeys {
   readonly #byIndexKey = new Map<IndexKey, WatchedKey>();
-  /** The size of all watched keys, including those whose WATCH has not executed yet. */
+  /** The number and the encoded size of the keys, including those whose WATCH has yet to run. */
+  count = 0;
   bytes = 0;
   /** True if a WATCH failed, in which case it is unknown whether its keys have changed. */
   hasFailed = false;
 
-  /**
-   * A conservative estimate of heap use. Each key has about 144 bytes of overhead on the heap, nine
-   * times the 16 that are included in `bytes`.
-   */
   get memoryBytes(): number {
-    return 9 * this.bytes;
+    return this.bytes + watchedKeyOverheadBytes.heap * this.count;
   }
 
+  /** Whether EXEC can ignore this object. */
   get isEmpty(): boolean {
-    return this.bytes === 0;
+    return this.count === 0 && !this.hasFailed;
   }
 
   get versions(): readonly WatchedKey[] {
@@ -39,9 +40,10 @@ export class WatchedKeys {
     if (!this.#byIndexKey.has(indexKey)) this.#byIndexKey.set(indexKey, [key, version]);
   }
 
-  /** The value that `bytes` would have with `keys` added. */
-  bytesWith(keys: readonly string[]): number {
-    return keys.reduce((sum, key) => sum + key.length + watchedKeyOverheadBytes, this.bytes);
+  /** Counts keys for which `add` will be called. */
+  expect(keys: readonly string[]): void {
+    this.count += keys.length;
+    for (const key of keys) this.bytes += key.length + watchedKeyOverheadBytes.encoded;
   }
 }
 
@@ -116,6 +118,33 @@ export type ReadRun = CommandRun & { kind: 'read' };
 
 export type WriteRun = CommandRun & { kind: 'write' };
 
+/** Room for a bundle's RESP version and the length of its first command. */
+const bundlePrefixBytesMax = 8;
+/**
+ * The maximum number of Lua scripts in a bundle. A script costs far more than its size suggests,
+ * and a bundle executes without yielding. Thousands of scripts in one bundle would block the
+ * replicas for longer than an election timeout.
+ */
+const bundleScriptsMax = 128;
+
+/** Returns a bundle with room for a command of `length` bytes. */
+export const createBundle = (respVersion: RespVersion, length: number): BundleWriter =>
+  new BundleWriter(respVersion, length + bundlePrefixBytesMax);
+
+/** Whether a command of `length` bytes may join `bundle`, given a `fraction` of the limits. */
+export function hasRoomFor(
+  bundle: BundleWriter,
+  length: number,
+  { bundleBytesMax, pendingBytesMax }: ClientLimits,
+  fraction: number,
+): boolean {
+  if (bundle.scriptCount >= bundleScriptsMax * fraction) return false;
+  if (bundle.commandCount >= bundleLimits.fullAtCommands) return false;
+  // Each command of a transaction takes at least two of its `length` bytes.
+  if (bundle.commandCount + 1 + length / 2 > bundleLimits.commandsMax) return false;
+  return bundle.length + length <= Math.min(bundleBytesMax, (pendingBytesMax * fraction) / 2);
+}
+
 export function createWriteRun(bundle: BundleWriter, receivedAtMs: number): WriteRun {
   return { kind: 'write', receivedAtMs, bundle, progress: new WriteProgress(bundle) };
 }
@@ -151,8 +180,7 @@ function payloadBytesOf(run: CommandRun): number {
       return run.bundle.capacity;
     case 'reply':
       return run.latin1.length;
-    case 'blocking':
-      return run.command.memoryBytes;
+    case 'blocking': // Its memory is reserved instead.
     case 'slot':
       return 0;
     case 'async':

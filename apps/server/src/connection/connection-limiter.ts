@@ -11,9 +11,9 @@ export interface ConnectionLimiter {
   readonly principal: Principal;
   /**
    * Counts the connection towards the server's connection limit. Returns false if there is no room
-   * for it.
+   * for it. Otherwise first calls `reserve`, which may throw.
    */
-  tryCount(): boolean;
+  tryCount(reserve: () => void): boolean;
   /** Keeps a surplus connection open because an operator is using it, and restarts its timeout. */
   countAsOperator(): void;
   /** Keeps newer guests from displacing the connection while its password is checked. */

@@ -1,19 +1,17 @@
 /** One Redis client connection: parses and dispatches its commands, and enforces its limits. */
 import type { Socket } from 'node:net';
-import type { ReadLevel } from '@rsl/core';
-import type { BufferAccount, BufferBudget, WorkShare } from '@rsl/client/internal';
+import { isRslError, type ReadLevel } from '@rsl/core';
+import type { MemoryBudget } from '@rsl/client/internal';
 import type { User } from '@rsl/client';
 import { Args } from '../args.ts';
 import { BlockedCommand, type BlockingCall } from '../blocking/blocked-command.ts';
 import { BlockedRead } from '../blocking/blocked-read.ts';
-import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
-import { findBundleExcess } from '../bundle/inspect-bundle.ts';
 import { Subscriber } from '../pubsub/subscriber.ts';
-import { ProtocolError } from '../resp/protocol-error.ts';
+import { ProtocolError, RequestTooLargeError } from '../resp/protocol-error.ts';
 import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
 import { RequestParser } from '../resp/request-parser.ts';
 import type { Slab } from '../resp/slab.ts';
-import { isGuest, type Principal } from '../security/access-level.ts';
+import { budgetUserOf, isGuest, type Principal } from '../security/access-level.ts';
 import { allCommands } from '../server-commands/command-table.ts';
 import {
   type AsyncCommand,
@@ -31,37 +29,30 @@ import {
   isAllowedWhileSubscribed,
 } from '../server-commands/subscriptions.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
-import {
-  CommandError,
-  findSubcommandError,
-  matchesArity,
-  type StateCommand,
-} from '../state-commands/command.ts';
+import { CommandError, matchesArity, type StateCommand } from '../state-commands/command.ts';
 import { ClientAccess } from './client-access.ts';
-import { WatchedKeys } from './command-run.ts';
+import { ClientMemory } from './client-memory.ts';
 import type { ConnectionLimiter } from './connection-limiter.ts';
-import { formatErrorReply, formatUnknownCommand } from './error-reply.ts';
+import { formatErrorReply, formatUnknownCommand, limitReply } from './error-reply.ts';
 import { startLingering } from './linger.ts';
 import { OutputBuffer } from './output-buffer.ts';
-import { noReply, Pipeline } from './pipeline.ts';
-import { placeholderCommand, QueuedServerCommands } from './queued-server-commands.ts';
+import { noReply, Pipeline, stringOverheadBytes } from './pipeline.ts';
 import type { RetryQueue } from './retry-queue.ts';
 import { SentScripts } from './sent-scripts.ts';
+import { Transaction } from './transaction.ts';
 
 /** A client counts as stalled after this many calls of `closeIfStalled` without progress. */
 export const stalledChecksMax = 3;
 
 const serverFullMessage = 'ERR max number of clients reached';
-/** Size limits count each of these items as its length plus this many bytes. */
-const overheadBytes = { queuedCommand: 8, topic: 64, argument: 16 } as const;
+/** Reading the clock takes a good part of the time to parse a short command. */
+const commandsPerClockCheck = 8;
 
 /** What all connections of a server share. */
 export interface SharedResources {
   /** Allocates reply buffers. */
   readonly slab: Slab;
-  readonly budget: BufferBudget;
-  /** Divides the limits on pending commands among the busy connections. */
-  readonly workShare: WorkShare;
+  readonly budget: MemoryBudget;
   readonly retries: RetryQueue;
 }
 
@@ -77,10 +68,6 @@ export class Connection implements ClientContext {
   libraryVersion = '';
   respVersion: RespVersion = 2;
   readLevel: ReadLevel = 'linearizable';
-  /**
-   * True if the server had no room for this connection. It is then limited to operator commands.
-   */
-  isSurplus = false;
 
   readonly #socket: Socket;
   readonly #limiter: ConnectionLimiter;
@@ -90,12 +77,11 @@ export class Connection implements ClientContext {
   readonly #pipeline: Pipeline;
   /** Encodes replies that must wait for the replies to earlier commands. */
   readonly #deferredWriter: ReplyWriter;
-  /** The commands queued since MULTI, or undefined outside a transaction. */
-  #transaction: BundleWriter | undefined;
-  #serverCommands: QueuedServerCommands | undefined;
-  #isTransactionAborted = false;
-  #watches = new WatchedKeys();
+  readonly #transaction: Transaction;
   readonly #sentScripts: SentScripts;
+  /** Set if the server has no room for the connection, which may then run only a few commands. */
+  #surplusError: string | undefined;
+  #isWaitingForTurn = false;
   #isCheckingPassword = false;
   /**
    * True while a subscribe or unsubscribe command runs. Parsing pauses meanwhile, because the
@@ -109,7 +95,7 @@ export class Connection implements ClientContext {
   /** No more commands are accepted. The connection closes after the last reply. */
   #isEnding = false;
   #isClosed = false;
-  readonly #account: BufferAccount;
+  readonly #memory: ClientMemory;
   #lingerTimer: NodeJS.Timeout | undefined;
   /** The client's progress in reading or sending, as of the previous `closeIfStalled` call. */
   #lastProgress = 0;
@@ -140,29 +126,25 @@ export class Connection implements ClientContext {
         this.#pipeline.onOutputDrained();
         this.#pump();
       },
-      onFlushed: () => this.#account.update(),
+      onFlushed: () => this.#memory.update(),
     });
-    this.#deferredWriter = new ReplyWriter(slab, server.limits.outputBytesMax);
-    const { limits, machine } = server;
+    this.#deferredWriter = new ReplyWriter(slab, /* bytesMax */ Infinity);
     const canFailOver = server.discoveringHosts.has(this.address);
-    this.#sentScripts = new SentScripts(machine);
-    this.#pipeline = new Pipeline(server, this.#output, shared, {
+    this.#pipeline = new Pipeline(server, this.#output, shared.retries, {
       onProgress: () => {
-        if (!this.#output.isWaitingForDrain) this.#account.onProgress();
+        if (!this.#output.isWaitingForDrain) this.#memory.account.onProgress();
         this.#pump();
       },
-      onReplyOverflow: () => this.#destroy('reply-too-large'),
+      onRepliesLost: () => this.#destroy('reply-too-large'),
       onUnavailable: canFailOver ? () => this.#closeForFailover() : undefined,
+      user: () => this.user,
     });
-    const roomForLargestMessages = limits.outputBytesMax + 4 * limits.commandBytesMax;
-    this.#account = budget.open(
-      {
-        measure: () => this.#measureMemoryBytes(),
-        isLoggedIn: () => !isGuest(this.principal),
-        evict: (reason) => this.#evict(reason),
-      },
-      roomForLargestMessages,
-    );
+    const measure = () =>
+      this.#parser.memoryBytes + this.#pipeline.memoryBytes + this.#output.budgetedBytes;
+    const evict = (reason: string) => this.#evict(reason);
+    this.#memory = new ClientMemory(budget, { measure, evict }, () => this.#measureKeptBytes());
+    this.#sentScripts = new SentScripts(server.machine, this.#memory);
+    this.#transaction = new Transaction(server.limits, this.#memory, this.#sentScripts);
     socket.on('data', (chunk) => {
       if (this.#isEnding) return;
       if (this.#guestUsage !== undefined) this.#guestUsage.bytes += chunk.length;
@@ -176,10 +158,10 @@ export class Connection implements ClientContext {
   }
 
   get #hasCapacity(): boolean {
-    if (this.#isChangingSubscriptions) return false;
+    if (this.#isChangingSubscriptions || this.#isWaitingForTurn) return false;
     // A connection that uses more than its share of memory must finish its current work first.
-    if (this.#account.isOverShare() && (this.#pipeline.isRunning || this.#output.isWaitingForDrain))
-      return false;
+    const hasWork = this.#pipeline.isRunning || this.#output.isWaitingForDrain;
+    if (hasWork && this.#memory.account.isOverShare()) return false;
     return this.#pipeline.hasCapacity && !this.#output.isFull && !this.#isCheckingPassword;
   }
 
@@ -187,19 +169,31 @@ export class Connection implements ClientContext {
     return this.#access.principal;
   }
 
+  get user(): string {
+    return budgetUserOf(this.principal);
+  }
+
   /** The blocking command, such as BLPOP, that the client is waiting on, if any. */
   get blocked(): BlockingCall | undefined {
     return this.#pipeline.blocked;
   }
 
-  /** Sends a pub/sub message, or disconnects the client if it has too much unread output. */
-  push(bytes: Buffer): void {
-    const { subscriberBytesMax } = this.server.limits;
-    if (this.#output.pendingBytes > subscriberBytesMax) {
-      return this.dropSubscriber(`the client has more than ${subscriberBytesMax} unread bytes`);
+  /** Counts the connection towards the server's limits. Returns false if it is surplus. */
+  tryAdmit(user = this.user): boolean {
+    try {
+      const isCounted = this.#limiter.tryCount(() => this.#memory.logIn(user));
+      this.#surplusError = isCounted ? undefined : serverFullMessage;
+    } catch (error) {
+      if (!isRslError(error, 'RSL_OVERLOADED')) throw error;
+      this.#surplusError = `${serverFullMessage}: ${error.message}`;
     }
-    this.#output.appendMessage(bytes);
-    if (this.#output.reply.overflowed) this.#destroy('reply-too-large');
+    if (this.#surplusError !== undefined) this.#memory.logInAsSurplus();
+    return this.#surplusError === undefined;
+  }
+
+  /** Sends a pub/sub message. */
+  push(bytes: Buffer): void {
+    if (this.#socket.writable) this.#output.appendMessage(bytes);
   }
 
   dropSubscriber(reason: string): void {
@@ -210,13 +204,13 @@ export class Connection implements ClientContext {
 
   reset(): void {
     this.server.broker.remove(this.subscriber);
-    this.#endTransaction();
+    this.#transaction.end();
     this.name = '';
     this.respVersion = 2;
     this.readLevel = 'linearizable';
     this.#access.logOut();
     if (isGuest(this.principal)) {
-      this.isSurplus = false; // Otherwise the guest's next command could take a regular place.
+      this.#surplusError = undefined; // Or the guest's next command could take a regular place.
       this.#limiter.countAsGuest();
     }
     this.#updateGuestLimits();
@@ -231,20 +225,23 @@ export class Connection implements ClientContext {
   refuse(): void {
     if (this.#isEnding || this.#isClosed) return;
     this.#limiter.onRefused();
-    this.#replyError(serverFullMessage);
+    this.#replyError(this.#surplusError ?? serverFullMessage);
     this.closeAfterReplies();
   }
 
   /** Drops all buffers, and the commands that have not started. Idempotent. */
   onSocketClosed(): void {
+    if (this.#isClosed) return;
     this.#isClosed = this.#isEnding = true;
     clearInterval(this.#lingerTimer);
+    const unsubscribing = this.server.broker.removeGradually(this.subscriber);
     this.#access.logOut();
     this.#pipeline.close();
-    this.server.broker.remove(this.subscriber);
     this.#output.discard();
     this.#discardInput();
-    this.#account.close();
+    const released = Promise.all([unsubscribing, this.#pipeline.whenReleased()]);
+    void released.then(() => this.#memory.account.close());
+    this.#memory.update();
   }
 
   /**
@@ -263,15 +260,43 @@ export class Connection implements ClientContext {
   }
 
   /** Parses commands while there is capacity, advances the pipeline, and applies backpressure. */
-  #pump(): void {
+  #pump(hasTurn = false): void {
     if (this.#isPumping || this.#socket.destroyed) return;
+    const lane = this.server.workShare.requests;
+    const canParse = this.#hasCapacity && !this.#isEnding;
+    if (canParse && !hasTurn && lane.mustWait && this.#parser.bufferedBytes > 0)
+      void this.#pumpInTurn();
+    else if (canParse || hasTurn) this.#parse();
+    this.#pipeline.advance();
+    this.#checkBlocked();
+    if (this.#isEnding) this.#discardInput();
+    this.#memory.update();
+    if (this.#isClosed) return;
+    if (this.#isEnding) this.#endIfIdle();
+    // Keep reading while a command is blocked, because a paused socket would not report a
+    // disconnect.
+    else if (this.#hasCapacity || this.blocked !== undefined) this.#socket.resume();
+    else this.#socket.pause();
+  }
+
+  async #pumpInTurn(): Promise<void> {
+    this.#isWaitingForTurn = true;
+    await this.server.workShare.requests.turn(this.user);
+    this.#isWaitingForTurn = false;
+    this.#pump(/* hasTurn */ true);
+  }
+
+  #parse(): void {
+    const lane = this.server.workShare.requests;
+    const startMs = lane.clock.nowMs();
     this.#isPumping = true;
     try {
-      while (this.#hasCapacity && !this.#isEnding) {
-        if (this.#parser.next()) this.#dispatch();
+      for (let count = 1; this.#hasCapacity && !this.#isEnding; count++) {
+        if (this.#parseNext()) this.#checkGuestUsage(/* exemptBytes */ this.#parser.bufferedBytes);
         else if (this.#inputHasEnded) this.#isEnding = true;
         else break;
-        this.#checkGuestUsage(/* exemptBytes */ this.#parser.bufferedBytes);
+        const shouldYield = count % commandsPerClockCheck === 0 && lane.shouldYield(startMs);
+        if (shouldYield) void this.#pumpInTurn();
       }
       // The unparsed bytes, if any, are now an incomplete command, so they are no longer exempt.
       if (this.#hasCapacity) this.#checkGuestUsage(/* exemptBytes */ 0);
@@ -281,17 +306,24 @@ export class Connection implements ClientContext {
       else this.#closeGuest(error.message);
     } finally {
       this.#isPumping = false;
+      lane.charge(startMs);
     }
-    this.#pipeline.advance();
-    this.#checkBlocked();
-    if (this.#isEnding) this.#discardInput();
-    this.#account.update();
-    if (this.#isClosed) return;
-    if (this.#isEnding) this.#endIfIdle();
-    // Keep reading while a command is blocked, because a paused socket would not report a
-    // disconnect.
-    else if (this.#hasCapacity || this.blocked !== undefined) this.#socket.resume();
-    else this.#socket.pause();
+  }
+
+  /** Handles the next command. Returns false if more input is needed. */
+  #parseNext(): boolean {
+    try {
+      if (!this.#parser.next()) return false;
+    } catch (error) {
+      if (!(error instanceof RequestTooLargeError)) throw error;
+      if (this.#guestUsage !== undefined) throw new ProtocolError(error.message);
+      if (error.commandName === 'watch') this.#transaction.failWatches();
+      this.#transaction.abort();
+      this.#replyError(`ERR ${error.message}`);
+      return true;
+    }
+    this.#dispatch();
+    return true;
   }
 
   /**
@@ -322,11 +354,7 @@ export class Connection implements ClientContext {
     if (isGuest(this.principal)) {
       const bytesMax = limits.guestBytesMax;
       this.#guestUsage ??= { bytes: this.#parser.bufferedBytes, commands: 0 };
-      this.#parser.limits = {
-        argumentsMax: 16,
-        commandBytesMax: bytesMax,
-        inlineBytesMax: bytesMax,
-      };
+      this.#parser.limits = { argumentsMax: 16, commandBytesMax: bytesMax };
     } else {
       this.#guestUsage = undefined;
       this.#parser.limits = limits;
@@ -352,12 +380,9 @@ export class Connection implements ClientContext {
     this.#closeWithError(`${reason} before authentication`);
   }
 
-  #measureMemoryBytes(): number {
-    const transactionBytes = (this.#transaction?.capacity ?? 0) + this.#watches.memoryBytes;
-    const inputBytes = this.#parser.memoryBytes + transactionBytes + this.#pipeline.memoryBytes;
-    const heldBytes = this.#sentScripts.memoryBytes + this.subscriber.memoryBytes;
-    const queuedBytes = this.#serverCommands?.memoryBytes ?? 0;
-    return inputBytes + queuedBytes + heldBytes + this.#output.memoryBytes;
+  #measureKeptBytes(): number {
+    const requestBytes = this.#transaction.memoryBytes + this.#pipeline.blockingBytes;
+    return requestBytes + this.#sentScripts.memoryBytes + this.subscriber.memoryBytes;
   }
 
   /**
@@ -366,16 +391,20 @@ export class Connection implements ClientContext {
    */
   #evict(reason: string): void {
     this.server.refusals.add('buffers-full', { remote: this.address, reason });
-    const areAllRepliesSent =
-      !this.#isPumping && this.#pipeline.isIdle && this.#output.pendingBytes === 0;
-    if (!areAllRepliesSent || this.#isEnding || this.#isCheckingPassword) return this.#destroy();
-    this.#closeWithError(`RSL_OVERLOADED ${reason}; reconnect and retry with backoff`);
+    const { blocked } = this;
+    const isBusy = this.#isPumping || this.#isEnding || this.#isCheckingPassword;
+    const hasCommands = blocked === undefined && !this.#pipeline.isIdle;
+    if (isBusy || hasCommands || this.#output.pendingBytes > 0) return this.#destroy();
+    const message = `RSL_OVERLOADED ${reason}; reconnect and retry with backoff`;
+    if (blocked === undefined) this.#closeWithError(message);
+    else blocked.unblock(new CommandError(message));
+    this.#isEnding = true;
     this.#pump();
   }
 
   #discardInput(): void {
     this.#parser.discard();
-    this.#endTransaction();
+    this.#transaction.end();
   }
 
   /** Sends the error after all pending replies, then closes the connection. */
@@ -411,7 +440,6 @@ export class Connection implements ClientContext {
     if (!this.#inputHasEnded)
       this.#lingerTimer ??= startLingering(this.#socket, this.#output, this.server.limits.lingerMs);
     if (!this.#pipeline.isIdle || this.#isCheckingPassword) return;
-    this.server.broker.remove(this.subscriber);
     this.#output.flush();
     this.#socket.end();
   }
@@ -421,10 +449,7 @@ export class Connection implements ClientContext {
    * becomes a regular connection.
    */
   #allowsSurplusCommand(command: RedisCommand | undefined): boolean {
-    if (this.#limiter.tryCount()) {
-      this.isSurplus = false;
-      return true;
-    }
+    if (this.tryAdmit()) return true;
     // Refuse unknown commands and those that the state machine can execute, such as GET and SET.
     if (command === undefined || 'execute' in command) return false;
     const { name } = command;
@@ -444,7 +469,8 @@ export class Connection implements ClientContext {
     this.server.counters.commands++;
     if (this.#guestUsage !== undefined) this.#guestUsage.commands++;
     const command = allCommands.find(args.bytes, nameStart, nameEnd);
-    if (this.isSurplus && !this.#allowsSurplusCommand(command)) return this.refuse();
+    const isSurplus = this.#surplusError !== undefined;
+    if (isSurplus && !this.#allowsSurplusCommand(command)) return this.refuse();
     if (command === undefined) return this.#rejectUnknown(nameStart, nameEnd);
     const error = matchesArity(command, args.count + 1)
       ? this.#access.findRefusal(command, args)
@@ -453,8 +479,8 @@ export class Connection implements ClientContext {
     const isRestricted = this.subscriber.isSubscribed && this.respVersion === 2;
     if (isRestricted && !isAllowedWhileSubscribed(command))
       return this.#reply((reply) => replyWhileSubscribed(command, args, reply));
-    if (this.#transaction === undefined) this.#handle(command);
-    else this.#handleInTransaction(command, this.#transaction);
+    if (this.#transaction.isOpen) this.#handleInTransaction(command);
+    else this.#handle(command);
   }
 
   #handle(command: RedisCommand): void {
@@ -466,7 +492,7 @@ export class Connection implements ClientContext {
       case 'read-script':
         return this.#enqueueCommand(command);
       case 'pure': // Needs no replicated state.
-        if (command.name === 'unwatch') this.#watches = new WatchedKeys();
+        if (command.name === 'unwatch') this.#transaction.end();
         return this.#reply((reply) => command.execute(this.server.machine.keyspace, args, reply));
       case 'connection':
         return this.#reply((reply) => command.run(this, args, reply));
@@ -479,8 +505,7 @@ export class Connection implements ClientContext {
       case 'slot': // RSL.SLOT
         return this.#pipeline.enqueueSlotQuery(this.respVersion);
       case 'multi':
-        this.#transaction = new BundleWriter(this.respVersion);
-        this.#isTransactionAborted = false;
+        this.#transaction.open(this.respVersion);
         return this.#reply((reply) => reply.simple('OK'));
       case 'watch':
         return this.#watch();
@@ -490,17 +515,17 @@ export class Connection implements ClientContext {
     }
   }
 
-  #handleInTransaction(command: RedisCommand, queued: BundleWriter): void {
+  #handleInTransaction(command: RedisCommand): void {
     switch (command.kind) {
       case 'multi':
         return this.#replyError('ERR MULTI calls can not be nested');
       case 'watch':
         return this.#replyError('ERR WATCH inside MULTI is not allowed');
       case 'discard':
-        this.#endTransaction();
+        this.#transaction.end();
         return this.#reply((reply) => reply.simple('OK'));
       case 'exec':
-        return this.#exec(queued);
+        return this.#exec();
       case 'slot':
       case 'subscription':
       case 'login':
@@ -508,66 +533,45 @@ export class Connection implements ClientContext {
       case 'async':
       case 'connection':
         if (command.name === 'quit' || command.name === 'reset') return this.#handle(command);
-        return this.#addServerCommand(command, queued);
+        return this.#addToTransaction(command);
       case 'write':
       case 'read':
       case 'timed-read':
       case 'read-script':
       case 'pure':
-        return this.#addToTransaction(command, this.#parser.args, queued);
+        return this.#addToTransaction(command);
     }
   }
 
-  #addServerCommand(command: AsyncCommand | ConnectionCommand, queued: BundleWriter): void {
-    const { args } = this.#parser;
-    const commands = (this.#serverCommands ??= new QueuedServerCommands());
-    const error = findSubcommandError(command, args) ?? commands.add(command, args);
-    if (error !== undefined) return this.#rejectCommand(command, error);
-    this.#addToTransaction(placeholderCommand, commands.placeholderArgs, queued);
-  }
-
-  #addToTransaction(command: StateCommand, args: Args, queued: BundleWriter): void {
-    const { id } = this.#sentScripts.resolveQueued(command, args, queued.count);
-    const error = findSubcommandError(command, args);
-    if (error !== undefined) return this.#rejectCommand(command, error);
-    const { commandBytesMax } = this.server.limits;
-    const bytes = queued.length + this.#sentScripts.addedBytes + commandLength(args);
-    if (bytes + overheadBytes.queuedCommand > commandBytesMax) {
-      this.#isTransactionAborted = true;
-      return this.#replyError(`ERR a transaction may have at most ${commandBytesMax} bytes`);
+  #addToTransaction(command: StateCommand | AsyncCommand | ConnectionCommand): void {
+    try {
+      this.#transaction.add(command, this.#parser.args);
+    } catch (error) {
+      return this.#rejectCommand(command, formatErrorReply(error));
     }
-    const excess = findBundleExcess(queued.count + 2, queued.argumentCount + args.count);
-    if (excess !== undefined) return this.#rejectCommand(command, `ERR ${excess}`);
-    queued.add(id, args);
     this.#reply((reply) => reply.simple('QUEUED'));
   }
 
-  #exec(queued: BundleWriter): void {
-    const [watches, commands] = [this.#watches, this.#serverCommands];
-    const complete = commands?.complete.bind(commands, this, queued.version);
-    const sent = this.#isTransactionAborted ? undefined : this.#sentScripts.addSources(queued);
-    this.#endTransaction();
+  #exec(): void {
+    const { serverCommands, watches } = this.#transaction;
+    const sent = this.#transaction.encode();
+    this.#transaction.end();
     if (sent === undefined)
       return this.#replyError('EXECABORT Transaction discarded because of previous errors.');
     if (sent.count === 0 && watches.isEmpty) return this.#reply((reply) => reply.array(0));
+    const complete = serverCommands?.complete.bind(serverCommands, this, sent.version);
     this.#pipeline.enqueueExec(sent, watches, this.readLevel, this.respVersion, complete);
-  }
-
-  #endTransaction(): void {
-    this.#sentScripts.endTransaction();
-    this.#transaction = this.#serverCommands = undefined;
-    this.#isTransactionAborted = false;
-    this.#watches = new WatchedKeys();
   }
 
   #watch(): void {
     const keys = this.#parser.args.texts(0);
-    const bytes = this.#watches.bytesWith(keys);
-    const { commandBytesMax } = this.server.limits;
-    if (bytes > commandBytesMax / 4)
-      return this.#replyError(`ERR watched keys may have at most ${commandBytesMax / 4} bytes`);
-    this.#watches.bytes = bytes;
-    this.#pipeline.enqueueWatch(keys, this.#watches, this.respVersion);
+    try {
+      this.#transaction.addWatches(keys);
+    } catch (error) {
+      this.#transaction.failWatches();
+      return this.#replyError(formatErrorReply(error));
+    }
+    this.#pipeline.enqueueWatch(keys, this.#transaction.watches, this.respVersion);
   }
 
   #logIn(command: LoginCommand): void {
@@ -593,9 +597,9 @@ export class Connection implements ClientContext {
   }
 
   #completeLogin({ complete }: Login, user: User): void {
-    this.isSurplus = !this.#limiter.tryCount();
-    if (this.isSurplus && user.role !== 'admin') return this.refuse();
-    if (this.isSurplus) this.#limiter.countAsOperator();
+    const isSurplus = !this.tryAdmit(user.name);
+    if (isSurplus && user.role !== 'admin') return this.refuse();
+    if (isSurplus) this.#limiter.countAsOperator();
     this.#access.logIn(user);
     this.#updateGuestLimits();
     this.#reply(complete);
@@ -603,11 +607,12 @@ export class Connection implements ClientContext {
 
   #changeSubscriptions(command: SubscriptionCommand): void {
     const names = this.#parser.args.texts(0);
-    const bytes = names.reduce((sum, name) => sum + name.length + overheadBytes.topic, 0);
+    const bytes = names.reduce((sum, name) => sum + name.length + stringOverheadBytes, 0);
+    const reserve = (addedBytes: number): void => this.#memory.reserve('connection', addedBytes);
     this.#isChangingSubscriptions = true;
     const change = async (): Promise<() => void> => {
       await this.server.broker
-        .change(this.subscriber, command, names)
+        .change(this.subscriber, command, names, reserve)
         .finally(() => (this.#isChangingSubscriptions = false));
       return () => {}; // The broker has pushed the confirmations, and there is no other reply.
     };
@@ -618,7 +623,7 @@ export class Connection implements ClientContext {
     if (this.principal.level === 'member') this.#limiter.extendGuestTime();
     // Copy the arguments, because the parser reuses its buffer. Async commands are rare and short.
     const args = Args.of(this.#parser.args.texts(0));
-    const bytes = args.bytes.length + overheadBytes.argument * args.count;
+    const bytes = args.bytes.length + stringOverheadBytes * args.count;
     const run = () => command.run(this.server, args, this.address);
     this.#pipeline.enqueueAsync(run, this.respVersion, bytes);
   }
@@ -631,7 +636,9 @@ export class Connection implements ClientContext {
       if (request === undefined) return false;
       const call = { command, args, version: this.respVersion, level: this.readLevel };
       const Blocked = command.kind === 'read' ? BlockedRead : BlockedCommand;
-      this.#pipeline.enqueueBlocking(new Blocked(this.server, request, call));
+      const blocking = new Blocked(this.server, request, { ...call, user: this.user });
+      this.#memory.reserve('request', blocking.memoryBytes);
+      this.#pipeline.enqueueBlocking(blocking);
     } catch (error) {
       this.#replyError(formatErrorReply(error));
     }
@@ -650,16 +657,16 @@ export class Connection implements ClientContext {
    * the transaction fail at EXEC.
    */
   #rejectCommand(command: RedisCommand, error: string): void {
-    this.#isTransactionAborted = true;
+    this.#transaction.abort();
     if (command.kind !== 'exec') return this.#replyError(error);
-    this.#endTransaction();
+    this.#transaction.end();
     this.#replyError(`EXECABORT Transaction discarded because of: ${error.replace(/^ERR /, '')}`);
   }
 
   #rejectUnknown(nameStart: number, nameEnd: number): void {
     const { args } = this.#parser;
     const name = args.bytes.toString('latin1', nameStart, nameEnd);
-    this.#isTransactionAborted = true;
+    this.#transaction.abort();
     // Block cross-protocol attacks, in which a browser sends commands in an HTTP request body.
     if (/^(post|host:)$/i.test(name)) return this.#destroy();
     if (isGuest(this.principal)) return this.#replyError(this.#access.refuseUnauthenticated());
@@ -674,7 +681,6 @@ export class Connection implements ClientContext {
   }
 
   #reply(write: (reply: ReplyWriter) => void): void {
-    this.#pipeline.countDirectReply(this.#parser.args.count);
     const isIdle = this.#pipeline.isIdle;
     const writer = isIdle ? this.#output.reply : this.#deferredWriter;
     writer.version = this.respVersion;
@@ -685,7 +691,7 @@ export class Connection implements ClientContext {
       writer.truncate(replyStart);
       writer.error(formatErrorReply(error));
     }
-    if (writer.overflowed) return this.#destroy('reply-too-large');
+    limitReply(writer, replyStart, this.server.limits.outputBytesMax);
     if (isIdle) this.#output.scheduleFlush();
     else this.#pipeline.enqueueReply(writer.take());
   }

@@ -1,6 +1,7 @@
 /** Formats the error replies that a connection sends. */
 import { isRslError } from '@rsl/core';
 import { Args } from '../args.ts';
+import type { ReplyWriter } from '../resp/reply-writer.ts';
 import { unsupportedReasons } from '../server-commands/unsupported.ts';
 import { CommandError } from '../state-commands/command.ts';
 
@@ -11,6 +12,22 @@ export function formatErrorReply(error: unknown): string {
   if (error instanceof CommandError) return error.message;
   if (isRslError(error)) return `${error.code} ${error.message}`;
   return `ERR internal error: ${error instanceof Error ? error.message : String(error)}`;
+}
+
+/**
+ * Replaces the reply at offset `start` with an error if that reply exceeds `bytesMax`. If it is one
+ * part of a reply, `earlierBytes` is the size of the other parts.
+ */
+export function limitReply(
+  reply: ReplyWriter,
+  start: number,
+  bytesMax: number,
+  earlierBytes = 0,
+): void {
+  if (!reply.overflowed && earlierBytes + reply.length - start <= bytesMax) return;
+  reply.overflowed = false;
+  reply.truncate(start);
+  reply.error(`ERR a reply may have at most ${bytesMax} bytes (--max-output-bytes); request less`);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Buffers a connection's replies, so that the replies of one tick are sent in a single write. */
 import type { Socket } from 'node:net';
-import type { BufferBudget } from '@rsl/client/internal';
+import type { MemoryBudget } from '@rsl/client/internal';
 import { ReplyWriter } from '../resp/reply-writer.ts';
 import { type Slab, slabBytes } from '../resp/slab.ts';
 import type { ClientLimits } from '../client-limits.ts';
@@ -20,6 +20,12 @@ export interface OutputCallbacks {
 /** The buffers with a scheduled flush. One `nextTick` callback flushes them all. */
 const unflushed: OutputBuffer[] = [];
 
+/**
+ * The one large reply that the memory budget does not count, so that a reply of any allowed size
+ * fits however small the budget is.
+ */
+let exemptReply: { readonly output: OutputBuffer; readonly bytes: number } | undefined;
+
 function flushAll(): void {
   for (const output of unflushed.splice(0)) output.flush();
 }
@@ -29,7 +35,7 @@ export class OutputBuffer {
   readonly reply: ReplyWriter;
   readonly #socket: Socket;
   readonly #pauseBytes: number;
-  readonly #budget: BufferBudget;
+  readonly #budget: MemoryBudget;
   readonly #callbacks: OutputCallbacks;
   /** Finished chunks that are not yet written to the socket. `#queuedBytes` is their size. */
   #chunks: Uint8Array[] = [];
@@ -42,7 +48,7 @@ export class OutputBuffer {
 
   constructor(
     socket: Socket,
-    { budget, slab }: { readonly budget: BufferBudget; readonly slab: Slab },
+    { budget, slab }: { readonly budget: MemoryBudget; readonly slab: Slab },
     limits: ClientLimits,
     callbacks: OutputCallbacks,
   ) {
@@ -50,7 +56,8 @@ export class OutputBuffer {
     this.#budget = budget;
     this.#callbacks = callbacks;
     this.#pauseBytes = limits.outputPauseBytes;
-    this.reply = new ReplyWriter(slab, limits.outputBytesMax);
+    // The writer may already hold a chunk of earlier replies.
+    this.reply = new ReplyWriter(slab, limits.outputBytesMax + 2 * chunkBytes);
   }
 
   /** Bytes not yet handed to the kernel. */
@@ -71,6 +78,11 @@ export class OutputBuffer {
   get memoryBytes(): number {
     const inSocket = Math.max(this.#socket.writableLength, this.#retainedBytes - slabBytes);
     return inSocket + this.#queuedBytes + this.reply.length;
+  }
+
+  /** The part of `memoryBytes` that the memory budget counts. */
+  get budgetedBytes(): number {
+    return Math.max(0, this.memoryBytes - (exemptReply?.output === this ? exemptReply.bytes : 0));
   }
 
   get isFull(): boolean {
@@ -94,6 +106,7 @@ export class OutputBuffer {
     this.#chunks = [];
     this.#queuedBytes = 0;
     this.#lastRetainedBuffer = undefined;
+    this.#endExemption();
   }
 
   /** Appends replies that are already encoded. */
@@ -136,6 +149,7 @@ export class OutputBuffer {
     const mayBeFull = this.memoryBytes > this.#lowMemoryPauseBytes;
     this.#finishChunk();
     this.#writeChunks();
+    if (!this.isWaitingForDrain) this.#endExemption();
     // `#onWritten` does not call `onDrained` after a synchronous write, so call it from here. Defer
     // the call, so that other connections can run first.
     if (mayBeFull && !this.isWaitingForDrain) setImmediate(this.#callbacks.onDrained);
@@ -167,14 +181,21 @@ export class OutputBuffer {
     if (this.#retainedBytes === 0 || this.#socket.writableLength > 0) return;
     this.#retainedBytes = 0;
     this.#lastRetainedBuffer = undefined;
+    if (this.#chunks.length === 0) this.#endExemption();
     this.#callbacks.onDrained();
   };
+
+  #endExemption(): void {
+    if (exemptReply?.output === this) exemptReply = undefined;
+  }
 
   #finishChunk(): void {
     if (this.reply.length > 0) this.#push(this.reply.take());
   }
 
   #push(chunk: Uint8Array): void {
+    if (chunk.length > this.#pauseBytes)
+      exemptReply ??= { output: this, bytes: chunk.buffer.byteLength };
     this.#chunks.push(chunk);
     this.#queuedBytes += chunk.length;
   }

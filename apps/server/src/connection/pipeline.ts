@@ -11,12 +11,11 @@ import {
   type RslError,
   isRslError,
 } from '@rsl/core';
-import type { WorkShare } from '@rsl/client/internal';
+import type { WorkLane, WorkShare } from '@rsl/client/internal';
 import type { Args } from '../args.ts';
 import type { BlockingCall } from '../blocking/blocked-command.ts';
 import type { Waiters } from '../blocking/waiters.ts';
-import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
-import { bundleLimits } from '../bundle/inspect-bundle.ts';
+import { type BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import type { ClientLimits } from '../client-limits.ts';
 import { Cursor } from '../encoding.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
@@ -27,8 +26,10 @@ import {
   answeredCountOf,
   type CommandRun,
   type CompleteExec,
+  createBundle,
   createReadRun,
   createWriteRun,
+  hasRoomFor,
   memoryBytesOf,
   type ReadRun,
   replyCountOf,
@@ -36,17 +37,18 @@ import {
   type WriteRun,
 } from './command-run.ts';
 import { isLocalFailure } from './discovering-hosts.ts';
-import { formatErrorReply } from './error-reply.ts';
+import { formatErrorReply, limitReply } from './error-reply.ts';
 import type { OutputBuffer } from './output-buffer.ts';
-import { type ReadAllowance, readScheduler } from './read-scheduler.ts';
 import type { Retrier, RetryQueue } from './retry-queue.ts';
 import type { TimeRefresher } from './time-refresher.ts';
 
 export interface PipelineCallbacks {
   /** Called when a run finishes or pauses, which may change `hasCapacity` and `memoryBytes`. */
   onProgress(): void;
-  /** A reply exceeded the size limit, so the connection must be closed. */
-  onReplyOverflow(): void;
+  /** The replies to writes that have executed are missing, so the connection must be closed. */
+  onRepliesLost(): void;
+  /** Returns the user whose turns the connection takes. */
+  user(): string;
   /** Set if the client can fail over. Replaces the error replies when this server cannot serve. */
   readonly onUnavailable?: (() => void) | undefined;
 }
@@ -54,26 +56,13 @@ export interface PipelineCallbacks {
 /** An error that ends a command without a reply. Only for the last command of a connection. */
 export const noReply = Symbol('noReply');
 
-const initialBundleBytes = 128;
-/** Room for a bundle's RESP version and the length of its first command. */
-const bundlePrefixBytesMax = 8;
+/** The header of a string, and its place in an array. */
+export const stringOverheadBytes = 32;
 /**
  * The maximum number of queued runs. Each run needs a round trip, and its timeout includes its time
  * in the queue. In a long queue, runs would time out even while the server makes progress.
  */
 const queuedRunsMax = 8;
-/**
- * The maximum number of Lua scripts in a bundle. A script costs far more than its size suggests,
- * and a bundle executes without yielding. Thousands of scripts in one bundle would block the
- * replicas for longer than an election timeout.
- */
-const bundleScriptsMax = 128;
-/**
- * Some commands, such as INFO and invalid ones, get their reply as soon as they are parsed. After
- * this many, parsing waits for the next turn of the event loop, so that heartbeats are not delayed.
- */
-const directRepliesPerTurn = 256;
-const argumentsPerDirectReply = 16;
 /** One cursor serves all connections, because each use of it is synchronous. */
 const cursor = new Cursor();
 
@@ -86,6 +75,7 @@ export class Pipeline implements ResultListener, Retrier {
   readonly #output: OutputBuffer;
   /** Gives the `fraction` of the limits on pending work that this connection may use. */
   readonly #workShare: WorkShare;
+  readonly #lane: WorkLane;
   readonly #retries: RetryQueue;
   readonly #callbacks: PipelineCallbacks;
   readonly #runs: CommandRun[] = [];
@@ -93,13 +83,15 @@ export class Pipeline implements ResultListener, Retrier {
   #isAdvancing = false;
   #isClosed = false;
   /**
-   * Stops waiting for a transaction when the client disconnects. The transaction may still execute,
-   * but its replies then need not be computed.
+   * Stops waiting for a read barrier or a transaction when the client disconnects. The transaction
+   * may still execute, but its replies then need not be computed.
    */
-  #abortController: AbortController | undefined;
+  readonly #abortController = new AbortController();
+  /** True during a write or an async command, either of which keeps a closed pipeline alive. */
+  #isInCall = false;
+  #onCallEnded: (() => void) | undefined;
   /** A read run that is paused until the output buffer drains. */
   #pausedRun: ReadRun | undefined;
-  #directReplies = 0;
   #pendingCommands = 0;
   #pendingBytes = 0;
   /** The number of runs in `#runs`, excluding runs of kind `reply`. */
@@ -125,9 +117,12 @@ export class Pipeline implements ResultListener, Retrier {
   #isCompletingExec = false;
 
   constructor(
-    server: Pick<ServerContext, 'limits' | 'machine' | 'replica' | 'timeRefresher' | 'waiters'>,
+    server: Pick<
+      ServerContext,
+      'limits' | 'machine' | 'replica' | 'timeRefresher' | 'waiters' | 'workShare'
+    >,
     output: OutputBuffer,
-    shared: { readonly retries: RetryQueue; readonly workShare: WorkShare },
+    retries: RetryQueue,
     callbacks: PipelineCallbacks,
   ) {
     this.#replica = server.replica;
@@ -136,8 +131,9 @@ export class Pipeline implements ResultListener, Retrier {
     this.#timeRefresher = server.timeRefresher;
     this.#waiters = server.waiters;
     this.#output = output;
-    this.#workShare = shared.workShare;
-    this.#retries = shared.retries;
+    this.#workShare = server.workShare;
+    this.#lane = server.workShare.requests;
+    this.#retries = retries;
     this.#callbacks = callbacks;
   }
 
@@ -154,6 +150,11 @@ export class Pipeline implements ResultListener, Retrier {
     return this.#blockingCommand?.isWaiting === true ? this.#blockingCommand : undefined;
   }
 
+  /** The memory of the blocking command. It is not part of `memoryBytes`. */
+  get blockingBytes(): number {
+    return this.#blockingCommand?.memoryBytes ?? 0;
+  }
+
   /** The approximate memory used by unanswered commands. */
   get memoryBytes(): number {
     // A small bundle is a slice of a pooled Buffer, and keeps that whole Buffer alive.
@@ -166,7 +167,6 @@ export class Pipeline implements ResultListener, Retrier {
     return (
       this.#blockingCommand === undefined &&
       !this.#isCompletingExec &&
-      this.#directReplies < directRepliesPerTurn &&
       this.#pendingCommands < pendingCommandsMax * fraction &&
       this.#pendingBytes < pendingBytesMax * fraction &&
       (this.#queuedRuns < queuedRunsMax || this.#timeoutError !== undefined)
@@ -198,17 +198,6 @@ export class Pipeline implements ResultListener, Retrier {
     this.#addRun({ kind: 'blocking', receivedAtMs: performance.now(), command });
   }
 
-  /** Counts a command towards `directRepliesPerTurn`. One with many arguments counts as several. */
-  countDirectReply(argumentCount: number): void {
-    if (this.#directReplies >= directRepliesPerTurn) return;
-    this.#directReplies += 1 + Math.floor(argumentCount / argumentsPerDirectReply);
-    if (this.#directReplies < directRepliesPerTurn) return;
-    setImmediate(() => {
-      this.#directReplies = 0;
-      if (!this.#isClosed) this.#callbacks.onProgress();
-    });
-  }
-
   /** Queues an encoded reply after the pending commands. */
   enqueueReply(bytes: Buffer): void {
     // Copy the reply into a string. `bytes` is a slice that would keep a much larger buffer alive.
@@ -230,15 +219,9 @@ export class Pipeline implements ResultListener, Retrier {
   }
 
   enqueueWatch(keys: readonly string[], watches: WatchedKeys, respVersion: RespVersion): void {
-    const bytes = watches.memoryBytes;
-    this.#addRun({
-      kind: 'watch',
-      receivedAtMs: performance.now(),
-      keys,
-      watches,
-      respVersion,
-      bytes,
-    });
+    const receivedAtMs = performance.now();
+    const bytes = keys.reduce((sum, key) => sum + stringOverheadBytes + key.length, 0);
+    this.#addRun({ kind: 'watch', receivedAtMs, keys, watches, respVersion, bytes });
   }
 
   /** `level` applies if the transaction has only reads and watches no key. */
@@ -323,8 +306,18 @@ export class Pipeline implements ResultListener, Retrier {
     this.#pendingCommands = 0;
     this.#updateBusy();
     this.#retries.leave(this);
-    this.#abortController?.abort();
+    this.#abortController.abort(noReply); // Without a reason, `abort` would create an error.
     this.#blockingCommand?.abandon();
+  }
+
+  /** Resolves once nothing else keeps the closed pipeline, and so its connection, alive. */
+  async whenReleased(): Promise<void> {
+    if (this.#isInCall) await new Promise<void>((resolve) => (this.#onCallEnded = resolve));
+  }
+
+  #endCall(): void {
+    this.#isInCall = false;
+    this.#onCallEnded?.();
   }
 
   /** Receives the replies to the current run's writes. `bytes` is empty if they were too large. */
@@ -333,9 +326,10 @@ export class Pipeline implements ResultListener, Retrier {
   }
 
   resultRange(_index: number, bytes: Uint8Array, start: number, end: number): void {
+    this.#endCall();
     if (this.#isClosed) return;
     // Ignore `outputBytesMax`: the writes have taken effect, so the client needs their replies.
-    if (start === end) return this.#callbacks.onReplyOverflow();
+    if (start === end) return this.#callbacks.onRepliesLost();
     const run = this.#currentRun;
     if (run?.kind === 'write') return this.#onWriteResult(run, bytes, start, end);
     this.#reply(bytes, start, end);
@@ -366,10 +360,17 @@ export class Pipeline implements ResultListener, Retrier {
   }
 
   #completeExec(complete: CompleteExec, result: Buffer): void {
-    void complete(result).then((reply) => {
-      if (reply.length === 0) this.#callbacks.onReplyOverflow();
-      else if (!this.#isClosed) this.#reply(reply, 0, reply.length);
+    void this.#charge(() => complete(result)).then((reply) => {
+      if (!this.#isClosed) this.#reply(reply, 0, reply.length);
     });
+  }
+
+  /** Charges for work that cannot wait. The connection's next commands wait instead. */
+  #charge<Result>(work: () => Result): Result {
+    const startMs = this.#lane.clock.nowMs();
+    const result = work();
+    this.#lane.charge(startMs);
+    return result;
   }
 
   /** Called by the retry queue. */
@@ -385,6 +386,7 @@ export class Pipeline implements ResultListener, Retrier {
   }
 
   error(_index: number, error: unknown): void {
+    this.#endCall();
     if (!this.#isClosed) this.#failRun(error);
   }
 
@@ -398,7 +400,7 @@ export class Pipeline implements ResultListener, Retrier {
     const canJoin =
       last?.kind === 'write' && this.#isVersionCompatible(last.bundle, applicationVersion);
     if (canJoin && this.#fits(last.bundle, respVersion, length)) return last.bundle;
-    const bundle = this.#newBundle(respVersion, length);
+    const bundle = createBundle(respVersion, length);
     this.#addRun(createWriteRun(bundle, performance.now()));
     return bundle;
   }
@@ -420,7 +422,7 @@ export class Pipeline implements ResultListener, Retrier {
     const last = this.#runs.at(-1);
     const isSameLevel = last?.kind === 'read' && last.level === level;
     if (isSameLevel && this.#fits(last.bundle, respVersion, length)) return last.bundle;
-    const bundle = this.#newBundle(respVersion, length);
+    const bundle = createBundle(respVersion, length);
     this.#addRun(createReadRun(bundle, level, performance.now()));
     return bundle;
   }
@@ -433,21 +435,8 @@ export class Pipeline implements ResultListener, Retrier {
   }
 
   #fits(bundle: BundleWriter, respVersion: RespVersion, length: number): boolean {
-    const { bundleBytesMax, pendingBytesMax } = this.#limits;
-    const { fraction } = this.#workShare;
-    if (bundle.scriptCount >= bundleScriptsMax * fraction) return false;
-    if (bundle.commandCount >= bundleLimits.fullAtCommands) return false;
-    // Each command of a transaction takes at least two of its `length` bytes.
-    if (bundle.commandCount + 1 + length / 2 > bundleLimits.commandsMax) return false;
-    const bytesMax = Math.min(bundleBytesMax, (pendingBytesMax * fraction) / 2);
-    return bundle.version === respVersion && bundle.length + length <= bytesMax;
-  }
-
-  #newBundle(respVersion: RespVersion, length: number): BundleWriter {
-    return new BundleWriter(
-      respVersion,
-      Math.max(initialBundleBytes, length + bundlePrefixBytesMax),
-    );
+    if (bundle.version !== respVersion) return false;
+    return hasRoomFor(bundle, length, this.#limits, this.#workShare.fraction);
   }
 
   #addRun(run: CommandRun): void {
@@ -496,15 +485,16 @@ export class Pipeline implements ResultListener, Retrier {
     try {
       const timeoutMs = this.#remainingMs(receivedAtMs);
       const bytes = this.#waiters.addHeader(progress.nextProposal());
+      this.#isInCall = true;
       if (bundle.hasTransaction) return this.#proposeAbortably(bytes, timeoutMs);
       this.#replica.proposeMany([bytes], this, { timeoutMs });
     } catch (error) {
-      this.#failRun(error);
+      this.error(0, error);
     }
   }
 
   #proposeAbortably(bundle: Uint8Array, timeoutMs: number): void {
-    const { signal } = (this.#abortController ??= new AbortController());
+    const { signal } = this.#abortController;
     this.#replica.propose(bundle, { signal, timeoutMs }).then(
       (bytes) => this.result(0, bytes),
       (error: RslError) => this.error(0, error),
@@ -513,7 +503,8 @@ export class Pipeline implements ResultListener, Retrier {
 
   /** Calls `onReady` once the local state is current enough for a read at `level`. */
   #whenReadable(level: ReadLevel, receivedAtMs: number, onReady: (slot: number) => void): void {
-    this.#replica.barrier(level, { timeoutMs: this.#remainingMs(receivedAtMs) }).then(
+    const { signal } = this.#abortController;
+    this.#replica.barrier(level, { signal, timeoutMs: this.#remainingMs(receivedAtMs) }).then(
       (slot) => {
         if (this.#isClosed) return;
         if (level !== 'linearizable' || !this.#waiters.hasReadyKeys) return onReady(slot);
@@ -528,18 +519,17 @@ export class Pipeline implements ResultListener, Retrier {
   }
 
   /**
-   * Continues the run in a later turn of the event loop. Calls `barrier` again first, so that the
-   * reads fail if the replica has diverged or stopped in the meantime.
+   * Continues the run in the connection's next turn. Calls `barrier` again first, so that the reads
+   * fail if the replica has diverged or stopped in the meantime.
    */
-  #deferReads(run: ReadRun): void {
-    readScheduler.enqueue(async (allowance) => {
-      try {
-        await this.#replica.barrier('local', { timeoutMs: this.#limits.timeoutMs });
-        if (!this.#isClosed) this.#executeReads(run, allowance);
-      } catch (error) {
-        if (!this.#isClosed) this.#failRun(error);
-      }
-    });
+  async #deferReads(run: ReadRun): Promise<void> {
+    await this.#lane.turn(this.#callbacks.user());
+    try {
+      await this.#replica.barrier('local', { timeoutMs: this.#limits.timeoutMs });
+      if (!this.#isClosed) this.#executeReads(run, /* hasTurn */ true);
+    } catch (error) {
+      if (!this.#isClosed) this.#failRun(error);
+    }
   }
 
   /** Continues the run once replicated time is current. */
@@ -556,30 +546,32 @@ export class Pipeline implements ResultListener, Retrier {
     );
   }
 
-  /** `allowance` limits the work that reads may do in this turn of the event loop. */
-  #executeReads(run: ReadRun, allowance: ReadAllowance = readScheduler): void {
-    const { allowsCostlyScripts } = allowance;
-    const conditions = { allowsCostlyScripts, hasCurrentTime: run.hasCurrentTime };
-    const { reply } = this.#output;
+  #executeReads(run: ReadRun, hasTurn = false): void {
+    const [lane, output] = [this.#lane, this.#output];
+    if (!hasTurn && lane.mustWait) return void this.#deferReads(run);
+    const startMs = lane.clock.nowMs();
+    const { reply } = output;
     const { bytes } = run.bundle;
+    let needsTime = false;
+    let execReply: Buffer | undefined;
     reply.version = run.bundle.version;
     cursor.reset(bytes, run.offset, bytes.length);
-    while (cursor.offset < cursor.end && !this.#output.isFull) {
-      const estimate = this.#machine.estimateRead(cursor);
-      if (!allowance.tryCharge(estimate)) return this.#deferReads(run);
+    while (cursor.offset < cursor.end && !output.isFull) {
       const replyStart = reply.length;
-      const { steps, unmetCondition } = this.#machine.read(cursor, reply, conditions);
-      const extraSteps = Math.max(0, steps - estimate);
-      allowance.chargeResult(cursor.offset - run.offset, reply.length - replyStart, extraSteps);
-      if (reply.overflowed) return this.#callbacks.onReplyOverflow();
-      if (unmetCondition === 'allowsCostlyScripts') return this.#deferReads(run);
-      if (unmetCondition === 'hasCurrentTime') return this.#refreshTime(run);
-      if (run.complete) return this.#completeExec(run.complete, reply.takeFrom(replyStart));
+      needsTime = !this.#machine.tryRead(cursor, reply, run);
+      if (needsTime) break;
+      limitReply(reply, replyStart, this.#limits.outputBytesMax);
+      if (run.complete) execReply = reply.takeFrom(replyStart);
+      else run.answered += 1;
       run.offset = cursor.offset;
-      run.answered += 1;
-      this.#output.scheduleFlush();
+      output.scheduleFlush();
+      if (lane.shouldYield(startMs)) break;
     }
-    if (cursor.offset === cursor.end) return this.#finishRun();
+    lane.charge(startMs);
+    if (needsTime) return this.#refreshTime(run);
+    if (run.complete && execReply) return this.#completeExec(run.complete, execReply);
+    if (run.offset === bytes.length) return this.#finishRun();
+    if (!output.isFull) return void this.#deferReads(run);
     this.#pausedRun = run;
     this.#isWaitingForClient = true;
     this.#updateBusy();
@@ -587,18 +579,20 @@ export class Pipeline implements ResultListener, Retrier {
   }
 
   #runAsync({ handler, respVersion }: CommandRun & { kind: 'async' }): void {
-    handler().then(
+    this.#isInCall = true;
+    this.#charge(handler).then(
       (writeReply) => {
+        this.#endCall();
         if (this.#isClosed) return;
-        this.#output.reply.version = respVersion;
-        writeReply(this.#output.reply);
-        if (this.#output.reply.overflowed) return this.#callbacks.onReplyOverflow();
+        const { reply } = this.#output;
+        const replyStart = reply.length;
+        reply.version = respVersion;
+        this.#charge(() => writeReply(reply));
+        limitReply(reply, replyStart, this.#limits.outputBytesMax);
         this.#output.scheduleFlush();
         this.#finishRun();
       },
-      (error: unknown) => {
-        if (!this.#isClosed) this.#failRun(error);
-      },
+      (error: unknown) => this.error(0, error),
     );
   }
 
@@ -624,7 +618,7 @@ export class Pipeline implements ResultListener, Retrier {
       this.#output.scheduleFlush();
       return this.#finishRun();
     }
-    const bundle = this.#newBundle(respVersion, transaction.length + watches.bytes);
+    const bundle = createBundle(respVersion, transaction.length + watches.bytes);
     bundle.addExec(watches.versions, transaction);
     const next = bundle.hasWrites
       ? createWriteRun(bundle, receivedAtMs)
@@ -671,8 +665,10 @@ export class Pipeline implements ResultListener, Retrier {
     }
     if (run.kind === 'watch') run.watches.hasFailed = true;
     const text = formatErrorReply(error);
-    for (let i = replyCountOf(run); i > answeredCountOf(run); i--) this.#output.reply.error(text);
-    this.#output.scheduleFlush();
+    for (let i = replyCountOf(run); i > answeredCountOf(run); i--) {
+      this.#output.reply.error(text);
+      this.#output.scheduleFlush();
+    }
     this.#finishRun(run.kind !== 'blocking' && this.#hasExpired(run) ? error : undefined);
   }
 

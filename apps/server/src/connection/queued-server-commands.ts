@@ -13,54 +13,60 @@ import type {
   ClientContext,
   ConnectionCommand,
 } from '../server-commands/command-types.ts';
-import type { StateCommand } from '../state-commands/command.ts';
+import { CommandError, type StateCommand } from '../state-commands/command.ts';
 import { stateCommandByName } from '../state-commands/state-commands.ts';
-import { formatErrorReply } from './error-reply.ts';
+import { formatErrorReply, limitReply } from './error-reply.ts';
 
 /** The commands run without yielding, so their number is limited. */
 const [countMax, bytesMax] = [256, 64 * 1024];
 const argumentOverheadBytes = 16;
+/** An `Args` with its array of offsets, and a Buffer. */
+const commandOverheadBytes = 1_024;
 const slab = new Slab();
 
 export const placeholderCommand = stateCommandByName.get('echo') as StateCommand;
 
 export class QueuedServerCommands {
-  memoryBytes = 0;
   readonly placeholderArgs = Args.of([randomUUID()]);
   readonly #commands: [AsyncCommand | ConnectionCommand, Args][] = [];
+  #bytes = 0;
 
-  /** Returns the error if the command cannot be queued. */
-  add(command: AsyncCommand | ConnectionCommand, args: Args): string | undefined {
+  get memoryBytes(): number {
+    // The copied arguments are slices of pooled Buffers, and may each keep one of those alive.
+    return this.#bytes + (commandOverheadBytes + Buffer.poolSize) * this.#commands.length;
+  }
+
+  /** Throws CommandError if the command cannot be queued. */
+  add(command: AsyncCommand | ConnectionCommand, args: Args): void {
     // These commands are slow, or change the group in a way that would not be atomic.
     const isConfigSet = command.name === 'config' && args.is(0, 'SET');
     if (isConfigSet || command.name === 'save' || command.name.startsWith('rsl.'))
-      return 'ERR Command not allowed inside a transaction';
+      throw new CommandError('ERR Command not allowed inside a transaction');
     // Copy the arguments, because the parser reuses its buffer.
     const copy = Args.of(args.texts(0));
-    const bytes = this.memoryBytes + copy.bytes.length + argumentOverheadBytes * copy.count;
+    const bytes = this.#bytes + copy.bytes.length + argumentOverheadBytes * copy.count;
     if (this.#commands.length === countMax || bytes > bytesMax) {
       const limit = `${countMax} commands such as INFO and CLIENT, with ${bytesMax} bytes in all`;
-      return `ERR a transaction may have at most ${limit}; send them outside the transaction`;
+      throw new CommandError(`ERR a transaction may have at most ${limit}; send them separately`);
     }
     this.#commands.push([command, copy]);
-    this.memoryBytes = bytes;
-    return undefined;
+    this.#bytes = bytes;
   }
 
   /**
    * Returns the reply to EXEC, given the state machine's. A transaction that has been discarded has
-   * no placeholders in its reply, so no command runs. The result is empty if it is too large.
+   * no placeholders in its reply, so no command runs.
    */
   async complete(client: ClientContext, version: RespVersion, result: Uint8Array): Promise<Buffer> {
     const text = this.placeholderArgs.text(0);
     const placeholder = `$${text.length}\r\n${text}\r\n`;
     const parts: Buffer[] = [];
     let rest = Buffer.from(result.buffer, result.byteOffset, result.length);
-    let bytesLeft = client.server.limits.outputBytesMax;
+    let replyBytes = 0;
     for (const [command, args] of this.#commands) {
       const index = rest.indexOf(placeholder);
       if (index < 0) break;
-      const reply = new ReplyWriter(slab, bytesLeft);
+      const reply = new ReplyWriter(slab, /* bytesMax */ Infinity);
       reply.version = version;
       try {
         if (command.kind === 'connection') command.run(client, args, reply);
@@ -69,8 +75,8 @@ export class QueuedServerCommands {
         reply.truncate(0);
         reply.error(formatErrorReply(error));
       }
-      if (reply.overflowed) return Buffer.alloc(0);
-      bytesLeft -= reply.length;
+      limitReply(reply, /* start */ 0, client.server.limits.outputBytesMax, replyBytes);
+      replyBytes += reply.length;
       parts.push(rest.subarray(0, index), reply.take());
       rest = rest.subarray(index + placeholder.length);
     }

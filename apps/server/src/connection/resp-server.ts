@@ -2,7 +2,7 @@
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { Logger, Membership, Replica } from '@rsl/core';
 import { listenError } from '@rsl/core/protocol';
-import { BufferBudget, WorkShare } from '@rsl/client/internal';
+import { budgetOf, type MemoryBudget, shareOf, type WorkShare } from '@rsl/client/internal';
 import type { Users } from '@rsl/client';
 import {
   type AcceptedConnection,
@@ -51,6 +51,9 @@ export interface RespServerOptions {
   readonly advertise?: ServerContext['advertise'];
   readonly sentinelNames?: readonly string[] | undefined;
   readonly limits: ClientLimits;
+  /** These default to those of the process, which session clients use too. */
+  readonly budget?: MemoryBudget;
+  readonly workShare?: WorkShare;
   readonly logger: Logger;
 }
 
@@ -98,6 +101,7 @@ export class RespServer {
 
   private constructor(server: Server, options: RespServerOptions) {
     const { replica, machine, limits, tls, users } = options;
+    const { budget = budgetOf(), workShare = shareOf() } = options;
     this.#server = server;
     this.#logger = options.logger;
     this.#tls = tls;
@@ -112,18 +116,12 @@ export class RespServer {
     });
     this.#surplus = this.#createOverLimitPool(limits.surplusConnectionsMax, limits.surplusMsMax);
     this.#operators = this.#createOverLimitPool(limits.operatorConnectionsMax, limits.stallMs);
-    const budget = new BufferBudget(limits.bufferedBytesMax);
-    this.#shared = {
-      slab: new Slab(),
-      budget,
-      workShare: new WorkShare(),
-      retries: new RetryQueue(),
-    };
+    this.#shared = { slab: new Slab(), budget, retries: new RetryQueue() };
     const { port } = server.address() as AddressInfo;
     this.#context = {
       replica,
       machine,
-      broker: new Broker(replica, machine, limits),
+      broker: new Broker(replica, machine, limits, { budget, lane: workShare.background }),
       snapshots: options.snapshots,
       members: options.members,
       admin: options.admin,
@@ -132,7 +130,8 @@ export class RespServer {
       refusals,
       discoveringHosts: new DiscoveringHosts(),
       timeRefresher: new TimeRefresher(replica, limits.timeoutMs),
-      waiters: new Waiters(replica, machine, limits.timeoutMs),
+      waiters: new Waiters(replica, machine, limits.timeoutMs, workShare.background),
+      workShare,
       limits,
       commands: allCommands.all,
       startedAtMs: Date.now(),
@@ -226,7 +225,7 @@ export class RespServer {
       this.#context,
       {
         principal,
-        tryCount: () => this.#tryCount(socket),
+        tryCount: (reserve) => this.#tryCount(socket, reserve),
         countAsOperator: () => {
           this.#leavePools(socket);
           this.#operators.add(socket);
@@ -252,10 +251,7 @@ export class RespServer {
       connection.onSocketClosed();
     });
     if (isGuest(principal)) this.#guests.add(socket);
-    else if (!this.#tryCount(socket)) {
-      connection.isSurplus = true;
-      this.#surplus.add(socket);
-    }
+    else if (!connection.tryAdmit()) this.#surplus.add(socket);
   }
 
   /** Ends the logins that rest on the certificate of a member that has just been removed. */
@@ -270,12 +266,13 @@ export class RespServer {
   };
 
   /** Moves `socket` from its pool to `#counted`. Returns false if there is no room. */
-  #tryCount(socket: Socket): boolean {
+  #tryCount(socket: Socket, reserve: () => void): boolean {
     const { counters, limits } = this.#context;
     // The server is also full if only the file descriptors reserved for the replica are left.
     const isFull =
       this.#counted.size >= limits.connectionsMax || descriptorBudget.isInReserve(socket);
     if (isFull && !this.#counted.has(socket)) return false;
+    reserve();
     this.#leavePools(socket);
     descriptorBudget.protect(socket); // Never close this socket to free a file descriptor.
     counters.connections = this.#counted.add(socket).size;
@@ -304,7 +301,7 @@ export class RespServer {
   }
 }
 
-const createCounters = (budget: BufferBudget): ServerCounters => ({
+const createCounters = (budget: MemoryBudget): ServerCounters => ({
   connections: 0,
   accepted: 0,
   rejected: 0,

@@ -9,18 +9,21 @@
  * therefore sends a script's first EVALSHA in each transaction as an EVAL. It does so even if the
  * script is cached now, because the script could be evicted before the transaction executes.
  */
+import { isRslError } from '@rsl/core';
 import { Args } from '../args.ts';
 import { BundleWriter } from '../bundle/bundle-writer.ts';
 import { narrowToNextCommand, readArguments } from '../bundle/framing.ts';
 import { Cursor } from '../encoding.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
+import { bytesOfScript } from '../state/scripts/script-state.ts';
 import type { StateCommand } from '../state-commands/command.ts';
 import { sha1HexLength, sha1OfArg } from '../state-commands/scripts.ts';
 import { declaresNoWrites, shebangLengthMax } from '../state-commands/scripts/shebang.ts';
 import { stateCommandById, stateCommandByName } from '../state-commands/state-commands.ts';
+import type { ClientMemory } from './client-memory.ts';
 
-/** Beyond either limit, the oldest scripts are forgotten. */
-const [countMax, bytesMax] = [64, 512 * 1024];
+/** Beyond this size, the oldest scripts are forgotten. */
+const bytesMax = 512 * 1024;
 
 interface SentScript {
   readonly source: string;
@@ -38,6 +41,7 @@ export class SentScripts {
   /** The size of the sources that `addSources` will add to the current transaction. */
   addedBytes = 0;
   readonly #machine: KeyValueMachine;
+  readonly #memory: ClientMemory;
   /** The scripts by SHA-1 hash, oldest first. */
   readonly #scripts = new Map<string, SentScript>();
   #scriptBytes = 0;
@@ -49,12 +53,13 @@ export class SentScripts {
    */
   readonly #addedSources = new Map<number, string>();
 
-  constructor(machine: KeyValueMachine) {
+  constructor(machine: KeyValueMachine, memory: ClientMemory) {
     this.#machine = machine;
+    this.#memory = memory;
   }
 
   get memoryBytes(): number {
-    return this.#scriptBytes + this.addedBytes;
+    return this.#scriptBytes + this.addedBytes + bytesOfScript('') * this.#queuedShas.size;
   }
 
   /** Returns what to run for a scripting command outside a transaction. */
@@ -133,13 +138,25 @@ export class SentScripts {
     if (!isEval || args.length(0) > bytesMax) return undefined;
     const sha = sha1OfArg(args, 0);
     const known = this.#scripts.get(sha);
-    this.#scripts.set(sha, { source: known?.source ?? args.text(0), isLogged });
-    if (known === undefined) this.#scriptBytes += args.length(0);
-    for (const [oldest, { source }] of this.#scripts) {
-      if (this.#scripts.size <= countMax && this.#scriptBytes <= bytesMax) break;
+    const source = known?.source ?? args.text(0);
+    this.#scripts.set(sha, { source, isLogged });
+    if (known !== undefined) return sha;
+    this.#scriptBytes += bytesOfScript(source);
+    for (const [oldest, script] of this.#scripts) {
+      if (this.#scriptBytes <= bytesMax && this.#tryReserve()) break;
       this.#scripts.delete(oldest);
-      this.#scriptBytes -= source.length;
+      this.#scriptBytes -= bytesOfScript(script.source);
     }
     return sha;
+  }
+
+  #tryReserve(): boolean {
+    try {
+      this.#memory.reserve('connection');
+      return true;
+    } catch (error) {
+      if (isRslError(error, 'RSL_OVERLOADED')) return false;
+      throw error;
+    }
   }
 }

@@ -5,6 +5,7 @@
  * A run from an image takes fewer steps, so replicas must agree on which scripts have one. The list
  * of scripts is therefore part of the replicated state. The images are not: each depends only on
  * its source, so a replica that has loaded a snapshot makes them again, without charging the steps.
+ * The list therefore limits the total of those steps too.
  */
 
 export interface MemoryImage {
@@ -14,37 +15,59 @@ export interface MemoryImage {
 }
 
 export interface CompiledScript {
-  /** The size of the image. 0 if the script has run only once, as many scripts do. */
+  /** Two sources can have the same SHA-1 hash. */
+  readonly source: string;
   readonly imageBytes: number;
+  readonly compileSteps: number;
   image?: MemoryImage;
-  /** The source of the image. Two sources can have the same SHA-1 hash. */
-  source?: string;
 }
 
-/** A change to these numbers needs a new application version. */
-export const compiledScriptLimits = { countMax: 256, bytesMax: 16 * 1024 * 1024 } as const;
+/** Stands for a script that has run only once, as many scripts do. */
+export const uncompiledScript: CompiledScript = { source: '', imageBytes: 0, compileSteps: 0 };
+
+/**
+ * All images together take no longer to make than one script may run. A change to these numbers
+ * needs a new application version.
+ */
+export const compiledScriptLimits = { countMax: 256, compileStepsMax: 2_500_000 } as const;
 
 export class CompiledScripts {
   /** The scripts by SHA-1 hash, least recently run first. */
   readonly scripts = new Map<string, CompiledScript>();
-  #bytes = 0;
+  /** The size of the images and their sources. */
+  bytes = 0;
+  #compileSteps = 0;
+  readonly #bytesMax: () => number;
+
+  constructor(bytesMax: () => number) {
+    this.#bytesMax = bytesMax;
+  }
 
   /** Makes the script the newest one, and evicts the oldest ones to make room for it. */
   renew(sha: string, script: CompiledScript): void {
-    const { bytesMax, countMax } = compiledScriptLimits;
     this.#remove(sha);
-    this.#bytes += script.imageBytes;
-    if (this.scripts.size >= countMax || this.#bytes > bytesMax) {
-      for (const oldest of this.scripts.keys()) {
-        this.#remove(oldest);
-        if (this.#bytes <= bytesMax) break;
-      }
-    }
     this.scripts.set(sha, script);
+    this.#count(script, 1);
+    this.trim();
+  }
+
+  trim(): void {
+    const { compileStepsMax, countMax } = compiledScriptLimits;
+    while (
+      this.scripts.size > countMax ||
+      this.bytes > this.#bytesMax() ||
+      this.#compileSteps > compileStepsMax
+    )
+      this.#remove(this.scripts.keys().next().value as string);
   }
 
   #remove(sha: string): void {
-    this.#bytes -= this.scripts.get(sha)?.imageBytes ?? 0;
+    this.#count(this.scripts.get(sha) ?? uncompiledScript, -1);
     this.scripts.delete(sha);
+  }
+
+  #count({ compileSteps, imageBytes, source }: CompiledScript, sign: 1 | -1): void {
+    this.bytes += sign * (imageBytes + source.length);
+    this.#compileSteps += sign * compileSteps;
   }
 }

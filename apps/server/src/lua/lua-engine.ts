@@ -5,7 +5,7 @@
  */
 import { createHash } from 'node:crypto';
 import { RslError } from '@rsl/core';
-import type { CompiledScripts, MemoryImage } from './compiled-scripts.ts';
+import { type CompiledScripts, type MemoryImage, uncompiledScript } from './compiled-scripts.ts';
 import { loadEngineBinary } from './engine-binary.ts';
 import {
   argumentsLengthOf,
@@ -177,10 +177,11 @@ export class LuaEngine {
   /** Prepares the memory for a run. Returns true if the memory holds the compiled script. */
   #prepareMemory(sha: string, source: string, fuel: number, compiled: CompiledScripts): boolean {
     const script = compiled.scripts.get(sha);
-    compiled.renew(sha, script ?? { imageBytes: 0 });
-    if (script !== undefined && script.imageBytes > 0) {
+    const hasImage = script !== undefined && script.imageBytes > 0 && script.source === source;
+    compiled.renew(sha, hasImage ? script : uncompiledScript);
+    if (hasImage) {
       // Other replicas may still have the image, so making it again must cost no steps.
-      if (script.image === undefined || script.source !== source) {
+      if (script.image === undefined) {
         this.#restoreImage(this.#baseImage, stepsLeftMax * fuelPerStep);
         try {
           this.#compile(source);
@@ -188,7 +189,6 @@ export class LuaEngine {
           this.#wasm.fuel.value = fuel; // Even an abort must not leave the script the extra fuel.
         }
         script.image = this.#saveImage();
-        script.source = source;
       }
       this.#restoreImage(script.image, fuel);
       return true;
@@ -197,8 +197,9 @@ export class LuaEngine {
     if (script === undefined || !this.#compile(source)) return false;
     if (this.#pages <= imagePagesMax) {
       this.#spend(this.#pages * costs.savedPage);
+      const compileSteps = Math.ceil((fuel - this.#wasm.fuel.value) / fuelPerStep);
       const image = this.#saveImage();
-      compiled.renew(sha, { image, imageBytes: image.bytes.length, source });
+      compiled.renew(sha, { source, imageBytes: image.bytes.length, compileSteps, image });
     }
     return true;
   }

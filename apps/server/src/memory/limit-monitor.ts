@@ -1,13 +1,8 @@
-/**
- * Keeps this member's memory limit up to date in the replicated state. Also logs warnings when
- * commands are refused because memory is full or because they need too much work.
- */
+/** Logs warnings when commands are refused for lack of memory or for too much work. */
 import type { Logger, Replica } from '@rsl/core';
-import { encodeServerBundle } from '../bundle/server-bundle.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import { hardLimitBytesOf } from '../state/memory-limits.ts';
 import type { Refusal } from '../state/work.ts';
-import { memoryLimitCommand } from '../state-commands/memory-limit.ts';
 import { heapBytesNeededFor, type MemoryPlan } from './memory-plan.ts';
 
 const checkIntervalMs = 500;
@@ -25,7 +20,6 @@ export class LimitMonitor {
   readonly #machine: KeyValueMachine;
   readonly #plan: MemoryPlan;
   readonly #logger: Logger;
-  #isProposing = false;
   /** For each kind of refusal, how many the warnings have reported so far. */
   readonly #loggedRefusals: Record<Refusal, number> = { memory: 0, 'too-costly': 0, busy: 0 };
   readonly #warnedAtMs = new Map<string, number>();
@@ -37,23 +31,21 @@ export class LimitMonitor {
     this.#logger = logger;
   }
 
-  /** Checks now, periodically and after each membership change, until the replica stops. */
+  /** Checks periodically, until the replica stops. */
   start(): void {
     const timer = setInterval(() => this.check(), checkIntervalMs).unref();
-    this.#replica.on('configuration', () => this.check());
     this.#replica.once('stopped', () => clearInterval(timer));
-    this.check();
   }
 
   check(nowMs = performance.now()): void {
-    this.#proposeLimit();
-    const { memoryLimits, usedBytes } = this.#machine.keyspace;
-    const { byMember, bytesMax: maxMemory } = memoryLimits;
+    const { memoryLimits, totalBytes: usedBytes } = this.#machine.keyspace;
+    const { bytesMax: maxMemory } = memoryLimits;
     for (const refusal of Object.keys(refusalMessages) as Refusal[]) {
       const count = this.#machine.refusals[refusal] - this.#loggedRefusals[refusal];
       if (count === 0 || !this.#allowWarning(refusal, nowMs)) continue;
       this.#loggedRefusals[refusal] += count;
-      const limitedBy = [...byMember.keys()].filter((id) => byMember.get(id) === maxMemory);
+      const { members } = this.#replica.status();
+      const limitedBy = members.filter((m) => m.memoryBytesMax === maxMemory).map(({ id }) => id);
       const fields =
         refusal === 'memory'
           ? { event: 'out-of-memory', usedBytes, maxMemory, limitedBy }
@@ -83,28 +75,4 @@ export class LimitMonitor {
     this.#warnedAtMs.set(kind, nowMs);
     return true;
   }
-
-  /**
-   * Proposes this member's limit if the replicated limits are out of date. The proposal also
-   * removes the limits of non-members. If this replica is behind, it may remove a new member's
-   * limit by mistake. The new member then proposes its limit again.
-   */
-  #proposeLimit(): void {
-    if (this.#isProposing) return;
-    const { id } = this.#replica;
-    const members = this.#replica.status().members.map((member) => member.id);
-    const { byMember } = this.#machine.keyspace.memoryLimits;
-    const { bytesMax } = this.#plan;
-    const hasFormerMember = [...byMember.keys()].some((other) => !members.includes(other));
-    if (!members.includes(id) || (byMember.get(id) === bytesMax && !hasFormerMember)) return;
-    this.#isProposing = true;
-    void this.#replica
-      .propose(encodeMemoryLimit(id, bytesMax, members))
-      .catch((err: unknown) => this.#logger.debug({ err }, 'failed to propose the memory limit'))
-      .finally(() => (this.#isProposing = false));
-  }
-}
-
-export function encodeMemoryLimit(id: number, bytes: number, members: readonly number[]): Buffer {
-  return encodeServerBundle(memoryLimitCommand, [id, bytes, ...members]);
 }

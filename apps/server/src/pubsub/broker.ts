@@ -5,9 +5,10 @@
  * ordered with respect to the messages.
  *
  * A *topic* is a channel or pattern. Its ID is one letter for its kind, followed by its name. Its
- * *weight* is the number of bytes that it counts toward the server's limit on subscriptions.
+ * *weight* is the number of bytes that it counts toward the group's memory limit.
  */
-import type { Replica } from '@rsl/core';
+import type { MemoryAccount, MemoryBudget, WorkLane } from '@rsl/client/internal';
+import { isRslError, type Replica } from '@rsl/core';
 import type { ClientLimits } from '../client-limits.ts';
 import { globSteps, matchesGlob } from '../glob.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
@@ -22,10 +23,17 @@ import {
   topicKinds,
   topicWeightOf,
 } from '../state/pubsub/subscription-counts.ts';
-import { bytesPerStep, workLimits } from '../state/work.ts';
+import { workLimits } from '../state/work.ts';
 import { CommandError } from '../state-commands/command.ts';
 import { Registrar } from './registrar.ts';
-import { encodePush, type Subscriber, type Topic } from './subscriber.ts';
+import {
+  bytesOfSubscription,
+  type Confirmation,
+  encodePush,
+  type Subscriber,
+  type Task,
+  type Topic,
+} from './subscriber.ts';
 
 /** Describes one of the six commands that subscribe or unsubscribe. */
 export interface SubscriptionChange {
@@ -40,42 +48,52 @@ interface Message {
   readonly payload: string;
 }
 
-/** A resumable task. It yields the number of *steps* (units of work) done since the last yield. */
-type Task = Generator<number, void, undefined>;
-
-const stepsPerTurn = 200_000;
-const stepsPerPush = 4;
-const stepsPerConfirmation = 20_000;
-/** The limit on pending pattern matching for queued messages: several seconds of work. */
+/** The limit on pending pattern matching for queued messages, in *steps*: seconds of work. */
 const pendingMatchStepsMax = 50_000_000;
+/** That limit is checked each time that matching has taken this many steps. */
+const matchStepsPerCheck = 200_000;
 /** Estimates the memory of a queued message, including a fixed overhead. */
 const memoryBytesOf = ({ channel, payload }: Message): number =>
-  channel.length + payload.length + 128;
+  channel.length + payload.length + 192;
 
 export class Broker implements PubSubListener {
   readonly #replica: Replica;
+  readonly #machine: KeyValueMachine;
   readonly #limits: ClientLimits;
+  /** Pays for the queued messages. */
+  readonly #account: MemoryAccount;
+  readonly #lane: WorkLane;
   readonly #timer: NodeJS.Timeout;
   #registrar: Registrar;
   readonly #topics = new Map<TopicId, Topic>();
   readonly #patterns = new Set<Topic>();
   #totalWeight = 0;
+  readonly #weightByOwner = new Map<Topic['owner'], number>();
   /** The subscribers that have a subscription or a pending command. */
   readonly #subscribers = new Set<Subscriber>();
   /** Messages to deliver, and callbacks that confirm subscription changes. */
-  #queue: (Message | (() => void))[] = [];
-  #queuedBytes = 0;
+  #queue: (Message | Confirmation)[] = [];
   /** The number of queued messages that patterns could match, and their total channel length. */
   #matchableMessages = 0;
   #matchableChannelBytes = 0;
-  #task: Task | undefined;
+  #uncheckedMatchSteps = 0;
+  #isProcessing = false;
   /** The channels of the messages that did not fit in the queue. */
   readonly #overflowedChannels = new Set<Topic>();
   /** True if a message that did not fit in the queue might have matched a pattern. */
   #havePatternsOverflowed = false;
 
-  constructor(replica: Replica, machine: KeyValueMachine, limits: ClientLimits) {
+  constructor(
+    replica: Replica,
+    machine: KeyValueMachine,
+    limits: ClientLimits,
+    { budget, lane }: { readonly budget: MemoryBudget; readonly lane: WorkLane },
+  ) {
     this.#replica = replica;
+    this.#machine = machine;
+    this.#account = budget.open();
+    this.#account.logIn(Symbol('messages'), /* connectionBytes */ 0);
+    this.#lane = lane;
     this.#limits = limits;
     this.#registrar = this.#createRegistrar();
     machine.keyspace.pubsub.listener = this;
@@ -103,19 +121,24 @@ export class Broker implements PubSubListener {
     const topic = this.#topics.get(`${kind}${channel}`);
     const mayMatchPattern = kind === topicKinds.channel && this.#patterns.size > 0;
     if (topic === undefined && !mayMatchPattern) return;
-    if (this.#queuedBytes < this.#limits.messageQueueBytesMax) {
-      const message = { kind, channel, payload };
-      this.#updateQueueTotals(message, 1);
-      return this.#enqueue(message);
+    const message = { kind, channel, payload };
+    try {
+      this.#account.reserveMore(memoryBytesOf(message));
+      this.#countMatchable(message, 1);
+      this.#queue.push(message);
+    } catch (error) {
+      if (!isRslError(error, 'RSL_OVERLOADED')) throw error;
+      if (topic !== undefined) this.#overflowedChannels.add(topic);
+      this.#havePatternsOverflowed ||= mayMatchPattern;
     }
-    if (topic !== undefined) this.#overflowedChannels.add(topic);
-    this.#havePatternsOverflowed ||= mayMatchPattern;
+    this.#startProcessing();
   }
 
   /** Queues the confirmations for an update from the `Registrar` that has just been applied. */
   onCountsUpdated(registrarToken: string, sequence: number): void {
     for (const confirm of this.#registrar.takeCallbacks(registrarToken, sequence))
-      this.#enqueue(confirm);
+      this.#queue.push(confirm);
+    if (this.#queue.length > 0) this.#startProcessing();
   }
 
   onSnapshotLoaded(): void {
@@ -123,36 +146,33 @@ export class Broker implements PubSubListener {
   }
 
   /**
-   * Subscribes to or unsubscribes from `names`. Resolves once the confirmations have been sent.
-   * Never settles if the subscriber is removed first. Each subscriber may have only one call
-   * pending. Rejects with CommandError if a limit is exceeded.
+   * Subscribes to or unsubscribes from `names`. Resolves once the confirmations have been sent, or
+   * once the subscriber has been removed. Each subscriber may have only one call pending. Rejects
+   * with CommandError if a limit is exceeded, or with the error of `reserve`, which is called with
+   * the memory of the new subscriptions.
    */
-  async change(subscriber: Subscriber, change: SubscriptionChange, names: string[]): Promise<void> {
+  async change(
+    subscriber: Subscriber,
+    change: SubscriptionChange,
+    names: string[],
+    reserve: (bytes: number) => void,
+  ): Promise<void> {
     const { isSubscribe, name: command, topicKind: kind } = change;
     const ids =
       names.length > 0
         ? names.map((name): TopicId => `${kind}${name}`)
         : [...subscriber.topics].map(({ id }) => id).filter((id) => kindOfTopic(id) === kind);
     if (ids.length === 0) return subscriber.pushConfirmation(command, kind, null);
-    if (isSubscribe) this.#checkLimits(ids);
+    const owner = subscriber.connection.user || subscriber.connection.id;
+    if (isSubscribe) reserve(this.#checkLimits(subscriber, owner, ids));
     this.#subscribers.add(subscriber);
     for (const id of ids) {
-      const topic = this.#topics.get(id) ?? (isSubscribe ? this.#addTopic(id) : undefined);
+      const topic = this.#topics.get(id) ?? (isSubscribe ? this.#addTopic(id, owner) : undefined);
       if (topic !== undefined) this.#setRequested(subscriber, topic, isSubscribe);
     }
     await new Promise<void>((resolve) => {
-      const confirm = (): void => {
-        for (const id of ids) {
-          if (subscriber.confirmPendingChange !== confirm) return; // The subscriber was removed.
-          const topic = this.#topics.get(id);
-          if (topic !== undefined) this.#applySubscription(subscriber, topic);
-          subscriber.pushConfirmation(command, kind, nameOfTopic(id));
-        }
-        subscriber.confirmPendingChange = undefined;
-        if (!subscriber.isSubscribed) this.#subscribers.delete(subscriber);
-        resolve();
-      };
-      subscriber.confirmPendingChange = confirm;
+      const confirm = (): Task => this.#confirm(subscriber, change, ids);
+      subscriber.pendingChange = { confirm, resolve };
       this.#registrar.update(confirm);
     });
   }
@@ -162,20 +182,54 @@ export class Broker implements PubSubListener {
    * counts are updated later.
    */
   remove(subscriber: Subscriber): void {
-    if (!this.#subscribers.delete(subscriber)) return;
-    if (subscriber.confirmPendingChange !== undefined)
-      this.#registrar.cancel(subscriber.confirmPendingChange);
-    subscriber.confirmPendingChange = undefined;
-    for (const topic of subscriber.topics) {
-      this.#setRequested(subscriber, topic, false);
-      this.#applySubscription(subscriber, topic);
-    }
-    this.#registrar.update();
+    if (this.#withdraw(subscriber)) Array.from(this.#unsubscribeAll(subscriber));
+  }
+
+  /** Like `remove`, a portion at a time. Requires that the subscriber's connection has closed. */
+  async removeGradually(subscriber: Subscriber): Promise<void> {
+    if (!this.#withdraw(subscriber)) return;
+    const { user } = subscriber.connection;
+    await Promise.resolve(); // The caller may be in the middle of other work, or of a slot.
+    await this.#lane.run(user, this.#unsubscribeAll(subscriber));
   }
 
   close(): void {
     clearInterval(this.#timer);
     this.#registrar.close();
+    this.#account.close();
+  }
+
+  *#confirm(
+    subscriber: Subscriber,
+    { name: command, topicKind: kind }: SubscriptionChange,
+    ids: readonly TopicId[],
+  ): Task {
+    for (const id of ids) {
+      yield;
+      if (subscriber.pendingChange === undefined) return; // The connection has closed.
+      const topic = this.#topics.get(id);
+      if (topic !== undefined) this.#applySubscription(subscriber, topic);
+      subscriber.pushConfirmation(command, kind, nameOfTopic(id));
+    }
+    if (!subscriber.isSubscribed) this.#subscribers.delete(subscriber);
+    subscriber.endPendingChange();
+  }
+
+  /** Cancels the subscriber's pending command. Returns false if it has no subscription to end. */
+  #withdraw(subscriber: Subscriber): boolean {
+    if (subscriber.pendingChange) this.#registrar.cancel(subscriber.pendingChange.confirm);
+    subscriber.endPendingChange();
+    return this.#subscribers.delete(subscriber);
+  }
+
+  *#unsubscribeAll(subscriber: Subscriber): Task {
+    for (const topic of subscriber.topics) {
+      yield;
+      if (this.#topics.get(topic.id) !== topic) return; // All topics have been dropped meanwhile.
+      this.#setRequested(subscriber, topic, false);
+      this.#applySubscription(subscriber, topic);
+    }
+    this.#registrar.update();
   }
 
   #createRegistrar(): Registrar {
@@ -184,37 +238,57 @@ export class Broker implements PubSubListener {
     );
   }
 
-  #checkLimits(ids: readonly TopicId[]): void {
-    const { nameBytesMax, weightMax } = subscriptionLimits;
+  /** Throws CommandError, or returns the memory that the new subscriptions take on this server. */
+  #checkLimits(subscriber: Subscriber, owner: Topic['owner'], ids: readonly TopicId[]): number {
+    const { nameBytesMax } = subscriptionLimits;
     if (ids.some((id) => id.length - 1 > nameBytesMax)) {
       throw new CommandError(`ERR a channel or pattern may have at most ${nameBytesMax} bytes`);
     }
-    // Allow for replacing every topic: `weightMax` to unsubscribe, plus `weightMax` to subscribe.
-    const pendingWeightMax = 2 * weightMax;
-    if (this.#registrar.pendingWeight > pendingWeightMax) {
+    const { memoryLimits, pubsub, totalBytes } = this.#machine.keyspace;
+    // Allow for replacing every topic: once the limit to unsubscribe, and once to subscribe.
+    if (this.#registrar.pendingWeight > 2 * memoryLimits.clientBytesMax) {
       throw new CommandError('RSL_OVERLOADED too many pending subscriptions; retry with backoff');
     }
-    let weight = this.#totalWeight;
-    for (const id of new Set(ids)) if (!this.#topics.has(id)) weight += topicWeightOf(id);
-    if (weight <= weightMax) return;
+    let [addedBytes, addedWeight] = [0, 0];
+    for (const id of new Set(ids)) {
+      const topic = this.#topics.get(id);
+      if (topic === undefined) addedWeight += topicWeightOf(id);
+      if (!topic || !subscriber.topics.has(topic)) addedBytes += bytesOfSubscription(id);
+    }
+    if (addedWeight === 0) return addedBytes;
+    // The members get equal parts, so that they can all admit subscribers at the same time. Within
+    // a part, an owner may have as much as then remains free.
+    const groupWeightMax = memoryLimits.clientBytesMaxBeside(totalBytes - pubsub.counts.weight);
+    const weightMax = groupWeightMax / Math.max(1, this.#replica.status().members.length);
+    const ownedWeight = this.#weightByOwner.get(owner) ?? 0;
+    const ownedMax = Math.max(0, Math.floor((weightMax - this.#totalWeight + ownedWeight) / 2));
+    if (ownedWeight + addedWeight <= ownedMax) return addedBytes;
     throw new CommandError(
-      `ERR too many channels and patterns on this server (${weight} of ${weightMax} bytes); ` +
-        'unsubscribe from some, or use another server',
+      `ERR too many channels and patterns: those of this client count as ` +
+        `${ownedWeight + addedWeight} bytes, more than the ${ownedMax} that --max-memory leaves ` +
+        'it; unsubscribe from some, or use another server',
     );
   }
 
-  #addTopic(id: TopicId): Topic {
-    const topic: Topic = { id, requested: new Set(), confirmed: new Set() };
+  #addTopic(id: TopicId, owner: Topic['owner']): Topic {
+    const topic: Topic = { id, owner, requested: new Set(), confirmed: new Set() };
     this.#topics.set(id, topic);
     if (kindOfTopic(id) === topicKinds.pattern) this.#patterns.add(topic);
-    this.#totalWeight += topicWeightOf(id);
+    this.#addWeight(owner, topicWeightOf(id));
     return topic;
+  }
+
+  #addWeight(owner: Topic['owner'], weight: number): void {
+    const ownedWeight = (this.#weightByOwner.get(owner) ?? 0) + weight;
+    if (ownedWeight === 0) this.#weightByOwner.delete(owner);
+    else this.#weightByOwner.set(owner, ownedWeight);
+    this.#totalWeight += weight;
   }
 
   #setRequested(subscriber: Subscriber, topic: Topic, isRequested: boolean): void {
     if (isRequested) {
       topic.requested.add(subscriber);
-      subscriber.topics.add(topic);
+      subscriber.setHasTopic(topic, true);
     } else topic.requested.delete(subscriber);
     this.#registrar.setCount(topic.id, topic.requested.size);
   }
@@ -226,23 +300,24 @@ export class Broker implements PubSubListener {
     if (requested.has(subscriber)) confirmed.add(subscriber);
     else {
       confirmed.delete(subscriber);
-      subscriber.topics.delete(topic);
+      subscriber.setHasTopic(topic, false);
     }
     subscriber.counts[kindOfTopic(id)] += confirmed.size - sizeBefore;
     if (confirmed.size + requested.size > 0) return;
     this.#topics.delete(id);
     this.#patterns.delete(topic);
-    this.#totalWeight -= topicWeightOf(id);
+    this.#addWeight(topic.owner, -topicWeightOf(id));
   }
 
   #disconnectAll(reason: string): void {
     this.#registrar.close();
     disconnect(this.#subscribers, reason);
+    for (const all of [this.#topics, this.#patterns, this.#weightByOwner]) all.clear();
+    this.#totalWeight = 0;
     this.#registrar = this.#createRegistrar();
   }
 
-  #updateQueueTotals(message: Message, sign: 1 | -1): void {
-    this.#queuedBytes += sign * memoryBytesOf(message);
+  #countMatchable(message: Message, sign: 1 | -1): void {
     if (message.kind === topicKinds.shard) return;
     this.#matchableMessages += sign;
     this.#matchableChannelBytes += sign * message.channel.length;
@@ -269,14 +344,8 @@ export class Broker implements PubSubListener {
     disconnect([costliest], 'its patterns are too costly to match at this rate of messages');
   }
 
-  #enqueue(item: Message | (() => void)): void {
-    this.#queue.push(item);
-    if (this.#task !== undefined) return;
-    this.#task = this.#processQueue();
-    setImmediate(this.#runTurn, this.#task);
-  }
-
-  readonly #runTurn = (task: Task): void => {
+  #disconnectOverflowed(): void {
+    if (this.#overflowedChannels.size === 0 && !this.#havePatternsOverflowed) return;
     const patterns = this.#havePatternsOverflowed ? this.#patterns : [];
     for (const topic of [...this.#overflowedChannels, ...patterns]) {
       disconnect(
@@ -286,30 +355,32 @@ export class Broker implements PubSubListener {
     }
     this.#overflowedChannels.clear();
     this.#havePatternsOverflowed = false;
-    this.#disconnectCostliestIfBehind();
-    for (let steps = 0; steps < stepsPerTurn; ) {
-      const next = task.next();
-      if (next.done === true) return;
-      steps += next.value;
-    }
-    setImmediate(this.#runTurn, task);
-  };
+  }
 
+  #startProcessing(): void {
+    if (this.#isProcessing) return;
+    this.#isProcessing = true;
+    setImmediate(() => void this.#lane.run(this, this.#processQueue()));
+  }
+
+  /** Disconnects the subscribers that have missed a message before it delivers a later one. */
   *#processQueue(): Task {
+    this.#disconnectOverflowed();
     while (this.#queue.length > 0) {
       const items = this.#queue.reverse();
       this.#queue = [];
       for (let item = items.pop(); item !== undefined; item = items.pop()) {
-        if (typeof item === 'function') {
-          item();
-          yield stepsPerConfirmation;
-        } else {
+        if (typeof item === 'function') yield* item();
+        else {
           yield* this.#deliver(item);
-          this.#updateQueueTotals(item, -1);
+          this.#countMatchable(item, -1);
+          this.#account.release(memoryBytesOf(item));
         }
+        yield;
+        this.#disconnectOverflowed();
       }
     }
-    this.#task = undefined;
+    this.#isProcessing = false;
   }
 
   *#deliver({ kind, channel, payload }: Message): Task {
@@ -325,7 +396,11 @@ export class Broker implements PubSubListener {
       else if (matchesGlob(glob, channel)) {
         yield* fanOut(pattern, ['pmessage', glob, channel, payload]);
       }
-      yield 1 + steps;
+      yield;
+      this.#uncheckedMatchSteps += 1 + steps;
+      if (this.#uncheckedMatchSteps < matchStepsPerCheck) continue;
+      this.#uncheckedMatchSteps = 0;
+      this.#disconnectCostliestIfBehind();
     }
   }
 }
@@ -335,7 +410,7 @@ function* fanOut({ confirmed }: Topic, items: readonly string[]): Task {
   for (const { connection } of confirmed) {
     const bytes = (encoded[connection.respVersion] ??= encodePush(connection.respVersion, items));
     connection.push(bytes);
-    yield stepsPerPush + bytes.length / bytesPerStep;
+    yield;
   }
 }
 

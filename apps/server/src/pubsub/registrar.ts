@@ -9,6 +9,7 @@ import type { Replica } from '@rsl/core';
 import { encodeServerBundle } from '../bundle/server-bundle.ts';
 import { type TopicId, topicWeightOf } from '../state/pubsub/subscription-counts.ts';
 import { subscriberCountsCommand } from '../state-commands/pubsub.ts';
+import type { Confirmation } from './subscriber.ts';
 
 /** The target size of an update. An update may exceed it by one topic. */
 const updateBytesTarget = 32 * 1024;
@@ -24,9 +25,9 @@ export class Registrar {
   readonly #onFailure: (reason: string) => void;
   /** The counts that have not been proposed yet, and the callbacks that wait for them. */
   readonly #pendingCounts = new Map<TopicId, number>();
-  readonly #pendingCallbacks = new Set<() => void>();
+  readonly #pendingCallbacks = new Set<Confirmation>();
   /** The callbacks that wait for the update with the number `#sequence`. */
-  #proposedCallbacks: (() => void)[] = [];
+  #proposedCallbacks: Confirmation[] = [];
   #sequence = 0;
   #hasRegisteredTopics = false;
   #isUpdateRequested = false;
@@ -46,7 +47,7 @@ export class Registrar {
   }
 
   /** Proposes the pending changes. Even an empty update keeps the counts from expiring. */
-  update(callback?: () => void): void {
+  update(callback?: Confirmation): void {
     if (callback !== undefined) this.#pendingCallbacks.add(callback);
     this.#isUpdateRequested = true;
     if (this.#isRunning) return;
@@ -56,12 +57,12 @@ export class Registrar {
     });
   }
 
-  cancel(callback: () => void): void {
+  cancel(callback: Confirmation): void {
     this.#pendingCallbacks.delete(callback);
   }
 
   /** Removes and returns the callbacks that are waiting for the given update to be applied. */
-  takeCallbacks(token: string, sequence: number): (() => void)[] {
+  takeCallbacks(token: string, sequence: number): Confirmation[] {
     const isAwaited = token === this.#token && sequence === this.#sequence;
     return isAwaited ? this.#proposedCallbacks.splice(0) : [];
   }

@@ -3,32 +3,46 @@ import type { RespVersion } from '../resp/reply-writer.ts';
 import { type TopicId, type TopicKind, topicKinds } from '../state/pubsub/subscription-counts.ts';
 
 export interface SubscriberConnection {
+  readonly id: number;
+  /** '' if there is no authentication. */
+  readonly user: string;
   readonly respVersion: RespVersion;
-  /** Sends the bytes at once, even if commands are pending. May close the connection. */
+  /** Sends the bytes at once, even if commands are pending. */
   push(bytes: Buffer): void;
   /** Closes the connection, because it would otherwise miss messages. */
   dropSubscriber(reason: string): void;
 }
 
+/** Work that can pause wherever it yields. */
+export type Task = Generator<undefined, void, undefined>;
+
+/** Applies a subscription change that the group has executed, and sends its confirmations. */
+export type Confirmation = () => Task;
+
 /** A channel or pattern that has subscribers on this server. */
 export interface Topic {
   readonly id: TopicId;
+  /** The user that subscribed first or, without authentication, the ID of that connection. */
+  readonly owner: string | number;
   /** The subscribers that the topic will have once pending subscribes and unsubscribes complete. */
   readonly requested: Set<Subscriber>;
   /** The subscribers that receive messages. */
   readonly confirmed: Set<Subscriber>;
 }
 
-const bytesPerSubscription = 128;
+/** Assumes that the subscriber is the only one, and so needs a `Topic` of its own. */
+export const bytesOfSubscription = (id: TopicId): number => 768 + id.length;
 
 export class Subscriber {
   readonly connection: SubscriberConnection;
   /** The topics whose `requested` or `confirmed` set contains this subscriber. */
   readonly topics = new Set<Topic>();
+  /** The sum of `bytesOfSubscription` over `topics`. */
+  memoryBytes = 0;
   /** The number of confirmed subscriptions to channels (c), patterns (p) and shard channels (s). */
   readonly counts: Record<TopicKind, number> = { c: 0, p: 0, s: 0 };
-  /** Completes the subscribe or unsubscribe command that is being replicated, if any. */
-  confirmPendingChange: (() => void) | undefined;
+  /** The subscribe or unsubscribe command that is being replicated, if any. */
+  pendingChange: { readonly confirm: Confirmation; readonly resolve: () => void } | undefined;
 
   constructor(connection: SubscriberConnection) {
     this.connection = connection;
@@ -38,9 +52,16 @@ export class Subscriber {
     return this.topics.size > 0;
   }
 
-  /** The estimated memory used to track this connection's subscriptions. */
-  get memoryBytes(): number {
-    return bytesPerSubscription * this.topics.size;
+  endPendingChange(): void {
+    this.pendingChange?.resolve();
+    this.pendingChange = undefined;
+  }
+
+  setHasTopic(topic: Topic, hasTopic: boolean): void {
+    const { size } = this.topics;
+    if (hasTopic) this.topics.add(topic);
+    else this.topics.delete(topic);
+    this.memoryBytes += (this.topics.size - size) * bytesOfSubscription(topic.id);
   }
 
   /**

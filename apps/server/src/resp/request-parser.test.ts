@@ -1,10 +1,10 @@
 /** Tests RequestParser with valid, invalid and arbitrarily split input. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ProtocolError } from './protocol-error.ts';
+import { ProtocolError, RequestTooLargeError } from './protocol-error.ts';
 import { RequestParser } from './request-parser.ts';
 
-const limits = { commandBytesMax: 4_096, argumentsMax: 64, inlineBytesMax: 1_024 };
+const limits = { commandBytesMax: 4_096, argumentsMax: 64 };
 
 const encode = (words: readonly string[]): string =>
   `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
@@ -16,7 +16,8 @@ function parse(chunks: readonly Buffer[]): { commands: string[][]; error: string
   try {
     for (const chunk of chunks) {
       parser.push(chunk);
-      while (parser.next()) commands.push(wordsOf(parser));
+      for (let words = next(parser); words !== undefined; words = next(parser))
+        commands.push(words);
     }
     return { commands, error: undefined };
   } catch (error) {
@@ -25,7 +26,15 @@ function parse(chunks: readonly Buffer[]): { commands: string[][]; error: string
   }
 }
 
-function wordsOf({ args, nameStart, nameEnd }: RequestParser): string[] {
+/** Returns the words of the next command. A rejected command is its name and its error. */
+function next(parser: RequestParser): string[] | undefined {
+  try {
+    if (!parser.next()) return undefined;
+  } catch (error) {
+    if (error instanceof RequestTooLargeError) return [error.commandName, error.message];
+    throw error;
+  }
+  const { args, nameStart, nameEnd } = parser;
   return [args.bytes.toString('latin1', nameStart, nameEnd), ...args.texts(0)];
 }
 
@@ -90,23 +99,46 @@ test('accepts an empty command name', () => {
 
 test.each([
   ['*x\r\n', 'invalid multibulk length'],
-  ['*65\r\n', 'invalid multibulk length'],
   ['*99999999999999999999999999999999999', 'invalid multibulk length'],
   ['*1\r\nPING\r\n', "expected '$', got 'P'"],
   ['*1\r\n\0', "expected '$', got '\\x00'"],
   ['*1\r\n$x\r\n', 'invalid bulk length'],
   ['*1\r\n$-1\r\n', 'invalid bulk length'],
-  ['*1\r\n$4097\r\n', 'invalid bulk length'],
   ['*1\r\n$4\nPING', 'invalid bulk length'],
   ['*1\r\n$4\r\nPINGS\r\n', 'expected the end of a line after a bulk string'],
   ['*2\r\n$4000\r\n', ''],
-  [`*2\r\n$4000\r\n${'x'.repeat(4_000)}\r\n$200\r\n`, 'a command may have at most 4096 bytes'],
-  ['x'.repeat(1_025), 'too big inline request'],
+  [`*1\r\n$4097\r\n${'x'.repeat(4_099)}`, 'expected the end of a line after a bulk string'],
   ['get "a\r\n', 'unbalanced quotes in request'],
   ['get "a"b\r\n', 'unbalanced quotes in request'],
 ])('%j is answered with %j', (bytes, error) => {
   const expected = error === '' ? undefined : `ERR Protocol error: ${error}`;
   expect(parse([bytesOf(bytes)]).error).toBe(expected);
+});
+
+const words = (count: number, text: string): string[] => new Array<string>(count).fill(text);
+
+test.each([
+  ['a long argument', encode(['SET', 'a', 'x\r\n'.repeat(2_000), 'NX']), 'set', '4096 bytes'],
+  ['long arguments', encode(['MSET', ...words(6, 'x'.repeat(1_000))]), 'mset', '4096 bytes'],
+  ['a long name', encode(['x'.repeat(5_000), 'a']), '', '4096 bytes'],
+  ['many arguments', encode(['WATCH', ...words(64, 'a')]), 'watch', '64 arguments'],
+  ['a long line', `SET a ${'x'.repeat(5_000)}\r\n`, 'set', '4096 bytes'],
+  ['many words', `WATCH${' a'.repeat(64)}\r\n`, 'watch', '64 arguments'],
+])('skips a command with %s, however the input is split', (_, input, name, limit) => {
+  const bytes = bytesOf(`${input}PING\r\n`);
+  const commands = [[name, `a command may have at most ${limit}`], ['PING']];
+  for (const size of [1, 7, 1_000, bytes.length]) {
+    const chunks = split(bytes, new Array<number>(Math.floor(bytes.length / size)).fill(size));
+    expect(parse(chunks)).toEqual({ commands, error: undefined });
+  }
+});
+
+test('keeps nothing of a command that it skips', () => {
+  const parser = new RequestParser(limits);
+  parser.push(bytesOf('*2\r\n$4\r\nECHO\r\n$99999999999\r\n'));
+  expect(() => parser.next()).toThrow(RequestTooLargeError);
+  parser.push(Buffer.alloc(100_000));
+  expect([parser.next(), parser.memoryBytes, parser.hasPartialCommand]).toEqual([false, 0, true]);
 });
 
 test('copies a bounded amount when a large command arrives in small chunks', () => {

@@ -1,24 +1,26 @@
 /** An incremental parser for requests in RESP, the Redis protocol. */
 import { Args } from '../args.ts';
 import { isWhitespace, splitInline } from './inline.ts';
-import { ProtocolError } from './protocol-error.ts';
+import { ProtocolError, RequestTooLargeError } from './protocol-error.ts';
 
 export interface RequestLimits {
   /** Limits the encoded size of a command, and therefore of each argument. */
   readonly commandBytesMax: number;
   readonly argumentsMax: number;
-  readonly inlineBytesMax: number;
 }
 
 /** Enough for `*` or `$`, any 64-bit number, and CRLF. */
 const headerBytesMax = 32;
+/** Enough to recognize the name of any command. */
+const nameBytesMax = 32;
 const [cr, lf, star, dollar, minus, zero] = [0x0d, 0x0a, 0x2a, 0x24, 0x2d, 0x30];
 const noBytes = Buffer.alloc(0);
 
 /**
  * Call `push` with each chunk, then `next` until it returns false. Complete commands are parsed in
  * place, and a partial command is copied into a buffer that grows by doubling. Parsing takes linear
- * time. A partial command is rejected as soon as it is known to exceed the size limit.
+ * time. A partial command is rejected as soon as it is known to exceed a limit, and the rest of it
+ * is then skipped without being kept.
  */
 export class RequestParser {
   readonly args = new Args();
@@ -43,6 +45,8 @@ export class RequestParser {
   #bulkBytes = -1;
   /** Where to resume searching for the end of an inline command. */
   #searchOffset = 0;
+  /** The syntax of the rejected command that is being skipped, if any. */
+  #skipping: 'array' | 'inline' | undefined;
 
   constructor(limits: RequestLimits) {
     this.limits = limits;
@@ -60,7 +64,7 @@ export class RequestParser {
   }
 
   get hasPartialCommand(): boolean {
-    return this.#end > this.#commandStart;
+    return this.#end > this.#commandStart || this.#skipping !== undefined;
   }
 
   push(chunk: Buffer): void {
@@ -79,12 +83,14 @@ export class RequestParser {
   }
 
   /**
-   * Returns true if a command was parsed, or false if more input is needed. Throws ProtocolError.
-   * The result is in `args`, `nameStart` and `nameEnd`, and is valid until the next call.
+   * Returns true if a command was parsed, or false if more input is needed. The result is in
+   * `args`, `nameStart` and `nameEnd`, and is valid until the next call. Throws ProtocolError, or
+   * RequestTooLargeError, after which parsing may continue.
    */
   next(): boolean {
     while (true) {
-      if (this.#remainingArgs === 0 && !this.#startCommand()) {
+      const isStillSkipping = this.#skipping !== undefined && !this.#skip();
+      if (isStillSkipping || (this.#remainingArgs === 0 && !this.#startCommand())) {
         if (this.#commandStart === this.#end) this.#releaseBuffer();
         return false;
       }
@@ -110,7 +116,6 @@ export class RequestParser {
     if (this.#bytes[this.#offset] !== star) return this.#readInline();
     const count = this.#readHeader('invalid multibulk length');
     if (count === undefined) return false;
-    if (count > this.limits.argumentsMax) throw new ProtocolError('invalid multibulk length');
     this.args.resetTo(this.#bytes);
     this.#remainingArgs = Math.max(0, count);
     this.#bulkBytes = -1;
@@ -121,24 +126,34 @@ export class RequestParser {
   #skipBlankLines(): void {
     if (this.#searchOffset > this.#offset) return; // The start of this line was examined before.
     for (let i = this.#offset; i < this.#end && isWhitespace(this.#bytes[i] as number); i++) {
-      if (i - this.#offset >= this.limits.inlineBytesMax) return;
+      if (i - this.#offset >= this.limits.commandBytesMax) return;
       if (this.#bytes[i] === lf) this.#commandStart = this.#offset = i + 1;
     }
   }
 
   #readArgument(): boolean {
-    if (this.#bulkBytes < 0 && !this.#readBulkLength()) return false;
-    const end = this.#offset + this.#bulkBytes;
-    if (end + 2 > this.#end) return false;
-    if (this.#bytes[end] !== cr || this.#bytes[end + 1] !== lf) {
-      throw new ProtocolError('expected the end of a line after a bulk string');
+    if (this.#bulkBytes < 0) {
+      if (!this.#readBulkLength()) return false;
+      this.#checkLimits();
     }
-    if (this.#hasCommandName) this.args.add(this.#offset, end);
+    const start = this.#offset;
+    const end = start + this.#bulkBytes;
+    if (!this.#endArgument(end)) return false;
+    if (this.#hasCommandName) this.args.add(start, end);
     else {
       this.#hasCommandName = true;
       this.args.resetTo(this.#bytes);
-      this.nameStart = this.#offset;
+      this.nameStart = start;
       this.nameEnd = end;
+    }
+    return true;
+  }
+
+  /** Moves past the argument whose bytes end at `end`. Returns false if more input is needed. */
+  #endArgument(end: number): boolean {
+    if (end + 2 > this.#end) return false;
+    if (this.#bytes[end] !== cr || this.#bytes[end + 1] !== lf) {
+      throw new ProtocolError('expected the end of a line after a bulk string');
     }
     this.#offset = end + 2;
     this.#bulkBytes = -1;
@@ -154,12 +169,50 @@ export class RequestParser {
     }
     const length = this.#readHeader('invalid bulk length');
     if (length === undefined) return false;
-    const { commandBytesMax } = this.limits;
-    if (length < 0 || length > commandBytesMax) throw new ProtocolError('invalid bulk length');
-    if (this.#offset - this.#commandStart + length + 2 > commandBytesMax) {
-      throw new ProtocolError(`a command may have at most ${commandBytesMax} bytes`);
-    }
+    if (length < 0) throw new ProtocolError('invalid bulk length');
     this.#bulkBytes = length;
+    return true;
+  }
+
+  /** Called after the header of each argument. Counts the arguments once the name is known. */
+  #checkLimits(): void {
+    const { argumentsMax, commandBytesMax } = this.limits;
+    const isTooLong = this.#offset - this.#commandStart + this.#bulkBytes + 2 > commandBytesMax;
+    const hasTooMany =
+      this.#hasCommandName && this.args.count + this.#remainingArgs >= argumentsMax;
+    if (!isTooLong && !hasTooMany) return;
+    this.#skipping = 'array';
+    this.#reject(isTooLong, this.#bytes, this.nameStart, this.#hasCommandName ? this.nameEnd : 0);
+  }
+
+  /** The command's first word is in the given range of `bytes`. */
+  #reject(isTooLong: boolean, bytes: Buffer, start: number, end: number): never {
+    const { argumentsMax, commandBytesMax } = this.limits;
+    const text = bytes.toString('latin1', start, Math.min(end, start + nameBytesMax));
+    this.#hasCommandName = false;
+    this.#commandStart = this.#offset;
+    this.args.resetTo(noBytes);
+    const limit = isTooLong ? `${commandBytesMax} bytes` : `${argumentsMax} arguments`;
+    const name = /\S+/.exec(text)?.[0] ?? '';
+    throw new RequestTooLargeError(`a command may have at most ${limit}`, name.toLowerCase());
+  }
+
+  /** Drops the rest of a rejected command. Returns false if more input is needed. */
+  #skip(): boolean {
+    if (this.#skipping === 'inline') {
+      const lineEnd = this.#bytes.subarray(0, this.#end).indexOf(lf, this.#offset);
+      this.#commandStart = this.#offset = lineEnd < 0 ? this.#end : lineEnd + 1;
+      if (lineEnd < 0) return false;
+    }
+    while (this.#remainingArgs > 0) {
+      if (this.#bulkBytes < 0 && !this.#readBulkLength()) return false;
+      const droppedBytes = Math.min(this.#bulkBytes, this.#end - this.#offset);
+      this.#bulkBytes -= droppedBytes;
+      this.#commandStart = this.#offset += droppedBytes;
+      if (!this.#endArgument(this.#offset + this.#bulkBytes)) return false;
+      this.#commandStart = this.#offset;
+    }
+    this.#skipping = undefined;
     return true;
   }
 
@@ -189,18 +242,21 @@ export class RequestParser {
   }
 
   #readInline(): boolean {
-    const to = Math.min(this.#end, this.#offset + this.limits.inlineBytesMax);
+    const to = Math.min(this.#end, this.#offset + this.limits.commandBytesMax);
     let lineEnd = Math.max(this.#offset, this.#searchOffset);
     while (lineEnd < to && this.#bytes[lineEnd] !== lf) lineEnd++;
     if (lineEnd >= to) {
-      if (to < this.#end) throw new ProtocolError('too big inline request');
       this.#searchOffset = to;
-      return false;
+      if (to === this.#end) return false;
+      this.#skipping = 'inline';
+      this.#reject(/* isTooLong */ true, this.#bytes, this.#offset, to);
     }
     const line = this.#bytes.subarray(this.#offset, lineEnd);
     this.#offset = lineEnd + 1;
     this.args.resetTo(Buffer.allocUnsafe(line.length));
     splitInline(line, this.args.bytes, this.#addWord);
+    if (this.args.count >= this.limits.argumentsMax)
+      this.#reject(/* isTooLong */ false, this.args.bytes, this.nameStart, this.nameEnd);
     return true;
   }
 

@@ -2,6 +2,7 @@
 import type { AdminHandler } from '@rsl/admin';
 import type { ReadLevel, Replica } from '@rsl/core';
 import type { Users } from '@rsl/client';
+import type { WorkShare } from '@rsl/client/internal';
 import type { TlsControl } from '@rsl/transport-tcp';
 import type { Args } from '../args.ts';
 import type { BlockingCall } from '../blocking/blocked-command.ts';
@@ -137,6 +138,8 @@ export interface ServerContext {
   /** The blocking commands, such as BLPOP, that are waiting for an item. */
   readonly waiters: Waiters;
   readonly timeRefresher: TimeRefresher;
+  /** Divides time, and the limits on pending commands, among all clients of the process. */
+  readonly workShare: WorkShare;
   readonly limits: ClientLimits;
   readonly commands: readonly RedisCommand[];
   readonly startedAtMs: number;
@@ -159,6 +162,6 @@ export interface ServerCounters {
   commands: number;
   /** Connections that the server closed for a protocol error, a stall or an exceeded limit. */
   closedByServer: number;
-  /** The memory that all connections hold for input and output. */
+  /** The memory that all clients of the process hold, including session clients. */
   readonly bufferedBytes: number;
 }

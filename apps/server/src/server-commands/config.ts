@@ -75,7 +75,8 @@ async function setSettings(server: ServerContext, words: string[]): Promise<Defe
   return (reply) => (text === 'OK' ? reply.simple(text) : reply.error(text));
 }
 
-function settingsOf({ address, limits, machine }: ServerContext): Readonly<Record<string, string>> {
+function settingsOf(server: ServerContext): Readonly<Record<string, string>> {
+  const { address, limits, machine, replica } = server;
   const colon = address.lastIndexOf(':');
   return {
     appendfsync: 'always',
@@ -83,7 +84,7 @@ function settingsOf({ address, limits, machine }: ServerContext): Readonly<Recor
     bind: address.slice(0, colon),
     databases: '1',
     maxclients: String(limits.connectionsMax),
-    maxmemory: String(machine.keyspace.memoryLimits.reportedBytesMax),
+    maxmemory: String(replica.status().settings.memoryBytesMax),
     'maxmemory-policy': 'noeviction',
     [eventsSetting]: formatEventFlags(machine.keyspace.pubsub.eventFlags),
     port: address.slice(colon + 1),

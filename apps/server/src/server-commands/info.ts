@@ -69,8 +69,8 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
         openFiles: { limit: descriptorBudget.limit, reserve: descriptorBudget.reserve },
         applicationVersion: machine.version,
         keys,
-        usedMemory: machine.keyspace.usedBytes,
-        maxMemory: machine.keyspace.memoryLimits.reportedBytesMax,
+        usedMemory: machine.keyspace.totalBytes,
+        maxMemory: status.settings.memoryBytesMax,
         ...counters,
         snapshots: snapshots?.status,
         tls: tls?.tlsStatus(),
@@ -150,16 +150,18 @@ const sections: Readonly<
     maxclients: limits.connectionsMax,
     blocked_clients: waiters.blockedCount,
   }),
-  Memory: ({ counters, machine }) => {
-    const { memoryLimits, usedBytes } = machine.keyspace;
+  Memory: ({ counters, machine }, { members, settings }) => {
     const { heapUsed, rss } = process.memoryUsage();
     return {
-      used_memory: usedBytes,
+      used_memory: machine.keyspace.totalBytes,
+      used_memory_dataset: machine.keyspace.usedBytes,
       used_memory_heap: heapUsed,
       used_memory_rss: rss,
-      maxmemory: memoryLimits.reportedBytesMax,
+      maxmemory: settings.memoryBytesMax,
       maxmemory_policy: 'noeviction',
-      maxmemory_by_member: [...memoryLimits.byMember].map((limit) => limit.join('=')).join(),
+      maxmemory_by_member: members
+        .flatMap(({ id, memoryBytesMax }) => (memoryBytesMax ? `${id}=${memoryBytesMax}` : []))
+        .join(),
       oom_refusals: machine.refusals.memory,
       client_buffer_bytes: counters.bufferedBytes,
     };

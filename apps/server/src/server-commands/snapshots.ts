@@ -127,7 +127,7 @@ async function readChunk(
   const [offset, bytes] = [parseInteger(args.text(2)), parseInteger(args.text(3))];
   const isValid = (value: unknown): value is number => typeof value === 'number' && value >= 0;
   if (!isValid(offset) || !isValid(bytes)) throw new CommandError(notAnInteger);
-  // Stay well below `outputBytesMax`, because a reply that exceeds it closes the connection.
+  // Stay well below `outputBytesMax`, because a reply that exceeds it becomes an error.
   const bytesMax = Math.min(bytes, readBytesMax, Math.floor(limits.outputBytesMax / 2));
   const chunk = await admin.read(args.text(1), offset, bytesMax);
   return (reply) => reply.bulk(Buffer.from(chunk).toString('latin1'));

@@ -23,6 +23,11 @@ const write = { kind: 'write', keys: [1, 1, 1], flags: ['write'], group: 'generi
 const read = { ...write, kind: 'read', flags: ['readonly'] } as const;
 const flushDefaults = { ...write, keys: [0, 0, 0], group: 'server', role: 'admin' } as const;
 
+/** Removing all keys has every replica check the blocked commands of those keys. */
+const estimateFlush: StateCommand['estimate'] = ({ waiters }, _, work) => {
+  work.itemSteps += Math.floor(waiters.bytes / 64);
+};
+
 const renameDifference = 'When memory is full, a key cannot get a longer name.';
 const dumpDifference = 'Payloads have their own format, and cannot be exchanged with Redis.';
 const sortDifference =
@@ -111,7 +116,7 @@ export const keyCommands: readonly StateCommand[] = [
     version: 1,
     arity: -1,
     summary: 'Removes all keys.',
-    estimate: 'argument-size-only',
+    estimate: estimateFlush,
     execute: flush,
   },
   {
@@ -121,7 +126,7 @@ export const keyCommands: readonly StateCommand[] = [
     version: 1,
     arity: -1,
     summary: 'Removes all keys, like FLUSHALL.',
-    estimate: 'argument-size-only',
+    estimate: estimateFlush,
     execute: flush,
   },
   {

@@ -185,9 +185,9 @@ function executePubsub({ pubsub: { counts } }: Keyspace, args: Args, reply: Repl
   }
 }
 
-function register({ pubsub, timeMs }: Keyspace, args: Args, reply: ReplySink): void {
+function register({ memoryLimits, pubsub, timeMs }: Keyspace, args: Args, reply: ReplySink): void {
   const { counts } = pubsub;
-  const { lifetimeMs, registrationsMax, weightMax } = subscriptionLimits;
+  const { lifetimeMs, registrationsMax } = subscriptionLimits;
   const member = requireUnsigned(args, 0);
   const token = args.text(1);
   const sequence = requireUnsigned(args, 2);
@@ -198,17 +198,17 @@ function register({ pubsub, timeMs }: Keyspace, args: Args, reply: ReplySink): v
     throw new CommandError('ERR the subscriptions of this server have expired');
   }
   if (current && sequence <= current.sequence) return reply.integer(current.counts.size);
-  // Compute the member's new weight: the cost of storing and matching its subscribed topics.
-  let weight = current?.weight ?? 0;
+  let addedWeight = current === undefined ? -(stored?.weight ?? 0) : 0;
   for (const [id, count] of changes) {
     const oldCount = current?.counts.get(id) ?? 0;
-    if (oldCount === 0 && count > 0) weight += topicWeightOf(id);
-    if (oldCount > 0 && count === 0) weight -= topicWeightOf(id);
+    if (oldCount === 0 && count > 0) addedWeight += topicWeightOf(id);
+    if (oldCount > 0 && count === 0) addedWeight -= topicWeightOf(id);
   }
-  const isNewMember = stored === undefined;
-  if (weight > weightMax || (isNewMember && counts.registrations.size >= registrationsMax)) {
+  // Each server refuses subscriptions beyond its part of the limit. The factor leaves room for the
+  // counts of a member that has just been removed.
+  const isFull = addedWeight > 0 && counts.weight + addedWeight > 2 * memoryLimits.clientBytesMax;
+  if (isFull || (stored === undefined && counts.registrations.size >= registrationsMax))
     throw new CommandError('ERR too many subscriptions');
-  }
   const registration = current ?? counts.open(member, token);
   registration.sequence = sequence;
   registration.expireAtMs = timeMs + lifetimeMs;

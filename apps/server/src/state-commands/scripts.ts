@@ -5,7 +5,6 @@ import type { ReplySink } from '../resp/reply-sink.ts';
 import { notAnInteger } from '../state/error-messages.ts';
 import { parseInteger } from '../state/integers.ts';
 import type { Keyspace } from '../state/keyspace.ts';
-import { scriptLimits } from '../state/scripts/script-state.ts';
 import { CommandError, LimitError, findSubcommandError, type StateCommand } from './command.ts';
 import { checkScript, checkStepsLeft, runScript } from './scripts/run-script.ts';
 import type { FindCommand } from './scripts/script-calls.ts';
@@ -153,9 +152,8 @@ function loadScript(keyspace: Keyspace, args: Args): string {
   const [sha, source] = [sha1OfArg(args, 1), args.text(1)];
   checkScript(keyspace, sha, source);
   if (keyspace.scripts.load(sha, source)) return sha;
-  const { cachedBytesMax, cachedCountMax } = scriptLimits;
   throw new LimitError(
-    `ERR the script cache is limited to ${cachedCountMax} scripts and ${cachedBytesMax} bytes; ` +
+    `ERR the script cache is limited to ${keyspace.memoryLimits.scriptSourceBytesMax} bytes; ` +
       'use EVAL, or run SCRIPT FLUSH',
   );
 }

@@ -6,7 +6,6 @@ import { expiryCommands } from './expiry.ts';
 import { hashCommands } from './hashes.ts';
 import { keyCommands } from './keys.ts';
 import { listCommands } from './lists.ts';
-import { memoryLimitCommand } from './memory-limit.ts';
 import { numberCommands } from './numbers.ts';
 import { eventFlagsCommand, pubsubCommands, subscriberCountsCommand } from './pubsub.ts';
 import { statelessCommands } from './pure.ts';
@@ -44,7 +43,7 @@ const stateCommandByEitherCase = new Map<string, StateCommand>([
 export const stateCommandById: readonly (StateCommand | undefined)[] = Array.from(
   { length: 256 },
   (_, id) =>
-    [...stateCommands, memoryLimitCommand, subscriberCountsCommand, eventFlagsCommand].find(
+    [...stateCommands, subscriberCountsCommand, eventFlagsCommand].find(
       (command) => command.id === id,
     ),
 );

@@ -1,13 +1,12 @@
 /** An immutable point-in-time view of a keyspace, from which a snapshot is saved. */
 import type { Entry } from './entry.ts';
-import type { MemoryLimits } from './memory-limits.ts';
 import type { RemovedKeys } from './watch/removed-keys.ts';
 import type { PubSubState } from './pubsub/pubsub-state.ts';
 import type { ScriptState } from './scripts/script-state.ts';
 import type { WaiterRegistry } from './waiter-registry.ts';
 import type { WorkMeter } from './work.ts';
 
-type CopiedField = 'timeMs' | 'timeOffsetMs' | 'changes' | 'size' | 'usedBytes' | 'memoryLimits';
+type CopiedField = 'timeMs' | 'timeOffsetMs' | 'changes' | 'size' | 'usedBytes';
 
 export class KeyspaceView {
   readonly timeMs: number;
@@ -20,7 +19,6 @@ export class KeyspaceView {
   readonly changes: number;
   readonly size: number;
   readonly usedBytes: number;
-  readonly memoryLimits: MemoryLimits;
   /** The encoded history of recently removed keys, which WATCH needs. */
   readonly removedKeys: readonly number[];
   /** The snapshot records of pub/sub, scripts and blocked commands. */
@@ -50,7 +48,6 @@ export class KeyspaceView {
     this.changes = source.changes;
     this.size = source.size;
     this.usedBytes = source.usedBytes;
-    this.memoryLimits = source.memoryLimits;
     this.removedKeys = source.removedKeys.save();
     this.meteredSteps = source.workMeter.steps;
     this.meteredCheapSteps = source.workMeter.cheapSteps;

@@ -25,10 +25,10 @@ import { Stream } from './streams/stream.ts';
 import { UndoLog } from './undo-log.ts';
 import { WaiterRegistry } from './waiter-registry.ts';
 import { RemovedKeys, rememberedKeysMin } from './watch/removed-keys.ts';
-import { workLimits, WorkMeter } from './work.ts';
+import { backgroundStepsOf, workLimits, WorkMeter } from './work.ts';
 
-/** Each slot removes at most this many expired keys. Lookups ignore expired keys that remain. */
-const expiredPerSlotMax = 10_000;
+/** The cost of removing an expired key. Lookups ignore the expired keys that a slot leaves. */
+const stepsPerExpiry = 20;
 
 /** The classes of Redis's keyspace notifications. */
 export type EventClass =
@@ -45,7 +45,7 @@ export type EventClass =
 export class Keyspace {
   readonly undoLog = new UndoLog();
   readonly pubsub = new PubSubState(this.undoLog);
-  readonly scripts = new ScriptState(this.undoLog);
+  readonly scripts = new ScriptState(this.undoLog, () => this.memoryLimits);
   readonly random = new ReplicatedRandom();
   readonly removedKeys = new RemovedKeys();
   readonly expiries = new ExpiryHeap();
@@ -79,6 +79,11 @@ export class Keyspace {
 
   get size(): number {
     return this.#table.size;
+  }
+
+  /** All that counts towards the memory limit: entries, blocked commands, pub/sub and scripts. */
+  get totalBytes(): number {
+    return this.usedBytes + this.waiters.bytes + this.pubsub.counts.weight + this.scripts.bytes;
   }
 
   get isFull(): boolean {
@@ -298,8 +303,10 @@ export class Keyspace {
     this.timeOffsetMs = this.timeMs - replicatedTimeMs;
   }
 
-  /** Starts a slot: advances the expiry clock, and removes expired keys. */
-  advanceTime(replicatedTimeMs: number): void {
+  /** Starts a slot of `slotBytes`: advances the expiry clock, and removes what has expired. */
+  beginSlot(replicatedTimeMs: number, memoryBytesMax: number, slotBytes: number): void {
+    if (memoryBytesMax !== this.memoryLimits.bytesMax)
+      this.memoryLimits = new MemoryLimits(memoryBytesMax);
     const previousMs = this.timeMs;
     this.timeMs = Math.max(this.timeMs, replicatedTimeMs + this.timeOffsetMs);
     const elapsedMs = this.timeMs - previousMs;
@@ -308,14 +315,16 @@ export class Keyspace {
       stepsPerSlot + elapsedMs * stepsPerMs,
       stepsPerSlot + elapsedMs * cheapStepsPerMs,
     );
-    this.scripts.meter.beginSlot(elapsedMs);
-    this.pubsub.counts.beginSlot(this.timeMs);
-    for (let removed = 0; removed < expiredPerSlotMax; removed++) {
+    const backgroundSteps = backgroundStepsOf(elapsedMs, slotBytes);
+    this.scripts.beginSlot(elapsedMs);
+    this.pubsub.counts.beginSlot(this.timeMs, backgroundSteps);
+    this.waiters.beginSlot(this.timeMs, backgroundSteps);
+    for (let stepsLeft = backgroundSteps; stepsLeft > 0; ) {
       const first = this.expiries.first;
       if (first === undefined || !this.#isExpired(first)) return;
       this.#expire(first);
       // Removal hashes the key, so count each KiB of a long key as one more removal.
-      removed += Math.floor(first.key.length / 1_024);
+      stepsLeft -= stepsPerExpiry * (1 + Math.floor(first.key.length / 1_024));
     }
   }
 

@@ -18,16 +18,10 @@ function load(keyCount: number, numbers: readonly number[]) {
 }
 
 test('refuses a sorted set that lists a member twice', async () => {
-  const header = [/* limits */ 0, snapshotEntryKinds.zset, /* key */ 1, 122, 1, 0, /* count */ 2];
+  const header = [snapshotEntryKinds.zset, /* key */ 1, 122, 1, 0, /* count */ 2];
   const item = (member: string) => [1, member.charCodeAt(0), 1, '5'.charCodeAt(0)];
   expect((await load(1, [...header, ...item('a'), ...item('b')])).size).toBe(1);
   await expect(load(1, [...header, ...item('a'), ...item('a')])).rejects.toThrow(
     'duplicate member',
   );
-});
-
-test('loads more memory limits than a call can take as arguments', async () => {
-  const count = 150_000;
-  const limits = Array.from({ length: 2 * count }, (_, i) => (i % 2 === 0 ? i : 7));
-  expect((await load(0, [count, ...limits])).memoryLimits.bytesMax).toBe(7);
 });

@@ -6,7 +6,6 @@ import { SortedSet } from './collections/sorted-set.ts';
 import { Entry, type Value } from './entry.ts';
 import { Keyspace } from './keyspace.ts';
 import { List } from './list.ts';
-import { MemoryLimits } from './memory-limits.ts';
 import { PagedString } from './paged-string.ts';
 import { snapshotEntryKinds } from './save.ts';
 import { Stream } from './streams/stream.ts';
@@ -110,11 +109,6 @@ class Loader {
     this.#checkSize(this.#cursor.readVarint());
     this.#keyspace.workMeter.steps = this.#cursor.readVarint();
     this.#keyspace.workMeter.cheapSteps = this.#cursor.readVarint();
-    const limits: [member: number, bytes: number][] = [];
-    for (let count = this.#cursor.readVarint(); count > 0; count--) {
-      limits.push([this.#cursor.readVarint(), this.#cursor.readVarint()]);
-    }
-    this.#keyspace.memoryLimits = new MemoryLimits(limits);
   }
 
   #readRecord(): void {

@@ -30,14 +30,13 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  *
  *     header   application version; the `KeyspaceView` fields timeMs, timeOffsetMs, changes, size,
  *              usedBytes, meteredSteps and meteredCheapSteps
- *     limits   a count, then that many pairs of member ID and memory limit in bytes
  *     entry    kind, key, version (change count at its last write), expiry (0 for never), value
  *     value    a string; or an item count and the items (field and value for a hash, member and
  *              decimal score for a sorted set, pages for a `PagedString`, records for a stream)
  *     removed  kind 10, output of `RemovedKeys.save` (omitted if no key was ever removed)
  *     pub/sub  the records of `PubSubState`, which have the kinds 14 and 15
  *     scripts  the records of `ScriptState`, which have the kinds 16 to 19
- *     waiters  the records of `WaiterRegistry`, which have the kinds 30 to 32
+ *     waiters  the records of `WaiterRegistry`, which have the kinds 30 to 34
  *     end      kind 0, key count
  */
 export const saveKeyspace = (keyspace: Keyspace, appVersion: number): Iterable<Uint8Array> =>
@@ -57,8 +56,6 @@ function* encodeBlocks(
     writer.number(view.usedBytes);
     writer.number(view.meteredSteps);
     writer.number(view.meteredCheapSteps);
-    writer.number(view.memoryLimits.byMember.size);
-    for (const number of [...view.memoryLimits.byMember].flat()) writer.number(number);
     for (const entry of view.entries()) {
       writeEntryHeader(entry, writer);
       const { value } = entry;

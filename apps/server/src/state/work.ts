@@ -44,6 +44,15 @@ export const workLimits = {
 } as const;
 
 /**
+ * The steps that one slot may spend on each kind of work for which no command can be refused:
+ * removing expired keys, checking blocked commands, and counting the patterns that a message
+ * matches. They follow the slot's size and the time since the last slot, so that a burst of small
+ * slots does not multiply them.
+ */
+export const backgroundStepsOf = (elapsedMs: number, slotBytes: number): number =>
+  Math.min(200_000, workLimits.stepsPerSlot + 4_000 * elapsedMs + 4 * slotBytes);
+
+/**
  * Why a command, script or transaction was refused or stopped:
  * - `memory`: the keyspace is full.
  * - `too-costly`: it exceeds a limit on its own.

@@ -15,7 +15,7 @@ test('the counted memory covers the heap of every shape of data', async () => {
   const args = [...process.execArgv, ...flags, program];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   const results = JSON.parse(stdout) as { shape: string; usedBytes: number; realBytes: number }[];
-  expect(results).toHaveLength(14);
+  expect(results).toHaveLength(18);
   for (const { shape, usedBytes, realBytes } of results) {
     expect.soft(usedBytes, shape).toBeGreaterThanOrEqual(realBytes);
     expect.soft(usedBytes, shape).toBeLessThan(4 * realBytes);

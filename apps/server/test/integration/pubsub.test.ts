@@ -3,7 +3,6 @@ import { Readable } from 'node:stream';
 import { RslError } from '@rsl/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { encodeServerBundle } from '../../src/bundle/server-bundle.ts';
-import type { ClientLimits } from '../../src/client-limits.ts';
 import { subscriptionLimits } from '../../src/state/pubsub/subscription-counts.ts';
 import { eventFlagsCommand, subscriberCountsCommand } from '../../src/state-commands/pubsub.ts';
 import { Cluster } from '../cluster.ts';
@@ -11,10 +10,10 @@ import { bundleOf, Database } from '../database.ts';
 import { RealRedis } from '../real-redis.ts';
 import { RedisClient } from '../redis-client.ts';
 import { textOf } from '../resp-reader.ts';
-import { ServerUnderTest } from '../server-under-test.ts';
+import { ServerUnderTest, type TestLimits } from '../server-under-test.ts';
 
 /** `subscriber` is subscribed to the channel `a`. */
-async function start(limits: Partial<ClientLimits> = {}) {
+async function start(limits: TestLimits = {}) {
   const server = await ServerUnderTest.start(limits);
   onTestFinished(() => server.close());
   const [subscriber, client] = [await server.client(), await server.client()];
@@ -161,7 +160,7 @@ test('a server whose counts have expired disconnects its subscribers', async () 
 });
 
 test('a subscriber that does not read is disconnected', async () => {
-  const { server, subscriber, client } = await start({ subscriberBytesMax: 100_000 });
+  const { server, subscriber, client } = await start({ clientBytesMax: 4_000_000 });
   subscriber.socket.pause();
   let sent = 0;
   while ((await client.call('PUBLISH', 'a', 'x'.repeat(400_000))) === 1) sent++;
@@ -171,17 +170,19 @@ test('a subscriber that does not read is disconnected', async () => {
 });
 
 test('a full queue disconnects only the subscribers that may miss a message', async () => {
-  const { server, subscriber, client } = await start({ messageQueueBytesMax: 1 });
+  const { server, subscriber, client } = await start({ clientBytesMax: 1_000_000 });
   const byPattern = await server.client();
   await byPattern.call('PSUBSCRIBE', '*');
   await client.call('SUBSCRIBE', 'b');
-  server.replica.executeNow(bundleOf('PUBLISH b 1', 'PUBLISH a 2'));
+  server.replica.executeNow(bundleOf('PUBLISH b 1', `PUBLISH a ${'x'.repeat(500_000)}`));
   expect([await subscriber.reply(), await byPattern.reply()]).toEqual([undefined, undefined]);
   expect(await client.reply()).toEqual(['message', 'b', '1']);
 });
 
 test('a large subscription survives a failed proposal, and a larger one is refused', async () => {
   const { server, subscriber, client } = await start();
+  server.replica.memoryBytesMax = 2 ** 26;
+  await client.call('SET', 'k', 1);
   const names = Array.from({ length: 100 }, (_, i) => String(i).padEnd(1_000, '-'));
   expect(textOf(await subscriber.call('PSUBSCRIBE', ...names))).toMatch(/^ERR too many/);
   expect(textOf(await subscriber.call('SUBSCRIBE', names.join('')))).toMatch(/at most 8192 bytes/);
@@ -204,7 +205,9 @@ test('costly patterns never refuse PUBLISH, whose count becomes an upper bound',
   register(original, `1 x 1 OPEN p*${'b'.repeat(8_000)} 2`);
   const burst = bundleOf(...Array<string>(20).fill(`PUBLISH ${'a'.repeat(150)} 1`));
   original.replica.executeNow(burst);
-  for (const database of [original, await original.copy()]) {
+  for (const database of [await original.copy(), original]) {
+    expect(String(database.replica.executeNow(burst))).toBe(':2\r\n'.repeat(20));
+    database.replica.timeMs += 50;
     expect(String(database.replica.executeNow(burst))).toBe(`:0\r\n${':2\r\n'.repeat(19)}`);
     expect(database.run('PUBLISH', 'a'.repeat(100_000), 1)).toBe(2);
   }

@@ -1,6 +1,5 @@
 /** What a comparison with Redis cannot check: cursors, open saves, payloads, limits and clocks. */
 import { expect, test } from 'vitest';
-import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
 import { outOfMemory } from '../../src/state/error-messages.ts';
 import { ReplicatedRandom } from '../../src/state/random.ts';
 import { encodePayload } from '../../src/state-commands/keys/dump.ts';
@@ -95,7 +94,7 @@ test('keys that have expired but await removal are not listed', () => {
 
 test('a transaction cannot pass the memory limit by copying a key that it creates', () => {
   const database = new Database();
-  database.replica.executeNow(encodeMemoryLimit(1, 2 ** 20, [1]));
+  database.replica.memoryBytesMax = 2 ** 20;
   const [replies] = database.runBundle(['SETRANGE a 900000 x', 'COPY a b', 'COPY a c']);
   expect(replies).toEqual(respError(`EXECABORT Transaction discarded because of: ${outOfMemory}`));
   expect(database.run('DBSIZE')).toBe(0);

@@ -4,19 +4,18 @@ import { setImmediate } from 'node:timers/promises';
 import { RslError } from '@rsl/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { addWaiterHeader, canceledIdsMax, headerFlags } from '../../src/bundle/waiter-header.ts';
-import type { ClientLimits } from '../../src/client-limits.ts';
 import { waiterLimits } from '../../src/state/waiter-registry.ts';
 import { workLimits } from '../../src/state/work.ts';
 import { bundleOf, Database } from '../database.ts';
 import { textOf } from '../resp-reader.ts';
-import { ServerUnderTest } from '../server-under-test.ts';
+import { ServerUnderTest, type TestLimits } from '../server-under-test.ts';
 
 async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
   while (!(await condition())) await setImmediate();
 }
 
 /** Timers fire only when the test advances them. */
-async function start(limits: Partial<ClientLimits> = {}) {
+async function start(limits: TestLimits = {}) {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
   const server = await ServerUnderTest.start(limits);
   onTestFinished(async () => {
@@ -264,6 +263,14 @@ test.each(['a drain', 'too much input'])('%s ends the wait and the connection', 
   expect(await client.reply()).toBeUndefined();
 });
 
+test('a blocked client whose input fills the budget gets an error, and takes no item', async () => {
+  const { block, other } = await start({ clientBytesMax: 500_000 });
+  const client = await block('BLPOP q 0');
+  client.send('PING\r\n'.repeat(100_000));
+  expect(JSON.stringify(await client.reply())).toContain('clientBytesMax = 500000');
+  expect(await other.pipeline(['RPUSH', 'q', 1], ['LLEN', 'q'])).toEqual([1, 1]);
+});
+
 test('waiters get an error once the replica cannot confirm that it is current', async () => {
   const { block, replica } = await start();
   const client = await block('BLPOP q 0');
@@ -334,13 +341,62 @@ test('a restarted server drops its old waiters', async () => {
   expect(await other.pipeline(['RPUSH', 'q', 1], ['BLPOP', 'q', 0])).toEqual([1, ['q', '1']]);
 });
 
-test('the memory of the waiters is limited', async () => {
-  const { block, other } = await start();
-  const { bytesMax } = waiterLimits;
-  onTestFinished(() => void Object.assign(waiterLimits, { bytesMax }));
-  waiterLimits.bytesMax = 1_500;
-  await block('BLPOP q 0');
-  expect(JSON.stringify(await other.call('BLPOP', 'q', 0))).toContain('RSL_OVERLOADED');
+const MiB = 2 ** 20;
+const manyKeys = (count: number): string[] => Array.from({ length: count }, (_, i) => `k${i}`);
+const noRoom = { text: expect.stringMatching(/^RSL_OVERLOADED .* blocked commands .*max-memory/) };
+
+test('the waiters of all servers share a part of the memory limit', async () => {
+  const { block, executeOn2, other, replica, server } = await start();
+  replica.memoryBytesMax = 8 * MiB;
+  executeOn2(headerFlags.blocks, `BLPOP ${manyKeys(500).join(' ')} 0`);
+  expect(server.machine.keyspace.totalBytes).toBeGreaterThan(MiB / 4);
+  expect(await other.call('BLPOP', ...manyKeys(500), 0)).toEqual(noRoom);
+  const small = await block('BLPOP q 0');
+  expect(await other.call('RPUSH', 'q', 1)).toBe(1);
+  expect(await small.reply()).toEqual(['q', '1']);
+});
+
+test('idle waiters do not fill a server that is nearly full', async () => {
+  const { executeOn2, other, replica } = await start();
+  replica.memoryBytesMax = 2 * MiB;
+  await other.call('SETRANGE', 'a', 1_800_000, 'x');
+  for (let i = 0; i < 200; i++) executeOn2(headerFlags.blocks, `BLPOP k${i} 0`);
+  expect(await other.call('BLPOP', 'k', 0)).toEqual(noRoom);
+  expect(await other.call('SET', 'b', 1)).toBe('OK');
+});
+
+test('a worker can pop from a full server, and wait on it', async () => {
+  const { block, other, replica } = await start();
+  await other.pipeline(['SETRANGE', 'a', 2 * MiB, 'x'], ['RPUSH', 'q', 1]);
+  replica.memoryBytesMax = MiB;
+  expect(await other.call('BLPOP', ...manyKeys(500), 'q', 0)).toEqual(['q', '1']);
+  const worker = await block('BLPOP q 0');
+  await other.pipeline(['DEL', 'a'], ['RPUSH', 'q', 2]);
+  expect(await worker.reply()).toEqual(['q', '2']);
+});
+
+test('the waiters of a silent server are dropped, and those of a live one are not', async () => {
+  const { block, execute, executeOn2, replica, server } = await start();
+  const { keyspace } = server.machine;
+  const client = await block('BLPOP q 0');
+  const { totalBytes } = keyspace;
+  executeOn2(headerFlags.blocks, 'BLPOP r 0');
+  expect(server.machine.wakeAtMs()).toBe(replica.timeMs + waiterLimits.lifetimeMs);
+  for (let ms = 0; ms < waiterLimits.lifetimeMs; ms += 5_000) {
+    await vi.advanceTimersByTimeAsync(5_000);
+    await until(() => replica.status().pendingCommands === 0);
+    replica.advanceTime(5_000);
+  }
+  expect(keyspace.totalBytes).toBe(totalBytes);
+  execute('RPUSH q 1');
+  expect(await client.reply()).toEqual(['q', '1']);
+});
+
+test('a waiter that a jump of time has dropped gets an error', async () => {
+  const { block, replica } = await start();
+  const client = await block('BLPOP q 0');
+  replica.advanceTime(waiterLimits.lifetimeMs);
+  expect(JSON.stringify(await client.reply())).toContain('RSL_OUTCOME_UNKNOWN');
 });
 
 test('blocking commands wait for their turn while the work budget is spent', async () => {

@@ -3,10 +3,12 @@
 export interface ParserLimits {
   readonly commandBytesMax: number;
   readonly argumentsMax: number;
-  readonly inlineBytesMax: number;
 }
 
-/** How parsing ended. With `unspecified`, the real parser may accept or reject the rest. */
+/**
+ * How parsing ended. With `unspecified`, the real parser may accept or reject the rest. A command
+ * over a limit is an `error`.
+ */
 export type EndState = 'done' | 'incomplete' | 'error' | 'unspecified';
 
 export interface ParseResult {
@@ -26,6 +28,7 @@ export function parse(text: string, limits: ParserLimits): ParseResult {
     const step =
       text[offset] === '*' ? parseArray(text, offset, limits) : parseInline(text, offset, limits);
     if (typeof step === 'string') return { commands, end: step };
+    if (step.words.length > limits.argumentsMax) return { commands, end: 'error' };
     if (step.words.length > 0) commands.push(step.words);
     offset = step.next;
   }
@@ -50,7 +53,6 @@ function parseArray(text: string, offset: number, limits: ParserLimits): Step {
   const items = parseHeader(text, offset);
   if (items === 'incomplete') return 'incomplete';
   if (items === 'non-canonical') return 'unspecified';
-  if (items.value > limits.argumentsMax) return 'error';
   const words: string[] = [];
   let { next } = items;
   for (let i = 0; i < items.value; i += 1) {
@@ -60,6 +62,7 @@ function parseArray(text: string, offset: number, limits: ParserLimits): Step {
     if (bulk === 'incomplete') return 'incomplete';
     if (bulk === 'non-canonical') return 'unspecified';
     if (bulk.value < 0 || bulk.value > limits.commandBytesMax) return 'error';
+    if (i > 0 && items.value > limits.argumentsMax) return 'error';
     const end = bulk.next + bulk.value;
     // It is unspecified whether headers count towards the size limit of a command.
     if (end + 2 - offset > limits.commandBytesMax) return 'unspecified';
@@ -76,8 +79,8 @@ function parseArray(text: string, offset: number, limits: ParserLimits): Step {
 function parseInline(text: string, offset: number, limits: ParserLimits): Step {
   const end = text.indexOf('\n', offset);
   const line = text.slice(offset, end < 0 ? text.length : end);
-  if (line.length > limits.inlineBytesMax + 1) return 'error';
-  if (line.length >= limits.inlineBytesMax) return 'unspecified';
+  if (line.length > limits.commandBytesMax + 1) return 'error';
+  if (line.length >= limits.commandBytesMax) return 'unspecified';
   if (end < 0) return 'incomplete';
   if (/["']/.test(line)) return parseQuoted(line, end + 1);
   return { words: line.split(/[ \t\r\v\f]+/).filter((word) => word !== ''), next: end + 1 };

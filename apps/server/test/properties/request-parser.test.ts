@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ProtocolError } from '../../src/resp/protocol-error.ts';
+import { ProtocolError, RequestTooLargeError } from '../../src/resp/protocol-error.ts';
 import { RequestParser } from '../../src/resp/request-parser.ts';
 import { type EndState, parse, type ParseResult } from './reference-parser.ts';
 import { propertyTimeoutMs, runParameters } from './run-parameters.ts';
 
-const limits = { commandBytesMax: 300, argumentsMax: 8, inlineBytesMax: 120 };
+const limits = { commandBytesMax: 300, argumentsMax: 8 };
 /** How much of an overlong header the parser may buffer before it rejects the header. */
 const headerBytesMax = 64;
 
@@ -83,7 +83,7 @@ function parseInChunks(text: string, chunkSizes: readonly number[]): ParseResult
       expect(parser.args.bytes.length).toBeLessThanOrEqual(2 * (bufferedBytesMax + chunk.length));
     }
   } catch (error) {
-    if (!(error instanceof ProtocolError)) throw error;
+    if (!(error instanceof ProtocolError || error instanceof RequestTooLargeError)) throw error;
     return { commands, end: 'error' };
   }
   return {

@@ -2,7 +2,6 @@
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import { estimateCommand } from '../../src/bundle/estimate.ts';
-import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
 import { outOfMemory, stringTooLong } from '../../src/state/error-messages.ts';
 import { PagedString } from '../../src/state/paged-string.ts';
 import { stateLimits } from '../../src/state/state-limits.ts';
@@ -57,7 +56,7 @@ test('BITOP pads sources that end in different pages with zeros', () => {
 
 test('a bit far beyond the end is refused if the gap does not fit in memory', () => {
   const database = new Database();
-  database.replica.executeNow(encodeMemoryLimit(1, 1_000_000, [1]));
+  database.replica.memoryBytesMax = 1_000_000;
   expect(database.run('SETBIT', 'k', lastBit, 1)).toEqual(respError(outOfMemory));
   expect(database.run('BITFIELD', 'k', 'SET', 'u1', lastBit, 1)).toEqual(respError(outOfMemory));
   expect(database.run('EXISTS', 'k')).toBe(0);

@@ -5,7 +5,6 @@ import {
   needsWorkEstimate,
   isFarFromMemoryLimit,
 } from '../../src/bundle/estimate.ts';
-import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
 import { outOfMemory } from '../../src/state/error-messages.ts';
 import { MemoryLimits } from '../../src/state/memory-limits.ts';
 import { Work } from '../../src/state/work.ts';
@@ -51,11 +50,10 @@ test('every command stays within its estimate, and counts memory as a load does'
     const usedBefore = keyspace.usedBytes;
     // The shortcuts allow only what the estimate allows.
     expect(needsWorkEstimate(command, args) || work.steps === 0, title).toBe(true);
-    keyspace.memoryLimits = new MemoryLimits([[1, usedBefore + work.growthBytes - 1]]);
+    keyspace.memoryLimits = new MemoryLimits(usedBefore + work.growthBytes - 1);
     expect(!needsWorkEstimate(command, args) && isFarFromMemoryLimit(keyspace, args), title).toBe(
       false,
     );
-    keyspace.memoryLimits = new MemoryLimits();
     // An open save makes the command copy the entry.
     keyspace.openView();
     const reply = database.replica.executeNow(bundleOf(line));
@@ -73,7 +71,7 @@ test('every command stays within its estimate, and counts memory as a load does'
 test('when memory is full, exactly the commands with the flag denyoom fail', () => {
   for (const { flags, name } of stateCommands) {
     const database = createDatabase();
-    database.replica.executeNow(encodeMemoryLimit(1, 1, [1]));
+    database.replica.memoryBytesMax = 1;
     const [reply] = database.runBundle(linesOf(name)[0] ?? '');
     if (flags.includes('denyoom')) expect(reply, name).toEqual(respError(outOfMemory));
     else expect(reply, name).not.toEqual(respError(outOfMemory));

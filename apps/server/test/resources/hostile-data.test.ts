@@ -1,7 +1,7 @@
 /** Commands and key patterns that could take much longer than their size suggests. */
+import { indexKeyOf } from '@rsl/bytes';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { isFastCommandById } from '../../src/bundle/estimate.ts';
-import { indexKeyOf } from '../../src/state/collections/index-key.ts';
 import { NameIndex } from '../../src/state/collections/name-index.ts';
 import { EntryTable } from '../../src/state/entry-table.ts';
 import { PagedString } from '../../src/state/paged-string.ts';
@@ -165,8 +165,8 @@ test('a local MGET does not join the pages of strings that its reply has no room
   let joinCount = 0;
   onTestFinished(observe(PagedString.prototype, 'toString', () => joinCount++));
   client.send(`MGET${' k'.repeat(1_000)}\r\n`);
-  await client.waitForClose();
-  expect(joinCount).toBe(3);
+  expect(JSON.stringify(await client.reply())).toContain('--max-output-bytes');
+  expect(joinCount).toBe(16); // The writer has 128 KiB more room, for earlier replies.
 });
 
 test.each([

@@ -1,8 +1,7 @@
 /** `--max-memory`: the replicated limit, its default, and what clients and operators see. */
-import { setImmediate } from 'node:timers/promises';
 import { silentLogger } from '@rsl/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { encodeMemoryLimit, LimitMonitor } from '../../src/memory/limit-monitor.ts';
+import { LimitMonitor } from '../../src/memory/limit-monitor.ts';
 import { heapBytesNeededFor, planMemory } from '../../src/memory/memory-plan.ts';
 import { Database } from '../database.ts';
 import { respError } from '../resp-reader.ts';
@@ -16,7 +15,7 @@ const value = 'x'.repeat(100_000);
 /** Returns a database that has just passed its limit of 1 MiB, with the keys 0 to 9. */
 function createFull(): Database {
   const database = new Database();
-  database.replica.executeNow(encodeMemoryLimit(1, MiB, [1]));
+  database.replica.memoryBytesMax = MiB;
   for (let key = 0; key < 10; key++) expect(database.run('SET', key, value)).toBe('OK');
   return database;
 }
@@ -57,15 +56,29 @@ test('a short command or transaction cannot take the keyspace far past its limit
   expect(database.run('DBSIZE')).toBe(9);
 });
 
-test('the lowest limit applies, also after a load, until its member leaves', async () => {
+test('the limit of each slot applies, also in the first slot and after a load', async () => {
+  const fresh = new Database();
+  fresh.replica.memoryBytesMax = MiB;
+  expect(fresh.run('SETRANGE', 'a', 3 * MiB, 'x')).toEqual(oom);
   const original = createFull();
-  original.replica.executeNow(encodeMemoryLimit(2, 9 * MiB, [1, 2]));
   for (const database of [await original.copy(), original]) {
     expect(database.run('SET', 'a', 1)).toEqual(oom);
-    database.replica.executeNow(encodeMemoryLimit(3, 8 * MiB, [2, 3]));
-    expect(database.machine.keyspace.memoryLimits.bytesMax).toBe(8 * MiB);
+    database.replica.memoryBytesMax = 8 * MiB;
     expect(database.run('SET', 'a', 1)).toBe('OK');
   }
+});
+
+test('scripts count towards the limit, and their caches shrink with it', () => {
+  const database = new Database();
+  const { keyspace } = database.machine;
+  for (let i = 0; i < 12; i++) {
+    database.advanceTime(1_000);
+    database.run('EVAL', `return ${i >> 1} --${value}`, 0);
+  }
+  expect(keyspace.totalBytes).toBeGreaterThan(2 * MiB);
+  database.replica.memoryBytesMax = MiB;
+  expect(database.run('SET', 'a', 1)).toBe('OK');
+  expect(keyspace.totalBytes).toBeLessThan(MiB / 4);
 });
 
 test('a load or a write that the heap cannot hold stops the server with advice', async () => {
@@ -74,7 +87,7 @@ test('a load or a write that the heap cannot hold stops the server with advice',
   expect(() => new Database(value.length).run('SET', 'a', value)).toThrow(advice);
 });
 
-test('a member proposes its limit once, and logs refusals at most every 10 s', async () => {
+test('a member logs refusals at most every 10 s', () => {
   const { machine, replica } = createFull();
   const warn = vi.fn();
   const plan = { bytesMax: MiB + 1, safeBytesMax: 2 * MiB, capacityBytes: 8 * MiB };
@@ -82,12 +95,10 @@ test('a member proposes its limit once, and logs refusals at most every 10 s', a
   for (const nowMs of [0, 1, 9_999, 10_000]) {
     machine.refusals.memory += 2;
     monitor.check(nowMs);
-    await setImmediate();
   }
-  expect(replica.calls).toEqual(['propose']);
   expect(warn.mock.calls.map(([fields]) => fields)).toMatchObject([
     { event: 'out-of-memory', count: 2, maxMemory: MiB, limitedBy: [1] },
-    { event: 'out-of-memory', count: 6, maxMemory: MiB + 1 },
+    { event: 'out-of-memory', count: 6 },
   ]);
 });
 
@@ -95,7 +106,7 @@ test('INFO and CONFIG GET show the used memory and the limit of the group', asyn
   const server = await ServerUnderTest.start();
   onTestFinished(() => server.close());
   const client = await server.client();
-  server.replica.executeNow(encodeMemoryLimit(1, MiB, [1]));
+  server.replica.memoryBytesMax = MiB;
   await client.call('SET', 'a', 'b');
   expect(await client.call('INFO', 'memory')).toMatch(/used_memory:354\r\n[^]*maxmemory:1048576\r/);
   expect(await client.call('CONFIG', 'GET', 'M*?emory')).toEqual(['maxmemory', '1048576']);

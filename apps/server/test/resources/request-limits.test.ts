@@ -100,38 +100,22 @@ test('a pipeline of transactions is split into bundles that are within the limit
   expect(replies.at(-1)).toBe(80);
 });
 
-test('a long pipeline of commands that need no replica lets the event loop turn', async () => {
-  const client = await connect();
+test.each(['PING', 'LLEN a'])('a long pipeline of %s lets the event loop turn', async (line) => {
+  const server = await ServerUnderTest.start();
+  onTestFinished(() => server.close());
+  const client = await server.client();
   let [inTurn, inTurnMax] = [0, 0];
-  const ping = vi.spyOn(stateCommandNamed('ping'), 'execute').mockImplementation((_, __, reply) => {
+  const command = stateCommandNamed(line.slice(0, 4));
+  const spy = vi.spyOn(command, 'execute').mockImplementation((_, __, reply) => {
     if (inTurn++ === 0) setImmediate(() => (inTurn = 0));
     inTurnMax = Math.max(inTurnMax, inTurn);
+    server.work.ms += 1;
     reply.integer(1);
   });
-  onTestFinished(() => ping.mockRestore());
-  client.send('PING\n'.repeat(3_000));
-  expect(await client.replies(3_000)).toEqual(repeat(3_000, 1));
-  expect(inTurnMax).toBeLessThanOrEqual(768);
-});
-
-test.each([
-  ['match a slow pattern', `KEYS *${'a'.repeat(10)}b`, 8, 4],
-  ['fail', 'LLEN aaa', 6_000, 3_000],
-])('reads that %s are spread over turns of the event loop', async (_, line, count, perTurnMax) => {
-  const client = await connect();
-  await client.call('MSET', 'a'.repeat(100_000), '', 'aaa', '');
-  const command = stateCommandNamed(line.slice(0, 4));
-  const execute = command.execute.bind(command);
-  let [inTurn, inTurnMax] = [0, 0];
-  const spy = vi.spyOn(command, 'execute').mockImplementation((...args) => {
-    if (inTurn++ === 0) setImmediate(() => (inTurn = 0));
-    inTurnMax = Math.max(inTurnMax, inTurn);
-    execute(...args);
-  });
   onTestFinished(() => spy.mockRestore());
-  client.send(`${line}\n`.repeat(count));
-  expect(await client.replies(count)).toHaveLength(count);
-  expect(inTurnMax).toBeLessThanOrEqual(perTurnMax);
+  client.send(`${line}\n`.repeat(300));
+  expect(await client.replies(300)).toEqual(repeat(300, 1));
+  expect(inTurnMax).toBeLessThanOrEqual(32);
 });
 
 test('CONFIG GET refuses patterns that would take long to match', async () => {

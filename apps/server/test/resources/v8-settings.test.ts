@@ -3,6 +3,7 @@ import { setFlagsFromString } from 'node:v8';
 import { afterEach, expect, test, vi } from 'vitest';
 import { reduceFullGcFrequency } from '../../src/memory/heap-growth.ts';
 import { raiseHeapLimit } from '../../src/memory/heap-limit.ts';
+import { avoidMemoryReducer } from '../../src/memory/memory-reducer.ts';
 
 const GiB = 2 ** 30;
 
@@ -51,6 +52,16 @@ test('sets the growth of the heap only if the operator has not', () => {
   expect(setFlagsFromString).not.toHaveBeenCalled();
   runWith({}, reduceFullGcFrequency);
   expect(setFlagsFromString).toHaveBeenCalledWith('--heap-growing-percent=200');
+});
+
+test.for([
+  ['11.3.244', [], [['--gc-memory-reducer-start-delay-ms=2147483647']]],
+  ['12.4.254', [], [['--memory-reducer-gc-count=0']]],
+  ['12.4.254', ['--memory-reducer'], []],
+] as const)('avoids the memory reducer of V8 %s, given the flags %j', ([v8, execArgv, calls]) => {
+  vi.mocked(setFlagsFromString).mockClear();
+  runWith({ execArgv, versions: { v8 } }, avoidMemoryReducer);
+  expect(vi.mocked(setFlagsFromString).mock.calls).toEqual(calls);
 });
 
 test('keeps the heap limit after reading settings that cannot be read again', async () => {

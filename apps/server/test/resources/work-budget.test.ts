@@ -1,6 +1,5 @@
 /** The limits on the work of commands, of transactions, and of many of them together. */
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { readScheduler } from '../../src/connection/read-scheduler.ts';
 import { SetValue } from '../../src/state/collections/item-table.ts';
 import { Work, workLimits } from '../../src/state/work.ts';
 import { bundleOf, Database, stateCommandNamed } from '../database.ts';
@@ -172,15 +171,14 @@ test('costly reads of many clients execute in separate turns of the event loop',
   const server = await ServerUnderTest.start();
   onTestFinished(() => server.close());
   const clients = await Promise.all([1, 2, 3].map(() => server.client()));
-  vi.spyOn(server.machine, 'estimateRead').mockReturnValue(200_000);
   const events: string[] = [];
   vi.spyOn(stateCommandNamed('smembers'), 'execute').mockImplementation((_, __, reply) => {
     events.push('read');
+    server.work.ms += 10;
     setImmediate(() => events.push('turn'));
     reply.set(0);
   });
   const calls = clients.map((client) => client.pipeline(['SMEMBERS', 'a'], ['SMEMBERS', 'a']));
   expect((await Promise.all(calls)).flat()).toHaveLength(6);
   expect(events.join()).not.toContain('read,read');
-  expect(readScheduler.tryCharge(1)).toBe(true);
 });

@@ -1,8 +1,9 @@
 /** Checks that a script and the commands around it stay within their shared limits. */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { execCommandId } from '../../src/bundle/framing.ts';
+import { encodeServerBundle } from '../../src/bundle/server-bundle.ts';
+import { eventFlagsCommand } from '../../src/state-commands/pubsub.ts';
 import { LuaEngine } from '../../src/lua/lua-engine.ts';
-import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
 import { bundleOf, Database } from '../database.ts';
 
 test('the replies of scripts count towards the limit of their bundle only', () => {
@@ -20,7 +21,7 @@ test('the replies of scripts count towards the limit of their bundle only', () =
 
 test.each(['SET', 'RPUSH'])('%s in a transaction cannot use memory that a script took', (name) => {
   const database = new Database();
-  database.replica.executeNow(encodeMemoryLimit(1, 2 ** 20, [1]));
+  database.replica.memoryBytesMax = 2 ** 20;
   const fill = "EVAL for\ti=1,15\tdo\tredis.call('setrange',i,1e5,'x')end 0";
   const replies = database.runBundle([fill, `${name} a ${'x'.repeat(900_000)}`], 'DBSIZE');
   expect(replies).toEqual([{ text: expect.stringMatching(/^EXECABORT .*OOM/) }, 0]);
@@ -28,7 +29,7 @@ test.each(['SET', 'RPUSH'])('%s in a transaction cannot use memory that a script
 
 test('a script may overshoot the memory limit that its own transaction has reached', () => {
   const database = new Database();
-  database.replica.executeNow(encodeMemoryLimit(1, 2 ** 20, [1]));
+  database.replica.memoryBytesMax = 2 ** 20;
   const script = "EVAL return(redis.call('incr','n')) 0";
   expect(database.runBundle(['SETRANGE a 1100000 x', script])).toEqual([[1_100_001, 1]]);
 });
@@ -47,11 +48,17 @@ test('the replies of a session are limited to what its client can receive', () =
 });
 
 test('a transaction cannot contain the commands that only servers propose', () => {
-  const limit = encodeMemoryLimit(1, 1, [1]).subarray(1);
-  const header = Buffer.of(2, 3 + limit.length, execCommandId, /* watched */ 0, /* commands */ 1);
+  const setFlags = encodeServerBundle(eventFlagsCommand, [5]).subarray(1);
+  const header = Buffer.of(
+    2,
+    3 + setFlags.length,
+    execCommandId,
+    /* watched */ 0,
+    /* commands */ 1,
+  );
   const { machine, replica } = new Database();
-  expect(String(replica.executeNow(Buffer.concat([header, limit])))).toContain('not allowed');
-  expect(machine.keyspace.memoryLimits.bytesMax).toBe(Infinity);
+  expect(String(replica.executeNow(Buffer.concat([header, setFlags])))).toContain('not allowed');
+  expect(machine.keyspace.pubsub.eventFlags).toBe(0);
 });
 
 test('the replica is warned of logged scripts and costly commands, and of nothing else', () => {

@@ -224,6 +224,48 @@ test('reading and acknowledging do not visit the blocked consumers of other grou
   expect(database.run('XPENDING', 's', 'g')).toEqual([0, null, null, null]);
 });
 
+/** Blocks a consumer in each of 8 groups, whose names are costly to compare. */
+function startWithLongNames() {
+  const started = startWithWaiters();
+  for (let i = 0; i < 8; i++) {
+    const name = `${'g'.repeat(400_000)}${i}`;
+    started.database.runBundle(`XGROUP CREATE s ${name} $ MKSTREAM`);
+    started.block(name, 'c');
+  }
+  return started;
+}
+
+test('costly checks of waiters are postponed, and hold up no command and no other key', () => {
+  const { database, executeOn2 } = startWithLongNames();
+  const adds = new Array<string>(100).fill('XADD s MAXLEN 0 * a b');
+  const alone = countVisits(() => database.runBundle(...adds.map((add) => add.replace('s', 't'))));
+  expect(countVisits(() => executeOn2(0, ...adds))).toBeLessThan(alone + 40);
+  executeOn2(headerFlags.blocks, 'BLMOVE q taken LEFT LEFT 0');
+  executeOn2(0, ...adds, 'RPUSH q 1');
+  expect(database.run('LLEN', 'taken')).toBe(1);
+});
+
+test('a later slot makes a postponed check, also after a load', async () => {
+  const { database } = startWithLongNames();
+  for (const line of ['XADD s MAXLEN 0 * a b', 'XADD s * a b']) database.runBundle(line);
+  const copy = await database.copy();
+  for (const { machine, replica } of [database, copy]) {
+    const { readyQueues } = machine.keyspace.waiters.registrations.get(2) ?? {};
+    expect([readyQueues?.size, machine.wakeAtMs()]).toEqual([0, replica.timeMs + 10]);
+    replica.advanceTime(1);
+    expect(readyQueues?.size).toBe(0);
+    replica.advanceTime(20);
+    expect(readyQueues?.size).toBe(1);
+  }
+  expect([...copy.machine.save(1)]).toEqual([...database.machine.save(1)]);
+});
+
+test('FLUSHALL pays for the waiters that it wakes', () => {
+  const { database } = startWithLongNames();
+  const replies = database.runBundle(...new Array<string>(100).fill('FLUSHALL'));
+  expect(replies.filter((reply) => reply === 'OK').length).toBeLessThan(20);
+});
+
 test('a costly consumer is served while the work budget is partly spent', () => {
   const { block, database, executeOn2 } = startWithWaiters();
   const count = 10_000;

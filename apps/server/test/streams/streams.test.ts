@@ -1,6 +1,5 @@
 /** What the comparison with Redis cannot check about streams: time, snapshots and limits. */
 import { afterEach, expect, test } from 'vitest';
-import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
 import { outOfMemory } from '../../src/state/error-messages.ts';
 import { ReplicatedRandom } from '../../src/state/random.ts';
 import { workLimits } from '../../src/state/work.ts';
@@ -126,7 +125,7 @@ test('RESTORE refuses a forged stream, unless the stream is consistent', () => {
 test('while memory is full, consumers can empty a stream, up to the hard limit', () => {
   const database = createDatabase(4_000);
   const { usedBytes } = database.machine.keyspace;
-  database.replica.executeNow(encodeMemoryLimit(1, usedBytes - 1, [1]));
+  database.replica.memoryBytesMax = usedBytes - 1;
   const oom = respError(outOfMemory);
   const refused = ['XADD s * a b', 'XGROUP CREATE s h 0', 'XGROUP CREATECONSUMER s g c'];
   expect(database.runBundle(...refused)).toEqual([oom, oom, oom]);

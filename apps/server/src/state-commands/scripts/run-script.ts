@@ -9,7 +9,7 @@ import type { ReplySink } from '../../resp/reply-sink.ts';
 import { outOfMemory, overloaded } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import { scriptWorkLimits } from '../../state/scripts/script-meter.ts';
-import { scriptLimits, type ScriptState } from '../../state/scripts/script-state.ts';
+import type { ScriptState } from '../../state/scripts/script-state.ts';
 import { framingBytes } from '../../state/work.ts';
 import { CommandError, LimitError } from '../command.ts';
 import { type FindCommand, ScriptCalls } from './script-calls.ts';
@@ -37,18 +37,18 @@ export function checkStepsLeft({ scripts }: Keyspace): void {
 /** Throws CommandError if the script does not compile. */
 export function checkScript(keyspace: Keyspace, sha: string, source: string): void {
   const calls = new ScriptCalls(keyspace, /* findCommand */ () => undefined, /* flags */ []);
-  runAndCharge(keyspace, { sha, source: parseSource(source).body, words: [], keyCount: 0 }, calls);
+  runAndCharge(keyspace, { sha, source: parseShebang(source).body, words: [], keyCount: 0 }, calls);
 }
 
 export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: ReplySink): void {
   const { findCommand, isReadOnly, keyCount, sha, source, words } = request;
-  const { memoryLimits, random, scripts, usedBytes } = keyspace;
-  const { body, flags } = parseSource(source);
+  const { memoryLimits, random, scripts, totalBytes } = keyspace;
+  const { body, flags } = parseShebang(source);
   if (flags !== undefined && !flags.includes('no-writes')) {
     if (isReadOnly)
       throw new CommandError('ERR Can not execute a script with write flag using *_ro command.');
     const mayOvershoot = keyspace.hasUncommittedChanges || flags.includes('allow-oom');
-    if (usedBytes > memoryLimits.bytesMax && !mayOvershoot)
+    if (totalBytes > memoryLimits.bytesMax && !mayOvershoot)
       throw new LimitError(outOfMemory, 'memory');
   }
   const calls = new ScriptCalls(keyspace, findCommand, isReadOnly ? ['no-writes'] : (flags ?? []));
@@ -92,7 +92,6 @@ function runAndCharge({ scripts }: Keyspace, run: ScriptRun, calls: ScriptCalls)
 
 /** Returns the error for a script that needs more steps than it was given. */
 function onStepsExhausted({ allowance, unloggedRead }: ScriptState): LimitError {
-  unloggedRead?.onExhausted();
   if (allowance.isThrottled) return new LimitError(overloaded, 'busy');
   const need = `it needs more than ${allowance.stepsMax} steps of work`;
   if (unloggedRead === undefined) return createStopError(`${need}; do less at a time`);
@@ -116,16 +115,6 @@ function chargeReply({ scripts }: Keyspace, result: readonly string[]): void {
 
 const createStopError = (reason: string): LimitError =>
   new LimitError(`ERR script stopped, and had no effect: ${reason}`, 'too-costly');
-
-function parseSource(source: string): ReturnType<typeof parseShebang> {
-  const { sourceBytesMax } = scriptLimits;
-  if (source.length > sourceBytesMax) {
-    throw new CommandError(
-      `ERR the script has ${source.length} bytes, more than ${sourceBytesMax}; pass data in ARGV`,
-    );
-  }
-  return parseShebang(source);
-}
 
 /**
  * Truncates `text` at the first NUL, and replaces line breaks with spaces so that they cannot end

@@ -161,12 +161,12 @@ export class ScriptCalls implements ScriptHost {
     if (keyspace.isUndoLogFull) throw new LimitError(undoLogFull, 'memory');
     const growthBytes = work.growthBytes + work.drainingGrowthBytes;
     if (growthBytes === 0) return;
-    const { memoryLimits, usedBytes } = keyspace;
+    const { memoryLimits, totalBytes } = keyspace;
     // As in Redis, a script or transaction that has begun to write may exceed `bytesMax`.
     const mayOvershoot =
       this.#hasWritten || keyspace.hasUncommittedChanges || this.#scriptFlags.includes('allow-oom');
-    const isFull = work.growthBytes > 0 && usedBytes > memoryLimits.bytesMax && !mayOvershoot;
-    if (isFull || usedBytes + growthBytes > memoryLimits.hardLimitBytes)
+    const isFull = work.growthBytes > 0 && totalBytes > memoryLimits.bytesMax && !mayOvershoot;
+    if (isFull || totalBytes + growthBytes > memoryLimits.hardLimitBytes)
       throw new LimitError(outOfMemory, 'memory');
   }
 }

@@ -1,6 +1,6 @@
 /** Defines what XREAD and XREADGROUP wait for when they have the option BLOCK. */
+import { type IndexKey, indexKeyOf } from '@rsl/bytes';
 import type { Args } from '../../args.ts';
-import { type IndexKey, indexKeyOf } from '../../state/collections/index-key.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import { Stream } from '../../state/streams/stream.ts';
 import { boundAfter, formatId, maxId, type StreamId } from '../../state/streams/stream-id.ts';
@@ -64,6 +64,7 @@ export function parseBlockingGroupRead(args: Args): BlockingRequest | undefined 
     timeoutMs,
     source: indexKeyOf(`group ${name}`),
     count,
+    countSteps: Math.floor(name.length / 64), // Finding the group compares its name with others.
     isWokenByRemoval: true,
     countItems(value) {
       const group = value instanceof Stream ? findItem(value.groups, name) : undefined;

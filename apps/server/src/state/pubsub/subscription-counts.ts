@@ -18,25 +18,17 @@ export const isTopicId = (text: string): text is TopicId => /^[cps]/.test(text);
 
 export const subscriptionLimits = {
   nameBytesMax: 8 * 1024,
-  /** The maximum total weight (see `topicWeightOf`) of one server's distinct topics. */
-  weightMax: 16 * 1024 * 1024,
   registrationsMax: 256,
-  /**
-   * The budget for pattern matching in one slot, in *steps* (deterministic units of work). It is
-   * separate from the budget for commands, so that costly patterns cannot cause a command to be
-   * refused.
-   */
-  matchStepsPerSlot: 200_000,
-  /** Matching a message against the patterns is free if it takes at most this many steps. */
+  /** Matching a message against the patterns is free if it takes at most this many *steps*. */
   freeMatchStepsMax: 16,
   /** A registration is dropped after this much replicated time without an update. */
   lifetimeMs: 15_000,
 } as const;
 
 /**
- * Returns how much a topic counts toward `weightMax`. A channel weighs roughly its size in memory:
- * 256 plus the length of its name. A pattern weighs 4,096 plus 256 per byte, because every message
- * must be matched against it.
+ * Returns how much a topic counts toward the memory limit. A channel weighs its size in memory: 256
+ * plus the length of its name. A pattern weighs 4,096 plus 256 per byte, because every message must
+ * be matched against it.
  */
 export const topicWeightOf = (id: TopicId): number => {
   const nameBytes = id.length - 1;
@@ -56,6 +48,8 @@ export interface Registration {
 export class SubscriptionCounts {
   /** The registrations by member ID. Only this class may change the map and the counts. */
   readonly registrations = new Map<number, Registration>();
+  /** The total weight (see `topicWeightOf`) of all registrations. */
+  weight = 0;
   /** The total length of the topics' names, by kind. */
   readonly nameBytes: Record<TopicKind, number> = { c: 0, p: 0, s: 0 };
   /** Keyed by ID, because names that look like integers can collide in a Map. */
@@ -118,7 +112,9 @@ export class SubscriptionCounts {
     const [kind, name] = [kindOfTopic(id), nameOfTopic(id)];
     const totals = this.#totals[kind];
     const previous = registration.counts.get(id) ?? 0;
-    registration.weight += putCount(registration.counts, id, count) * topicWeightOf(id);
+    const addedWeight = putCount(registration.counts, id, count) * topicWeightOf(id);
+    registration.weight += addedWeight;
+    this.weight += addedWeight;
     const topicsAdded = putCount(totals, id, (totals.get(id) ?? 0) + count - previous);
     this.nameBytes[kind] += topicsAdded * name.length;
     if (kind !== topicKinds.pattern) return;
@@ -127,9 +123,12 @@ export class SubscriptionCounts {
     this.#matchSteps.per16Bytes += topicsAdded * stepsPer16Bytes(name);
   }
 
-  /** Renews the budget for matching, and drops the registrations that have expired. */
-  beginSlot(timeMs: number): void {
-    this.#matchStepsLeft = subscriptionLimits.matchStepsPerSlot;
+  /**
+   * Drops the registrations that have expired. `matchSteps`, the slot's budget for matching, is
+   * separate from that for commands, so that costly patterns cannot cause a command to be refused.
+   */
+  beginSlot(timeMs: number, matchSteps: number): void {
+    this.#matchStepsLeft = matchSteps;
     if (this.registrations.size === 0) return;
     for (const [member, { expireAtMs }] of this.registrations) {
       if (expireAtMs <= timeMs) this.#drop(member);

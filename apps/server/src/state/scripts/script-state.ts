@@ -4,50 +4,47 @@
  */
 import { type Cursor, MalformedError } from '../../encoding.ts';
 import { CompiledScripts } from '../../lua/compiled-scripts.ts';
+import type { MemoryLimits } from '../memory-limits.ts';
 import type { UndoLog } from '../undo-log.ts';
 import { type ScriptAllowance, ScriptMeter } from './script-meter.ts';
 import type { UnloggedRead } from './unlogged-read.ts';
 
-/** A change to these numbers needs a new application version. */
-export const scriptLimits = {
-  sourceBytesMax: 1024 * 1024,
-  /** The limits of each script cache: for SCRIPT LOAD, for EVAL, and for unlogged scripts. */
-  cachedCountMax: 4_096,
-  cachedBytesMax: 4 * 1024 * 1024,
-} as const;
-
 export const recordKinds = { meter: 16, script: 17, hasEvicted: 18, compiled: 19 } as const;
+
+/** Counts the source, its hash, and the entry of a Map. */
+export const bytesOfScript = (source: string): number => source.length + 256;
 
 class ScriptCache {
   /** The sources by SHA-1 hash, oldest first. */
   readonly sources = new Map<string, string>();
   hasEvicted = false;
-  #bytes = 0;
-
-  hasRoomFor(source: string): boolean {
-    const { cachedBytesMax, cachedCountMax } = scriptLimits;
-    return this.sources.size < cachedCountMax && this.#bytes + source.length <= cachedBytesMax;
-  }
+  bytes = 0;
 
   add(sha: string, source: string): void {
     this.sources.set(sha, source);
-    this.#bytes += source.length;
+    this.bytes += bytesOfScript(source);
   }
 
   remove(sha: string): void {
-    this.#bytes -= this.sources.get(sha)?.length ?? 0;
+    const source = this.sources.get(sha);
+    if (source !== undefined) this.bytes -= bytesOfScript(source);
     this.sources.delete(sha);
   }
 
   /** Makes the script the newest one, and evicts the oldest ones to make room for it. */
-  renew(sha: string, source: string): void {
+  renew(sha: string, source: string, bytesMax: number): void {
     this.remove(sha);
-    for (const oldest of this.sources.keys()) {
-      if (this.hasRoomFor(source)) break;
-      this.remove(oldest);
-      this.hasEvicted = true;
-    }
     this.add(sha, source);
+    this.trim(bytesMax);
+  }
+
+  trim(bytesMax: number): void {
+    if (this.bytes <= bytesMax) return;
+    this.hasEvicted = true;
+    for (const oldest of this.sources.keys()) {
+      this.remove(oldest);
+      if (this.bytes <= bytesMax) return;
+    }
   }
 }
 
@@ -62,16 +59,33 @@ export class ScriptState {
   /** Set while a read that bypasses the log is running. */
   unloggedRead: UnloggedRead | undefined;
   readonly #undoLog: UndoLog;
+  readonly #limits: () => MemoryLimits;
   #loadCache = new ScriptCache();
   #evalCache = new ScriptCache();
   /** Differs between replicas, so a logged command must never depend on it. */
   #unloggedCache = new ScriptCache();
   /** Like the meter, these record work that was done, so a rollback or a flush leaves them. */
-  readonly #compiled = new CompiledScripts();
-  readonly #unloggedCompiled = new CompiledScripts();
+  readonly #compiled: CompiledScripts;
+  readonly #unloggedCompiled: CompiledScripts;
 
-  constructor(undoLog: UndoLog) {
+  constructor(undoLog: UndoLog, limits: () => MemoryLimits) {
     this.#undoLog = undoLog;
+    this.#limits = limits;
+    const bytesMax = (): number => limits().compiledScriptBytesMax;
+    this.#compiled = new CompiledScripts(bytesMax);
+    this.#unloggedCompiled = new CompiledScripts(bytesMax);
+  }
+
+  /** The size of the replicated caches. */
+  get bytes(): number {
+    return this.#loadCache.bytes + this.#evalCache.bytes + this.#compiled.bytes;
+  }
+
+  /** Also evicts scripts if the memory limit has fallen. */
+  beginSlot(elapsedMs: number): void {
+    this.meter.beginSlot(elapsedMs);
+    this.#evalCache.trim(this.#limits().scriptSourceBytesMax);
+    this.#compiled.trim();
   }
 
   get allowance(): ScriptAllowance {
@@ -101,7 +115,8 @@ export class ScriptState {
   /** Keeps the script until `flush`. Returns false if there is no room. */
   load(sha: string, source: string): boolean {
     if (this.#loadCache.sources.has(sha)) return true;
-    if (!this.#loadCache.hasRoomFor(source)) return false;
+    const { scriptSourceBytesMax } = this.#limits();
+    if (this.#loadCache.bytes + bytesOfScript(source) > scriptSourceBytesMax) return false;
     const evalCache = this.#evalCache;
     this.#add(this.#loadCache, sha, source);
     this.#undoLog.afterCommit(() => evalCache.remove(sha));
@@ -111,10 +126,11 @@ export class ScriptState {
   /** Caches a script that has run, and evicts the least recently run ones to make room. */
   recordRun(sha: string, source: string): void {
     if (this.#loadCache.sources.has(sha)) return;
-    if (this.unloggedRead !== undefined) return this.#unloggedCache.renew(sha, source);
+    const bytesMax = this.#limits().scriptSourceBytesMax;
+    if (this.unloggedRead !== undefined) return this.#unloggedCache.renew(sha, source, bytesMax);
     const cache = this.#evalCache;
     if (!cache.sources.has(sha)) this.#add(cache, sha, source);
-    this.#undoLog.afterCommit(() => cache.renew(sha, source));
+    this.#undoLog.afterCommit(() => cache.renew(sha, source, bytesMax));
   }
 
   flush(): void {
@@ -139,8 +155,8 @@ export class ScriptState {
     for (const [index, { sources }] of [this.#loadCache, this.#evalCache].entries()) {
       for (const [sha, source] of sources) records.push([recordKinds.script, index, sha, source]);
     }
-    for (const [sha, { imageBytes }] of this.#compiled.scripts)
-      records.push([recordKinds.compiled, sha, imageBytes]);
+    for (const [sha, { compileSteps, imageBytes, source }] of this.#compiled.scripts)
+      records.push([recordKinds.compiled, sha, source, imageBytes, compileSteps]);
     return records;
   }
 
@@ -156,7 +172,9 @@ export class ScriptState {
       if (cache === undefined) throw new MalformedError('unknown kind of script in snapshot');
       cache.add(cursor.readString(), cursor.readString());
     } else if (kind === recordKinds.compiled) {
-      this.#compiled.renew(cursor.readString(), { imageBytes: cursor.readVarint() });
+      const [sha, source] = [cursor.readString(), cursor.readString()];
+      const [imageBytes, compileSteps] = [cursor.readVarint(), cursor.readVarint()];
+      this.#compiled.renew(sha, { source, imageBytes, compileSteps });
     } else if (kind === recordKinds.hasEvicted) this.#evalCache.hasEvicted = true;
     else return false;
     return true;

@@ -3,7 +3,6 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { compiledScriptLimits, CompiledScripts } from '../../../src/lua/compiled-scripts.ts';
 import { LuaReplyWriter } from '../../../src/lua/engine-codec.ts';
 import { LuaEngine, sha1Of } from '../../../src/lua/lua-engine.ts';
-import { encodeMemoryLimit } from '../../../src/memory/limit-monitor.ts';
 import { ReplicatedRandom } from '../../../src/state/random.ts';
 import { scriptWorkLimits } from '../../../src/state/scripts/script-meter.ts';
 import { ScriptCalls } from '../../../src/state-commands/scripts/script-calls.ts';
@@ -58,7 +57,7 @@ test('a used engine gives the same result for the same work as a fresh one', () 
       { sha: '', source, words: [], keyCount: 0, seed: 1 },
       50_000,
       host,
-      new CompiledScripts(),
+      new CompiledScripts(() => Infinity),
     ),
     engine.stepsLeft,
   ];
@@ -86,12 +85,35 @@ test('a used engine gives the same result for the same work as a fresh one', () 
 
 test('a script does not run the image of another source with the same hash', () => {
   const host = new ScriptCalls(new Database().machine.keyspace, () => undefined, []);
-  const compiled = new CompiledScripts();
+  const compiled = new CompiledScripts(() => Infinity);
   const results = ['a', 'a', 'a', 'b', 'a'].map((name) => {
     const run = { sha: 'same', source: `return '${name}'`, words: [], keyCount: 0, seed: 1 };
     return (LuaEngine.shared.run(run, 50_000, host, compiled) as string[])[1];
   });
   expect(results.join('')).toBe('aaaba');
+});
+
+test('sources with the same hash pay for each compilation', () => {
+  const host = new ScriptCalls(new Database().machine.keyspace, () => undefined, []);
+  const compiled = new CompiledScripts(() => Infinity);
+  const [, , fromImage = 0, ...alternating] = [1, 1, 1, 2, 1].map((name) => {
+    const run = { sha: 'same', source: longScript(name, 200), words: [], keyCount: 0, seed: 1 };
+    LuaEngine.shared.run(run, 500_000, host, compiled);
+    return 500_000 - LuaEngine.shared.stepsLeft;
+  });
+  expect(Math.min(...alternating)).toBeGreaterThan(5 * fromImage);
+});
+
+test('the images that a loaded replica must make again take a limited number of steps', async () => {
+  const { compileStepsMax } = compiledScriptLimits;
+  Object.assign(compiledScriptLimits, { compileStepsMax: 100_000 });
+  onTestFinished(() => void Object.assign(compiledScriptLimits, { compileStepsMax }));
+  const database = new Database();
+  for (let i = 0; i < 20; i++) measure(database, longScript(i >> 1, 500));
+  const { scripts } = (await database.copy()).machine.keyspace.scripts.compiled;
+  const steps = [...scripts.values()].reduce((sum, script) => sum + script.compileSteps, 0);
+  expect(steps).toBeGreaterThan(50_000);
+  expect(steps).toBeLessThanOrEqual(100_000);
 });
 
 test('endless scripts are throttled, and leave room for other work', () => {
@@ -202,9 +224,9 @@ test.each([500, 10_000])('a script of %d lines is not compiled for every run', (
 });
 
 test('replies and steps depend neither on snapshots nor on read-only scripts', async () => {
-  const { bytesMax, countMax } = compiledScriptLimits;
-  Object.assign(compiledScriptLimits, { bytesMax: 1_200_000, countMax: 5 });
-  onTestFinished(() => void Object.assign(compiledScriptLimits, { bytesMax, countMax }));
+  const { countMax } = compiledScriptLimits;
+  Object.assign(compiledScriptLimits, { countMax: 5 });
+  onTestFinished(() => void Object.assign(compiledScriptLimits, { countMax }));
   const sources = [
     ...[1, 10, 100, 2_000, 4_000].map((lineCount, i) => longScript(i, lineCount)),
     "local text = ('x'):rep(1e6) return gcinfo()",
@@ -214,6 +236,7 @@ test('replies and steps depend neither on snapshots nor on read-only scripts', a
   const seed = vi.spyOn(ReplicatedRandom.prototype, 'below').mockReturnValue(1);
   onTestFinished(() => seed.mockRestore());
   const original = new Database();
+  original.replica.memoryBytesMax = 8 * 1_400_000; // An eighth is for images.
   let [copy, random] = [await original.copy(), 1];
   for (let i = 0; i < 150; i++) {
     random = (random * 48_271) % 2_147_483_647;
@@ -272,7 +295,7 @@ test('a script is stopped as soon as the reply of a call outgrows its memory', (
 test('a script can delete but not add keys when memory is full', () => {
   const database = new Database();
   database.run('SETRANGE', 'a', 30_000_000, 'x');
-  database.replica.executeNow(encodeMemoryLimit(1, 1, [1]));
+  database.replica.memoryBytesMax = 1;
   expect(evaluate(database, "redis.call('set', 'b', 1)")).toContain('OOM');
   expect(evaluate(database, "return redis.call('del', 'a', 'b')")).toBe('1');
 });

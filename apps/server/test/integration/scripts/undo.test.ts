@@ -3,12 +3,11 @@ import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { BundleWriter } from '../../../src/bundle/bundle-writer.ts';
 import { sha1Of } from '../../../src/lua/lua-engine.ts';
-import { encodeMemoryLimit } from '../../../src/memory/limit-monitor.ts';
 import { HashValue } from '../../../src/state/collections/item-table.ts';
 import { List } from '../../../src/state/list.ts';
+import { MemoryLimits } from '../../../src/state/memory-limits.ts';
 import { parseEventFlags } from '../../../src/state/pubsub/event-flags.ts';
 import { scriptWorkLimits } from '../../../src/state/scripts/script-meter.ts';
-import { scriptLimits } from '../../../src/state/scripts/script-state.ts';
 import { stateLimits } from '../../../src/state/state-limits.ts';
 import { workLimits } from '../../../src/state/work.ts';
 import { stateCommands } from '../../../src/state-commands/state-commands.ts';
@@ -18,7 +17,7 @@ import { propertyTimeoutMs, runParameters } from '../../properties/run-parameter
 
 type Words = readonly (number | string)[];
 
-const restoreLimits = [scriptWorkLimits, scriptLimits, stateLimits, workLimits].map((limits) => {
+const restoreLimits = [scriptWorkLimits, stateLimits, workLimits].map((limits) => {
   const original = { ...limits };
   return () => Object.assign(limits, original);
 });
@@ -48,7 +47,10 @@ class ObservedDatabase extends Database {
       this.run('EXPIRE', key, 99 - (i % 2));
     this.run('DEL', 'removed');
     for (const source of ['return', 'return 1', 'return 2']) this.run('EVAL', source, 0);
-    this.replica.executeNow(encodeMemoryLimit(1, 20_000_000, [1]));
+    this.replica.memoryBytesMax = 20_000_000;
+    // The cache has room for only three scripts.
+    const limits = Object.assign(new MemoryLimits(20_000_000), { scriptSourceBytesMax: 1_000 });
+    this.machine.keyspace.memoryLimits = limits;
     const { keyspace } = this.machine;
     const record = (...words: Words): void => void this.events.push(words.join(' '));
     keyspace.pubsub.eventFlags = parseEventFlags('KEAn') ?? 0;
@@ -180,7 +182,6 @@ const scenario = fc.record({
 test('a stop at any point, for any limit, leaves no trace', { timeout: propertyTimeoutMs }, () => {
   Object.assign(workLimits, { replyBytesMax: 500_000 });
   Object.assign(stateLimits, { itemsMax: 5_000, keysMax: 200 });
-  Object.assign(scriptLimits, { cachedCountMax: 3 });
   const fullSteps = scriptWorkLimits.stepsMax;
   const property = fc.property(scenario, (run) => {
     const { calls, earlier, queued = [], size, stepsMax, stop } = run;
@@ -258,13 +259,14 @@ test("a script's own error keeps its writes and messages, and its transaction co
 test('a stop brings back a key that had expired, and awaited removal', () => {
   const [tested, control] = [new ObservedDatabase(), new ObservedDatabase()];
   for (const database of [tested, control]) {
-    // A slot removes only 10,000 expired keys.
+    // A slot removes only 10,000 expired keys, and that many only after 50 ms.
     const names = Array.from({ length: 20_010 }, (_, i) => `k${i}`);
     database.runAll(
       names.map((name) => ['SET', name, 1, 'PX', 1]),
       'pipeline',
     );
-    database.advanceTime(1);
+    database.advanceTime(50);
+    database.replica.timeMs += 50;
   }
   tested.run(...scriptOf([['RPUSH', 'k9999', 1]], 'while true do end'));
   control.run('PING');
@@ -294,7 +296,7 @@ test('an undo does not visit or copy the untouched items of a value', () => {
 test('the data that an undo log keeps is limited, apart from existing keys', () => {
   const database = new Database();
   for (const key of ['a', 'b']) database.run('SETRANGE', key, 30_000_000, 'x');
-  database.replica.executeNow(encodeMemoryLimit(1, 64_000_000, [1]));
+  database.replica.memoryBytesMax = 64_000_000;
   const run = (source: string): unknown => {
     database.advanceTime(1_000);
     return database.run('EVAL', source, 0);
@@ -313,7 +315,7 @@ test.each([
 ])('the limit of the undo log counts the old %s of a renamed key', (_, calls) => {
   const database = new Database();
   database.run('SET', 'key', 1);
-  database.replica.executeNow(encodeMemoryLimit(1, 4_000_000, [1]));
+  database.replica.memoryBytesMax = 4_000_000;
   const source = `local long = ('x'):rep(1e3):rep(900) for i = 1, 27 do ${calls} end`;
   expect(database.run('EVAL', source, 0)).toEqual({
     text: expect.stringContaining('too much data to be undone'),

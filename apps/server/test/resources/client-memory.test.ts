@@ -1,0 +1,111 @@
+/** What Redis clients keep is charged to the memory budget, and is returned when they leave. */
+import { expect, onTestFinished, test, vi } from 'vitest';
+import type { RedisClient } from '../redis-client.ts';
+import { textOf } from '../resp-reader.ts';
+import { ServerUnderTest } from '../server-under-test.ts';
+
+const poll = <T>(read: () => T) => expect.poll(read, { interval: 2, timeout: 15_000 });
+const names = (count: number): string[] => Array.from({ length: count }, (_, i) => `${i}`);
+const refusal = /^RSL_OVERLOADED .*clientBytesMax = 2000000/;
+
+async function start(clientBytesMax = 2_000_000): Promise<ServerUnderTest> {
+  const server = await ServerUnderTest.start({ clientBytesMax });
+  onTestFinished(() => server.close());
+  return server;
+}
+
+type Keep = (client: RedisClient) => Promise<unknown>;
+
+/** Each case has commands that keep memory, and one more that would keep too much. */
+const cases: readonly [string, Keep, string[]][] = [
+  [
+    'a transaction',
+    (client) => client.pipeline(['MULTI'], ['SET', 'a', 'x'.repeat(100_000)]),
+    ['SET', 'b', 'x'.repeat(800_000)],
+  ],
+  ['watched keys', (client) => client.call('WATCH', ...names(500)), ['WATCH', ...names(5_000)]],
+  [
+    'subscriptions',
+    (client) => client.pipeline(...names(150).map((name) => ['SUBSCRIBE', name])),
+    ['SUBSCRIBE', ...names(1_000)],
+  ],
+  [
+    'sent scripts',
+    (client) => client.call('EVAL', `--${'x'.repeat(100_000)}`, 0),
+    ['XREAD', 'BLOCK', '0', 'STREAMS', ...names(2_000), ...names(2_000)],
+  ],
+];
+
+test.each(cases)('the memory of %s is limited, and is returned', async (_, keep, excess) => {
+  const server = await start();
+  const client = await server.client();
+  await keep(client);
+  await poll(() => server.heldBytes).toBeGreaterThan(100_000);
+  expect(textOf(await client.call(...excess))).toMatch(refusal);
+  expect(await (await server.client()).call('SET', 'k', 1)).toBe('OK');
+  client.close();
+  await poll(() => [server.server.counters.connections, server.heldBytes]).toEqual([1, 0]);
+});
+
+test('a transaction for which there is no memory has no effect', async () => {
+  const client = await (await start()).client();
+  const large = ['SET', 'b', 'x'.repeat(800_000)];
+  const replies = await client.pipeline(['MULTI'], ['SET', 'a', 1], large, ['EXEC'], ['DBSIZE']);
+  expect(replies.slice(3).map(textOf)).toEqual([expect.stringMatching(/^EXECABORT/), '0']);
+});
+
+test('many connections cannot reserve all memory', async () => {
+  const server = await start();
+  const replies = [];
+  for (let i = 0; i < 15; i++)
+    replies.push(textOf(await (await server.client()).call('WATCH', ...names(500))));
+  expect([replies[0], replies.at(-1)]).toEqual(['OK', expect.stringMatching(refusal)]);
+  expect(await (await server.client()).call('SET', 'k', 1)).toBe('OK');
+});
+
+test('a connection for which there is no memory is refused, but an operator gets in', async () => {
+  const server = await ServerUnderTest.start({ clientBytesMax: 100_000, surplusMsMax: 60_000 });
+  onTestFinished(() => server.close());
+  let reply = 'PONG';
+  for (let i = 0; i < 12 && reply === 'PONG'; i++)
+    reply = textOf(await (await server.client()).call('PING'));
+  expect(reply).toMatch(/^ERR max number of clients reached: .*clientBytesMax = 100000/);
+  expect(await (await server.client()).call('RSL.STATUS')).toContain('"group"');
+});
+
+test('a closed connection is charged until its write ends, and its reads end at once', async () => {
+  const server = await start();
+  const barrier = vi.spyOn(server.replica, 'barrier');
+  server.replica.pause();
+  for (const [i, line] of ['GET a', 'XREAD BLOCK 0 STREAMS a 0', 'SET a 1'].entries()) {
+    const client = await server.client();
+    client.send(`${line}\r\n`);
+    await poll(() => server.replica.calls.length).toBe(i + 1);
+    client.socket.resetAndDestroy();
+  }
+  await poll(() => [server.server.counters.connections, server.heldBytes]).toEqual([0, 8_192]);
+  expect(barrier.mock.calls.map(([, options]) => options?.signal?.aborted)).toEqual([true, true]);
+  server.replica.resume();
+  await poll(() => server.heldBytes).toBe(0);
+});
+
+test('a reply that is larger than the budget is delivered', async () => {
+  const client = await (await start()).client();
+  await client.call('SETRANGE', 'a', 11_999_999, 'x');
+  const replies = await client.pipeline(['GET', 'a'], ['GETDEL', 'a']);
+  expect(replies.map((reply) => textOf(reply).length)).toEqual([12_000_000, 12_000_000]);
+});
+
+test('one subscriber cannot take all that the memory limit leaves for channels', async () => {
+  const server = await start(2 ** 29);
+  server.replica.memoryBytesMax = 2 ** 20;
+  const [greedy, other] = [await server.client(), await server.client()];
+  await other.call('SET', 'k', 1);
+  const replies = await greedy.pipeline(...names(300).map((name) => ['SUBSCRIBE', name]));
+  expect(textOf(replies.at(-1))).toMatch(/^ERR too many channels .* --max-memory/);
+  const { keyspace } = server.machine;
+  expect(keyspace.totalBytes).toBeGreaterThan(60_000);
+  expect(await other.call('SUBSCRIBE', 'other')).toEqual(['subscribe', 'other', 1]);
+  for (const client of [greedy, other]) client.close();
+  await poll(() => keyspace.totalBytes).toBe(keyspace.usedBytes);
+});
