@@ -11,6 +11,7 @@ const allTargets = filesIn(pathOf('targets'));
 const folder = pathOf('../../node_modules/.cache/fuzz');
 
 const usage = `usage: npm run fuzz -- [<target>...] [options]
+       npm run fuzz -- conversations [--seconds <n>] [--seed <n>]
   --seconds <n>    how long to fuzz each target (default: 60)
   --fresh          discard the inputs that earlier runs have kept
   --replay <file>  run one input through one target, and print its cost

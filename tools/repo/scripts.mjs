@@ -153,7 +153,10 @@ const scripts = {
   explore: (args) => [onSources('tools/explorer/main.ts', ...args)],
   mutants: (args) => [onSources('tools/mutants/main.ts', ...args)],
   stryker,
-  fuzz: (args) => [onSources('tools/fuzz/main.ts', ...args)],
+  fuzz: (args) =>
+    args[0] === 'conversations'
+      ? [buildCode, onBuild('tools/fuzz/conversations/main.ts', ...args.slice(1))]
+      : [onSources('tools/fuzz/main.ts', ...args)],
   bench,
   fixtures: (args) => [
     buildCode,

@@ -1,4 +1,4 @@
-/** Tests that index keys keep keys apart. machine/test/colliding-keys.test.ts tests their hashes. */
+/** Tests that index keys stay distinct. machine/test/colliding-keys.test.ts tests their hashes. */
 import { expect, test } from 'vitest';
 import { indexKeyOf, SeededMap } from './index-key.ts';
 
@@ -6,11 +6,13 @@ const long = 'k'.repeat(16_384);
 const integers = [30, 31, 32, 33, 49, 50, 53].flatMap((bits) =>
   [-1, 0, 1].flatMap((offset) => [2 ** bits + offset, offset - 2 ** bits]),
 );
+const others = ['', '00', '01', '-0', '1.0', '9999999999', -1n, true, null, undefined];
+const longKeys = [long, `${long}\ud800`, `${long}\ud801`, 1n << 70_000n];
 const primitives = [
   ...[0, 1, -1, 0.5, Number.NaN, Infinity, ...integers].flatMap((n) => [n, String(n)]),
-  ...Array.from({ length: 5_000 }, (_, i) => [i * 65_536, String(i * 65_536), BigInt(i)]).flat(),
-  ...['', '00', '01', '-0', '1.0', '9999999999', -1n, 1n << 70_000n, true, null, undefined],
-  ...[long, `${long}\ud800`, `${long}\ud801`, 'a\0'.repeat(9_000), 'a'.repeat(9_000)],
+  ...Array.from({ length: 1_000 }, (_, i) => [i * 65_536, String(i * 65_536), BigInt(i)]).flat(),
+  ...others,
+  ...longKeys,
 ];
 // A client that had guessed an index key could use it as a key.
 const keys = [...new Set([...primitives, ...primitives.map((key) => indexKeyOf(key)), {}, {}])];

@@ -1,0 +1,175 @@
+/**
+ * The clients of a round. Each logs in, and sends a few *runs*: many requests of
+ * one shape, without waiting for replies. It ends when its signal aborts.
+ */
+import { once } from 'node:events';
+import { connect as connectSocket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { serialize } from 'node:v8';
+import { connect, silentLogger } from '@rsl/node';
+import { tcpConnector } from '@rsl/transport-tcp';
+import {
+  type ClientMessage,
+  encodeClientMessage,
+  readClientMessage,
+  type RequestBody,
+} from '../../../packages/client/src/client-messages.ts';
+import { encodeQueries } from '../../../packages/client/src/query-batch.ts';
+import { encodeSubBatch } from '../../../packages/core/src/codec/sub-batch.ts';
+import { decodeSessionKey } from '../../../packages/core/src/sessions/control.ts';
+import { encodeCommand } from '../../e2e/overload/encode-command.ts';
+import { collidingInteger, type Extremes } from './extremes.ts';
+import { machineCommand, type Shape, times } from './requests.ts';
+
+export interface Conversation {
+  readonly extremes: Extremes;
+  readonly port: number;
+  readonly auth: { readonly username: string; readonly password: string };
+  /** If false, the client stops reading once it has logged in. */
+  readonly reads: boolean;
+  /** A run ends after this many bytes. */
+  readonly runBytesMax: number;
+  readonly signal: AbortSignal;
+  readonly onSent: (bytes: number) => void;
+}
+
+export type Client = (conversation: Conversation) => Promise<void>;
+
+/** Sessions are short, so that what they hold is due back soon after their clients have gone. */
+const sessionTtlMs = 3_000;
+const connector = tcpConnector({ logger: silentLogger });
+
+/** `startRun` returns a function that sends one request, and resolves with its size. */
+async function sendRuns(
+  { extremes, onSent, runBytesMax, signal }: Conversation,
+  startRun: () => () => Promise<number>,
+): Promise<void> {
+  for (let runs = 1 + extremes.random.nextInt(5); runs > 0; runs -= 1) {
+    const [send, count] = [startRun(), extremes.count()];
+    for (let i = 0, bytes = 0; i < count && bytes < runBytesMax && !signal.aborted; i += 1) {
+      const sentBytes = await send();
+      if (sentBytes < Infinity) onSent(sentBytes);
+      bytes += sentBytes;
+      if (i % 256 === 0 || bytes > 64 * 1024 * i) await nextTurn();
+    }
+  }
+  if (!signal.aborted) await once(signal, 'abort');
+}
+
+export const respClient =
+  (command: Shape<string[]>): Client =>
+  async (conversation) => {
+    const { auth, extremes, port, reads, signal } = conversation;
+    const { random } = extremes;
+    const socket = connectSocket({ host: '127.0.0.1', port, signal }).on('error', () => {});
+    const closed = new Promise((resolve) => socket.on('close', resolve));
+    if (reads) socket.resume();
+    socket.write(encodeCommand('HELLO', random.pick(['2', '3']), 'AUTH', ...Object.values(auth)));
+    await sendRuns(conversation, () => {
+      const next = command(extremes);
+      // A transaction or a command may thus span runs, or never end.
+      socket.write(random.pick(['', '', '', 'MULTI\r\n', 'EXEC\r\n', 'READONLY\r\n']));
+      return async () => {
+        const text = encodeCommand(...next());
+        const written = new Promise((resolve) => socket.write(text, resolve));
+        if (socket.writableNeedDrain) await Promise.race([written, closed]);
+        return socket.destroyed ? Infinity : text.length;
+      };
+    });
+  };
+
+/** Uses `connect`, which packs the calls of one turn into multicalls. */
+export const typedClient: Client = async (conversation) => {
+  const { auth, extremes, port } = conversation;
+  const addresses = [`127.0.0.1:${port}`];
+  const client = connect({ addresses, auth, sessionTtlMs, logger: silentLogger });
+  const commands = client.commands as Record<string, (args: unknown) => Promise<unknown>>;
+  await sendRuns(conversation, () => {
+    const next = machineCommand(extremes);
+    return async () => {
+      const { args, name } = next();
+      commands[name]?.(args).catch(() => {}); // The node may refuse anything.
+      return serialize(args).length;
+    };
+  });
+  await client.close();
+};
+
+/** Writes the frames of the client protocol itself, without the client's own limits. */
+export const frameClient =
+  (command: Shape<Uint8Array>, query: Shape<Uint8Array>): Client =>
+  async (conversation) => {
+    const { extremes: x } = conversation;
+    const { send, session } = await logIn(conversation);
+    const idOf = x.random.pick([(i: number) => i, (i: number) => collidingInteger(i) >>> 0]);
+    let [sequence, idCount, watched] = [1, 0, [] as number[]];
+    const request = (body: RequestBody, bytes: Uint8Array = new Uint8Array(0)): ClientMessage => {
+      return { kind: 'request', number: idOf((idCount += 1)), timeoutMs: 10_000, body, bytes };
+    };
+    await sendRuns(conversation, () => {
+      const kind = x.random.pick(['commands', 'commands', 'queries', 'watch', 'watch', 'other']);
+      const [next, countMax] = [(kind === 'commands' ? command : query)(x), x.count(4_096)];
+      const [acknowledges, removes] = [x.random.chance(50), x.random.chance(25)];
+      const level = x.random.pick(['linearizable', 'local', undefined] as const);
+      const body = x.random.pick([
+        { what: 'status' },
+        { what: 'open', ttlMs: sessionTtlMs },
+      ] as const);
+      return () => {
+        if (kind === 'other') return send(request(body));
+        const items = [next()];
+        const count = Math.min(countMax, 2 ** 20 / ((items[0]?.length ?? 0) + 8));
+        items.push(...times(count - 1, next));
+        if (kind === 'queries') {
+          const consistency = level ?? { atLeast: idOf(idCount) };
+          return send(request({ what: 'queries', consistency }, encodeQueries(items)));
+        }
+        if (kind === 'watch') {
+          const removed = removes ? watched : [];
+          watched = items.map(() => idOf((idCount += 1)));
+          return send({ kind, removed, added: watched, bytes: encodeQueries(items) });
+        }
+        const [firstSequence, acknowledged] = [sequence, acknowledges ? sequence - 1 : 0];
+        sequence += items.length;
+        const header = { origin: 0, runId: 0, firstSequence };
+        const range = { ...session, firstSequence, acknowledged };
+        const subBatch = encodeSubBatch({ ...header, session: range }, items);
+        return send({ kind: 'commands', timeoutMs: 10_000, subBatch });
+      };
+    });
+  };
+
+/** Logs in and tries to open a session. `send` resolves with Infinity after the close. */
+async function logIn({ auth, port, reads, signal }: Conversation) {
+  let [wake, isClosed, session] = [(): void => {}, false, { slot: 1, offset: 0 }];
+  const nextEvent = () => new Promise<void>((resolve) => (wake = resolve));
+  const close = (): void => ((isClosed = true), wake());
+  const post = (message: ClientMessage): boolean => connection.send(encodeClientMessage(message));
+  const empty = new Uint8Array(0);
+  let isReady = false;
+  const onFrame = (bytes: Uint8Array): void => {
+    const message = readClientMessage(bytes);
+    if (message.kind === 'changes') post({ kind: 'watch', removed: [], added: [], bytes: empty });
+    if (isReady || message.kind === 'leader') return;
+    const body = { what: 'open', ttlMs: sessionTtlMs } as const;
+    if (message.kind === 'welcome')
+      return void post({ kind: 'request', number: 1, timeoutMs: 10_000, body, bytes: empty });
+    if (message.kind === 'response') session = decodeSessionKey(message.bytes);
+    isReady = true;
+    if (!reads) connection.pause();
+    wake();
+  };
+  const open = (): void => void post({ kind: 'hello', version: 1, group: 'default', auth });
+  const events = { open, frame: onFrame, drain: () => wake(), closed: close };
+  const connection = connector.connect(`127.0.0.1:${port}`, events, 'default');
+  signal.addEventListener('abort', () => (connection.destroy?.(), connection.close(), close()));
+  await nextEvent();
+  const send = async (message: ClientMessage): Promise<number> => {
+    const frame = encodeClientMessage(message);
+    for (; ; await nextEvent()) {
+      if (isClosed) return Infinity;
+      if (connection.send(frame)) return frame.reduce((sum, { length }) => sum + length, 0);
+    }
+  };
+  return { send, session };
+}

@@ -1,0 +1,115 @@
+/** What differs between the programs under test: a node with a typed machine, and rsl-server. */
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { machineCodec } from '@rsl/machine';
+import { connect, silentLogger } from '@rsl/node';
+import { type Command, textCodec } from '@rsl/server/codec';
+import { Redis } from 'ioredis';
+import pWaitFor from 'p-wait-for';
+import { atMostOnceOptions } from '../../cluster/connection.ts';
+import { hangTimeoutMs, waitOptions } from '../../cluster/deadline.ts';
+import { type ServerProcess, serverProgramPath } from '../../cluster/servers.ts';
+import { type Client, frameClient, respClient, typedClient } from './clients.ts';
+import { machineCommand, machineQuery, serverCommand, type Shape } from './requests.ts';
+
+/** An admin's connection to the first node. It does nothing extreme. */
+export interface Bystander {
+  /** The clients that can talk to this program, each with the port that it uses. */
+  readonly clients: readonly (readonly [Client, 'clientPort' | 'peerPort' | 'sessionPort'])[];
+  createGroup(): Promise<unknown>;
+  /** Writes a few bytes. Resolves if the replicated data is too close to its limit for that. */
+  write(): Promise<unknown>;
+  /** Deletes all data. */
+  clear(): Promise<unknown>;
+  close(): unknown;
+}
+
+export interface Subject {
+  readonly name: string;
+  readonly program: string;
+  connect(node: ServerProcess): Promise<Bystander>;
+}
+
+export const password = 'a password for fuzzing';
+const auth = { username: 'bystander', password };
+
+/** The codecs refuse some requests. The node then gets an empty one. */
+const encoded =
+  <Request>(shape: Shape<Request>, encode: (request: Request) => Uint8Array): Shape<Uint8Array> =>
+  (extremes) => {
+    const next = shape(extremes);
+    return () => {
+      const request = next();
+      try {
+        return Uint8Array.from(encode(request));
+      } catch {
+        return new Uint8Array(0);
+      }
+    };
+  };
+
+const machine: Subject = {
+  name: 'startNode',
+  program: fileURLToPath(new URL('machine-node.mjs', import.meta.url)),
+  async connect({ options: { logFile, peerPort }, pid }) {
+    await pWaitFor(
+      () => readFileSync(logFile, 'utf8').includes('listening'),
+      waitOptions('a node'),
+    );
+    const client = connect({ addresses: [`127.0.0.1:${peerPort}`], auth, logger: silentLogger });
+    const commands = client.commands as Record<'beat' | 'clear', () => Promise<unknown>>;
+    const codec = machineCodec();
+    const [command, query] = [machineCommand, machineQuery].map((shape) =>
+      encoded(shape, (call) => codec.encodeCommand(call)),
+    ) as [Shape<Uint8Array>, Shape<Uint8Array>];
+    const frames = [frameClient(command, query), 'peerPort'] as const;
+    return {
+      clients: [frames, frames, [typedClient, 'peerPort']],
+      createGroup: async () => process.kill(pid, 'SIGUSR2'),
+      write: () => commands.beat(),
+      clear: () => commands.clear(),
+      close: () => client.close(),
+    };
+  },
+};
+
+const server: Subject = {
+  name: 'rsl-server',
+  program: serverProgramPath('production'),
+  async connect({ endpoint, options: { members } }) {
+    const redis = new Redis({
+      ...atMostOnceOptions,
+      ...endpoint,
+      ...auth,
+      retryStrategy: () => 50,
+    });
+    redis.on('error', () => {});
+    await pWaitFor(() => redis.status === 'ready', waitOptions('a server'));
+    // An admin may stop a server or disconnect other clients, so leave those commands out.
+    const listed = ((await redis.call('COMMAND')) as [string, number, string[]][])
+      .filter(([name, , flags]) => !flags.includes('admin') && !/^(rsl\.|client)/.test(name))
+      .map(([name, arity]) => [name, arity] as const)
+      .sort(([a], [b]) => (a < b ? -1 : 1));
+    const command = serverCommand(listed);
+    const bundle = encoded(command, (words) => textCodec.encodeCommand(words as Command));
+    const resp = [respClient(command), 'clientPort'] as const;
+    const isNearLimit = async (): Promise<boolean> => {
+      const info = await redis.info('memory');
+      const field = (name: string): number =>
+        Number(new RegExp(`^${name}:(\\d+)`, 'm').exec(info)?.[1]);
+      return field('used_memory') > 0.9 * field('maxmemory');
+    };
+    return {
+      clients: [resp, resp, resp, [frameClient(bundle, bundle), 'sessionPort']],
+      createGroup: () => redis.call('RSL.MEMBERS', 'INIT', members, 'TIMEOUT', hangTimeoutMs),
+      write: () =>
+        redis.set('beat', '1').catch(async (error: Error) => {
+          if (!error.message.startsWith('OOM') || !(await isNearLimit())) throw error;
+        }),
+      clear: () => redis.flushall().then(() => redis.script('FLUSH')),
+      close: () => redis.disconnect(),
+    };
+  },
+};
+
+export const subjects = [machine, server];
