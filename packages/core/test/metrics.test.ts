@@ -43,7 +43,7 @@ test('reports latencies and batch sizes, and clears them on reset', async () => 
   }
   const { batchCommands, batchBytes, commandUs, decideUs, executeUs } = metrics;
   expect(Math.round(batchCommands.mean * batchCommands.count)).toBe(640);
-  expect(batchBytes.min).toBeGreaterThan(640);
+  expect(batchBytes.min).toBeGreaterThan('command 0'.length * batchCommands.min);
   expect(batchCommands.count).toBeLessThanOrEqual(decideUs.count);
   // The latency of a command includes the execution of its slot.
   expect(commandUs.max).toBeGreaterThanOrEqual(0.99 * executeUs.min);

@@ -8,6 +8,7 @@ import type { Handler } from './handler-table.ts';
 import { type ErrorFields, reasonOf, resultKinds, withoutErrorData } from './machine-codec.ts';
 import { mixToken } from './state/checksum.ts';
 import { UnsupportedValueError } from './state/view.ts';
+import { isObject } from './values/contents.ts';
 import { tokensOf, type ValueName, ValueTooLargeError } from './values/value-codec.ts';
 
 /** What a token counts as, besides the length of its text or its bytes. */
@@ -24,6 +25,7 @@ export class ResultMeter {
   #memoryBytesMax = 0;
   #resultBytesMax = 0;
   #freeBytes = 0;
+  #checksum = 0;
   /** The handlers whose results had no room in this slot. Measuring more would take long. */
   readonly #refused = new Set<Handler>();
   /** The last result as its kind and its tokens, or undefined if it is a small primitive. */
@@ -64,7 +66,7 @@ export class ResultMeter {
       this.tokens = tokensOf(resultKinds.unsupportedResult, reasonOf(error), 'error');
       return undefined;
     }
-    return this.tokens.reduce(mixToken, 0);
+    return this.#checksum;
   }
 
   /** Returns the fields of an ApplicationError, without its data if that is too large. */
@@ -84,9 +86,17 @@ export class ResultMeter {
     const bytesMax = isFull ? smallResultBytes : this.#resultBytesMax;
     try {
       const tokens = tokensOf(resultKinds.value, value, name, bytesMax);
-      this.bytes = tokens.reduce(addSize, 0);
-      if (this.bytes > bytesMax) throw new ValueTooLargeError(name, bytesMax);
-      this.#freeBytes -= this.bytes;
+      let bytes = tokenBytes * tokens.length;
+      let checksum = 0;
+      for (let i = 0; i < tokens.length; i += 1) {
+        const token = tokens[i];
+        if (typeof token === 'string' || isObject(token)) bytes += (token as string).length;
+        if (bytes > bytesMax) throw new ValueTooLargeError(name, bytesMax);
+        checksum = mixToken(checksum, token);
+      }
+      this.bytes = bytes;
+      this.#checksum = checksum;
+      this.#freeBytes -= bytes;
       return tokens;
     } catch (error) {
       if (!(error instanceof ValueTooLargeError)) throw error;
@@ -103,8 +113,3 @@ export class ResultMeter {
     );
   }
 }
-
-const addSize = (bytes: number, token: unknown): number =>
-  typeof token === 'string' || (typeof token === 'object' && token !== null)
-    ? bytes + tokenBytes + (token as string | Uint8Array).length
-    : bytes + tokenBytes;

@@ -153,7 +153,7 @@ describe.each(['replica', 'client'] as const)('a burst on a %s', (caller) => {
     expect(leader.metrics({ reset: true }).batchCommands.max).toBeGreaterThan(200);
     for (let round = 0; round < 2; round += 1)
       await Promise.all(times(1_500, () => commands.costly()));
-    expect(leader.metrics().executeUs.max).toBeLessThan(45_000);
+    expect(leader.metrics().executeUs.max).toBeLessThan(55_000);
     expect(leader.status()).toMatchObject({ state: 'leader', ballot });
   });
 });

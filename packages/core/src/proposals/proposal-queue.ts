@@ -117,7 +117,8 @@ export class ProposalQueue {
     const end = firstQueued + queuedCount - pending.queuedCount;
     this.#sent.forgetThrough(pending.doneThrough);
     this.#sent.add(ballot, firstQueued, end);
-    this.#inFlight.add(end - 1, subBatch.length, this.#packer.packedMs);
+    // The window has room for 16 commands, however long each is expected to take.
+    this.#inFlight.add(end - 1, subBatch.length, Math.min(this.#packer.packedMs, batchMsMax));
     return subBatch;
   }
 

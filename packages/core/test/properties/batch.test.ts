@@ -52,7 +52,9 @@ function parseReference(bytes: Buffer): readonly SubBatch[] | undefined {
   while (position < bytes.length) {
     if (position + 32 > bytes.length) return undefined;
     const [count, length] = [bytes.readUInt32LE(position + 4), bytes.readUInt32LE(position + 24)];
-    const kind = bytes.readUInt16LE(position + 2);
+    const kind = bytes.readUInt8(position + 2);
+    const placement = bytes.readUInt8(position + 3) & 3;
+    if (placement === 3 || (placement !== 0 && count !== 1)) return undefined;
     const endTableOffset = position + (kind === 1 ? 64 : 32);
     const start = endTableOffset + 4 * count;
     if (kind > 2 || position + length > bytes.length) return undefined;

@@ -2,7 +2,7 @@
  * The view of an array in the state. Every method of `Array` would work through the traps, one
  * element at a time. The common ones, and those that move elements, work on the cell directly.
  */
-import { type Contents, hole, holesMax, viewKey } from '../values/contents.ts';
+import { type Contents, hole, holesMax, viewKey, withHoles } from '../values/contents.ts';
 import { Cell } from './cell.ts';
 import { createTarget, ProxyView } from './object-view.ts';
 import { allKeys, ViewIterator, viewOf, type ViewOwner } from './view.ts';
@@ -90,9 +90,10 @@ export class ArrayView extends ProxyView {
     return super.getOwnPropertyDescriptor(target, key);
   }
 
-  override readInto({ items }: Contents): void {
-    const { data } = this;
-    for (let i = 0; i < data.length; i += 1) items.push(i in data ? this.reach(data[i], i) : hole);
+  override readInto(contents: Contents): void {
+    const items = (contents.items = withHoles(this.data.slice()));
+    for (let i = 0; i < items.length; i += 1)
+      if (typeof items[i] === 'object') items[i] = this.reach(items[i], i);
   }
 
   assign(key: string, value: unknown): void {
