@@ -35,6 +35,13 @@ const resultBytesMax = 64 * 1024 * 1024;
 /** A bundle's result if its replies are not needed here, or exceed `resultBytesMax`. */
 const noResult = Buffer.alloc(0);
 
+/** Unlike the length of `batch.bytes`, this sum is sure to be the same on all replicas. */
+function commandBytesOf(batch: Batch): number {
+  let bytes = 0;
+  for (let i = 0; i < batch.count; i++) bytes += batch.end(i) - batch.start(i);
+  return bytes;
+}
+
 interface ReadConditions {
   /** A slot that was proposed after the read arrived has executed, or old times are acceptable. */
   readonly hasCurrentTime: boolean;
@@ -101,7 +108,7 @@ export class KeyValueMachine implements StateMachine {
     const writer = this.#writer;
     keyspace.groupVersion = batch.version;
     const keysBefore = keyspace.size;
-    keyspace.beginSlot(batch.timeMs, batch.memoryBytesMax, batch.bytes.length);
+    keyspace.beginSlot(batch.timeMs, batch.memoryBytesMax, commandBytesOf(batch));
     // Expired keys are the only work for which the next slot is needed at once.
     if (keyspace.size < keysBefore) batch.reportProgress?.();
     keyspace.waiters.updateReadiness();

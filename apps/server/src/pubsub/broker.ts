@@ -118,9 +118,14 @@ export class Broker implements PubSubListener {
    */
   onMessage(kind: TopicKind, channel: string, payload: string): void {
     if (this.#topics.size === 0) return;
-    const topic = this.#topics.get(`${kind}${channel}`);
-    const mayMatchPattern = kind === topicKinds.channel && this.#patterns.size > 0;
-    if (topic === undefined && !mayMatchPattern) return;
+    // One command can cause over 200,000 calls, so avoid lookups and refusals where possible.
+    const needsPatterns =
+      kind === topicKinds.channel && this.#patterns.size > 0 && !this.#havePatternsOverflowed;
+    if (!needsPatterns) {
+      if (this.#topics.size === this.#patterns.size) return;
+      const topic = this.#topics.get(`${kind}${channel}`);
+      if (topic === undefined || this.#overflowedChannels.has(topic)) return;
+    }
     const message = { kind, channel, payload };
     try {
       this.#account.reserveMore(memoryBytesOf(message));
@@ -128,8 +133,9 @@ export class Broker implements PubSubListener {
       this.#queue.push(message);
     } catch (error) {
       if (!isRslError(error, 'RSL_OVERLOADED')) throw error;
+      const topic = this.#topics.get(`${kind}${channel}`);
       if (topic !== undefined) this.#overflowedChannels.add(topic);
-      this.#havePatternsOverflowed ||= mayMatchPattern;
+      this.#havePatternsOverflowed ||= needsPatterns;
     }
     this.#startProcessing();
   }

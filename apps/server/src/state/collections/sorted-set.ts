@@ -21,6 +21,14 @@ export function compareScored(a: ScoredMember, b: ScoredMember): number {
 /** Sorts after every member, because members are latin1. */
 export const afterAllMembers = '\u0100';
 
+/** `_count` is the size of the node's subtree. */
+interface TreeNode {
+  readonly key: ScoredMember;
+  readonly left: TreeNode | null;
+  readonly right: TreeNode | null;
+  readonly _count: number;
+}
+
 export class SortedSet extends ItemTable<ScoredMember> {
   readonly type = 'zset';
   #tree = createTree<ScoredMember, undefined>(compareScored);
@@ -69,10 +77,21 @@ export class SortedSet extends ItemTable<ScoredMember> {
     let [low, high] = [0, this.size];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((this.#tree.at(middle).key as ScoredMember).member < name) low = middle + 1;
+      if (this.#itemAt(middle).member < name) low = middle + 1;
       else high = middle;
     }
     return low;
+  }
+
+  /** Several times faster than the tree's own `at`, which builds an iterator. */
+  #itemAt(rank: number): ScoredMember {
+    let node = this.#tree.root as unknown as TreeNode;
+    for (let rest = rank; ; ) {
+      const leftCount = node.left?.['_count'] ?? 0;
+      if (rest === leftCount) return node.key;
+      node = (rest < leftCount ? node.left : node.right) as TreeNode;
+      if (rest > leftCount) rest -= leftCount + 1;
+    }
   }
 
   /** Returns `count` members in ascending order, starting at rank `first`. The range must exist. */

@@ -104,7 +104,7 @@ test('sources with the same hash pay for each compilation', () => {
   expect(Math.min(...alternating)).toBeGreaterThan(5 * fromImage);
 });
 
-test('the images that a loaded replica must make again take a limited number of steps', async () => {
+test('the images that a loaded replica makes again take a limited number of steps', async () => {
   const { compileStepsMax } = compiledScriptLimits;
   Object.assign(compiledScriptLimits, { compileStepsMax: 100_000 });
   onTestFinished(() => void Object.assign(compiledScriptLimits, { compileStepsMax }));
