@@ -26,11 +26,49 @@ type RelayMessage = { readonly id: number } & (
 /** A writer pauses once it is this many bytes ahead of the reader. */
 export const windowBytes = 256 * 1024;
 
+/** The receiving thread has had a turn of its event loop since it got this many more bytes. */
+interface Receipt {
+  readonly kind: 'receipt';
+  readonly count: number;
+}
+
+/** Messages of at least this size wait while all streams together have too many on their way. */
+const largeBytesMin = 16 * 1024;
+export const transitBytesMax = 2 * windowBytes;
+
+/**
+ * Limits the large messages that await the other thread. That thread handles all waiting messages
+ * before any timer, so hundreds of them would delay its heartbeats.
+ */
+class Transit {
+  #bytes = 0;
+  readonly #waiting = new Set<() => void>();
+
+  /** Returns true if a message may be sent now. Otherwise calls `retry` in its turn. */
+  tryAdd(bytes: number, retry: () => void): boolean {
+    if (bytes < largeBytesMin) return true;
+    const hasRoom = this.#bytes < transitBytesMax;
+    if (hasRoom) this.#bytes += bytes;
+    else this.#waiting.add(retry);
+    return hasRoom;
+  }
+
+  onReceipt({ count }: Receipt): void {
+    this.#bytes -= count;
+    for (const retry of this.#waiting) {
+      if (this.#bytes >= transitBytesMax) return;
+      this.#waiting.delete(retry);
+      retry();
+    }
+  }
+}
+
 /** One thread's end of a relayed stream. */
 export class RelayedStream extends Duplex {
   readonly remoteAddress: string | undefined;
   readonly #id: number;
   readonly #post: (message: RelayMessage) => void;
+  readonly #transit: Transit;
   /** Bytes that were sent and that the other thread has not reported as consumed. */
   #inFlightBytes = 0;
   /** Bytes that were received and not yet reported as consumed. */
@@ -39,11 +77,17 @@ export class RelayedStream extends Duplex {
   #unsent: Buffer[] = [];
   #resumeWriting: (() => void) | undefined;
 
-  constructor(id: number, host: string | undefined, post: (message: RelayMessage) => void) {
+  constructor(
+    id: number,
+    host: string | undefined,
+    post: (message: RelayMessage) => void,
+    transit = new Transit(),
+  ) {
     super();
     this.remoteAddress = host;
     this.#id = id;
     this.#post = post;
+    this.#transit = transit;
     this.on('error', () => {}); // A `close` event follows.
   }
 
@@ -65,8 +109,8 @@ export class RelayedStream extends Duplex {
 
   /**
    * Sends the chunks to the other thread. Like a socket, this stream must call `done` synchronously
-   * unless it is full (has `windowBytes` in flight). `Connection` treats a delayed `done` as proof
-   * that the other end has read some data.
+   * unless it or the relay is full. `Connection` treats a delayed `done` as proof that the other
+   * end has read some data.
    */
   override _writev(chunks: { readonly chunk: Buffer }[], done: () => void): void {
     this.#unsent = chunks.map(({ chunk }) => chunk);
@@ -84,6 +128,7 @@ export class RelayedStream extends Duplex {
     done: (cause: Error | null) => void,
   ): void {
     const error = cause === null ? undefined : { message: cause.message, code: cause.code };
+    this.#unsent = [];
     this.#post({ kind: 'close', id: this.#id, error });
     done(cause);
   }
@@ -95,10 +140,11 @@ export class RelayedStream extends Duplex {
     this.#unreportedBytes = 0;
   }
 
-  #sendWithinWindow(): void {
+  readonly #sendWithinWindow = (): void => {
     const unsentBytes = this.#unsent.reduce((sum, { length }) => sum + length, 0);
     const count = Math.min(unsentBytes, windowBytes - this.#inFlightBytes);
     if (count > 0) {
+      if (!this.#transit.tryAdd(count, this.#sendWithinWindow)) return;
       // Copy into an exactly sized buffer. Posting a chunk would clone its whole ArrayBuffer.
       const bytes = Buffer.allocUnsafeSlow(count);
       let offset = 0;
@@ -114,13 +160,15 @@ export class RelayedStream extends Duplex {
     const resume = this.#resumeWriting;
     this.#resumeWriting = undefined;
     resume?.();
-  }
+  };
 }
 
 /** One thread's end of the relay. Only the end that has `onStream` accepts streams. */
 export class StreamRelay {
   readonly #channel: threads.BroadcastChannel;
   readonly #streams = new Map<number, RelayedStream>();
+  readonly #transit = new Transit();
+  #receivedBytes = 0;
   #isClosed = false;
 
   constructor(
@@ -129,8 +177,10 @@ export class StreamRelay {
   ) {
     this.#channel = new threads.BroadcastChannel(name);
     this.#channel.onmessage = (event) => {
-      const message = (event as { readonly data: RelayMessage }).data;
+      const message = (event as { readonly data: RelayMessage | Receipt }).data;
       if (this.#isClosed) return;
+      if (message.kind === 'receipt') return this.#transit.onReceipt(message);
+      if (message.kind === 'data') this.#scheduleReceipt(message.bytes.length);
       if (message.kind === 'open') {
         onStream?.(this.#addStream(message.id, message.host), message.remote, message.client);
         return;
@@ -175,12 +225,22 @@ export class StreamRelay {
   }
 
   #addStream(id: number, host: string | undefined): RelayedStream {
-    const stream = new RelayedStream(id, host, (message) => this.#post(message));
+    const stream = new RelayedStream(id, host, (message) => this.#post(message), this.#transit);
     this.#streams.set(id, stream);
     return stream;
   }
 
-  #post(message: RelayMessage): void {
+  #scheduleReceipt(bytes: number): void {
+    if (bytes < largeBytesMin) return;
+    this.#receivedBytes += bytes;
+    if (this.#receivedBytes > bytes) return;
+    setImmediate(() => {
+      this.#post({ kind: 'receipt', count: this.#receivedBytes });
+      this.#receivedBytes = 0;
+    });
+  }
+
+  #post(message: RelayMessage | Receipt): void {
     if (!this.#isClosed) this.#channel.postMessage(message);
   }
 }

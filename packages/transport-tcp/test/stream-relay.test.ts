@@ -1,8 +1,8 @@
 /** Flow control of the relay that carries client connections between threads. */
 import { randomUUID } from 'node:crypto';
-import { PassThrough } from 'node:stream';
+import { Duplex, PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
-import { RelayedStream, StreamRelay, windowBytes } from '../src/stream-relay.ts';
+import { RelayedStream, StreamRelay, transitBytesMax, windowBytes } from '../src/stream-relay.ts';
 import { until } from './peer-helpers.ts';
 
 test('a writer waits until the reader has consumed part of the window', async () => {
@@ -34,6 +34,29 @@ test('a stream counts until the other thread has closed it too', async () => {
   await new Promise((resolve) => socket.once('close', resolve));
   expect(near.size).toBe(1);
   await until(() => near.size === 0 && far.size === 0, 'both sides have closed the stream');
+  near.close();
+  far.close();
+});
+
+test('many large writes reach the other thread a few at a time, and delay no small one', async () => {
+  const name = randomUUID();
+  const streams: RelayedStream[] = [];
+  const [near, far] = [new StreamRelay(name), new StreamRelay(name, (one) => streams.push(one))];
+  // These sockets accept all output, and have no input.
+  let receivedBytes = 0;
+  const write = (chunk: Buffer, _: unknown, done: () => void): void => {
+    receivedBytes += chunk.length;
+    done();
+  };
+  for (let id = 0; id <= 20; id += 1) near.forward(id, new Duplex({ read() {}, write }), 'client');
+  await until(() => streams.length === 21, 'all streams are open');
+  const [small, ...large] = streams;
+  const chunk = Buffer.alloc(windowBytes / 2);
+  for (const stream of large) stream.write(chunk);
+  small?.write('x');
+  const waiting = streams.filter(({ writableLength }) => writableLength > 0);
+  expect(waiting).toEqual(large.slice(transitBytesMax / chunk.length));
+  await until(() => receivedBytes === 20 * chunk.length + 1, 'all is received');
   near.close();
   far.close();
 });
