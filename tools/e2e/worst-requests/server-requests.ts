@@ -85,8 +85,8 @@ const string = (length: number) => () => [['SETRANGE', 'k', String(length - 1), 
 const longKey: Data = () => [['SET', 'a'.repeat(200_000), '']];
 const longMembers: Data = () => collidingLongKeys(1_000).map((name) => ['ZADD', 'k', '0', name]);
 
-/** Takes about 1,430,000 steps to match against `longKey`. */
-const slowGlob = `*${'a'.repeat(56)}b`;
+/** Takes about 1,450,000 steps to match against `longKey`. */
+const slowGlob = `*${'a'.repeat(28)}b`;
 /** Exceeds a limit, but only once it executes, so that its transaction is undone. */
 const lateFailure = ['SETRANGE', 'other', '40000000', 'a'];
 let cachedFnvKeys: Words | undefined;
@@ -191,7 +191,7 @@ const numbersAndPatterns: readonly Row[] = [
   ['long doubles', transaction('INCRBYFLOAT k 1e99', 8_000)],
   ['KEYS with a slow pattern', line(`KEYS ${slowGlob}`), longKey],
   ['a pipeline of slow patterns', line(`SCAN 0 MATCH ${slowGlob}`, 20), longKey],
-  ['KEYS with a long class', line(`KEYS *[${'b'.repeat(56)}]`), longKey],
+  ['KEYS with a long class', line(`KEYS *[${'b'.repeat(27)}]`), longKey],
   ['CONFIG GET with a long class', command(() => ['CONFIG', 'GET', `*[${'0'.repeat(500_000)}]`])],
   ['PSUBSCRIBE', command(() => ['PSUBSCRIBE', ...names(3_000).map((name) => `*${name}`)])],
 ];

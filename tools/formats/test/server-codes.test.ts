@@ -10,7 +10,13 @@ import { RemovedKeys } from '../../../apps/server/src/state/watch/removed-keys.t
 test('the kinds of records and topics keep their codes', () => {
   expect(pubsub.recordKinds).toEqual({ eventFlags: 14, registration: 15 });
   expect(scripts.recordKinds).toEqual({ meter: 16, script: 17, hasEvicted: 18, compiled: 19 });
-  expect(waiters.recordKinds).toEqual({ registration: 30, waiter: 31, readyKey: 32 });
+  expect(waiters.recordKinds).toEqual({
+    registration: 30,
+    waiter: 31,
+    readyKey: 32,
+    postponedKey: 33,
+    debt: 34,
+  });
   expect(topicKinds).toEqual({ channel: 'c', pattern: 'p', shard: 's' });
 });
 

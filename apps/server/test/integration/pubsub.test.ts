@@ -203,7 +203,7 @@ test('a costly pattern never refuses a write with a notification', async () => {
 test('costly patterns never refuse PUBLISH, whose count becomes an upper bound', async () => {
   const original = new Database();
   register(original, `1 x 1 OPEN p*${'b'.repeat(8_000)} 2`);
-  const burst = bundleOf(...Array<string>(20).fill(`PUBLISH ${'a'.repeat(150)} 1`));
+  const burst = bundleOf(...Array<string>(20).fill(`PUBLISH ${'a'.repeat(75)} 1`));
   original.replica.executeNow(burst);
   for (const database of [await original.copy(), original]) {
     expect(String(database.replica.executeNow(burst))).toBe(':2\r\n'.repeat(20));
@@ -217,7 +217,7 @@ test('only the subscriber whose patterns delay all messages is disconnected', as
   const { server, subscriber, client } = await start();
   await subscriber.call('PSUBSCRIBE', 'a*');
   await client.call('PSUBSCRIBE', `*${'b'.repeat(8_000)}`);
-  server.replica.executeNow(bundleOf(...Array<string>(200).fill(`PUBLISH ${'a'.repeat(900)} 1`)));
+  server.replica.executeNow(bundleOf(...Array<string>(200).fill(`PUBLISH ${'a'.repeat(450)} 1`)));
   expect(server.machine.refusals.busy).toBe(0);
   expect((await subscriber.replies(200)).filter(Boolean)).toHaveLength(200);
   expect(await client.reply()).toBeUndefined();

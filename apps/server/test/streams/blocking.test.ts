@@ -257,7 +257,8 @@ test('a later slot makes a postponed check, also after a load', async () => {
     replica.advanceTime(20);
     expect(readyQueues?.size).toBe(1);
   }
-  expect([...copy.machine.save(1)]).toEqual([...database.machine.save(1)]);
+  const save = ({ machine }: Database): Buffer => Buffer.concat([...machine.save(1)]);
+  expect(save(copy).equals(save(database))).toBe(true);
 });
 
 test('FLUSHALL pays for the waiters that it wakes', () => {
