@@ -34,7 +34,7 @@ export const counters = defineMachine({
     /** Reads the clock if the counter is positive. */
     timed: (state, key: string) => read(state, 'timed', key) > 0 && Date.now() > 0,
     /** Takes `ms` of simulated time. */
-    slow: (_, [ms]: [number, unknown]) => void clock.block(ms),
+    slow: (_, [ms]: [number, unknown]) => clock.block(ms),
     padding: (state, key: string) => 'x'.repeat(state.get(key) ?? 0),
     positive(state, key: string) {
       if ((state.get(key) ?? 0) < 0) throw new ApplicationError('negative', 'below zero');

@@ -50,7 +50,7 @@ test('a client that has used up its share leaves room for others, and returns it
   await until('all memory is returned', () => budget.bytes === 0);
 });
 
-test('a shared result is charged once, and stays charged when its first watcher leaves', async () => {
+test('a shared result is charged once, also after its first watcher leaves', async () => {
   const budget = limitMemory(4_000_000);
   const group = await new WatchedGroup().start();
   await group.commandsOn(await group.cluster.leader()).set(['a', 500_000]);

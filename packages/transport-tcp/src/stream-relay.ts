@@ -68,7 +68,7 @@ export class RelayedStream extends Duplex {
   readonly remoteAddress: string | undefined;
   readonly #id: number;
   readonly #post: (message: RelayMessage) => void;
-  readonly #transit: Transit;
+  readonly #transit: Pick<Transit, 'tryAdd'>;
   /** Bytes that were sent and that the other thread has not reported as consumed. */
   #inFlightBytes = 0;
   /** Bytes that were received and not yet reported as consumed. */
@@ -81,7 +81,7 @@ export class RelayedStream extends Duplex {
     id: number,
     host: string | undefined,
     post: (message: RelayMessage) => void,
-    transit = new Transit(),
+    transit: Pick<Transit, 'tryAdd'>,
   ) {
     super();
     this.remoteAddress = host;

@@ -7,14 +7,25 @@ import { until } from './peer-helpers.ts';
 
 test('a writer waits until the reader has consumed part of the window', async () => {
   let sentBytes = 0;
-  const reader: RelayedStream = new RelayedStream(1, undefined, (message) => {
-    if (message.kind === 'consumed') setImmediate(() => writer.receive(message));
-  });
-  const writer = new RelayedStream(1, undefined, (message) => {
-    if (message.kind !== 'data') return;
-    sentBytes += message.bytes.length;
-    reader.receive(message);
-  });
+  const transit = { tryAdd: () => true };
+  const reader: RelayedStream = new RelayedStream(
+    1,
+    undefined,
+    (message) => {
+      if (message.kind === 'consumed') setImmediate(() => writer.receive(message));
+    },
+    transit,
+  );
+  const writer = new RelayedStream(
+    1,
+    undefined,
+    (message) => {
+      if (message.kind !== 'data') return;
+      sentBytes += message.bytes.length;
+      reader.receive(message);
+    },
+    transit,
+  );
   const chunks = Array.from({ length: 16 }, (_, i) => Buffer.alloc(windowBytes / 2, i));
   for (const chunk of chunks) writer.write(chunk);
   expect(sentBytes).toBe(windowBytes);
@@ -38,7 +49,7 @@ test('a stream counts until the other thread has closed it too', async () => {
   far.close();
 });
 
-test('many large writes reach the other thread a few at a time, and delay no small one', async () => {
+test('large writes reach the other thread a few at a time, and delay no small one', async () => {
   const name = randomUUID();
   const streams: RelayedStream[] = [];
   const [near, far] = [new StreamRelay(name), new StreamRelay(name, (one) => streams.push(one))];

@@ -44,8 +44,9 @@ function createFixture(frameBytesMax = Infinity) {
   const connection = { send, queuedBytes: 0, uncopiedBytesMin: 10_000 };
   const deferred: (() => void)[] = [];
   const defer = (run: () => void): void => void deferred.push(run);
+  const confirmationListeners = new Set<(isExtra: boolean) => void>();
   const watches = new ConnectionWatches({
-    hub: { subscribe, confirmationListeners: new Set() } as unknown as WatchHub,
+    hub: { subscribe, confirmationListeners } as unknown as WatchHub,
     owner: { account: new MemoryBudget().open(), user: '' },
     lane: new WorkShare({ nowMs: () => 0, defer, everyMs: () => () => {} }).background,
     connection,
@@ -58,8 +59,22 @@ function createFixture(frameBytesMax = Infinity) {
     void Array.from(watches.onRequest({ kind: 'watch', added, removed: [], bytes: batch }));
   const acknowledge = (): void => request([], new Uint8Array(0));
   const flush = (): void => deferred.shift()?.();
-  return { acknowledge, connection, events, flush, request, sentParts, subscribers, watches };
+  const confirm = (isExtra: boolean): void => confirmationListeners.forEach((run) => run(isExtra));
+  const actions = { acknowledge, confirm, flush, request };
+  return { ...actions, connection, events, sentParts, subscribers, watches };
 }
+
+test('sends no confirmation that only the new watches of other clients needed', () => {
+  const { acknowledge, confirm, events, flush, request } = createFixture();
+  request([1]);
+  const sentCounts = [true, true, false].map((isExtra) => {
+    confirm(isExtra);
+    flush();
+    acknowledge();
+    return events.length;
+  });
+  expect(sentCounts).toEqual([1, 1, 2]);
+});
 
 test('splits changes to fit the frame limit, and fails only a result that cannot fit', () => {
   const { acknowledge, events, flush, request, subscribers } = createFixture(1_000);
@@ -135,7 +150,7 @@ test('connections send a large result without a copy, and divide its size among 
 test('the errors of ended watches count as memory until they are sent', () => {
   const { flush, request, subscribers, watches } = createFixture();
   request([1, 2]);
-  for (const { onError } of subscribers.values()) onError(new Error('x'.repeat(5_000)));
+  for (const one of subscribers.values()) one.onError(new Error('x'.repeat(5_000)));
   expect(watches.failureBytes).toBeGreaterThan(10_000);
   flush();
   expect(watches.failureBytes).toBe(0);

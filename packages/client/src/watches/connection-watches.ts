@@ -45,6 +45,8 @@ export class ConnectionWatches {
   #uncopied: SharedResult[] = [];
   #maySend = false;
   #isConfirmed = false;
+  /** True if a watch was added since the last confirmation. */
+  #hasNewWatch = false;
   #isFlushScheduled = false;
 
   constructor(options: ConnectionWatchesOptions) {
@@ -95,6 +97,7 @@ export class ConnectionWatches {
   #add(id: number, query: Uint8Array): void {
     if (this.#cancels.has(id) || this.#failures.has(id))
       throw frameError(`the watch ${id} already exists`);
+    this.#hasNewWatch = true;
     const { checkRole, hub, owner } = this.#options;
     const subscriber = {
       onResult: this.#onResult.bind(this, id),
@@ -135,8 +138,10 @@ export class ConnectionWatches {
     this.#errorBytes = 0;
   }
 
-  readonly #onConfirmed = (): void => {
-    if (this.#cancels.size === 0) return;
+  readonly #onConfirmed = (isExtra = false): void => {
+    // If every new watch caused a message to every client, a failover would take quadratic time.
+    if (this.#cancels.size === 0 || (isExtra && !this.#hasNewWatch)) return;
+    this.#hasNewWatch = false;
     this.#isConfirmed = true;
     this.scheduleFlush();
   };
@@ -148,10 +153,10 @@ export class ConnectionWatches {
   scheduleFlush(): void {
     if (this.#isFlushScheduled || !this.#hasMessage) return;
     this.#isFlushScheduled = true;
-    this.#options.lane.clock.defer(this.#flushInTurn);
+    this.#options.lane.clock.defer(() => void this.#flushInTurn());
   }
 
-  readonly #flushInTurn = async (): Promise<void> => {
+  async #flushInTurn(): Promise<void> {
     const { lane, onFlushed, owner } = this.#options;
     if (lane.mustWait) await lane.turn(owner.user);
     const startMs = lane.clock.nowMs();
@@ -159,7 +164,7 @@ export class ConnectionWatches {
     this.#isFlushScheduled = false;
     onFlushed();
     lane.charge(startMs);
-  };
+  }
 
   /** Sends the oldest changes that fit in one message, unless the send queue is full. */
   #flush(countMax: number): void {

@@ -65,8 +65,13 @@ export class WatchHub {
   #isConfirming = false;
   #isAwaitingSlot = false;
   #isWorking = false;
-  /** Called whenever a quorum has confirmed that this replica's state is current. */
-  readonly confirmationListeners = new Set<() => void>();
+  /** True from each periodic request for a confirmation until one succeeds. */
+  #isConfirmationDue = false;
+  /**
+   * Called whenever a quorum has confirmed that this replica's state is current. `isExtra` means
+   * that the confirmation was needed only to start new watches.
+   */
+  readonly confirmationListeners = new Set<(isExtra?: boolean) => void>();
   /** Why the last confirmation failed, if it did. */
   lastError: RslError | undefined;
 
@@ -88,7 +93,10 @@ export class WatchHub {
     const subscription = entry.subscribe(subscriber, owner, needed);
     this.#entries.set(key, entry);
     this.#unconfirmed.add(subscription);
-    this.#stopConfirming ??= clock.everyMs(confirmIntervalMs, () => void this.#confirm());
+    this.#stopConfirming ??= clock.everyMs(confirmIntervalMs, () => {
+      this.#isConfirmationDue = true;
+      void this.#confirm();
+    });
     if (this.#confirmations.needed < needed) clock.defer(() => void this.#confirm());
     this.#confirmations.needed = needed;
     return this.#cancel.bind(this, subscription);
@@ -149,7 +157,9 @@ export class WatchHub {
     }
     this.lastError = undefined;
     confirmations.succeeded = confirmations.begun;
-    for (const listener of this.confirmationListeners) listener();
+    const isExtra = !this.#isConfirmationDue;
+    this.#isConfirmationDue = false;
+    for (const listener of this.confirmationListeners) listener(isExtra);
     this.#scheduleWork();
     if (confirmations.needed > confirmations.begun) void this.#confirm();
   }
