@@ -37,6 +37,8 @@ export type Client = (conversation: Conversation) => Promise<void>;
 
 /** Sessions are short, so that what they hold is due back soon after their clients have gone. */
 const sessionTtlMs = 3_000;
+/** All clients share one event loop, so each sends for only this long at a time. */
+const turnMs = 2;
 const connector = tcpConnector({ logger: silentLogger });
 
 /** `startRun` returns a function that sends one request, and resolves with its size. */
@@ -45,12 +47,17 @@ async function sendRuns(
   startRun: () => () => Promise<number>,
 ): Promise<void> {
   for (let runs = 1 + extremes.random.nextInt(5); runs > 0; runs -= 1) {
+    await nextTurn();
+    if (signal.aborted) break;
     const [send, count] = [startRun(), extremes.count()];
+    let turnEndMs = performance.now() + turnMs;
     for (let i = 0, bytes = 0; i < count && bytes < runBytesMax && !signal.aborted; i += 1) {
       const sentBytes = await send();
       if (sentBytes < Infinity) onSent(sentBytes);
       bytes += sentBytes;
-      if (i % 256 === 0 || bytes > 64 * 1024 * i) await nextTurn();
+      if (performance.now() < turnEndMs) continue;
+      await nextTurn();
+      turnEndMs = performance.now() + turnMs;
     }
   }
   if (!signal.aborted) await once(signal, 'abort');
@@ -83,7 +90,9 @@ export const typedClient: Client = async (conversation) => {
   const { auth, extremes, port } = conversation;
   const addresses = [`127.0.0.1:${port}`];
   const client = connect({ addresses, auth, sessionTtlMs, logger: silentLogger });
-  const commands = client.commands as Record<string, (args: unknown) => Promise<unknown>>;
+  const commands = client.commands as Record<string, (...args: unknown[]) => Promise<unknown>>;
+  // Only a client that has a session sends multicalls.
+  await commands['beat']?.(0, { signal: conversation.signal }).catch(() => {});
   await sendRuns(conversation, () => {
     const next = machineCommand(extremes);
     return async () => {
@@ -118,7 +127,9 @@ export const frameClient =
       return () => {
         if (kind === 'other') return send(request(body));
         const items = [next()];
-        const count = Math.min(countMax, 2 ** 20 / ((items[0]?.length ?? 0) + 8));
+        // An empty item may have been costly to generate, so do not repeat it.
+        const itemBytes = items[0]?.length || Infinity;
+        const count = Math.min(countMax, conversation.runBytesMax / 16 / itemBytes);
         items.push(...times(count - 1, next));
         if (kind === 'queries') {
           const consistency = level ?? { atLeast: idOf(idCount) };

@@ -39,16 +39,23 @@ export const keyFamilies: readonly ((i: number) => Key)[] = [
 export class Extremes {
   readonly random: SeededRandom;
   readonly #family: (i: number) => Key;
+  readonly #countMax: number;
   #keyCount: number;
 
-  constructor(random: SeededRandom, family: (i: number) => Key, firstKey: number) {
+  constructor(
+    random: SeededRandom,
+    family: (i: number) => Key,
+    firstKey: number,
+    countMax: number,
+  ) {
     this.random = random;
     this.#family = family;
     this.#keyCount = firstKey;
+    this.#countMax = countMax;
   }
 
   count(max = Infinity): number {
-    const allowed = counts.filter((count) => count === 1 || count <= max);
+    const allowed = counts.filter((count) => count === 1 || count <= Math.min(max, this.#countMax));
     return this.random.pick(this.random.chance(40) ? allowed.slice(-2) : allowed);
   }
 

@@ -17,8 +17,8 @@ function chooseValue(x: Extremes): unknown {
     () => x.text(),
     () => Buffer.from(x.text()),
     () => times(x.count(), () => 1),
-    () => times(x.count(80_000), () => new Map()),
-    () => times(x.count(40_000), () => ({ a: 1 })),
+    () => times(x.count(4_096), () => new Map()),
+    () => times(x.count(4_096), () => ({ a: 1 })),
     () => new Set(times(x.keyCount(), () => x.newKey())),
   ])();
 }
@@ -26,8 +26,8 @@ function chooseValue(x: Extremes): unknown {
 const callOf =
   (names: readonly string[]): Shape<Call> =>
   (x) => {
-    const [name, value] = [x.random.pick(names), x.random.chance(50) ? chooseValue(x) : 0];
-    const [isShared, keyCount] = [x.random.chance(40), x.random.chance(50) ? x.keyCount() : 1];
+    const [name, value] = [x.random.pick(names), x.random.chance(35) ? chooseValue(x) : 0];
+    const [isShared, keyCount] = [x.random.chance(40), x.random.chance(35) ? x.keyCount() : 1];
     const keys = () => (isShared ? ['shared'] : times(keyCount, () => x.newKey()));
     return () => ({ name, args: { keys: keys(), value } });
   };

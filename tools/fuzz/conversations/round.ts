@@ -19,7 +19,7 @@ const heapMiB = 128;
 const heapGrowthBytesMax = 8 * MiB;
 const stallMsMax = 1_000;
 /** How long the clients stay, and how long a node may take to recover from anything. */
-const [conversationMs, recoveryMs] = [4_000, 30_000];
+const [conversationMs, recoveryMs] = [6_000, 30_000];
 /** One refusal for lack of memory may have raced with the deletion of data. */
 const refusalsMax = 3;
 const roles = ['read-only', 'read-write', 'admin'];
@@ -126,10 +126,13 @@ export class Round {
   /** Runs crowds of clients. Those of one crowd send the same requests, but for their keys. */
   async #converse({ clients }: Bystander): Promise<void> {
     const random = this.#random;
-    const crowds = times(random.pick([4, 8, 12, 16]), async () => {
+    const crowds = times(random.pick([3, 6, 9]), async () => {
       const [client, portName] = random.pick(clients);
       const port = random.pick(this.#nodes).options[portName];
-      const [role, size] = [random.pick([...roles, 'read-write']), random.pick([1, 1, 3, 16, 64])];
+      const [role, size] = [
+        random.pick([...roles, 'read-write']),
+        random.pick([1, 1, 1, 1, 3, 3, 16, 64]),
+      ];
       const [seed, family] = [random.nextInt(2 ** 32), random.pick(keyFamilies)];
       const [reads, keysApart] = [random.chance(70), random.pick([0, 16_384])];
       const startMs = random.nextInt(conversationMs / 2);
@@ -139,7 +142,8 @@ export class Round {
       setMaxListeners(0, leave.signal);
       const stay = this.#sleep(Math.min(stayMs, conversationMs - startMs));
       const conversations = Array.from({ length: size }, (_, i) => {
-        const extremes = new Extremes(new SeededRandom(seed), family, i * keysApart);
+        // A large crowd gets smaller counts, or this process would be slower than the node.
+        const extremes = new Extremes(new SeededRandom(seed), family, i * keysApart, 3e5 / size);
         const auth = { username: `${role}-${i % 3}`, password };
         const runBytesMax = (16 * MiB) / size;
         const onSent = (bytes: number): void => void (this.#sentBytes += bytes);
