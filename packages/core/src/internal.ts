@@ -14,7 +14,7 @@ export { TimerMonitor } from './application/timer-monitor.ts';
 export { startReplicaWithInProcessWorker } from './assembly/start-replica.ts';
 export { decodeMessage, encodeMessage, wireCodes } from './codec/any-message.ts';
 export { BatchReader } from './codec/batch.ts';
-export { applicationVersionMax, initialGroupSettings } from './codec/group-settings.ts';
+export { applicationVersionMax, defaultMemoryBytesMax } from './codec/group-settings.ts';
 export {
   createStopValue,
   decodeStopValue,

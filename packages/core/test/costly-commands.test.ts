@@ -13,7 +13,7 @@ afterEach(async () => {
  * A command that contains `!` takes 1 ms. All replicas share one simulated thread, so only those in
  * `slowIds` spend that time.
  */
-async function start() {
+async function start(limits = {}) {
   const slowIds = new Set<number>();
   const slots: { commands: number; costly: number }[] = [];
   const machine = (id: number) => ({
@@ -30,7 +30,7 @@ async function start() {
     save: () => [],
     load: async () => {},
   });
-  const group = (cluster = await new Cluster({ machine }).bootstrap());
+  const group = (cluster = await new Cluster({ limits, machine }).bootstrap());
   const [leader, follower] = [await group.leader(), await group.follower()];
   const maxOf = (key: 'commands' | 'costly') => Math.max(...slots.map((slot) => slot[key]));
   return { follower, group, leader, maxOf, slots, slowIds };
@@ -92,4 +92,43 @@ test('a replica that catches up returns to its event loop between slots', async 
     return follower.executedThrough >= leader.executedThrough;
   });
   expect(longestMs).toBeLessThan(100);
+});
+
+test.each([
+  ['leader', false],
+  ['follower', false],
+  ['leader', true],
+  ['follower', true],
+] as const)('sessions outlive a backlog of others on the %s (worker: %s)', async (role, worker) => {
+  clusterMode.useWorker = worker;
+  const fixture = await start();
+  const replica = fixture[role];
+  const [idle, busy] = [
+    await replica.openSession({ ttlMs: 1_000 }),
+    await replica.openSession({ ttlMs: 1_000 }),
+  ];
+  const abandoned = await replica.relay.open(1_000);
+  fixture.slowIds.add(replica.id);
+  const backlog = send(replica, 4_000, '!');
+  const calls: Promise<unknown>[] = [];
+  const stop = clock.everyMs(100, () => void calls.push(busy.propose(Uint8Array.of(1))));
+  await backlog.finally(stop);
+  expect(replica.relay.lookUp(abandoned)).toBe('ended');
+  await Promise.all([...calls, idle.propose(Uint8Array.of(1))]);
+});
+
+test('a session outlives a backlog that leaves no room for its keep-alives', async () => {
+  const { leader, slowIds } = await start({ pendingCommandsMax: 2_000 });
+  const session = await leader.openSession({ ttlMs: 1_000 });
+  slowIds.add(leader.id);
+  await new Promise<void>((resolve, reject) => {
+    let [sent, finished] = [0, 0];
+    const sendNext = (): void => {
+      if ((sent += 1) > 5_000) return;
+      const result = (): void => ((finished += 1) === 5_000 ? resolve() : queueMicrotask(sendNext));
+      leader.proposeMany([Uint8Array.of(0x21)], { result, error: (_, error) => reject(error) });
+    };
+    for (let i = 0; i < 2_000; i += 1) sendNext();
+  });
+  expect(await session.propose(Uint8Array.of(1))).toHaveLength(0);
 });

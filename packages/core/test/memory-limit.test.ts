@@ -2,6 +2,10 @@
 import { afterEach, expect, test } from 'vitest';
 import type { Batch, BatchResults, Heap } from '@rsl/core';
 import { SharedHeap } from '../src/application/heap/shared-heap.ts';
+import { initialGroupSettings } from '../src/codec/group-settings.ts';
+import type { Capabilities } from '../src/codec/status-codec.ts';
+import { Compatibility } from '../src/engine/members/compatibility.ts';
+import type { Membership } from '../src/paxos/membership.ts';
 import { SessionTable } from '../src/sessions/session-table.ts';
 import { Cluster, clusterMode, proposeAll, until } from './cluster.ts';
 import { openSession } from './session-table-fixture.ts';
@@ -84,4 +88,12 @@ test('groups that share a heap share its room for sessions', () => {
   shared.sessionTables.add(busy).add(idle);
   while (shared.sessionRefusalOf(busy) === undefined) openSession(busy, busy.count + 1);
   expect([busy.count, shared.sessionRefusalOf(idle)]).toEqual([8_192, undefined]);
+});
+
+test('a new group gets the lowest known offer even while a member is absent', () => {
+  const supported = { ...initialGroupSettings, memoryBytesMax: 2 ** 33 };
+  const compatibility = new Compatibility(1, { supported } as Capabilities, 1, new Map());
+  const members = [1, 2].map((id) => ({ id, role: 'voter' }));
+  compatibility.update({ members } as unknown as Membership);
+  expect(compatibility.targetSettings(initialGroupSettings).memoryBytesMax).toBe(2 ** 33);
 });

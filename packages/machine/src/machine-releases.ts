@@ -74,6 +74,8 @@ export class MachineReleases implements Releases {
   switchTo(id: ReleaseId, slot: SlotContext): string | undefined {
     const { active, tracker, transactions, work } = this.#parts;
     this.check(id);
+    // A machine that has never had work saves no limits, so set them before a migration adds any.
+    work.setMemoryLimit(slot.memoryBytesMax);
     const release = active.load(id);
     const { definition } = release;
     active.copies.onExecuting?.(slot.slot);

@@ -15,8 +15,15 @@ import { tokensOf, type ValueName, ValueTooLargeError } from './values/value-cod
 const tokenBytes = 8;
 /** One result may take a quarter of `memoryBytesMax`, because its tokens are on the heap. */
 const resultBytesMin = 4 * 1024 * 1024;
-/** An error's text may differ between runtimes, so it is shortened instead of counted. */
+/** An error's message may differ between runtimes, so it is shortened instead of counted. */
 const errorTextLengthMax = 4_096;
+/** Once a slot's messages have this length together, further ones are cut short. */
+const slotMessagesLengthMax = 1024 * 1024;
+const shortTextLength = 64;
+
+/** `tokenBytes` nearly covers the encoding of a short string, which is not worth measuring. */
+const bytesOfText = (text: string): number =>
+  text.length <= 4 ? text.length : Buffer.byteLength(text);
 
 /** Unwinds a transaction whose result has no room. Never reaches a caller. */
 export const slotFull = new Error('the results of the slot are too large');
@@ -26,6 +33,7 @@ export class ResultMeter {
   #resultBytesMax = 0;
   #freeBytes = 0;
   #checksum = 0;
+  #messagesLength = 0;
   /** The handlers whose results had no room in this slot. Measuring more would take long. */
   readonly #refused = new Set<Handler>();
   /** The last result as its kind and its tokens, or undefined if it is a small primitive. */
@@ -36,6 +44,7 @@ export class ResultMeter {
   beginSlot(memoryBytesMax: number): void {
     this.#memoryBytesMax = memoryBytesMax;
     this.#freeBytes = slotResultBytesMaxOf(memoryBytesMax);
+    this.#messagesLength = 0;
     const share = Math.max(resultBytesMin, Math.floor(memoryBytesMax / 4));
     this.#resultBytesMax = Math.min(share, this.#freeBytes);
     if (this.#refused.size > 0) this.#refused.clear();
@@ -55,7 +64,7 @@ export class ResultMeter {
     if (typeof result === 'number' || typeof result === 'boolean' || result === undefined)
       return result;
     if (typeof result === 'string' && result.length <= smallResultBytes - 2 * tokenBytes) {
-      this.#freeBytes -= result.length;
+      this.#freeBytes -= 3 * result.length; // The most that UTF-8 can take.
       return result;
     }
     const isFull = this.#freeBytes <= 0;
@@ -71,8 +80,16 @@ export class ResultMeter {
 
   /** Returns the fields of an ApplicationError, without its data if that is too large. */
   addError(handler: Handler, { code, data, message }: ErrorFields): ErrorFields {
-    const shorten = (text: string): string => text.slice(0, errorTextLengthMax);
-    const fields = { code: shorten(code), message: shorten(message), data };
+    const shorten = (text: string, hasRoom: boolean): string =>
+      text.slice(0, hasRoom ? errorTextLengthMax : shortTextLength);
+    const fields = {
+      code: shorten(code, this.#freeBytes > 0),
+      message: shorten(message, this.#messagesLength < slotMessagesLengthMax),
+      data,
+    };
+    // Replicas compare codes, so a code is the same on all of them.
+    this.#freeBytes -= bytesOfText(fields.code);
+    this.#messagesLength += fields.message.length;
     try {
       if (data !== undefined) this.#tokenize(handler, data, 'error.data');
       return fields;
@@ -90,7 +107,8 @@ export class ResultMeter {
       let checksum = 0;
       for (let i = 0; i < tokens.length; i += 1) {
         const token = tokens[i];
-        if (typeof token === 'string' || isObject(token)) bytes += (token as string).length;
+        if (typeof token === 'string') bytes += bytesOfText(token);
+        else if (isObject(token)) bytes += (token as Uint8Array).length;
         if (bytes > bytesMax) throw new ValueTooLargeError(name, bytesMax);
         checksum = mixToken(checksum, token);
       }

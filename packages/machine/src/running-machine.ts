@@ -456,7 +456,9 @@ export class RunningMachine implements StateMachine {
 
   sessionRefusal(): RslError | undefined {
     const count = this.work.timers.get(sessionHook)?.setAside ?? 0;
-    return count < this.work.limits.headroom.count ? undefined : tooManyFailedSessionsError(count);
+    return count < this.work.drainLimits.headroom.count
+      ? undefined
+      : tooManyFailedSessionsError(count);
   }
 
   runEffects(replica: EffectReplica, options: RunEffectsOptions): EffectRunner {

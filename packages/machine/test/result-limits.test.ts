@@ -18,6 +18,10 @@ const machine = defineMachine({
   commands: {
     small: (state) => ({ calls: (state.calls += 1) }),
     large: (state, mebibytes: number) => ((state.calls += 1), new Uint8Array(mebibytes * MiB)),
+    chinese: () => '字'.repeat(100_000),
+    complain() {
+      throw new ApplicationError('no', '字'.repeat(4_096));
+    },
     stored: (state) => state.buffer,
     repeated: (state) => ((state.calls += 1), Array<string>(100_000).fill(text)),
     fields: () => Object.fromEntries(Array.from({ length: 1_000 }, (_, i) => [`k${i}`, text])),
@@ -75,6 +79,16 @@ describe('one slot', () => {
     const refusal = errorWith('RSL_OVERLOADED', `memoryBytesMax = ${16 * MiB}`);
     expect(outcomes.slice(6)).toEqual([...times(94, () => refusal), { calls: 7 }]);
     expect(outcomesOf(['large', 3])[0]).toHaveLength(3 * MiB);
+  });
+
+  test.each([
+    ['chinese', 200],
+    ['complain', 3_000],
+  ])('keeps the encoded results within its limit: %s', (name, count) => {
+    const { solo } = startSolo();
+    const [result] = solo.executeBytes([multicallOf(times(count, () => [name] as const))]);
+    expect(result?.bytes.length).toBeGreaterThan(3 * MiB);
+    expect(result?.bytes.length).toBeLessThan(17 * MiB);
   });
 
   test("counts an error's data, and shortens its message", () => {

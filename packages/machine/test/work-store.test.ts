@@ -8,7 +8,7 @@ import { MachineGroup, Solo, withReleases } from './fixture.ts';
 import { createDisk, type Disk, MailStore, storedMailer, storeOn } from './stored-mailer.ts';
 
 const storedItemsOf = ({ data }: Disk) =>
-  Array.from(data.work.values(), decodeRecord).filter((record) => typeof record !== 'number');
+  Array.from(data.work.values(), decodeRecord).filter((record) => 'id' in record);
 
 async function open(disk = createDisk(), machine = storedMailer) {
   const solo = new Solo(machine.create(storeOn(disk)));

@@ -69,7 +69,7 @@ function workSamples(): Samples {
   return {
     ...samplesOf('work update kind', updateKinds),
     ...samplesOf('work record', {
-      'next ID': encodeRecord(6),
+      'next ID': encodeRecord({ nextId: 6, memoryBytesMax: 2 ** 30 }),
       timer: encodeItem({ kind: 'timer', isRelative: true }),
       'waiting timer': encodeItem({ kind: 'timer', status: { ...initialStatus, waitsFor: 'a' } }),
       session: encodeItem({ kind: 'session', status: failure }),

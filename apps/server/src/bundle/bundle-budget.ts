@@ -8,12 +8,20 @@ import type { Keyspace } from '../state/keyspace.ts';
 import { type Refusal, type Work, workLimits, WorkMeter } from '../state/work.ts';
 import { LimitError } from '../state-commands/command.ts';
 
+/** The room for replies that the bundles of one slot share. */
+export interface ReplyRoom {
+  bytes: number;
+}
+
+const unlimitedRoom: ReplyRoom = { bytes: Infinity };
+
 export class BundleBudget {
   /** The work that the bundle has done so far. */
   steps = 0;
   /** An upper bound on the size of the bundle's replies so far. */
-  replyBytes = 0;
+  #replyBytes = 0;
   #replyBytesMax = 0;
+  #room = unlimitedRoom;
   /** The values of `steps` and `replyBytes` when the current command or transaction began. */
   #stepsBefore = 0;
   #replyBytesBefore = 0;
@@ -47,9 +55,11 @@ export class BundleBudget {
     bundleBytes: number,
     cheapSteps: number,
     replyBytesMax: number = workLimits.replyBytesMax,
+    room = unlimitedRoom,
   ): void {
     this.steps = this.#stepsBefore = this.#estimationSteps = 0;
-    this.replyBytes = 0;
+    this.#replyBytes = 0;
+    this.#room = room;
     this.#replyBytesMax = replyBytesMax;
     this.#freeStepsLeft = bundleBytes;
     this.#cheapStepsLeft = cheapSteps;
@@ -64,7 +74,7 @@ export class BundleBudget {
   }
 
   get replyBytesAvailable(): number {
-    return this.#replyBytesMax - this.replyBytes;
+    return Math.min(this.#replyBytesMax - this.#replyBytes, this.#room.bytes);
   }
 
   /**
@@ -73,7 +83,7 @@ export class BundleBudget {
    */
   checkStart(work: Work, keyspace: Keyspace): void {
     this.#stepsBefore = this.steps;
-    this.#replyBytesBefore = this.replyBytes;
+    this.#replyBytesBefore = this.#replyBytes;
     this.#estimationSteps = work.estimationSteps;
     // As in Redis, the write that first exceeds `bytesMax` succeeds.
     if (work.growthBytes > 0 && keyspace.totalBytes > keyspace.memoryLimits.bytesMax)
@@ -89,7 +99,7 @@ export class BundleBudget {
     )
       this.#refuse(work, outOfMemory, 'memory');
     const steps = this.steps - this.#stepsBefore + work.steps;
-    const replyBytes = this.replyBytes - this.#replyBytesBefore + work.replyBytes;
+    const replyBytes = this.#replyBytes - this.#replyBytesBefore + work.replyBytes;
     if (steps > workLimits.stepsMax) {
       const need = `at least ${steps} steps of work`;
       this.#refuse(work, formatTooCostly(need, workLimits.stepsMax), 'too-costly');
@@ -103,8 +113,13 @@ export class BundleBudget {
   }
 
   charge(work: Work): void {
-    this.replyBytes += work.replyBytes;
+    this.chargeReply(work.replyBytes);
     this.#spend(work.steps);
+  }
+
+  chargeReply(bytes: number): void {
+    this.#replyBytes += bytes;
+    this.#room.bytes -= bytes;
   }
 
   /**
@@ -118,7 +133,7 @@ export class BundleBudget {
 
   /** Frees the room of the replies of a transaction that has been undone. Its steps stay spent. */
   refundReplies(): void {
-    this.replyBytes = this.#replyBytesBefore;
+    this.chargeReply(this.#replyBytesBefore - this.#replyBytes);
   }
 
   #refuse(work: Work, message: string, refusal: Refusal): never {

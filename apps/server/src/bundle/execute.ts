@@ -5,6 +5,7 @@
  * A script or transaction that exceeds a limit after it has started is undone.
  */
 import { type Batch, type BatchResults, isRslError } from '@rsl/core';
+import { slotResultBytesMaxOf } from '@rsl/core/internal';
 import { Args } from '../args.ts';
 import { type Cursor, MalformedError } from '../encoding.ts';
 import { nullReplySink, type ReplySink } from '../resp/reply-sink.ts';
@@ -25,7 +26,7 @@ import {
   type StateCommand,
 } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
-import { BundleBudget, formatTooCostly } from './bundle-budget.ts';
+import { BundleBudget, formatTooCostly, type ReplyRoom } from './bundle-budget.ts';
 import {
   estimateCommand,
   estimateNextCommands,
@@ -65,6 +66,9 @@ export class BundleExecutor {
   #bundleCount = 0;
   #warnOfSlowExecution: Batch['warnOfSlowExecution'];
   #cheapStepsPerBundle = 0;
+  /** The library loses the results of a slot that exceed twice this size. */
+  #slotResultBytesMax = 0;
+  readonly #replyRoom: ReplyRoom = { bytes: 0 };
   /**
    * True once the bundle has exceeded `comparedStepsMax`. To detect divergence, replicas then
    * compare a summary (the step count and the keyspace's counters) instead of the bundle's replies.
@@ -98,7 +102,9 @@ export class BundleExecutor {
    * Starts a slot. Divides the budget for cheap commands equally among the slot's bundles, so that
    * no bundle can starve another.
    */
-  beginSlot({ bytes, count: bundleCount, warnOfSlowExecution }: Batch): void {
+  beginSlot({ bytes, count: bundleCount, memoryBytesMax, warnOfSlowExecution }: Batch): void {
+    this.#slotResultBytesMax = slotResultBytesMaxOf(memoryBytesMax);
+    this.#replyRoom.bytes = 1.5 * this.#slotResultBytesMax;
     this.#warnOfSlowExecution = warnOfSlowExecution;
     if (bytes.length > slowSlotBytes) warnOfSlowExecution?.();
     this.commandsInSlot = 0;
@@ -120,13 +126,19 @@ export class BundleExecutor {
   ): void {
     const { keyspace } = this;
     const bundleBytes = cursor.end - cursor.offset;
-    this.#budget.begin(keyspace.workMeter, bundleBytes, this.#cheapStepsPerBundle, replyBytesMax);
+    // Every bundle gets some room, so that large replies do not delay the small ones of others.
+    const room = this.#replyRoom;
+    room.bytes = Math.floor(Math.max(room.bytes, this.#slotResultBytesMax / 8 / this.#bundleCount));
+    const cheapSteps = this.#cheapStepsPerBundle;
+    const bytesMax = Math.min(workLimits.replyBytesMax, Math.floor(1.5 * this.#slotResultBytesMax));
+    const ownBytesMax = Math.min(bytesMax, replyBytesMax);
+    this.#budget.begin(keyspace.workMeter, bundleBytes, cheapSteps, ownBytesMax, room);
     keyspace.scripts.meter.beginBundle(this.#bundleCount - index);
     this.#begin(reply, results);
     this.#index = index;
     const header = readWaiterHeader(cursor);
     const waiters = header && new WaiterExecutor(keyspace, header, results, this.#waiterCallbacks);
-    waiters?.budget.begin(keyspace.workMeter, /* bundleBytes */ 0, this.#cheapStepsPerBundle);
+    waiters?.budget.begin(keyspace.workMeter, /* bundleBytes */ 0, cheapSteps, bytesMax, room);
     this.#waiters = waiters;
     for (; cursor.offset < cursor.end; this.commandsInSlot++) {
       waiters?.beforeCommand();
@@ -280,7 +292,7 @@ export class BundleExecutor {
     scripts.replyBytesLeft = replyBytesAvailable;
     if (this.#results !== undefined) this.#warnOfSlowExecution?.();
     command.execute(this.keyspace, args, this.#reply);
-    this.#budget.replyBytes += replyBytesAvailable - scripts.replyBytesLeft;
+    this.#budget.chargeReply(replyBytesAvailable - scripts.replyBytesLeft);
   }
 
   /** Charges the command's estimated cost. Throws if it exceeds the memory or work limits. */

@@ -51,11 +51,11 @@ export class CompiledScripts {
     this.trim();
   }
 
-  trim(): void {
+  trim(bytesMax = this.#bytesMax()): void {
     const { compileStepsMax, countMax } = compiledScriptLimits;
     while (
       this.scripts.size > countMax ||
-      this.bytes > this.#bytesMax() ||
+      this.bytes > bytesMax ||
       this.#compileSteps > compileStepsMax
     )
       this.#remove(this.scripts.keys().next().value as string);

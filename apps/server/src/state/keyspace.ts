@@ -317,6 +317,7 @@ export class Keyspace {
     );
     const backgroundSteps = backgroundStepsOf(elapsedMs, slotBytes);
     this.scripts.beginSlot(elapsedMs);
+    if (this.totalBytes > memoryBytesMax) this.scripts.tryFree(this.totalBytes - memoryBytesMax);
     this.pubsub.counts.beginSlot(this.timeMs, backgroundSteps);
     this.waiters.beginSlot(this.timeMs, backgroundSteps);
     for (let stepsLeft = backgroundSteps; stepsLeft > 0; ) {

@@ -3,7 +3,7 @@ import { silentLogger } from '@rsl/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { LimitMonitor } from '../../src/memory/limit-monitor.ts';
 import { heapBytesNeededFor, planMemory } from '../../src/memory/memory-plan.ts';
-import { Database } from '../database.ts';
+import { bundleOf, Database } from '../database.ts';
 import { respError } from '../resp-reader.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
 
@@ -79,6 +79,31 @@ test('scripts count towards the limit, and their caches shrink with it', () => {
   database.replica.memoryBytesMax = MiB;
   expect(database.run('SET', 'a', 1)).toBe('OK');
   expect(keyspace.totalBytes).toBeLessThan(MiB / 4);
+});
+
+test('scripts that are merely cached give way to keys', () => {
+  const database = new Database();
+  const { keyspace } = database.machine;
+  database.replica.memoryBytesMax = 4 * MiB;
+  for (let i = 0; i < 8; i++) {
+    database.advanceTime(1_000);
+    database.run('EVAL', `return ${i >> 1} --${value.slice(0, 30_000)}`, 0);
+  }
+  expect(keyspace.scripts.bytes).toBeGreaterThan(4 * value.length);
+  for (let key = 0; database.run('SET', key, value) === 'OK'; ) key++;
+  expect(keyspace.usedBytes).toBeGreaterThan(4 * MiB);
+});
+
+test("large replies are refused before the library would lose a slot's other results", () => {
+  const database = new Database();
+  database.replica.memoryBytesMax = 16 * MiB;
+  database.runBundle(`SET big ${'x'.repeat(MiB)}`, `RPUSH q ${'y'.repeat(1_000)}`);
+  database.advanceTime(1_000);
+  const large = bundleOf('SET x 1', `MGET${' big'.repeat(20)}`);
+  const results = database.replica.executeSlot([large, large, bundleOf('LPOP q')]);
+  const lengths = results.map(({ length }) => length);
+  expect(lengths.map((length) => Math.floor(length / MiB))).toEqual([20, 0, 0]);
+  expect([database.machine.refusals.busy, lengths[2]]).toEqual([1, 1_009]);
 });
 
 test('a load or a write that the heap cannot hold stops the server with advice', async () => {

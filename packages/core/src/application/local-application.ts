@@ -142,6 +142,7 @@ export class LocalApplication implements Application, ProposalSink {
       runId,
       limits,
       costs: this.costs,
+      findSession: (key) => this.#runner.sessions.find(sessionIdOf(key)),
       versionOf: createVersionReader(stateMachine),
       stampOf: stateMachine.releases && (() => releaseStampOf(this.#runner.settings)),
       onSize: (bytes, bytesMax) => metrics.checkCommandSize(bytes, bytesMax),
@@ -556,6 +557,7 @@ export class LocalApplication implements Application, ProposalSink {
     let connections: string | undefined;
     const explain = (): string | undefined => (connections ??= this.engine?.describeConnections());
     this.#proposals.pending.expire(nowMs, (mayExecute) => deadlineError(mayExecute, explain()));
+    this.#proposals.renewer.onTick(nowMs);
     return this.#barriers.expire(nowMs, explain);
   }
 

@@ -285,8 +285,9 @@ function rejectionError(
     case 'too-many-sessions':
       return new OverloadedError(
         'memoryBytesMax',
-        `this user has too many open sessions (memoryBytesMax = ${memoryBytesMax}); close ` +
-          'clients that are not needed, or give every member more memory',
+        `the group or this user has too many open sessions (memoryBytesMax = ${memoryBytesMax}); ` +
+          'close clients that are not needed, or give more memory to the member that offers the ' +
+          'least in status().members',
       );
     case 'window-full':
       return new OverloadedError(

@@ -30,7 +30,7 @@ import type { SessionTable } from '../sessions/session-table.ts';
  * - `gone`: it is a duplicate, and the original result was discarded.
  * - `dropped`: it has executed after all, but the results of its slot were too large to keep.
  * - `window-full`: its session has too many results that the client has not acknowledged.
- * - `too-many-sessions`: it opens a session, but its user has too many.
+ * - `too-many-sessions`: it opens a session, but the group or its user has too many.
  * - `version`: it requires a higher application version than the group runs.
  * - `stale`: another release has checked it. Its origin sends it again when it executes the switch.
  * - `clocks-disagree`: it is a `reset-time` command, but no quorum of clocks agreed on the time.

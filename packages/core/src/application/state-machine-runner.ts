@@ -213,8 +213,9 @@ export class StateMachineRunner {
     this.executedThrough = slot;
     this.timeMs = timeMs;
     this.highestBatchBallot = highestBatchBallot;
-    this.sessions.replaceWith(sessions);
+    // Set the limit first, so that it evicts none of the snapshot's results.
     this.sessions.setMemoryLimit(settings.memoryBytesMax);
+    this.sessions.replaceWith(sessions);
     this.executedSlots.skipThrough(slot);
     const previous = this.settings;
     this.#plan.settings = settings;

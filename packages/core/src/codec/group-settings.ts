@@ -45,8 +45,12 @@ export const initialGroupSettings: GroupSettings = {
   protocolVersion: 1,
   applicationVersion: 1,
   payloadBytesMax: 1024 * 1024,
-  memoryBytesMax: 1024 * 1024 * 1024,
+  // Above any offer, because a limit falls at once but rises only while all members are connected.
+  memoryBytesMax: Number.MAX_SAFE_INTEGER,
 };
+
+/** The offer of a member that has neither a `StateMachine.memoryBytesMax` nor a `heap`. */
+export const defaultMemoryBytesMax = 1024 * 1024 * 1024;
 
 /** The version of a command that no release knows is just below this. */
 export const firstReleaseStamp = applicationVersionMax + 2;

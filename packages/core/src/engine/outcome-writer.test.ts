@@ -124,3 +124,13 @@ test.each([{ role: 'leader', leader: 1 }, { role: 'follower' }])(
     expect(await isSettled(prepared)).toBe(true);
   },
 );
+
+test('a closing leader waits until it has executed its decided slots', async () => {
+  const { progress, turn, writer } = createFixture({ role: 'phase2', dispatchedThrough: 3 });
+  const prepared = writer.prepareToClose();
+  turn(0);
+  expect(await isSettled(prepared)).toBe(false);
+  progress.executedThrough = 3;
+  turn(1);
+  expect(await isSettled(prepared)).toBe(true);
+});

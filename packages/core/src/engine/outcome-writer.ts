@@ -69,13 +69,14 @@ export class OutcomeWriter {
   /**
    * Resolves at the end of a turn in which the replica has executed the slots that it has voted in.
    * The leader may have acknowledged those slots. If all members closed without executing them, a
-   * majority could restart with packages that give other results.
+   * majority could restart with packages that give other results. A replica that follows no
+   * leader waits only for the decided slots that are queued for execution.
    */
   prepareToClose(): Promise<void> {
     const { clock, lifecycle, log, timings } = this.#deps;
     const view = lifecycle.protocol?.view;
     const isFollowing = view?.role === 'follower' && view.leader !== undefined;
-    const through = isFollowing ? log.info().lastSlot : 0;
+    const through = isFollowing ? log.info().lastSlot : (view?.dispatchedThrough ?? 0);
     const untilMs = clock.nowMs() + closeWaitHeartbeats * timings.heartbeatMs;
     return new Promise((resolve) => {
       this.#closing = { through, untilMs, resolve };

@@ -1,6 +1,6 @@
 /** Validates replica options and fills in defaults. Every check throws InvalidOptionError. */
 import { findAddressProblem } from '../codec/membership-codec.ts';
-import { applicationVersionMax, initialGroupSettings } from '../codec/group-settings.ts';
+import { applicationVersionMax, defaultMemoryBytesMax } from '../codec/group-settings.ts';
 import { leaderCookieBytesMax } from '../codec/message-codec.ts';
 import type {
   CallOptions,
@@ -226,7 +226,7 @@ function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
 
 function memoryOfferOf<C, R>({ heap, stateMachine }: ReplicaOptions<C, R>): number {
   const fromHeap = heap && Math.min(Math.ceil(heap.sizeBytes / 4), Number.MAX_SAFE_INTEGER);
-  const bytes = stateMachine.memoryBytesMax ?? fromHeap ?? initialGroupSettings.memoryBytesMax;
+  const bytes = stateMachine.memoryBytesMax ?? fromHeap ?? defaultMemoryBytesMax;
   return checkInteger('stateMachine.memoryBytesMax', bytes, 1, Number.MAX_SAFE_INTEGER);
 }
 

@@ -68,6 +68,10 @@ export class PendingCommands {
     return this.#head - 1;
   }
 
+  get nextSequence(): number {
+    return this.#tail;
+  }
+
   /** The lowest queued sequence. If no command is queued, the next sequence to be assigned. */
   get firstQueued(): number {
     if (this.#queuedCount === 0) return this.#tail;

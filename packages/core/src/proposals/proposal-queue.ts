@@ -16,15 +16,16 @@ import type { Limits } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { CommandCosts } from './command-costs.ts';
-import { commandSizesOf } from './command-list.ts';
+import { commandAt, commandSizesOf } from './command-list.ts';
 import { CommandSizeLimit } from './command-size-limit.ts';
 import { InFlight } from './in-flight.ts';
 import { PendingCommands, type PendingCommandsOptions } from './pending-commands.ts';
 import { controlMarker, type ProposalTag } from './proposal-ring.ts';
 import { SentBallots } from './sent-ballots.ts';
+import { SessionRenewer, type SessionRenewerOptions } from './session-renewer.ts';
 import { SubBatchPacker } from './sub-batch-packer.ts';
 
-export interface ProposalQueueOptions extends PendingCommandsOptions {
+export interface ProposalQueueOptions extends PendingCommandsOptions, SessionRenewerOptions {
   readonly self: ReplicaId;
   /** A random number, chosen at each start, that distinguishes this run's sequence numbers. */
   readonly runId: number;
@@ -44,6 +45,7 @@ const windowMs = 16 * batchMsMax;
 export class ProposalQueue {
   readonly runId: number;
   readonly pending: PendingCommands;
+  readonly renewer: SessionRenewer;
   /** No further command is sent while at least this many bytes of commands are in flight. */
   windowBytes = Infinity;
   readonly #inFlight = new InFlight();
@@ -55,6 +57,7 @@ export class ProposalQueue {
   constructor(options: ProposalQueueOptions) {
     this.runId = options.runId;
     this.pending = new PendingCommands(options);
+    this.renewer = new SessionRenewer(this.pending, options);
     this.#packer = new SubBatchPacker(this.pending, options.self, options.runId, options.costs);
     this.#sizeLimit = new CommandSizeLimit(options.limits.commandBytesMax);
     this.#onSize = options.onSize;
@@ -77,7 +80,13 @@ export class ProposalQueue {
     const [bytes, largest] = commandSizesOf(commands);
     const isControl = tag?.session === controlMarker;
     if (!isControl) this.#sizeLimit.check(largest);
-    const first = this.pending.add(commands, bytes, listener, deadlineMs, tag);
+    let first: number;
+    try {
+      first = this.pending.add(commands, bytes, listener, deadlineMs, tag);
+    } catch (error) {
+      if (tag !== undefined) this.renewer.onRefused(tag.session, commandAt(commands, 0));
+      throw error;
+    }
     this.#sizeLimit.onQueued(largest);
     if (!isControl) this.#onSize?.(largest, this.#sizeLimit.bytesMax);
     return first;
@@ -132,6 +141,7 @@ export class ProposalQueue {
     bytesMax: number,
     scratch?: ScratchBuffer,
   ): Uint8Array[] {
+    if (this.renewer.due.size > 0) return [this.renewer.takeSubBatch(commandsMax, bytesMax)];
     const subBatches: Uint8Array[] = [];
     const queuedBefore = this.pending.queuedCount;
     let msLeft = batchMsMax;

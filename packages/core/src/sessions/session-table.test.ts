@@ -114,8 +114,21 @@ test("a user's results evict those of its least recently used session, but no ot
     execute(sessions, session, 1, new Uint8Array(10 * KiB));
   }
   expect([...sessions.sessionsWithResults()]).toEqual([bob, a, c]);
-  sessions.setMemoryLimit(20 * KiB);
+  sessions.setMemoryLimit(24 * KiB);
   expect([[...sessions.sessionsWithResults()], sessions.count]).toEqual([[c], 4]);
+});
+
+test("a fall of the limit leaves room for other users' results, but only a fall evicts", () => {
+  const sessions = createTable(1_024 * KiB);
+  for (let slot = 1; slot <= 10; slot += 1)
+    execute(sessions, openSession(sessions, slot, 1_000, 'ann'), 1, new Uint8Array(9 * KiB));
+  sessions.setMemoryLimit(80 * KiB); // 50 KiB for results.
+  const bob = openSession(sessions, 11, 1_000, 'bob');
+  execute(sessions, bob, 1, new Uint8Array(10 * KiB));
+  expect(bob.resultOf(1)).toHaveLength(10 * KiB);
+  const { bytes } = sessions;
+  sessions.setMemoryLimit(80 * KiB);
+  expect(sessions.bytes).toBe(bytes);
 });
 
 test('frees result bytes on acknowledgement, close and expiry', () => {

@@ -48,11 +48,16 @@ export class SessionTable {
     this.leaderTimeMs += ms;
   }
 
-  /** A lower limit evicts the results of the oldest sessions if necessary, but ends no session. */
+  /**
+   * A lower limit ends no session. It evicts the results of the oldest sessions until as much is
+   * free as one user would leave, because no user can evict the results of another.
+   */
   setMemoryLimit(memoryBytesMax: number): void {
+    const previous = this.#capacity;
     this.#capacity = sessionCapacityOf(memoryBytesMax);
+    if (this.#capacity.resultBytes >= previous.resultBytes) return;
     for (const session of this.#byId.values()) {
-      if (this.bytes <= this.#capacity.resultBytes) return;
+      if (this.bytes <= heldPerFree * (this.#capacity.resultBytes - this.bytes)) return;
       this.#evict(session);
     }
   }

@@ -3,7 +3,7 @@
  * makes, in the same order, but needs no log, clock or peers.
  */
 import { InvalidOptionError, RslError, type SessionId, type Slot } from '@rsl/core';
-import { initialGroupSettings } from '@rsl/core/internal';
+import { defaultMemoryBytesMax } from '@rsl/core/internal';
 import { messageOf } from '@rsl/core/protocol';
 import type { Machine } from '../define-machine.ts';
 import { RunningMachine } from '../running-machine.ts';
@@ -97,7 +97,7 @@ export class SlotExecutor {
     const { machine, timeMs } = this;
     const slot = (this.slot += 1);
     const position = { slot, version: machine.version, history: `test/${slot}` };
-    const { memoryBytesMax } = initialGroupSettings;
+    const memoryBytesMax = defaultMemoryBytesMax;
     const context = { ...position, timeMs, memoryBytesMax, live: true, requestSnapshot() {} };
     const bytes = command ?? emptyBytes;
     const commands = { bytes, start: () => 0, end: () => bytes.length, session: () => session };

@@ -5,7 +5,14 @@
  */
 import type { Backlogs, SessionId } from '@rsl/core';
 import type { AnyDefinition } from '../definition.ts';
-import { hasReached, messagesMax, timerBatchMax, type Usage, workLimitsOf } from './limits.ts';
+import {
+  addedTimersMaxOf,
+  hasReached,
+  messagesMax,
+  timerBatchMax,
+  type Usage,
+  workLimitsOf,
+} from './limits.ts';
 import { PriorityQueue } from './priority-queue.ts';
 import { isGuilty } from './suspects.ts';
 import { type Update, updateKinds } from './work-commands.ts';
@@ -19,6 +26,7 @@ import {
   toErrorText,
   toPayload,
   type WorkFields,
+  type WorkHeader,
   type WorkItem,
   type WorkRecord,
   type WorkStatus,
@@ -59,8 +67,8 @@ export interface WorkListener {
 }
 
 export const sessionHook = 'sessionEnded';
-/** The key under which a `WorkStore` has the next free ID. */
-const nextIdKey = 0;
+/** The key under which a `WorkStore` has the `WorkHeader`. */
+const headerKey = 0;
 
 const runsBefore = (a: WorkItem, b: WorkItem): boolean =>
   a.dueAtMs < b.dueAtMs || (a.dueAtMs === b.dueAtMs && a.id < b.id);
@@ -72,6 +80,7 @@ export class PendingWork {
   #messageCount = 0;
   /** What the `WorkStore` has yet to learn: the changed IDs, or everything. */
   #unstored: Set<number> | 'all' = 'all';
+  /** 0 if the stored header is outdated for another reason. */
   #storedNextId = 1;
   timers = new Map<string, Backlog>();
   effects = new Map<string, Backlog>();
@@ -80,6 +89,11 @@ export class PendingWork {
   readonly localMessages = new Map<number, { readonly text: string; isReported: boolean }>();
   /** Those of the last slot. After a load they are the highest, so that no due timer is missed. */
   limits = workLimitsOf(Infinity);
+  /**
+   * The limits for timers, `sessionEnded` and the calls of effects. After `limits` have fallen,
+   * these follow only once the work fits, or it would be set aside instead of draining.
+   */
+  drainLimits = this.limits;
   nextId = 1;
   listener: WorkListener | undefined;
 
@@ -94,9 +108,25 @@ export class PendingWork {
   }
 
   setMemoryLimit(memoryBytesMax: number): void {
-    if (memoryBytesMax === this.limits.memoryBytesMax) return;
-    this.limits = workLimitsOf(memoryBytesMax);
-    for (const backlog of this.effects.values()) backlog.limit = this.#limitOf(backlog.name);
+    if (memoryBytesMax !== this.limits.memoryBytesMax) {
+      this.limits = workLimitsOf(memoryBytesMax);
+      for (const backlog of this.effects.values()) backlog.limit = this.#limitOf(backlog.name);
+    }
+    const previous = this.drainLimits.memoryBytesMax;
+    if (memoryBytesMax === previous || (memoryBytesMax < previous && !this.#fitsLimits())) return;
+    this.drainLimits = this.limits;
+    this.#storedNextId = 0;
+  }
+
+  #fitsLimits(): boolean {
+    const { limits } = this;
+    const { ofCalls, ofTimers } = this.timerUsages;
+    return (
+      !hasReached(ofCalls, limits.timers) &&
+      !hasReached(ofTimers, addedTimersMaxOf(ofCalls, limits)) &&
+      (this.timers.get(sessionHook)?.setAside ?? 0) < limits.headroom.count &&
+      ![...this.effects.values()].some(({ limit, usages }) => hasReached(usages.ofCalls, limit))
+    );
   }
 
   #isDefined(backlogs: Map<string, Backlog>, name: string): boolean {
@@ -329,13 +359,18 @@ export class PendingWork {
 
   /** Returns the records as they are now. They are encoded only as they are read. */
   save(): Iterable<Uint8Array> {
-    return this.nextId === 1 ? [] : encodeRecords(this.nextId, [...this.#items.values()]);
+    return this.nextId === 1 ? [] : encodeRecords(this.#header, [...this.#items.values()]);
+  }
+
+  get #header(): WorkHeader {
+    return { nextId: this.nextId, memoryBytesMax: this.drainLimits.memoryBytesMax };
   }
 
   /** Adds a record to an instance for `replaceWith`. Items must come in the order of their IDs. */
   addRecord(record: WorkRecord): void {
-    if (typeof record === 'number') this.nextId = record;
-    else this.put(record);
+    if (!('nextId' in record)) return this.put(record);
+    this.nextId = record.nextId;
+    this.drainLimits = workLimitsOf(record.memoryBytesMax);
   }
 
   /** Takes over the work of `loaded`, which must not be used afterwards. */
@@ -351,6 +386,7 @@ export class PendingWork {
     this.#unstored = 'all';
     this.localMessages.clear();
     this.limits = loaded.limits;
+    this.drainLimits = loaded.drainLimits;
     this.setDefinition(this.#definition);
     this.listener?.onLoaded();
   }
@@ -358,9 +394,9 @@ export class PendingWork {
   /** Replaces all work with the values of a `WorkStore`. */
   readFrom(values: Iterable<Uint8Array>): void {
     const loaded = new PendingWork();
-    const idOf = (record: WorkRecord): number => (typeof record === 'number' ? record : record.id);
+    const idOf = (record: WorkRecord): number => ('id' in record ? record.id : record.nextId);
     const records = Array.from(values, decodeRecord).sort((a, b) => idOf(a) - idOf(b));
-    if (typeof records.at(-1) === 'object')
+    if ('id' in (records.at(-1) ?? {}))
       throw new Error('the stored timers and effects are incomplete: their next ID is missing');
     for (const record of records) loaded.addRecord(record);
     this.replaceWith(loaded);
@@ -371,10 +407,10 @@ export class PendingWork {
   /** Writes the changes since the last call. */
   writeTo(store: WorkStore): void {
     const unstored = this.#unstored;
-    const hasNewId = unstored === 'all' || this.nextId !== this.#storedNextId;
-    if (!hasNewId && unstored.size === 0) return;
+    const hasNewHeader = unstored === 'all' || this.nextId !== this.#storedNextId;
+    if (!hasNewHeader && unstored.size === 0) return;
     if (unstored === 'all') store.clear();
-    if (hasNewId && this.nextId > 1) store.set(String(nextIdKey), encodeRecord(this.nextId));
+    if (hasNewHeader && this.nextId > 1) store.set(String(headerKey), encodeRecord(this.#header));
     for (const id of unstored === 'all' ? this.#items.keys() : unstored) {
       const item = this.#items.get(id);
       if (item === undefined) store.delete(String(id));
@@ -385,8 +421,8 @@ export class PendingWork {
   }
 }
 
-function* encodeRecords(nextId: number, items: WorkItem[]): Generator<Uint8Array, void, void> {
-  yield encodeRecord(nextId);
+function* encodeRecords(header: WorkHeader, items: WorkItem[]): Generator<Uint8Array, void, void> {
+  yield encodeRecord(header);
   for (const item of items) yield encodeRecord(item);
 }
 

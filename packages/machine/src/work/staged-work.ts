@@ -177,7 +177,9 @@ export class StagedWork {
     const { limit, usages } = this.#work.backlogOf('effect', name);
     const isFromTimer = typeof origin === 'object';
     const usage = isFromTimer ? usages.ofTimers : usages.ofCalls;
-    if (!this.#hasRoom(origin, usage, limit)) this.#refuse(name);
+    const bytes = this.#work.drainLimits.backlogBytes;
+    const isDraining = origin === 'follow-up';
+    if (!this.#hasRoom(origin, usage, isDraining ? { ...limit, bytes } : limit)) this.#refuse(name);
     const dueAtMs = this.#timeMs;
     this.#add({ kind: 'effect', name, payload, dueAtMs, isRelative: false, isFromTimer });
   }
@@ -218,12 +220,12 @@ export class StagedWork {
 
   #hasRoom(origin: Origin, usage: Usage, limit: Usage): boolean {
     if (origin === 'migration') return true;
-    const { headroom } = this.#work.limits;
+    const { headroom } = this.#work.drainLimits;
     return !hasReached(usage, origin === 'follow-up' ? sumOf(limit, headroom) : limit);
   }
 
   #hasRoomForTimer(origin: Origin): boolean {
-    const { limits } = this.#work;
+    const limits = origin === 'call' ? this.#work.limits : this.#work.drainLimits;
     const { ofCalls, ofTimers } = this.#work.timerUsages;
     return typeof origin === 'object'
       ? !hasReached(sumOf(ofTimers, this.#usages.ofTimers), addedTimersMaxOf(ofCalls, limits))

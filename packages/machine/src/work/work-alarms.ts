@@ -49,7 +49,7 @@ export class WorkAlarms {
       if (isAt(this.#causes.get(kind)?.includes(cause) === true ? 0.5 : 1))
         causes.set(kind, [...(causes.get(kind) ?? []), cause]);
     };
-    const { effects, limits, timers, timerUsages } = this.#work;
+    const { drainLimits, effects, limits, timers, timerUsages } = this.#work;
     for (const backlog of timers.values()) {
       const lateByMs = timeMs - (dueSinceOf(backlog) ?? Infinity);
       check('work-set-aside', backlog.name, () => backlog.setAside > 0);
@@ -64,7 +64,7 @@ export class WorkAlarms {
     const { ofCalls, ofTimers } = timerUsages;
     const hasTooManyTimers = (share: number): boolean =>
       hasReached(ofCalls, limits.timers, share) ||
-      hasReached(ofTimers, addedTimersMaxOf(ofCalls, limits), share);
+      hasReached(ofTimers, addedTimersMaxOf(ofCalls, drainLimits), share);
     check('backlog-full', 'timers', hasTooManyTimers);
     return causes;
   }

@@ -122,11 +122,17 @@ const textLengthMax = 256;
 export const toErrorText = (text: string): string =>
   text.slice(0, textLengthMax).replace(/[\p{Surrogate}\ufeff]/gu, '?');
 
-/** An item, or the next free ID. */
-export type WorkRecord = WorkItem | number;
+/** What is saved besides the items. */
+export interface WorkHeader {
+  readonly nextId: number;
+  /** The limit that `PendingWork.drainLimits` follow from. */
+  readonly memoryBytesMax: number;
+}
+
+export type WorkRecord = WorkItem | WorkHeader;
 
 export function encodeRecord(record: WorkRecord): Uint8Array {
-  if (typeof record === 'number') return packTokens([record]);
+  if ('nextId' in record) return packTokens([record.nextId, record.memoryBytesMax]);
   const { dueAtMs, id, isFromTimer, isRelative, kind, name, status, timeMs } = record;
   const payload = Buffer.from(record.payload, 'latin1');
   const tokens = [id, kinds.indexOf(kind), name, payload, timeMs, dueAtMs, isRelative, isFromTimer];
@@ -137,7 +143,7 @@ export function encodeRecord(record: WorkRecord): Uint8Array {
 
 /** The types of a record's tokens. `object` stands for bytes or for null. */
 const recordTypes = new RegExp(
-  '^number( number string object number number boolean boolean' +
+  '^number number( string object number number boolean boolean' +
     '(( number){3}( string| object){3})?)?$',
 );
 
@@ -147,9 +153,9 @@ export function decodeRecord(bytes: Uint8Array): WorkRecord {
   const [id, kindIndex, name, packed, timeMs, dueAtMs, isRelative, isFromTimer, ...rest] = tokens;
   const kind = kinds[kindIndex as number];
   const isItem = kind !== undefined && packed instanceof Uint8Array;
-  if (!recordTypes.test(tokens.map((t) => typeof t).join(' ')) || isItem !== tokens.length > 1)
+  if (!recordTypes.test(tokens.map((t) => typeof t).join(' ')) || isItem !== tokens.length > 2)
     throw new Error('a stored timer or effect is malformed');
-  if (!isItem) return id as number;
+  if (!isItem) return { nextId: id as number, memoryBytesMax: kindIndex as number };
   const [started, ended, soloAttempts, waitsFor, error, message] = rest;
   const stored = { started, ended, soloAttempts, waitsFor, error, message } as WorkStatus;
   const status = rest.length === 0 ? initialStatus : shareStatus(stored);

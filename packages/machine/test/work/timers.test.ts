@@ -275,6 +275,28 @@ test('less memory allows fewer timers', () => {
   expect(solo.execute(call)).toEqual([1]);
 });
 
+test('draining work keeps its limits after a fall, and a load, until the work fits', async () => {
+  const source = startSolo();
+  const call = { name: 'schedule', args: { name: 'note', ms: 1_000 } };
+  await source.commands.schedule({ name: 'note', ms: 1, count: 33_000 });
+  const loadedBefore = await startSolo().restoreFrom(source);
+  for (const solo of [source, loadedBefore]) solo.memoryBytesMax = 16 * 2 ** 20;
+  source.execute();
+  const loadedAfter = await startSolo().restoreFrom(source);
+  loadedAfter.memoryBytesMax = source.memoryBytesMax;
+  for (const solo of [source, loadedBefore, loadedAfter]) {
+    expect(() => solo.execute(call)).toThrow(errorWith('RSL_TIMER_BACKLOG_FULL', 'too many'));
+    expect(solo.execute(new FollowUp(call))).toEqual([33_001]);
+    solo.timeMs += 1;
+    for (let i = 0; i < 16; i += 1) solo.execute();
+    const many = new FollowUp({ ...call, args: { ...call.args, count: 2_000 } });
+    expect(() => solo.execute(many)).toThrow(errorWith('RSL_TIMER_BACKLOG_FULL', 'too many'));
+  }
+  // A machine that has loaded must not fall back to the highest limits.
+  const reloaded = await startSolo().restoreFrom(source);
+  expect(workOf(reloaded.machine).drainLimits.memoryBytesMax).toBe(source.memoryBytesMax);
+});
+
 test("an effect's command can schedule a timer while calls cannot", () => {
   const solo = startSolo();
   workOf(solo.machine).timerUsages.ofCalls.count = 2_000_000;

@@ -67,7 +67,7 @@ function decode(chunks: readonly Uint8Array[]): { state: unknown; work: unknown[
   const work: unknown[] = [];
   const loader = new StateLoader(undefined, (bytes) => {
     const item = decodeRecord(bytes);
-    if (typeof item !== 'number') work.push({ ...item, payload: payloadOf(item) });
+    if ('id' in item) work.push({ ...item, payload: payloadOf(item) });
   });
   for (const chunk of chunks) loader.add(chunk);
   const saved = [...loader.takeItems()];

@@ -5,7 +5,7 @@ import {
   checkInteger,
   checkOptionNames,
   createEmptyImage,
-  initialGroupSettings,
+  defaultMemoryBytesMax,
   OfflineState,
   type OptionNames,
 } from '@rsl/core/internal';
@@ -230,7 +230,7 @@ function startOwnRelease(
   { releases }: StateMachine,
   slot: Pick<Batch, 'slot' | 'timeMs' | 'version'>,
 ): void {
-  const { memoryBytesMax } = initialGroupSettings;
+  const memoryBytesMax = defaultMemoryBytesMax;
   const context = { ...slot, memoryBytesMax, live: false, requestSnapshot() {} };
   const failure = releases?.switchTo(releases.own, context);
   if (failure !== undefined) throw new InvalidOptionError('machine', failure);

@@ -88,6 +88,14 @@ export class ScriptState {
     this.#compiled.trim();
   }
 
+  /** Evicts images, and then the scripts of EVAL, if that can free `bytes`. */
+  tryFree(bytes: number): void {
+    const keptBytes = this.#compiled.bytes + this.#evalCache.bytes - bytes;
+    if (keptBytes < 0) return;
+    this.#compiled.trim(Math.max(0, keptBytes - this.#evalCache.bytes));
+    this.#evalCache.trim(keptBytes);
+  }
+
   get allowance(): ScriptAllowance {
     return this.unloggedRead ?? this.meter;
   }

@@ -3,6 +3,7 @@
  * engine's event loop). The other slots wait, so that heartbeats and votes get through meanwhile.
  */
 import type { Application } from '../../boundary.ts';
+import { expectedMsMax } from '../../codec/sub-batch.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { Value } from '../../paxos/value.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -42,7 +43,9 @@ export class ExecutionQueue {
   /** While true, the replica should accept no new values. */
   get isFull(): boolean {
     if (this.isEmpty || this.#deps.application.isLoading === true) return false;
-    return this.#waiting.length * this.#slotMs > waitingMsMax || this.#bytes > this.#deps.bytesMax;
+    // One very slow slot, as during a garbage collection, says little about those that wait.
+    const slotMs = Math.min(this.#slotMs, expectedMsMax);
+    return this.#waiting.length * slotMs > waitingMsMax || this.#bytes > this.#deps.bytesMax;
   }
 
   onTurnStart(): void {
