@@ -146,6 +146,8 @@ test('elects a leader even if a 1b is larger than the send queue', async () => {
   const leader = await cluster.leader();
   const follower = await cluster.follower();
   const recordCount = (): number => cluster.disks.get(follower.id)?.records.length ?? 0;
+  // A leader proposes no command until the group's first memory limit has executed.
+  await until('the first slot', () => leader.executedThrough > 0);
   // Drop the 2b messages, so that the followers accumulate votes for undecided slots.
   cluster.shouldDeliver = (_, to, lane) => to !== leader.id || lane === 'bulk';
   const pending: Promise<unknown>[] = [];
