@@ -109,7 +109,7 @@ test('counts the slabs that small unsent replies keep alive', () => {
   const socket = new Socket();
   vi.spyOn(socket, 'write').mockReturnValue(true);
   vi.spyOn(socket, 'writableLength', 'get').mockReturnValue(100);
-  const shared = { budget: new MemoryBudget(), slab: new Slab() };
+  const shared = { budget: new MemoryBudget(), lane: new WorkShare().requests, slab: new Slab() };
   const callbacks = { onDrained() {}, onFlushed() {} };
   const output = new OutputBuffer(socket, shared, defaultClientLimits, callbacks);
   for (let i = 0; i < 20; i++) {
@@ -118,6 +118,24 @@ test('counts the slabs that small unsent replies keep alive', () => {
     shared.slab.reserve(64 * 1024); // Other connections use up the slab.
   }
   expect(output.isFull).toBe(true);
+});
+
+test('sends a long message at once, and divides it among the subscribers that hold it', () => {
+  const shared = { budget: new MemoryBudget(), lane: new WorkShare().requests, slab: new Slab() };
+  const message = Buffer.alloc(500_000);
+  const outputs = Array.from({ length: 10 }, () => {
+    const socket = new Socket();
+    const write = vi.spyOn(socket, 'write').mockReturnValue(true);
+    vi.spyOn(socket, 'writableLength', 'get').mockReturnValue(message.length);
+    const callbacks = { onDrained() {}, onFlushed() {} };
+    const output = new OutputBuffer(socket, shared, defaultClientLimits, callbacks);
+    output.appendMessage(message);
+    expect(write).toHaveBeenCalledOnce();
+    return output;
+  });
+  expect(outputs[0]?.budgetedBytes).toBe(50_000);
+  for (const output of outputs.slice(1)) output.discard();
+  expect(outputs[0]?.budgetedBytes).toBe(500_000);
 });
 
 test('busy connections share the limit on pending commands, and all of them finish', async () => {

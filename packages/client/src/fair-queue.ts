@@ -14,6 +14,10 @@ export class FairQueue<Item> {
     return this.#itemsByParty.size === 0;
   }
 
+  hasOtherThan(party: unknown): boolean {
+    return this.#itemsByParty.size > Number(this.#itemsByParty.has(party));
+  }
+
   push(party: unknown, item: Item): void {
     const items = this.#itemsByParty.get(party);
     if (items === undefined) this.#itemsByParty.set(party, [item]);

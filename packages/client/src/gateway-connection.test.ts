@@ -1,5 +1,5 @@
 /** Tests GatewayConnection against a fake replica and a scripted client. */
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import {
   type CallOptions,
   OverloadedError,
@@ -132,7 +132,7 @@ function createFixture(commandsMax = 100, users?: Users, shared = createShared()
     for (let i = 0; i < 10; i += 1) await Promise.resolve();
     for (const run of deferred.splice(0)) run();
   };
-  return { calls, flow, gateway, handshake, sent, proposed, receive, state, turn };
+  return { calls, flow, gateway, handshake, sent, proposed, receive, replica, state, turn };
 }
 
 const commands = (firstSequence: number, ...items: string[]): ClientMessage => {
@@ -637,4 +637,28 @@ test('refuses a login for which there is no memory, and names the limit', () => 
   handshake();
   expect(sent).toMatchObject([{ kind: 'denied', error: { fields: { limit: 'clientBytesMax' } } }]);
   expect(flow).toEqual(['close']);
+});
+
+test('accepts a command that is larger than the budget, and its close locks out no query', () => {
+  const shared = createShared(new MemoryBudget(1_000_000));
+  const [large, other] = [createFixture(9, undefined, shared), createFixture(9, undefined, shared)];
+  large.replica.limits.commandBytesMax = 2_000_000;
+  for (const { handshake } of [large, other]) handshake();
+  large.receive(commands(1, 'a'.repeat(1_500_000)));
+  large.gateway.received();
+  expect([large.proposed.length, large.state.closeCount]).toEqual([1, 0]);
+  large.gateway.closed();
+  other.receive(queryRequest(1, 'x'));
+  expect(other.sent.map(({ kind }) => kind)).toEqual(['welcome']);
+});
+
+test('logs an invalid frame that had to wait for its turn', async () => {
+  const shared = createShared();
+  const logRefusal = vi.spyOn(AccessControl.prototype, 'logRefusal');
+  onTestFinished(() => logRefusal.mockRestore());
+  const { receive, state, turn } = createFixture(100, undefined, shared);
+  shared.share.requests.pauseUntil(0);
+  receive(commands(1, 'before the hello'));
+  for (let i = 0; i < 3; i += 1) await turn();
+  expect([logRefusal.mock.calls[0]?.[0], state.closeCount]).toEqual(['frame-failed', 1]);
 });

@@ -113,6 +113,8 @@ export class GatewayConnection implements ClientConnectionEvents {
   /** How many of the pending commands have results that are waiting for the scheduled flush. */
   #newResultCount = 0;
   #newFailureCount = 0;
+  /** The largest result since the output was last small. */
+  #largestResultBytes = 0;
   /** Set until the next flush, because many commands often fail with one error. */
   #lastFailure: { readonly cause: unknown; readonly error: WireError } | undefined;
   /** Each is undefined until the client first needs it. */
@@ -124,6 +126,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#account = context.budget.open({
       measure: () => this.#measureMemory(),
       measureHeap: () => this.#measureHeap(),
+      measureLargeMessage: () => this.#measureLargeMessage(),
       evict: (reason) => this.#evict(reason),
     });
     this.#inbox = new Inbox({
@@ -131,8 +134,13 @@ export class GatewayConnection implements ClientConnectionEvents {
       user: () => this.#user,
       handle: (frame) => this.#onFrame(frame),
       onChange: () => this.#pauseOrResumeReading(),
-      // Disconnect, so that the client resends its commands to another replica.
-      onFailed: () => this.end(),
+      onFailed: (error) => {
+        const fields = { user: this.#principal?.name, error: toWireError(error).message };
+        if (!this.#isClosed)
+          context.access.logRefusal('frame-failed', context.connection.remote, fields);
+        // Disconnect, so that the client resends its commands to another replica.
+        this.end();
+      },
     });
     this.#outbox = new Outbox(context.connection, () => this.end());
     context.connection.setAuthenticated?.(false);
@@ -179,7 +187,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#inbox.close();
     this.#outbox.clear();
     this.#account.update();
-    this.#account.takeOver(this.#pendingBytes, this.#pendingHeapBytes);
+    this.#account.abandon(this.#pendingBytes, this.#pendingHeapBytes);
     const steps = this.#cleanUp(this.#watches?.close() ?? []);
     share.background.clock.defer(() => void share.background.run(this.#user, steps));
     onClosed();
@@ -208,6 +216,17 @@ export class GatewayConnection implements ClientConnectionEvents {
     const socketBytes = receiveBufferBytes + (this.#watches?.measureQueuedBytes() ?? queuedBytes);
     const heldBytes = this.#inbox.bytes + this.#outbox.bytes + this.#pendingBytes;
     return socketBytes + heldBytes + this.#otherHeapBytes;
+  }
+
+  /** A command can be in the receive buffer, in the inbox and pending, all at once. */
+  #measureLargeMessage(): number {
+    const { connection, replica } = this.#context;
+    if (connection.queuedBytes + this.#outbox.bytes <= slowReaderBytes)
+      this.#largestResultBytes = 0;
+    if (this.#largestResultBytes > slowReaderBytes) return this.#largestResultBytes;
+    const bytes = (connection.receiveBufferBytes ?? 0) + this.#inbox.bytes + this.#pendingBytes;
+    if (bytes <= slowReaderBytes || this.#principal === undefined) return 0;
+    return Math.min(bytes, 3 * replica.limits.commandBytesMax);
   }
 
   #measureHeap(): number {
@@ -442,7 +461,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   #addPendingBytes(bytes: number, heapBytes: number): void {
     this.#pendingBytes += bytes;
     this.#pendingHeapBytes += heapBytes;
-    if (this.#isClosed) this.#account.takeOver(bytes, heapBytes);
+    if (this.#isClosed) this.#account.abandon(bytes, heapBytes);
     if (this.#isCleanedUp && this.#pendingBytes === 0) this.#account.close();
   }
 
@@ -456,6 +475,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   ): void {
     if (this.#isClosed) return;
     this.#newResultCount += weight;
+    this.#largestResultBytes = Math.max(this.#largestResultBytes, end - start);
     if (!this.#outbox.results.add(session, sequence, bytes, start, end))
       this.#sendFailure(session, sequence, resultTooLargeError(end - start));
     this.#scheduleFlush();
@@ -550,6 +570,7 @@ export class GatewayConnection implements ClientConnectionEvents {
       user: this.#user,
       canSend: () => !this.#isClosed && !this.#outbox.hasMessages && !isBehind(),
       send: (response) => {
+        this.#largestResultBytes = Math.max(this.#largestResultBytes, response.bytes.length);
         this.#sendOrQueue(response);
         this.#updateMemory();
       },
@@ -640,13 +661,13 @@ export class GatewayConnection implements ClientConnectionEvents {
     const lane = this.#context.share.requests;
     // A few results do not wait, because sending them costs less than executing them did.
     const isCostly = this.#outbox.hasMessages || this.#outbox.bytes > slowReaderBytes;
-    if (!isCostly || !lane.mustWait) return this.#flush();
+    if (!isCostly || !lane.mustWait) return this.#flush(/* hasTurn */ false);
     this.#isFlushScheduled = true;
     this.#updateMemory();
-    void lane.turn(this.#user).then(() => this.#flush());
+    void lane.turn(this.#user).then(() => this.#flush(/* hasTurn */ true));
   };
 
-  #flush(): void {
+  #flush(hasTurn: boolean): void {
     const { connection, share } = this.#context;
     const startMs = share.requests.clock.nowMs();
     const count = this.#newResultCount;
@@ -659,7 +680,8 @@ export class GatewayConnection implements ClientConnectionEvents {
     const isSent = !this.#hasUnsentResults && !this.#outbox.hasMessages;
     if (isSent && connection.queuedBytes < slowReaderBytes) this.#account.onProgress();
     this.#updateMemory();
-    share.requests.charge(startMs);
+    if (hasTurn) share.requests.charge(startMs, this.#user);
+    else share.requests.chargeOutOfTurn(startMs, this.#user);
   }
 }
 

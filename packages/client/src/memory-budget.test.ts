@@ -128,3 +128,52 @@ test('closes connections that have not logged in first, except for a few', () =>
   for (const name of ['a', 'b', 'c']) open(name, 40, 'guest');
   expect(evicted).toEqual(['a', 'b']);
 });
+
+function connectTo(budget: MemoryBudget, user: string): MemoryAccount {
+  const account = budget.open();
+  account.logIn(user, 12 * 1024);
+  return account;
+}
+
+test('thousands of small accounts of one user leave room for other users', () => {
+  const { budget } = createFixture(512_000_000);
+  for (let i = 0; i < 4_000; i += 1) {
+    const account = connectTo(budget, 'a');
+    countUntilRefused(() => account.reserveMore(50_000));
+  }
+  expect(() => connectTo(budget, 'b').reserve(20_000_000)).not.toThrow();
+});
+
+test('a thousand clients fit in the budget of a 128 MiB heap', () => {
+  const { budget } = createFixture(16 * 2 ** 20);
+  expect(countUntilRefused(() => connectTo(budget, ''))).toBeGreaterThan(1_000);
+});
+
+test('abandoned commands keep only their own user from logging in', () => {
+  const { budget, evicted, open } = createFixture(1_000_000);
+  const account = connectTo(budget, 'a');
+  account.abandon(900_000, 0);
+  expect(() => connectTo(budget, 'a')).toThrow('clientBytesMax');
+  connectTo(budget, 'b').reserve(100_000);
+  open('other', 500_000, 'b');
+  expect(evicted).toEqual([]);
+  account.abandon(-900_000, 0);
+  expect(() => connectTo(budget, 'a')).not.toThrow();
+});
+
+test('one message at a time may exceed the budget', () => {
+  const budget = new MemoryBudget(1_000);
+  const evicted: string[] = [];
+  const send = (name: string): MemoryAccount => {
+    const evict = (): void => void evicted.push(name);
+    const account = budget.open({ measure: () => 5_010, measureLargeMessage: () => 5_000, evict });
+    account.logIn('', /* connectionBytes */ 0);
+    account.update();
+    return account;
+  };
+  send('first').close();
+  send('second');
+  expect(evicted).toEqual([]);
+  send('third');
+  expect(evicted).toContain('third');
+});

@@ -3,8 +3,9 @@
  * belongs to a user. The budget pays for two kinds of memory:
  *
  * - *Reservations* are what a client keeps until it ends them: the connection itself, watches,
- *   subscriptions and so on. They may use three quarters of the budget. An account or a user may
- *   hold only a multiple of what then remains free, so there is always room for the others.
+ *   subscriptions and so on. They may use seven eighths of the budget, of which the last eighth is
+ *   only for connections. An account or a user may hold only a multiple of what then remains free,
+ *   so there is always room for the others.
  * - *Buffers* are input, pending commands and output. They cannot be refused, so they are measured,
  *   and may use all that is not reserved. Once half of that room is in use, a connection that
  *   exceeds an equal share accepts no new work until its pending work is done. Once the room is
@@ -21,6 +22,11 @@ export interface BufferHolder {
   measure(): number;
   /** Returns the part of `measure` that is in JavaScript objects and strings. Defaults to 0. */
   measureHeap?(): number;
+  /**
+   * Returns the part of `measure` that one large message may take. The budget does not count this
+   * for one connection at a time, so that a message of any allowed size fits in any budget.
+   */
+  measureLargeMessage?(): number;
   /** Must close the connection and drop its buffers. `reason` is a lower-case phrase. */
   evict(reason: string): void;
 }
@@ -48,6 +54,11 @@ export interface MemoryAccount {
   takeOver(bytes: number, heapBytes?: number): void;
   release(bytes: number, heapBytes?: number): void;
   /**
+   * Adds to the *abandoned* bytes: the pending commands of a closed connection. Evicting others
+   * cannot free them, so they only limit the logins of this user. `bytes` may be negative.
+   */
+  abandon(bytes: number, heapBytes: number): void;
+  /**
    * True if buffers are scarce and the connection holds more than its share. It should then accept
    * no more work until its earlier work is done. Never pause a connection without pending work.
    */
@@ -68,12 +79,14 @@ class Usage {
   connectionBytes = 0;
   reservedBytes = 0;
   bufferBytes = 0;
+  abandonedBytes = 0;
 
   add(other: Usage, sign: 1 | -1): void {
     this.accountCount += sign * other.accountCount;
     this.connectionBytes += sign * other.connectionBytes;
     this.reservedBytes += sign * other.reservedBytes;
     this.bufferBytes += sign * other.bufferBytes;
+    this.abandonedBytes += sign * other.abandonedBytes;
   }
 }
 
@@ -94,16 +107,18 @@ class Account extends Usage {
   baselineBytes = 0;
 }
 
-const reservableShare = 3 / 4;
+/** The most that reservations may take, without the connections themselves and with them. */
+const [reservableShare, keptShare] = [3 / 4, 7 / 8];
 /** Eviction spares this much of the buffers of connections that have not logged in. */
 const guestShare = 1 / 16;
 /** The most that each may hold, as a multiple of the reservable memory that remains free. */
 const freeMultiples = {
-  connectionsOfUser: 2,
+  userAtLogin: 8,
   user: 1,
   account: 1 / 2,
-  /** An account may hold this much whatever its user holds. */
+  /** An account that holds at most this much may take its user up to `userOfSmallAccount`. */
   smallAccount: 1 / 1_024,
+  userOfSmallAccount: 3 / 2,
 };
 
 /** The memory limit that the clients of a process share. See `budgetOf`. */
@@ -116,6 +131,8 @@ export class MemoryBudget {
   /** Counts updates. It is used instead of a clock, so that eviction is deterministic. */
   #updates = 0;
   #isEvicting = false;
+  /** The account whose large message is not counted. */
+  #exempt: Account | undefined;
   /** All refusals share one error, because a client can cause thousands with one frame. */
   #refusal: { readonly bytesMax: number; readonly error: OverloadedError } | undefined;
 
@@ -125,9 +142,9 @@ export class MemoryBudget {
     this.#heap = heap;
   }
 
-  /** The reservations, plus the latest measurements of the buffers. */
+  /** The reservations and abandoned bytes, plus the latest measurements of the buffers. */
   get bytes(): number {
-    return this.#reservedBytes + this.#total.bufferBytes;
+    return this.#reservedBytes + this.#total.abandonedBytes + this.#total.bufferBytes;
   }
 
   /** True if more than half of the room for buffers is in use. */
@@ -140,11 +157,16 @@ export class MemoryBudget {
   }
 
   get #freeBytes(): number {
-    return reservableShare * this.bytesMax - this.#reservedBytes;
+    const freeBytes = reservableShare * this.bytesMax - this.#total.reservedBytes;
+    return Math.min(freeBytes, this.#freeBytesForLogins);
+  }
+
+  get #freeBytesForLogins(): number {
+    return keptShare * this.bytesMax - this.#reservedBytes;
   }
 
   get #bufferBytesMax(): number {
-    return this.bytesMax - Math.min(this.#reservedBytes, reservableShare * this.bytesMax);
+    return this.bytesMax - Math.min(this.#reservedBytes, keptShare * this.bytesMax);
   }
 
   /** Adds a connection that has not logged in. Without `holder`, the account has no buffers. */
@@ -159,6 +181,7 @@ export class MemoryBudget {
       reserveMore: (bytes, heapBytes) => this.#reserve(account, /* factor */ 2, bytes, heapBytes),
       takeOver: (bytes, heapBytes = bytes) => this.#add(account, bytes, heapBytes),
       release: (bytes, heapBytes = bytes) => this.#add(account, -bytes, -heapBytes),
+      abandon: (bytes, heapBytes) => this.#abandon(account, bytes, heapBytes),
       isOverShare: () => this.isOverHalfUsed && account.bufferBytes > this.#shareOf(account),
       update: () => this.#update(account),
       onProgress: () => void (account.progressAt = ++this.#updates),
@@ -188,10 +211,13 @@ export class MemoryBudget {
   #logIn(account: Account, userName: string | symbol, bytes: number): void {
     if (!this.#accounts.has(account)) return;
     const addedBytes = bytes - account.connectionBytes;
-    const userBytes = (this.#users.get(userName)?.connectionBytes ?? 0) + bytes;
+    const user = this.#users.get(userName) ?? new Usage();
+    const fits =
+      user.connectionBytes + user.reservedBytes + bytes <=
+        freeMultiples.userAtLogin * (this.#freeBytesForLogins - addedBytes) &&
+      user.abandonedBytes <= Math.max(0, this.bytesMax - this.#total.abandonedBytes);
     const isNew = bytes > 0 && userName !== account.userName;
-    if (isNew && userBytes > freeMultiples.connectionsOfUser * (this.#freeBytes - addedBytes))
-      throw this.#refusalError();
+    if (isNew && !fits) throw this.#refusalError();
     this.#leave(account);
     account.connectionBytes = bytes;
     this.#join(account, userName);
@@ -201,10 +227,11 @@ export class MemoryBudget {
   #reserve(account: Account, factor: number, bytes: number, heapBytes = bytes): void {
     const freeBytes = factor * (this.#freeBytes - bytes);
     const accountBytes = account.reservedBytes + bytes;
+    const isSmall = accountBytes <= freeMultiples.smallAccount * freeBytes;
+    const userMultiple = isSmall ? freeMultiples.userOfSmallAccount : freeMultiples.user;
     const fits =
-      accountBytes <= freeMultiples.smallAccount * freeBytes ||
-      (accountBytes <= freeMultiples.account * freeBytes &&
-        account.user.reservedBytes + bytes <= freeMultiples.user * freeBytes);
+      accountBytes <= freeMultiples.account * freeBytes &&
+      account.user.reservedBytes + bytes <= userMultiple * freeBytes;
     if (bytes > 0 && !fits) throw this.#refusalError();
     this.#add(account, bytes, heapBytes);
   }
@@ -226,6 +253,12 @@ export class MemoryBudget {
     this.#total.reservedBytes += bytes;
     account.reservedHeapBytes += heapBytes;
     this.#addHeapBytes(heapBytes);
+  }
+
+  #abandon(account: Account, bytes: number, heapBytes: number): void {
+    if (!this.#accounts.has(account)) return;
+    for (const usage of [account, account.user, this.#total]) usage.abandonedBytes += bytes;
+    this.#add(account, /* bytes */ 0, heapBytes);
   }
 
   #addHeapBytes(bytes: number): void {
@@ -253,7 +286,12 @@ export class MemoryBudget {
   }
 
   #measure(account: Account): void {
-    const bytes = account.holder?.measure() ?? 0;
+    let bytes = account.holder?.measure() ?? 0;
+    if (this.#exempt === undefined || this.#exempt === account) {
+      const exemptBytes = Math.min(bytes, account.holder?.measureLargeMessage?.() ?? 0);
+      this.#exempt = exemptBytes > 0 ? account : undefined;
+      bytes -= exemptBytes;
+    }
     const heapBytes = account.holder?.measureHeap?.() ?? 0;
     if (bytes >= 2 * account.baselineBytes || 2 * bytes <= account.baselineBytes) {
       account.progressAt = this.#updates;

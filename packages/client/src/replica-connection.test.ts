@@ -3,10 +3,12 @@ import { expect, test } from 'vitest';
 import type { Clock } from '@rsl/core';
 import { type ClientConnection, type ClientConnectionEvents, frameError } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
+import type { Credentials } from './access/credentials.ts';
 import {
   encodeClientMessage,
   type ClientMessage,
   type GroupIdentity,
+  type Hello,
   readClientMessage,
 } from './client-messages.ts';
 import { defaultClientTimings } from './client-options.ts';
@@ -22,7 +24,7 @@ interface DialedConnection {
 }
 
 /** Creates a connection whose remote side is scripted by the test. */
-function createFixture(addresses: readonly string[] = ['a', 'b', 'c']) {
+function createFixture(addresses: readonly string[] = ['a', 'b', 'c'], auth?: Credentials) {
   /** The member ID in the certificate of the server at each address. */
   const certificates = new Map<string, number[]>();
   const dialed: DialedConnection[] = [];
@@ -48,6 +50,8 @@ function createFixture(addresses: readonly string[] = ['a', 'b', 'c']) {
   const connection = new ReplicaConnection({
     group: 'tested',
     addresses,
+    auth,
+    allowPlaintext: true,
     connector: { connect },
     connectTo: 'leader',
     timings: defaultClientTimings,
@@ -68,7 +72,7 @@ function createFixture(addresses: readonly string[] = ['a', 'b', 'c']) {
   const last = (): DialedConnection => dialed.at(-1) as DialedConnection;
   const receive = (message: ClientMessage): void =>
     last().on.frame(Buffer.concat(encodeClientMessage(message)));
-  const welcome = (leader = '', identity: GroupIdentity = {}): void => {
+  const welcome = (leader = '', identity: GroupIdentity & { ticket?: Uint8Array } = {}): void => {
     last().on.open();
     receive({
       kind: 'welcome',
@@ -357,4 +361,21 @@ test('accepts a member that was added again', () => {
 test('accepts an unknown member only after every address has failed', () => {
   const sendsHello = learnMembers([2, [1]]);
   expect([sendsHello(), sendsHello()]).toEqual([false, true]);
+});
+
+test.each([
+  [32, 32],
+  [5_000, undefined],
+])('after a ticket of %i bytes, the next hello has one of %s', (length, expected) => {
+  const { last, wait, welcome } = createFixture(['a'], {
+    username: 'ann',
+    password: 'secret',
+  });
+  wait(0);
+  welcome('', { ticket: new Uint8Array(length) });
+  last().on.closed(new Error('reset'));
+  wait(cooldownMsMax);
+  last().on.open();
+  const [hello] = last().received as Hello[];
+  expect([hello?.auth?.username, hello?.auth?.ticket?.length]).toEqual(['ann', expected]);
 });

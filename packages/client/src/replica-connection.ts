@@ -32,6 +32,9 @@ import { ConnectTimeout } from './connect-timeout.ts';
 import { KnownMembers } from './known-members.ts';
 import { fromWireError } from './wire-error.ts';
 
+/** A longer ticket could make every later hello too large for any replica to accept. */
+const ticketBytes = 32;
+
 export interface ReplicaConnectionEvents {
   /** The handshake completed. The replica's welcome arrived `roundTripMs` after our hello. */
   up(welcome: Welcome, roundTripMs: number): void;
@@ -340,7 +343,7 @@ export class ReplicaConnection {
     }
     this.#isUp = true;
     // Copy the ticket, because it may be a view of a much larger buffer.
-    if (message.ticket !== undefined) this.#ticket = Uint8Array.from(message.ticket);
+    if (message.ticket?.length === ticketBytes) this.#ticket = Uint8Array.from(message.ticket);
     this.#upSinceMs = this.#options.clock.nowMs();
     this.#connectTimeout.onConnected(this.#upSinceMs - this.#dialedAtMs);
     this.#failureCount = 0;

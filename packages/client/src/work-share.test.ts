@@ -53,8 +53,30 @@ test('background work gets two thirds of the time, and requests do not wait for 
   expect(await background).toBeLessThan(320);
 });
 
-test('all clients pause after a long piece of work', async () => {
+test('after a long piece of work, its user pauses as long, and the others briefly', async () => {
   const { share, work } = createFixture();
-  await work(share.background, 'a', 1, 200);
-  expect(await work(share.requests, 'b', 1, 1)).toBeGreaterThan(400);
+  const costly = [work(share.requests, 'a', 1, 200), work(share.requests, 'a', 1, 200)];
+  const otherEndMs = await work(share.requests, 'b', 100, 1);
+  expect(otherEndMs).toBeGreaterThanOrEqual(310);
+  expect(otherEndMs).toBeLessThan(400);
+  expect(await costly[1]).toBeGreaterThanOrEqual(600);
+});
+
+test('a user pays back pieces that take a whole slice while others wait', async () => {
+  const { share, work } = createFixture();
+  const costly = work(share.requests, 'a', 20, 40);
+  expect(await work(share.requests, 'b', 100, 1)).toBeLessThan(400);
+  await costly;
+});
+
+test('work that had no turn does not give one', async () => {
+  const { clock, share } = createFixture();
+  const lane = share.requests;
+  const turns: string[] = [];
+  const waiting = ['a', 'b', 'c'].map((user) => lane.turn(user).then(() => turns.push(user)));
+  lane.charge(clock.nowMs(), 'd');
+  lane.chargeOutOfTurn(clock.nowMs(), 'd');
+  await Promise.resolve();
+  expect(turns).toEqual(['a']);
+  await Promise.all(waiting);
 });

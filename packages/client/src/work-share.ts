@@ -7,7 +7,7 @@
  *     if (lane.mustWait) await lane.turn(user);
  *     const startMs = lane.clock.nowMs();
  *     do step(); while (hasMore && !lane.shouldYield(startMs));
- *     lane.charge(startMs);
+ *     lane.charge(startMs, user);
  */
 import type { Clock } from '@rsl/core';
 import { systemClock } from '@rsl/core/internal';
@@ -21,9 +21,14 @@ const fullShareConnectionsMax = 8;
 const fractionMin = 1 / 256;
 
 export const workSliceMs = 10;
-/** After a piece of work that takes this long, all clients pause for as long as it took. */
+/** After a piece of work that takes this long, all clients pause for one slice. */
 const longWorkMs = 50;
 const pauseMsMax = 1_000;
+
+interface Waiter {
+  readonly user: unknown;
+  readonly resolve: () => void;
+}
 
 /** What the lanes of a share have in common. */
 interface Timeline {
@@ -38,7 +43,9 @@ export class WorkLane {
   readonly clock: ShareClock;
   readonly #restShare: number;
   readonly #timeline: Timeline;
-  readonly #waiting = new FairQueue<() => void>();
+  readonly #waiting = new FairQueue<Waiter>();
+  /** The users that are paying back a long piece of work, with their callers that wait for that. */
+  readonly #pausedUsers = new Map<unknown, Waiter[]>();
   /** The time that has been charged to the current slice. */
   #spentMs = 0;
   /** The value of `#timeline.idleMs` at the last charge. */
@@ -53,9 +60,14 @@ export class WorkLane {
     this.#timeline = timeline;
   }
 
+  /** True if the slice is used up. A caller that has delayed its turn must then wait again. */
+  get isSliceOver(): boolean {
+    return this.#spentMs >= workSliceMs;
+  }
+
   /** True if work must first wait for its `turn`. */
   get mustWait(): boolean {
-    return this.#spentMs >= workSliceMs || !this.#waiting.isEmpty;
+    return this.isSliceOver || !this.#waiting.isEmpty || this.#pausedUsers.size > 0;
   }
 
   /**
@@ -64,7 +76,7 @@ export class WorkLane {
    */
   turn(user: unknown): Promise<void> {
     this.#scheduleSlice();
-    return new Promise((resolve) => this.#waiting.push(user, resolve));
+    return new Promise((resolve) => this.#waiting.push(user, { user, resolve }));
   }
 
   /** True if the piece of work that began at `startMs` should end. */
@@ -77,7 +89,17 @@ export class WorkLane {
    * Records work that ran from `startMs` until now, and gives the next turn if time is left. Pieces
    * of work must not be nested.
    */
-  charge(startMs: number): void {
+  charge(startMs: number, user: unknown): void {
+    this.chargeOutOfTurn(startMs, user);
+    const nowMs = this.#timeline.chargedAtMs;
+    if (this.#spentMs < workSliceMs && nowMs >= this.#pausedUntilMs) this.#giveTurn(nowMs);
+  }
+
+  /**
+   * Records work that has ignored `mustWait`. It has no turn to pass on. If it gave one, turns
+   * would multiply, and their holders would all run before any of them could end the slice.
+   */
+  chargeOutOfTurn(startMs: number, user: unknown): void {
     const nowMs = this.clock.nowMs();
     const workMs = nowMs - startMs;
     const timeline = this.#timeline;
@@ -86,9 +108,33 @@ export class WorkLane {
     // Deduct the idle time since the last work, so that a moderate load never has to wait.
     this.#spentMs = Math.max(0, this.#spentMs - (timeline.idleMs - this.#idleMs)) + workMs;
     this.#idleMs = timeline.idleMs;
-    if (workMs >= longWorkMs) timeline.pauseAll(nowMs + Math.min(workMs, pauseMsMax));
-    else if (this.#spentMs >= workSliceMs) this.pauseUntil(nowMs + this.#restShare * this.#spentMs);
-    else if (nowMs >= this.#pausedUntilMs) this.#waiting.shift(nowMs)?.();
+    if (this.#spentMs < workSliceMs) return;
+    this.pauseUntil(nowMs + Math.min(this.#restShare * this.#spentMs, pauseMsMax));
+    const isLong = workMs >= longWorkMs;
+    if (isLong) timeline.pauseAll(nowMs + workSliceMs);
+    if (isLong || (workMs >= workSliceMs && this.#waiting.hasOtherThan(user)))
+      this.#pauseUser(user, Math.min(workMs, pauseMsMax));
+  }
+
+  #giveTurn(nowMs: number): void {
+    while (!this.#waiting.isEmpty) {
+      const waiter = this.#waiting.shift(nowMs) as Waiter;
+      const paused = this.#pausedUsers.get(waiter.user);
+      if (paused === undefined) return waiter.resolve();
+      paused.push(waiter);
+    }
+  }
+
+  #pauseUser(user: unknown, pauseMs: number): void {
+    if (this.#pausedUsers.has(user)) return;
+    const waiters: Waiter[] = [];
+    this.#pausedUsers.set(user, waiters);
+    const cancel = this.clock.everyMs(Math.ceil(pauseMs), () => {
+      cancel();
+      this.#pausedUsers.delete(user);
+      for (const waiter of waiters) this.#waiting.push(user, waiter);
+      this.#scheduleSlice();
+    });
   }
 
   /** Ends the slice. The next one starts no earlier than `untilMs`. */
@@ -105,7 +151,7 @@ export class WorkLane {
       do isDone = steps.next().done === true;
       while (!isDone && !this.shouldYield(startMs));
       const turn = isDone ? undefined : this.turn(user);
-      this.charge(startMs);
+      this.charge(startMs, user);
       await turn;
     }
   }
@@ -128,7 +174,7 @@ export class WorkLane {
     }
     this.#isSliceScheduled = false;
     this.#spentMs = 0;
-    this.#waiting.shift(nowMs)?.();
+    this.#giveTurn(nowMs);
     // Do not rely on `charge`, which a caller may delay or skip.
     if (!this.#waiting.isEmpty) this.#scheduleSlice();
   };

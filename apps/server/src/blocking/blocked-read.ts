@@ -149,7 +149,7 @@ export class BlockedRead implements BlockingCall, Reader {
       try {
         if (this.#state === (key === undefined ? 'starting' : 'woken')) this.#execute(key);
       } finally {
-        lane.charge(startMs);
+        lane.charge(startMs, this.#user);
       }
     } catch (error) {
       this.unblock(error);
@@ -187,12 +187,14 @@ export class BlockedRead implements BlockingCall, Reader {
   /** The entries that woke the command are gone, but another key may have changed since. */
   #waitAgain(): void {
     this.#state = 'waiting';
+    if (this.#hasTimedOut) return this.#onTimeout();
     for (const key of this.keys) this.onKeyChanged(key);
-    if (this.#hasTimedOut) this.#onTimeout();
   }
 
   #onTimeout(): void {
     this.#hasTimedOut = true;
+    // A change may still be waiting for its turn, although its writer already has a reply.
+    for (const key of this.keys) this.onKeyChanged(key);
     if (this.#state === 'waiting') this.unblock(undefined);
   }
 

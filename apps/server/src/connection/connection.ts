@@ -1,7 +1,6 @@
 /** One Redis client connection: parses and dispatches its commands, and enforces its limits. */
 import type { Socket } from 'node:net';
 import { isRslError, type ReadLevel } from '@rsl/core';
-import type { MemoryBudget } from '@rsl/client/internal';
 import type { User } from '@rsl/client';
 import { Args } from '../args.ts';
 import { BlockedCommand, type BlockingCall } from '../blocking/blocked-command.ts';
@@ -10,7 +9,6 @@ import { Subscriber } from '../pubsub/subscriber.ts';
 import { ProtocolError, RequestTooLargeError } from '../resp/protocol-error.ts';
 import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
 import { RequestParser } from '../resp/request-parser.ts';
-import type { Slab } from '../resp/slab.ts';
 import { budgetUserOf, isGuest, type Principal } from '../security/access-level.ts';
 import { allCommands } from '../server-commands/command-table.ts';
 import {
@@ -37,8 +35,8 @@ import { formatErrorReply, formatUnknownCommand, limitReply } from './error-repl
 import { startLingering } from './linger.ts';
 import { OutputBuffer } from './output-buffer.ts';
 import { noReply, Pipeline, stringOverheadBytes } from './pipeline.ts';
-import type { RetryQueue } from './retry-queue.ts';
 import { SentScripts } from './sent-scripts.ts';
+import type { SharedResources } from './shared-resources.ts';
 import { Transaction } from './transaction.ts';
 
 /** A client counts as stalled after this many calls of `closeIfStalled` without progress. */
@@ -47,14 +45,6 @@ export const stalledChecksMax = 3;
 const serverFullMessage = 'ERR max number of clients reached';
 /** Reading the clock takes a good part of the time to parse a short command. */
 const commandsPerClockCheck = 8;
-
-/** What all connections of a server share. */
-export interface SharedResources {
-  /** Allocates reply buffers. */
-  readonly slab: Slab;
-  readonly budget: MemoryBudget;
-  readonly retries: RetryQueue;
-}
 
 export class Connection implements ClientContext {
   readonly id: number;
@@ -142,8 +132,9 @@ export class Connection implements ClientContext {
     const measure = () =>
       this.#parser.memoryBytes + this.#pipeline.memoryBytes + this.#output.budgetedBytes;
     const evict = (reason: string) => this.#evict(reason);
-    this.#memory = new ClientMemory(budget, { measure, evict }, () => this.#measureKeptBytes());
-    this.#sentScripts = new SentScripts(server.machine, this.#memory);
+    const buffers = { measure, measureLargeMessage: () => this.#output.largeReplyBytes, evict };
+    this.#memory = new ClientMemory(budget, buffers, () => this.#measureKeptBytes());
+    this.#sentScripts = new SentScripts(server.machine, this.#memory, shared.scriptSources, this);
     this.#transaction = new Transaction(server.limits, this.#memory, this.#sentScripts);
     socket.on('data', (chunk) => {
       if (this.#isEnding) return;
@@ -236,7 +227,9 @@ export class Connection implements ClientContext {
     clearInterval(this.#lingerTimer);
     const unsubscribing = this.server.broker.removeGradually(this.subscriber);
     this.#access.logOut();
+    this.#memory.account.abandon(this.#pipeline.inCallBytes, /* heapBytes */ 0);
     this.#pipeline.close();
+    this.#sentScripts.clear();
     this.#output.discard();
     this.#discardInput();
     const released = Promise.all([unsubscribing, this.#pipeline.whenReleased()]);
@@ -266,7 +259,7 @@ export class Connection implements ClientContext {
     const canParse = this.#hasCapacity && !this.#isEnding;
     if (canParse && !hasTurn && lane.mustWait && this.#parser.bufferedBytes > 0)
       void this.#pumpInTurn();
-    else if (canParse || hasTurn) this.#parse();
+    else if (canParse || hasTurn) this.#parse(hasTurn);
     this.#pipeline.advance();
     this.#checkBlocked();
     if (this.#isEnding) this.#discardInput();
@@ -286,7 +279,7 @@ export class Connection implements ClientContext {
     this.#pump(/* hasTurn */ true);
   }
 
-  #parse(): void {
+  #parse(hasTurn: boolean): void {
     const lane = this.server.workShare.requests;
     const startMs = lane.clock.nowMs();
     this.#isPumping = true;
@@ -306,7 +299,8 @@ export class Connection implements ClientContext {
       else this.#closeGuest(error.message);
     } finally {
       this.#isPumping = false;
-      lane.charge(startMs);
+      if (hasTurn) lane.charge(startMs, this.user);
+      else lane.chargeOutOfTurn(startMs, this.user);
     }
   }
 
@@ -418,6 +412,7 @@ export class Connection implements ClientContext {
   #closeForFailover(): void {
     this.server.refusals.add('cannot-serve', { remote: this.address });
     this.server.counters.closedByServer++;
+    this.#memory.account.abandon(this.#pipeline.inCallBytes, /* heapBytes */ 0);
     this.#pipeline.close();
     this.#output.flush();
     this.#socket.end(); // A later reply, as to AUTH, would seem to answer a dropped command.

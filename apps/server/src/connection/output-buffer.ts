@@ -1,6 +1,6 @@
 /** Buffers a connection's replies, so that the replies of one tick are sent in a single write. */
 import type { Socket } from 'node:net';
-import type { MemoryBudget } from '@rsl/client/internal';
+import type { MemoryBudget, WorkLane } from '@rsl/client/internal';
 import { ReplyWriter } from '../resp/reply-writer.ts';
 import { type Slab, slabBytes } from '../resp/slab.ts';
 import type { ClientLimits } from '../client-limits.ts';
@@ -20,20 +20,28 @@ export interface OutputCallbacks {
 /** The buffers with a scheduled flush. One `nextTick` callback flushes them all. */
 const unflushed: OutputBuffer[] = [];
 
-/**
- * The one large reply that the memory budget does not count, so that a reply of any allowed size
- * fits however small the budget is.
- */
-let exemptReply: { readonly output: OutputBuffer; readonly bytes: number } | undefined;
+/** The number of buffers that hold each long pub/sub message. */
+const holderCounts = new WeakMap<Uint8Array, number>();
 
-function flushAll(): void {
+function countHolder(message: Uint8Array, delta: 1 | -1): void {
+  holderCounts.set(message, (holderCounts.get(message) ?? 0) + delta);
+}
+
+function flushAll(lane: WorkLane): void {
+  const startMs = lane.clock.nowMs();
   for (const output of unflushed.splice(0)) output.flush();
+  lane.chargeOutOfTurn(startMs, /* user */ flushAll);
 }
 
 export class OutputBuffer {
   /** The chunk being filled. Callers encode their replies directly into it. */
   readonly reply: ReplyWriter;
+  /** The memory of the first unsent reply that exceeds `outputPauseBytes`, or 0. */
+  largeReplyBytes = 0;
   readonly #socket: Socket;
+  readonly #lane: WorkLane;
+  /** The unsent messages whose bytes other subscribers may hold too. */
+  readonly #sharedMessages: Uint8Array[] = [];
   readonly #pauseBytes: number;
   readonly #budget: MemoryBudget;
   readonly #callbacks: OutputCallbacks;
@@ -48,12 +56,13 @@ export class OutputBuffer {
 
   constructor(
     socket: Socket,
-    { budget, slab }: { readonly budget: MemoryBudget; readonly slab: Slab },
+    { budget, lane, slab }: Readonly<{ budget: MemoryBudget; lane: WorkLane; slab: Slab }>,
     limits: ClientLimits,
     callbacks: OutputCallbacks,
   ) {
     this.#socket = socket;
     this.#budget = budget;
+    this.#lane = lane;
     this.#callbacks = callbacks;
     this.#pauseBytes = limits.outputPauseBytes;
     // The writer may already hold a chunk of earlier replies.
@@ -80,9 +89,12 @@ export class OutputBuffer {
     return inSocket + this.#queuedBytes + this.reply.length;
   }
 
-  /** The part of `memoryBytes` that the memory budget counts. */
+  /** `memoryBytes`, with only this connection's part of each shared message. */
   get budgetedBytes(): number {
-    return Math.max(0, this.memoryBytes - (exemptReply?.output === this ? exemptReply.bytes : 0));
+    let bytes = this.memoryBytes;
+    for (const message of this.#sharedMessages)
+      bytes -= message.length - Math.ceil(message.length / (holderCounts.get(message) ?? 1));
+    return Math.max(0, bytes);
   }
 
   get isFull(): boolean {
@@ -106,7 +118,7 @@ export class OutputBuffer {
     this.#chunks = [];
     this.#queuedBytes = 0;
     this.#lastRetainedBuffer = undefined;
-    this.#endExemption();
+    this.#forgetSent();
   }
 
   /** Appends replies that are already encoded. */
@@ -130,9 +142,19 @@ export class OutputBuffer {
 
   /** Appends a pub/sub message. Copies a short message, but lets subscribers share a long one. */
   appendMessage(bytes: Uint8Array): void {
-    if (bytes.length > copiedBytesMax) return this.append(bytes);
-    this.reply.appendEncoded(bytes);
-    this.scheduleFlush();
+    if (bytes.length > copiedBytesMax) this.append(bytes);
+    else {
+      this.reply.appendEncoded(bytes);
+      this.scheduleFlush();
+    }
+    // With TLS, each connection has an encrypted copy.
+    const isLong = bytes.length > chunkBytes;
+    if (isLong && this.#chunks.at(-1) === bytes && !('encrypted' in this.#socket)) {
+      this.#sharedMessages.push(bytes);
+      countHolder(bytes, 1);
+    }
+    // Send now, so that the delivery's turn pays for copying and encrypting.
+    if (this.#queuedBytes > chunkBytes) this.flush();
   }
 
   /** Must be called after writing to `reply`. */
@@ -140,7 +162,7 @@ export class OutputBuffer {
     if (this.reply.length > chunkBytes) this.#finishChunk();
     if (this.#isFlushScheduled) return;
     this.#isFlushScheduled = true;
-    if (unflushed.push(this) === 1) process.nextTick(flushAll);
+    if (unflushed.push(this) === 1) process.nextTick(flushAll, this.#lane);
   }
 
   flush(): void {
@@ -149,7 +171,7 @@ export class OutputBuffer {
     const mayBeFull = this.memoryBytes > this.#lowMemoryPauseBytes;
     this.#finishChunk();
     this.#writeChunks();
-    if (!this.isWaitingForDrain) this.#endExemption();
+    if (!this.isWaitingForDrain) this.#forgetSent();
     // `#onWritten` does not call `onDrained` after a synchronous write, so call it from here. Defer
     // the call, so that other connections can run first.
     if (mayBeFull && !this.isWaitingForDrain) setImmediate(this.#callbacks.onDrained);
@@ -181,12 +203,14 @@ export class OutputBuffer {
     if (this.#retainedBytes === 0 || this.#socket.writableLength > 0) return;
     this.#retainedBytes = 0;
     this.#lastRetainedBuffer = undefined;
-    if (this.#chunks.length === 0) this.#endExemption();
+    if (this.#chunks.length === 0) this.#forgetSent();
     this.#callbacks.onDrained();
   };
 
-  #endExemption(): void {
-    if (exemptReply?.output === this) exemptReply = undefined;
+  #forgetSent(): void {
+    this.largeReplyBytes = 0;
+    if (this.#sharedMessages.length === 0) return;
+    for (const message of this.#sharedMessages.splice(0)) countHolder(message, -1);
   }
 
   #finishChunk(): void {
@@ -194,8 +218,7 @@ export class OutputBuffer {
   }
 
   #push(chunk: Uint8Array): void {
-    if (chunk.length > this.#pauseBytes)
-      exemptReply ??= { output: this, bytes: chunk.buffer.byteLength };
+    if (chunk.length > this.#pauseBytes) this.largeReplyBytes ||= chunk.buffer.byteLength;
     this.#chunks.push(chunk);
     this.#queuedBytes += chunk.length;
   }

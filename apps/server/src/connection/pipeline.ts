@@ -161,6 +161,11 @@ export class Pipeline implements ResultListener, Retrier {
     return this.#pendingBytes + this.#queuedRuns * Buffer.poolSize;
   }
 
+  /** The memory of the command that the replica would keep even after a close. */
+  get inCallBytes(): number {
+    return this.#isInCall && this.#currentRun ? memoryBytesOf(this.#currentRun) : 0;
+  }
+
   get hasCapacity(): boolean {
     const { pendingBytesMax, pendingCommandsMax } = this.#limits;
     const { fraction } = this.#workShare;
@@ -360,7 +365,7 @@ export class Pipeline implements ResultListener, Retrier {
   }
 
   #completeExec(complete: CompleteExec, result: Buffer): void {
-    void this.#charge(() => complete(result)).then((reply) => {
+    void complete(result).then((reply) => {
       if (!this.#isClosed) this.#reply(reply, 0, reply.length);
     });
   }
@@ -369,7 +374,7 @@ export class Pipeline implements ResultListener, Retrier {
   #charge<Result>(work: () => Result): Result {
     const startMs = this.#lane.clock.nowMs();
     const result = work();
-    this.#lane.charge(startMs);
+    this.#lane.chargeOutOfTurn(startMs, this.#callbacks.user());
     return result;
   }
 
@@ -548,7 +553,7 @@ export class Pipeline implements ResultListener, Retrier {
 
   #executeReads(run: ReadRun, hasTurn = false): void {
     const [lane, output] = [this.#lane, this.#output];
-    if (!hasTurn && lane.mustWait) return void this.#deferReads(run);
+    if (hasTurn ? lane.isSliceOver : lane.mustWait) return void this.#deferReads(run);
     const startMs = lane.clock.nowMs();
     const { reply } = output;
     const { bytes } = run.bundle;
@@ -567,7 +572,7 @@ export class Pipeline implements ResultListener, Retrier {
       output.scheduleFlush();
       if (lane.shouldYield(startMs)) break;
     }
-    lane.charge(startMs);
+    lane.charge(startMs, this.#callbacks.user());
     if (needsTime) return this.#refreshTime(run);
     if (run.complete && execReply) return this.#completeExec(run.complete, execReply);
     if (run.offset === bytes.length) return this.#finishRun();

@@ -17,7 +17,7 @@ import { CommandError, type StateCommand } from '../state-commands/command.ts';
 import { stateCommandByName } from '../state-commands/state-commands.ts';
 import { formatErrorReply, limitReply } from './error-reply.ts';
 
-/** The commands run without yielding, so their number is limited. */
+/** No budget pays for the replies until all are complete, so the commands are limited. */
 const [countMax, bytesMax] = [256, 64 * 1024];
 const argumentOverheadBytes = 16;
 /** An `Args` with its array of offsets, and a Buffer. */
@@ -63,14 +63,22 @@ export class QueuedServerCommands {
     const parts: Buffer[] = [];
     let rest = Buffer.from(result.buffer, result.byteOffset, result.length);
     let replyBytes = 0;
+    const lane = client.server.workShare.requests;
     for (const [command, args] of this.#commands) {
       const index = rest.indexOf(placeholder);
       if (index < 0) break;
+      if (lane.mustWait) await lane.turn(client.user);
+      let startMs = lane.clock.nowMs();
       const reply = new ReplyWriter(slab, /* bytesMax */ Infinity);
       reply.version = version;
       try {
         if (command.kind === 'connection') command.run(client, args, reply);
-        else (await command.run(client.server, args, client.address))(reply);
+        else {
+          const running = command.run(client.server, args, client.address);
+          lane.chargeOutOfTurn(startMs, client.user);
+          const writeReply = await running.finally(() => (startMs = lane.clock.nowMs()));
+          writeReply(reply);
+        }
       } catch (error) {
         reply.truncate(0);
         reply.error(formatErrorReply(error));
@@ -79,6 +87,7 @@ export class QueuedServerCommands {
       replyBytes += reply.length;
       parts.push(rest.subarray(0, index), reply.take());
       rest = rest.subarray(index + placeholder.length);
+      lane.charge(startMs, client.user);
     }
     return Buffer.concat([...parts, rest]);
   }

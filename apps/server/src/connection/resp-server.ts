@@ -30,12 +30,14 @@ import { allCommands } from '../server-commands/command-table.ts';
 import type { ServerContext, ServerCounters } from '../server-commands/command-types.ts';
 import { defaultSentinelName } from '../server-commands/discovery.ts';
 import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
-import { Connection, stalledChecksMax, type SharedResources } from './connection.ts';
+import { Connection, stalledChecksMax } from './connection.ts';
 import { DiscoveringHosts } from './discovering-hosts.ts';
 import { SocketPool } from './guest-pool.ts';
 import { TimeRefresher } from './time-refresher.ts';
 import { UnacknowledgedOutputMonitor } from './unacknowledged-output.ts';
 import { RetryQueue } from './retry-queue.ts';
+import { ScriptSources } from './sent-scripts.ts';
+import type { SharedResources } from './shared-resources.ts';
 
 export interface RespServerOptions {
   readonly listen: HostPort;
@@ -116,7 +118,8 @@ export class RespServer {
     });
     this.#surplus = this.#createOverLimitPool(limits.surplusConnectionsMax, limits.surplusMsMax);
     this.#operators = this.#createOverLimitPool(limits.operatorConnectionsMax, limits.stallMs);
-    this.#shared = { slab: new Slab(), budget, retries: new RetryQueue() };
+    const [retries, scriptSources] = [new RetryQueue(), new ScriptSources(budget)];
+    this.#shared = { slab: new Slab(), budget, lane: workShare.requests, retries, scriptSources };
     const { port } = server.address() as AddressInfo;
     this.#context = {
       replica,

@@ -9,6 +9,7 @@
  * therefore sends a script's first EVALSHA in each transaction as an EVAL. It does so even if the
  * script is cached now, because the script could be evicted before the transaction executes.
  */
+import type { MemoryAccount, MemoryBudget } from '@rsl/client/internal';
 import { isRslError } from '@rsl/core';
 import { Args } from '../args.ts';
 import { BundleWriter } from '../bundle/bundle-writer.ts';
@@ -25,8 +26,53 @@ import type { ClientMemory } from './client-memory.ts';
 /** Beyond this size, the oldest scripts are forgotten. */
 const bytesMax = 512 * 1024;
 
-interface SentScript {
+/** The heap of an account, and of the `SharedSource` that has it. */
+const sourceOverheadBytes = 1_024;
+
+interface SharedSource {
+  readonly key: string;
   readonly source: string;
+  readonly account: MemoryAccount;
+  holderCount: number;
+}
+
+/** Keeps and charges each source once for its user, because all workers send the same scripts. */
+export class ScriptSources {
+  readonly #budget: MemoryBudget;
+  readonly #sources = new Map<string, SharedSource>();
+
+  constructor(budget: MemoryBudget) {
+    this.#budget = budget;
+  }
+
+  /** Holds the source in the first of `args`. Returns undefined if there is no memory for it. */
+  hold(user: string, sha: string, args: Args): SharedSource | undefined {
+    const key = `${sha}${user}`;
+    let shared = this.#sources.get(key);
+    if (shared === undefined) {
+      const account = this.#budget.open();
+      account.logIn(user, /* connectionBytes */ 0);
+      if (!tryReserve(() => account.reserve(sourceOverheadBytes + args.length(0)))) {
+        account.close();
+        return undefined;
+      }
+      shared = { key, source: args.text(0), account, holderCount: 0 };
+      this.#sources.set(key, shared);
+    }
+    shared.holderCount += 1;
+    return shared;
+  }
+
+  release(shared: SharedSource): void {
+    shared.holderCount -= 1;
+    if (shared.holderCount > 0) return;
+    this.#sources.delete(shared.key);
+    shared.account.close();
+  }
+}
+
+interface SentScript {
+  readonly shared: SharedSource;
   /** Whether the source has been sent to the log since it last ran as a read. */
   isLogged: boolean;
 }
@@ -42,6 +88,8 @@ export class SentScripts {
   addedBytes = 0;
   readonly #machine: KeyValueMachine;
   readonly #memory: ClientMemory;
+  readonly #sources: ScriptSources;
+  readonly #client: { readonly user: string };
   /** The scripts by SHA-1 hash, oldest first. */
   readonly #scripts = new Map<string, SentScript>();
   #scriptBytes = 0;
@@ -53,13 +101,20 @@ export class SentScripts {
    */
   readonly #addedSources = new Map<number, string>();
 
-  constructor(machine: KeyValueMachine, memory: ClientMemory) {
+  constructor(
+    machine: KeyValueMachine,
+    memory: ClientMemory,
+    sources: ScriptSources,
+    client: { readonly user: string },
+  ) {
+    this.#sources = sources;
+    this.#client = client;
     this.#machine = machine;
     this.#memory = memory;
   }
 
   get memoryBytes(): number {
-    return this.#scriptBytes + this.addedBytes + bytesOfScript('') * this.#queuedShas.size;
+    return this.addedBytes + bytesOfScript('') * (this.#scripts.size + this.#queuedShas.size);
   }
 
   /** Returns what to run for a scripting command outside a transaction. */
@@ -72,7 +127,7 @@ export class SentScripts {
     const script = this.#scripts.get(sha);
     if (script === undefined || script.isLogged) return [command, args];
     script.isLogged = true;
-    return [withoutSha(command), withSource(script.source, args)];
+    return [withoutSha(command), withSource(script.shared.source, args)];
   }
 
   /** Returns the command to queue at position `index` of the current transaction. */
@@ -83,7 +138,7 @@ export class SentScripts {
     const sha = isBySha ? shaOf(args) : this.#note(command, args, command.kind === 'write');
     if (sha === undefined || this.#queuedShas.has(sha)) return command;
     const { scripts } = this.#machine.keyspace;
-    const source = this.#scripts.get(sha)?.source ?? scripts.findUnlogged(sha);
+    const source = this.#scripts.get(sha)?.shared.source ?? scripts.findUnlogged(sha);
     if (source === undefined) return command;
     this.#queuedShas.add(sha);
     if (!isBySha) return command;
@@ -108,6 +163,11 @@ export class SentScripts {
     return result;
   }
 
+  /** Forgets all scripts. Must be called when the connection closes. */
+  clear(): void {
+    while (this.#scripts.size > 0) this.#forgetOldest();
+  }
+
   endTransaction(): void {
     if (this.#queuedShas.size === 0) return;
     this.#queuedShas.clear();
@@ -123,40 +183,50 @@ export class SentScripts {
       source = args.bytes.toString('latin1', args.start(0), end);
     } else if (command.name === 'evalsha') {
       const [sha, { scripts }] = [shaOf(args), this.#machine.keyspace];
-      source = this.#scripts.get(sha)?.source ?? scripts.find(sha) ?? scripts.findUnlogged(sha);
+      source =
+        this.#scripts.get(sha)?.shared.source ?? scripts.find(sha) ?? scripts.findUnlogged(sha);
     }
     return declaresNoWrites(source ?? '') ? commandNamed(`${command.name}_ro`) : command;
   }
 
   /** Remembers the source of EVAL or EVAL_RO, and returns its hash. */
   #note(command: StateCommand, args: Args, isLogged: boolean): string | undefined {
-    if (command.name === 'script' && args.is(0, 'FLUSH')) {
-      this.#scripts.clear();
-      this.#scriptBytes = 0;
-    }
+    if (command.name === 'script' && args.is(0, 'FLUSH')) this.clear();
     const isEval = command.name === 'eval' || command.name === 'eval_ro';
     if (!isEval || args.length(0) > bytesMax) return undefined;
     const sha = sha1OfArg(args, 0);
     const known = this.#scripts.get(sha);
-    const source = known?.source ?? args.text(0);
-    this.#scripts.set(sha, { source, isLogged });
-    if (known !== undefined) return sha;
-    this.#scriptBytes += bytesOfScript(source);
-    for (const [oldest, script] of this.#scripts) {
-      if (this.#scriptBytes <= bytesMax && this.#tryReserve()) break;
-      this.#scripts.delete(oldest);
-      this.#scriptBytes -= bytesOfScript(script.source);
+    if (known !== undefined) {
+      known.isLogged = isLogged;
+      return sha;
     }
+    let shared: SharedSource | undefined;
+    while ((shared = this.#sources.hold(this.#client.user, sha, args)) === undefined) {
+      if (this.#scripts.size === 0) return sha;
+      this.#forgetOldest();
+    }
+    this.#scripts.set(sha, { shared, isLogged });
+    this.#scriptBytes += bytesOfScript(shared.source);
+    const fits = (): boolean =>
+      this.#scriptBytes <= bytesMax && tryReserve(() => this.#memory.reserve('connection'));
+    while (this.#scripts.size > 0 && !fits()) this.#forgetOldest();
     return sha;
   }
 
-  #tryReserve(): boolean {
-    try {
-      this.#memory.reserve('connection');
-      return true;
-    } catch (error) {
-      if (isRslError(error, 'RSL_OVERLOADED')) return false;
-      throw error;
-    }
+  #forgetOldest(): void {
+    const [sha, { shared }] = this.#scripts.entries().next().value as [string, SentScript];
+    this.#scripts.delete(sha);
+    this.#scriptBytes -= bytesOfScript(shared.source);
+    this.#sources.release(shared);
+  }
+}
+
+function tryReserve(reserve: () => void): boolean {
+  try {
+    reserve();
+    return true;
+  } catch (error) {
+    if (isRslError(error, 'RSL_OVERLOADED')) return false;
+    throw error;
   }
 }

@@ -95,6 +95,8 @@ export function requiredRoleOf(command: RedisCommand, args: Args): AccessLevel {
 }
 
 export interface ClientContext {
+  /** The party with which the client shares memory and time. */
+  readonly user: string;
   readonly id: number;
   readonly address: string;
   /** The server's end of the connection. */

@@ -83,7 +83,8 @@ test('a closed connection is charged until its write ends, and its reads end at 
     await poll(() => server.replica.calls.length).toBe(i + 1);
     client.socket.resetAndDestroy();
   }
-  await poll(() => [server.server.counters.connections, server.heldBytes]).toEqual([0, 8_192]);
+  const heldBytes = /* the connection */ 8_192 + /* the write */ 512;
+  await poll(() => [server.server.counters.connections, server.heldBytes]).toEqual([0, heldBytes]);
   expect(barrier.mock.calls.map(([, options]) => options?.signal?.aborted)).toEqual([true, true]);
   server.replica.resume();
   await poll(() => server.heldBytes).toBe(0);
@@ -108,4 +109,14 @@ test('one subscriber cannot take all that the memory limit leaves for channels',
   expect(await other.call('SUBSCRIBE', 'other')).toEqual(['subscribe', 'other', 1]);
   for (const client of [greedy, other]) client.close();
   await poll(() => keyspace.totalBytes).toBe(keyspace.usedBytes);
+});
+
+test('the connections of a user share the source of a script', async () => {
+  const server = await start();
+  const clients = await Promise.all(names(4).map(() => server.client()));
+  for (const client of clients) await client.call('EVAL', `--${'x'.repeat(100_000)}`, 0);
+  await poll(() => server.heldBytes).toBeLessThan(200_000);
+  clients[0]?.close();
+  await poll(() => server.server.counters.connections).toBe(3);
+  expect(server.heldBytes).toBeGreaterThan(100_000);
 });

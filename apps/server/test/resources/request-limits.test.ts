@@ -2,6 +2,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { bundleLimits } from '../../src/bundle/inspect-bundle.ts';
 import { textCodec } from '../../src/codec/index.ts';
+import { infoCommands } from '../../src/server-commands/info.ts';
 import { bundleOf, Database, stateCommandNamed } from '../database.ts';
 import { respError } from '../resp-reader.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
@@ -116,6 +117,51 @@ test.each(['PING', 'LLEN a'])('a long pipeline of %s lets the event loop turn', 
   client.send(`${line}\n`.repeat(300));
   expect(await client.replies(300)).toEqual(repeat(300, 1));
   expect(inTurnMax).toBeLessThanOrEqual(32);
+});
+
+test('commands such as INFO in a transaction that writes let the event loop turn', async () => {
+  const server = await ServerUnderTest.start();
+  onTestFinished(() => server.close());
+  const client = await server.client();
+  let [inTurn, inTurnMax] = [0, 0];
+  const info = infoCommands.find(({ name }) => name === 'info') as {
+    run(...args: unknown[]): unknown;
+  };
+  const run = info.run.bind(info);
+  const spy = vi.spyOn(info, 'run').mockImplementation((...args) => {
+    if (inTurn++ === 0) setImmediate(() => (inTurn = 0));
+    inTurnMax = Math.max(inTurnMax, inTurn);
+    server.work.ms += 1;
+    return run(...args);
+  });
+  onTestFinished(() => spy.mockRestore());
+  const infos = repeat(100, ['INFO', 'clients']);
+  const replies = await client.pipeline(['MULTI'], ['SET', 'a', 1], ...infos, ['EXEC']);
+  expect(replies.at(-1)).toHaveLength(101);
+  expect(inTurnMax).toBe(10);
+});
+
+test('cheap reads do not let the costly reads behind them run together', async () => {
+  const server = await ServerUnderTest.start();
+  onTestFinished(() => server.close());
+  const clients = await Promise.all(repeat(40, 0).map(() => server.client()));
+  let [inTurn, inTurnMax] = [0, 0];
+  const spy = vi.spyOn(stateCommandNamed('LLEN'), 'execute').mockImplementation((_, __, reply) => {
+    if (inTurn++ === 0) setImmediate(() => (inTurn = 0));
+    inTurnMax = Math.max(inTurnMax, inTurn);
+    server.work.ms += 10;
+    reply.integer(1);
+  });
+  onTestFinished(() => spy.mockRestore());
+  server.replica.pause();
+  const replies = [];
+  for (const [i, client] of clients.entries()) {
+    replies.push(client.call(i === 0 || i >= 20 ? 'LLEN' : 'GET', 'a'));
+    await expect.poll(() => server.replica.calls.length, { interval: 1 }).toBe(i + 1);
+  }
+  server.replica.resume();
+  await Promise.all(replies);
+  expect(inTurnMax).toBe(1);
 });
 
 test('CONFIG GET refuses patterns that would take long to match', async () => {

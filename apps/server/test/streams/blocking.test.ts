@@ -58,6 +58,14 @@ test('an entry wakes all blocked readers, and no reader enters the log', async (
   expect(server.machine.hasWaitingClients).toBe(false);
 });
 
+test('a reader that times out before it has been woken still gets the new entry', async () => {
+  const { block, execute } = await start();
+  const reader = await block('XREAD BLOCK 100 STREAMS s $');
+  execute('XADD s 1 a b');
+  vi.advanceTimersByTime(1_000);
+  expect(await reader.reply()).toEqual(resultOf('s', '1-0'));
+});
+
 test('$ is resolved after the read barrier, and only once', async () => {
   const { block, countBlocked, execute, replica } = await start();
   const barrier = replica.barrier.bind(replica);

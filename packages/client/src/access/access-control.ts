@@ -24,6 +24,7 @@ const refusalMessages = {
   'auth-timeout': 'closed a client connection that took too long to log in',
   'permission-denied': 'refused a client that lacks a role',
   'foreign-session': "refused a client's use of another user's session",
+  'frame-failed': 'closed a client connection, because one of its frames could not be handled',
   'memory-full': 'refused a client because its user has too many connections for the heap',
   'buffers-full': 'closed a client connection to free memory',
 } as const;

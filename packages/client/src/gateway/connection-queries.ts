@@ -16,7 +16,7 @@ export interface ConnectionQueriesOptions {
   readonly user: unknown;
   /** While this is false, no query runs, because unsent responses would pile up. See `resume`. */
   readonly canSend: () => boolean;
-  readonly send: (response: OutgoingMessage) => void;
+  readonly send: (response: OutgoingMessage & { readonly bytes: Uint8Array }) => void;
   readonly deny: (number: number, error: unknown) => void;
 }
 
@@ -121,12 +121,12 @@ export class ConnectionQueries {
         hasTurn = mayRead = false;
       }
     }
-    if (hasTurn) lane.charge(lane.clock.nowMs());
+    if (hasTurn) lane.charge(lane.clock.nowMs(), user);
     this.#isServing = false;
   }
 
   #answer({ bytes: queries, failure, number, reservedBytes }: PendingRequest): void {
-    const { account, deny, lane, query, replica, send } = this.#options;
+    const { account, deny, lane, query, replica, send, user } = this.#options;
     const startMs = lane.clock.nowMs();
     const isTimeUp = (): boolean => lane.clock.nowMs() - startMs >= workSliceMs;
     this.count -= 1;
@@ -139,6 +139,6 @@ export class ConnectionQueries {
     } catch (error) {
       deny(number, error);
     }
-    lane.charge(startMs);
+    lane.charge(startMs, user);
   }
 }

@@ -16,7 +16,7 @@ export interface InboxOptions {
   /** Called when `isHolding` has changed. */
   readonly onChange: () => void;
   /** Called if a frame that had to wait is invalid, or its promise rejects. */
-  readonly onFailed: () => void;
+  readonly onFailed: (error: unknown) => void;
 }
 
 /** The heap that a held frame takes, apart from its bytes. */
@@ -89,7 +89,7 @@ export class Inbox {
       }
       this.#setHolding(false);
     } finally {
-      lane.charge(startMs);
+      lane.charge(startMs, user());
     }
   }
 

@@ -155,3 +155,14 @@ test('the errors of ended watches count as memory until they are sent', () => {
   flush();
   expect(watches.failureBytes).toBe(0);
 });
+
+test('shares the encoding of an error only within one piece of work', async () => {
+  const { request, subscribers, watches } = createFixture();
+  request([1, 2, 3]);
+  const error = new Error('x'.repeat(1_000));
+  for (const id of ['1', '2']) subscribers.get(id)?.onError(error);
+  expect(watches.failureBytes).toBeLessThan(2_000);
+  await Promise.resolve();
+  subscribers.get('3')?.onError(error);
+  expect(watches.failureBytes).toBeGreaterThan(2_000);
+});

@@ -38,6 +38,7 @@ export class ConnectionWatches {
   readonly #unsent = new SeededMap<number, SharedResult>();
   /** The encoded errors of the watches that have ended, until they are sent. */
   readonly #failures = new SeededMap<number, WatchChange['value']>();
+  /** Kept only for the current piece of work, because the error itself is not charged. */
   #lastFailure: { readonly error: unknown; readonly value: WatchChange['value'] } | undefined;
   /** The memory of all errors since `#failures` was last empty. */
   #errorBytes = 0;
@@ -122,6 +123,7 @@ export class ConnectionWatches {
     this.#remove(id);
     if (this.#lastFailure === undefined || this.#lastFailure.error !== error) {
       const bytes = new Uint8Array(encodeFailure(asQueryError(error)));
+      if (this.#lastFailure === undefined) queueMicrotask(() => (this.#lastFailure = undefined));
       this.#lastFailure = { error, value: { bytes } };
       this.#errorBytes += errorOverheadBytes + bytes.length;
     }
@@ -163,7 +165,7 @@ export class ConnectionWatches {
     if (this.#hasMessage) this.#flush(Infinity);
     this.#isFlushScheduled = false;
     onFlushed();
-    lane.charge(startMs);
+    lane.charge(startMs, owner.user);
   }
 
   /** Sends the oldest changes that fit in one message, unless the send queue is full. */

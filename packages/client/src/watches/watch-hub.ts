@@ -214,7 +214,7 @@ export class WatchHub {
         steps.next().done === true || (changes ? runNotingClocks(run, () => {}) : run());
       if (isDone) this.#steps = undefined;
       turn = isDone ? undefined : lane.turn(this);
-      lane.charge(startMs);
+      lane.charge(startMs, this);
       this.#awaitNextSlot();
     } while (turn !== undefined);
     this.#isWorking = false;
