@@ -3,6 +3,7 @@
  * value starts with `null` and a tag; see tokens.ts. The writer can pause, so that a large state
  * can be written over many calls.
  */
+import type { SeededMap } from '@rsl/bytes';
 import { RslError } from '@rsl/core';
 import {
   argumentDepthMax,
@@ -60,7 +61,7 @@ export class ValueWriter {
    * Maps each property name written so far to a number. If the caller supplies this map, a
    * repeated name is written as its number.
    */
-  names: Map<string, number> | undefined;
+  names: SeededMap<string, number> | undefined;
   readonly #source: ObjectSource;
   readonly #rootName: string;
   readonly #isArgument: boolean;
