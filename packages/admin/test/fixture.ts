@@ -9,7 +9,7 @@ import * as memory from '@rsl/testing';
 import { type NodeOptions, startNode } from '@rsl/node';
 import { expect, onTestFinished } from 'vitest';
 
-const counter = defineMachine({
+export const counter = defineMachine({
   state: () => ({ count: 0 }),
   commands: { increment: (state) => ++state.count },
 });

@@ -131,7 +131,9 @@ export function defineMachine(definition: AnyDefinition): Machine {
   if (module === undefined || collected !== undefined) return machineOf(definition);
   const index = countsByModule.get(module) ?? 0;
   countsByModule.set(module, index + 1);
-  return Object.freeze({ ...machineOf(definition), source: { module, index } });
+  // A spread must not copy this property, or the copy would run in place of a wrapper's `create`.
+  const source = { value: { module, index } };
+  return Object.freeze(Object.defineProperty({ ...machineOf(definition) }, 'source', source));
 }
 
 /** The number of machines that have named each module. */

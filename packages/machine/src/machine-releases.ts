@@ -83,6 +83,7 @@ export class MachineReleases implements Releases {
       tracker?.replace(initial);
       transactions.addToChecksum(mixValue(0, initial));
     } else {
+      this.stateVersion ||= 1; // A store that is still opening is empty.
       const failure =
         findVersionProblem(definition, this.stateVersion) ?? this.#tryMigrate(release, slot);
       if (failure !== undefined) return failure;

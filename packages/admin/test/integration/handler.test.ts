@@ -7,7 +7,7 @@ import { type AdminOptions, adminHandler } from '@rsl/admin';
 import { silentLogger } from '@rsl/core';
 import { hashPassword } from '@rsl/node';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { responseTo, serve, startSingleNode, startWithoutGroup } from '../fixture.ts';
+import { counter, responseTo, serve, startSingleNode, startWithoutGroup } from '../fixture.ts';
 
 const save = '/api/save-snapshot';
 const asAdmin: AdminOptions = {
@@ -94,7 +94,10 @@ test('a hook that refuses, throws or returns nonsense grants nothing', async () 
 });
 
 test('cross-site requests and rebound host names perform no action', async () => {
-  const node = await startSingleNode();
+  // Only an instance may have a host name without also having a module.
+  const machine = counter.create() as never;
+  const node = await startWithoutGroup({ machine, members: { 1: 'db1.example:7001' } });
+  await node.createGroup();
   const { get, origin, post } = await serve(adminHandler(node, { ...asAdmin, hosts: ['proxy'] }));
   for (const headers of [
     { origin: 'http://evil.example' },

@@ -1,7 +1,7 @@
 /** The methods, events and replaceable parts of a node, and `connect`. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
-import { existsSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ApplicationError, type Leadership, type StateMachine } from '@rsl/core';
 import { memoryLog, memorySnapshots } from '@rsl/testing';
@@ -21,7 +21,7 @@ function connectTo(address: string, options: Partial<ConnectOptions<typeof bank>
 test('a node runs commands, queries, sessions and streams, and closes when disposed', async () => {
   const group = await TestGroup.create();
   const node = await group.startWithAccount([1]);
-  expect(readdirSync(group.dataDir(1))).toEqual(['address.json', 'log', 'snapshots']);
+  expect(readdirSync(group.dataDir(1))).toEqual(['address.json', 'log', 'releases', 'snapshots']);
   expect(await node.queries.balance('alice', { consistency: 'local' })).toBe(5n);
   await expect(node.commands.deposit({ id: 'bob', amount: 1n })).rejects.toThrow(ApplicationError);
   const session = await node.openSession();
@@ -78,7 +78,7 @@ test('the log, the snapshot store and the transport can be replaced', async () =
     transport: tcp(group.address(1)),
   });
   await node.snapshots.saveNow();
-  expect(existsSync(group.dataDir(1))).toBe(false);
+  expect(readdirSync(group.dataDir(1))).toEqual(['address.json', 'log-location', 'releases']);
   expect(await connectTo(group.address(2)).queries.balance('alice', patiently)).toBe(5n);
 });
 

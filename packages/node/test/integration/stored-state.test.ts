@@ -106,8 +106,8 @@ describe.each([
     const stateMachine = machine.create({
       store: storeIn(pathOf('scratch'), variant.storesHistory),
     });
-    const { writeInitialState } = await replay({ ...options, stateMachine });
-    await writeInitialState({ group: log.name, to: pathOf('new/snapshots') });
+    const target = { group: log.name, to: pathOf('new/snapshots') };
+    await replay({ ...options, stateMachine, beforeClose: (end) => end.writeInitialState(target) });
     await expectTotal('new', 10);
   });
 

@@ -25,7 +25,9 @@ test.each([0, 5])(
     await finish(
       clock.call(async () => {
         const options = { id: 1, members: { 1: address }, dataDir, allowPlaintext: true };
-        await (await startNode({ machine, logger, clock, ...options })).createGroup();
+        await (
+          await startNode({ machine: machine.create(), logger, clock, ...options })
+        ).createGroup();
       }),
     );
     const process = otherHost.spawn();
