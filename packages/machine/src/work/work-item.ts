@@ -32,7 +32,9 @@ export interface PendingItem {
 
 /** Lets a migration adapt the work that earlier releases have left. */
 export interface PendingWorkEditor {
+  /** Lists the pending timers. */
   timers(): Iterable<PendingItem>;
+  /** Lists the pending effects. */
   effects(): Iterable<PendingItem>;
   /** Removes a timer or an effect. Returns false if there is none with that ID. */
   cancel(id: number): boolean;
