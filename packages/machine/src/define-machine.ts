@@ -131,7 +131,7 @@ export function defineMachine(definition: AnyDefinition): Machine {
   if (module === undefined || collected !== undefined) return machineOf(definition);
   const index = countsByModule.get(module) ?? 0;
   countsByModule.set(module, index + 1);
-  // A spread must not copy this property, or the copy would run in place of a wrapper's `create`.
+  // Not enumerable: for `{ ...machine, create }`, a node would load the module and skip `create`.
   const source = { value: { module, index } };
   return Object.freeze(Object.defineProperty({ ...machineOf(definition) }, 'source', source));
 }

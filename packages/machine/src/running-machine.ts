@@ -417,7 +417,8 @@ export class RunningMachine implements StateMachine {
   slotSkipped(endedSessions: readonly SessionId[], slot: SlotContext): void {
     const { definition, isChosen } = this.#active;
     const hasHook = !isChosen || definition.sessionEnded !== undefined;
-    this.#timers.skip(hasHook ? endedSessions : [], /* wouldRunTimers */ isChosen, slot);
+    const wouldRunTimers = isChosen; // No timer runs before the group's first release.
+    this.#timers.skip(hasHook ? endedSessions : [], wouldRunTimers, slot);
     this.#slot = slot.slot;
     this.#alarms.update(slot.timeMs);
   }

@@ -449,7 +449,7 @@ export class LocalApplication implements Application, ProposalSink {
     if (timers.isStuck)
       alarms.push({ kind: 'timer-stuck', member, message: timers.describeProblem() });
     const { release } = settings;
-    // A third release is the correction that the alarm asks for.
+    // Raise no alarm on a member that has restarted with yet another release, such as the fix.
     const isAffected = [release?.id, release?.failedId].includes(stateMachine.releases?.own);
     const failure = isAffected && release?.failedId && describeFailure(release, switchFailure);
     if (failure) alarms.push({ kind: 'release-failed', message: failure });
