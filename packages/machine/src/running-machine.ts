@@ -445,7 +445,8 @@ export class RunningMachine implements StateMachine {
     const { definition, isChosen } = this.#active;
     const hasHook = !isChosen || definition.sessionEnded !== undefined;
     this.work.setMemoryLimit(slot.memoryBytesMax);
-    this.#timers.skip(hasHook ? endedSessions : [], /* wouldRunTimers */ isChosen, slot);
+    const wouldRunTimers = isChosen; // No timer runs before the group's first release.
+    this.#timers.skip(hasHook ? endedSessions : [], wouldRunTimers, slot);
     this.#slot = slot.slot;
     this.#alarms.update(slot.timeMs);
   }
