@@ -129,16 +129,32 @@ export function defineMachine(definition: AnyDefinition): Machine {
   collected?.push(definition);
   const { module } = definition;
   if (module === undefined || collected !== undefined) return machineOf(definition);
-  const index = countsByModule.get(module) ?? 0;
-  countsByModule.set(module, index + 1);
+  if (countsInTick.size === 0) void Promise.resolve().then(() => countsInTick.clear());
+  const place = { module, index: count(counts, module), indexInTick: count(countsInTick, module) };
   // Not enumerable: for `{ ...machine, create }`, a node would load the module and skip `create`.
-  const source = { value: { module, index } };
+  const source = { value: place };
   return Object.freeze(Object.defineProperty({ ...machineOf(definition) }, 'source', source));
 }
 
-/** The number of machines that have named each module. */
-const countsByModule = new Map<string, number>();
+/** Where a machine was defined. */
+export interface MachineSource {
+  readonly module: string;
+  /** How many machines had named the module before this one. */
+  readonly index: number;
+  /** How many of those in the same tick, which is how long one evaluation of a module lasts. */
+  readonly indexInTick: number;
+}
+
+const counts = new Map<string, number>();
+const countsInTick = new Map<string, number>();
 let collected: AnyDefinition[] | undefined;
+
+/** Counts a machine, and returns the number of earlier ones. */
+function count(byModule: Map<string, number>, module: string): number {
+  const earlier = byModule.get(module) ?? 0;
+  byModule.set(module, earlier + 1);
+  return earlier;
+}
 
 function machineOf(definition: AnyDefinition, copies?: ReleaseCopies): Machine {
   const create = (options: CreateMachineOptions = {}): MachineInstance => {
@@ -157,9 +173,9 @@ export const definitionOf = (machine: Machine): AnyDefinition =>
 export const withCopies = <M extends Machine>(machine: M, copies: ReleaseCopies): M =>
   machineOf(definitionOf(machine), copies) as M;
 
-/** Returns a machine's `module`, and how many machines had named that module before it. */
-export const moduleOf = (machine: Machine): { module: string; index: number } | undefined =>
-  Reflect.get(machine, 'source') as { module: string; index: number } | undefined;
+/** Returns undefined for a machine without a `module`. */
+export const moduleOf = (machine: Machine): MachineSource | undefined =>
+  Reflect.get(machine, 'source') as MachineSource | undefined;
 
 /** Returns the definitions that `run` passes to `defineMachine`, which `moduleOf` ignores. */
 export function collectDefinitions(run: () => void): AnyDefinition[] {

@@ -4,6 +4,7 @@ import { createRequire, isBuiltin } from 'node:module';
 import { basename, dirname, extname, join, relative, sep } from 'node:path';
 import { RslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
+import type { MachineSource } from '@rsl/machine/internal';
 import type * as Esbuild from 'esbuild';
 import { type Copy, metaNames, requestOf } from './copy.ts';
 
@@ -16,7 +17,7 @@ export const startsNodeProblem =
   'bundler, make that file a separate entry point';
 
 /** `file` is a real path. Rejects with RSL_INVALID_MACHINE or RSL_UNSUPPORTED_ENVIRONMENT. */
-export async function makeCopy(file: string, index: number): Promise<Copy> {
+export async function makeCopy(file: string, machine: MachineSource): Promise<Copy> {
   let source = '';
   let outputs: Esbuild.OutputFile[];
   try {
@@ -35,19 +36,24 @@ export async function makeCopy(file: string, index: number): Promise<Copy> {
   );
   checkExcludesLibrary(file, code);
   if (startsNode(code)) throw moduleError(file, startsNodeProblem);
-  return { code, index: definesOneMachine(source) ? 0 : index, map };
+  return { code, index: findIndex(machine, source), map };
 }
 
 /**
- * True if the module names itself once, in its only call of `defineMachine`, which is outside any
- * function. A further machine with this module then comes from evaluating it again, as a hot reload
- * or a test runner does.
+ * Returns the place of `machine` among the machines of its module. If the module names itself only
+ * in calls of `defineMachine` outside any function, machines of earlier ticks come from an earlier
+ * evaluation of it, by a hot reload or a test runner. Otherwise they may come from a function.
  */
-const definesOneMachine = (source: string): boolean =>
-  source.match(/\bdefineMachine[(<]/g)?.length === 1 &&
-  source.match(/\bmodule: *(import\.meta\.url|__filename)\b/g)?.length === 1 &&
-  source.match(/\bimport\.meta\b|\b__filename\b/g)?.length === 1 &&
-  /^export (const [\w$]+ =|default) defineMachine\(/m.test(source);
+function findIndex(machine: MachineSource, source: string): number {
+  const [count = 0, ...otherCounts] = [
+    /^export (const [\w$]+ =|default) defineMachine\(/gm,
+    /\bdefineMachine[(<]/g,
+    /\bmodule: *(import\.meta\.url|__filename)\b/g,
+    /\bimport\.meta\b|\b__filename\b/g,
+  ].map((pattern) => source.match(pattern)?.length ?? 0);
+  const isPlain = count > 0 && otherCounts.every((other) => other === count);
+  return isPlain ? machine.indexInTick % count : machine.index;
+}
 
 /** `defineMachine` sets this property, whose name survives minification. */
 function checkExcludesLibrary(file: string, code: string): void {

@@ -10,6 +10,7 @@ import { messageOf } from '@rsl/core/protocol';
 import type { Machine } from '@rsl/machine';
 import {
   type LoadedRelease,
+  type MachineSource,
   moduleOf,
   type ReleaseCopies,
   withCopies,
@@ -30,7 +31,8 @@ interface OwnRelease {
 /** The nodes of one machine, such as the groups of a host, share its copy. */
 const ownReleases = new WeakMap<Machine, Promise<OwnRelease>>();
 
-async function createOwnRelease(module: string, index: number): Promise<OwnRelease> {
+async function createOwnRelease(source: MachineSource): Promise<OwnRelease> {
+  const { module } = source;
   let file: string;
   try {
     file = fs.realpathSync(module.startsWith('file:') ? fileURLToPath(module) : resolve(module));
@@ -38,7 +40,7 @@ async function createOwnRelease(module: string, index: number): Promise<OwnRelea
     const advice = 'Set `module: import.meta.url`, and deploy that file with the application';
     throw moduleError(module, `cannot be copied: ${messageOf(cause)}. ${advice}`, cause);
   }
-  const copy = await makeCopy(file, index);
+  const copy = await makeCopy(file, source);
   const evaluate = await prepareCopy(copy, file);
   try {
     return { file, copy, loaded: evaluate() };
@@ -52,7 +54,7 @@ function ownReleaseOf(machine: Machine): Promise<OwnRelease> | undefined {
   if (source === undefined) return undefined;
   let release = ownReleases.get(machine);
   if (release === undefined) {
-    ownReleases.set(machine, (release = createOwnRelease(source.module, source.index)));
+    ownReleases.set(machine, (release = createOwnRelease(source)));
     release.catch(() => ownReleases.delete(machine));
   }
   return release;

@@ -121,6 +121,23 @@ describe('a copy', () => {
     await expect(app.startMachine(second as never)).rejects.toThrow('at its top level');
   });
 
+  test('tells two machines apart in a module that was evaluated before', async () => {
+    const app = new TestApp();
+    const other = `export const other = defineMachine({
+      module: import.meta.url, state: () => ({}), commands: { run: () => 2 } });`;
+    const module = pathToFileURL((await app.deploy(machineSource('3', other))).file).href;
+    const define = () => defineMachine({ module, state: () => ({}), commands: {} });
+    define(); // An earlier edit of the module had only one machine.
+    await Promise.resolve();
+    const results = [];
+    for (const machine of [define(), define()]) {
+      const dataDir = join(app.folder, `data${results.length}`);
+      const node = await app.startMachine(machine as never, { dataDir });
+      results.push(await node.replica.propose({ name: 'run', args: undefined }));
+    }
+    expect(results).toEqual([2, 3]);
+  });
+
   test('reports errors with the lines of the source files', async () => {
     const app = new TestApp();
     const source = machineSource('fail()', "import { fail } from './fail.js';");
