@@ -23,6 +23,7 @@ test('without a leader, commands and reads time out with RSL_NOT_LEADER', async 
 test('a timeout after a command was proposed reports an unknown outcome', async () => {
   cluster = await new Cluster().bootstrap();
   const leader = await cluster.leader();
+  await leader.barrier('linearizable'); // Commands wait for the first slot, which sets the limits.
   for (const id of cluster.ids) if (id !== leader.id) await cluster.stop(id);
   const call = leader.propose(bytesOf('a'), { timeoutMs: 100 });
   await expect(call).rejects.toMatchObject({ code: 'RSL_OUTCOME_UNKNOWN', outcome: 'unknown' });

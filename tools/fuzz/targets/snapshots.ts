@@ -136,7 +136,7 @@ const fields = (...values: (number | string)[]): Buffer =>
 
 const { end, hash, list, removedKeys, set, string, zset } = snapshotEntryKinds;
 const keyspaceBlocks = [
-  fields(1, 9, 0, 9, /* keys */ 5, 99, 0, 0, /* limits */ 1, 1, 127),
+  fields(1, 9, 0, 9, /* keys */ 5, 99, 0, 0),
   fields(string, 's', 1, 20, 'text', list, 'l', 2, 0, 2, 'a'),
   fields('b', hash, 'h', 3, 0, 1, 'field', 'value', set, 't', 4, 0, 2, 'a', 'b'),
   fields(zset, 'z', 5, 0, 2, 'a', '1.5', 'b', '-Infinity', removedKeys, 1, 1, 7, 2, 1, 8, 3),

@@ -54,8 +54,8 @@ export const versionMutants: readonly Mutant[] = [
   {
     name: 'V5: closes a follower before it executes its last votes',
     file: 'packages/core/src/engine/outcome-writer.ts',
-    find: 'isFollowing ? log.info().lastSlot : 0',
-    replace: '0',
+    find: 'isFollowing ? log.info().lastSlot : (view?.dispatchedThrough ?? 0)',
+    replace: 'view?.dispatchedThrough ?? 0',
     killer: 'packages/core/src/engine/outcome-writer.test.ts',
   },
   {

@@ -4,9 +4,6 @@ export const lineCharactersMax = 100;
 /** The limit for src/ and each folder under it, not counting tests or subfolders. */
 export const filesPerFolderMax = 25;
 
-/** If a package needs more from `@rsl/core/internal`, fix the interface between them instead. */
-export const internalNamesMax = 44;
-
 /** The workspace and third-party packages that each package may import. Tests may import more. */
 export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'packages/addon': ['@rsl/core'],

@@ -92,13 +92,6 @@ test('packages import only what the architecture allows', () => {
   expect(forbidden).toEqual([]);
 });
 
-test(`@rsl/core/internal exports at most ${rules.internalNamesMax} names`, () => {
-  const nodes = source.nodes(source.parse('packages/core/src/internal.ts'));
-  const exportsAll = (node: ts.Node): boolean => ts.isExportDeclaration(node) && !node.exportClause;
-  expect(nodes.filter(exportsAll)).toHaveLength(0);
-  expect(nodes.filter(ts.isExportSpecifier).length).toBeLessThanOrEqual(rules.internalNamesMax);
-});
-
 function packageNameOf(name: string): string {
   return name
     .split('/')

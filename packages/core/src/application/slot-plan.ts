@@ -14,7 +14,7 @@ import {
   releaseStampOf,
 } from '../codec/group-settings.ts';
 import type { SubBatchHeader, SubBatchSession } from '../codec/sub-batch.ts';
-import type { SlotTimer } from '../metrics/slot-timer.ts';
+import type { SlotTimer } from '../proposals/slot-timer.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Batch } from '../ports/state-machine.ts';
 import { decodeControl, encodeSessionKey, type Switch } from '../sessions/control.ts';

@@ -10,7 +10,7 @@ import { ChecksumHistory, type Checksums, mixHash } from '../codec/checksum-hist
 import { type GroupSettings, releaseStampOf, versionProblemOf } from '../codec/group-settings.ts';
 import { RslError, slotSkippedError, StateMachineFailedError } from '../errors/errors.ts';
 import { defaultLimits, type Limits } from '../limits.ts';
-import { SlotTimer } from '../metrics/slot-timer.ts';
+import { SlotTimer } from '../proposals/slot-timer.ts';
 import { type Ballot, compareBallots, zeroBallot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';

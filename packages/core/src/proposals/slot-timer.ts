@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../ports/clock.ts';
 import type { Batch } from '../ports/state-machine.ts';
-import type { CommandCosts } from '../proposals/command-costs.ts';
+import type { CommandCosts } from './command-costs.ts';
 
 /** A slot causes a warning each time that it has run for this long. */
 const warningIntervalMs = 50;
