@@ -256,7 +256,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: rsl, group: a }
             exp_annotations:
-              summary: The keys of rsl take over 90% of their memory limit.
+              summary: The data of rsl takes over 90% of its memory limit.
       - { alertname: RslMemoryHigh, eval_time: 7m }
 
   - name: RslConnectionsHigh fires above 90% of the limit

@@ -101,13 +101,11 @@ groups:
           summary: Member {{ $labels.replica }} of {{ $labels.job }} has less than 2 GiB of disk.
 
       - alert: RslMemoryHigh
-        expr: |
-          max by (job, group) (rsl_server_memory_used_bytes / (rsl_server_memory_max_bytes > 0))
-            > 0.9
+        expr: max by (job, group) (rsl_server_memory_used_bytes / rsl_server_memory_max_bytes) > 0.9
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The keys of {{ $labels.job }} take over 90% of their memory limit.
+          summary: The data of {{ $labels.job }} takes over 90% of its memory limit.
 
       - alert: RslConnectionsHigh
         expr: rsl_server_connections / rsl_server_connections_max > 0.9

@@ -92,7 +92,7 @@ async function read(turn: ClientTurn, input: KeyInput): Promise<KeyOutput> {
   const bundle = bundleOf(input);
   const cursor = new Cursor().reset(bundle, 1, bundle.length);
   const reply = new ReplyWriter(new Slab(), replyBytesMax);
-  machine.tryRead(cursor, reply, { hasCurrentTime: true });
+  machine.tryRead(cursor, reply, /* hasCurrentTime */ true);
   return Buffer.from(reply.take()).toString('latin1');
 }
 

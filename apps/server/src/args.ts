@@ -4,6 +4,9 @@ const noBytes = Buffer.alloc(0);
 const initialCapacity = 64; // The number of arguments that `#spans` initially has space for.
 const retainedCapacityMax = 8 * initialCapacity;
 
+/** The heap that an argument takes as a string in an array, besides its characters. */
+export const stringOverheadBytes = 32;
+
 /**
  * The arguments after a command's name, as ranges of a borrowed buffer. Nothing is copied until a
  * string is requested. Strings are latin1 (one character per byte), so binary data round-trips.

@@ -42,11 +42,6 @@ function commandBytesOf(batch: Batch): number {
   return bytes;
 }
 
-interface ReadConditions {
-  /** A slot that was proposed after the read arrived has executed, or old times are acceptable. */
-  readonly hasCurrentTime: boolean;
-}
-
 export class KeyValueMachine implements StateMachine {
   readonly version = applicationVersion;
   /** This member's `--max-memory`. The group enforces the lowest value of any member. */
@@ -140,8 +135,9 @@ export class KeyValueMachine implements StateMachine {
   /**
    * Executes the next command or transaction of a read-only bundle from a Redis connection. Returns
    * false, and advances neither `cursor` nor `reply`, if it needs the current time and lacks it.
+   * It has the time once a slot newer than the read has executed, or if an old time is acceptable.
    */
-  tryRead(cursor: Cursor, reply: ReplyWriter, { hasCurrentTime }: ReadConditions): boolean {
+  tryRead(cursor: Cursor, reply: ReplyWriter, hasCurrentTime: boolean): boolean {
     const read = this.#read.reset(hasCurrentTime);
     const { offset } = cursor;
     const replyStart = reply.length;

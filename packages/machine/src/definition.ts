@@ -222,7 +222,7 @@ export type CommandCalls<C, V> = {
  *   that the last result is current. A client tries other nodes during that time.
  * - RSL_DIVERGED, on a node, if that is why the result could not be confirmed.
  * - RSL_QUERY_ABANDONED if two nodes go away before they answer it, or after a restore.
- * - RSL_OVERLOADED if there are too many watches, and RSL_CLOSED if its node fails.
+ * - RSL_OVERLOADED if the node has no memory left for it, and RSL_CLOSED if its node fails.
  */
 export interface Watch<Result> extends AsyncIterableIterator<Result> {
   /** Waits for a result that differs from the last one. */

@@ -277,7 +277,7 @@ function copyOfCall(call: Invocation): Invocation {
 export const reasonOf = (error: unknown): string =>
   isRslError(error, 'RSL_UNSUPPORTED_VALUE') ? error.message : 'reading it failed';
 
-export const resultsFullError = (memoryBytesMax: number): RslError =>
+const resultsFullError = (memoryBytesMax: number): RslError =>
   new OverloadedError(
     'memoryBytesMax',
     'the results of the calls that ran together with this one are too large ' +

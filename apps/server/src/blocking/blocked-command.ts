@@ -4,7 +4,7 @@
  * the server cancels the waiter, and replies only once it knows whether the waiter has executed.
  */
 import { type Replica, RslError } from '@rsl/core';
-import type { Args } from '../args.ts';
+import { type Args, stringOverheadBytes } from '../args.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import { retryReply, waitingReply } from '../bundle/waiter-executor.ts';
 import type { Retrier, RetryQueue } from '../connection/retry-queue.ts';
@@ -20,8 +20,6 @@ export const nullArrayByVersion = { 2: Buffer.from('*-1\r\n'), 3: Buffer.from('_
 const waitingBytes = Buffer.from(`+${waitingReply}\r\n`);
 const retryBytes = Buffer.from(`+${retryReply}\r\n`);
 const busyBytes = Buffer.from(`-${overloaded}\r\n`);
-/** The header of a key's string, and its place in an array. */
-const keyOverheadBytes = 32;
 /** The objects, functions and timer of a blocking command. */
 export const blockingCallBytes = 2_048;
 /** Room for the RESP version and the length that precede an encoded command. */
@@ -88,7 +86,7 @@ export class BlockedCommand implements BlockingCall, LocalWaiter, Retrier {
 
   get memoryBytes(): number {
     // The keys are held twice: encoded in `#bundle`, and as strings in `#request`.
-    const keyBytes = 2 * this.#bundle.capacity + keyOverheadBytes * this.#request.keys.length;
+    const keyBytes = 2 * this.#bundle.capacity + stringOverheadBytes * this.#request.keys.length;
     return blockingCallBytes + keyBytes;
   }
 

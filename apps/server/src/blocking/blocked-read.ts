@@ -5,7 +5,7 @@
  */
 import type { WorkShare } from '@rsl/client/internal';
 import type { ReadLevel } from '@rsl/core';
-import { Args } from '../args.ts';
+import { Args, stringOverheadBytes } from '../args.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import { parseWaitingCommand } from '../bundle/waiter-executor.ts';
 import { Cursor } from '../encoding.ts';
@@ -25,12 +25,8 @@ import {
 import { LongTimer } from './long-timer.ts';
 import type { Reader } from './readers.ts';
 
-/** XREAD does not use the time. */
-const conditions = { hasCurrentTime: false };
 /** The memory overhead per key: a set of readers, an ID, and an entry in each of two Maps. */
 const keyOverheadBytes = 512;
-/** The estimated memory overhead per argument: a string header and an array slot. */
-const argumentOverheadBytes = 32;
 // These objects serve all commands, because each use of them is synchronous.
 const cursor = new Cursor();
 const writer = new ReplyWriter(new Slab(), /* bytesMax */ Infinity); // The work limits bound it.
@@ -73,7 +69,7 @@ export class BlockedRead implements BlockingCall, Reader {
     this.#level = call.level;
     this.#user = call.user;
     // The arguments are held twice: in `#words` and in `#request`.
-    const argumentBytes = commandLength(call.args) + argumentOverheadBytes * call.args.count;
+    const argumentBytes = commandLength(call.args) + stringOverheadBytes * call.args.count;
     this.memoryBytes =
       blockingCallBytes + 2 * argumentBytes + keyOverheadBytes * request.keys.length;
   }
@@ -163,7 +159,7 @@ export class BlockedRead implements BlockingCall, Reader {
     bundle.add(this.#command.id, args);
     cursor.reset(bundle.bytes, /* after the RESP version */ 1, bundle.bytes.length);
     writer.version = this.#version;
-    this.#server.machine.tryRead(cursor, writer, conditions);
+    this.#server.machine.tryRead(cursor, writer, /* hasCurrentTime */ false);
     const reply = writer.take();
     if (nullArrayByVersion[this.#version].equals(reply)) this.#startWaiting(this.#resolve());
     else this.#reply(reply);

@@ -13,15 +13,6 @@ export function narrowToNextCommand(cursor: Cursor): number {
   return cursor.readByte();
 }
 
-/** Skips a transaction's watched keys, and returns the number of commands that follow them. */
-export function readTransactionHeader(cursor: Cursor): number {
-  for (let watchedKeys = cursor.readVarint(); watchedKeys > 0; watchedKeys -= 1) {
-    cursor.skip(cursor.readVarint()); // The key.
-    cursor.readVarint(); // Its version.
-  }
-  return cursor.readVarint();
-}
-
 /** Skips the watched keys at the start of a transaction, and returns their number. */
 export function skipWatchedKeys(cursor: Cursor): number {
   const count = cursor.readVarint();

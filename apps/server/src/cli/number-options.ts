@@ -54,7 +54,7 @@ export const numberOptions = {
     min: 64 * KiB,
     max: 256 * MiB,
     defaultValue: 64 * MiB,
-    description: 'maximum size of a reply to a read; exceeding it closes the connection',
+    description: 'maximum size of a reply to a read; a larger one becomes an error',
   },
   tcpKeepalive: {
     flags: '--tcp-keepalive <seconds>',

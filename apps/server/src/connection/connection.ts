@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net';
 import { isRslError, type ReadLevel } from '@rsl/core';
 import type { User } from '@rsl/client';
-import { Args } from '../args.ts';
+import { Args, stringOverheadBytes } from '../args.ts';
 import { BlockedCommand, type BlockingCall } from '../blocking/blocked-command.ts';
 import { BlockedRead } from '../blocking/blocked-read.ts';
 import { Subscriber } from '../pubsub/subscriber.ts';
@@ -34,7 +34,7 @@ import type { ConnectionLimiter } from './connection-limiter.ts';
 import { formatErrorReply, formatUnknownCommand, limitReply } from './error-reply.ts';
 import { startLingering } from './linger.ts';
 import { OutputBuffer } from './output-buffer.ts';
-import { noReply, Pipeline, stringOverheadBytes } from './pipeline.ts';
+import { noReply, Pipeline } from './pipeline.ts';
 import { SentScripts } from './sent-scripts.ts';
 import type { SharedResources } from './shared-resources.ts';
 import { Transaction } from './transaction.ts';

@@ -12,7 +12,7 @@ import {
   isRslError,
 } from '@rsl/core';
 import type { WorkLane, WorkShare } from '@rsl/client/internal';
-import type { Args } from '../args.ts';
+import { type Args, stringOverheadBytes } from '../args.ts';
 import type { BlockingCall } from '../blocking/blocked-command.ts';
 import type { Waiters } from '../blocking/waiters.ts';
 import { type BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
@@ -56,8 +56,6 @@ export interface PipelineCallbacks {
 /** An error that ends a command without a reply. Only for the last command of a connection. */
 export const noReply = Symbol('noReply');
 
-/** The header of a string, and its place in an array. */
-export const stringOverheadBytes = 32;
 /**
  * The maximum number of queued runs. Each run needs a round trip, and its timeout includes its time
  * in the queue. In a long queue, runs would time out even while the server makes progress.
@@ -563,7 +561,7 @@ export class Pipeline implements ResultListener, Retrier {
     cursor.reset(bytes, run.offset, bytes.length);
     while (cursor.offset < cursor.end && !output.isFull) {
       const replyStart = reply.length;
-      needsTime = !this.#machine.tryRead(cursor, reply, run);
+      needsTime = !this.#machine.tryRead(cursor, reply, run.hasCurrentTime);
       if (needsTime) break;
       limitReply(reply, replyStart, this.#limits.outputBytesMax);
       if (run.complete) execReply = reply.takeFrom(replyStart);

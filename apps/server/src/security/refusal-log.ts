@@ -11,7 +11,7 @@ const messages = {
   'too-many-open-files': 'refused a client because too many files are open; raise ulimit -n',
   'accept-failed': 'failed to accept a client',
   'buffers-full': 'disconnected a client to free memory',
-  'reply-too-large': 'disconnected a client whose reply exceeds --max-output-bytes',
+  'reply-too-large': 'disconnected a client because the replies to its writes were too large',
   'cannot-serve': 'disconnected a Sentinel or Cluster client, so that it uses another server',
   'subscriber-dropped': 'disconnected a subscriber that would have missed messages',
   stalled: 'disconnected a client that stalled in the middle of a command or reply',

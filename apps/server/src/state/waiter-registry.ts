@@ -276,7 +276,7 @@ export class WaiterRegistry {
 
   /** Whether a bundle of the server would now execute a waiter. Changes nothing. */
   hasServable(registration: Registration): boolean {
-    return this.#findServable(registration, /* mayYield */ true).next().done !== true;
+    return !this.findServable(registration, /* mayYield */ true, /* isProbe */ true).next().done;
   }
 
   /**
@@ -284,10 +284,23 @@ export class WaiterRegistry {
    * them. The caller may execute and remove each waiter before it asks for the next one. With
    * `mayYield`, a waiter is left out if older waiters of other servers need all of the key's items.
    */
-  findServable(registration: Registration, mayYield: boolean): Generator<[Waiter, string], void> {
-    // A costly queue is checked again after each visit, which pays for the next visit.
-    const onVisit = (queue: Queue): unknown => isCostly(queue) && this.#changedQueues.add(queue);
-    return this.#findServable(registration, mayYield, onVisit);
+  *findServable(
+    { readyQueues }: Registration,
+    mayYield: boolean,
+    isProbe = false,
+  ): Generator<[Waiter, string], void> {
+    let yieldsLeft = mayYield ? yieldingQueuesMax : 0;
+    for (const queue of readyQueues) {
+      // A costly queue is checked again after each visit, which pays for the next visit.
+      if (!isProbe && isCostly(queue)) this.#changedQueues.add(queue);
+      for (const waiter of this.#readyWaitersOf(queue)) {
+        if (yieldsLeft > 0 && this.#mustYield(queue, waiter)) {
+          yieldsLeft--;
+          break;
+        }
+        yield [waiter, queue.key];
+      }
+    }
   }
 
   /** Marks as late the other servers that have not taken the items for which this server waits. */
@@ -354,24 +367,6 @@ export class WaiterRegistry {
     this.#postponedQueues.delete(queue);
     if (this.#readyWaitersOf(queue).next().done === true) readyQueues.delete(queue);
     else readyQueues.add(queue);
-  }
-
-  *#findServable(
-    { readyQueues }: Registration,
-    mayYield: boolean,
-    onVisit?: (queue: Queue) => void,
-  ): Generator<[Waiter, string], void> {
-    let yieldsLeft = mayYield ? yieldingQueuesMax : 0;
-    for (const queue of readyQueues) {
-      onVisit?.(queue);
-      for (const waiter of this.#readyWaitersOf(queue)) {
-        if (yieldsLeft > 0 && this.#mustYield(queue, waiter)) {
-          yieldsLeft--;
-          break;
-        }
-        yield [waiter, queue.key];
-      }
-    }
   }
 
   *#readyWaitersOf(queue: Queue): Generator<Waiter, void> {

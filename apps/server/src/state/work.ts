@@ -139,8 +139,7 @@ export class WorkMeter {
     return Math.max(0, workLimits.stepsMax - this.steps);
   }
 
-  /** Lowers both buckets. Without `cheapSteps`, the bucket for cheap commands is emptied. */
-  drain(steps: number, cheapSteps = Infinity): void {
+  drain(steps: number, cheapSteps: number): void {
     this.steps = Math.max(0, this.steps - steps);
     this.cheapSteps = Math.max(0, this.cheapSteps - cheapSteps);
   }

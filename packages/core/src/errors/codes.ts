@@ -46,7 +46,7 @@ const descriptions = {
   RSL_OVERLOADED: {
     class: 'OverloadedError',
     outcome: 'not-executed',
-    meaning: 'A bounded queue is full.',
+    meaning: 'A bounded queue is full, or a budget of memory is used up.',
     action: 'Retry with backoff. The message names the limit that was reached.',
   },
   RSL_EFFECT_BACKLOG_FULL: {

@@ -37,7 +37,7 @@ export const isRslError = <Code extends RslErrorCode>(
 ): error is RslError & { readonly code: Code } =>
   error instanceof RslError && (code === undefined || error.code === code);
 
-/** A bounded queue is full. Retry with backoff. */
+/** A bounded queue is full, or a budget of memory is used up. Retry with backoff. */
 export class OverloadedError extends RslError {
   override readonly name = 'OverloadedError';
   /** The name of the limit that was reached, such as `pendingCommandsMax`. */

@@ -47,7 +47,7 @@ export function workLimitsOf(memoryBytesMax: number) {
   };
 }
 
-export type WorkLimits = ReturnType<typeof workLimitsOf>;
+type WorkLimits = ReturnType<typeof workLimitsOf>;
 
 /** The limit on the timers that timers add, given the timers of calls. */
 export const addedTimersMaxOf = ({ bytes, count }: Usage, { headroom }: WorkLimits): Usage =>

@@ -5,14 +5,12 @@
 import { WorkMeter } from '../work.ts';
 import type { ScriptAllowance } from './script-meter.ts';
 
-/**
- * The limit for all scripts of one read or query. It is lower than in the log, because only this
- * server pauses, and the followers would take a long pause of the leader for a failure.
- */
-export const unloggedScriptStepsMax = 1_000_000;
-
 export class UnloggedRead implements ScriptAllowance {
-  readonly stepsMax = unloggedScriptStepsMax;
+  /**
+   * The limit for all scripts of one read or query. It is lower than in the log, because only this
+   * server pauses, and the followers would take a long pause of the leader for a failure.
+   */
+  readonly stepsMax = 1_000_000;
   /** Pays for the read's commands and scripts. */
   readonly workMeter = new WorkMeter();
   /** True if the read has failed for lack of the current time. It then had no effect. */

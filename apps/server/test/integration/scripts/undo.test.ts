@@ -65,7 +65,7 @@ class ObservedDatabase extends Database {
   /** Starts a save. Work stays charged after a rollback, so the meters are emptied first. */
   save(): Iterable<Uint8Array> {
     const { scripts, workMeter } = this.machine.keyspace;
-    workMeter.drain(Infinity);
+    workMeter.drain(Infinity, Infinity);
     Object.assign(scripts.meter.levels, { burst: 0, reserve: 0, costly: 0 });
     scripts.compiled.scripts.clear();
     return this.machine.save(1);
