@@ -16,6 +16,7 @@ export type TestLimits = Partial<ClientLimits & { readonly clientBytesMax: numbe
 export class ServerUnderTest {
   /** The time that the `WorkShare` sees. Work takes no time unless a test adds to it. */
   readonly work: { ms: number };
+  readonly workShare: WorkShare;
   readonly machine: KeyValueMachine;
   readonly replica: FakeReplica;
   readonly server: RespServer;
@@ -29,6 +30,11 @@ export class ServerUnderTest {
     const machine = new KeyValueMachine(allLimits.outputBytesMax);
     const replica = new FakeReplica(machine);
     const work = { ms: 0 };
+    const workShare = new WorkShare({
+      defer: (callback) => systemClock.defer(callback),
+      everyMs: (ms, callback) => systemClock.everyMs(ms, callback),
+      nowMs: () => work.ms,
+    });
     const server = await RespServer.listen({
       listen: { host: '127.0.0.1', port: 0 },
       replica,
@@ -36,15 +42,11 @@ export class ServerUnderTest {
       ...(snapshots === undefined ? {} : { snapshots }),
       limits: allLimits,
       budget: new MemoryBudget(limits.clientBytesMax ?? 2 ** 29),
-      workShare: new WorkShare({
-        defer: (callback) => systemClock.defer(callback),
-        everyMs: (ms, callback) => systemClock.everyMs(ms, callback),
-        nowMs: () => work.ms,
-      }),
+      workShare,
       logger: silentLogger,
       ...security,
     });
-    return new ServerUnderTest(machine, replica, server, work);
+    return new ServerUnderTest(machine, replica, server, work, workShare);
   }
 
   private constructor(
@@ -52,8 +54,10 @@ export class ServerUnderTest {
     replica: FakeReplica,
     server: RespServer,
     work: { ms: number },
+    workShare: WorkShare,
   ) {
     this.work = work;
+    this.workShare = workShare;
     this.machine = machine;
     this.replica = replica;
     this.server = server;

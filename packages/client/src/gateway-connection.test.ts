@@ -11,6 +11,7 @@ import {
   type SessionCommandRange,
   silentLogger,
 } from '@rsl/core';
+import { SimulatedClock } from '@rsl/testing';
 import { checkSubBatch, encodeSubBatch, iterateCommands } from '../../core/src/codec/sub-batch.ts';
 import { AccessControl } from './access/access-control.ts';
 import { createUsers, type Users } from './access/users.ts';
@@ -42,7 +43,8 @@ function createShared(budget = new MemoryBudget(2 ** 28)) {
   const share = new WorkShare({
     nowMs: () => time.nowMs,
     defer,
-    everyMs: () => expect.unreachable(),
+    // A pause ends after one pass of the event loop.
+    everyMs: (_, endPause) => (defer(endPause), () => {}),
   });
   return { budget, share, deferred, time };
 }
@@ -589,6 +591,24 @@ test('a connection with many waiting queries delays another by one turn at most'
     await settle();
   }
   expect([other.proposed.length, greedy.state.queryCount]).toEqual([1, 2]);
+});
+
+test('without authentication, a long query pauses only its own connection', async () => {
+  const clock = new SimulatedClock();
+  const shared = { ...createShared(), share: new WorkShare(clock) };
+  const [costly, other] = [
+    createFixture(9, undefined, shared),
+    createFixture(9, undefined, shared),
+  ];
+  for (const { handshake } of [costly, other]) handshake();
+  Object.defineProperty(costly.state, 'callMs', { get: () => (clock.block(200), 0) });
+  for (const number of [1, 2]) costly.receive(queryRequest(number, 'x'));
+  await settle();
+  other.receive(commands(1, 'a'));
+  await new Promise<void>((resolve) => {
+    const cancel = clock.everyMs(50, () => (cancel(), resolve()));
+  });
+  expect([costly.state.queryCount, other.proposed.length]).toEqual([1, 1]);
 });
 
 test('validates at most 256 commands at once, and lets none overtake a refused part', async () => {

@@ -146,9 +146,9 @@ export class GatewayConnection implements ClientConnectionEvents {
     context.connection.setAuthenticated?.(false);
   }
 
-  /** The party with which the connection shares memory and time. Undefined before the login. */
-  get #user(): string | undefined {
-    return this.#principal && (this.#principal.name ?? '');
+  /** Whose turns to take: the connection's own without authentication. Undefined until login. */
+  get #user(): unknown {
+    return this.#principal && (this.#principal.name ?? this);
   }
 
   frame(bytes: Uint8Array): void {

@@ -49,6 +49,13 @@ test('what was accepted may grow after new reservations are refused', () => {
   expect(countUntilRefused(() => account.reserveMore(1_000))).toBe(1_000);
 });
 
+test('without authentication, one connection leaves as much room as a user would', () => {
+  const { open } = createFixture(8_000_000);
+  const { account } = open('', 0);
+  countUntilRefused(() => account.reserveMore(1_000));
+  expect(fill(open('', 0).account)).toBe(1_000);
+});
+
 test.each([0, 1_000])('a user with any number of connections leaves room (%i)', (bytes) => {
   const { budget } = createFixture(16_000_000);
   const connect = (user: string): MemoryAccount => {

@@ -119,6 +119,8 @@ const freeMultiples = {
   /** An account that holds at most this much may take its user up to `userOfSmallAccount`. */
   smallAccount: 1 / 1_024,
   userOfSmallAccount: 3 / 2,
+  /** Without authentication, all clients are one user, whose limit no one account may reach. */
+  unauthenticated: 2,
 };
 
 /** The memory limit that the clients of a process share. See `budgetOf`. */
@@ -228,7 +230,8 @@ export class MemoryBudget {
     const freeBytes = factor * (this.#freeBytes - bytes);
     const accountBytes = account.reservedBytes + bytes;
     const isSmall = accountBytes <= freeMultiples.smallAccount * freeBytes;
-    const userMultiple = isSmall ? freeMultiples.userOfSmallAccount : freeMultiples.user;
+    const namedMultiple = isSmall ? freeMultiples.userOfSmallAccount : freeMultiples.user;
+    const userMultiple = account.userName === '' ? freeMultiples.unauthenticated : namedMultiple;
     const fits =
       accountBytes <= freeMultiples.account * freeBytes &&
       account.user.reservedBytes + bytes <= userMultiple * freeBytes;

@@ -7,8 +7,8 @@ import type { Capabilities } from '../src/codec/status-codec.ts';
 import { Compatibility } from '../src/engine/members/compatibility.ts';
 import type { Membership } from '../src/paxos/membership.ts';
 import { SessionTable } from '../src/sessions/session-table.ts';
-import { Cluster, clusterMode, proposeAll, until } from './cluster.ts';
-import { openSession } from './session-table-fixture.ts';
+import { Cluster, clusterMode, proposeAll, until, wait } from './cluster.ts';
+import { execute, openSession } from './session-table-fixture.ts';
 
 const MiB = 1024 * 1024;
 
@@ -88,6 +88,25 @@ test('groups that share a heap share its room for sessions', () => {
   shared.sessionTables.add(busy).add(idle);
   while (shared.sessionRefusalOf(busy) === undefined) openSession(busy, busy.count + 1);
   expect([busy.count, shared.sessionRefusalOf(idle)]).toEqual([8_192, undefined]);
+  expect(shared.sessionRefusalOf(busy, 'another user')).toBeUndefined();
+});
+
+test('groups that share a heap share its room for results', async () => {
+  const heap = heapOf(128 * MiB);
+  const group = (cluster = new Cluster({ replicas: 1, heap: () => heap }));
+  await group.bootstrap();
+  const tables = Array.from({ length: 10 }, () => new SessionTable());
+  const modestSessions = tables.map((table) => {
+    SharedHeap.of(heap).sessionTables.add(table);
+    const modest = openSession(table, 1, 1_000, 'bob');
+    execute(table, modest, 1, new Uint8Array(10));
+    execute(table, openSession(table, 2, 1_000, 'ann'), 1, new Uint8Array(3 * MiB));
+    return modest;
+  });
+  await wait(10);
+  await proposeAll(group.replica(1), ['a']);
+  expect(tables.filter(({ bytes }) => bytes > MiB)).toHaveLength(3);
+  expect(modestSessions.filter(({ hasAllResults }) => !hasAllResults)).toEqual([]);
 });
 
 test('a new group gets the lowest known offer even while a member is absent', () => {

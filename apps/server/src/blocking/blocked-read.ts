@@ -39,7 +39,7 @@ interface Call {
   readonly version: RespVersion;
   readonly level: ReadLevel;
   /** The user whose turns the command takes. */
-  readonly user: string;
+  readonly user: unknown;
 }
 
 export class BlockedRead implements BlockingCall, Reader {
@@ -49,7 +49,7 @@ export class BlockedRead implements BlockingCall, Reader {
   readonly #words: readonly string[];
   readonly #version: RespVersion;
   readonly #level: ReadLevel;
-  readonly #user: string;
+  readonly #user: unknown;
   readonly #timer = new LongTimer();
   /** Ends the read barrier, which could keep the command alive long after its client has left. */
   readonly #abortController = new AbortController();

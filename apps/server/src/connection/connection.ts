@@ -9,7 +9,7 @@ import { Subscriber } from '../pubsub/subscriber.ts';
 import { ProtocolError, RequestTooLargeError } from '../resp/protocol-error.ts';
 import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
 import { RequestParser } from '../resp/request-parser.ts';
-import { budgetUserOf, isGuest, type Principal } from '../security/access-level.ts';
+import { budgetUserOf, isGuest, type Principal, unrestricted } from '../security/access-level.ts';
 import { allCommands } from '../server-commands/command-table.ts';
 import {
   type AsyncCommand,
@@ -127,7 +127,7 @@ export class Connection implements ClientContext {
       },
       onRepliesLost: () => this.#destroy('reply-too-large'),
       onUnavailable: canFailOver ? () => this.#closeForFailover() : undefined,
-      user: () => this.user,
+      user: () => this.party,
     });
     const measure = () =>
       this.#parser.memoryBytes + this.#pipeline.memoryBytes + this.#output.budgetedBytes;
@@ -162,6 +162,10 @@ export class Connection implements ClientContext {
 
   get user(): string {
     return budgetUserOf(this.principal);
+  }
+
+  get party(): unknown {
+    return this.principal === unrestricted ? this : this.user;
   }
 
   /** The blocking command, such as BLPOP, that the client is waiting on, if any. */
@@ -274,7 +278,7 @@ export class Connection implements ClientContext {
 
   async #pumpInTurn(): Promise<void> {
     this.#isWaitingForTurn = true;
-    await this.server.workShare.requests.turn(this.user);
+    await this.server.workShare.requests.turn(this.party);
     this.#isWaitingForTurn = false;
     this.#pump(/* hasTurn */ true);
   }
@@ -299,8 +303,8 @@ export class Connection implements ClientContext {
       else this.#closeGuest(error.message);
     } finally {
       this.#isPumping = false;
-      if (hasTurn) lane.charge(startMs, this.user);
-      else lane.chargeOutOfTurn(startMs, this.user);
+      if (hasTurn) lane.charge(startMs, this.party);
+      else lane.chargeOutOfTurn(startMs, this.party);
     }
   }
 
@@ -631,7 +635,7 @@ export class Connection implements ClientContext {
       if (request === undefined) return false;
       const call = { command, args, version: this.respVersion, level: this.readLevel };
       const Blocked = command.kind === 'read' ? BlockedRead : BlockedCommand;
-      const blocking = new Blocked(this.server, request, { ...call, user: this.user });
+      const blocking = new Blocked(this.server, request, { ...call, user: this.party });
       this.#memory.reserve('request', blocking.memoryBytes);
       this.#pipeline.enqueueBlocking(blocking);
     } catch (error) {

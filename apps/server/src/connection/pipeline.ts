@@ -48,7 +48,7 @@ export interface PipelineCallbacks {
   /** The replies to writes that have executed are missing, so the connection must be closed. */
   onRepliesLost(): void;
   /** Returns the user whose turns the connection takes. */
-  user(): string;
+  user(): unknown;
   /** Set if the client can fail over. Replaces the error replies when this server cannot serve. */
   readonly onUnavailable?: (() => void) | undefined;
 }

@@ -67,7 +67,7 @@ export class QueuedServerCommands {
     for (const [command, args] of this.#commands) {
       const index = rest.indexOf(placeholder);
       if (index < 0) break;
-      if (lane.mustWait) await lane.turn(client.user);
+      if (lane.mustWait) await lane.turn(client.party);
       let startMs = lane.clock.nowMs();
       const reply = new ReplyWriter(slab, /* bytesMax */ Infinity);
       reply.version = version;
@@ -75,7 +75,7 @@ export class QueuedServerCommands {
         if (command.kind === 'connection') command.run(client, args, reply);
         else {
           const running = command.run(client.server, args, client.address);
-          lane.chargeOutOfTurn(startMs, client.user);
+          lane.chargeOutOfTurn(startMs, client.party);
           const writeReply = await running.finally(() => (startMs = lane.clock.nowMs()));
           writeReply(reply);
         }
@@ -87,7 +87,7 @@ export class QueuedServerCommands {
       replyBytes += reply.length;
       parts.push(rest.subarray(0, index), reply.take());
       rest = rest.subarray(index + placeholder.length);
-      lane.charge(startMs, client.user);
+      lane.charge(startMs, client.party);
     }
     return Buffer.concat([...parts, rest]);
   }

@@ -52,7 +52,7 @@ export const anonymous: Principal = { name: 'default', level: 'anyone' };
 /** A client that connects without TLS to a server that has no users configured. */
 export const unrestricted: Principal = { name: 'default', level: 'admin' };
 
-/** The name under which a client shares memory and time, or '' if it has not authenticated. */
+/** The name under which a client shares memory, or '' if it has not authenticated. */
 export const budgetUserOf = (principal: Principal): string =>
   principal === unrestricted || isGuest(principal) ? '' : principal.name;
 

@@ -95,8 +95,8 @@ export function requiredRoleOf(command: RedisCommand, args: Args): AccessLevel {
 }
 
 export interface ClientContext {
-  /** The party with which the client shares memory and time. */
-  readonly user: string;
+  /** Whose turns the client takes: its user's or, without authentication, its own. */
+  readonly party: unknown;
   readonly id: number;
   readonly address: string;
   /** The server's end of the connection. */

@@ -170,3 +170,12 @@ test('CONFIG GET refuses patterns that would take long to match', async () => {
     respError('ERR the patterns may have at most 16384 bytes in all'),
   );
 });
+
+test('without authentication, each connection pays for its own long reads', async () => {
+  const server = await ServerUnderTest.start();
+  onTestFinished(() => server.close());
+  const charge = vi.spyOn(server.workShare.requests, 'charge');
+  for (const client of [await server.client(), await server.client()])
+    await client.pipeline(['LLEN', 'a']);
+  expect(new Set(charge.mock.calls.map(([, party]) => party)).size).toBe(2);
+});

@@ -1,5 +1,6 @@
 /** Tests the replica's end of a client's watches, against low frame limits and bad messages. */
 import { crc32 } from '@rsl/bytes';
+import { SimulatedClock } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { bytes, text } from '../../test/request-dispatcher-fixture.ts';
 import {
@@ -10,7 +11,7 @@ import {
 } from '../client-messages.ts';
 import { MemoryBudget } from '../memory-budget.ts';
 import { decodeFailure, encodeQueries } from '../query-batch.ts';
-import { WorkShare } from '../work-share.ts';
+import { type WorkLane, WorkShare } from '../work-share.ts';
 import { ConnectionWatches } from './connection-watches.ts';
 import type { HubSubscriber } from './watch-entry.ts';
 import type { WatchHub } from './watch-hub.ts';
@@ -21,7 +22,7 @@ const resultOf = (result: Uint8Array) => ({
   senderCount: 0,
 });
 
-function createFixture(frameBytesMax = Infinity) {
+function createFixture(frameBytesMax = Infinity, lane?: WorkLane) {
   const subscribers = new Map<string, HubSubscriber>();
   const subscribe = (query: Uint8Array, subscriber: HubSubscriber) => {
     const name = text(query);
@@ -48,7 +49,7 @@ function createFixture(frameBytesMax = Infinity) {
   const watches = new ConnectionWatches({
     hub: { subscribe, confirmationListeners } as unknown as WatchHub,
     owner: { account: new MemoryBudget().open(), user: '' },
-    lane: new WorkShare({ nowMs: () => 0, defer, everyMs: () => () => {} }).background,
+    lane: lane ?? new WorkShare({ nowMs: () => 0, defer, everyMs: () => () => {} }).background,
     connection,
     checkRole() {},
     executedThrough: () => 1,
@@ -145,6 +146,29 @@ test('connections send a large result without a copy, and divide its size among 
   expect(measureKb()).toEqual([25, 25, 25, 25]);
   for (const { connection } of clients.slice(0, 3)) connection.queuedBytes = 0;
   expect(measureKb()).toEqual([0, 0, 0, 100]);
+});
+
+test('the event loop turns while a result is encrypted for hundreds of watchers', async () => {
+  const clock = new SimulatedClock();
+  const lane = new WorkShare(clock).background;
+  let [inPassMax, inPass] = [0, 0];
+  const sends = Array.from({ length: 300 }, () => {
+    const { connection, request, subscribers } = createFixture(Infinity, lane);
+    request([1]);
+    subscribers.get('1')?.onResult(resultOf(bytes('x')));
+    return new Promise<void>((resolve) => {
+      // A TLS connection encrypts a large frame before `send` returns.
+      connection.send = () => {
+        if (inPass++ === 0) clock.defer(() => (inPass = 0));
+        inPassMax = Math.max(inPassMax, inPass);
+        clock.block(2);
+        resolve();
+        return true;
+      };
+    });
+  });
+  await Promise.all(sends);
+  expect(inPassMax).toBeLessThanOrEqual(10);
 });
 
 test('the errors of ended watches count as memory until they are sent', () => {

@@ -295,9 +295,9 @@ export class LocalApplication implements Application, ProposalSink {
     return refusal === undefined || this.#hasExecuted(session, sequence) ? undefined : refusal;
   }
 
-  /** Returns an error while the heap has no room for another session of this group. */
-  sessionRefusal(): RslError | undefined {
-    return this.#sharedHeap?.sessionRefusalOf(this.#runner.sessions);
+  /** Returns an error while the heap has no room for another session of `owner`. */
+  sessionRefusal(owner: string | undefined): RslError | undefined {
+    return this.#sharedHeap?.sessionRefusalOf(this.#runner.sessions, owner);
   }
 
   #refuseQueuedCommands(): void {

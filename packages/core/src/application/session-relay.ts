@@ -51,7 +51,7 @@ type RelayMachine = Pick<StateMachine, 'commandRole' | 'sessionRefusal'> & {
 interface RelayHost extends Pick<SessionRelay, 'lookUp'> {
   /** Returns the error for this command if it does not free memory, while a heap is full. */
   heapRefusalOf(session: SessionKey, sequence: number): RslError | undefined;
-  sessionRefusal(): RslError | undefined;
+  sessionRefusal(owner: string | undefined): RslError | undefined;
   commandBytesMax(): number;
 }
 
@@ -100,7 +100,7 @@ export class LocalSessionRelay implements SessionRelay {
     checkInteger('ttlMs', ttlMs, sessionTtlMsMin, sessionTtlMsMax);
     if (owner !== undefined && !isValidOwner(owner))
       throw new InvalidOptionError('owner', 'expected 1 to 64 visible ASCII characters');
-    const refusal = this.#machine.sessionRefusal?.() ?? this.#host.sessionRefusal();
+    const refusal = this.#machine.sessionRefusal?.() ?? this.#host.sessionRefusal(owner);
     if (refusal !== undefined) throw refusal;
     const decode = (key: Uint8Array): SessionId => sessionIdOf(decodeSessionKey(key));
     return this.#proposeControl({ kind: 'open', ttlMs, owner }, decode, options);

@@ -130,7 +130,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine, {
       lookUp: (id) => application.state.lookUpSession(id),
       heapRefusalOf: (session, sequence) => application.heapRefusalOf(session, sequence),
-      sessionRefusal: () => application.sessionRefusal(),
+      sessionRefusal: (owner) => application.sessionRefusal(owner),
       commandBytesMax: () => this.#commandBytesMax,
     });
   }

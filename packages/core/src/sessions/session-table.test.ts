@@ -105,6 +105,26 @@ test.each([
   expect(sessions.open(keyAt(slot + 1), 1_000, 'bob')).toBeDefined();
 });
 
+test.each([false, true])(
+  "after a fall of the limit, one user's sessions leave room for others (restored: %s)",
+  (isRestored) => {
+    const before = createTable(1_024 * KiB);
+    for (let slot = 1; slot <= 192; slot += 1) openSession(before, slot, 1_000, 'ann');
+    const sessions = isRestored ? new SessionTable() : before;
+    sessions.setMemoryLimit(256 * KiB); // 64 sessions.
+    if (isRestored) sessions.replaceWith(before);
+    let slot = 200;
+    const fill = (owner: string): number => {
+      const first = slot;
+      while (sessions.open(keyAt(slot), 1_000, owner) !== undefined) slot += 1;
+      return slot - first;
+    };
+    expect([fill('ann'), fill('bob')]).toEqual([0, 12]);
+    for (let i = 1; i <= 144; i += 1) sessions.close(keyAt(i));
+    expect([fill('ann'), fill('bob'), fill('eve')]).toEqual([0, 0, 3]);
+  },
+);
+
 test("a user's results evict those of its least recently used session, but no other user's", () => {
   const sessions = createTable(80 * KiB); // 50 KiB for results.
   const bob = openSession(sessions, 1, 1_000, 'bob');

@@ -1,7 +1,8 @@
 /**
  * The client sessions of a group. They are part of the replicated state, so the table is identical
- * on all replicas after the same slot. TTLs are measured in *leader time*, a clock carried in the
- * batches that runs only while a leader can propose. Sessions therefore do not expire in an outage.
+ * on all replicas after the same slot, except that a replica may lack results. TTLs are measured in
+ * *leader time*, a clock carried in the batches that runs only while a leader can propose. Sessions
+ * therefore do not expire in an outage.
  *
  * IDs such as (P10) refer to rules in docs/internals/protocol.md.
  */
@@ -35,12 +36,32 @@ export class SessionTable {
   #usages = new Map<string | undefined, Usage>();
   #expiries = new ExpiryQueue<SessionState>((session) => this.isOpen(session));
   #capacity = sessionCapacityOf(initialGroupSettings.memoryBytesMax);
+  /**
+   * The sessions that users hold beyond `#userSessionsMax`, which happens after the limit falls.
+   * They take no room from other users, whom one user could otherwise lock out indefinitely.
+   */
+  #excessCount = 0;
   leaderTimeMs = 0;
   /** The memory of all retained results. */
   bytes = 0;
 
   get count(): number {
     return this.#byId.size;
+  }
+
+  get #userSessionsMax(): number {
+    return Math.ceil((heldPerFree * this.#capacity.sessions) / (heldPerFree + 1));
+  }
+
+  #recountExcess(): void {
+    this.#excessCount = 0;
+    for (const { sessions } of this.#usages.values())
+      this.#excessCount += Math.max(0, sessions - this.#userSessionsMax);
+  }
+
+  /** True if `owner` has at least an equal share of `count` sessions, among the table's users. */
+  hasEqualShareOf(count: number, owner: string | undefined): boolean {
+    return (this.#usages.get(owner)?.sessions ?? 0) * this.#usages.size >= count;
   }
 
   advanceTime(ms: number): void {
@@ -55,6 +76,7 @@ export class SessionTable {
   setMemoryLimit(memoryBytesMax: number): void {
     const previous = this.#capacity;
     this.#capacity = sessionCapacityOf(memoryBytesMax);
+    this.#recountExcess();
     if (this.#capacity.resultBytes >= previous.resultBytes) return;
     for (const session of this.#byId.values()) {
       if (this.bytes <= heldPerFree * (this.#capacity.resultBytes - this.bytes)) return;
@@ -68,7 +90,8 @@ export class SessionTable {
    */
   open(key: SessionKey, ttlMs: number, owner?: string): SessionState | undefined {
     const held = this.#usages.get(owner)?.sessions ?? 0;
-    if (held >= heldPerFree * (this.#capacity.sessions - this.count)) return undefined;
+    const freeCount = this.#capacity.sessions - (this.count - this.#excessCount);
+    if (held >= heldPerFree * freeCount) return undefined;
     const clampedMs = Math.min(sessionTtlMsMax, Math.max(sessionTtlMsMin, ttlMs));
     const session = new SessionState(key, clampedMs, this.leaderTimeMs, owner);
     this.add(session);
@@ -141,6 +164,14 @@ export class SessionTable {
     return usage;
   }
 
+  /** Evicts all results of the user whose results take the most memory. */
+  evictLargestUser(): void {
+    const largest = [...this.#usages.values()].reduce((a, b) =>
+      b.resultBytes > a.resultBytes ? b : a,
+    );
+    for (const session of largest.withResults) this.#evict(session);
+  }
+
   #evict(session: SessionState): void {
     const { bytes } = session;
     session.evictResults();
@@ -154,7 +185,9 @@ export class SessionTable {
     // The expiry queue may still refer to the session, so free its results now.
     this.#evict(session);
     this.#byId.delete(session.id);
-    if ((this.#usageOf(session).sessions -= 1) === 0) this.#usages.delete(session.owner);
+    const usage = this.#usageOf(session);
+    if (usage.sessions > this.#userSessionsMax) this.#excessCount -= 1;
+    if ((usage.sessions -= 1) === 0) this.#usages.delete(session.owner);
     return true;
   }
 
@@ -183,6 +216,7 @@ export class SessionTable {
   replaceWith(restored: SessionTable): void {
     this.#byId = restored.#byId;
     this.#usages = restored.#usages;
+    this.#recountExcess();
     this.#expiries = new ExpiryQueue<SessionState>((session) => this.isOpen(session));
     for (const session of this.all()) this.#expiries.add(session);
     this.leaderTimeMs = restored.leaderTimeMs;

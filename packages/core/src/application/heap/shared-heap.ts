@@ -8,9 +8,12 @@ import type { SessionTable } from '../../sessions/session-table.ts';
 /** This many busy replicas can each count on all of the heap's room, since each uses a quarter. */
 const fullRoomReplicasMax = 4;
 
-/** The sessions of all groups get this share of the heap, but at least the given number. */
+/**
+ * The sessions of all groups get this share of the heap, but at least the given size, and so do
+ * their results. Each group's own limit assumes that it has the whole heap.
+ */
 const sessionsShare = 1 / 16;
-const sessionsMin = 8_192;
+const sessionsBytesMin = 12 * 1024 * 1024;
 
 const sharedHeaps = new WeakMap<Heap, SharedHeap>();
 
@@ -20,10 +23,12 @@ export class SharedHeap {
   /** The sessions of each running replica, which adds and removes its own. */
   readonly sessionTables = new Set<SessionTable>();
   readonly #heap: Heap;
+  readonly #sessionsBytesMax: number;
   #latest: { readonly clock: object; readonly atMs: number; readonly usage: HeapUsage } | undefined;
 
   private constructor(heap: Heap) {
     this.#heap = heap;
+    this.#sessionsBytesMax = Math.max(sessionsBytesMin, sessionsShare * heap.sizeBytes);
   }
 
   static of(heap: Heap): SharedHeap {
@@ -38,18 +43,36 @@ export class SharedHeap {
   }
 
   /**
-   * Returns the error for a new session in `table`, if the groups together have too many and that
-   * group has more than an equal share. Each group's own limit assumes that it has the whole heap.
+   * Returns the error for a new session in `table`, if the groups together have too many and
+   * `owner` has at least an equal share of that group's equal share.
    */
-  sessionRefusalOf(table: SessionTable): OverloadedError | undefined {
+  sessionRefusalOf(table: SessionTable, owner?: string): OverloadedError | undefined {
     const { sessionTables } = this;
-    const max = Math.max(sessionsMin, (sessionsShare * this.#heap.sizeBytes) / sessionBytes);
-    if (sessionTables.size === 1 || table.count < max / sessionTables.size) return undefined;
+    const max = this.#sessionsBytesMax / sessionBytes;
+    if (sessionTables.size === 1 || !table.hasEqualShareOf(max / sessionTables.size, owner))
+      return undefined;
     let total = 0;
     for (const { count } of sessionTables) total += count;
     if (total < max) return undefined;
     const problem = `the groups of this process have ${total} sessions, too many for its heap`;
     return new OverloadedError('heap', `${problem}; close clients, or raise --max-old-space-size`);
+  }
+
+  /**
+   * Evicts results while the groups together retain too many. Other replicas may keep them, which
+   * is safe: a missing result does not let its command run again.
+   */
+  limitResults(): void {
+    while (this.sessionTables.size > 1) {
+      let totalBytes = 0;
+      let largest: SessionTable | undefined;
+      for (const table of this.sessionTables) {
+        totalBytes += table.bytes;
+        if (table.bytes > (largest?.bytes ?? 0)) largest = table;
+      }
+      if (totalBytes <= this.#sessionsBytesMax) return;
+      largest?.evictLargestUser();
+    }
   }
 
   /** Measures the heap, which is slow, unless the last result is less than `ageMsMax` old. */
