@@ -70,6 +70,7 @@ function createFixture(commandsMax = 100, users?: Users, shared = createShared()
       pendingBytesMax: 98,
       pendingCommandsMax: 97,
     },
+    id: 3,
     status: () => ({ group: 'tested', self: 3 }),
     // Later than the barrier's slot: more slots execute before the query runs.
     executedThrough: 14,
@@ -100,6 +101,7 @@ function createFixture(commandsMax = 100, users?: Users, shared = createShared()
   };
   const gateway = new GatewayConnection({
     replica: replica as unknown as Replica,
+    group: 'tested',
     connection: {
       remote: 'a client',
       queuedBytes: 0,

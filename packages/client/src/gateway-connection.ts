@@ -44,7 +44,12 @@ interface Answer {
 }
 
 export interface GatewayContext {
-  readonly replica: Pick<Replica, 'barrier' | 'executedThrough' | 'limits' | 'relay' | 'status'>;
+  readonly replica: Pick<
+    Replica,
+    'barrier' | 'executedThrough' | 'id' | 'limits' | 'relay' | 'status'
+  >;
+  /** The name of the replica's group. */
+  readonly group: string;
   readonly connection: ClientConnection;
   /** Runs a query on the state machine. Undefined if the state machine does not support queries. */
   readonly query: Query | undefined;
@@ -273,8 +278,7 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   #onHello({ auth, group, version }: Hello): void {
     this.#hasHello = true;
-    const { access, connection, replica } = this.#context;
-    const { group: localGroup } = replica.status();
+    const { access, connection, group: localGroup } = this.#context;
     // A newer client is accepted: the welcome tells it to use this replica's protocol version.
     if (group !== localGroup || version < clientProtocolVersion) {
       // Do not reveal the group's name to a client that still has to log in.
@@ -325,13 +329,12 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#principal = principal;
     principal.revoked?.addEventListener('abort', this.#onRevoked);
     connection.setAuthenticated?.(true);
-    const { self } = replica.status();
     const { commandBytesMax, pendingBytesMax, pendingCommandsMax } = replica.limits;
     const { multicallBytesMax } = replica.relay;
     const limits = { commandBytesMax, multicallBytesMax, pendingBytesMax, pendingCommandsMax };
     const { kind: _, address: leader, ...hint } = leaderHint();
     const { ticket } = principal;
-    this.#sendOrQueue({ kind: 'welcome', replica: self, leader, ticket, ...hint, ...limits });
+    this.#sendOrQueue({ kind: 'welcome', replica: replica.id, leader, ticket, ...hint, ...limits });
   }
 
   /** Throws unless the client may write and may use this session. */
@@ -605,7 +608,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     return new ConnectionWatches({
       hub,
       owner: { account: this.#account, user: this.#user },
-      lane: share.background,
+      share,
       connection,
       checkRole: (query) => this.#checkQueryRole(query, role),
       executedThrough: () => replica.executedThrough,

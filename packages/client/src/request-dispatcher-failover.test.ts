@@ -13,6 +13,13 @@ import {
 
 const { responseTimeoutMsMax, responseTimeoutMsMin } = defaultClientTimings;
 
+test('does not blame a replica for the time in which its own process was blocked', async () => {
+  const { replicas, wait } = await createConnectedFixture('x');
+  await wait(20);
+  await wait(2 * responseTimeoutMsMin);
+  expect(replicas.last.isClosed).toBe(false);
+});
+
 test('leaves an unresponsive replica, doubling the timeout each time', async () => {
   const { outcomes, propose, replicas, turn, wait } = createFixture(['a', 'b', 'c'], 60_000);
   await turn();

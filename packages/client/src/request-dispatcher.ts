@@ -56,6 +56,8 @@ export interface RequestDispatcherOptions<C, R>
 const backoffMsMin = 10;
 const backoffMsMax = 1_000;
 const closeTimeoutMs = 1_000;
+/** A longer gap between ticks means that this process was blocked. */
+const tickGapMsMax = 500;
 /** Once a confirmation of the watches is overdue, probes show whether the replica hangs. */
 const probedAfterMs = 1.5 * confirmIntervalMs;
 
@@ -90,6 +92,9 @@ export class RequestDispatcher<C, R> {
   /** A frame whose commands have left the queue, but which the connection has not yet accepted. */
   #unsentFrame: ClientCommands | undefined;
   #sessionUsedAtMs = 0;
+  /** A clock that stops while this process is blocked, when it could not read a response. */
+  #runningMs = 0;
+  #tickedAtMs = 0;
   #pausedUntilMs = 0;
   #backoffMs = backoffMsMin;
   #isSendScheduled = false;
@@ -218,8 +223,10 @@ export class RequestDispatcher<C, R> {
     );
     const isWatching = this.#connection.isUp && this.#watches.count > 0;
     if (isWatching) this.#confirmationTimeout.onProgress(0, this.#connection.partialFrameBytes);
-    const isUnconfirmed = this.#confirmationTimeout.checkExpired(isWatching, nowMs);
-    if (this.#responseTimeout.checkExpired(this.#isAwaitingResponse, nowMs) || isUnconfirmed) {
+    const runningMs = (this.#runningMs += Math.min(nowMs - this.#tickedAtMs, tickGapMsMax));
+    this.#tickedAtMs = nowMs;
+    const isUnconfirmed = this.#confirmationTimeout.checkExpired(isWatching, runningMs);
+    if (this.#responseTimeout.checkExpired(this.#isAwaitingResponse, runningMs) || isUnconfirmed) {
       const isReplicaGone = this.#probe.isOverdue(nowMs, this.#responseTimeout.roundTripMs);
       this.#connection.disconnect('response timed out', { isReplicaGone });
     }
@@ -271,7 +278,7 @@ export class RequestDispatcher<C, R> {
     this.#options.logger.debug({ reason }, 'disconnected from replica');
     this.#probe.reset();
     this.#resultPieces.clear();
-    this.#confirmationTimeout.checkExpired(false, this.#options.clock.nowMs());
+    this.#confirmationTimeout.checkExpired(false, this.#runningMs);
     this.#watches.onDisconnected(reason, lostRun);
     if (lostRun !== undefined) this.#queries.onReplicaGone(reason, lostRun);
   }

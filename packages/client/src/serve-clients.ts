@@ -117,6 +117,8 @@ class Gateway<C, R> implements ClientServer {
   readonly #replica: Replica<C, R>;
   readonly #users: Users | undefined;
   readonly #unsubscribe: () => void;
+  /** The hint for the logins of this tick. */
+  #hint: LeaderHint | undefined;
   #hintSteps: Generator<undefined, void> | undefined;
   #closing: Promise<void> | undefined;
 
@@ -129,10 +131,15 @@ class Gateway<C, R> implements ClientServer {
       stateMachine?.query && withExceptionLog(stateMachine.query.bind(stateMachine), logger, clock);
     const queryRole = stateMachine?.queryRole?.bind(stateMachine);
     const access = new AccessControl(options.users, logger, clock);
-    const leaderHint = (): LeaderHint => this.#leaderHint();
+    const leaderHint = (): LeaderHint => {
+      // A status takes longer than the rest of a login, and a failover brings thousands of logins.
+      if (this.#hint === undefined) clock.defer(() => (this.#hint = undefined));
+      return (this.#hint ??= this.#leaderHint());
+    };
+    const { group } = replica.status();
     const bounds = { commandsMax, budget: budgetOf(clock), share: shareOf(clock) };
     const hub = watchHubOf(replica, stateMachine, { clock, logger });
-    const sharedOptions = { replica, query, queryRole, hub, access, leaderHint, ...bounds };
+    const sharedOptions = { replica, group, query, queryRole, hub, access, leaderHint, ...bounds };
     listener.serve((connection: ClientConnection) => {
       const onClosed = (): void => void this.#connections.delete(gatewayConnection);
       const gatewayConnection = new GatewayConnection({ connection, onClosed, ...sharedOptions });
@@ -202,6 +209,7 @@ class Gateway<C, R> implements ClientServer {
 
   /** Stops sending the previous hint, which would otherwise arrive after this one. */
   #sendLeaderHints(lane: WorkLane): void {
+    this.#hint = undefined;
     this.#hintSteps?.return();
     this.#hintSteps = this.#sendToAll(this.#leaderHint());
     void lane.run(this, this.#hintSteps);

@@ -73,6 +73,7 @@ test.each<[string, (i: number) => ClientMessage]>([
   const heap = { sizeBytes: 0, clientBytes: 0, measure, collectGarbage: async () => {} };
   const gateway = new GatewayConnection({
     replica,
+    group: replica.status().group,
     // The client never reads.
     connection: {
       remote: '',

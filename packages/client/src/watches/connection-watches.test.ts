@@ -11,7 +11,7 @@ import {
 } from '../client-messages.ts';
 import { MemoryBudget } from '../memory-budget.ts';
 import { decodeFailure, encodeQueries } from '../query-batch.ts';
-import { type WorkLane, WorkShare } from '../work-share.ts';
+import { WorkShare } from '../work-share.ts';
 import { ConnectionWatches } from './connection-watches.ts';
 import type { HubSubscriber } from './watch-entry.ts';
 import type { WatchHub } from './watch-hub.ts';
@@ -22,7 +22,7 @@ const resultOf = (result: Uint8Array) => ({
   senderCount: 0,
 });
 
-function createFixture(frameBytesMax = Infinity, lane?: WorkLane) {
+function createFixture(frameBytesMax = Infinity, share?: WorkShare) {
   const subscribers = new Map<string, HubSubscriber>();
   const subscribe = (query: Uint8Array, subscriber: HubSubscriber) => {
     const name = text(query);
@@ -49,7 +49,7 @@ function createFixture(frameBytesMax = Infinity, lane?: WorkLane) {
   const watches = new ConnectionWatches({
     hub: { subscribe, confirmationListeners } as unknown as WatchHub,
     owner: { account: new MemoryBudget().open(), user: '' },
-    lane: lane ?? new WorkShare({ nowMs: () => 0, defer, everyMs: () => () => {} }).background,
+    share: share ?? new WorkShare({ nowMs: () => 0, defer, everyMs: () => () => {} }),
     connection,
     checkRole() {},
     executedThrough: () => 1,
@@ -150,10 +150,10 @@ test('connections send a large result without a copy, and divide its size among 
 
 test('the event loop turns while a result is encrypted for hundreds of watchers', async () => {
   const clock = new SimulatedClock();
-  const lane = new WorkShare(clock).background;
+  const share = new WorkShare(clock);
   let [inPassMax, inPass] = [0, 0];
   const sends = Array.from({ length: 300 }, () => {
-    const { connection, request, subscribers } = createFixture(Infinity, lane);
+    const { connection, request, subscribers } = createFixture(Infinity, share);
     request([1]);
     subscribers.get('1')?.onResult(resultOf(bytes('x')));
     return new Promise<void>((resolve) => {
@@ -169,6 +169,18 @@ test('the event loop turns while a result is encrypted for hundreds of watchers'
   });
   await Promise.all(sends);
   expect(inPassMax).toBeLessThanOrEqual(10);
+});
+
+test('a confirmation does not wait behind the results of other clients', async () => {
+  const clock = new SimulatedClock();
+  const share = new WorkShare(clock);
+  const { confirm, events, request, subscribers } = createFixture(Infinity, share);
+  share.background.pauseUntil(clock.nowMs() + 5_000);
+  request([1]);
+  subscribers.get('1')?.onResult(resultOf(bytes('x')));
+  clock.schedule(500, () => confirm(false));
+  await clock.until('the result is sent', () => events.includes('1 ok'));
+  expect(events).toEqual(['', '1 ok']);
 });
 
 test('the errors of ended watches count as memory until they are sent', () => {

@@ -1,7 +1,7 @@
 /**
  * The replica's end of one client's watches. Each `watch` message from the client allows one
- * `changes` message in reply. Results that change in the meantime replace each other, so neither a
- * slow client nor a slow network makes them pile up.
+ * `changes` message with results in reply. Results that change in the meantime replace each other,
+ * so neither a slow client nor a slow network makes them pile up.
  */
 import { SeededMap } from '@rsl/bytes';
 import { QueryFailedError, type Slot } from '@rsl/core';
@@ -9,7 +9,7 @@ import { decodeSubBatch } from '@rsl/core/internal';
 import { type ClientConnection, frameError } from '@rsl/core/protocol';
 import { encodeClientMessage, type WatchChange, type WatchRequest } from '../client-messages.ts';
 import { asQueryError, encodeFailure, isResponseFull } from '../query-batch.ts';
-import type { WorkLane } from '../work-share.ts';
+import type { WorkShare } from '../work-share.ts';
 import type { SharedResult, WatchOwner } from './watch-entry.ts';
 import type { WatchHub } from './watch-hub.ts';
 
@@ -17,7 +17,7 @@ export interface ConnectionWatchesOptions {
   /** Undefined if the state machine does not support queries. */
   readonly hub: WatchHub | undefined;
   readonly owner: WatchOwner;
-  readonly lane: WorkLane;
+  readonly share: Pick<WorkShare, 'background' | 'requests'>;
   readonly connection: Pick<ClientConnection, 'queuedBytes' | 'send' | 'uncopiedBytesMin'>;
   /** Throws unless the client may run this query. */
   readonly checkRole: (query: Uint8Array) => void;
@@ -49,6 +49,7 @@ export class ConnectionWatches {
   /** True if a watch was added since the last confirmation. */
   #hasNewWatch = false;
   #isFlushScheduled = false;
+  #isAwaitingTurn = false;
 
   constructor(options: ConnectionWatchesOptions) {
     this.#options = options;
@@ -145,8 +146,25 @@ export class ConnectionWatches {
     if (this.#cancels.size === 0 || (isExtra && !this.#hasNewWatch)) return;
     this.#hasNewWatch = false;
     this.#isConfirmed = true;
-    this.scheduleFlush();
+    const { owner, share } = this.#options;
+    if (this.#isAwaitingTurn) void share.requests.run(owner.user, this.#confirmAhead());
+    else this.scheduleFlush();
   };
+
+  /**
+   * Sends a confirmation that would wait behind the results of other clients. If it did, clients
+   * would leave a busy replica, and then ask the next one for all their results again.
+   */
+  *#confirmAhead(): Iterator<undefined> {
+    if (!this.#maySend || !this.#isConfirmed) return;
+    const { connection, executedThrough } = this.#options;
+    const header = { slot: executedThrough(), isConfirmed: true };
+    try {
+      connection.send(encodeClientMessage({ kind: 'changes', ...header, changes: [] }));
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error; // The flush closes such a connection.
+    }
+  }
 
   get #hasMessage(): boolean {
     return this.#maySend && (this.#isConfirmed || this.#unsent.size + this.#failures.size > 0);
@@ -155,12 +173,15 @@ export class ConnectionWatches {
   scheduleFlush(): void {
     if (this.#isFlushScheduled || !this.#hasMessage) return;
     this.#isFlushScheduled = true;
-    this.#options.lane.clock.defer(() => void this.#flushInTurn());
+    this.#options.share.background.clock.defer(() => void this.#flushInTurn());
   }
 
   async #flushInTurn(): Promise<void> {
-    const { lane, onFlushed, owner } = this.#options;
-    if (lane.mustWait) await lane.turn(owner.user);
+    const { onFlushed, owner, share } = this.#options;
+    const lane = share.background;
+    this.#isAwaitingTurn = lane.mustWait;
+    if (this.#isAwaitingTurn) await lane.turn(owner.user);
+    this.#isAwaitingTurn = false;
     const startMs = lane.clock.nowMs();
     if (this.#hasMessage) this.#flush(Infinity);
     this.#isFlushScheduled = false;
