@@ -206,7 +206,7 @@ test('a connection above its share of the buffers still sends whole bundles', as
 test('clients that do not read take no share of the pending commands', () => {
   const share = new WorkShare();
   const output = { isFull: true } as OutputBuffer;
-  const callbacks = { onProgress() {}, onRepliesLost() {}, user: () => '' };
+  const callbacks = { onProgress() {}, onRepliesLost() {}, checkMemory() {}, user: () => '' };
   const [replica, machine] = [{} as Replica, new KeyValueMachine(Infinity)];
   const timeRefresher = new TimeRefresher(replica, 1);
   const waiters = new Waiters(replica, machine, 1, share.background);

@@ -481,7 +481,7 @@ test('closes a client whose unread results exceed the budget of all connections'
     handshake();
     state.isWritable = false;
     receive(commands(1, 'a', 'b'));
-    proposed[0]?.results.result(0, new Uint8Array(15_000));
+    proposed[0]?.results.result(0, new Uint8Array(30_000));
     await turn();
   }
   expect(clients.map(({ state }) => state.closeCount)).toEqual([1, 0]);

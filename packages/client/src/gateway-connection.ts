@@ -27,7 +27,7 @@ import { replicaSideTimeoutMs } from './client-options.ts';
 import { partAt } from './commands/command-parts.ts';
 import { ConnectionQueries, requestOverheadBytes } from './gateway/connection-queries.ts';
 import { type FrameSteps, Inbox } from './gateway/inbox.ts';
-import { Outbox, type OutgoingMessage } from './gateway/outbox.ts';
+import { Outbox, type OutgoingMessage, slowReaderBytes } from './gateway/outbox.ts';
 import type { MemoryAccount, MemoryBudget } from './memory-budget.ts';
 import { toWireError } from './wire-error.ts';
 import { ConnectionWatches } from './watches/connection-watches.ts';
@@ -74,8 +74,8 @@ const partOverheadBytes = 2_560;
 const commandOverheadBytes = 160;
 /** Between two flushes, further failures are queued, and are sent in the time of clients. */
 const directFailuresMax = 8;
-/** A client with more queued output than this may be paused when memory is scarce. */
-const slowReaderBytes = 1024 * 1024;
+/** A larger result is measured at once, because each duplicate in a slot gets a copy of it. */
+const unmeasuredResultBytes = 4 * 1024;
 /** A hello has no request number, so the reply to a failed login uses this one. */
 export const helloRequestNumber = 0;
 const emptyBytes = new Uint8Array(0);
@@ -113,8 +113,6 @@ export class GatewayConnection implements ClientConnectionEvents {
   /** How many of the pending commands have results that are waiting for the scheduled flush. */
   #newResultCount = 0;
   #newFailureCount = 0;
-  /** The largest result since the output was last small. */
-  #largestResultBytes = 0;
   /** Set until the next flush, because many commands often fail with one error. */
   #lastFailure: { readonly cause: unknown; readonly error: WireError } | undefined;
   /** Each is undefined until the client first needs it. */
@@ -220,13 +218,11 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   /** A command can be in the receive buffer, in the inbox and pending, all at once. */
   #measureLargeMessage(): number {
-    const { connection, replica } = this.#context;
-    if (connection.queuedBytes + this.#outbox.bytes <= slowReaderBytes)
-      this.#largestResultBytes = 0;
-    if (this.#largestResultBytes > slowReaderBytes) return this.#largestResultBytes;
+    const { budget, connection, replica } = this.#context;
+    const outputBytes = this.#outbox.measureLargeOutput(budget.bytesMax);
     const bytes = (connection.receiveBufferBytes ?? 0) + this.#inbox.bytes + this.#pendingBytes;
-    if (bytes <= slowReaderBytes || this.#principal === undefined) return 0;
-    return Math.min(bytes, 3 * replica.limits.commandBytesMax);
+    if (bytes <= slowReaderBytes || this.#principal === undefined) return outputBytes;
+    return outputBytes + Math.min(bytes, 3 * replica.limits.commandBytesMax);
   }
 
   #measureHeap(): number {
@@ -429,6 +425,7 @@ export class GatewayConnection implements ClientConnectionEvents {
       this.#sendFailure(session, firstSequence + i, error, call);
     try {
       this.#checkSession(range.session, principal);
+      this.#account.checkAbandoned();
       const options = { timeoutMs: clampTimeout(timeoutMs), role: principal.role, onCallFailed };
       const part = { bytes, offsets: offsets.subarray(from, to + 1) };
       relay.propose(range, part, results, options);
@@ -475,9 +472,10 @@ export class GatewayConnection implements ClientConnectionEvents {
   ): void {
     if (this.#isClosed) return;
     this.#newResultCount += weight;
-    this.#largestResultBytes = Math.max(this.#largestResultBytes, end - start);
+    this.#outbox.largestBytes = Math.max(this.#outbox.largestBytes, end - start);
     if (!this.#outbox.results.add(session, sequence, bytes, start, end))
       this.#sendFailure(session, sequence, resultTooLargeError(end - start));
+    if (end - start > unmeasuredResultBytes) this.#account.update();
     this.#scheduleFlush();
   }
 
@@ -492,6 +490,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#newFailureCount += 1;
     if (this.#newFailureCount <= directFailuresMax) this.#sendOrQueue(message);
     else this.#outbox.queue(message);
+    this.#account.update();
     this.#scheduleFlush();
   }
 
@@ -510,6 +509,8 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#addPendingBytes(bytes, requestOverheadBytes);
     this.#updatePending(1);
     try {
+      // Allow one request at a time regardless, so that the user's sessions stay alive.
+      if (this.#pendingCount > 1) this.#account.checkAbandoned();
       const response = await this.#handleRequest(body, { timeoutMs }, principal);
       this.#sendOrQueue({ kind: 'response', number, ...response });
     } catch (error) {
@@ -570,7 +571,6 @@ export class GatewayConnection implements ClientConnectionEvents {
       user: this.#user,
       canSend: () => !this.#isClosed && !this.#outbox.hasMessages && !isBehind(),
       send: (response) => {
-        this.#largestResultBytes = Math.max(this.#largestResultBytes, response.bytes.length);
         this.#sendOrQueue(response);
         this.#updateMemory();
       },

@@ -23,8 +23,8 @@ export interface BufferHolder {
   /** Returns the part of `measure` that is in JavaScript objects and strings. Defaults to 0. */
   measureHeap?(): number;
   /**
-   * Returns the part of `measure` that one large message may take. The budget does not count this
-   * for one connection at a time, so that a message of any allowed size fits in any budget.
+   * Returns the part of `measure` that one large message, or the results of one slot, may take. The
+   * budget does not count this for one connection at a time, so that they fit in any budget.
    */
   measureLargeMessage?(): number;
   /** Must close the connection and drop its buffers. `reason` is a lower-case phrase. */
@@ -55,9 +55,11 @@ export interface MemoryAccount {
   release(bytes: number, heapBytes?: number): void;
   /**
    * Adds to the *abandoned* bytes: the pending commands of a closed connection. Evicting others
-   * cannot free them, so they only limit the logins of this user. `bytes` may be negative.
+   * cannot free them, so they only limit this user's logins and commands. `bytes` may be negative.
    */
   abandon(bytes: number, heapBytes: number): void;
+  /** Throws RSL_OVERLOADED if the user has abandoned too much. Call it before proposing. */
+  checkAbandoned(): void;
   /**
    * True if buffers are scarce and the connection holds more than its share. It should then accept
    * no more work until its earlier work is done. Never pause a connection without pending work.
@@ -184,6 +186,9 @@ export class MemoryBudget {
       takeOver: (bytes, heapBytes = bytes) => this.#add(account, bytes, heapBytes),
       release: (bytes, heapBytes = bytes) => this.#add(account, -bytes, -heapBytes),
       abandon: (bytes, heapBytes) => this.#abandon(account, bytes, heapBytes),
+      checkAbandoned: () => {
+        if (this.#hasAbandonedTooMuch(account.user)) throw this.#refusalError();
+      },
       isOverShare: () => this.isOverHalfUsed && account.bufferBytes > this.#shareOf(account),
       update: () => this.#update(account),
       onProgress: () => void (account.progressAt = ++this.#updates),
@@ -217,13 +222,17 @@ export class MemoryBudget {
     const fits =
       user.connectionBytes + user.reservedBytes + bytes <=
         freeMultiples.userAtLogin * (this.#freeBytesForLogins - addedBytes) &&
-      user.abandonedBytes <= Math.max(0, this.bytesMax - this.#total.abandonedBytes);
+      !this.#hasAbandonedTooMuch(user);
     const isNew = bytes > 0 && userName !== account.userName;
     if (isNew && !fits) throw this.#refusalError();
     this.#leave(account);
     account.connectionBytes = bytes;
     this.#join(account, userName);
     this.#addHeapBytes(addedBytes);
+  }
+
+  #hasAbandonedTooMuch({ abandonedBytes }: Usage): boolean {
+    return abandonedBytes > 0 && abandonedBytes > this.bytesMax - this.#total.abandonedBytes;
   }
 
   #reserve(account: Account, factor: number, bytes: number, heapBytes = bytes): void {

@@ -17,6 +17,11 @@ export class SubBatchBuilder {
     return this.#bytes.subarray(0, this.usedBytes);
   }
 
+  /** The size of the buffers, which grow by doubling. */
+  get memoryBytes(): number {
+    return this.#bytes.length + this.#endOffsets.byteLength;
+  }
+
   add(bytes: Uint8Array, start: number, end: number): void {
     const offset = this.usedBytes;
     this.usedBytes += end - start;

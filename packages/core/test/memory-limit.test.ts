@@ -1,6 +1,6 @@
 /** Tests how a group agrees on `memoryBytesMax`, and what the library bounds by it. */
 import { afterEach, expect, test } from 'vitest';
-import type { Batch, BatchResults, Heap } from '@rsl/core';
+import { type Batch, type BatchResults, CommandExceptionError, type Heap } from '@rsl/core';
 import { SharedHeap } from '../src/application/heap/shared-heap.ts';
 import { initialGroupSettings } from '../src/codec/group-settings.ts';
 import type { Capabilities } from '../src/codec/status-codec.ts';
@@ -80,6 +80,23 @@ test("a slot's large results beyond the limit are lost, but its small ones are n
   const results = await proposeAll(group.replica(1), [...Array<string>(10).fill('large'), 'a']);
   const expected = [...Array<string>(8).fill(''), 'RSL_RESULT_GONE', 'RSL_RESULT_GONE', `${MiB}`];
   expect(results.map((text) => text.trim())).toEqual(expected);
+});
+
+test("a slot's exceptions beyond the limit lose their causes, and still fail", async () => {
+  const cause = new Error('x'.repeat(1_000_000));
+  function fail({ count, slot }: Batch, results: BatchResults): void {
+    for (let i = 0; i < count; i += 1)
+      results.push(Buffer.of(), new CommandExceptionError('fail', slot, { cause }));
+  }
+  const machine = () => ({ ...createMachine(MiB), execute: fail });
+  const group = (cluster = new Cluster({ replicas: 1, machine }));
+  await group.bootstrap();
+  const errors: Error[] = [];
+  const commands = Array.from({ length: 10 }, () => Buffer.of(1));
+  group.replica(1).proposeMany(commands, { result() {}, error: (_, e) => void errors.push(e) });
+  await until('the errors', () => errors.length === 10);
+  expect(errors.filter((error) => error instanceof CommandExceptionError)).toHaveLength(10);
+  expect(errors.filter((error) => error.cause === cause)).toHaveLength(2);
 });
 
 test('groups that share a heap share its room for sessions', () => {

@@ -19,7 +19,7 @@ import { encodeSubBatch } from '../../../packages/core/src/codec/sub-batch.ts';
 import { decodeSessionKey } from '../../../packages/core/src/sessions/control.ts';
 import { encodeCommand } from '../../e2e/overload/encode-command.ts';
 import { collidingInteger, type Extremes } from './extremes.ts';
-import { machineCommand, type Shape, times } from './requests.ts';
+import { machineCommand, serverTransaction, type Shape, times } from './requests.ts';
 
 export interface Conversation {
   readonly extremes: Extremes;
@@ -74,10 +74,11 @@ export const respClient =
     socket.write(encodeCommand('HELLO', random.pick(['2', '3']), 'AUTH', ...Object.values(auth)));
     await sendRuns(conversation, () => {
       const next = command(extremes);
+      const transaction = random.chance(15) ? serverTransaction(extremes) : undefined;
       // A transaction or a command may thus span runs, or never end.
       socket.write(random.pick(['', '', '', 'MULTI\r\n', 'EXEC\r\n', 'READONLY\r\n']));
       return async () => {
-        const text = encodeCommand(...next());
+        const text = transaction ?? encodeCommand(...next());
         const written = new Promise((resolve) => socket.write(text, resolve));
         if (socket.writableNeedDrain) await Promise.race([written, closed]);
         return socket.destroyed ? Infinity : text.length;
@@ -111,14 +112,22 @@ export const frameClient =
     const { extremes: x } = conversation;
     const { send, session } = await logIn(conversation);
     const idOf = x.random.pick([(i: number) => i, (i: number) => collidingInteger(i) >>> 0]);
-    let [sequence, idCount, watched] = [1, 0, [] as number[]];
+    let [sequence, runStart, idCount, watched] = [1, 1, 0, [] as number[]];
     const request = (body: RequestBody, bytes: Uint8Array = new Uint8Array(0)): ClientMessage => {
       return { kind: 'request', number: idOf((idCount += 1)), timeoutMs: 10_000, body, bytes };
+    };
+    const sendCommands = (firstSequence: number, acknowledged: number, items: Uint8Array[]) => {
+      const range = { ...session, firstSequence, acknowledged };
+      const header = { origin: 0, runId: 0, firstSequence, session: range };
+      return send({ kind: 'commands', timeoutMs: 10_000, subBatch: encodeSubBatch(header, items) });
     };
     await sendRuns(conversation, () => {
       const kind = x.random.pick(['commands', 'commands', 'queries', 'watch', 'watch', 'other']);
       const [next, countMax] = [(kind === 'commands' ? command : query)(x), x.count(4_096)];
       const [acknowledges, removes] = [x.random.chance(50), x.random.chance(25)];
+      // A duplicate is not executed, but gets the result that the session has retained.
+      const repeated = x.random.chance(30) ? x.random.pick([1, runStart, sequence - 1]) : 0;
+      if (kind === 'commands' && repeated === 0) runStart = sequence;
       const level = x.random.pick(['linearizable', 'local', undefined] as const);
       const body = x.random.pick([
         { what: 'status' },
@@ -127,6 +136,7 @@ export const frameClient =
       return () => {
         if (kind === 'other') return send(request(body));
         const items = [next()];
+        if (kind === 'commands' && repeated > 0) return sendCommands(repeated, 0, items);
         // An empty item may have been costly to generate, so do not repeat it.
         const itemBytes = items[0]?.length || Infinity;
         const count = Math.min(countMax, conversation.runBytesMax / 16 / itemBytes);
@@ -140,12 +150,9 @@ export const frameClient =
           watched = items.map(() => idOf((idCount += 1)));
           return send({ kind, removed, added: watched, bytes: encodeQueries(items) });
         }
-        const [firstSequence, acknowledged] = [sequence, acknowledges ? sequence - 1 : 0];
+        const first = sequence;
         sequence += items.length;
-        const header = { origin: 0, runId: 0, firstSequence };
-        const range = { ...session, firstSequence, acknowledged };
-        const subBatch = encodeSubBatch({ ...header, session: range }, items);
-        return send({ kind: 'commands', timeoutMs: 10_000, subBatch });
+        return sendCommands(first, acknowledges ? first - 1 : 0, items);
       };
     });
   };

@@ -55,6 +55,12 @@ const templates = `
   .trim()
   .split(/\s*[|\n]\s*/);
 
+/** Returns a transaction of commands that the server answers itself, as inline commands. */
+export function serverTransaction(x: Extremes): string {
+  const line = x.random.pick(['COMMAND', 'COMMAND', 'INFO', 'CLIENT LIST', 'CONFIG GET *']);
+  return `MULTI\r\n${`${line}\r\n`.repeat(x.count(256))}EXEC\r\n`;
+}
+
 /** Runs the command in ARGV, `count` times. Each # becomes the number of the iteration. */
 const loopScript = (count: number, comment: string): string =>
   `local r = {} for i = 1, ${count} do local a = {} for j, v in ipairs(ARGV) do ` +

@@ -17,6 +17,8 @@ const MiB = 2 ** 20;
 const heapMiB = 128;
 /** Covers the caches of V8 and of the libraries, which a node fills as it warms up. */
 const heapGrowthBytesMax = 8 * MiB;
+/** Buffers are outside the heap, so only the peak of the resident memory shows their growth. */
+const residentMiBMax = 5 * heapMiB;
 const stallMsMax = 1_000;
 /** How long the clients stay, and how long a node may take to recover from anything. */
 const [conversationMs, recoveryMs] = [6_000, 30_000];
@@ -24,6 +26,11 @@ const [conversationMs, recoveryMs] = [6_000, 30_000];
 const refusalsMax = 3;
 const roles = ['read-only', 'read-write', 'admin'];
 const hash = await hashPassword(password, { cost: 10 });
+
+function peakResidentMiBOf({ pid }: ServerProcess): number {
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+  return Math.round(Number(/^VmHWM:\s*(\d+)/m.exec(status)?.[1]) / 1_024);
+}
 
 export class Round {
   readonly #random: SeededRandom;
@@ -115,12 +122,15 @@ export class Round {
     });
     const stallMs = Math.max(...readFileSync(stallsFile, 'utf8').split('\n').map(Number));
     if (stallMs > stallMsMax) throw new Error(`a node was blocked for ${stallMs} ms of CPU time`);
+    const peakMiB = Math.max(...this.#nodes.map(peakResidentMiBOf));
+    if (peakMiB > residentMiBMax) throw new Error(`a node had ${peakMiB} MiB of resident memory`);
 
     await Promise.all(this.#nodes.map((node) => node.kill()));
     for (const node of this.#nodes) node.start();
     await this.#retry('a write after a restart', () => bystander.write());
     const [sent, grown] = [this.#sentBytes, growth].map((bytes) => (bytes / MiB).toFixed(1));
-    return `${sent} MiB sent, longest stall ${stallMs} ms, heap growth ${grown} MiB`;
+    const memory = `heap growth ${grown} MiB, peak resident memory ${peakMiB} MiB`;
+    return `${sent} MiB sent, longest stall ${stallMs} ms, ${memory}`;
   }
 
   /** Runs crowds of clients. Those of one crowd send the same requests, but for their keys. */
@@ -131,7 +141,7 @@ export class Round {
       const port = random.pick(this.#nodes).options[portName];
       const [role, size] = [
         random.pick([...roles, 'read-write']),
-        random.pick([1, 1, 1, 1, 3, 3, 16, 64]),
+        random.pick([1, 1, 1, 1, 3, 3, 16, 64, 200]),
       ];
       const [seed, family] = [random.nextInt(2 ** 32), random.pick(keyFamilies)];
       const [reads, keysApart] = [random.chance(70), random.pick([0, 16_384])];

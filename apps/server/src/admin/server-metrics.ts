@@ -1,6 +1,7 @@
 /** The `rsl_server_*` metrics, which describe the keys and the Redis clients. */
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { ServerContext } from '../server-commands/command-types.ts';
+import { reportedMaxMemoryOf } from '../state/memory-limits.ts';
 
 export function registerServerMetrics(registry: Registry, server: ServerContext): void {
   const { counters, limits, machine, refusals, replica } = server;
@@ -25,10 +26,8 @@ export function registerServerMetrics(registry: Registry, server: ServerContext)
   };
   add('keys', 'The number of keys.', () => machine.keyspace.size);
   add('memory_used_bytes', 'The estimated size of the data.', () => machine.keyspace.totalBytes);
-  add(
-    'memory_max_bytes',
-    "The group's limit on the size of the data.",
-    () => replica.status().settings.memoryBytesMax,
+  add('memory_max_bytes', "The group's limit on the size of the data.", () =>
+    reportedMaxMemoryOf(replica.status().settings),
   );
   add('connections', 'Open connections of Redis clients.', () => counters.connections);
   add('connections_max', 'The value of --max-connections.', () => limits.connectionsMax);

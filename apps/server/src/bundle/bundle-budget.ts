@@ -73,8 +73,9 @@ export class BundleBudget {
     return Math.max(meteredSteps, Math.min(cheapStepsMax, this.#cheapStepsLeft));
   }
 
-  get replyBytesAvailable(): number {
-    return Math.min(this.#replyBytesMax - this.#replyBytes, this.#room.bytes);
+  /** What the bundle's own limit leaves. The slot may have less room. */
+  get replyBytesLeft(): number {
+    return this.#replyBytesMax - this.#replyBytes;
   }
 
   /**
@@ -108,13 +109,20 @@ export class BundleBudget {
       const need = `${replyBytes} bytes of replies`;
       this.#refuse(work, formatTooCostly(need, this.#replyBytesMax), 'too-costly');
     }
-    if (work.steps > this.stepsAvailable || work.replyBytes > this.replyBytesAvailable)
+    const replyBytesAvailable = Math.min(this.replyBytesLeft, this.#room.bytes);
+    if (work.steps > this.stepsAvailable || work.replyBytes > replyBytesAvailable)
       this.#refuse(work, overloaded, 'busy');
   }
 
   charge(work: Work): void {
     this.chargeReply(work.replyBytes);
     this.#spend(work.steps);
+  }
+
+  /** Throws LimitError if the slot has no room for the reply, so that the script is retried. */
+  chargeScriptReply(bytes: number): void {
+    if (bytes > this.#room.bytes) throw new LimitError(overloaded, 'busy');
+    this.chargeReply(bytes);
   }
 
   chargeReply(bytes: number): void {

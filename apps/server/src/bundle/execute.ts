@@ -288,11 +288,11 @@ export class BundleExecutor {
   /** The size of a script's reply cannot be estimated, so the script checks and reports it. */
   #executeScript(command: StateCommand): void {
     const { scripts } = this.keyspace;
-    const { replyBytesAvailable } = this.#budget;
-    scripts.replyBytesLeft = replyBytesAvailable;
+    const { replyBytesLeft } = this.#budget;
+    scripts.replyBytesLeft = replyBytesLeft;
     if (this.#results !== undefined) this.#warnOfSlowExecution?.();
     command.execute(this.keyspace, args, this.#reply);
-    this.#budget.chargeReply(replyBytesAvailable - scripts.replyBytesLeft);
+    this.#budget.chargeScriptReply(replyBytesLeft - scripts.replyBytesLeft);
   }
 
   /** Charges the command's estimated cost. Throws if it exceeds the memory or work limits. */

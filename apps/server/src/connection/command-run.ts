@@ -111,8 +111,11 @@ export type CommandRun =
       readonly bytes: number;
     };
 
-/** Turns the state machine's reply to EXEC into the client's. Must not reject. */
-export type CompleteExec = (result: Uint8Array) => Promise<Uint8Array>;
+/**
+ * Turns the state machine's reply to EXEC into the client's. Must not reject. Calls `hold` with the
+ * size of each part that it keeps, and stops if that returns false.
+ */
+export type CompleteExec = (result: Buffer, hold: (bytes: number) => boolean) => Promise<Buffer>;
 
 export type ReadRun = CommandRun & { kind: 'read' };
 

@@ -127,12 +127,14 @@ export class Connection implements ClientContext {
       },
       onRepliesLost: () => this.#destroy('reply-too-large'),
       onUnavailable: canFailOver ? () => this.#closeForFailover() : undefined,
+      checkMemory: () => this.#memory.account.checkAbandoned(),
       user: () => this.party,
     });
     const measure = () =>
       this.#parser.memoryBytes + this.#pipeline.memoryBytes + this.#output.budgetedBytes;
+    const measureLargeMessage = () => this.#pipeline.largeExecBytes || this.#output.largeReplyBytes;
     const evict = (reason: string) => this.#evict(reason);
-    const buffers = { measure, measureLargeMessage: () => this.#output.largeReplyBytes, evict };
+    const buffers = { measure, measureLargeMessage, evict };
     this.#memory = new ClientMemory(budget, buffers, () => this.#measureKeptBytes());
     this.#sentScripts = new SentScripts(server.machine, this.#memory, shared.scriptSources, this);
     this.#transaction = new Transaction(server.limits, this.#memory, this.#sentScripts);
@@ -559,7 +561,8 @@ export class Connection implements ClientContext {
       return this.#replyError('EXECABORT Transaction discarded because of previous errors.');
     if (sent.count === 0 && watches.isEmpty) return this.#reply((reply) => reply.array(0));
     const complete = serverCommands?.complete.bind(serverCommands, this, sent.version);
-    this.#pipeline.enqueueExec(sent, watches, this.readLevel, this.respVersion, complete);
+    const bytes = serverCommands?.memoryBytes;
+    this.#pipeline.enqueueExec(sent, watches, this.readLevel, this.respVersion, complete, bytes);
   }
 
   #watch(): void {

@@ -47,6 +47,8 @@ export interface PipelineCallbacks {
   onProgress(): void;
   /** The replies to writes that have executed are missing, so the connection must be closed. */
   onRepliesLost(): void;
+  /** Throws RSL_OVERLOADED if the user may not propose. */
+  checkMemory(): void;
   /** Returns the user whose turns the connection takes. */
   user(): unknown;
   /** Set if the client can fail over. Replaces the error replies when this server cannot serve. */
@@ -111,8 +113,8 @@ export class Pipeline implements ResultListener, Retrier {
    * later commands cannot time out while they wait for it.
    */
   #blockingCommand: BlockingCall | undefined;
-  /** Parsing also pauses for a transaction that may change the connection, such as its name. */
-  #isCompletingExec = false;
+  /** The memory of an EXEC with `complete`. It may change the connection, so parsing pauses. */
+  #execBytes = 0;
 
   constructor(
     server: Pick<
@@ -156,12 +158,18 @@ export class Pipeline implements ResultListener, Retrier {
   /** The approximate memory used by unanswered commands. */
   get memoryBytes(): number {
     // A small bundle is a slice of a pooled Buffer, and keeps that whole Buffer alive.
-    return this.#pendingBytes + this.#queuedRuns * Buffer.poolSize;
+    return this.#pendingBytes + this.#execBytes + this.#queuedRuns * Buffer.poolSize;
   }
 
   /** The memory of the command that the replica would keep even after a close. */
   get inCallBytes(): number {
-    return this.#isInCall && this.#currentRun ? memoryBytesOf(this.#currentRun) : 0;
+    return this.#isInCall && this.#currentRun
+      ? memoryBytesOf(this.#currentRun) + this.#execBytes
+      : 0;
+  }
+
+  get largeExecBytes(): number {
+    return this.#execBytes > this.#limits.outputPauseBytes ? this.#execBytes : 0;
   }
 
   get hasCapacity(): boolean {
@@ -169,7 +177,7 @@ export class Pipeline implements ResultListener, Retrier {
     const { fraction } = this.#workShare;
     return (
       this.#blockingCommand === undefined &&
-      !this.#isCompletingExec &&
+      this.#execBytes === 0 &&
       this.#pendingCommands < pendingCommandsMax * fraction &&
       this.#pendingBytes < pendingBytesMax * fraction &&
       (this.#queuedRuns < queuedRunsMax || this.#timeoutError !== undefined)
@@ -234,8 +242,9 @@ export class Pipeline implements ResultListener, Retrier {
     level: ReadLevel,
     respVersion: RespVersion,
     complete?: CompleteExec,
+    completeBytes = 0,
   ): void {
-    this.#isCompletingExec = complete !== undefined;
+    this.#execBytes = completeBytes;
     if (watches.isEmpty && complete === undefined) {
       const { applicationVersion, hasWrites, length } = transaction;
       const bundle = hasWrites
@@ -249,15 +258,9 @@ export class Pipeline implements ResultListener, Retrier {
     }
     // Count the transaction twice, because `#exec` copies it into a new bundle.
     const bytes = watches.memoryBytes + 2 * transaction.capacity;
-    this.#addRun({
-      kind: 'exec',
-      receivedAtMs: performance.now(),
-      transaction,
-      complete,
-      watches,
-      respVersion,
-      bytes,
-    });
+    const receivedAtMs = performance.now();
+    const run = { receivedAtMs, transaction, complete, watches, respVersion, bytes };
+    this.#addRun({ kind: 'exec', ...run });
   }
 
   /** Starts the next run unless one is in progress. Call it after enqueuing commands. */
@@ -293,9 +296,8 @@ export class Pipeline implements ResultListener, Retrier {
     const run = this.#pausedRun;
     this.#pausedRun = undefined;
     // Resume through `#whenReadable`, which fails if the replica has since diverged or stopped.
-    if (run !== undefined) {
+    if (run !== undefined)
       this.#whenReadable('local', performance.now(), () => this.#executeReads(run));
-    }
     this.advance();
   }
 
@@ -305,8 +307,7 @@ export class Pipeline implements ResultListener, Retrier {
     this.#queuedRuns = 0;
     this.#runs.length = 0;
     this.#pausedRun = undefined;
-    this.#pendingBytes = 0;
-    this.#pendingCommands = 0;
+    this.#pendingBytes = this.#pendingCommands = this.#execBytes = 0;
     this.#updateBusy();
     this.#retries.leave(this);
     this.#abortController.abort(noReply); // Without a reason, `abort` would create an error.
@@ -363,7 +364,15 @@ export class Pipeline implements ResultListener, Retrier {
   }
 
   #completeExec(complete: CompleteExec, result: Buffer): void {
-    void complete(result).then((reply) => {
+    const hold = (bytes: number): boolean => {
+      if (!this.#isClosed) this.#execBytes += bytes;
+      this.#callbacks.onProgress();
+      return !this.#isClosed;
+    };
+    if (!hold(result.length)) return;
+    this.#isInCall = true;
+    void complete(result, hold).then((reply) => {
+      this.#endCall();
       if (!this.#isClosed) this.#reply(reply, 0, reply.length);
     });
   }
@@ -486,6 +495,7 @@ export class Pipeline implements ResultListener, Retrier {
 
   #propose({ bundle, progress, receivedAtMs }: WriteRun): void {
     try {
+      this.#callbacks.checkMemory();
       const timeoutMs = this.#remainingMs(receivedAtMs);
       const bytes = this.#waiters.addHeader(progress.nextProposal());
       this.#isInCall = true;
@@ -681,7 +691,7 @@ export class Pipeline implements ResultListener, Retrier {
     this.#currentRun = undefined;
     if (run.kind !== 'reply') this.#timeoutError = timeoutError;
     if (run.kind === 'blocking') this.#blockingCommand = undefined;
-    if ('complete' in run && run.complete !== undefined) this.#isCompletingExec = false;
+    if ('complete' in run && run.complete !== undefined) this.#execBytes = 0;
     this.#pendingCommands -= replyCountOf(run);
     this.#pendingBytes -= memoryBytesOf(run);
     this.advance();

@@ -17,7 +17,7 @@ import { CommandError, type StateCommand } from '../state-commands/command.ts';
 import { stateCommandByName } from '../state-commands/state-commands.ts';
 import { formatErrorReply, limitReply } from './error-reply.ts';
 
-/** No budget pays for the replies until all are complete, so the commands are limited. */
+/** All replies are kept until the last is complete, so the commands are limited. */
 const [countMax, bytesMax] = [256, 64 * 1024];
 const argumentOverheadBytes = 16;
 /** An `Args` with its array of offsets, and a Buffer. */
@@ -55,13 +55,18 @@ export class QueuedServerCommands {
 
   /**
    * Returns the reply to EXEC, given the state machine's. A transaction that has been discarded has
-   * no placeholders in its reply, so no command runs.
+   * no placeholders in its reply, so no command runs. For `hold`, see `CompleteExec`.
    */
-  async complete(client: ClientContext, version: RespVersion, result: Uint8Array): Promise<Buffer> {
+  async complete(
+    client: ClientContext,
+    version: RespVersion,
+    result: Buffer,
+    hold: (bytes: number) => boolean,
+  ): Promise<Buffer> {
     const text = this.placeholderArgs.text(0);
     const placeholder = `$${text.length}\r\n${text}\r\n`;
-    const parts: Buffer[] = [];
-    let rest = Buffer.from(result.buffer, result.byteOffset, result.length);
+    const parts: Uint8Array[] = [];
+    let rest = result;
     let replyBytes = 0;
     const lane = client.server.workShare.requests;
     for (const [command, args] of this.#commands) {
@@ -84,10 +89,13 @@ export class QueuedServerCommands {
         reply.error(formatErrorReply(error));
       }
       limitReply(reply, /* start */ 0, client.server.limits.outputBytesMax, replyBytes);
-      replyBytes += reply.length;
-      parts.push(rest.subarray(0, index), reply.take());
+      // Copy the reply, which would keep a slab with the replies of other connections alive.
+      const bytes = new Uint8Array(reply.take());
+      replyBytes += bytes.length;
+      parts.push(rest.subarray(0, index), bytes);
       rest = rest.subarray(index + placeholder.length);
       lane.charge(startMs, client.party);
+      if (!hold(bytes.length)) break;
     }
     return Buffer.concat([...parts, rest]);
   }

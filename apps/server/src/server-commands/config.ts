@@ -2,6 +2,7 @@
 import { encodeServerBundle } from '../bundle/server-bundle.ts';
 import { matchesGlob } from '../glob.ts';
 import { formatWrongArity, syntaxError } from '../state/error-messages.ts';
+import { reportedMaxMemoryOf } from '../state/memory-limits.ts';
 import { formatEventFlags, parseEventFlags } from '../state/pubsub/event-flags.ts';
 import { CommandError } from '../state-commands/command.ts';
 import { eventFlagsCommand } from '../state-commands/pubsub.ts';
@@ -84,7 +85,7 @@ function settingsOf(server: ServerContext): Readonly<Record<string, string>> {
     bind: address.slice(0, colon),
     databases: '1',
     maxclients: String(limits.connectionsMax),
-    maxmemory: String(replica.status().settings.memoryBytesMax),
+    maxmemory: String(reportedMaxMemoryOf(replica.status().settings)),
     'maxmemory-policy': 'noeviction',
     [eventsSetting]: formatEventFlags(machine.keyspace.pubsub.eventFlags),
     port: address.slice(colon + 1),

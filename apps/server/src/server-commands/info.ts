@@ -6,6 +6,7 @@ import { formatReplicaAddress } from '../members/member-list.ts';
 import type { MembersState } from '../members/members-admin.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { SnapshotStatus } from '../snapshots/snapshot-tracker.ts';
+import { reportedMaxMemoryOf } from '../state/memory-limits.ts';
 import { CommandError } from '../state-commands/command.ts';
 import { serverVersion } from '../version.ts';
 import { readAdminArguments } from './admin-arguments.ts';
@@ -70,7 +71,7 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
         applicationVersion: machine.version,
         keys,
         usedMemory: machine.keyspace.totalBytes,
-        maxMemory: status.settings.memoryBytesMax,
+        maxMemory: reportedMaxMemoryOf(status.settings),
         ...counters,
         snapshots: snapshots?.status,
         tls: tls?.tlsStatus(),
@@ -157,7 +158,7 @@ const sections: Readonly<
       used_memory_dataset: machine.keyspace.usedBytes,
       used_memory_heap: heapUsed,
       used_memory_rss: rss,
-      maxmemory: settings.memoryBytesMax,
+      maxmemory: reportedMaxMemoryOf(settings),
       maxmemory_policy: 'noeviction',
       maxmemory_by_member: members
         .flatMap(({ id, memoryBytesMax }) => (memoryBytesMax ? `${id}=${memoryBytesMax}` : []))

@@ -51,3 +51,7 @@ export class MemoryLimits {
 
 export const hardLimitBytesOf = (bytesMax: number): number =>
   bytesMax + Math.max(overshootBytesMin, Math.floor(bytesMax / 8));
+
+/** Returns `maxmemory` for reports. As in Redis, 0 means none: the group has no limit yet. */
+export const reportedMaxMemoryOf = ({ memoryBytesMax }: { memoryBytesMax: number }): number =>
+  memoryBytesMax === Number.MAX_SAFE_INTEGER ? 0 : memoryBytesMax;

@@ -120,3 +120,57 @@ test('the connections of a user share the source of a script', async () => {
   await poll(() => server.server.counters.connections).toBe(3);
   expect(server.heldBytes).toBeGreaterThan(100_000);
 });
+
+test('the server commands of a transaction are charged, and stop at a close', async () => {
+  const server = await start(8_000_000);
+  const clients = await Promise.all(names(20).map(() => server.client()));
+  server.replica.pause();
+  // A write gives each transaction its result at once, and they then take turns in lockstep.
+  const transaction = `MULTI\r\nSET a 1\r\n${'COMMAND\r\n'.repeat(32)}EXEC\r\n`;
+  for (const [i, client] of clients.entries()) {
+    client.send(transaction);
+    await poll(() => server.replica.calls.length).toBe(i + 1);
+  }
+  expect(server.heldBytes).toBeGreaterThan(20 * 32 * 1_024);
+  const { requests } = server.workShare;
+  vi.spyOn(requests, 'mustWait', 'get').mockReturnValue(true);
+  const turn = vi.spyOn(requests, 'turn').mockResolvedValue();
+  server.replica.resume();
+  await poll(() => server.server.counters.connections).toBeLessThan(20);
+  expect(turn.mock.calls.length).toBeLessThan(20 * 32);
+  for (const client of clients) client.close();
+  await poll(() => [server.server.counters.connections, server.heldBytes]).toEqual([0, 0]);
+});
+
+test('a transaction with a server command may have a reply that exceeds the budget', async () => {
+  const client = await (await start()).client();
+  await client.call('SETRANGE', 'a', 3_999_999, 'x');
+  const replies = await client.pipeline(['MULTI'], ['GETDEL', 'a'], ['CLIENT', 'ID'], ['EXEC']);
+  expect(textOf((replies[3] as string[])[0])).toHaveLength(4_000_000);
+});
+
+test("the writes of a user's closed connections stop those of its open ones", async () => {
+  const server = await start();
+  const [open, ...others] = await Promise.all(names(4).map(() => server.client()));
+  await Promise.all([open, ...others].map((client) => client?.call('PING')));
+  server.replica.pause();
+  for (const [i, client] of others.entries()) {
+    client.call('SET', 'a', 'x'.repeat(400_000)).catch(() => {});
+    await poll(() => server.replica.calls.length).toBe(i + 1);
+    client.socket.resetAndDestroy();
+    await poll(() => server.server.counters.connections).toBe(3 - i);
+  }
+  expect(textOf(await open?.call('SET', 'b', 1))).toMatch(refusal);
+  server.replica.resume();
+  await poll(() => server.heldBytes).toBe(0);
+  expect(await open?.call('SET', 'b', 1)).toBe('OK');
+});
+
+test('reports a maxmemory of 0 until the group has a limit', async () => {
+  const server = await start();
+  server.replica.memoryBytesMax = Number.MAX_SAFE_INTEGER;
+  const client = await server.client();
+  expect(await client.call('CONFIG', 'GET', 'maxmemory')).toEqual(['maxmemory', '0']);
+  expect(await client.call('INFO', 'memory')).toContain('maxmemory:0\r');
+  expect(await client.call('RSL.STATUS')).toMatch(/"maxMemory": ?0,/);
+});

@@ -182,3 +182,17 @@ test('costly reads of many clients execute in separate turns of the event loop',
   expect((await Promise.all(calls)).flat()).toHaveLength(6);
   expect(events.join()).not.toContain('read,read');
 });
+
+test("a script is retried if other bundles have used up the slot's room for replies", () => {
+  Object.assign(workLimits, realLimits);
+  const database = new Database();
+  database.replica.memoryBytesMax = 16 * 2 ** 20; // The room is 24 MiB.
+  database.run('SETRANGE', 'large', 12 * 2 ** 20 - 100_000, 'x');
+  database.run('SETRANGE', 'job', 999_999, 'x');
+  const script = bundleOf("EVAL redis.call('INCR','n');return(redis.call('GET','job')) 0");
+  const read = bundleOf('SET x 1', 'GET large');
+  const replies = database.replica.executeSlot([read, read, script]);
+  expect(Buffer.from(replies[2] ?? []).toString()).toMatch(/^-RSL_OVERLOADED/);
+  expect(database.run('EXISTS', 'n')).toBe(0);
+  expect(database.replica.executeNow(script).length).toBeGreaterThan(1_000_000);
+});

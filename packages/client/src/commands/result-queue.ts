@@ -12,9 +12,6 @@ const pieceBytesMin = 64;
 /** The estimated memory used by a `ResultRun`, excluding its results. */
 const runOverheadBytes = 1_024;
 
-/** Each result is stored with its end offset, a u32. */
-const endOffsetBytes = 4;
-
 /** The results of consecutive commands of one session, which become one frame. */
 class ResultRun extends SubBatchBuilder {
   readonly session: SessionKey;
@@ -68,6 +65,11 @@ class Piece {
     return this.#bytes.length;
   }
 
+  /** A piece keeps the other half of its buffer alive. */
+  get memoryBytes(): number {
+    return 2 * this.#bytes.length;
+  }
+
   toFrame(): readonly Uint8Array[] {
     return encodeClientMessage({ kind: 'piece', bytes: this.#bytes });
   }
@@ -82,12 +84,12 @@ type Outgoing = ResultRun | Piece;
 
 export class ResultQueue {
   #runs: Outgoing[] = [];
-  /** The total encoded size of the queued results. */
-  #usedBytes = 0;
+  /** The memory of all runs but the last, which may still grow. */
+  #earlierBytes = 0;
 
-  /** An upper bound on the memory used. Buffers grow by doubling, so they may be half empty. */
   get memoryBytes(): number {
-    return 2 * this.#usedBytes + runOverheadBytes * this.#runs.length;
+    if (this.isEmpty) return 0;
+    return this.#earlierBytes + (this.#runs.at(-1) as Outgoing).memoryBytes + runOverheadBytes;
   }
 
   get isEmpty(): boolean {
@@ -112,10 +114,14 @@ export class ResultQueue {
       last.isFollowedBy(session, sequence) &&
       last.usedBytes + end - start <= frameResultBytesMax;
     const run = canExtendLast ? last : new ResultRun(session, sequence);
-    if (!canExtendLast) this.#runs.push(run);
+    if (!canExtendLast) this.#push(run);
     run.add(bytes, start, end);
-    this.#usedBytes += end - start + endOffsetBytes;
     return true;
+  }
+
+  #push(run: Outgoing): void {
+    this.#earlierBytes = this.memoryBytes;
+    this.#runs.push(run);
   }
 
   /**
@@ -134,13 +140,13 @@ export class ResultQueue {
         this.#runs.splice(sent, 1, ...run.split());
       }
     }
-    for (const run of this.#runs.splice(0, sent))
-      this.#usedBytes -= run.usedBytes + endOffsetBytes * run.count;
+    const runs = this.#runs;
+    this.#runs = [];
+    for (let i = sent; i < runs.length; i += 1) this.#push(runs[i] as Outgoing);
     return true;
   }
 
   clear(): void {
     this.#runs = [];
-    this.#usedBytes = 0;
   }
 }

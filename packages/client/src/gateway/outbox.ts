@@ -1,5 +1,6 @@
 /** Holds the messages and results for one client until there is time and space to send them. */
 import { QueryFailedError } from '@rsl/core';
+import { slotResultBytesMaxOf } from '@rsl/core/internal';
 import type { ClientConnection } from '@rsl/core/protocol';
 import { type ClientMessage, encodeClientMessage } from '../client-messages.ts';
 import { ResultQueue } from '../commands/result-queue.ts';
@@ -13,6 +14,9 @@ export type OutgoingMessage = ClientMessage & { readonly isQueryBatch?: boolean 
 const messageOverheadBytes = 512;
 const repeatedFailureBytes = 160;
 
+/** A client with more queued output than this may be paused when memory is scarce. */
+export const slowReaderBytes = 1024 * 1024;
+
 export class Outbox {
   readonly results = new ResultQueue();
   readonly #connection: ClientConnection;
@@ -20,6 +24,8 @@ export class Outbox {
   #queued: { readonly message: OutgoingMessage; readonly heapBytes: number }[] = [];
   #payloadBytes = 0;
   heapBytes = 0;
+  /** The largest result, or response above `slowReaderBytes`, since the output was last small. */
+  largestBytes = 0;
 
   /** `close` is called if the connection's frames are too small for what it must carry. */
   constructor(connection: ClientConnection, close: () => void) {
@@ -35,8 +41,23 @@ export class Outbox {
     return this.heapBytes + this.#payloadBytes + this.results.memoryBytes;
   }
 
+  /**
+   * Returns the part of the output that the results of one slot may take. Their commands have
+   * executed, and a session retains only some of them, so an eviction would lose the others.
+   */
+  measureLargeOutput(clientBytesMax: number): number {
+    const { queuedBytes } = this.#connection;
+    if (queuedBytes + this.bytes <= slowReaderBytes) this.largestBytes = 0;
+    if (this.largestBytes === 0) return 0;
+    // A replica drops results beyond twice the limit. By default, it offers twice `clientBytesMax`.
+    const bytesMax = this.largestBytes + 2 * slotResultBytesMaxOf(2 * clientBytesMax);
+    return Math.min(bytesMax, queuedBytes + this.#payloadBytes + this.results.memoryBytes);
+  }
+
   /** Sends `message` and returns true, or else queues it. */
   sendOrQueue(message: OutgoingMessage): boolean {
+    const bytes = payloadBytesOf(message);
+    if (bytes > slowReaderBytes) this.largestBytes = Math.max(this.largestBytes, bytes);
     if (!this.hasMessages && this.#send(message)) return true;
     this.queue(message);
     return false;

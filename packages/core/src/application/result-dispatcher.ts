@@ -9,7 +9,7 @@
 import { crc32 } from '@rsl/bytes';
 import type { BatchReader } from '../codec/batch.ts';
 import { mixHash } from '../codec/checksum-history.ts';
-import { OverloadedError, RslError } from '../errors/errors.ts';
+import { CommandExceptionError, messageOf, OverloadedError, RslError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { BatchResults, SlotContext } from '../ports/state-machine.ts';
 import {
@@ -42,6 +42,8 @@ export class ResultDispatcher implements BatchResults {
   #lastSummarized = -1;
   /** The errors that local callers receive instead of results, by position. */
   readonly #errors = new Map<number, RslError>();
+  /** The heap that the messages of their causes take. */
+  #causeBytes = 0;
   /**
    * The size of this slot's results for sessions, and for other local callers. They are counted
    * apart, so that all replicas retain the same results.
@@ -82,7 +84,7 @@ export class ResultDispatcher implements BatchResults {
     this.#isSampled = startsInterval || isSampled(this.#reader, valueChecksum);
     this.#lastFailed = -1;
     this.#lastSummarized = -1;
-    if (this.#errors.size > 0) this.#errors.clear();
+    if (this.#errors.size > 0) this.#clearErrors();
     this.#hasLocalCommands = false;
     if (live) this.#findLocalCommands();
     this.#plan.timer?.begin(live, this.#hasLocalCommands);
@@ -124,7 +126,23 @@ export class ResultDispatcher implements BatchResults {
     )
       plan.dropResult(i);
     else plan.storeResult(i, result);
-    if (error !== undefined) this.#errors.set(plan.positionOf(i), error);
+    if (error !== undefined) this.#storeError(plan.positionOf(i), error);
+  }
+
+  /** A handler's exception can have any size, so only the first ones of a slot are kept. */
+  #storeError(position: number, error: RslError): void {
+    if (!this.#isLocal(position)) return;
+    this.#errors.set(position, error);
+    if (!(error instanceof CommandExceptionError)) return;
+    // A character may take two bytes, and the stack repeats the message.
+    this.#causeBytes += 4 * messageOf(error.cause).length;
+    if (this.#causeBytes > slotResultBytesMaxOf(this.#plan.memoryBytesMax) / 2)
+      this.#errors.set(position, new CommandExceptionError(error.command, error.slot));
+  }
+
+  #clearErrors(): void {
+    this.#errors.clear();
+    this.#causeBytes = 0;
   }
 
   /**
@@ -164,6 +182,7 @@ export class ResultDispatcher implements BatchResults {
         position += count - 1;
       } else this.#settle(sequence, this.#plan.outcomeAt(position) ?? skipError);
     }
+    if (hasErrors) this.#clearErrors();
   }
 
   /** Counts the commands from `first` on that have results and consecutive sequence numbers. */
