@@ -22,6 +22,8 @@ function charge(state, keys, value) {
 const emptyState = () => ({ map: new Map(), object: {}, bytes: 0, beats: 0 });
 const get = ({ map }, { keys }) => keys.map((key) => map.get(key));
 const echo = (_, { value }) => value;
+/** A large result for a small request, whatever the state holds. */
+const list = () => Array(100_000).fill(1_000);
 function fail(_, { value }) {
   throw new Error(typeof value === 'string' ? value : 'failed');
 }
@@ -43,6 +45,7 @@ const machine = defineMachine({
     },
     remove: ({ map }, { keys }) => keys.map((key) => map.delete(key)),
     take: get,
+    list,
     echo,
     fail,
     schedule: (_, args, { timers }) => void timers.after(2_000).echo(args),
@@ -53,6 +56,7 @@ const machine = defineMachine({
   queries: {
     get: (state, args) => get(state, args),
     all: ({ map }) => map,
+    list,
     beats: (state, { value }) => [state.beats, value],
     echo,
     fail,

@@ -33,9 +33,9 @@ const callOf =
   };
 
 export const machineCommand = callOf(
-  'put put put assign take take echo remove fail schedule notify clear unknown'.split(' '),
+  'put put put assign take take list list echo remove fail schedule notify clear unknown'.split(' '),
 );
-export const machineQuery = callOf('get get get all beats echo fail unknown'.split(' '));
+export const machineQuery = callOf('get get get all list list beats echo fail unknown'.split(' '));
 
 /**
  * K is a new key, V a text, and I an integer. A part in parentheses is repeated. Lower-case words
