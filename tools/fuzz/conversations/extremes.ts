@@ -38,6 +38,8 @@ export const keyFamilies: readonly ((i: number) => Key)[] = [
 /** The choices of one connection. */
 export class Extremes {
   readonly random: SeededRandom;
+  /** A flood sends as many small requests as it can. Independent choices would rarely give one. */
+  readonly isFlood: boolean;
   readonly #family: (i: number) => Key;
   readonly #countMax: number;
   #keyCount: number;
@@ -49,6 +51,7 @@ export class Extremes {
     countMax: number,
   ) {
     this.random = random;
+    this.isFlood = random.chance(50);
     this.#family = family;
     this.#keyCount = firstKey;
     this.#countMax = countMax;
@@ -56,11 +59,13 @@ export class Extremes {
 
   count(max = Infinity): number {
     const allowed = counts.filter((count) => count === 1 || count <= Math.min(max, this.#countMax));
+    if (this.isFlood) return allowed.at(-1) as number;
     return this.random.pick(this.random.chance(40) ? allowed.slice(-2) : allowed);
   }
 
   /** Returns as many keys as `count` would, but no more than fit into a command. */
   keyCount(): number {
+    if (this.isFlood) return 1;
     return this.count(900_000 / (String(this.#family(1_000)).length + 8));
   }
 

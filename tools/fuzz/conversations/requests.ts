@@ -26,8 +26,9 @@ function chooseValue(x: Extremes): unknown {
 const callOf =
   (names: readonly string[]): Shape<Call> =>
   (x) => {
-    const [name, value] = [x.random.pick(names), x.random.chance(35) ? chooseValue(x) : 0];
-    const [isShared, keyCount] = [x.random.chance(40), x.random.chance(35) ? x.keyCount() : 1];
+    const chance = (percent: number): boolean => !x.isFlood && x.random.chance(percent);
+    const [name, value] = [x.random.pick(names), chance(50) ? chooseValue(x) : 0];
+    const [isShared, keyCount] = [chance(50), chance(50) ? x.keyCount() : 1];
     const keys = () => (isShared ? ['shared'] : times(keyCount, () => x.newKey()));
     return () => ({ name, args: { keys: keys(), value } });
   };

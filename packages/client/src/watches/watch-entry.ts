@@ -40,7 +40,7 @@ export interface Subscription {
 }
 
 /** The heap that each takes, with the tables that refer to it. See client-memory.test.ts. */
-const subscriptionBytes = 768;
+const subscriptionBytes = 1_024;
 const entryOverheadBytes = 1_408;
 
 export class WatchEntry {
