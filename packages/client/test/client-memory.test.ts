@@ -18,7 +18,7 @@ import { evaluations, WatchedGroup } from './watch-fixture.ts';
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
 
-const count = 1_000;
+const count = 2_000;
 const codec = machineCodec();
 const queryOf = (name: string, args: unknown): Uint8Array =>
   encodeQueries([codec.encodeQuery?.({ name, args }) as Uint8Array]);
