@@ -650,6 +650,15 @@ test("one user's queries cannot use up a replica's pending reads", () => {
   expect(calls.length).toBeLessThan(65_536 / 4);
 });
 
+test('a query that can never fit the budget fails with an error that is not retried', () => {
+  const shared = createShared(new MemoryBudget(1_000_000));
+  const { handshake, receive, sent } = createFixture(9, undefined, shared);
+  handshake();
+  receive(queryRequest(1, 'x'.repeat(500_000)));
+  const error = { code: 'RSL_COMMAND_TOO_LARGE', message: expect.stringContaining('= 1000000') };
+  expect(sent[1]).toMatchObject({ kind: 'denied', error });
+});
+
 test('refuses a login for which there is no memory, and names the limit', () => {
   const { flow, handshake, sent } = createFixture(
     100,

@@ -1,6 +1,6 @@
 /** The replica's end of one client's queries. Each request is a batch behind one read barrier. */
 import { setMaxListeners } from 'node:events';
-import { defaultLimits, type ReadLevel, type Replica } from '@rsl/core';
+import { defaultLimits, type ReadLevel, type Replica, RslError } from '@rsl/core';
 import type { ClientRequest } from '../client-messages.ts';
 import type { MemoryAccount, MemoryBudget } from '../memory-budget.ts';
 import { executeQueryBatch } from '../query-batch.ts';
@@ -50,9 +50,15 @@ export class ConnectionQueries {
     this.#options = options;
   }
 
-  /** Throws RSL_OVERLOADED. */
+  /** Throws RSL_OVERLOADED, or RSL_COMMAND_TOO_LARGE if a retry could not succeed. */
   add({ bytes, number }: ClientRequest, consistency: ReadLevel, timeoutMs: number): void {
     const { account, budget } = this.#options;
+    if (4 * bytes.length > budget.bytesMax)
+      throw new RslError(
+        'RSL_COMMAND_TOO_LARGE',
+        `the query has ${bytes.length} bytes, which is more than a quarter of the memory for ` +
+          `clients (clientBytesMax = ${budget.bytesMax}); send less, or give the node a larger heap`,
+      );
     // At this price, all clients together cannot use even half of a replica's pending reads.
     const readBytes = Math.ceil((2 * budget.bytesMax) / defaultLimits.pendingReadsMax);
     const reservedBytes = Math.max(requestOverheadBytes + bytes.length, readBytes);
