@@ -36,10 +36,11 @@ function connect(budget: MemoryBudget) {
     propose: (_range: unknown, _part: unknown, results: ResultListener, options: Proposed) =>
       void proposed.push({ results, onCallFailed: options.onCallFailed }),
   };
-  const replica = { limits: defaultLimits, status: () => ({ group: 'g', self: 1 }), relay };
+  const replica = { id: 1, limits: defaultLimits, relay };
   const send = (parts: readonly Uint8Array[]) =>
     sent.push(readClientMessage(Buffer.concat(parts))) > 0;
   const gateway = new GatewayConnection({
+    group: 'g',
     replica: replica as unknown as Replica,
     connection: { remote: '', queuedBytes: 0, send, pause() {}, resume() {}, close() {} },
     query: undefined,

@@ -34,7 +34,9 @@ const callOf =
   };
 
 export const machineCommand = callOf(
-  'put put put assign take take list list echo remove fail schedule notify clear unknown'.split(' '),
+  'put put put assign take take list list echo remove fail schedule notify clear unknown'.split(
+    ' ',
+  ),
 );
 export const machineQuery = callOf('get get get all list list beats echo fail unknown'.split(' '));
 

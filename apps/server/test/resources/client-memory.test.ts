@@ -152,7 +152,7 @@ test('a transaction with a server command may have a reply that exceeds the budg
 test("the writes of a user's closed connections stop those of its open ones", async () => {
   const server = await start();
   const [open, ...others] = await Promise.all(names(4).map(() => server.client()));
-  await Promise.all([open, ...others].map((client) => client?.call('PING')));
+  await Promise.all([open, ...others].map(async (client) => client?.call('PING')));
   server.replica.pause();
   for (const [i, client] of others.entries()) {
     client.call('SET', 'a', 'x'.repeat(400_000)).catch(() => {});

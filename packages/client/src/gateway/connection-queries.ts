@@ -56,8 +56,8 @@ export class ConnectionQueries {
     if (4 * bytes.length > budget.bytesMax)
       throw new RslError(
         'RSL_COMMAND_TOO_LARGE',
-        `the query has ${bytes.length} bytes, which is more than a quarter of the memory for ` +
-          `clients (clientBytesMax = ${budget.bytesMax}); send less, or give the node a larger heap`,
+        `the query's ${bytes.length} bytes are more than a quarter of the memory for clients ` +
+          `(clientBytesMax = ${budget.bytesMax}); send less, or give the node a larger heap`,
       );
     // At this price, all clients together cannot use even half of a replica's pending reads.
     const readBytes = Math.ceil((2 * budget.bytesMax) / defaultLimits.pendingReadsMax);
