@@ -1,6 +1,6 @@
 /**
- * The clients of a round. Each logs in, and sends a few *runs*: many requests of
- * one shape, without waiting for replies. It ends when its signal aborts.
+ * The clients of a round. Each logs in, and sends *runs*: many requests of one shape, without
+ * waiting for replies. It ends when its signal aborts.
  */
 import { once } from 'node:events';
 import { connect as connectSocket } from 'node:net';
@@ -39,6 +39,8 @@ export type Client = (conversation: Conversation) => Promise<void>;
 const sessionTtlMs = 3_000;
 /** All clients share one event loop, so each sends for only this long at a time. */
 const turnMs = 2;
+/** A run ends after this time, so that a round tries many shapes. */
+const runMsMax = 1_200;
 const connector = tcpConnector({ logger: silentLogger });
 
 /** `startRun` returns a function that sends one request, and resolves with its size. */
@@ -46,16 +48,18 @@ async function sendRuns(
   { extremes, onSent, runBytesMax, signal }: Conversation,
   startRun: () => () => Promise<number>,
 ): Promise<void> {
-  for (let runs = 1 + extremes.random.nextInt(5); runs > 0; runs -= 1) {
+  for (let runs = extremes.random.pick([1, 5, 50, 50]); runs > 0; runs -= 1) {
     await nextTurn();
     if (signal.aborted) break;
     const [send, count] = [startRun(), extremes.count()];
+    const runEndMs = performance.now() + runMsMax;
     let turnEndMs = performance.now() + turnMs;
     for (let i = 0, bytes = 0; i < count && bytes < runBytesMax && !signal.aborted; i += 1) {
       const sentBytes = await send();
       if (sentBytes < Infinity) onSent(sentBytes);
       bytes += sentBytes;
       if (performance.now() < turnEndMs) continue;
+      if (turnEndMs > runEndMs) break;
       await nextTurn();
       turnEndMs = performance.now() + turnMs;
     }

@@ -136,7 +136,7 @@ export class Round {
   /** Runs crowds of clients. Those of one crowd send the same requests, but for their keys. */
   async #converse({ clients }: Bystander): Promise<void> {
     const random = this.#random;
-    const crowds = times(random.pick([3, 6, 9]), async () => {
+    const crowds = times(random.pick([2, 3, 6]), async () => {
       const [client, portName] = random.pick(clients);
       const port = random.pick(this.#nodes).options[portName];
       const [role, size] = [
@@ -145,7 +145,7 @@ export class Round {
       ];
       const [seed, family] = [random.nextInt(2 ** 32), random.pick(keyFamilies)];
       const [reads, keysApart] = [random.chance(70), random.pick([0, 16_384])];
-      const startMs = random.nextInt(conversationMs / 2);
+      const startMs = random.nextInt(conversationMs / 4);
       const stayMs = random.pick([50, 500, Infinity, Infinity, Infinity]);
       await this.#sleep(startMs);
       const leave = new AbortController();

@@ -146,8 +146,7 @@ export class ConnectionWatches {
     if (this.#cancels.size === 0 || (isExtra && !this.#hasNewWatch)) return;
     this.#hasNewWatch = false;
     this.#isConfirmed = true;
-    const { owner, share } = this.#options;
-    if (this.#isAwaitingTurn) void share.requests.run(owner.user, this.#confirmAhead());
+    if (this.#isAwaitingTurn) void this.#confirmAhead();
     else this.scheduleFlush();
   };
 
@@ -155,15 +154,19 @@ export class ConnectionWatches {
    * Sends a confirmation that would wait behind the results of other clients. If it did, clients
    * would leave a busy replica, and then ask the next one for all their results again.
    */
-  *#confirmAhead(): Iterator<undefined> {
-    if (!this.#maySend || !this.#isConfirmed) return;
-    const { connection, executedThrough } = this.#options;
-    const header = { slot: executedThrough(), isConfirmed: true };
+  async #confirmAhead(): Promise<void> {
+    const { connection, executedThrough, owner, share } = this.#options;
+    const lane = share.requests;
+    if (lane.mustWait) await lane.turn(owner.user);
+    const startMs = lane.clock.nowMs();
+    const message = { slot: executedThrough(), isConfirmed: true, changes: [] };
     try {
-      connection.send(encodeClientMessage({ kind: 'changes', ...header, changes: [] }));
+      if (this.#maySend && this.#isConfirmed)
+        connection.send(encodeClientMessage({ kind: 'changes', ...message }));
     } catch (error) {
       if (!(error instanceof RangeError)) throw error; // The flush closes such a connection.
     }
+    lane.charge(startMs, owner.user);
   }
 
   get #hasMessage(): boolean {

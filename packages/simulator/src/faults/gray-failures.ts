@@ -17,10 +17,10 @@ const pollMs = 250;
 /** More than one packet, so that a link which loses large packets cannot carry the command. */
 const commandBytes = 2_000;
 /**
- * With `sync: 'inline'`, writes block the node's thread, and a new segment takes several in a row.
- * With slower writes, the node is silent for so long that its peers drop their connections.
+ * With `sync: 'inline'`, writes block the node's thread, often several in a row. With slower
+ * writes, each new leader can block for longer than the election timeout, and then steps down.
  */
-const inlineWriteMsMax = 200;
+const inlineWriteMsMax = 100;
 
 const writesInline = ({ limits, options }: SimProcess): boolean =>
   options.node.log?.(limits).sync === 'inline';

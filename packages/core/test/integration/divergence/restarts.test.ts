@@ -100,7 +100,9 @@ test('delayed, reordered and repeated frames cause no verdict across restarts', 
   }
   await pass(2_000).finally(stop);
   expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'serving']);
-  expect(cluster.ids.flatMap((id) => cluster.replica(id).status().alarms)).toEqual([]);
+  const alarms = cluster.ids.flatMap((id) => cluster.replica(id).status().alarms);
+  // Delays of over a second may rightly make the timeouts grow.
+  expect(alarms.filter(({ kind }) => kind !== 'timeouts-grown')).toEqual([]);
 });
 
 /** Starts counters whose replicas load the image in `images`, if any, when they start. */
