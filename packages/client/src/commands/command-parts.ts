@@ -4,7 +4,9 @@
  */
 import { type PackedCommands, sessionLimits, type SessionRelay } from '@rsl/core';
 
-const { multicallBytesMax: partBytesMax, multicallCallsMax: partCallsMax } = sessionLimits;
+const partCallsMax = sessionLimits.multicallCallsMax;
+/** Each part allocates about 2 KB, which should be little for each command. */
+const partBytesMax = 32 * 1024;
 
 export interface Part {
   /** The index of the first command after the part. */

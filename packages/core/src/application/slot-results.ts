@@ -59,7 +59,8 @@ export class SlotResults {
     const from = this.start(position);
     let count = 1;
     while (count < countMax && this.end(position + count) - from <= chunkBytesMax) count += 1;
-    const ends = new Array<number>(count);
+    // A typed array is half the size, but takes longer to create.
+    const ends = count < 64 ? new Array<number>(count) : new Uint32Array(count);
     for (let i = 0; i < count; i += 1) ends[i] = this.end(position + i) - from;
     const bytes = copyBytes(this.#bytes, from, this.end(position + count - 1));
     return { firstSequence, bytes, ends };

@@ -26,32 +26,33 @@ const resultBytesPerMs = 128 * 1024;
 
 /** Most encodings start with the type of the command, and larger commands tend to take longer. */
 const byFirstByte: ForEachCall = (bytes, start, end, visit) =>
-  visit(start < end ? (bytes[start] as number) : 0, 1 + (end - start) / 256);
+  visit(start < end ? (bytes[start] as number) : 0, 1 + ((end - start) >> 8));
 
 export class CommandCosts {
   readonly #forEachCall: ForEachCall;
   /** By kind. */
   readonly #costs: (Cost | undefined)[] = [];
   readonly #counted: Cost[] = [];
-  #sumMs = 0;
+  /** The result of `estimate`. A call that returned it would allocate a number for each command. */
+  estimatedMs = 0;
 
   constructor(forEachCall = byFirstByte) {
     this.#forEachCall = forEachCall;
   }
 
   callMsOf(kind: number): number {
-    return this.#costs[kind]?.callMs ?? initialMs;
+    const cost = this.#costs[kind];
+    return cost === undefined ? initialMs : cost.callMs; // With `?.`, V8 would box the number.
   }
 
-  /** Returns the expected time of the command in the range [start, end). */
-  readonly expectedMsOf = (bytes: Uint8Array, start: number, end: number): number => {
-    this.#sumMs = 0;
+  /** Sets `estimatedMs` to the expected time of the command in the range [start, end). */
+  readonly estimate = (bytes: Uint8Array, start: number, end: number): void => {
+    this.estimatedMs = 0;
     this.#forEachCall(bytes, start, end, this.#addToSum);
-    return this.#sumMs;
   };
 
   readonly #addToSum = (kind: number, calls: number): void => {
-    this.#sumMs += calls * this.callMsOf(kind);
+    this.estimatedMs += calls * this.callMsOf(kind);
   };
 
   readonly #count = (kind: number, calls: number): void => {

@@ -71,7 +71,7 @@ export class SubBatchPacker {
     const { ring } = this.#pending;
     const version = ring.versions[ring.indexOf(from)];
     let call = ring.callOf(from);
-    const expectedMsOf = call.session === controlMarker ? undefined : this.#costs?.expectedMsOf;
+    const costs = call.session === controlMarker ? undefined : this.#costs;
     this.packedMs = 0;
     this.hasRunOutOfTime = false;
     for (let s = from, bytes = 0; s < end; s += 1) {
@@ -83,8 +83,9 @@ export class SubBatchPacker {
       }
       bytes += encodedCommandBytesOf(ring.byteLengthAt(index));
       if (s > from && bytes > bytesMax) return s;
-      if (expectedMsOf === undefined) continue;
-      const ms = this.packedMs + ring.read(call, index, expectedMsOf);
+      if (costs === undefined) continue;
+      ring.read(call, index, costs.estimate);
+      const ms = this.packedMs + costs.estimatedMs;
       this.hasRunOutOfTime = s > from && ms > msMax;
       if (this.hasRunOutOfTime) return s;
       this.packedMs = ms;

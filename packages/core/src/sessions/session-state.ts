@@ -25,7 +25,7 @@ export interface ResultChunk {
   readonly firstSequence: number;
   readonly bytes: Uint8Array;
   /** The end offset of each result in `bytes`. */
-  readonly ends: readonly number[];
+  readonly ends: readonly number[] | Uint32Array;
 }
 
 /** An upper bound on the memory of a chunk, including the objects of its buffer and its array. */
