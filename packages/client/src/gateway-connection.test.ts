@@ -533,7 +533,7 @@ test('expensive commands and queries take turns, with pauses between them', asyn
     handshake();
     state.callMs = 10;
   }
-  const texts = ['a', 'b', 'c', 'd', 'e', 'f'].map((letter) => letter.repeat(5_000));
+  const texts = ['a', 'b', 'c', 'd', 'e', 'f'].map((letter) => letter.repeat(20_000));
   writer.receive(commands(1, ...texts));
   writer.receive(commands(7, 'last'));
   reader.receive(queries(1, 1));

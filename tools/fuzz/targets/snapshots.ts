@@ -142,7 +142,8 @@ const keyspaceBlocks = [
   fields(zset, 'z', 5, 0, 2, 'a', '1.5', 'b', '-Infinity', removedKeys, 1, 1, 7, 2, 1, 8, 3),
   fields(/* event flags */ 14, 3, /* subscriptions */ 15, 1, 'token', 1, 30, 2, 'cx', 1, 'p*', 2),
   fields(/* a script */ 17, 0, 'a'.repeat(40), 'return 1', /* evicted */ 18),
-  fields(/* compiled */ 19, 'a'.repeat(40), 0, /* a server */ 30, 1, 7, 1, 0, 0, end, 5),
+  fields(/* compiled */ 19, 'a'.repeat(40), 'return 1', 99, 9),
+  fields(/* a server */ 30, 1, 7, 1, 0, 0, end, 5),
 ];
 
 const load = (bytes: Uint8Array) => loadKeyspace(inChunks(bytes), () => {}, parseWaitingCommand);

@@ -52,7 +52,7 @@ export interface Call {
   pendingCount: number;
 }
 
-type CommandReader = (bytes: Uint8Array, start: number, end: number) => number;
+type CommandReader<T> = (bytes: Uint8Array, start: number, end: number) => T;
 
 export class ProposalRing {
   /** Whether each command is queued, sent or done; see the constants in pending-commands.ts. */
@@ -141,13 +141,13 @@ export class ProposalRing {
   }
 
   /** Fills in `versions` for the commands of `call`, by passing each command's bytes to `read`. */
-  readVersions(call: Call, read: CommandReader): void {
+  readVersions(call: Call, read: CommandReader<number>): void {
     for (let s = call.from; s < call.to; s += 1)
       this.versions[this.indexOf(s)] = this.read(call, this.indexOf(s), read);
   }
 
   /** Passes the command at `index`, which belongs to `call`, to `read`. */
-  read(call: Call, index: number, read: CommandReader): number {
+  read<T>(call: Call, index: number, read: CommandReader<T>): T {
     const bytes = this.#buffers[index] ?? (call.packed as Uint8Array);
     return read(bytes, this.#starts[index] as number, this.#ends[index] as number);
   }
