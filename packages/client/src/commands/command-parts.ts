@@ -5,7 +5,7 @@
 import { type PackedCommands, sessionLimits, type SessionRelay } from '@rsl/core';
 
 const partCallsMax = sessionLimits.multicallCallsMax;
-/** Each part allocates about 2 KB, which should be little for each command. */
+/** A part allocates about 2 KB however few commands it has, so smaller parts make more garbage. */
 const partBytesMax = 32 * 1024;
 
 export interface Part {

@@ -151,8 +151,8 @@ export class ConnectionWatches {
   };
 
   /**
-   * Sends a confirmation that would wait behind the results of other clients. If it did, clients
-   * would leave a busy replica, and then ask the next one for all their results again.
+   * Sends a confirmation while the results still wait behind those of other clients. Otherwise
+   * clients would leave a busy replica, and then ask the next one for all their results again.
    */
   async #confirmAhead(): Promise<void> {
     const { connection, executedThrough, owner, share } = this.#options;
