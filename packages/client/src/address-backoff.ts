@@ -2,6 +2,7 @@
  * Tracks a cooldown for each address that a client has disconnected from. Without cooldowns, the
  * client would keep following redirects to a leader that is down or that this client cannot reach.
  */
+import { highestLimits } from '@rsl/core/internal';
 import type { ClientTimings } from './client-options.ts';
 
 /**
@@ -15,9 +16,6 @@ interface Cooldown {
   readonly durationMs: number;
   readonly untilMs: number;
 }
-
-/** Replicas can redirect to any number of addresses, so only the most recent ones are tracked. */
-const addressesMax = 64;
 
 export class AddressBackoff {
   readonly #timings: ClientTimings;
@@ -40,7 +38,8 @@ export class AddressBackoff {
     this.#cooldowns.delete(address);
     this.#cooldowns.set(address, { durationMs, untilMs: nowMs + durationMs });
     const [oldest = ''] = this.#cooldowns.keys();
-    if (this.#cooldowns.size > addressesMax) this.#cooldowns.delete(oldest);
+    // Replicas can redirect to any number of addresses, so only the most recent ones are tracked.
+    if (this.#cooldowns.size > highestLimits.membersMax) this.#cooldowns.delete(oldest);
   }
 
   isAvailable(address: string, nowMs: number): boolean {

@@ -3,6 +3,7 @@ import {
   type CallOptions,
   type Clock,
   type CommandCodec,
+  defaultLimits,
   InvalidOptionError,
   type Logger,
   type Random,
@@ -26,7 +27,8 @@ const MiB = 1024 * KiB;
 export const defaultClientLimits = {
   /**
    * The maximum number of commands that are queued or in flight. A finished command still counts
-   * until all older commands have finished. Whatever this limit, at most 4,096 are in flight.
+   * until all older commands have finished. Whatever this limit, at most 4,096 are in flight. The
+   * same limit applies separately to queries.
    */
   pendingCommandsMax: 65_536,
   /** The maximum total size of pending commands. The same limit applies separately to queries. */
@@ -38,9 +40,8 @@ export const defaultClientLimits = {
 } as const;
 
 export const fixedClientLimits = {
-  pendingQueriesMax: 65_536,
   /** The maximum number of pending requests other than commands and queries, such as `status`. */
-  pendingRequestsMax: 1_024,
+  pendingCallsMax: defaultLimits.pendingCallsMax,
   /**
    * The maximum count and total size of the commands or queries in one frame. A command or query
    * that exceeds the size limit is sent in a frame by itself.

@@ -70,7 +70,7 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
   /**
    * Runs `StateMachine.query` on the connected replica. Calls made in the same pass of the event
    * loop are batched. Do not modify a query given as bytes until the call ends. Rejects with
-   * RSL_OVERLOADED if too many queries are pending (`pendingQueriesMax`).
+   * RSL_OVERLOADED if too many queries are pending (`pendingCommandsMax`).
    */
   query<Q = Uint8Array, A = Uint8Array>(query: Q, options?: QueryOptions): Promise<A>;
   /**

@@ -137,11 +137,11 @@ test('resends the queries of a denied request only if the error is retryable', (
 });
 
 test('limits the count and size of pending queries', () => {
-  const { add, sendQueued, respond } = createFixture({ pendingQueriesMax: 2, pendingBytesMax: 3 });
+  const { add, sendQueued, respond } = createFixture({ pendingCommandsMax: 2, pendingBytesMax: 3 });
   add('aa');
   expect(() => add('bb')).toThrow('pendingBytesMax = 3');
   add('b');
-  expect(() => add('')).toThrow('pendingQueriesMax = 2');
+  expect(() => add('')).toThrow('pendingCommandsMax = 2');
   respond(sendQueued()[0] as ClientRequest, '1');
   expect(() => add('cc')).not.toThrow();
 });

@@ -86,9 +86,9 @@ export class PendingQueries {
 
   /** Throws RSL_OVERLOADED unless `count` more queries with a total size of `bytes` fit. */
   checkSpace(count: number, bytes: number): void {
-    const { pendingBytesMax, pendingQueriesMax } = this.#limits;
-    if (this.count + count > pendingQueriesMax)
-      throw overloadedError('pendingQueriesMax', pendingQueriesMax);
+    const { pendingBytesMax, pendingCommandsMax } = this.#limits;
+    if (this.count + count > pendingCommandsMax)
+      throw overloadedError('pendingCommandsMax', pendingCommandsMax);
     // Always accept a lone query. Otherwise a query larger than `pendingBytesMax` could never run.
     if (this.#pendingBytes + bytes > pendingBytesMax && this.count + count > 1)
       throw overloadedError('pendingBytesMax', pendingBytesMax);

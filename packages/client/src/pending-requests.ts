@@ -61,8 +61,8 @@ export class PendingRequests {
     return new Promise((resolve, reject) => {
       if (signal?.aborted) throw abortedError(signal.reason);
       if (this.#pending.size >= this.#pendingMax) {
-        const message = `too many pending requests (pendingRequestsMax = ${this.#pendingMax})`;
-        throw new OverloadedError('pendingRequestsMax', `${message}; retry with backoff`);
+        const message = `too many pending requests (pendingCallsMax = ${this.#pendingMax})`;
+        throw new OverloadedError('pendingCallsMax', `${message}; retry with backoff`);
       }
       const number = this.nextNumber();
       const onAbort = (): void => this.#fail(number, abortedError(signal?.reason));

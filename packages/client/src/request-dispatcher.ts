@@ -111,7 +111,7 @@ export class RequestDispatcher<C, R> {
     const onQueued = (): void => this.#scheduleSend();
     this.#sender = new SessionSender(options, { throwIfClosed, onQueued });
     this.calls = this.#sender.api;
-    this.#requests = new PendingRequests(limits.pendingRequestsMax);
+    this.#requests = new PendingRequests(limits.pendingCallsMax);
     this.#queries = new PendingQueries(limits, () => this.#requests.nextNumber());
     const on = {
       up: (welcome: Welcome, roundTripMs: number) => this.#onUp(welcome, roundTripMs),

@@ -244,7 +244,7 @@ test('an AbortSignal that fires before or just after propose rejects the command
 test('RSL_OVERLOADED names the limit that was reached', async () => {
   await startCluster();
   const client = connect({
-    limits: withInternalOptions({ pendingCommandsMax: 2, pendingRequestsMax: 1 }),
+    limits: withInternalOptions({ pendingCommandsMax: 2, pendingCallsMax: 1 }),
   });
   const pending = [client.propose(bytesOf('a')), client.propose(bytesOf('b'))];
   const limit = 'pendingCommandsMax';
@@ -254,7 +254,7 @@ test('RSL_OVERLOADED names the limit that was reached', async () => {
   });
   await Promise.all(pending);
   const status = client.status();
-  await expect(client.status()).rejects.toMatchObject({ limit: 'pendingRequestsMax' });
+  await expect(client.status()).rejects.toMatchObject({ limit: 'pendingCallsMax' });
   await status;
 });
 

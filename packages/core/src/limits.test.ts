@@ -27,7 +27,7 @@ test('setting a derived limit fails, and names a primary limit to set instead', 
   const advice = new RegExp(`is derived .* set (only )?(${primaryNames.join('|')})`);
   expect(derivedNames).toContain('frameBytesMax');
   for (const name of derivedNames) {
-    const hasAlternative = name !== 'pendingReadsMax' && name !== 'streamsMax';
+    const hasAlternative = name !== 'pendingReadsMax' && name !== 'pendingCallsMax';
     const message = hasAlternative ? advice : /cannot be set; remove it/;
     expect(() => resolveLimits({ [name]: 1 })).toThrow(invalid(name, message));
   }
@@ -58,5 +58,5 @@ test.each(combinations)('the limits derived from %o fit together', (primary) => 
   expect(limits.logReserveBytes).toBeGreaterThanOrEqual(2 * alwaysFitsBytes);
   // The file log takes 128 MiB in one append, and the rings use 32-bit offsets.
   expect(logQueueBytesMax + frameBytesMax).toBeLessThanOrEqual(128 * MiB);
-  expect(Math.max(limits.slotRingBytesMax, 2 * limits.stagedBytesMax)).toBeLessThan(2 ** 30);
+  expect(Math.max(limits.undecidedBytesMax, 2 * limits.stagedBytesMax)).toBeLessThan(2 ** 30);
 });

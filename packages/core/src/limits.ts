@@ -47,8 +47,8 @@ export interface DerivedLimits {
   readonly batchCommandsMax: number;
   /** Reads pending on this replica. */
   readonly pendingReadsMax: number;
-  /** How many `Replica.executed` streams may be waiting for their next slot at the same time. */
-  readonly streamsMax: number;
+  /** Pending calls of each other kind, such as leadership transfers or waits of streams. */
+  readonly pendingCallsMax: number;
   /** A leader stops proposing when its undecided values reach this total size. */
   readonly undecidedBytesMax: number;
   /** How far past its first missing slot a follower may vote. */
@@ -73,12 +73,6 @@ export interface DerivedLimits {
    * commands if less than this is free, and a follower rejects values if less than half is free.
    */
   readonly logReserveBytes: number;
-  /**
-   * With `isolation: 'thread'`: the size of the ring buffer that carries decided slots to the state
-   * machine. It is rounded down to a power of two, and is at least 4 KiB. The buffer is allocated
-   * at startup.
-   */
-  readonly slotRingBytesMax: number;
   /**
    * With `isolation: 'thread'`: the total size of the commands queued on the worker thread. The
    * buffer that carries them is twice this size.
@@ -144,7 +138,7 @@ export function deriveLimits(primary: PrimaryLimits): Limits {
     // commands from one replica). In the worst case, each command is a separate sub-batch.
     batchCommandsMax: 8_192,
     pendingReadsMax: 65_536,
-    streamsMax: 1_024,
+    pendingCallsMax: 1_024,
     undecidedBytesMax,
     // Several times the pipeline depth, so that a follower keeps voting while it fetches a missing
     // slot. Otherwise it would miss the new proposals, and would have to fetch those slots too.
@@ -165,9 +159,6 @@ export function deriveLimits(primary: PrimaryLimits): Limits {
     logQueueBytesMax: 4 * pipelineBytesMax,
     // A new leader needs space to write new votes for all undecided values.
     logReserveBytes: Math.max(undecidedBytesMax, 4 * payloadBytesMaxOf(primary), 64 * KiB),
-    // Room for all undecided values, which may be decided at once. A single value need not fit,
-    // because the ring buffer splits large records.
-    slotRingBytesMax: undecidedBytesMax,
     // Commands queued on the worker cannot be canceled, so queue just enough to keep the pipeline
     // busy.
     stagedBytesMax: Math.ceil(undecidedBytesMax / 4),

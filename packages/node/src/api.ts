@@ -262,7 +262,7 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
    * - RSL_INVALID_OPTION if `directory` is within the `dataDir` of the node or of its host.
    * - RSL_WRONG_STORE if it holds another group's backups.
    * - RSL_STORAGE_LOCKED if another node is using it, and RSL_STORAGE_UNUSABLE if it is unusable.
-   * - RSL_OVERLOADED if 16 calls are pending.
+   * - RSL_OVERLOADED if 1,024 calls are pending.
    */
   backup(directory: string, options?: CallOptions): Promise<Backup>;
   /**

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import {
   type CallOptions,
+  defaultLimits,
   InvalidOptionError,
   OverloadedError,
   type Replica,
@@ -26,7 +27,7 @@ export interface Backup {
 }
 
 const optionNames: OptionNames<CallOptions> = { signal: true, timeoutMs: true };
-const pendingBackupsMax = 16;
+const { pendingCallsMax } = defaultLimits;
 const readBytes = 1024 * 1024;
 
 /** Makes one node's backups, one at a time. */
@@ -58,9 +59,9 @@ export class BackupQueue {
         'signal',
         `expected an AbortSignal, got ${describeValue(signal)}`,
       );
-    if (this.#pending.size >= pendingBackupsMax) {
-      const reason = `too many pending backups (pendingBackupsMax = ${pendingBackupsMax})`;
-      throw new OverloadedError('pendingBackupsMax', `${reason}; wait for the earlier ones`);
+    if (this.#pending.size >= pendingCallsMax) {
+      const reason = `too many pending backups (pendingCallsMax = ${pendingCallsMax})`;
+      throw new OverloadedError('pendingCallsMax', `${reason}; wait for the earlier ones`);
     }
     const call = new AbortController();
     const onAbort = (): void =>

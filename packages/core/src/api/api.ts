@@ -580,7 +580,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    * does not slow the replica, which buffers only the newest `streamBytesMax` bytes of slots.
    *
    * The stream ends on `close`. It fails with RSL_STREAM_BEHIND if its next slot is not buffered,
-   * RSL_CLOSED if the replica fails, or RSL_OVERLOADED if `streamsMax` streams are waiting. It
+   * RSL_CLOSED if the replica fails, or RSL_OVERLOADED if `pendingCallsMax` streams are waiting. It
    * omits undecodable commands. Throws RSL_INVALID_OPTION if the codec has no `decodeCommand`.
    */
   executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<C>>;

@@ -8,8 +8,8 @@ import { systemClock } from '../system/system-clock.ts';
 
 const MiB = 1024 * 1024;
 
-function createSlots({ streamBytesMax = MiB, streamsMax = 4 } = {}): ExecutedSlots {
-  return new ExecutedSlots({ streamBytesMax, streamsMax });
+function createSlots({ streamBytesMax = MiB, pendingCallsMax = 4 } = {}): ExecutedSlots {
+  return new ExecutedSlots({ streamBytesMax, pendingCallsMax });
 }
 
 const valueOfSize = (length: number): Value => ({ bytes: new Uint8Array(length), checksum: 0 });
@@ -69,12 +69,12 @@ test('an abort ends a stream even if slots are available', async () => {
   });
 });
 
-test('rejects waiters beyond streamsMax', async () => {
-  const retained = createSlots({ streamsMax: 1 });
+test('rejects waiters beyond pendingCallsMax', async () => {
+  const retained = createSlots({ pendingCallsMax: 1 });
   const first = retained.waitForChange(undefined);
   await expect(retained.waitForChange(undefined)).rejects.toMatchObject({
     code: 'RSL_OVERLOADED',
-    limit: 'streamsMax',
+    limit: 'pendingCallsMax',
   });
   add(retained, 1);
   await first;

@@ -29,7 +29,7 @@ export interface RetainedSlot {
 const slotOverheadBytes = 256;
 
 export class ExecutedSlots {
-  readonly #limits: Pick<Limits, 'streamBytesMax' | 'streamsMax'>;
+  readonly #limits: Pick<Limits, 'streamBytesMax' | 'pendingCallsMax'>;
   readonly #slots = new SlotQueue<RetainedSlot>(/* nextSlot */ 1);
   readonly #waiters = new Set<() => void>();
   #wasLastSlotAwaited = false;
@@ -38,7 +38,7 @@ export class ExecutedSlots {
   /** The error with which streams fail, if the replica has failed. */
   failure: RslError | undefined;
 
-  constructor(limits: Pick<Limits, 'streamBytesMax' | 'streamsMax'>) {
+  constructor(limits: Pick<Limits, 'streamBytesMax' | 'pendingCallsMax'>) {
     this.#limits = limits;
   }
 
@@ -106,10 +106,12 @@ export class ExecutedSlots {
 
   /** Resolves when a slot executes, the signal aborts, or the replica stops. */
   waitForChange(signal: AbortSignal | undefined): Promise<void> {
-    const { streamsMax } = this.#limits;
-    if (this.#waiters.size >= streamsMax) {
-      const reason = `too many waiting streams (streamsMax = ${streamsMax}); close some of them`;
-      return Promise.reject(new OverloadedError('streamsMax', reason));
+    const { pendingCallsMax } = this.#limits;
+    if (this.#waiters.size >= pendingCallsMax) {
+      const reason = `too many waiting streams (pendingCallsMax = ${pendingCallsMax})`;
+      return Promise.reject(
+        new OverloadedError('pendingCallsMax', `${reason}; close some of them`),
+      );
     }
     return new Promise((resolve) => {
       const wake = (): void => {

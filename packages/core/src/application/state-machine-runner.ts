@@ -107,7 +107,7 @@ export class StateMachineRunner {
     self: ReplicaId,
     proposals: ProposalQueue,
     skip: ReadonlySet<Slot> = new Set(),
-    limits: Pick<Limits, 'streamBytesMax' | 'streamsMax'> = defaultLimits,
+    limits: Pick<Limits, 'streamBytesMax' | 'pendingCallsMax'> = defaultLimits,
   ) {
     this.#machine = machine;
     machine.releases?.activate(undefined);

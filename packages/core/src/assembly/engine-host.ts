@@ -173,7 +173,9 @@ export async function openWorkerHost(
 const drawRunId = ({ random }: OpenContext): number => random.nextInt(2 ** 47);
 
 const allocateBuffers = (limits: Limits): SharedBuffers => ({
-  slots: allocateRing(limits.slotRingBytesMax),
+  // Room for all undecided values, which may be decided at once. A single value need not fit,
+  // because the ring buffer splits large records.
+  slots: allocateRing(limits.undecidedBytesMax),
   // Twice the limit on queued commands: this ring also carries reads and execution progress.
   commands: allocateRing(2 * limits.stagedBytesMax),
   status: allocateSharedStatus(limits.membersMax),

@@ -15,9 +15,6 @@ import type { SlowWarnings } from './slow-warnings.ts';
 /** Command latency is measured for one in every `commandsPerSample` commands. */
 export const commandsPerSample = 64;
 
-/** The maximum number of slots in flight whose decision latency is measured. */
-const slotsMeasuredMax = 4_096;
-
 export class Metrics {
   readonly #clock: Clock;
   readonly #warnings: SlowWarnings;
@@ -51,7 +48,7 @@ export class Metrics {
   constructor(clock: Clock, warnings: SlowWarnings, slotsInFlightMax: number, tickMs: number) {
     this.#clock = clock;
     this.#warnings = warnings;
-    this.#proposalTimes = new ProposalTimes(Math.min(slotsInFlightMax, slotsMeasuredMax));
+    this.#proposalTimes = new ProposalTimes(slotsInFlightMax);
     this.#tickMs = tickMs;
     this.nowMs = clock.nowMs();
     this.#resetAtMs = this.nowMs;

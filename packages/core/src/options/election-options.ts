@@ -2,11 +2,10 @@
 import type { LeaseOptions } from '../api/api.ts';
 import type { ElectionOptions } from '../api/election-api.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
-import type { Timings } from '../limits.ts';
+import { highestLimits, type Timings } from '../limits.ts';
 import { type ElectionPolicy, priorityMax } from '../paxos/election/policy.ts';
 import { checkInteger } from './check-integer.ts';
 
-const replicaIdsMax = 1_024;
 const timeoutMsMax = 2 ** 31;
 
 /** Returns the initial policy. A `canLead` function is treated as false until its first result. */
@@ -33,9 +32,10 @@ export const checkPriority = (priority: number): number =>
 /** Validates the argument of `withholdVotes`. Copies a list, in case the caller modifies it. */
 export function checkWithholdVotesFrom(from: unknown): ElectionPolicy['withholdsVotesFrom'] {
   if (from === 'all') return from;
-  const isList = Array.isArray(from) && from.length <= replicaIdsMax;
+  const { membersMax } = highestLimits;
+  const isList = Array.isArray(from) && from.length <= membersMax;
   if (isList) return Array.from(from, (id) => checkInteger('from', id, 1, 65_535));
-  const reason = `expected 'all' or an array of at most ${replicaIdsMax} replica IDs (1 to 65535)`;
+  const reason = `expected 'all' or an array of at most ${membersMax} replica IDs (1 to 65535)`;
   throw new InvalidOptionError('from', reason);
 }
 

@@ -22,10 +22,10 @@ test('derives the retry timeouts from heartbeatMs and leaderStallMs', () => {
 });
 
 test('accepts an internal option only from withInternalOptions, even on another thread', () => {
-  expect(() => resolveLimits({ streamsMax: 1 } as object)).toThrow('cannot be set');
-  expect(resolveLimits(structuredClone(withInternalOptions({ streamsMax: 1 })))).toEqual({
+  expect(() => resolveLimits({ pendingCallsMax: 1 } as object)).toThrow('cannot be set');
+  expect(resolveLimits(structuredClone(withInternalOptions({ pendingCallsMax: 1 })))).toEqual({
     ...defaultLimits,
-    streamsMax: 1,
+    pendingCallsMax: 1,
   });
-  expect(() => resolveLimits(withInternalOptions({ streamMax: 1 }))).toThrow('unknown option');
+  expect(() => resolveLimits(withInternalOptions({ pendingCallMax: 1 }))).toThrow('unknown option');
 });

@@ -367,7 +367,6 @@ const adviceByDerivedLimit: Partial<Record<keyof DerivedLimits, string>> = {
   replyValueBytesMax: pipelineAdvice,
   logQueueBytesMax: fixedSizeAdvice,
   logReserveBytes: pipelineAdvice,
-  slotRingBytesMax: pipelineAdvice,
   stagedBytesMax: pipelineAdvice,
 };
 

@@ -54,12 +54,11 @@ const KiB = 1_024;
 const memberBytesMax = 64 * KiB;
 /** The space for the rest of the status. */
 const fixedBytes = 64 * KiB;
-const membersAllocatedMax = 256;
 const readAttemptsMax = 1_000;
 
-/** Allocates space for the status of `membersMax` members, capped at `membersAllocatedMax`. */
+/** Allocates space for the status of `membersMax` members. */
 export function allocateSharedStatus(membersMax: number): SharedArrayBuffer {
-  const bytes = fixedBytes + Math.min(membersMax, membersAllocatedMax) * memberBytesMax;
+  const bytes = fixedBytes + membersMax * memberBytesMax;
   return new SharedArrayBuffer(controlBytes + bytes);
 }
 

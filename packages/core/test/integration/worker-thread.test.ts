@@ -85,7 +85,7 @@ test('answers checks of its health, and reports none once it has stopped', async
 });
 
 test('executes commands that are larger than the shared rings', async () => {
-  const limits = withInternalOptions({ slotRingBytesMax: 65_536, stagedBytesMax: 65_536 });
+  const limits = withInternalOptions({ undecidedBytesMax: 65_536, stagedBytesMax: 65_536 });
   const replica = await start('none', { limits });
   await replica.bootstrap(members);
   const large = { name: 'addLength', args: 'x'.repeat(600_000) };

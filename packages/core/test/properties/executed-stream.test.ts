@@ -67,7 +67,7 @@ class StreamTester {
   constructor(streamBytesMax: number) {
     this.#streamBytesMax = streamBytesMax;
     const proposals = new ProposalQueue({ self: 1, runId: 7, limits: defaultLimits });
-    const limits = { streamBytesMax, streamsMax: 100 };
+    const limits = { streamBytesMax, pendingCallsMax: 100 };
     this.#runner = new StateMachineRunner(
       new DigestMachine(),
       1,

@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import fsPromises from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { defaultLimits } from '@rsl/core';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { restoreBackup } from '../../src/index.ts';
@@ -69,7 +70,12 @@ test('a node that cannot reach a quorum makes no backup', async () => {
 test('concurrent calls all succeed, up to a limit', async () => {
   const { directory, node } = await setUp();
   const calls = Array.from({ length: 16 }, () => node.backup(directory, patiently));
-  await expect(node.backup(directory)).rejects.toMatchObject({ code: 'RSL_OVERLOADED' });
+  // Aborted calls fill the rest of the queue, because they copy nothing.
+  const aborted = Array.from({ length: defaultLimits.pendingCallsMax - calls.length }, () =>
+    node.backup(directory, { signal: AbortSignal.abort() }).catch(({ code }) => code),
+  );
+  await expect(node.backup(directory)).rejects.toMatchObject({ limit: 'pendingCallsMax' });
+  expect(new Set(await Promise.all(aborted))).toEqual(new Set(['RSL_ABORTED']));
   for (const { location } of await Promise.all(calls)) expect(fs.existsSync(location)).toBe(true);
 });
 

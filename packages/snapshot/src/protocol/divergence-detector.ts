@@ -4,7 +4,7 @@
  * *verdict* says who is wrong: `this-replica`, `other-replica`, or `unknown` until there is such a
  * quorum.
  */
-import { Quorum } from '@rsl/core/internal';
+import { highestLimits, Quorum } from '@rsl/core/internal';
 import type { Membership, ReplicaId, Slot } from '@rsl/core';
 import type {
   DigestsMessage,
@@ -16,8 +16,8 @@ import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import { recentDigestsMax } from './snapshot-codec.ts';
 import type { SnapshotOutbox } from './snapshot-outbox.ts';
 
-/** The most peers whose digests are stored. A configuration has fewer members. */
-const peersMax = 256;
+/** Bounds the number of peers whose digests are stored. No member has this many. */
+const { membersMax } = highestLimits;
 
 export interface DivergenceDetectorContext {
   readonly self: ReplicaId;
@@ -70,7 +70,8 @@ export class DivergenceDetector {
 
   onMessage(from: ReplicaId, message: DigestsMessage, nowMs: number, out: SnapshotOutbox): void {
     if (message.isRequest) this.#sendDigests([from], { isRequest: false }, out);
-    if (!this.#peerDigests.has(from) && this.#peerDigests.size >= peersMax) this.#evictNonMember();
+    if (!this.#peerDigests.has(from) && this.#peerDigests.size >= membersMax)
+      this.#evictNonMember();
     this.#peerDigests.set(from, [...message.digests, ...this.#disputedDigestOf(from)]);
     // Extend the deadline while a member is still hashing the disputed slot. Its digest may yet
     // show that this replica is correct.

@@ -1,5 +1,5 @@
 /** The settings of log truncation and snapshot transfer, most of which are internal. */
-import type { Limits } from '@rsl/core';
+import { defaultLimits, type Limits } from '@rsl/core';
 import { defaultSnapshotsOptions, withDefaults } from '../options.ts';
 
 const MiB = 1024 * 1024;
@@ -74,7 +74,7 @@ export const defaultProtocolOptions = {
    * During an install, reads and other events wait in a queue. Once the queue has this many
    * entries, new reads are dropped and time out.
    */
-  bufferedInputsMax: 65_536,
+  bufferedInputsMax: defaultLimits.pendingReadsMax,
 
   // ---- comparing states
 

@@ -1,11 +1,12 @@
 /** Tracks which peers offer which snapshots, and picks the best source (peer to download from). */
 import type { ReplicaId } from '@rsl/core';
+import { highestLimits } from '@rsl/core/internal';
 import type { SnapshotMeta } from '@rsl/core/protocol';
 
 /** The leader is ranked as if this many downloads from it had failed, to keep load off it. */
 const leaderPenalty = 3;
-/** Bounds the number of tracked peers. No group has this many members. */
-const sourcesMax = 256;
+/** Bounds the number of tracked peers. No member has this many. */
+const { membersMax } = highestLimits;
 
 interface Source {
   readonly id: ReplicaId;
@@ -29,7 +30,7 @@ export class SourceSelector {
   }
 
   onOffer(id: ReplicaId, snapshots: readonly SnapshotMeta[], isLeader: boolean): void {
-    if (this.#sources.size >= sourcesMax && !this.#sources.has(id)) return;
+    if (this.#sources.size >= membersMax && !this.#sources.has(id)) return;
     this.#sources.set(id, { id, snapshots, isLeader });
   }
 
@@ -51,7 +52,7 @@ export class SourceSelector {
   }
 
   recordFailure(id: ReplicaId, times = 1): void {
-    if (this.#failures.size >= sourcesMax && !this.#failures.has(id)) return;
+    if (this.#failures.size >= membersMax && !this.#failures.has(id)) return;
     this.#failures.set(id, (this.#failures.get(id) ?? 0) + times);
   }
 

@@ -5,6 +5,7 @@
 import { requires } from '@rsl/contracts';
 import {
   type Clock,
+  defaultLimits,
   isRslError,
   type Logger,
   type Membership,
@@ -48,7 +49,7 @@ interface Save {
   readonly image?: StateImage;
 }
 
-export const saveCallersMax = 1_024;
+const { pendingCallsMax } = defaultLimits;
 /**
  * The minimum delay before retrying a failed save while the log is filling up. If the failed save
  * took longer than this, its duration is used as the delay.
@@ -115,7 +116,7 @@ export class SnapshotSaver {
 
   saveNow(): Promise<SavedSnapshot> {
     if (this.#isClosed) return Promise.reject(closedError());
-    if (this.#callerCount >= saveCallersMax) return Promise.reject(overloadedError());
+    if (this.#callerCount >= pendingCallsMax) return Promise.reject(overloadedError());
     this.#callerCount += 1;
     const saved = new Promise<SavedSnapshot>((resolve, reject) => {
       this.#waiters.push({ slot: this.#context.state.executedThrough, resolve, reject });
@@ -355,8 +356,8 @@ export class SnapshotSaver {
 }
 
 const overloadedError = (): OverloadedError => {
-  const reason = `too many pending saveNow calls (saveCallersMax = ${saveCallersMax}); retry later`;
-  return new OverloadedError('saveCallersMax', reason);
+  const reason = `too many pending saveNow calls (pendingCallsMax = ${pendingCallsMax})`;
+  return new OverloadedError('pendingCallsMax', `${reason}; retry later`);
 };
 
 const logFullError = (): RslError =>

@@ -89,8 +89,8 @@ test('breaks ties between sources at random', () => {
   expect(chosen).toEqual([1, 2]);
 });
 
-test('tracks at most 256 sources', () => {
+test('tracks at most as many sources as a group can have members', () => {
   const sources = new SourceSelector(() => 0);
   for (let id = 1; id <= 300; id += 1) sources.onOffer(id, [metaAt(id)], false);
-  expect(sources.bestOffer(() => true)?.meta.slot).toBe(256);
+  expect(sources.bestOffer(() => true)?.meta.slot).toBe(255);
 });

@@ -1,10 +1,9 @@
 /** Tests what makes `SnapshotService` save, and when it reports a digest for comparison. */
-import { DivergedError } from '@rsl/core';
+import { defaultLimits, DivergedError } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
 import type { SlotContext } from '@rsl/core';
 import { MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { expect, test } from 'vitest';
-import { saveCallersMax } from '../../src/service/snapshot-saver.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { membershipOf, ServiceFixture, nextTurn } from '../service-fixture.ts';
 import { createPortContext } from '../store-fixture.ts';
@@ -180,10 +179,12 @@ test('bytes replayed at startup are reported, and count toward the next save', a
   await restarted.close();
 });
 
-test('rejects saveNow calls beyond saveCallersMax', async () => {
+test('rejects saveNow calls beyond pendingCallsMax', async () => {
   const fixture = await new ServiceFixture(new KeyValueMachine()).start(new MemorySnapshotDisk());
-  const waiting = Array.from({ length: saveCallersMax }, () => fixture.service.saveNow());
-  const error = { code: 'RSL_OVERLOADED', limit: 'saveCallersMax' };
+  const waiting = Array.from({ length: defaultLimits.pendingCallsMax }, () =>
+    fixture.service.saveNow(),
+  );
+  const error = { code: 'RSL_OVERLOADED', limit: 'pendingCallsMax' };
   const rejection = expect(fixture.service.saveNow()).rejects.toMatchObject(error);
   fixture.execute('1=1');
   await rejection;

@@ -5,7 +5,7 @@
  */
 import type { TransferCall, TransferOutcome } from '../../boundary.ts';
 import { OverloadedError } from '../../errors/errors.ts';
-import type { Timings } from '../../limits.ts';
+import { defaultLimits, type Timings } from '../../limits.ts';
 import { type Ballot, type LeaderView, sameBallot } from '../../paxos/ballot.ts';
 import {
   electionTimeoutOf,
@@ -50,7 +50,7 @@ interface PendingCall {
   failure: TransferFailure | undefined;
 }
 
-const callsMax = 1_024;
+const { pendingCallsMax } = defaultLimits;
 /** The call ID for the handover at close. The IDs of all other calls start at 1. */
 const closeCallId = 0;
 /** A closing replica waits for a successor for two election timeouts, but at most this long. */
@@ -80,9 +80,11 @@ export class TransferCalls {
   }
 
   add({ goal, id, timeoutMs, to }: TransferCall): Promise<TransferOutcome> {
-    if (this.#calls.size < callsMax) return this.#add(id, goal, to, timeoutMs);
-    const problem = `too many pending leadership transfers (${callsMax}); wait for one to finish`;
-    return Promise.reject(new OverloadedError('pendingTransfersMax', problem));
+    if (this.#calls.size < pendingCallsMax) return this.#add(id, goal, to, timeoutMs);
+    const problem = `too many pending leadership transfers (pendingCallsMax = ${pendingCallsMax})`;
+    return Promise.reject(
+      new OverloadedError('pendingCallsMax', `${problem}; wait for one to finish`),
+    );
   }
 
   /** Resolves once another replica leads, or once it is clear that none will take over soon. */
