@@ -67,7 +67,13 @@ const message: Arbitrary<ClientMessage> = fc.oneof(
   fc.record({ kind: kind('response'), number: u32, slot: u53, bytes }),
   fc.record({ kind: kind('denied'), number: u32, error: wireError }),
   fc.record({ kind: kind('watch'), removed: ids, added: ids, bytes }),
-  fc.record({ kind: kind('changes'), slot: fc.nat(), isConfirmed: fc.boolean(), changes }),
+  fc.record({
+    kind: kind('changes'),
+    slot: fc.nat(),
+    isConfirmed: fc.boolean(),
+    ageMs: fc.nat(),
+    changes,
+  }),
 );
 
 const frameOf = (original: ClientMessage): Uint8Array =>

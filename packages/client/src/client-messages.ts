@@ -192,6 +192,8 @@ export interface WatchChanges {
   readonly slot: number;
   /** True if a quorum has confirmed the replica's state since the last such message. */
   readonly isConfirmed: boolean;
+  /** How long ago the results sent so far, including these, were all known to be current. */
+  readonly ageMs: number;
   readonly changes: readonly WatchChange[];
 }
 
@@ -301,6 +303,7 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
     case 'changes':
       fields.u64(message.slot);
       fields.u8(Number(message.isConfirmed));
+      fields.u32(message.ageMs);
       return writeChanges(message.changes, out);
     default:
       return unreachable(message);
@@ -398,7 +401,11 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
     case 'watch':
       return { kind, removed: readIds(next()), added: readIds(next()), bytes: next() };
     case 'changes': {
-      const header = { slot: fields.slot(), isConfirmed: readBoolean(fields.u8()) };
+      const header = {
+        slot: fields.slot(),
+        isConfirmed: readBoolean(fields.u8()),
+        ageMs: fields.u32(),
+      };
       return { kind, ...header, changes: readChanges(fields, values) };
     }
     default:

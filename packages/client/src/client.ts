@@ -132,7 +132,7 @@ export class RunningClient<C, R> implements Client<C, R> {
     const logger = resolveLogger(options.logger, options.group, 'client');
     const { addresses, codec, connector, group } = options;
     this.codec = codec;
-    const onWatchesConfirmed = (): void => this.#watchers.onConfirmed();
+    const onWatchesConfirmed = (ageMs: number): void => this.#watchers.onConfirmed(ageMs);
     const context = {
       addresses,
       codec,

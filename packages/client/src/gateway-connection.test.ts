@@ -482,14 +482,15 @@ test('closes a client whose unread results exceed the budget of all connections'
   for (const { handshake, proposed, receive, state, turn } of clients) {
     handshake();
     state.isWritable = false;
-    receive(commands(1, 'a', 'b'));
-    proposed[0]?.results.result(0, new Uint8Array(30_000));
+    receive(commands(1, ...'abcdefghijklmnopqrstu'));
+    // Together, the clients exceed the 32 MiB that the results of one slot may take.
+    for (let i = 0; i < 20; i += 1) proposed[0]?.results.result(i, new Uint8Array(1_000_000));
     await turn();
   }
   expect(clients.map(({ state }) => state.closeCount)).toEqual([1, 0]);
   expect(shared.share.busyCount).toBe(1);
   // A closed connection executes no later input.
-  clients[0]?.receive(commands(3, 'c'));
+  clients[0]?.receive(commands(22, 'v'));
   expect(clients[0]?.proposed).toHaveLength(1);
 });
 

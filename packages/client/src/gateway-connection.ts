@@ -130,6 +130,7 @@ export class GatewayConnection implements ClientConnectionEvents {
       measure: () => this.#measureMemory(),
       measureHeap: () => this.#measureHeap(),
       measureLargeMessage: () => this.#measureLargeMessage(),
+      measureResults: () => this.#outbox.measureResults(),
       evict: (reason) => this.#evict(reason),
     });
     this.#inbox = new Inbox({
@@ -223,8 +224,8 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   /** A command can be in the receive buffer, in the inbox and pending, all at once. */
   #measureLargeMessage(): number {
-    const { budget, connection, replica } = this.#context;
-    const outputBytes = this.#outbox.measureLargeOutput(budget.bytesMax);
+    const { connection, replica } = this.#context;
+    const outputBytes = this.#outbox.largestBytes > slowReaderBytes ? this.#outbox.largestBytes : 0;
     const bytes = (connection.receiveBufferBytes ?? 0) + this.#inbox.bytes + this.#pendingBytes;
     if (bytes <= slowReaderBytes || this.#principal === undefined) return outputBytes;
     return outputBytes + Math.min(bytes, 3 * replica.limits.commandBytesMax);

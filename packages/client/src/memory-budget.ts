@@ -14,7 +14,7 @@
  * docs/internals/client-costs.md lists everything that is charged.
  */
 import { type Clock, type Heap, OverloadedError, processHeap, readProcessLimits } from '@rsl/core';
-import { systemClock } from '@rsl/core/internal';
+import { slotResultBytesMaxOf, systemClock } from '@rsl/core/internal';
 
 /** The buffers of a connection, as a {@link MemoryBudget} sees them. */
 export interface BufferHolder {
@@ -23,10 +23,15 @@ export interface BufferHolder {
   /** Returns the part of `measure` that is in JavaScript objects and strings. Defaults to 0. */
   measureHeap?(): number;
   /**
-   * Returns the part of `measure` that one large message, or the results of one slot, may take. The
-   * budget does not count this for one connection at a time, so that they fit in any budget.
+   * Returns the part of `measure` that one large message may take. The budget does not count this
+   * for one connection at a time, so that the message fits in any budget.
    */
   measureLargeMessage?(): number;
+  /**
+   * Returns the part of `measure` that is results of executed commands, which an eviction could
+   * lose. Over all connections, the budget does not count as much as one slot can produce.
+   */
+  measureResults?(): number;
   /** Must close the connection and drop its buffers. `reason` is a lower-case phrase. */
   evict(reason: string): void;
 }
@@ -81,6 +86,8 @@ class Usage {
   connectionBytes = 0;
   reservedBytes = 0;
   bufferBytes = 0;
+  /** The part of `bufferBytes` that is results. */
+  resultBytes = 0;
   abandonedBytes = 0;
 
   add(other: Usage, sign: 1 | -1): void {
@@ -88,6 +95,7 @@ class Usage {
     this.connectionBytes += sign * other.connectionBytes;
     this.reservedBytes += sign * other.reservedBytes;
     this.bufferBytes += sign * other.bufferBytes;
+    this.resultBytes += sign * other.resultBytes;
     this.abandonedBytes += sign * other.abandonedBytes;
   }
 }
@@ -153,7 +161,22 @@ export class MemoryBudget {
 
   /** True if more than half of the room for buffers is in use. */
   get isOverHalfUsed(): boolean {
-    return 2 * this.#total.bufferBytes > this.#bufferBytesMax;
+    return 2 * this.#countedBytes > this.#bufferBytesMax;
+  }
+
+  /** A replica drops a slot's results beyond twice its limit. It offers twice `bytesMax`. */
+  get #resultBytesMax(): number {
+    return 2 * slotResultBytesMaxOf(2 * this.bytesMax);
+  }
+
+  /** The buffers that count towards `#bufferBytesMax`. */
+  get #countedBytes(): number {
+    return this.#total.bufferBytes - Math.min(this.#total.resultBytes, this.#resultBytesMax);
+  }
+
+  /** The buffers for which a connection can be paused or evicted. */
+  #blamedBytesOf({ bufferBytes, resultBytes }: Usage): number {
+    return bufferBytes - (this.#total.resultBytes > this.#resultBytesMax ? 0 : resultBytes);
   }
 
   get #reservedBytes(): number {
@@ -189,7 +212,8 @@ export class MemoryBudget {
       checkAbandoned: () => {
         if (this.#hasAbandonedTooMuch(account.user)) throw this.#refusalError();
       },
-      isOverShare: () => this.isOverHalfUsed && account.bufferBytes > this.#shareOf(account),
+      isOverShare: () =>
+        this.isOverHalfUsed && this.#blamedBytesOf(account) > this.#shareOf(account),
       update: () => this.#update(account),
       onProgress: () => void (account.progressAt = ++this.#updates),
       close: () => this.#close(account),
@@ -282,16 +306,18 @@ export class MemoryBudget {
     if (account.holder === undefined) return;
     this.#updates += 1;
     this.#measure(account);
-    if (this.#total.bufferBytes <= this.#bufferBytesMax || this.#isEvicting) return;
+    if (this.#countedBytes <= this.#bufferBytesMax || this.#isEvicting) return;
     this.#isEvicting = true;
     try {
       for (const other of this.#accounts) this.#measure(other);
       // Strangers go first. No user can displace a few logins, or a user that holds little.
       const guestBytesMax = guestShare * this.bytesMax;
       this.#evict((one) => one.userName === undefined && one.user.bufferBytes > guestBytesMax);
-      if (this.#total.bufferBytes <= this.#bufferBytesMax) return;
-      const userCount = [...this.#users.values()].filter((user) => user.bufferBytes > 0).length;
-      this.#evict(({ user }) => user.bufferBytes * userCount > this.#evictionTargetBytes);
+      if (this.#countedBytes <= this.#bufferBytesMax) return;
+      const userCount = [...this.#users.values()].filter(
+        (user) => this.#blamedBytesOf(user) > 0,
+      ).length;
+      this.#evict(({ user }) => this.#blamedBytesOf(user) * userCount > this.#evictionTargetBytes);
     } finally {
       this.#isEvicting = false;
     }
@@ -299,10 +325,12 @@ export class MemoryBudget {
 
   #measure(account: Account): void {
     let bytes = account.holder?.measure() ?? 0;
+    let resultBytes = Math.min(bytes, account.holder?.measureResults?.() ?? 0);
     if (this.#exempt === undefined || this.#exempt === account) {
       const exemptBytes = Math.min(bytes, account.holder?.measureLargeMessage?.() ?? 0);
       this.#exempt = exemptBytes > 0 ? account : undefined;
       bytes -= exemptBytes;
+      resultBytes = Math.max(0, resultBytes - exemptBytes);
     }
     const heapBytes = account.holder?.measureHeap?.() ?? 0;
     if (bytes >= 2 * account.baselineBytes || 2 * bytes <= account.baselineBytes) {
@@ -312,6 +340,9 @@ export class MemoryBudget {
     this.#total.bufferBytes += bytes - account.bufferBytes;
     account.user.bufferBytes += bytes - account.bufferBytes;
     account.bufferBytes = bytes;
+    this.#total.resultBytes += resultBytes - account.resultBytes;
+    account.user.resultBytes += resultBytes - account.resultBytes;
+    account.resultBytes = resultBytes;
     this.#addHeapBytes(heapBytes - account.bufferHeapBytes);
     account.bufferHeapBytes = heapBytes;
   }
@@ -323,11 +354,11 @@ export class MemoryBudget {
 
   /** Closes connections, starting with the highest product of bytes and time without progress. */
   #evict(isEvictable: (account: Account) => boolean): void {
-    const score = ({ bufferBytes, progressAt }: Account): number =>
-      bufferBytes * (1 + this.#updates - progressAt);
-    const candidates = [...this.#accounts].filter((one) => one.bufferBytes > 0 && isEvictable(one));
+    const score = (account: Account): number =>
+      this.#blamedBytesOf(account) * (1 + this.#updates - account.progressAt);
+    const candidates = [...this.#accounts].filter((one) => score(one) > 0 && isEvictable(one));
     for (const account of candidates.sort((a, b) => score(b) - score(a))) {
-      if (this.#total.bufferBytes <= this.#evictionTargetBytes) return;
+      if (this.#countedBytes <= this.#evictionTargetBytes) return;
       const { holder } = account;
       if (holder === undefined || !isEvictable(account)) continue;
       const reason =

@@ -59,6 +59,8 @@ export interface ReplicaConnectionOptions extends CredentialOptions {
   readonly connectTo: 'leader' | 'any';
   readonly timings: ClientTimings;
   readonly clock: Clock;
+  /** Reads a clock that stops while this process is blocked. It times the handshake. */
+  readonly runningMs: () => number;
   readonly random: Random;
   readonly logger?: Logger;
   readonly on: ReplicaConnectionEvents;
@@ -83,6 +85,7 @@ export class ReplicaConnection {
   #nextIndex: number; // The index of the configured address to dial next.
   #failureCount = 0;
   #retryAtMs = 0;
+  /** These two are readings of `runningMs`. */
   #dialedAtMs = 0;
   #helloSentAtMs = 0;
   readonly #connectTimeout: ConnectTimeout;
@@ -188,10 +191,10 @@ export class ReplicaConnection {
     const nowMs = this.#options.clock.nowMs();
     if (this.#isClosed) return;
     if (this.#connection === undefined) {
-      if (nowMs >= this.#retryAtMs) this.#dial(nowMs);
+      if (nowMs >= this.#retryAtMs) this.#dial();
     } else if (this.#isUp) {
       this.#switchToLeader(nowMs);
-    } else if (nowMs >= this.#dialedAtMs + this.#connectTimeout.timeoutMs) {
+    } else if (this.#options.runningMs() >= this.#dialedAtMs + this.#connectTimeout.timeoutMs) {
       this.disconnect(`handshake timed out after ${this.#connectTimeout.timeoutMs} ms`);
       this.#connectTimeout.onTimeout();
     }
@@ -215,7 +218,7 @@ export class ReplicaConnection {
     this.#redirectAddress = leader;
     this.disconnect('moving to the leader');
     this.#retryAtMs = nowMs;
-    this.#dial(nowMs);
+    this.#dial();
   }
 
   /**
@@ -239,7 +242,7 @@ export class ReplicaConnection {
     this.#isUp = false;
   }
 
-  #dial(nowMs: number): void {
+  #dial(): void {
     const { addresses, connector, group } = this.#options;
     this.#address =
       this.#redirectAddress === '' ? (addresses[this.#nextIndex] as string) : this.#redirectAddress;
@@ -250,7 +253,7 @@ export class ReplicaConnection {
     this.#redirectAddress = '';
     this.#loginError = undefined;
     this.#addressLog.onDial(this.#address);
-    this.#dialedAtMs = nowMs;
+    this.#dialedAtMs = this.#options.runningMs();
     const isPasswordSafe = isSafeToDial(this.#address, this.#options);
     let hasClosed = false;
     const ifCurrent = (run: () => void): void => {
@@ -286,7 +289,7 @@ export class ReplicaConnection {
     const frame = encodeClientMessage(
       auth === undefined ? hello : { ...hello, auth: { ...auth, ticket: this.#ticket } },
     );
-    this.#helloSentAtMs = this.#options.clock.nowMs();
+    this.#helloSentAtMs = this.#options.runningMs();
     try {
       this.#connection?.send(frame);
     } catch (error) {
@@ -322,7 +325,7 @@ export class ReplicaConnection {
     const { addresses, clock } = this.#options;
     if (addresses[this.#nextIndex] === this.#address)
       this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
-    if (!this.#isClosed && addresses[this.#nextIndex] !== this.#address) this.#dial(clock.nowMs());
+    if (!this.#isClosed && addresses[this.#nextIndex] !== this.#address) this.#dial();
   }
 
   #onFrame(bytes: Uint8Array): void {
@@ -345,12 +348,12 @@ export class ReplicaConnection {
     // Copy the ticket, because it may be a view of a much larger buffer.
     if (message.ticket?.length === ticketBytes) this.#ticket = Uint8Array.from(message.ticket);
     this.#upSinceMs = this.#options.clock.nowMs();
-    this.#connectTimeout.onConnected(this.#upSinceMs - this.#dialedAtMs);
+    this.#connectTimeout.onConnected(this.#options.runningMs() - this.#dialedAtMs);
     this.#failureCount = 0;
     this.#hasLoggedLoginError = false;
     this.#replicaId = message.replica;
     this.#addressLog.expireRefusals();
-    this.#options.on.up(message, this.#upSinceMs - this.#helloSentAtMs);
+    this.#options.on.up(message, this.#options.runningMs() - this.#helloSentAtMs);
     // Until the client switches to the leader, the connected replica forwards commands for it.
     this.onLeaderHint({ address: message.leader, condition: message.condition });
   }

@@ -20,6 +20,13 @@ test('does not blame a replica for the time in which its own process was blocked
   expect(replicas.last.isClosed).toBe(false);
 });
 
+test('does not time out a handshake during which its own process was blocked', async () => {
+  const { replicas, turn, wait } = createFixture();
+  await turn();
+  await wait(2 * defaultClientTimings.connectTimeoutMs);
+  expect(replicas.all.map(({ isClosed }) => isClosed)).toEqual([false]);
+});
+
 test('leaves an unresponsive replica, doubling the timeout each time', async () => {
   const { outcomes, propose, replicas, turn, wait } = createFixture(['a', 'b', 'c'], 60_000);
   await turn();
@@ -35,7 +42,7 @@ test('leaves an unresponsive replica, doubling the timeout each time', async () 
     let waited = 0;
     // The changes of watches do not count as responses.
     for (; !current.isClosed && waited <= 2 * responseTimeoutMsMax; waited += 20) {
-      current.send({ kind: 'changes', slot: 1, isConfirmed: true, changes: [] });
+      current.send({ kind: 'changes', slot: 1, isConfirmed: true, ageMs: 0, changes: [] });
       await wait(20);
     }
     waits.push(waited);
@@ -149,4 +156,22 @@ test('attaches the connection error as the cause of a timeout', async () => {
   expect(errors).toMatchObject([
     { code: 'RSL_UNREACHABLE', cause: { message: 'connection refused' } },
   ]);
+});
+
+test('a new replica confirms the watches only once it has replaced their results', async () => {
+  const { confirmedAgesMs, dispatcher, replicas, turn, wait } = await createConnectedFixture();
+  const result = { id: 1, isFailure: false, value: { bytes: bytes(''), checksum: 0 } };
+  const send = (ageMs: number, changes: (typeof result)[]): void =>
+    replicas.last.send({ kind: 'changes', slot: 1, isConfirmed: true, ageMs, changes });
+  dispatcher.addWatch(bytes('q'), { onResult() {}, onError() {} });
+  await turn();
+  send(1, [result]);
+  const first = replicas.last;
+  first.on.closed(undefined);
+  while (replicas.last === first) await wait(100);
+  replicas.last.acceptConnection();
+  await turn();
+  send(2, []);
+  send(3, [result]);
+  expect(confirmedAgesMs).toEqual([1, 3]);
 });

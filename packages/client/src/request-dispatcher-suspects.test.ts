@@ -3,8 +3,10 @@ import { expect, test } from 'vitest';
 import { checkSubBatch, iterateCommands } from '../../core/src/codec/sub-batch.ts';
 import { bytes, createConnectedFixtureAt, text } from '../test/request-dispatcher-fixture.ts';
 import { closingCondition, noLeaderCondition } from './client-messages.ts';
+import { defaultClientTimings } from './client-options.ts';
 import { executeQueryBatch } from './query-batch.ts';
 
+const { responseTimeoutMsMin } = defaultClientTimings;
 const createFixture = (...queries: string[]) => createFixtureAt(['a', 'b', 'c'], queries);
 
 async function createFixtureAt(addresses: string[], queries: string[]) {
@@ -137,4 +139,24 @@ test('a query fails at its second crash of a replica that was seen to be down', 
   expect(outcomes).toEqual([]);
   await crash();
   expect(outcomes).toEqual(['bad: RSL_QUERY_ABANDONED']);
+});
+
+test('a probe that is unanswered because the client was blocked fails no query', async () => {
+  const { answer, outcomes, reconnect, replicas, turn, wait } = await createFixture('x');
+  for (const timeoutMs of [responseTimeoutMsMin, 2 * responseTimeoutMsMin]) {
+    const old = replicas.last;
+    // Shortly before the timeout, the client sends a probe and then blocks.
+    for (let ms = 0; ms < timeoutMs - 100; ms += 20) {
+      await wait(20);
+      // Delay an answer, so that the next probe is sent 400 ms later, in the last of these ticks.
+      const mayAnswer = ms === timeoutMs - 540;
+      for (const { body, number } of mayAnswer ? old.takeReceived('request') : [])
+        if (body.what === 'ping') old.send({ kind: 'response', number, slot: 0, bytes: bytes('') });
+    }
+    await wait(10_000);
+    await reconnect(old);
+    await turn();
+  }
+  await answer();
+  expect(outcomes).toEqual(['x: ok']);
 });

@@ -14,7 +14,12 @@ import {
   type Slot,
 } from '@rsl/core';
 import { frameError } from '@rsl/core/protocol';
-import { decodeSubBatch, type MulticallTarget, SessionSender } from '@rsl/core/internal';
+import {
+  decodeSubBatch,
+  type MulticallTarget,
+  RunningClock,
+  SessionSender,
+} from '@rsl/core/internal';
 import type {
   ClientRequest,
   ClientResponse,
@@ -49,15 +54,15 @@ export interface RequestDispatcherOptions<C, R>
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** A quorum has confirmed that the results of the watches are current. */
-  readonly onWatchesConfirmed: () => void;
+  /** The results that the watches have received were current `ageMs` ago. */
+  readonly onWatchesConfirmed: (ageMs: number) => void;
 }
 
 const backoffMsMin = 10;
 const backoffMsMax = 1_000;
 const closeTimeoutMs = 1_000;
-/** A longer gap between ticks means that this process was blocked. */
-const tickGapMsMax = 500;
+/** If a tick is later than this, the process was blocked. A probe has longer to be answered. */
+const tickDelayMsMax = 250;
 /** Once a confirmation of the watches is overdue, probes show whether the replica hangs. */
 const probedAfterMs = 1.5 * confirmIntervalMs;
 
@@ -92,9 +97,7 @@ export class RequestDispatcher<C, R> {
   /** A frame whose commands have left the queue, but which the connection has not yet accepted. */
   #unsentFrame: ClientCommands | undefined;
   #sessionUsedAtMs = 0;
-  /** A clock that stops while this process is blocked, when it could not read a response. */
-  #runningMs = 0;
-  #tickedAtMs = 0;
+  readonly #runningMs: () => number;
   #pausedUntilMs = 0;
   #backoffMs = backoffMsMin;
   #isSendScheduled = false;
@@ -104,6 +107,8 @@ export class RequestDispatcher<C, R> {
   constructor(options: RequestDispatcherOptions<C, R>) {
     this.#options = options;
     const { clock, limits } = options;
+    const runningClock = new RunningClock(options.timings.tickMs + tickDelayMsMax);
+    this.#runningMs = () => runningClock.read(clock.nowMs());
     this.#responseTimeout = new ResponseTimeout(options.timings);
     this.#confirmationTimeout = new ResponseTimeout(options.timings);
     this.#watches = new RemoteWatches(limits);
@@ -122,7 +127,7 @@ export class RequestDispatcher<C, R> {
       message: (message: ClientMessage) => this.#onMessage(message),
       drain: () => this.#scheduleSend(),
     };
-    this.#connection = new ReplicaConnection({ on, ...options });
+    this.#connection = new ReplicaConnection({ on, runningMs: this.#runningMs, ...options });
     clock.defer(() => this.#connection.onTick());
   }
 
@@ -223,17 +228,16 @@ export class RequestDispatcher<C, R> {
     );
     const isWatching = this.#connection.isUp && this.#watches.count > 0;
     if (isWatching) this.#confirmationTimeout.onProgress(0, this.#connection.partialFrameBytes);
-    const runningMs = (this.#runningMs += Math.min(nowMs - this.#tickedAtMs, tickGapMsMax));
-    this.#tickedAtMs = nowMs;
+    const runningMs = this.#runningMs();
     const isUnconfirmed = this.#confirmationTimeout.checkExpired(isWatching, runningMs);
     if (this.#responseTimeout.checkExpired(this.#isAwaitingResponse, runningMs) || isUnconfirmed) {
-      const isReplicaGone = this.#probe.isOverdue(nowMs, this.#responseTimeout.roundTripMs);
+      const isReplicaGone = this.#probe.isOverdue(runningMs, this.#responseTimeout.roundTripMs);
       this.#connection.disconnect('response timed out', { isReplicaGone });
     }
     const isAwaitingQueries = this.#connection.isUp && this.#queries.awaitsReplica;
     this.#probe.onTick(
       isAwaitingQueries || this.#confirmationTimeout.waitedMs > probedAfterMs,
-      nowMs,
+      runningMs,
       this.#sendProbe,
     );
     const callCount = this.#sender.pending.count + this.#queries.count + this.#requests.count;
@@ -278,7 +282,7 @@ export class RequestDispatcher<C, R> {
     this.#options.logger.debug({ reason }, 'disconnected from replica');
     this.#probe.reset();
     this.#resultPieces.clear();
-    this.#confirmationTimeout.checkExpired(false, this.#runningMs);
+    this.#confirmationTimeout.checkExpired(false, this.#runningMs());
     this.#watches.onDisconnected(reason, lostRun);
     if (lostRun !== undefined) this.#queries.onReplicaGone(reason, lostRun);
   }
@@ -331,9 +335,9 @@ export class RequestDispatcher<C, R> {
   #onChanges(message: WatchChanges): void {
     this.#watches.onChanges(message, this.#connection.groupId);
     this.#scheduleSend();
-    if (!message.isConfirmed) return;
-    this.#confirmationTimeout.onResponse();
-    this.#options.onWatchesConfirmed();
+    if (message.isConfirmed) this.#confirmationTimeout.onResponse();
+    if (!this.#watches.hasResultsOfEarlierConnection)
+      this.#options.onWatchesConfirmed(message.ageMs);
   }
 
   #onDenied(message: RequestDenied): void {

@@ -86,6 +86,8 @@ test('a client is evicted within the slot if its duplicates repeat many errors o
 test.each([
   [[32], MiB],
   [[32, 12], MiB],
+  [[12, 12, 8], MiB],
+  [Array.from({ length: 40 }, () => 1), 800_000],
   [[1_000], 32_000],
 ])('clients keep the results of one slot: %j of %i bytes', (counts, length) => {
   const budget = new MemoryBudget(16 * MiB);
@@ -98,6 +100,18 @@ test.each([
     return state;
   });
   expect(states.filter(({ isClosed }) => isClosed)).toEqual([]);
+});
+
+test('a client that does not read its results is evicted before one with newer results', () => {
+  const budget = new MemoryBudget(16 * MiB);
+  const result = new Uint8Array(MiB);
+  const states = [60, 30].map((count) => {
+    const { propose, proposed, state } = connect(budget);
+    for (let i = 1; i <= count; i += 1) propose(i);
+    for (const { results } of proposed) results.result(0, result);
+    return state;
+  });
+  expect(states.map(({ isClosed }) => isClosed)).toEqual([true, false]);
 });
 
 test("a user's abandoned commands stop its other connections, except for one request", () => {

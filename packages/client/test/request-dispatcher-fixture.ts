@@ -20,6 +20,7 @@ export const text = (result: Uint8Array): string => new TextDecoder().decode(res
 export function createFixture(addresses: readonly string[] = ['a'], timeoutMs = 5_000) {
   const replicas = new FakeConnector();
   const deferred: (() => void)[] = [];
+  const confirmedAgesMs: number[] = [];
   let nowMs = 1_000;
   const clock = { nowMs: () => nowMs, defer: (run) => void deferred.push(run) } as Clock;
   const dispatcher = new RequestDispatcher({
@@ -33,7 +34,7 @@ export function createFixture(addresses: readonly string[] = ['a'], timeoutMs = 
     clock,
     random: new SeededRandom(1),
     logger: silentLogger,
-    onWatchesConfirmed: () => {},
+    onWatchesConfirmed: (ageMs) => void confirmedAgesMs.push(ageMs),
   });
   const outcomes: string[] = [];
   const turn = async (): Promise<void> => {
@@ -58,7 +59,7 @@ export function createFixture(addresses: readonly string[] = ['a'], timeoutMs = 
     };
     dispatcher.calls.proposeMany(commands.map(bytes), listener, { timeoutMs });
   };
-  return { dispatcher, outcomes, propose, replicas, turn, wait };
+  return { confirmedAgesMs, dispatcher, outcomes, propose, replicas, turn, wait };
 }
 
 /** Takes the received sub-batches, as `<session> after <acknowledged>, <sequence>: <commands>`. */

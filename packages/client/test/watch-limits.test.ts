@@ -1,6 +1,7 @@
 /** Some watches must not be able to stall a replica, exhaust its memory, or end the others. */
 import { expect, test } from 'vitest';
 import { clock, until } from '../../core/test/cluster.ts';
+import { shareOf } from '../src/work-share.ts';
 import { Consumer, limitMemory, WatchedGroup } from './watch-fixture.ts';
 
 test('new watches leave room for the results of running ones to grow', async () => {
@@ -87,4 +88,18 @@ test("one client's slow queries do not hold up those of another", async () => {
   expect(clock.nowMs() - startMs).toBeLessThan(1_000);
   await Promise.all(flood);
   expect(clock.nowMs() - startMs).toBeGreaterThan(2_000);
+});
+
+test.each(['local', 'remote'])('a %s watch fails if its new result is held up', async (place) => {
+  const group = await new WatchedGroup().start();
+  const leader = await group.cluster.leader();
+  const watch = place === 'local' ? group.watchOn(leader) : group.connect().watch;
+  const late = new Consumer(watch.get('a', { timeoutMs: 2_000 }));
+  const patient = new Consumer(watch.get('a', { timeoutMs: 20_000 }));
+  const unchanged = new Consumer(group.connect().watch.get('b', { timeoutMs: 2_000 }));
+  await Promise.all([late, patient, unchanged].map((consumer) => consumer.reach(0)));
+  shareOf(clock).background.pauseUntil(clock.nowMs() + 6_000);
+  await group.commandsOn(leader).set(['a', 1]);
+  await patient.reach(1);
+  expect([late.values, late.end, unchanged.end]).toEqual([[0], 'RSL_NOT_LEADER', undefined]);
 });

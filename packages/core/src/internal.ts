@@ -41,6 +41,7 @@ export { SessionSender } from './proposals/session-sender.ts';
 export { slotResultBytesMaxOf, smallResultBytes } from './sessions/session-limits.ts';
 export { callListener } from './system/guarded-logger.ts';
 export { jsRuntime } from './system/js-runtime.ts';
+export { RunningClock } from './system/running-clock.ts';
 export { resolveLogger } from './system/stderr-logger.ts';
 export { systemClock } from './system/system-clock.ts';
 export { systemRandom } from './system/system-random.ts';

@@ -95,6 +95,7 @@ export const clientMessages: ClientMessage[] = [
     kind: 'changes',
     slot: 9,
     isConfirmed: true,
+    ageMs: 250,
     changes: [
       { id: 2, isFailure: false, value: { bytes: queries } },
       {

@@ -1,6 +1,5 @@
 /** Holds the messages and results for one client until there is time and space to send them. */
 import { QueryFailedError } from '@rsl/core';
-import { slotResultBytesMaxOf } from '@rsl/core/internal';
 import type { ClientConnection } from '@rsl/core/protocol';
 import { type ClientMessage, encodeClientMessage } from '../client-messages.ts';
 import { ResultQueue } from '../commands/result-queue.ts';
@@ -24,7 +23,7 @@ export class Outbox {
   #queued: { readonly message: OutgoingMessage; readonly heapBytes: number }[] = [];
   #payloadBytes = 0;
   heapBytes = 0;
-  /** The largest result, or response above `slowReaderBytes`, since the output was last small. */
+  /** The largest result, or response above `slowReaderBytes`, that the output may still contain. */
   largestBytes = 0;
 
   /** `close` is called if the connection's frames are too small for what it must carry. */
@@ -41,17 +40,11 @@ export class Outbox {
     return this.heapBytes + this.#payloadBytes + this.results.memoryBytes;
   }
 
-  /**
-   * Returns the part of the output that the results of one slot may take. Their commands have
-   * executed, and a session retains only some of them, so an eviction would lose the others.
-   */
-  measureLargeOutput(clientBytesMax: number): number {
-    const { queuedBytes } = this.#connection;
-    if (queuedBytes + this.bytes <= slowReaderBytes) this.largestBytes = 0;
-    if (this.largestBytes === 0) return 0;
-    // A replica drops results beyond twice the limit. By default, it offers twice `clientBytesMax`.
-    const bytesMax = this.largestBytes + 2 * slotResultBytesMaxOf(2 * clientBytesMax);
-    return Math.min(bytesMax, queuedBytes + this.#payloadBytes + this.results.memoryBytes);
+  /** Returns the size of the output, if it may contain a result or a large response. */
+  measureResults(): number {
+    const bytes = this.#connection.queuedBytes + this.#payloadBytes + this.results.memoryBytes;
+    this.largestBytes = Math.min(this.largestBytes, bytes);
+    return this.largestBytes === 0 ? 0 : bytes;
   }
 
   /** Sends `message` and returns true, or else queues it. */

@@ -30,6 +30,7 @@ function createFixture(frameBytesMax = Infinity, share?: WorkShare) {
     return () => void subscribers.delete(name);
   };
   const events: string[] = [];
+  const state = { currentAtMs: -900, ageMs: 0 };
   const sentParts: Uint8Array[] = [];
   const send = (parts: readonly Uint8Array[]): boolean => {
     const frame = Buffer.concat(parts);
@@ -38,6 +39,7 @@ function createFixture(frameBytesMax = Infinity, share?: WorkShare) {
       ({ id, isFailure, value }) => `${id} ${isFailure ? decodeFailure(value.bytes).code : 'ok'}`,
     );
     events.push(outcomes.join());
+    state.ageMs = (readClientMessage(frame) as WatchChanges).ageMs;
     sentParts.push(...parts);
     connection.queuedBytes += frame.length;
     return true;
@@ -47,7 +49,11 @@ function createFixture(frameBytesMax = Infinity, share?: WorkShare) {
   const defer = (run: () => void): void => void deferred.push(run);
   const confirmationListeners = new Set<(isExtra: boolean) => void>();
   const watches = new ConnectionWatches({
-    hub: { subscribe, confirmationListeners } as unknown as WatchHub,
+    hub: {
+      subscribe,
+      confirmationListeners,
+      currentAtMs: () => state.currentAtMs,
+    } as unknown as WatchHub,
     owner: { account: new MemoryBudget().open(), user: '' },
     share: share ?? new WorkShare({ nowMs: () => 0, defer, everyMs: () => () => {} }),
     connection,
@@ -62,7 +68,7 @@ function createFixture(frameBytesMax = Infinity, share?: WorkShare) {
   const flush = (): void => deferred.shift()?.();
   const confirm = (isExtra: boolean): void => confirmationListeners.forEach((run) => run(isExtra));
   const actions = { acknowledge, confirm, flush, request };
-  return { ...actions, connection, events, sentParts, subscribers, watches };
+  return { ...actions, connection, events, sentParts, state, subscribers, watches };
 }
 
 test('sends no confirmation that only the new watches of other clients needed', () => {
@@ -88,6 +94,22 @@ test('splits changes to fit the frame limit, and fails only a result that cannot
   }
   expect(events).toEqual(['1 ok,2 ok', '3 RSL_QUERY_FAILED', '4 ok']);
   expect([...subscribers.keys()]).toEqual(['1', '2', '4']);
+});
+
+test('reports a newer confirmation only with the last result that precedes it', () => {
+  const { acknowledge, confirm, flush, request, state, subscribers } = createFixture(1_000);
+  const sendNext = (): number => {
+    flush();
+    acknowledge();
+    return state.ageMs;
+  };
+  request([1, 2]);
+  confirm(false);
+  expect(sendNext()).toBe(900);
+  for (const one of subscribers.values()) one.onResult(resultOf(new Uint8Array(600)));
+  state.currentAtMs = -100;
+  confirm(false);
+  expect([sendNext(), sendNext()]).toEqual([900, 100]);
 });
 
 test('closes a client whose frame limit is too low even for an error', () => {

@@ -30,12 +30,17 @@ export interface ConnectionWatchesOptions {
 /** The heap of a failed watch, and of its error apart from the bytes. Most share their errors. */
 const failedWatchBytes = 80;
 const errorOverheadBytes = 256;
+const ageMsMax = 2 ** 32 - 1;
 
 export class ConnectionWatches {
   readonly #options: ConnectionWatchesOptions;
   /** The function that cancels each watch, by ID. */
   readonly #cancels = new SeededMap<number, () => void>();
-  readonly #unsent = new SeededMap<number, SharedResult>();
+  /** Oldest first. The result that the client has instead was current at `sentCurrentAtMs`. */
+  readonly #unsent = new SeededMap<number, { result: SharedResult; sentCurrentAtMs: number }>();
+  /** The last value of `WatchHub.currentAtMs`, and the time that the client was last sent. */
+  #hubCurrentAtMs = -Infinity;
+  #currentAtMs = -Infinity;
   /** The encoded errors of the watches that have ended, until they are sent. */
   readonly #failures = new SeededMap<number, WatchChange['value']>();
   /** Kept only for the current piece of work, because the error itself is not charged. */
@@ -115,7 +120,8 @@ export class ConnectionWatches {
   }
 
   #onResult(id: number, result: SharedResult): void {
-    this.#unsent.set(id, result);
+    const sentCurrentAtMs = this.#unsent.get(id)?.sentCurrentAtMs ?? this.#hubCurrentAtMs;
+    this.#unsent.set(id, { result, sentCurrentAtMs });
     this.scheduleFlush();
   }
 
@@ -152,21 +158,40 @@ export class ConnectionWatches {
 
   /**
    * Sends a confirmation while the results still wait behind those of other clients. Otherwise
-   * clients would leave a busy replica, and then ask the next one for all their results again.
+   * clients would leave a busy replica, and then ask the next one for all their results again. The
+   * message's `ageMs` does not advance past those results, so a watch that lags still times out.
    */
   async #confirmAhead(): Promise<void> {
-    const { connection, executedThrough, owner, share } = this.#options;
+    const { connection, owner, share } = this.#options;
     const lane = share.requests;
     if (lane.mustWait) await lane.turn(owner.user);
     const startMs = lane.clock.nowMs();
-    const message = { slot: executedThrough(), isConfirmed: true, changes: [] };
     try {
       if (this.#maySend && this.#isConfirmed)
-        connection.send(encodeClientMessage({ kind: 'changes', ...message }));
+        connection.send(this.#encode([], this.#currentAtMsAfter([])));
     } catch (error) {
       if (!(error instanceof RangeError)) throw error; // The flush closes such a connection.
     }
     lane.charge(startMs, owner.user);
+  }
+
+  /** Returns when the client's results were all current, once it has received `changes`. */
+  #currentAtMsAfter(changes: readonly WatchChange[]): number {
+    const { hub, owner } = this.#options;
+    this.#hubCurrentAtMs = hub?.currentAtMs(owner) ?? -Infinity;
+    // A message takes the failures first, and then the oldest results.
+    let resultCount = changes.length - this.#failures.size;
+    if (resultCount < 0) return this.#currentAtMs;
+    for (const [, { sentCurrentAtMs }] of this.#unsent)
+      if (resultCount-- === 0) return sentCurrentAtMs;
+    return this.#hubCurrentAtMs;
+  }
+
+  #encode(changes: readonly WatchChange[], currentAtMs: number): readonly Uint8Array[] {
+    const { executedThrough, share } = this.#options;
+    const ageMs = Math.min(Math.ceil(share.requests.clock.nowMs() - currentAtMs), ageMsMax);
+    const header = { slot: executedThrough(), isConfirmed: this.#isConfirmed, ageMs };
+    return encodeClientMessage({ kind: 'changes', ...header, changes });
   }
 
   get #hasMessage(): boolean {
@@ -194,16 +219,17 @@ export class ConnectionWatches {
 
   /** Sends the oldest changes that fit in one message, unless the send queue is full. */
   #flush(countMax: number): void {
-    const { connection, executedThrough } = this.#options;
+    const { connection } = this.#options;
     const changes = this.#firstChanges(countMax);
-    const header = { slot: executedThrough(), isConfirmed: this.#isConfirmed };
+    const currentAtMs = this.#currentAtMsAfter(changes);
     try {
-      if (!connection.send(encodeClientMessage({ kind: 'changes', ...header, changes }))) return;
+      if (!connection.send(this.#encode(changes, currentAtMs))) return;
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
       return this.#onTooLarge(changes, error);
     }
     this.#maySend = this.#isConfirmed = false;
+    this.#currentAtMs = currentAtMs;
     this.#forgetUncopied();
     for (const { id, isFailure, value } of changes) {
       if (isFailure) this.#remove(id);
@@ -218,7 +244,8 @@ export class ConnectionWatches {
     const changes: WatchChange[] = [];
     let bytes = 0;
     for (const outcomes of [this.#failures, this.#unsent]) {
-      for (const [id, value] of outcomes) {
+      for (const [id, outcome] of outcomes) {
+        const value = 'result' in outcome ? outcome.result : outcome;
         if (changes.length >= countMax || isResponseFull(changes.length, bytes)) break;
         changes.push({ id, isFailure: outcomes === this.#failures, value });
         bytes += value.bytes.length;

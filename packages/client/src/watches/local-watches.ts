@@ -46,6 +46,7 @@ export function createLocalWatchers(
   const { codec = {} } = machine;
   const owner = { account: budgetOf(context.clock).open(), user: application };
   owner.account.logIn(application, /* connectionBytes */ 0);
+  const { clock = systemClock } = context;
   const watchers = new Watchers({
     subscribe(query, subscriber) {
       const onResult = ({ bytes }: SharedResult): void => subscriber.onResult(bytes);
@@ -54,9 +55,9 @@ export function createLocalWatchers(
     encodeQuery: (query) => encodeQuery(codec, query),
     decodeResult: (result) => decodeQueryResult(codec, result),
     timeoutError: () => unconfirmedError(hub.lastError),
-    clock: context.clock ?? systemClock,
+    clock,
   });
-  hub.confirmationListeners.add(() => watchers.onConfirmed());
+  hub.confirmationListeners.add(() => watchers.onConfirmed(clock.nowMs() - hub.currentAtMs(owner)));
   const onEnded = (): void => {
     watchers.close(stoppedError(replica.ended.reason as RslError));
     owner.account.close();
@@ -81,7 +82,7 @@ function unconfirmedError(cause: RslError | undefined): RslError {
   if (cause?.code === 'RSL_DIVERGED') return cause;
   const message =
     'no leader with a quorum has confirmed within timeoutMs that the watched result is current; ' +
-    'watch on another node, or try again';
+    'the node is cut off or too busy, so watch on another node, or try again';
   return new RslError('RSL_NOT_LEADER', message, cause && { cause });
 }
 

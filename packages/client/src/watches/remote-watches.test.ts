@@ -32,7 +32,7 @@ async function createFixture(queries: readonly string[], frameBytesMax = Infinit
       if (ids.length === 0) continue;
       if ([...iterateCommands(batch, checkSubBatch(batch))].map(text).includes('bad')) break;
       const changes = ids.map((id) => ({ id, isFailure: false, value }));
-      replicas.last.send({ kind: 'changes', slot: 1, isConfirmed: true, changes });
+      replicas.last.send({ kind: 'changes', slot: 1, isConfirmed: true, ageMs: 0, changes });
     }
     await turn();
   }
@@ -94,7 +94,7 @@ test('a failure that is not an error is malformed', async () => {
   const { outcomes, replicas } = await createFixture(['x']);
   const changes = [{ id: 1, isFailure: true, value }];
   expect(() =>
-    replicas.last.send({ kind: 'changes', slot: 1, isConfirmed: true, changes }),
+    replicas.last.send({ kind: 'changes', slot: 1, isConfirmed: true, ageMs: 0, changes }),
   ).toThrow(expect.objectContaining({ code: 'RSL_FRAME_INVALID' }));
   expect(outcomes).toEqual([]);
 });

@@ -19,6 +19,7 @@ interface Subscription {
   readonly id: number;
   readonly query: Uint8Array;
   readonly subscriber: Subscriber;
+  hasResult: boolean;
   /** The group that the results so far came from. */
   groupId: string | undefined;
   /** The run of the first replica that went away since the last result, and the losses since. */
@@ -34,6 +35,8 @@ export class RemoteWatches {
   readonly #unsentSuspects = new Set<Subscription>();
   /** The watches that were sent on this connection, and have no result from it yet. */
   readonly #unanswered = new Set<Subscription>();
+  /** The watches whose last result came from an earlier connection. */
+  readonly #carriedOver = new Set<Subscription>();
   #unansweredSuspectCount = 0;
   #suspectsPerRequest = 1;
   /** The IDs of canceled watches that the replica still has. */
@@ -52,12 +55,24 @@ export class RemoteWatches {
     return this.#subscriptions.size;
   }
 
+  /** The connected replica knows nothing about the age of such results. */
+  get hasResultsOfEarlierConnection(): boolean {
+    return this.#carriedOver.size > 0;
+  }
+
   /** Returns a function that cancels. */
   add(query: Uint8Array, subscriber: Subscriber): () => void {
     do this.#lastId = (this.#lastId + 1) % 2 ** 32;
     while (this.#subscriptions.has(this.#lastId));
     const id = this.#lastId;
-    const subscription = { id, query, subscriber, groupId: undefined, suspicion: undefined };
+    const subscription = {
+      id,
+      query,
+      subscriber,
+      hasResult: false,
+      groupId: undefined,
+      suspicion: undefined,
+    };
     this.#subscriptions.set(id, subscription);
     this.#unsent.add(subscription);
     return () => this.#remove(subscription);
@@ -74,6 +89,7 @@ export class RemoteWatches {
   }
 
   #markAnswered(subscription: Subscription): void {
+    this.#carriedOver.delete(subscription);
     if (!this.#unanswered.delete(subscription) || subscription.suspicion === undefined) return;
     this.#unansweredSuspectCount -= 1;
     subscription.suspicion = undefined;
@@ -98,8 +114,10 @@ export class RemoteWatches {
     }
     this.#unanswered.clear();
     this.#unansweredSuspectCount = 0;
-    for (const subscription of this.#subscriptions.values())
+    for (const subscription of this.#subscriptions.values()) {
       this.#queueOf(subscription).add(subscription);
+      if (subscription.hasResult) this.#carriedOver.add(subscription);
+    }
     this.#suspectsPerRequest = Math.ceil(this.#unsentSuspects.size / suspectRequestsMax);
     let error: RslError | undefined;
     for (const subscription of repeated)
@@ -168,6 +186,7 @@ export class RemoteWatches {
       const subscription = this.#subscriptions.get(id);
       if (subscription === undefined) continue;
       this.#markAnswered(subscription);
+      subscription.hasResult = true;
       subscription.groupId ??= groupId;
       if (subscription.groupId !== groupId) this.#fail(subscription, restoredError());
       else if (failure !== undefined) this.#fail(subscription, failure);

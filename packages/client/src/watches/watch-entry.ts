@@ -51,6 +51,8 @@ export class WatchEntry {
   result: SharedResult | undefined;
   /** The slot of the last evaluation. Undefined if there is none, or it has failed. */
   slot: Slot | undefined;
+  /** The last time at which the result that the subscribers have is known to have been current. */
+  currentAtMs = -Infinity;
   /** All subscriptions, including those that have no result yet. */
   readonly subscriptions: Subscription[] = [];
   /** The subscriptions whose first result is due. */

@@ -30,7 +30,15 @@ export interface WatchHubOptions {
 
 /** Work that yields wherever other work may run. Slots may execute at each of those points. */
 type Steps = Generator<undefined, void, void>;
-type Party = Pick<WatchOwner, 'user'>;
+type QueueOwner = Pick<WatchOwner, 'user'>;
+
+/** The subscriptions of one owner, and when the results that they have been passed were current. */
+interface OwnerState {
+  readonly subscriptions: Set<Subscription>;
+  currentAtMs: number;
+  /** The value of `#confirmedAtMs` from which `currentAtMs` was computed. */
+  checkedAtMs: number;
+}
 
 const barrierTimeoutMs = 10_000;
 /** The number of subscribers that are notified in one step. */
@@ -43,21 +51,26 @@ const untrackedReads: ReadSet = {
   clear() {},
 };
 /** Stands for the owner of entries that several users watch, so that none of them delays those. */
-const severalUsers: Party = { user: Symbol('several users') };
+const severalUsers: QueueOwner = { user: Symbol('several users') };
 
 export class WatchHub {
   readonly #options: WatchHubOptions;
   readonly #lane: WorkLane;
   readonly #entries = new Map<unknown, WatchEntry>();
   /** The entries that wait for an evaluation, by owner. Each owner here is also in `#owners`. */
-  readonly #due = new Map<Party, Set<WatchEntry>>();
-  readonly #owners = new FairQueue<Party>();
+  readonly #due = new Map<QueueOwner, Set<WatchEntry>>();
+  readonly #owners = new FairQueue<QueueOwner>();
   /** Entries that any slot may change, in the order of their last evaluation. */
   readonly #polled = new Set<WatchEntry>();
   /** Subscriptions that wait for a confirmation, so that they start up to date. Oldest first. */
   readonly #unconfirmed = new Set<Subscription>();
   /** The numbers of the last confirmation that began, that succeeded, and that is needed. */
   readonly #confirmations = { begun: 0, succeeded: 0, needed: 0 };
+  readonly #ownerStates = new WeakMap<WatchOwner, OwnerState>();
+  /** When the last successful confirmation began. The state has all that was decided by then. */
+  #confirmedAtMs = -Infinity;
+  /** The entry whose subscribers may not all have its result yet. */
+  #refreshing: WatchEntry | undefined;
   /** The work in progress. It stays here while the state cannot be read. */
   #steps: Steps | undefined;
   /** Defined while there are entries. */
@@ -93,6 +106,7 @@ export class WatchHub {
     const subscription = entry.subscribe(subscriber, owner, needed);
     this.#entries.set(key, entry);
     this.#unconfirmed.add(subscription);
+    this.#stateOf(owner).subscriptions.add(subscription);
     this.#stopConfirming ??= clock.everyMs(confirmIntervalMs, () => {
       this.#isConfirmationDue = true;
       void this.#confirm();
@@ -100,6 +114,38 @@ export class WatchHub {
     if (this.#confirmations.needed < needed) clock.defer(() => void this.#confirm());
     this.#confirmations.needed = needed;
     return this.#cancel.bind(this, subscription);
+  }
+
+  /**
+   * Returns the last time at which all results that `owner` has been passed are known to have been
+   * current. A result that waits for its evaluation holds this back, but only for its own watchers.
+   */
+  currentAtMs(owner: WatchOwner): number {
+    const state = this.#stateOf(owner);
+    // New watches can cause many confirmations. Do not visit all subscriptions after each.
+    if (this.#confirmedAtMs <= state.checkedAtMs + confirmIntervalMs / 4) return state.currentAtMs;
+    let atMs = (state.checkedAtMs = this.#confirmedAtMs);
+    for (const { entry, isStarted } of state.subscriptions) {
+      if (!isStarted) continue;
+      if (entry !== this.#refreshing && !this.#isStale(entry))
+        entry.currentAtMs = this.#confirmedAtMs;
+      atMs = Math.min(atMs, entry.currentAtMs);
+    }
+    return (state.currentAtMs = Math.max(state.currentAtMs, atMs));
+  }
+
+  #stateOf(owner: WatchOwner): OwnerState {
+    let state = this.#ownerStates.get(owner);
+    if (state === undefined) {
+      state = { subscriptions: new Set(), currentAtMs: -Infinity, checkedAtMs: -Infinity };
+      this.#ownerStates.set(owner, state);
+    }
+    return state;
+  }
+
+  #isStale({ reads, slot }: WatchEntry): boolean {
+    if (slot === undefined) return true;
+    return reads.isPolled ? slot !== this.#options.replica.executedThrough : reads.isStale;
   }
 
   #createEntry(query: Uint8Array, key: unknown): WatchEntry {
@@ -112,6 +158,7 @@ export class WatchHub {
     if (subscription.index < 0) return;
     const { entry } = subscription;
     entry.unsubscribe(subscription);
+    this.#stateOf(subscription.owner).subscriptions.delete(subscription);
     this.#unconfirmed.delete(subscription);
     if (entry.payer !== undefined) return;
     this.#entries.delete(entry.key);
@@ -147,6 +194,7 @@ export class WatchHub {
     this.#isConfirming = true;
     const confirmations = this.#confirmations;
     confirmations.begun += 1;
+    const startMs = this.#options.clock.nowMs();
     try {
       await this.#options.replica.barrier('linearizable', { timeoutMs: barrierTimeoutMs });
     } catch (error) {
@@ -156,6 +204,7 @@ export class WatchHub {
       this.#isConfirming = false;
     }
     this.lastError = undefined;
+    this.#confirmedAtMs = startMs;
     confirmations.succeeded = confirmations.begun;
     const isExtra = !this.#isConfirmationDue;
     this.#isConfirmationDue = false;
@@ -232,7 +281,11 @@ export class WatchHub {
       for (const entry of queue) {
         queue.delete(entry);
         entry.queue = undefined;
+        const confirmedAtMs = this.#confirmedAtMs;
+        this.#refreshing = entry;
         yield* this.#refresh(entry);
+        this.#refreshing = undefined;
+        entry.currentAtMs = confirmedAtMs;
         yield;
         if (clock.nowMs() - startMs >= turnMs) break;
       }
@@ -267,7 +320,7 @@ export class WatchHub {
     const slot = replica.executedThrough;
     entry.starting = undefined;
     for (const subscription of starting) subscription.isStarted = true;
-    if (entry.slot === undefined || (reads.isPolled ? entry.slot !== slot : reads.isStale)) {
+    if (this.#isStale(entry)) {
       let result: Uint8Array;
       try {
         result = checkQueryResult(reads.record(() => query(entry.query)));

@@ -3,7 +3,7 @@
  * that one caller reads. It holds only the newest result, so a slow consumer costs no memory.
  */
 import { type CallOptions, type Clock, InvalidOptionError } from '@rsl/core';
-import { checkInteger, checkOptionNames } from '@rsl/core/internal';
+import { checkInteger, checkOptionNames, RunningClock } from '@rsl/core/internal';
 import { abortedError, StreamEndPacer } from '@rsl/core/protocol';
 import type { Watch } from '@rsl/machine';
 import { callOptionNames } from '../client-options.ts';
@@ -43,12 +43,11 @@ const done = { done: true, value: undefined } as const;
 export class Watchers {
   readonly #options: WatchersOptions;
   readonly #pacer: StreamEndPacer;
-  /** The subscribed watchers, with the value of `#runningMs` at which each one started. */
+  /** The subscribed watchers, with the running time at which each one started. */
   readonly #active = new Map<Watcher, number>();
   /** The watchers grouped by signal, so that each signal needs only one listener. */
   readonly #bySignal = new Map<AbortSignal, Set<Watcher>>();
-  /** A clock that advances only while there are watchers, and the process is not blocked. */
-  #runningMs = 0;
+  readonly #runningClock = new RunningClock(tickGapMsMax);
   #confirmedAtMs = -Infinity;
   #stopTicks: (() => void) | undefined;
   #closed: Ending | undefined;
@@ -79,9 +78,13 @@ export class Watchers {
     return watcher;
   }
 
-  /** A quorum has shown that the results so far, and those on their way, are current. */
-  onConfirmed(): void {
-    this.#confirmedAtMs = this.#runningMs;
+  /** A quorum has shown that the results so far were current `ageMs` ago. */
+  onConfirmed(ageMs: number): void {
+    this.#confirmedAtMs = Math.max(this.#confirmedAtMs, this.#runningMs() - ageMs);
+  }
+
+  #runningMs(): number {
+    return this.#runningClock.read(this.#options.clock.nowMs());
   }
 
   /** Ends all present and future watchers: with `failure`, or else without an error. */
@@ -94,13 +97,13 @@ export class Watchers {
     if (signal?.aborted === true) return watcher.onError(abortedError(signal.reason));
     if (this.#closed !== undefined) return watcher.end(this.#closed);
     const cancel = this.#options.subscribe(query, watcher);
-    this.#active.set(watcher, this.#runningMs);
+    this.#active.set(watcher, this.#runningMs());
     if (signal !== undefined) {
       const watchers = this.#bySignal.get(signal);
       if (watchers === undefined) signal.addEventListener('abort', this.#onAbort);
       this.#bySignal.set(signal, (watchers ?? new Set<Watcher>()).add(watcher));
     }
-    this.#stopTicks ??= this.#startTicks();
+    this.#stopTicks ??= this.#options.clock.everyMs(tickMs, () => this.#expire());
     watcher.stop = () => {
       cancel();
       this.#forget(watcher, signal);
@@ -127,23 +130,13 @@ export class Watchers {
     for (const watcher of this.#bySignal.get(signal) ?? []) watcher.abandon({ error });
   };
 
-  #startTicks(): () => void {
-    const { clock } = this.#options;
-    let lastTickMs = clock.nowMs();
-    return clock.everyMs(tickMs, () => {
-      const nowMs = clock.nowMs();
-      this.#runningMs += Math.min(nowMs - lastTickMs, tickGapMsMax);
-      lastTickMs = nowMs;
-      this.#expire();
-    });
-  }
-
   #expire(): void {
     const overdueAtMs = this.#confirmedAtMs + confirmationLifeMs;
-    if (this.#runningMs <= overdueAtMs) return;
+    const runningMs = this.#runningMs();
+    if (runningMs <= overdueAtMs) return;
     let error: Error | undefined;
     for (const [watcher, startedAtMs] of this.#active) {
-      if (this.#runningMs < Math.max(startedAtMs, overdueAtMs) + watcher.timeoutMs) continue;
+      if (runningMs < Math.max(startedAtMs, overdueAtMs) + watcher.timeoutMs) continue;
       watcher.onError((error ??= this.#options.timeoutError()));
     }
   }

@@ -7,6 +7,7 @@ import { RslError } from '../../errors/errors.ts';
 import type { Timings } from '../../limits.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { LogStore } from '../../ports/log-store.ts';
+import { RunningClock } from '../../system/running-clock.ts';
 import type { Lifecycle } from '../lifecycle.ts';
 import type { Quiescence } from '../quiescence.ts';
 import type { AppendQueue } from '../space/append-queue.ts';
@@ -32,6 +33,7 @@ interface WriteMonitorDeps {
 export class WriteMonitor {
   readonly #deps: WriteMonitorDeps;
   readonly #duration = new RecentDelay();
+  readonly #runningClock: RunningClock;
   #tickAtMs = Infinity;
   #wasWriting = false;
   #isProbing = false;
@@ -53,6 +55,7 @@ export class WriteMonitor {
 
   constructor(deps: WriteMonitorDeps) {
     this.#deps = deps;
+    this.#runningClock = new RunningClock(deps.timings.tickMs + tickGapMsMax);
   }
 
   /** The usual duration of the writes that have completed. */
@@ -111,7 +114,8 @@ export class WriteMonitor {
   #measure(nowMs: number, mayProbe: boolean): void {
     const { appends, timings } = this.#deps;
     const previousTickMs = Math.min(this.#tickAtMs, nowMs);
-    const elapsedMs = Math.min(nowMs - previousTickMs, timings.tickMs + tickGapMsMax);
+    const previousRunningMs = this.#runningClock.read(previousTickMs);
+    const elapsedMs = this.#runningClock.read(nowMs) - previousRunningMs;
     const writes = appends.durableCount + this.#durableProbes;
     this.#tickAtMs = nowMs;
     if (writes !== this.#seenWrites) {
