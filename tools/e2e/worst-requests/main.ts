@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util';
 import { exitWithUsageError, parseIntegerOption, printCounts, skipSuite } from '../suite.ts';
 import { machineTarget } from './machine-requests.ts';
 import { serverTarget } from './server-requests.ts';
-import type { Group, PreparedRequest, Target } from './target.ts';
+import { type Group, type PreparedRequest, settle, type Target } from './target.ts';
 
 const targets: readonly Target[] = [serverTarget, machineTarget];
 
@@ -21,8 +21,6 @@ const { values, positionals: filters } = parseArgs({
 });
 /** 0 stands for Node's default. */
 const heapsMiB = values['heap-mib'].map((text) => parseIntegerOption('heap-mib', text, 0));
-/** Longer than the longest election timeout, and than the time in which work budgets refill. */
-const settleMs = 800;
 const pingIntervalMs = 10;
 
 if (process.platform !== 'linux') skipSuite('worst-requests', 'it needs Linux');
@@ -47,9 +45,11 @@ async function runTarget(target: Target, heapMiB: number): Promise<void> {
   let group: Group | undefined;
   try {
     for (const request of requests) {
+      const isNew = group === undefined;
       group ??= await target.start(mkdtempSync(join(directory, 'group-')), environment);
       try {
         const leaderIndex = await group.reset();
+        if (isNew) await settle();
         await measure(request.name, await request.prepare(group), group, leaderIndex);
         counts.passed++;
       } catch (error) {
@@ -72,7 +72,6 @@ async function measure(
   group: Group,
   leaderIndex: number,
 ): Promise<void> {
-  await sleep(settleMs);
   const ballot = await group.fetchBallot();
   const meters = group.pids.map(startMeter);
   const stopWatching = watchForStalls(group, leaderIndex);
@@ -87,7 +86,7 @@ async function measure(
   const times = [cpuMs.toFixed(0), stallMs.toFixed(0), ((1_000 * cpuMs) / bytes).toFixed(2)];
   const memory = [(memoryBytes / 2 ** 20).toFixed(0), (memoryBytes / bytes).toFixed(0)];
   printRow(name, [String(bytes), ...times, ...memory], JSON.stringify(reply.slice(0, 40)));
-  await sleep(settleMs);
+  await settle();
   if ((await group.fetchBallot()) !== ballot) throw new Error('it caused an election');
 }
 

@@ -10,7 +10,7 @@ import {
   keysWithCollidingFnvHashes,
 } from './colliding-keys.ts';
 import { ServerGroup } from './server-group.ts';
-import type { PreparedRequest, Target } from './target.ts';
+import { type PreparedRequest, settle, type Target } from './target.ts';
 
 type Words = readonly string[];
 /** Returns the writes that store the data for a request. */
@@ -83,7 +83,8 @@ const set = (count: number) => filled(count, (batch) => ['SADD', 'k', ...batch])
 const sortedSet = (count: number) => filled(count, (batch) => ['ZADD', 'k', ...scored('0', batch)]);
 const string = (length: number) => () => [['SETRANGE', 'k', String(length - 1), 'a']];
 const longKey: Data = () => [['SET', 'a'.repeat(200_000), '']];
-const longMembers: Data = () => collidingLongKeys(1_000).map((name) => ['ZADD', 'k', '0', name]);
+const longMembers = (count: number) => () =>
+  collidingLongKeys(count).map((name) => ['ZADD', 'k', '0', name]);
 
 /** Takes about 1,450,000 steps to match against `longKey`. */
 const slowGlob = `*${'a'.repeat(28)}b`;
@@ -177,11 +178,12 @@ const numbersAndPatterns: readonly Row[] = [
     'RESTORE of a sorted set',
     command(() => ['RESTORE', 'k', '0', payloadOf('zset', pairs(names(36_000), '0x1'))]),
   ],
-  ['hexadecimal scores', command(() => ['ZADD', 'k', ...scored('0x1', names(27_000))])],
+  ['hexadecimal scores', command(() => ['ZADD', 'k', ...scored('0x1', names(24_900))])],
   [
-    'bundle: hexadecimal scores',
+    'bundle: too many hexadecimal scores',
     proposal(() => bundleOf(['ZADD', 'k', ...scored('0x1', names(50_000))])),
   ],
+  ['bundle: scores', proposal(() => bundleOf(['ZADD', 'k', ...scored('0.1', names(50_000))]))],
   ['hexadecimal weights', proposal(() => bundleOf(weightedUnionOf(23_000)))],
   ['too many hexadecimal weights', proposal(() => bundleOf(weightedUnionOf(65_000)))],
   ['a score of 500,000 digits', command(() => ['ZADD', 'k', `0.${'1'.repeat(500_000)}`, 'a'])],
@@ -213,8 +215,11 @@ const collisions: readonly Row[] = [
     () => [['MSET', ...pairs(fnvKeys(), '')]],
   ],
   ['ZADD of equal scores', command(() => ['ZADD', 'k', ...scored('0', names(30_000, 1e6))])],
-  ['ZUNIONSTORE of long members', line('ZUNIONSTORE other 1 k'), () => longMembers().slice(100)],
-  ['ZPOPMIN of long members', line('ZPOPMIN k 999'), longMembers],
+  ['ZUNIONSTORE of long members', line('ZUNIONSTORE other 1 k'), longMembers(260)],
+  ['ZUNION of long members', line('ZUNION 1 k'), longMembers(275)],
+  ['COPY of long members', line('COPY k other'), longMembers(300)],
+  ['ZPOPMIN of long members', line('ZPOPMIN k 340'), longMembers(1_000)],
+  ['ZPOPMIN of too many long members', line('ZPOPMIN k 999'), longMembers(1_000)],
 ];
 
 const largeEffects: readonly Row[] = [
@@ -223,6 +228,7 @@ const largeEffects: readonly Row[] = [
   ['BITFIELD', line(`BITFIELD k${' INCRBY i64 8190 1'.repeat(3_500)}`), string(MiB)],
   ['MGET of one key', command(() => ['MGET', ...copies(60_000, 'k')]), string(MiB)],
   ['LCS', line('LCS k k'), string(4_200)],
+  ['LCS with a short string', line('LCS k b'), () => [...string(2_200_000)(), ['SET', 'b', 'b']]],
   ['SRANDMEMBER', line('SRANDMEMBER k -158000'), set(100_000)],
   ['SRANDMEMBER of distinct members', line('SRANDMEMBER k 70000'), set(500_000)],
   ['SRANDMEMBER beyond the limit', line('SRANDMEMBER k -9223372036854775807'), set(10_000)],
@@ -251,11 +257,17 @@ const consume = (group: string, streams: Words): Words =>
   );
 const groupsOf = (streams: Words, groups: Words): Words[] =>
   streams.flatMap((key) => groups.map((name) => ['XGROUP', 'CREATE', key, name, '$', 'MKSTREAM']));
+const readOf = (count: number): Encode =>
+  command(() => ['XREAD', 'BLOCK', '10', 'STREAMS', ...names(count), ...copies(count, '$')]);
+const addToEach = "for _, key in ipairs(KEYS) do redis.call('XADD', key, '1', 'a', 'b') end";
+const manyStreams = (count: number): Words[] =>
+  times(count / 1_000, (i) => ['EVAL', addToEach, '1000', ...names(1_000, 1_000 * i)]);
 /** Other clients first send `idle`, each on a connection that stays open. */
 const beside =
   (idle: () => readonly Words[], request: Encode): Encode =>
   async (group) => {
     await group.leaveWaiting(idle().map(encode));
+    await settle();
     return await request(group);
   };
 
@@ -266,7 +278,8 @@ const laterWork: readonly Row[] = [
   ['an inline command of 490,000 words', line(`DEL${' a'.repeat(490_000)}`, 4)],
   ['WATCH', command(() => ['WATCH', ...names(48_000)])],
   ['a transaction of COMMAND', transaction('COMMAND', 256)],
-  ['XREAD', command(() => ['XREAD', 'BLOCK', '10', 'STREAMS', ...names(3e4), ...copies(3e4, '$')])],
+  ['XREAD', readOf(30_000)],
+  ['XREAD of existing streams', readOf(30_000), () => manyStreams(30_000)],
   [
     'BLPOP beside large waiters',
     beside(
@@ -335,6 +348,7 @@ export const serverTarget: Target<ServerGroup> = {
     name,
     async prepare(group) {
       for (const words of data?.() ?? []) await group.store(words);
+      if (data !== undefined) await settle();
       return await encodeFor(group);
     },
   })),

@@ -1,4 +1,8 @@
 /** What the suite needs to know about one kind of group, and about the requests sent to it. */
+import { setTimeout as sleep } from 'node:timers/promises';
+
+/** Waits longer than the longest election timeout, and than work budgets take to refill. */
+export const settle = (): Promise<void> => sleep(800);
 
 /** A running group of three processes, with default limits and timings. */
 export interface Group {
@@ -21,7 +25,10 @@ export interface PreparedRequest {
 
 export interface WorstRequest<G extends Group> {
   readonly name: string;
-  /** Stores the data that makes the request costly, and encodes the request. Is not measured. */
+  /**
+   * Stores the data that makes the request costly, and encodes the request. Is not measured. If it
+   * gives the group any work, it must `settle` afterwards.
+   */
   prepare(group: G): Promise<PreparedRequest>;
 }
 

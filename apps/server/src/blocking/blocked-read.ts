@@ -7,14 +7,12 @@ import type { WorkShare } from '@rsl/client/internal';
 import type { ReadLevel } from '@rsl/core';
 import { Args, stringOverheadBytes } from '../args.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
-import { parseWaitingCommand } from '../bundle/waiter-executor.ts';
 import { Cursor } from '../encoding.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
 import { Slab } from '../resp/slab.ts';
 import type { BlockingRequest } from '../state/waiter-registry.ts';
 import type { StateCommand } from '../state-commands/command.ts';
-import { resolveLastIds } from '../state-commands/streams/blocking.ts';
 import {
   type BlockedCommandListener,
   type BlockingCall,
@@ -167,9 +165,7 @@ export class BlockedRead implements BlockingCall, Reader {
 
   /** Resolves `$` in the current state. Throws CommandError for a wrong type or an invalid ID. */
   #resolve(): BlockingRequest {
-    const { keyspace } = this.#server.machine;
-    const words = resolveLastIds(keyspace, Args.of(this.#words));
-    return parseWaitingCommand(this.#command.id, words).request;
+    return this.#request.resolve?.(this.#server.machine.keyspace) ?? this.#request;
   }
 
   #startWaiting(request: BlockingRequest): void {

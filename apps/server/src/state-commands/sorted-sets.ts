@@ -32,6 +32,21 @@ const estimateTreeUpdates =
     work.itemSteps += Math.floor((args.count - 1) / argumentsPerMember) * stepsTo.changeTree;
   };
 
+/** The estimate of ZADD and ZINCRBY. A hexadecimal score is parsed with bigints, which is slow. */
+function estimateScoreUpdates(keyspace: Keyspace, args: Args, work: Work): void {
+  estimateTreeUpdates(/* argumentsPerMember */ 2)(keyspace, args, work);
+  // Scores and members alternate up to the last argument, whatever options precede them.
+  for (let i = args.count - 2; i > 0; i -= 2)
+    if (mayBeHex(args, i)) work.itemSteps += stepsTo.parseHexScore;
+}
+
+/** Looks for the `x` of `0x`, which may follow a sign, without creating a string. */
+function mayBeHex(args: Args, index: number): boolean {
+  const isX = (offset: number): boolean =>
+    ((args.bytes[args.start(index) + offset] as number) | 0x20) === 0x78;
+  return args.length(index) > 2 && (isX(1) || isX(2));
+}
+
 export const sortedSetCommands: readonly StateCommand[] = [
   {
     ...write,
@@ -43,7 +58,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     differenceFromRedis:
       'A score of -0 is always stored as 0. Redis keeps the sign in large sorted sets.',
     summary: 'Sets the scores of members of a sorted set; returns how many are new.',
-    estimate: estimateTreeUpdates(/* argumentsPerMember */ 2),
+    estimate: estimateScoreUpdates,
     execute: createZaddHandler(),
   },
   {
@@ -54,7 +69,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: 4,
     flags: ['write', 'denyoom', 'fast'],
     summary: 'Adds a number to the score of a member. A missing member counts as 0.',
-    estimate: estimateTreeUpdates(/* argumentsPerMember */ 2),
+    estimate: estimateScoreUpdates,
     execute: createZaddHandler('INCR'),
   },
   {

@@ -10,6 +10,7 @@
 import { type IndexKey, indexKeyOf } from '@rsl/bytes';
 import { type Cursor, MalformedError } from '../encoding.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
+import type { Keyspace } from './keyspace.ts';
 
 /** What a blocking command waits for. */
 export interface BlockingRequest {
@@ -36,6 +37,8 @@ export interface BlockingRequest {
   errorFor?(value: unknown): string | undefined;
   /** The arguments with which the command executes once `key` has items. They name no other key. */
   argumentsFor(key: string): readonly string[];
+  /** For XREAD: returns the request with each `$` resolved in `keyspace`. May throw CommandError. */
+  resolve?(keyspace: Keyspace): BlockingRequest;
 }
 
 export interface WaitingCommand {

@@ -113,6 +113,31 @@ test('a union of sets also counts the hashing of their members', () => {
   expect(summarize(database.run('SUNION', 'set'))).toEqual(tooCostly);
 });
 
+test.each([
+  'ZPOPMIN k 19',
+  'ZREMRANGEBYRANK k 1 -1',
+  'ZRANGESTORE other k 0 -1',
+  'ZUNION 1 k',
+  'ZUNIONSTORE other 1 k',
+  'COPY k other',
+])('%s counts the comparing of long members', (line) => {
+  const database = new Database();
+  for (let i = 0; i < 20; i++) database.run('ZADD', 'k', 0, `${i}`.padStart(5_000));
+  expect(summarize(database.run(...line.split(' ')))).toEqual(tooCostly);
+});
+
+test.each(['0x1', '-0X1'])('the score %s costs more than a decimal one', (hexScore) => {
+  const add = (score: string) =>
+    new Database().run('ZADD', 'k', 'CH', ...repeat(500, score).flatMap((s) => [s, '0x1']));
+  expect(summarize([add('0.1'), add(hexScore)])).toEqual([1, tooCostly]);
+});
+
+test('LCS counts the scan of a long string, even if the other one is empty', () => {
+  const database = new Database();
+  database.run('SET', 'long', 'a'.repeat(50_000));
+  expect(summarize(database.run('LCS', 'long', 'missing'))).toEqual(tooCostly);
+});
+
 test('a set of 200,000 members of 64 bytes is within the limit for one command', () => {
   const value = Object.create(SetValue.prototype, {
     size: { value: 200_000 },

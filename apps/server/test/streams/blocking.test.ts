@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { addWaiterHeader, headerFlags } from '../../src/bundle/waiter-header.ts';
 import { Stream } from '../../src/state/streams/stream.ts';
 import { workLimits } from '../../src/state/work.ts';
-import { bundleOf, Database } from '../database.ts';
+import { bundleOf, Database, stateCommandNamed } from '../database.ts';
 import { respError, textOf } from '../resp-reader.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
 
@@ -64,6 +64,13 @@ test('a reader that times out before it has been woken still gets the new entry'
   execute('XADD s 1 a b');
   vi.advanceTimersByTime(1_000);
   expect(await reader.reply()).toEqual(resultOf('s', '1-0'));
+});
+
+test('a reader starts to wait without encoding and parsing its command again', async () => {
+  const { block } = await start();
+  const parse = vi.spyOn(stateCommandNamed('xread'), 'parseBlocking');
+  await block('XREAD BLOCK 0 STREAMS s t $ $');
+  expect(parse).toHaveBeenCalledOnce();
 });
 
 test('$ is resolved after the read barrier, and only once', async () => {

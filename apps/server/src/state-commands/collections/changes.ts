@@ -4,7 +4,7 @@ import type { Keyspace } from '../../state/keyspace.ts';
 import { itemBytesByType, withHeapOverhead } from '../../state/memory-model.ts';
 import type { Work } from '../../state/work.ts';
 import { checkItemLimit, checkRoomForKeys, collectionOf } from '../values.ts';
-import { stepsTo } from './plan.ts';
+import { stepsTo, stepsToCompareNames } from './plan.ts';
 
 /** Storing this many bytes of text adds one step to a command's estimated cost. */
 const storedBytesPerStep = 16;
@@ -65,6 +65,7 @@ export function estimateStore(
 ): void {
   const stepsPerItem = type === 'set' ? stepsTo.changeHashTable : stepsTo.changeTree;
   work.itemSteps += count * stepsPerItem + Math.floor(textBytes / storedBytesPerStep);
+  if (type === 'zset') work.itemSteps += stepsToCompareNames(count, textBytes);
   work.growthBytes += count * itemBytesByType[type] + withHeapOverhead(textBytes);
 }
 

@@ -12,7 +12,13 @@ import { parseDouble } from '../parsing/floats.ts';
 import { requireInteger, setOf } from '../values.ts';
 import { type Combination, combine, type Operation } from './algebra.ts';
 import { estimateStore, store } from './changes.ts';
-import { tryChargeSteps, type Planner, scoreReplyBytes, stepsTo } from './plan.ts';
+import {
+  tryChargeSteps,
+  type Planner,
+  scoreReplyBytes,
+  stepsTo,
+  stepsToCompareNames,
+} from './plan.ts';
 import { createSortedEntry, writeMembers } from './ranges.ts';
 
 interface CommandForm {
@@ -116,6 +122,7 @@ function estimate(work: Work, { withScores, operands }: Combination, form: Comma
   if (form.output === 'store') estimateStore(work, form.type, count, textBytes);
   if (form.output !== 'members') return;
   work.itemSteps += form.type === 'set' ? count : count * stepsTo.sort + textSteps;
+  if (form.type === 'zset') work.itemSteps += stepsToCompareNames(count, textBytes);
   if (withScores) work.itemSteps += count * stepsTo.formatScore;
   work.replyBytes += textBytes + count * (framingBytes + (withScores ? scoreReplyBytes : 0));
 }

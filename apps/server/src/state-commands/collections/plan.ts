@@ -18,7 +18,16 @@ export const stepsTo = {
   changeTree: 30,
   sort: 10,
   formatScore: 10,
+  parseHexScore: 30,
 } as const;
+
+/**
+ * The further cost of ordering `count` members of a sorted set whose names total `textBytes`. Names
+ * with equal scores are compared at every level of the tree, and may differ only in their last
+ * bytes. `changeTree` and `sort` cover names of up to 32 bytes.
+ */
+export const stepsToCompareNames = (count: number, textBytes: number): number =>
+  Math.floor(Math.max(0, textBytes - 32 * count) / 4);
 
 /** The longest score in a reply, with its RESP framing. */
 export const scoreReplyBytes = 32;

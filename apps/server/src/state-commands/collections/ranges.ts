@@ -5,13 +5,13 @@ import { type ScoredMember, SortedSet } from '../../state/collections/sorted-set
 import { Entry } from '../../state/entry.ts';
 import { syntaxError } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
-import { bytesPerStep, type Work } from '../../state/work.ts';
+import type { Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
 import { formatDouble } from '../parsing/floats.ts';
 import { requireInteger, sortedSetOf } from '../values.ts';
 import { estimateStore, removeAll, removeItems, store } from './changes.ts';
 import { estimateScore } from './listing.ts';
-import { tryChargeSteps, type Planner, stepsTo } from './plan.ts';
+import { tryChargeSteps, type Planner, stepsTo, stepsToCompareNames } from './plan.ts';
 import { parseRange, type RangeKind, type Ranks, rangeLookupSteps } from './range-bounds.ts';
 
 /** A range of the sorted set `members`: `count` items, starting at rank `first`. */
@@ -166,7 +166,7 @@ export function estimateRemoval(work: Work, selection: Selection): void {
   if (selection.count === selection.members.size) return;
   work.itemSteps += selection.count * stepsTo.changeTree;
   const textBytes = textBytesOf(itemsForEstimate(work, selection));
-  work.itemSteps += Math.floor(textBytes / bytesPerStep);
+  work.itemSteps += stepsToCompareNames(selection.count, textBytes);
 }
 
 export function removeRange(

@@ -12,6 +12,7 @@ import { isString } from '../../state/paged-string.ts';
 import { stateLimits } from '../../state/state-limits.ts';
 import { Stream } from '../../state/streams/stream.ts';
 import { encodeStream, recordCountOf, StreamDecoder } from '../../state/streams/stream-records.ts';
+import { stepsToCompareNames } from '../collections/plan.ts';
 import { CommandError } from '../command.ts';
 import { parseDouble } from '../parsing/floats.ts';
 
@@ -109,7 +110,9 @@ export function estimateCreationSteps(
   textBytes: number,
 ): number {
   const { itemSteps = stringValueSteps, stringsPerItem = 1 } = costsOf(type);
-  return Math.ceil((stringCount / stringsPerItem) * itemSteps + textBytes / textBytesPerStep);
+  const count = stringCount / stringsPerItem;
+  const orderingSteps = type === 'zset' ? stepsToCompareNames(count, textBytes) : 0;
+  return Math.ceil(count * itemSteps + textBytes / textBytesPerStep) + orderingSteps;
 }
 
 /** The memory that the items take, apart from their text. */

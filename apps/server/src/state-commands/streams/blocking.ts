@@ -1,7 +1,6 @@
 /** Defines what XREAD and XREADGROUP wait for when they have the option BLOCK. */
 import { type IndexKey, indexKeyOf } from '@rsl/bytes';
 import type { Args } from '../../args.ts';
-import type { Keyspace } from '../../state/keyspace.ts';
 import { Stream } from '../../state/streams/stream.ts';
 import { boundAfter, formatId, maxId, type StreamId } from '../../state/streams/stream-id.ts';
 import { findItem } from '../../state/streams/tree.ts';
@@ -24,21 +23,25 @@ const countAfter = (stream: Stream, id: StreamId): number =>
 export const hasBlockOption = (name: string, args: Args): boolean =>
   (name === 'xread' || name === 'xreadgroup') && parseRead(args, name).timeoutMs !== undefined;
 
-/** Replaces each `$` in the arguments of XREAD with the last ID of its stream. */
-export function resolveLastIds(keyspace: Keyspace, args: Args): string[] {
-  const { ids, keys } = parseRead(args, 'xread');
-  const resolved = keys.map((key, i) => resolveReadId(ids[i] as string, findStream(keyspace, key)));
-  return [...args.texts(0).slice(0, -ids.length), ...resolved.map(formatId)];
-}
-
 export function parseBlockingRead(args: Args): BlockingRequest | undefined {
   const request = parseRead(args, 'xread');
-  const { ids, keys, timeoutMs } = request;
-  if (timeoutMs === undefined) return undefined;
-  // If a key is repeated, its first ID counts. `maxId` stands for `$` and for an invalid ID.
+  const { timeoutMs } = request;
+  // `maxId` stands for `$` and for an invalid ID.
+  const parse = (text: string): StreamId => parseId(text) ?? maxId;
+  return timeoutMs === undefined ? undefined : createBlockingRead(request, timeoutMs, parse);
+}
+
+function createBlockingRead(
+  request: ReadRequest,
+  timeoutMs: number,
+  resolveId: (text: string, key: string) => StreamId,
+): BlockingRequest {
+  const { ids, keys } = request;
   const idByKey = new Map<IndexKey, StreamId>();
-  for (let i = keys.length - 1; i >= 0; i--)
-    idByKey.set(indexKeyOf(keys[i] as string), parseId(ids[i] as string) ?? maxId);
+  for (const [i, key] of keys.entries()) {
+    const [indexKey, id] = [indexKeyOf(key), resolveId(ids[i] as string, key)];
+    if (!idByKey.has(indexKey)) idByKey.set(indexKey, id); // A repeated key's first ID counts.
+  }
   const idOf = (key: string): StreamId => idByKey.get(indexKeyOf(key)) ?? maxId;
   const options = ['COUNT', String(countAfterWaitOf(request))];
   return {
@@ -48,6 +51,10 @@ export function parseBlockingRead(args: Args): BlockingRequest | undefined {
     count: 0,
     countItems: (value, key) => (value instanceof Stream ? countAfter(value, idOf(key)) : 0),
     argumentsFor: (key) => [...options, 'STREAMS', key, formatId(idOf(key))],
+    resolve: (keyspace) =>
+      createBlockingRead(request, timeoutMs, (text, key) =>
+        resolveReadId(text, findStream(keyspace, key)),
+      ),
   };
 }
 

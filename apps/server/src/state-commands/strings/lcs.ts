@@ -16,12 +16,15 @@ interface Match {
 }
 
 const tableCellsPerWorkStep = 12;
+const scannedBytesPerStep = 2;
 const replyBytesPerMatch = 64;
 
 export function estimateLcs(keyspace: Keyspace, args: Args, work: Work): void {
   const a = stringOrEmpty(keyspace, args.text(0));
   const b = stringOrEmpty(keyspace, args.text(1));
   work.itemSteps += Math.ceil(((a.length + 1) * (b.length + 1)) / tableCellsPerWorkStep);
+  // Both strings are also scanned, which dominates if one of them is very short.
+  work.itemSteps += Math.floor((a.length + b.length) / scannedBytesPerStep);
   work.replyBytes += Math.min(a.length, b.length) * replyBytesPerMatch;
 }
 
@@ -74,28 +77,49 @@ function parseOptions(args: Args): { flags: Set<string>; matchLengthMin: number 
 
 /** Returns the matches from last to first. Breaks ties between subsequences as Redis does. */
 function findMatches(a: string, b: string): Match[] {
-  const width = b.length + 1;
-  // 16 bits are enough. A subsequence is no longer than the shorter string, and the limit on a
-  // command's work keeps that string far below 2¹⁶ bytes.
-  const lengths = new Uint16Array((a.length + 1) * width);
-  // The length of the LCS of the first `i` bytes of `a` and the first `j` bytes of `b`.
-  const lengthOf = (i: number, j: number): number => lengths[i * width + j] as number;
-  for (let i = 1; i <= a.length; i++) {
-    const byte = a.charCodeAt(i - 1);
-    for (let j = 1; j < width; j++) {
-      lengths[i * width + j] =
-        byte === b.charCodeAt(j - 1)
-          ? lengthOf(i - 1, j - 1) + 1
-          : Math.max(lengthOf(i - 1, j), lengthOf(i, j - 1));
-    }
-  }
+  const rowWords = Math.ceil(b.length / 32);
+  const table = computeTable(a, b, rowWords);
+  const isRedundant = (i: number, j: number): boolean =>
+    (((table[i * rowWords + (j >> 5)] as number) >>> (j & 31)) & 1) === 1;
   const matches: Match[] = [];
   for (let [i, j] = [a.length, b.length]; i > 0 && j > 0; ) {
     let length = 0;
     for (; i > 0 && a[i - 1] === b[j - 1]; i--, j--) length++;
     if (length > 0) matches.push({ startA: i, startB: j, length });
-    else if (lengthOf(i - 1, j) > lengthOf(i, j - 1)) i--;
-    else j--;
+    else if (isRedundant(i, j - 1)) j--;
+    else i--;
   }
   return matches;
+}
+
+/**
+ * Returns one row of bits for each prefix of `a`. Bit `j` of row `i` is 1 if `b[j]` is redundant:
+ * appending it to the first `j` bytes of `b` does not lengthen their LCS with the first `i` bytes of
+ * `a`. See Crochemore et al., "A fast and practical bit-vector algorithm for the LCS problem", 2001.
+ */
+function computeTable(a: string, b: string, rowWords: number): Int32Array {
+  const table = new Int32Array((a.length + 1) * rowWords).fill(-1, 0, rowWords);
+  const positionsByByte = findPositions(a, b, rowWords);
+  for (let i = 0; i < a.length; i++) {
+    const positions = positionsByByte[a.charCodeAt(i)] as Int32Array;
+    for (let word = 0, carry = 0; word < rowWords; word++) {
+      const above = table[i * rowWords + word] as number;
+      const matching = above & (positions[word] as number);
+      const sum = (above >>> 0) + (matching >>> 0) + carry;
+      carry = sum > 0xffff_ffff ? 1 : 0;
+      table[(i + 1) * rowWords + word] = sum | (above & ~matching);
+    }
+  }
+  return table;
+}
+
+/** For each byte that occurs in `a`, returns a row of bits that marks where it occurs in `b`. */
+function findPositions(a: string, b: string, rowWords: number): (Int32Array | undefined)[] {
+  const positionsByByte = Array<Int32Array | undefined>(256);
+  for (let i = 0; i < a.length; i++) positionsByByte[a.charCodeAt(i)] ??= new Int32Array(rowWords);
+  for (let j = 0; j < b.length; j++) {
+    const positions = positionsByByte[b.charCodeAt(j)];
+    if (positions !== undefined) (positions[j >> 5] as number) |= 1 << (j & 31);
+  }
+  return positionsByByte;
 }
