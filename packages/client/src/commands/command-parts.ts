@@ -5,11 +5,8 @@
 import { type PackedCommands, sessionLimits, type SessionRelay } from '@rsl/core';
 
 const partCallsMax = sessionLimits.multicallCallsMax;
-/**
- * A schema can take over 5 µs per byte to list what is wrong with an argument, so a larger part
- * could delay heartbeats. A part allocates about 2 KB, so smaller parts would make more garbage.
- */
-const partBytesMax = 8 * 1024;
+/** A part allocates about 2 KB however few commands it has, so smaller parts make more garbage. */
+const partBytesMax = 32 * 1024;
 
 export interface Part {
   /** The index of the first command after the part. */
