@@ -80,6 +80,7 @@ function createFixture(commandsMax = 100, users?: Users, shared = createShared()
       return 12;
     },
     relay: {
+      expectedUsOf: () => 0,
       countCalls: (items: Uint8Array, start: number, end: number) =>
         text(items.subarray(start, end)) === '256 calls' ? 256 : undefined,
       open: async (ttlMs: number) => {

@@ -108,7 +108,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   /** Whether the last flush left results in the outbox. */
   #hasUnsentResults = false;
   #isFlushScheduled = false;
-  /** The pending commands and requests, except queries. A multicall counts as its calls. */
+  /** The pending commands and requests, except queries. A command counts as its `Part.weight`. */
   #pendingCount = 0;
   /** Their memory, and its part on the heap. The replica keeps it even after a close. */
   #pendingBytes = 0;
@@ -400,7 +400,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     const { bytes, header, offsets, sessionId } = commands;
     const session = header.session as NonNullable<typeof header.session>;
     const { relay } = this.#context.replica;
-    const { to, weight } = partAt(commands, from, relay);
+    const { to, weight } = partAt(commands, from, relay, this.#context.commandsMax);
     this.#updatePending(weight * (to - from));
     const onSettled = this.#chargePart(commands, to - from);
     const firstSequence = session.firstSequence + from;

@@ -64,10 +64,13 @@ test.each<[string, (i: number) => ClientMessage]>([
     (number) => ({ kind: 'request', number, timeoutMs: 60_000, body, bytes: queryOf('get', 'a') }),
   ],
   ['pending commands', (i) => commandsOf(i, 1)],
+  ['pending commands in held frames', (i) => commandsOf(i, 1)],
   ['pending batches of commands', (i) => commandsOf(i, 20)],
 ])('%s take no more heap than is charged, and all is returned', async (name, messageOf) => {
   const group = await new WatchedGroup().start();
   const replica = await group.cluster.leader();
+  // No command executes, so the replica would go on expecting a millisecond for each.
+  if (!name.endsWith('held frames')) Object.assign(replica.relay, { expectedUsOf: () => 0 });
   const machine = group.cluster.machines.get(replica.id);
   const measure = () => ({ oldBytes: 0, youngBytes: 0 });
   const heap = { sizeBytes: 0, clientBytes: 0, measure, collectGarbage: async () => {} };
@@ -87,7 +90,7 @@ test.each<[string, (i: number) => ClientMessage]>([
     hub: watchHubOf(replica, machine, { clock, logger: silentLogger }),
     access: new AccessControl(undefined, silentLogger, clock),
     leaderHint: () => ({ kind: 'leader', address: '', condition: '' }),
-    commandsMax: Infinity,
+    commandsMax: 2 ** 20,
     budget: new MemoryBudget(2 ** 30, heap),
     share: shareOf(clock),
     onClosed() {},

@@ -10,7 +10,14 @@ import {
 } from '@rsl/core';
 import { type Client, type ClientOptions, serveClients } from '@rsl/client';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, type ClusterOptions, textOf, until } from '../../core/test/cluster.ts';
+import {
+  bytesOf,
+  clock,
+  Cluster,
+  type ClusterOptions,
+  textOf,
+  until,
+} from '../../core/test/cluster.ts';
 
 let network: MemoryClientNetwork;
 let cluster: Cluster;
@@ -360,3 +367,35 @@ test('logs that its session has expired, even if no command is pending', async (
   await until('the warning', () => warnings.length > 0);
   expect(warnings).toEqual([expect.stringContaining('the session has expired')]);
 });
+
+test.each(['leader', 'follower'] as const)(
+  "a client's costly commands on the %s barely delay another client",
+  async (role) => {
+    let slowId = 0;
+    // All replicas share one simulated thread, so only one of them spends the time.
+    const machine = (id: number): StateMachine =>
+      new (class extends CountingMachine {
+        override execute(batch: Batch, results: BatchResults): void {
+          for (let i = 0; i < batch.count; i += 1)
+            if (id === slowId && batch.bytes[batch.start(i)] === 0x21) clock.block(4);
+          super.execute(batch, results);
+        }
+      })();
+    await startCluster({ machine });
+    slowId = (await cluster[role]()).id;
+    const addresses = [`client:${slowId}`];
+    const options = { addresses, connectTo: 'any', sessionTtlMs: 1_000 } as const;
+    const [busy, other] = [connect(options), connect(options)];
+    await Promise.all([busy, other].map((client) => client.propose(bytesOf('a'))));
+    const { session } = busy;
+    const costlyCount = (): number => machineOf(slowId).counts.get('!') ?? 0;
+    const backlog = Promise.all(Array.from({ length: 1_000 }, () => busy.propose(bytesOf('!'))));
+    await until('the first costly commands', () => costlyCount() >= 200);
+    const countBefore = costlyCount();
+    await other.propose(bytesOf('a'));
+    expect(costlyCount() - countBefore).toBeLessThan(60);
+    await backlog;
+    expect(costlyCount()).toBe(1_000);
+    expect([busy.session, busy.connectedTo]).toEqual([session, addresses[0]]);
+  },
+);

@@ -31,6 +31,7 @@ function connect(budget: MemoryBudget) {
   const sent: ClientMessage[] = [];
   const state = { isClosed: false, keepAliveCount: 0 };
   const relay = {
+    expectedUsOf: () => 0,
     countCalls: () => undefined,
     keepAlive: () => new Promise(() => (state.keepAliveCount += 1)),
     propose: (_range: unknown, _part: unknown, results: ResultListener, options: Proposed) =>
@@ -46,7 +47,7 @@ function connect(budget: MemoryBudget) {
     query: undefined,
     access: new AccessControl(undefined, silentLogger, { nowMs: () => 0 }),
     leaderHint: () => ({ kind: 'leader', address: '', condition: '' }),
-    commandsMax: Infinity,
+    commandsMax: 2 ** 20,
     budget,
     share: new WorkShare({ nowMs: () => 0, defer() {}, everyMs: () => () => {} }),
     onClosed: () => void (state.isClosed = true),

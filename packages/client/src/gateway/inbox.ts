@@ -20,7 +20,7 @@ export interface InboxOptions {
 }
 
 /** The heap that a held frame takes, apart from its bytes. */
-const frameOverheadBytes = 256;
+const frameOverheadBytes = 512;
 
 export class Inbox {
   /** True while a frame waits. Later frames wait too, because refusing them would reorder them. */

@@ -508,6 +508,8 @@ export interface SessionRelay {
   readonly multicallBytesMax: number;
   /** The codec's `countCalls`, if it has one. */
   readonly countCalls?: CommandCodec<unknown, unknown>['countCalls'];
+  /** The time that the command [start, end) is expected to execute for, in whole microseconds. */
+  readonly expectedUsOf: (bytes: Uint8Array, start: number, end: number) => number;
   /** Resets the session's expiry timer. For `acknowledged`, see `SessionCommandRange`. */
   keepAlive(session: SessionId, acknowledged: number, options?: CallOptions): Promise<void>;
   /** Ends the session on every replica. Rejects with RSL_SESSION_EXPIRED if it already ended. */

@@ -48,7 +48,7 @@ type RelayMachine = Pick<StateMachine, 'commandRole' | 'sessionRefusal'> & {
 };
 
 /** What the relay needs to know of its replica. */
-interface RelayHost extends Pick<SessionRelay, 'lookUp'> {
+interface RelayHost extends Pick<SessionRelay, 'expectedUsOf' | 'lookUp'> {
   /** Returns the error for this command if it does not free memory, while a heap is full. */
   heapRefusalOf(session: SessionKey, sequence: number): RslError | undefined;
   sessionRefusal(owner: string | undefined): RslError | undefined;
@@ -76,6 +76,7 @@ export class LocalSessionRelay implements SessionRelay {
   readonly #refsByBuffer = new WeakMap<Uint8Array, SessionRef>();
   readonly #host: RelayHost;
   readonly lookUp: SessionRelay['lookUp'];
+  readonly expectedUsOf: SessionRelay['expectedUsOf'];
   readonly countCalls: SessionRelay['countCalls'];
 
   constructor(api: EncodedApi, machine: RelayMachine, host: RelayHost) {
@@ -84,6 +85,7 @@ export class LocalSessionRelay implements SessionRelay {
     this.#codec = machine.codec ?? {};
     this.#host = host;
     this.lookUp = host.lookUp;
+    this.expectedUsOf = host.expectedUsOf;
     this.countCalls = this.#codec.countCalls?.bind(this.#codec);
   }
 

@@ -129,6 +129,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#election = new ElectionSettings({ ...options, ...context, throwIfClosed });
     this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine, {
       lookUp: (id) => application.state.lookUpSession(id),
+      expectedUsOf: application.costs.expectedUsOf,
       heapRefusalOf: (session, sequence) => application.heapRefusalOf(session, sequence),
       sessionRefusal: (owner) => application.sessionRefusal(owner),
       commandBytesMax: () => this.#commandBytesMax,

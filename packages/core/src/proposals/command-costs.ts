@@ -1,7 +1,7 @@
 /**
  * Predicts how long commands take to execute, from the slots that this replica has timed. A command
  * consists of one or more *calls*, and calls of one *kind* are expected to take equally long. The
- * predictions affect only how commands are batched, so they may differ between replicas.
+ * predictions affect only how commands are batched and paced, so they may differ between replicas.
  */
 import type { Batch, CommandCodec } from '../ports/state-machine.ts';
 
@@ -49,6 +49,12 @@ export class CommandCosts {
   readonly estimate = (bytes: Uint8Array, start: number, end: number): void => {
     this.estimatedMs = 0;
     this.#forEachCall(bytes, start, end, this.#addToSum);
+  };
+
+  /** Rounds to an integer, which V8 returns without an allocation. */
+  readonly expectedUsOf = (bytes: Uint8Array, start: number, end: number): number => {
+    this.estimate(bytes, start, end);
+    return Math.round(1_000 * this.estimatedMs);
   };
 
   readonly #addToSum = (kind: number, calls: number): void => {
