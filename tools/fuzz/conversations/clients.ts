@@ -1,6 +1,6 @@
 /**
  * The clients of a round. Each logs in, and sends *runs*: many requests of one shape, without
- * waiting for replies. It ends when its signal aborts.
+ * waiting for replies.
  */
 import { once } from 'node:events';
 import { connect as connectSocket } from 'node:net';
@@ -29,6 +29,9 @@ export interface Conversation {
   readonly reads: boolean;
   /** A run ends after this many bytes. */
   readonly runBytesMax: number;
+  /** Ends the sending. The client keeps what it holds on the node, such as watches. */
+  readonly stop: AbortSignal;
+  /** Closes the connection. It never aborts before `stop`. */
   readonly signal: AbortSignal;
   readonly onSent: (bytes: number) => void;
 }
@@ -39,22 +42,22 @@ export type Client = (conversation: Conversation) => Promise<void>;
 const sessionTtlMs = 3_000;
 /** All clients share one event loop, so each sends for only this long at a time. */
 const turnMs = 2;
-/** A run ends after this time, so that a round tries many shapes. */
-const runMsMax = 1_200;
+/** Unless it is a flood, a run ends after this time, so that a round tries many shapes. */
+const runMsMax = 300;
 const connector = tcpConnector({ logger: silentLogger });
 
 /** `startRun` returns a function that sends one request, and resolves with its size. */
 async function sendRuns(
-  { extremes, onSent, runBytesMax, signal }: Conversation,
+  { extremes, onSent, runBytesMax, stop }: Conversation,
   startRun: () => () => Promise<number>,
 ): Promise<void> {
   for (let runs = extremes.random.pick([1, 5, 50, 50]); runs > 0; runs -= 1) {
     await nextTurn();
-    if (signal.aborted) break;
+    if (stop.aborted) break;
     const [send, count] = [startRun(), extremes.count()];
-    const runEndMs = performance.now() + runMsMax;
+    const runEndMs = performance.now() + (extremes.isFlood ? Infinity : runMsMax);
     let turnEndMs = performance.now() + turnMs;
-    for (let i = 0, bytes = 0; i < count && bytes < runBytesMax && !signal.aborted; i += 1) {
+    for (let i = 0, bytes = 0; i < count && bytes < runBytesMax && !stop.aborted; i += 1) {
       const sentBytes = await send();
       if (sentBytes < Infinity) onSent(sentBytes);
       bytes += sentBytes;
@@ -64,7 +67,7 @@ async function sendRuns(
       turnEndMs = performance.now() + turnMs;
     }
   }
-  if (!signal.aborted) await once(signal, 'abort');
+  if (!stop.aborted) await once(stop, 'abort');
 }
 
 export const respClient =
@@ -97,7 +100,7 @@ export const typedClient: Client = async (conversation) => {
   const client = connect({ addresses, auth, sessionTtlMs, logger: silentLogger });
   const commands = client.commands as Record<string, (...args: unknown[]) => Promise<unknown>>;
   // Only a client that has a session sends multicalls.
-  await commands['beat']?.(0, { signal: conversation.signal }).catch(() => {});
+  await commands['beat']?.(0, { signal: conversation.stop }).catch(() => {});
   await sendRuns(conversation, () => {
     const next = machineCommand(extremes);
     return async () => {
@@ -143,7 +146,7 @@ export const frameClient =
         if (kind === 'commands' && repeated > 0) return sendCommands(repeated, 0, items);
         // An empty item may have been costly to generate, so do not repeat it.
         const itemBytes = items[0]?.length || Infinity;
-        const count = Math.min(countMax, conversation.runBytesMax / 16 / itemBytes);
+        const count = Math.min(countMax, conversation.runBytesMax / 64 / itemBytes);
         items.push(...times(count - 1, next));
         if (kind === 'queries') {
           const consistency = level ?? { atLeast: idOf(idCount) };

@@ -28,7 +28,7 @@ const callOf =
   (x) => {
     const chance = (percent: number): boolean => !x.isFlood && x.random.chance(percent);
     const [name, value] = [x.random.pick(names), chance(50) ? chooseValue(x) : 0];
-    const [isShared, keyCount] = [chance(50), chance(50) ? x.keyCount() : 1];
+    const [isShared, keyCount] = [chance(25), x.keyCount()];
     const keys = () => (isShared ? ['shared'] : times(keyCount, () => x.newKey()));
     return () => ({ name, args: { keys: keys(), value } });
   };

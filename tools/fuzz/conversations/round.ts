@@ -17,11 +17,13 @@ const MiB = 2 ** 20;
 const heapMiB = 128;
 /** Covers the caches of V8 and of the libraries, which a node fills as it warms up. */
 const heapGrowthBytesMax = 8 * MiB;
+const clientBytesMax = (heapMiB / 8) * MiB;
 /** Buffers are outside the heap, so only the peak of the resident memory shows their growth. */
 const residentMiBMax = 5 * heapMiB;
 const stallMsMax = 1_000;
-/** How long the clients stay, and how long a node may take to recover from anything. */
-const [conversationMs, recoveryMs] = [6_000, 30_000];
+const conversationsPerRound = 16;
+/** How long the clients send, and how long a node may take to recover from anything. */
+const [soloMs, crowdedMs, recoveryMs] = [1_000, 3_000, 30_000];
 /** One refusal for lack of memory may have raced with the deletion of data. */
 const refusalsMax = 3;
 const roles = ['read-only', 'read-write', 'admin'];
@@ -100,26 +102,36 @@ export class Round {
 
     const write = (): Promise<void> => this.#retry('a write', () => bystander.write());
     const areClientsEarly = this.#random.chance(25);
-    const created = this.#sleep(areClientsEarly ? conversationMs / 2 : 0)
+    const created = this.#sleep(areClientsEarly ? soloMs : 0)
       .then(() => bystander.createGroup())
       .then(write);
     if (!areClientsEarly) await created;
-    const clients = { haveLeft: false };
-    await Promise.all([
-      this.#converse(bystander).then(() => (clients.haveLeft = true)),
-      created.then(async () => {
-        while (!clients.haveLeft) await this.#sleep(20).then(write);
-      }),
-    ]);
-
-    let growth = 0;
-    await this.#retry('the return of the heap', async () => {
-      await bystander.clear(); // Each time, because commands of the clients may still be queued.
-      await this.#sleep(500);
-      const heaps = await this.#measureHeaps();
-      growth = Math.max(...heaps.map((heap, i) => heap - (heapsBefore[i] as number)));
-      if (growth > heapGrowthBytesMax) throw new Error(`it has grown by ${growth} bytes`);
-    });
+    const awaitHeaps = async (subject: string, heldBytesMax: () => Promise<number>) => {
+      let growth = 0;
+      await this.#retry(subject, async () => {
+        await bystander.clear(); // Each time, because commands of the clients may still be queued.
+        const heaps = await this.#measureHeaps();
+        growth = Math.max(...heaps.map((heap, i) => heap - (heapsBefore[i] as number)));
+        const bytesMax = heapGrowthBytesMax + (await heldBytesMax());
+        if (growth > bytesMax) throw new Error(`a heap grew by ${growth} bytes, over ${bytesMax}`);
+      });
+      return growth;
+    };
+    let held = 0;
+    for (let i = 0; i < conversationsPerRound; i += 1) {
+      const leave = new AbortController();
+      const clients = { areQuiet: false };
+      await Promise.all([
+        this.#converse(bystander, leave.signal).then(() => (clients.areQuiet = true)),
+        created.then(async () => {
+          while (!clients.areQuiet) await this.#sleep(20).then(write);
+        }),
+      ]);
+      const heldBytesMax = async () => clientBytesMax + (await bystander.replicatedBytes());
+      held = Math.max(held, await awaitHeaps('the limit on connected clients', heldBytesMax));
+      leave.abort();
+    }
+    const growth = await awaitHeaps('the return of the heap', async () => 0);
     const stallMs = Math.max(...readFileSync(stallsFile, 'utf8').split('\n').map(Number));
     if (stallMs > stallMsMax) throw new Error(`a node was blocked for ${stallMs} ms of CPU time`);
     const peakMiB = Math.max(...this.#nodes.map(peakResidentMiBOf));
@@ -128,38 +140,46 @@ export class Round {
     await Promise.all(this.#nodes.map((node) => node.kill()));
     for (const node of this.#nodes) node.start();
     await this.#retry('a write after a restart', () => bystander.write());
-    const [sent, grown] = [this.#sentBytes, growth].map((bytes) => (bytes / MiB).toFixed(1));
-    const memory = `heap growth ${grown} MiB, peak resident memory ${peakMiB} MiB`;
-    return `${sent} MiB sent, longest stall ${stallMs} ms, ${memory}`;
+    const [sent, kept, left] = [this.#sentBytes, held, growth].map((n) => (n / MiB).toFixed(1));
+    const memory = `heap +${kept} with clients and +${left} without, peak resident ${peakMiB}`;
+    return `longest stall ${stallMs} ms; in MiB: ${sent} sent, ${memory}`;
   }
 
-  /** Runs crowds of clients. Those of one crowd send the same requests, but for their keys. */
-  async #converse({ clients }: Bystander): Promise<void> {
+  /**
+   * Runs crowds of clients. Those of one crowd send the same requests, but for their keys. Resolves
+   * when they have stopped sending. Some stay connected until `leave` aborts.
+   */
+  async #converse({ clients }: Bystander, leave: AbortSignal): Promise<void> {
     const random = this.#random;
-    const crowds = times(random.pick([2, 3, 6]), async () => {
+    // Crowds slow each other down, so most conversations give all the time to a single client.
+    const isSolo = random.chance(80);
+    const conversationMs = isSolo ? soloMs : crowdedMs;
+    const crowds = times(isSolo ? 1 : random.pick([2, 3, 6]), async () => {
       const [client, portName] = random.pick(clients);
       const port = random.pick(this.#nodes).options[portName];
-      const [role, size] = [
-        random.pick([...roles, 'read-write']),
-        random.pick([1, 1, 1, 1, 3, 3, 16, 64, 200]),
-      ];
+      const role = isSolo ? 'read-write' : random.pick(roles);
+      const size = isSolo ? 1 : random.pick([1, 1, 3, 16, 64, 200]);
       const [seed, family] = [random.nextInt(2 ** 32), random.pick(keyFamilies)];
       const [reads, keysApart] = [random.chance(70), random.pick([0, 16_384])];
-      const startMs = random.nextInt(conversationMs / 4);
-      const stayMs = random.pick([50, 500, Infinity, Infinity, Infinity]);
+      const startMs = isSolo ? 0 : random.nextInt(conversationMs / 4);
+      const stayMs = isSolo ? Infinity : random.pick([50, 500, Infinity, Infinity]);
       await this.#sleep(startMs);
-      const leave = new AbortController();
-      setMaxListeners(0, leave.signal);
+      const quiet = new AbortController();
+      const stop = quiet.signal;
+      const signal = stayMs === Infinity ? AbortSignal.any([leave, this.#ended.signal]) : stop;
+      setMaxListeners(0, stop, signal);
       const stay = this.#sleep(Math.min(stayMs, conversationMs - startMs));
       const conversations = Array.from({ length: size }, (_, i) => {
         // A large crowd gets smaller counts, or this process would be slower than the node.
         const extremes = new Extremes(new SeededRandom(seed), family, i * keysApart, 3e5 / size);
         const auth = { username: `${role}-${i % 3}`, password };
-        const runBytesMax = (16 * MiB) / size;
+        const runBytesMax = (64 * MiB) / size;
         const onSent = (bytes: number): void => void (this.#sentBytes += bytes);
-        return client({ extremes, port, auth, reads, runBytesMax, signal: leave.signal, onSent });
+        return client({ extremes, port, auth, reads, runBytesMax, stop, signal, onSent });
       });
-      await Promise.all([stay.finally(() => leave.abort()), ...conversations]);
+      // A client whose node has stopped reading ends only when it disconnects.
+      await Promise.race([stay.finally(() => quiet.abort()), Promise.all(conversations)]);
+      await stay;
     });
     await Promise.all(crowds);
   }

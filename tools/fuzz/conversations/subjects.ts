@@ -1,16 +1,19 @@
 /** What differs between the programs under test: a node with a typed machine, and rsl-server. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { machineCodec } from '@rsl/machine';
 import { connect, silentLogger } from '@rsl/node';
 import { type Command, textCodec } from '@rsl/server/codec';
 import { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
+import { MachineCodec } from '../../../packages/machine/src/machine-codec.ts';
+import { multicallHeader } from '../../../packages/machine/src/multicalls/multicall-format.ts';
+import { ValueListWriter } from '../../../packages/machine/src/multicalls/value-lists.ts';
+import { packTokens } from '../../../packages/machine/src/values/tokens.ts';
 import { atMostOnceOptions } from '../../cluster/connection.ts';
 import { hangTimeoutMs, waitOptions } from '../../cluster/deadline.ts';
 import { type ServerProcess, serverProgramPath } from '../../cluster/servers.ts';
 import { type Client, frameClient, respClient, typedClient } from './clients.ts';
-import { machineCommand, machineQuery, serverCommand, type Shape } from './requests.ts';
+import { type Call, machineCommand, machineQuery, serverCommand, type Shape } from './requests.ts';
 
 /** An admin's connection to the first node. It does nothing extreme. */
 export interface Bystander {
@@ -21,6 +24,8 @@ export interface Bystander {
   write(): Promise<unknown>;
   /** Deletes all data. */
   clear(): Promise<unknown>;
+  /** The replicated memory that `clear` leaves while clients are connected, such as waiters. */
+  replicatedBytes(): Promise<number>;
   close(): unknown;
 }
 
@@ -39,14 +44,29 @@ const encoded =
   (extremes) => {
     const next = shape(extremes);
     return () => {
-      const request = next();
       try {
-        return Uint8Array.from(encode(request));
+        return new Uint8Array(encode(next()));
       } catch {
         return new Uint8Array(0);
       }
     };
   };
+
+const codec = new MachineCodec();
+const encodeCall = (call: Call): Uint8Array => codec.encodeCommand(call);
+
+/** Unlike `connect`, this packs as many calls as it can, however costly they are. */
+const multicall: Shape<ValueListWriter> = (extremes) => {
+  const [next, count] = [machineCommand(extremes), extremes.count(256)];
+  return () => {
+    const { args, name } = next();
+    const writer = new ValueListWriter(multicallHeader, Infinity);
+    writer.add(codec.tokenizeCall(name, args));
+    // Only so small an argument leaves room for many calls.
+    for (let i = 1; i < count; i += 1) writer.add(codec.tokenizeCall(name, { keys: [] }));
+    return writer;
+  };
+};
 
 const machine: Subject = {
   name: 'startNode',
@@ -58,16 +78,19 @@ const machine: Subject = {
     );
     const client = connect({ addresses: [`127.0.0.1:${peerPort}`], auth, logger: silentLogger });
     const commands = client.commands as Record<'beat' | 'clear', () => Promise<unknown>>;
-    const codec = machineCodec();
-    const [command, query] = [machineCommand, machineQuery].map((shape) =>
-      encoded(shape, (call) => codec.encodeCommand(call)),
-    ) as [Shape<Uint8Array>, Shape<Uint8Array>];
-    const frames = [frameClient(command, query), 'peerPort'] as const;
+    const query = encoded(machineQuery, encodeCall);
+    const clients = [
+      encoded(machineCommand, encodeCall),
+      encoded(multicall, (list) => packTokens(list.end())),
+    ]
+      .map((command) => frameClient(command, query))
+      .concat(typedClient);
     return {
-      clients: [frames, frames, [typedClient, 'peerPort']],
+      clients: clients.map((one) => [one, 'peerPort']),
       createGroup: async () => process.kill(pid, 'SIGUSR2'),
       write: () => commands.beat(),
       clear: () => commands.clear(),
+      replicatedBytes: async () => 0,
       close: () => client.close(),
     };
   },
@@ -93,12 +116,10 @@ const server: Subject = {
     const command = serverCommand(listed);
     const bundle = encoded(command, (words) => textCodec.encodeCommand(words as Command));
     const resp = [respClient(command), 'clientPort'] as const;
-    const isNearLimit = async (): Promise<boolean> => {
-      const info = await redis.info('memory');
-      const field = (name: string): number =>
-        Number(new RegExp(`^${name}:(\\d+)`, 'm').exec(info)?.[1]);
-      return field('used_memory') > 0.9 * field('maxmemory');
-    };
+    const field = async (name: string): Promise<number> =>
+      Number(new RegExp(`^${name}:(\\d+)`, 'm').exec(await redis.info('memory'))?.[1]);
+    const isNearLimit = async (): Promise<boolean> =>
+      (await field('used_memory')) > 0.9 * (await field('maxmemory'));
     return {
       clients: [resp, resp, resp, [frameClient(bundle, bundle), 'sessionPort']],
       createGroup: () => redis.call('RSL.MEMBERS', 'INIT', members, 'TIMEOUT', hangTimeoutMs),
@@ -107,6 +128,7 @@ const server: Subject = {
           if (!error.message.startsWith('OOM') || !(await isNearLimit())) throw error;
         }),
       clear: () => redis.flushall().then(() => redis.script('FLUSH')),
+      replicatedBytes: () => field('used_memory'),
       close: () => redis.disconnect(),
     };
   },
