@@ -15,6 +15,8 @@ import { tokensOf, type ValueName, ValueTooLargeError } from './values/value-cod
 const tokenBytes = 8;
 /** One result may take a quarter of `memoryBytesMax`, because its tokens are on the heap. */
 const resultBytesMin = 4 * 1024 * 1024;
+/** Encoding takes far longer for a token than for 8 bytes of text, so bytes do not bound time. */
+const slotTokensMax = 1024 * 1024;
 /** An error's message may differ between runtimes, so it is shortened instead of counted. */
 const errorTextLengthMax = 4_096;
 /** Once a slot's messages have this length together, further ones are cut short. */
@@ -32,6 +34,7 @@ export class ResultMeter {
   #memoryBytesMax = 0;
   #resultBytesMax = 0;
   #freeBytes = 0;
+  #freeTokens = 0;
   #checksum = 0;
   #messagesLength = 0;
   /** The handlers whose results had no room in this slot. Measuring more would take long. */
@@ -44,6 +47,7 @@ export class ResultMeter {
   beginSlot(memoryBytesMax: number): void {
     this.#memoryBytesMax = memoryBytesMax;
     this.#freeBytes = slotResultBytesMaxOf(memoryBytesMax);
+    this.#freeTokens = slotTokensMax;
     this.#messagesLength = 0;
     const share = Math.max(resultBytesMin, Math.floor(memoryBytesMax / 4));
     this.#resultBytesMax = Math.min(share, this.#freeBytes);
@@ -52,6 +56,10 @@ export class ResultMeter {
 
   endSlot(): void {
     this.tokens = undefined;
+  }
+
+  get #isFull(): boolean {
+    return this.#freeBytes <= 0 || this.#freeTokens <= 0;
   }
 
   isRefused(handler: Handler): boolean {
@@ -67,7 +75,7 @@ export class ResultMeter {
       this.#freeBytes -= 3 * result.length; // The most that UTF-8 can take.
       return result;
     }
-    const isFull = this.#freeBytes <= 0;
+    const isFull = this.#isFull;
     try {
       this.tokens = this.#tokenize(handler, result, 'result');
     } catch (error) {
@@ -99,7 +107,7 @@ export class ResultMeter {
   }
 
   #tokenize(handler: Handler, value: unknown, name: ValueName): unknown[] {
-    const isFull = this.#freeBytes <= 0;
+    const isFull = this.#isFull;
     const bytesMax = isFull ? smallResultBytes : this.#resultBytesMax;
     try {
       const tokens = tokensOf(resultKinds.value, value, name, bytesMax);
@@ -115,10 +123,12 @@ export class ResultMeter {
       this.bytes = bytes;
       this.#checksum = checksum;
       this.#freeBytes -= bytes;
+      this.#freeTokens -= tokens.length;
       return tokens;
     } catch (error) {
       if (!(error instanceof ValueTooLargeError)) throw error;
       this.#freeBytes -= bytesMax;
+      this.#freeTokens -= bytesMax / tokenBytes;
       if (isFull) this.#refused.add(handler);
       throw error;
     }

@@ -22,6 +22,7 @@ const machine = defineMachine({
     complain() {
       throw new ApplicationError('no', '字'.repeat(4_096));
     },
+    numbers: () => Array<number>(100_000).fill(1),
     stored: (state) => state.buffer,
     repeated: (state) => ((state.calls += 1), Array<string>(100_000).fill(text)),
     fields: () => Object.fromEntries(Array.from({ length: 1_000 }, (_, i) => [`k${i}`, text])),
@@ -69,6 +70,14 @@ describe('one slot', () => {
       expect(solo.machine.state.calls).toBe(0);
     },
   );
+
+  test('refuses results once they hold a million values, however large the memory is', () => {
+    const { outcomesOf, solo } = startSolo();
+    solo.memoryBytesMax = 1_024 * MiB;
+    const outcomes = outcomesOf(...times(13, () => ['numbers'] as const));
+    expect(outcomes.map(Array.isArray)).toEqual(times(13, (i) => i < 11));
+    expect(outcomes.at(-1)).toMatchObject({ code: 'RSL_OVERLOADED' });
+  });
 
   test('refuses large results once it is full, but not small ones', () => {
     const { outcomesOf } = startSolo();
