@@ -586,9 +586,6 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
-      '@rsl/platform':
-        specifier: workspace:*
-        version: link:../platform
       fastest-levenshtein:
         specifier: 'catalog:'
         version: 1.0.16

@@ -1,4 +1,4 @@
-/** Tests the SQLite log store with the conformance suite, `kill -9`, a migration and corruption. */
+/** Tests the SQLite log store with the conformance suite, `kill -9` and corruption. */
 import assert from 'node:assert/strict';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -6,7 +6,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { migrateLog, startReplica } from '@rsl/core';
+import { startReplica } from '@rsl/core';
 import { createOpenContext } from '@rsl/core/protocol';
 import { logStoreCases, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { notebook } from './notebook.ts';
@@ -57,16 +57,6 @@ async function checkCrashRecovery(directory: string): Promise<number> {
   return recovered;
 }
 
-/** `migrateLog` needs nothing more from a store than a replica does. */
-async function checkMigration(oldDirectory: string, newDirectory: string): Promise<void> {
-  const [from, to] = [sqliteLog(oldDirectory), sqliteLog(newDirectory)];
-  await migrateLog({ from, to, group: 'notes', self: 1, directory: oldDirectory });
-  await assert.rejects(start(oldDirectory), { code: 'RSL_WRONG_STORE' });
-  const { commands, replica } = await start(newDirectory);
-  assert.ok((await commands.append('remember the move')) > 20);
-  await replica.close();
-}
-
 async function checkCorruptionIsDetected(directory: string): Promise<void> {
   const file = join(directory, 'log.db');
   const bytes = await readFile(file);
@@ -85,8 +75,6 @@ const folder = await mkdtemp(join(tmpdir(), 'rsl-custom-log-store-'));
 await checkConformance(folder);
 console.log(`passed ${logStoreCases.length} conformance cases`);
 console.log(`recovered ${await checkCrashRecovery(join(folder, 'replica'))} commands after a kill`);
-await checkMigration(join(folder, 'replica'), join(folder, 'migrated'));
-console.log('migrated the replica to another store');
-await checkCorruptionIsDetected(join(folder, 'migrated'));
+await checkCorruptionIsDetected(join(folder, 'replica'));
 console.log('detected a corrupted file');
 await rm(folder, { recursive: true });

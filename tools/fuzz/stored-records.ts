@@ -30,10 +30,6 @@ export const decided = (slot: number): LogRecord => ({
 
 export const outcomes: LogRecord = { kind: 'outcomes', slot: 2, bytes: Uint8Array.of(4, 5, 6) };
 
-const paths = { commitFile: '/x', from: 'a', to: 'b' };
-const counts = { position: 4, startCount: 1, positionOffset: 4 };
-const lostTail = { through: 3, ballot };
-
 /** One record of each kind that holds neither a vote nor a decided value. */
 export const metadataRecords: readonly LogRecord[] = [
   { kind: 'promise', ballot },
@@ -45,10 +41,6 @@ export const metadataRecords: readonly LogRecord[] = [
   { kind: 'lease', leaseMs: 500 },
   { kind: 'skipped-slots', slots: [2, 5] },
   { kind: 'divergence', difference: { suspectAfter: 1, slot: 2, subject: 'state' } },
-  {
-    kind: 'migration',
-    migration: { phase: 'active', store, ownStore: store, lostTail, ...paths, ...counts },
-  },
   outcomes,
 ];
 

@@ -64,12 +64,6 @@ export {
   type Timings,
 } from './limits.ts';
 export { resolveLimits } from './options/options.ts';
-export { migrateLog } from './migration/migrate-log.ts';
-export type {
-  MigrateLogOptions,
-  MigrationProgress,
-  MigrationResult,
-} from './migration/migration-options.ts';
 export type { Ballot } from './paxos/ballot.ts';
 export type {
   Addresses,

@@ -24,7 +24,6 @@ export {
 export { SubBatchWriter } from './codec/sub-batch.ts';
 export { checkNoDuplicateCore } from './errors/duplicate-core.ts';
 export { highestLimits } from './limits.ts';
-export { applyMigration, checkLogIsUsable } from './migration/migrated-log.ts';
 export { checkInteger } from './options/check-integer.ts';
 export { checkGroup, checkLease, leaseRangeOf, mergeWithDefaults } from './options/options.ts';
 export {

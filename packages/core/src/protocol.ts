@@ -33,7 +33,7 @@ export type { Effect } from './paxos/effect.ts';
 export type { ReadId, Input } from './paxos/input.ts';
 export type { Delays, LinkView } from './paxos/links/link-view.ts';
 export { electionTimeoutOf, type TimeoutSources, voteTimeoutOf } from './paxos/links/timeouts.ts';
-export type { LogMigration, LogRecord, OutcomesRecord, StoreVersion } from './paxos/log-record.ts';
+export type { LogRecord, OutcomesRecord, StoreVersion } from './paxos/log-record.ts';
 export {
   type InitialState,
   noGroup,
@@ -104,4 +104,4 @@ export {
 } from './ports/transport.ts';
 export { StreamEndPacer } from './system/stream-end-pacer.ts';
 export { hasRole, roles } from './api/roles.ts';
-export { createOpenContext } from './migration/migration-options.ts';
+export { createOpenContext } from './options/open-context.ts';

@@ -25,7 +25,6 @@ const kinds: readonly (LogRecord['kind'] | 'identity')[] = [
   'skipped-slots',
   'identity',
   'divergence',
-  'migration',
   'outcomes',
 ];
 const voteKind = 2;

@@ -35,7 +35,6 @@ export {
   type LeadershipMessage,
   type Logger,
   type MembershipMessage,
-  type MigrationResult,
   OverloadedError,
   type ProposeOptions,
   type ReadMessage,
@@ -148,6 +147,5 @@ export type {
   MembersChangeResult,
   NodeMember,
 } from './members.ts';
-export { type MigrateLogOptions, migrateLog } from './migrate-log.ts';
 export { withReleases } from './releases/release-copies.ts';
 export { startNode } from './start-node.ts';

@@ -1,6 +1,6 @@
 /**
  * Records the location of a node's log in `dataDir`. This detects a `log` option that was changed
- * without a migration, which would otherwise start the node with an empty log.
+ * by mistake, which would otherwise start the node with an empty log.
  */
 import fs from 'node:fs';
 import { isAbsolute, join, resolve, sep } from 'node:path';
@@ -43,8 +43,8 @@ export async function checkLogLocation(
   throw new RslError(
     'RSL_WRONG_STORE',
     `this node's log is in ${previous === defaultLocation ? defaultLog : previous}, and ` +
-      `${log.location ?? 'the given store'} is empty; start with the existing log, or move it ` +
-      'with migrateLog or `rsl-server migrate`; if it is lost, start with an empty data directory',
+      `${log.location ?? 'the given store'} is empty; start with the existing log; if it ` +
+      'is lost, or to change stores, start with an empty data directory',
   );
 }
 

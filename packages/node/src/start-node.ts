@@ -47,7 +47,7 @@ import { logWhileWaiting } from './waiting-log.ts';
  *   esbuild cannot run.
  * - RSL_INVALID_MACHINE if the machine's module cannot be copied or loaded, or starts a node.
  * - RSL_WRONG_STORE if `dataDir` belongs to another ID or group, to a host, or to the other kind of
- *   node (local or not), or if `log` was changed without `migrateLog`.
+ *   node (local or not), or if `log` is not the log that it last used.
  * - RSL_WRONG_STATE if the machine's state on disk does not match the log, and no snapshot can
  *   replace it.
  * - RSL_REPLAY_MISMATCH if the replay differs from what the group did originally.

@@ -17,7 +17,7 @@ export interface Storage {
 
 /** Selects the log and the snapshot store, without opening them. Throws RSL_INVALID_OPTION. */
 export function resolveStorage(options: NodeOptions): Storage {
-  return { log: resolveLog(options, 'log'), snapshots: resolveSnapshots(options) };
+  return { log: resolveLog(options), snapshots: resolveSnapshots(options) };
 }
 
 /**
@@ -36,15 +36,11 @@ function directoryOf({ dataDir }: Pick<NodeOptions, 'dataDir'>, name: string): s
   throw new InvalidOptionError('dataDir', reason);
 }
 
-/** `optionName` is what error messages call the `log` option. */
-export function resolveLog(
-  options: Pick<NodeOptions, 'dataDir' | 'log'>,
-  optionName: string,
-): Factory<LogStore> {
+function resolveLog(options: NodeOptions): Factory<LogStore> {
   const { log = {} } = options;
   if (hasMethod(log, 'open')) return log as Factory<LogStore>;
   const directory = directoryOf(options, 'log');
-  return withOptionPrefix(optionName, () => fileLog(directory, log as FileLogOptions));
+  return withOptionPrefix('log', () => fileLog(directory, log as FileLogOptions));
 }
 
 function resolveSnapshots(options: NodeOptions): Snapshots {

@@ -14,7 +14,6 @@ export class MetadataRecords {
   #lease: RecordOf<'lease'> | undefined;
   #skippedSlots: RecordOf<'skipped-slots'> | undefined;
   #divergence: RecordOf<'divergence'> | undefined;
-  #migration: RecordOf<'migration'> | undefined;
 
   /** The highest ballot that the replica has promised or voted in. */
   get promise(): Ballot | undefined {
@@ -76,9 +75,6 @@ export class MetadataRecords {
       case 'divergence':
         this.#divergence = record;
         break;
-      case 'migration':
-        this.#migration = record;
-        break;
       default:
     }
   }
@@ -95,7 +91,6 @@ export class MetadataRecords {
     if (this.#lease !== undefined) records.push(this.#lease);
     if (this.#skippedSlots !== undefined) records.push(this.#skippedSlots);
     if (this.#divergence !== undefined) records.push(this.#divergence);
-    if (this.#migration !== undefined) records.push(this.#migration);
     return records;
   }
 }

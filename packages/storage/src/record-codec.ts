@@ -13,7 +13,6 @@ import type { LogRecord } from '@rsl/core/protocol';
 import { membershipFromJson, membershipToJson, zeroBallot } from '@rsl/core/protocol';
 import { setUint53 } from './byte-view.ts';
 import { decodeDivergence, encodeDivergence } from './divergence-codec.ts';
-import { decodeMigration, encodeMigration } from './migration-codec.ts';
 import { decodeSkippedSlots, encodeSkippedSlots } from './skipped-slots-codec.ts';
 import { decodeStoreVersions, encodeStoreVersions } from './store-versions-codec.ts';
 
@@ -48,8 +47,6 @@ export function valueBytesOf(record: LogRecord): Uint8Array {
       return encodeSkippedSlots(record.slots);
     case 'divergence':
       return encodeDivergence(record);
-    case 'migration':
-      return encodeMigration(record.migration);
     default:
       return noBytes;
   }
@@ -159,8 +156,6 @@ export class RecordCodec {
       }
       case 'divergence':
         return decodeDivergence(bytes);
-      case 'migration':
-        return decodeMigration(bytes);
       default:
         return undefined;
     }

@@ -24,7 +24,7 @@ const sections = {
   'Running in production': `guide/deployment guide/security security guide/monitoring
     guide/health guide/dashboard guide/operations guide/backup guide/reconfiguration
     guide/leadership guide/upgrades guide/performance guide/ deploy/`,
-  'Stores and transports': 'guide/migration guide/custom-adapters guide/nvm guide/rdma',
+  'Stores and transports': 'guide/custom-adapters guide/nvm guide/rdma',
   Packages: 'packages/node/index packages/core/index packages/ apps/server/index apps/',
   Examples: 'examples/index examples/quick-start/index examples/',
   Reference: 'reference/glossary reference/errors reference/limits reference/',

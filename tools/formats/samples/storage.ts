@@ -56,7 +56,6 @@ const logRecords: ByKind<LogRecord> = {
   lease: recordOf('lease'),
   'skipped-slots': recordOf('skipped-slots'),
   divergence: recordOf('divergence'),
-  migration: recordOf('migration'),
 };
 
 const owner = { group: 'g', replica: 3, store, firstSlot: 7, position: 12, copied: true };

@@ -147,7 +147,7 @@ const outcomeRun: Decoder = {
 };
 
 const nvmFiles = 'identity inspect-ring metadata-area record ring-state scan';
-const storageFiles = 'record divergence migration skipped-slots store-versions';
+const storageFiles = 'record divergence skipped-slots store-versions';
 
 export const target: FuzzTarget = {
   files: [

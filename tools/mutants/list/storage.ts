@@ -77,20 +77,6 @@ export const storageMutants: readonly Mutant[] = [
     killer: 'packages/log-file/test/copy-detection.test.ts',
   },
   {
-    name: 'S2b: uses a log that a migration has retired',
-    file: 'packages/core/src/migration/migrated-log.ts',
-    find: "if (migration.phase === 'retired') return false;",
-    replace: "if (migration.phase === 'retired') return true;",
-    killer: 'packages/core/test/migration/migrate-log.test.ts',
-  },
-  {
-    name: 'S2b: retires the source of a migration before the commit point',
-    file: 'packages/core/src/migration/migrate-log.ts',
-    find: 'await commitFile.commit();',
-    replace: ';',
-    killer: 'packages/core/test/migration/migrate-log.test.ts',
-  },
-  {
     name: 'S3: omits lost votes from a 1b',
     file: 'packages/core/src/paxos/acceptor.ts',
     find: 'for (const [slot, ballot] of this.#lostVotes) bySlot',

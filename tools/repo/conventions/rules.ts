@@ -21,7 +21,6 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'packages/core': [
     '@rsl/bytes',
     '@rsl/contracts',
-    '@rsl/platform',
     'fastest-levenshtein',
     'msgpackr',
   ],
@@ -183,9 +182,8 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
     metrics: coreBase,
     proposals: coreBase,
     lanes: coreBase,
-    migration: coreBase,
     // The engine and the application know each other only through boundary.ts.
-    engine: [...coreBase, 'boundary.ts', 'metrics', 'migration'],
+    engine: [...coreBase, 'boundary.ts', 'metrics'],
     application: [...coreBase, 'boundary.ts', 'metrics', 'proposals'],
     worker: [...coreBase, 'application', 'boundary.ts', 'engine', 'metrics'],
     assembly: [

@@ -7,7 +7,6 @@ import * as source from './source-files.ts';
 const simulatedCode = [
   /^packages\/(node|peering|platform|storage|log-file|snapshot|config-change)\/src\//,
   /^packages\/transport-tcp\/src\/(?!tls\/)/,
-  /^packages\/core\/src\/migration\//,
 ];
 
 /** A replacement changes a module's default export, which a named import does not follow. */

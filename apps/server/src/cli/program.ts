@@ -21,7 +21,6 @@ import { addLeaderCommands, type LeaderActions } from '../leader/leader-command.
 import { parseMemberList } from '../members/member-list.ts';
 import { addMembersCommands, type MembersActions } from '../members/members-command.ts';
 import { maxMemoryBytesMin } from '../memory/memory-plan.ts';
-import { addMigrateCommand } from '../migrate/migrate-command.ts';
 import { addSecurityOptions, checkSecuritySettings } from '../security/security-options.ts';
 import { ConfigurableProgram } from '../settings/configurable-program.ts';
 import { addSnapshotCommands, type SnapshotActions } from '../snapshots/snapshot-command.ts';
@@ -95,7 +94,6 @@ export function createProgram(actions: CliActions): Command {
   addLeaderCommands(root, actions);
   addSnapshotCommands(root, actions);
   addBackupCommands(root, actions);
-  addMigrateCommand(root, start);
   addInspectCommands(root, actions);
   addCertsCommands(root);
   addUsersCommands(root);

@@ -1,6 +1,5 @@
 /** Text formatting shared by the log and snapshot reports. */
 import type { Member, Membership } from '@rsl/core';
-import type { LogMigration } from '@rsl/core/protocol';
 
 interface DamageReport {
   readonly damage: readonly {
@@ -19,10 +18,6 @@ export function* formatDamage({ damage, damageCount }: DamageReport): Generator<
 
 export const formatInUseWarning = (usedBy: string): string =>
   `in use by ${usedBy}: the files may have changed while they were read`;
-
-/** Formats the status of a log's move to another store. */
-export const formatMigration = ({ from, phase, to }: LogMigration): string =>
-  `migration from ${from} to ${to}: this log is ${phase}`;
 
 /** Formats a membership as one line, including the snapshot that seeded the group, if any. */
 export function formatMembership({ firstSlot, initialState, members, number }: Membership): string {

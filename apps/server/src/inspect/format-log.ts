@@ -5,12 +5,7 @@
 import path from 'node:path';
 import { formatBallot } from '@rsl/core/protocol';
 import type { InspectedSegment, InspectedStore, LogReport } from '@rsl/log-file/inspect';
-import {
-  formatDamage,
-  formatInUseWarning,
-  formatMembership,
-  formatMigration,
-} from './format-common.ts';
+import { formatDamage, formatInUseWarning, formatMembership } from './format-common.ts';
 
 export function* formatLogReport(report: LogReport): Generator<string> {
   yield '';
@@ -73,7 +68,6 @@ function* formatStore(store: InspectedStore): Generator<string> {
   for (const { count, position, store: peerStore } of store.storeVersions) {
     yield `  last reported by peer store ${peerStore}: start count ${count}, position ${position}`;
   }
-  if (store.migration !== undefined) yield `  ${formatMigration(store.migration)}`;
   if (store.leaseMs > 0) yield `  may have granted leases of up to ${store.leaseMs} ms`;
   if (store.skippedSlots.length > 0) yield `  skips slots ${store.skippedSlots.join(', ')}`;
   yield `  position ${store.position}${store.copied ? ', in copied files' : ''}`;

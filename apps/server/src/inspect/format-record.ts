@@ -1,7 +1,7 @@
 /** Formats one log record as text or JSON, without the bytes of its value. */
 import { formatBallot } from '@rsl/core/protocol';
 import type { InspectedRecord } from '@rsl/log-file/inspect';
-import { formatMembership, formatMigration } from './format-common.ts';
+import { formatMembership } from './format-common.ts';
 
 type LogRecord = InspectedRecord['record'];
 
@@ -33,8 +33,6 @@ export function formatRecord(record: LogRecord): string {
         `divergence of ${record.difference.subject} ` +
         `at or before slot ${record.difference.slot}`
       );
-    case 'migration':
-      return formatMigration(record.migration);
     // In a log that several groups share, this record identifies one of the replicas that use it.
     case 'owner':
       return `store ${record.owner.store} of replica ${record.owner.replica}`;

@@ -4,7 +4,6 @@ import { noOutcomes } from '../codec/recorded-outcomes.ts';
 import { missingSnapshotLayerError } from '../errors/missing-snapshot-layer.ts';
 import { wrongStateError } from '../errors/wrong-state.ts';
 import type { Timings } from '../limits.ts';
-import { claimLog, withMigration } from '../migration/migrated-log.ts';
 import type { SkipOptions, Support } from '../options/options.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import { mayPeersReplaceState, type Membership, type StoreId } from '../paxos/membership.ts';
@@ -78,13 +77,9 @@ async function openLog(
   factory: Factory<LogStore>,
   context: OpenContext,
 ): Promise<Pick<EngineResources, 'log' | 'recovered'>> {
-  let log = await factory.open(context);
+  const log = await factory.open(context);
   try {
     const recovered = await recoverLog(log);
-    if (recovered.migration !== undefined) {
-      await claimLog(log, recovered.migration);
-      log = withMigration(log, recovered.migration);
-    }
     const { copyStatus, store } = recovered.info;
     if (copyStatus === 'device-changed') {
       context.logger.warn({ store }, 'the log was created on a different device');

@@ -3,15 +3,9 @@ import { unreachable } from '@rsl/contracts';
 import { copyBytes } from '@rsl/bytes';
 import { OutcomeCollector, type RecordedOutcomes } from '../codec/recorded-outcomes.ts';
 import { CorruptionError } from '../errors/errors.ts';
-import { applyMigration } from '../migration/migrated-log.ts';
 import { type Ballot, compareBallots, higherBallot, zeroBallot } from '../paxos/ballot.ts';
 import { SlotRanges } from '../paxos/learning/slot-ranges.ts';
-import type {
-  LogRecord,
-  LogMigration,
-  RecordedDivergence,
-  StoreVersion,
-} from '../paxos/log-record.ts';
+import type { LogRecord, RecordedDivergence, StoreVersion } from '../paxos/log-record.ts';
 import type { Membership } from '../paxos/membership.ts';
 import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -37,8 +31,6 @@ export interface RecoveredState {
   readonly recordedDivergence: RecordedDivergence | undefined;
   /** What executing the slots produced originally. */
   readonly outcomes?: RecordedOutcomes;
-  /** Set if this log was the source or the target of a migration between log stores. */
-  readonly migration?: LogMigration | undefined;
 }
 
 /** How many slots past the decided prefix may have their decided values loaded into memory. */
@@ -58,8 +50,7 @@ const lostTailSlotsMax = 1_000_000;
  */
 export async function recoverLog(log: Pick<LogStore, 'recover'>): Promise<RecoveredState> {
   const scan = new RecoveryScan();
-  const rawInfo = await log.recover((record) => scan.visit(record));
-  const info = applyMigration(rawInfo, scan.migration, scan.startCount);
+  const info = await log.recover((record) => scan.visit(record));
   // A group that was bootstrapped from a backup has no log for the slots in that backup.
   const firstSlot = Math.max(info.firstSlot, (scan.membership?.initialState?.slot ?? 0) + 1);
   // Treat truncated slots as decided, even if their `decided-through` record never became durable.
@@ -86,7 +77,6 @@ export async function recoverLog(log: Pick<LogStore, 'recover'>): Promise<Recove
     outcomes: scan.outcomes.outcomes,
     skippedSlots: scan.skippedSlots,
     recordedDivergence: scan.recordedDivergence,
-    migration: scan.migration,
   };
 }
 
@@ -131,7 +121,6 @@ class RecoveryScan {
   leaseMs = 0;
   skippedSlots: readonly Slot[] = [];
   recordedDivergence: RecordedDivergence | undefined;
-  migration: LogMigration | undefined;
 
   visit(record: LogRecord): void {
     switch (record.kind) {
@@ -168,9 +157,6 @@ class RecoveryScan {
         return;
       case 'divergence':
         this.recordedDivergence = record.difference;
-        return;
-      case 'migration':
-        this.migration = record.migration;
         return;
       default:
         unreachable(record);

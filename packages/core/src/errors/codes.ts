@@ -347,7 +347,7 @@ const descriptions = {
     meaning:
       'The data directory belongs to another group or replica, ' +
       'or is left over from a group that disaster recovery has replaced with a new one. ' +
-      'This error also occurs if the log was migrated elsewhere, or was swapped for another log.',
+      'This error also occurs if the log was swapped for another log.',
     action: 'Start each replica with its own directory and its current log, never with a copy.',
   },
   RSL_STORE_ROLLBACK: {

@@ -34,9 +34,7 @@ export type LogRecord =
    * Why this replica's state may be wrong, or undefined once the suspicion is cleared. Supersedes
    * earlier records of this kind.
    */
-  | { readonly kind: 'divergence'; readonly difference: RecordedDivergence | undefined }
-  /** Written when the log is migrated to another store. Supersedes earlier records of this kind. */
-  | { readonly kind: 'migration'; readonly migration: LogMigration };
+  | { readonly kind: 'divergence'; readonly difference: RecordedDivergence | undefined };
 
 /**
  * Checksums of what executing some slots produced, against which a restart verifies its replay.
@@ -47,41 +45,6 @@ export interface OutcomesRecord {
   readonly kind: 'outcomes';
   readonly slot: Slot;
   readonly bytes: Uint8Array;
-}
-
-/**
- * The state of the latest migration, which copies a source log to a target log in another log
- * store. Both logs record this state, as JSON that is opaque to the log store.
- */
-export interface LogMigration {
-  /**
-   * A replica may use an `active` log, but never a `retired` log. During the migration, the source
-   * is `outgoing` and the target is `incoming`, and `commitFile` determines which of them is
-   * usable.
-   */
-  readonly phase: 'incoming' | 'outgoing' | 'active' | 'retired';
-  /**
-   * The absolute path, without the extension, of the file that says which log to use. If this is
-   * `/data/x`, the file is named either `/data/x.source` or `/data/x.target`.
-   */
-  readonly commitFile: string;
-  /** The locations of the source and target logs, for display only. */
-  readonly from: string;
-  readonly to: string;
-  /** The ID by which peers know this replica's log. A migration preserves it. */
-  readonly store: StoreId;
-  /**
-   * The store ID that this log itself had at the time of the migration. If the log gets a new store
-   * ID later (see `LogStore.changeStoreId`), the fields `store` and `lostTail` no longer apply.
-   */
-  readonly ownStore: StoreId;
-  /** Bounds on the votes that the source may have lost; see `LogInfo.lostTail`. */
-  readonly lostTail?: { readonly through: Slot; readonly ballot: Ballot };
-  /** The source's write counter (`LogInfo.position`) and start count before the migration. */
-  readonly position: number;
-  readonly startCount: number;
-  /** Added to the position that the store reports, so that peers never see it decrease. */
-  readonly positionOffset: number;
 }
 
 /** A mismatch with another member. It remains on record until a quorum agrees with this replica. */

@@ -37,7 +37,7 @@ export interface Factory<T, Context extends ProcessContext = OpenContext> {
   open(context: Context): Promise<T>;
   /**
    * Where a log store keeps its data: an absolute path or a URL. It appears in messages, and lets
-   * `startNode` notice that the store was replaced without a migration. It must hold no secret.
+   * `startNode` notice that the store was replaced by another one. It must hold no secret.
    */
   readonly location?: string;
   /**

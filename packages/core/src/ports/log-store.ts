@@ -149,7 +149,7 @@ export interface LogStore {
    * - Promises. A vote also counts as a promise of its ballot, even after the vote is discarded.
    * - The `lease` record with the longest duration.
    * - The newest `configuration`, `bootstrap`, `start`, `store-versions`, `skipped-slots`,
-   *   `divergence`, `migration` and `decided-through` records.
+   *   `divergence` and `decided-through` records.
    *
    * The truncation must become durable before or with the next append. Otherwise, after a crash, a
    * `decided-through` record could refer to slots that are neither stored nor truncated.

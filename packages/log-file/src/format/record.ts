@@ -71,7 +71,6 @@ const kinds: readonly FileRecord['kind'][] = [
   'lost-decided',
   'lost-tail',
   'divergence',
-  'migration',
   'outcomes',
   'owner-deleted',
 ];

@@ -12,7 +12,7 @@ export const ownerKind = 11;
 export const firstSlotKind = 12;
 export const lostVoteKind = 13;
 export const lostDecidedKind = 14;
-export const ownerDeletedKind = 19;
+export const ownerDeletedKind = 18;
 
 export const encodeOwner = (entry: OwnerEntry): Uint8Array =>
   Buffer.from(JSON.stringify(entry), 'utf8');

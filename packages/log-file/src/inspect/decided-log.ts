@@ -11,11 +11,9 @@ const logIn = (directory: string): InspectableLog => ({
 
 /**
  * Opens the decided prefix of the log in `directory`, for `replay` in `@rsl/snapshot/offline`.
- * Rejects with the errors of `inspectLog`, and also with:
- * - `RSL_LOG_CORRUPT` if the log is damaged, because an unreadable record might supersede an
- *   earlier vote. A log that only lacks its last records is accepted.
- * - `RSL_WRONG_STORE` if the log was migrated to another store, or is the target of an unfinished
- *   migration.
+ * Rejects with the errors of `inspectLog`, and with `RSL_LOG_CORRUPT` if the log is damaged,
+ * because an unreadable record might supersede an earlier vote. A log that only lacks its last
+ * records is accepted.
  */
 export async function openDecidedLog(
   directory: string,

@@ -1,14 +1,12 @@
-/** Restores, recovers and migrates a node whose machine keeps its state in a file of its own. */
+/** Restores and recovers a node whose machine keeps its state in a file of its own. */
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StoredPosition } from '@rsl/core';
-import { fileLog } from '@rsl/log-file';
 import { openSurvivorLog } from '@rsl/log-file/inspect';
 import { replay } from '@rsl/snapshot/offline';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import {
   createSnapshot,
-  migrateLog,
   restoreBackup,
   rewriteSnapshot,
   startNode,
@@ -42,8 +40,8 @@ describe.each([
     const counts = { loads: 0 };
     const store = storeIn(pathOf('state'), variant.storesHistory, () => (counts.loads += 1));
     const { isolation } = variant;
-    async function start(name: string, log = group.options(1, [1]).log ?? {}) {
-      const own = { machine, store, isolation, log, dataDir: pathOf(name) };
+    async function start(name: string) {
+      const own = { machine, store, isolation, dataDir: pathOf(name) };
       const node = await startNode({ ...group.options(1, [1]), ...own });
       onTestFinished(() => node.close());
       if (node.status().configuration === 0) await node.createGroup();
@@ -109,16 +107,6 @@ describe.each([
     const target = { group: log.name, to: pathOf('new/snapshots') };
     await replay({ ...options, stateMachine, beforeClose: (end) => end.writeInitialState(target) });
     await expectTotal('new', 10);
-  });
-
-  test('a migrated log still matches the stored state', async () => {
-    const { counts, pathOf, start } = await setUp();
-    const small = { segmentBytes: 256 * 1024 };
-    const log = fileLog(pathOf('moved'), small);
-    await migrateLog({ id: 1, dataDir: pathOf('old'), from: small, to: log });
-    const node = await start('old', log);
-    expect(await node.commands.add(1, patiently)).toBe(31);
-    expect(counts.loads).toBe(variant.storesHistory ? 0 : 1);
   });
 
   test('a member that lost its log but not its stored state votes again', async () => {

@@ -10,7 +10,7 @@ import {
   OverloadedError,
   type Slot,
 } from '@rsl/core';
-import { checkOptionNames, checkLogIsUsable, type OptionNames } from '@rsl/core/internal';
+import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import type { DecidedLog, OutcomesRecord, Value } from '@rsl/core/protocol';
 import { SlotLocations } from './slot-locations.ts';
 import type {
@@ -95,8 +95,6 @@ export async function scanValues(
     visit({ kind: 'owner-deleted' });
     return scanValues(log, { group: store.group, onProgress }, visit);
   }
-  // Refuse a stale or incomplete copy that a log migration has left behind.
-  await checkLogIsUsable(store.migration);
   let knownThrough = Math.max(store.decidedThrough, store.firstSlot - 1);
   while (locations.hasDecidedRecord(knownThrough + 1)) knownThrough += 1;
   return { identity, store, locations, outcomes, knownThrough };

@@ -1,6 +1,6 @@
 /** The result types of `inspectLog`. They are plain data, apart from the bytes of values. */
 import type { Ballot, Membership, ReplicaId, Slot, StoreId } from '@rsl/core';
-import type { LogMigration, LogRecord, StoreVersion, VoteBounds } from '@rsl/core/protocol';
+import type { LogRecord, StoreVersion, VoteBounds } from '@rsl/core/protocol';
 import type { LostTailRecord, SharedRecord, StoreIdentity } from './stored-types.ts';
 
 /** A part of the log that is corrupt, unreadable or missing. */
@@ -85,8 +85,6 @@ export interface InspectedStore {
   readonly lostTail: VoteBounds | undefined;
   /** True if the replica has recorded that its state may differ from the other members'. */
   readonly hasDiverged?: true;
-  /** The latest move of this log from one log store to another, if any. */
-  readonly migration?: LogMigration;
 }
 
 /** The end of the log, where the next write goes. */

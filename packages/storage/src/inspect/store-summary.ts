@@ -1,7 +1,6 @@
 /** Summarizes one replica's records for inspection. It builds no slot index. */
 import type { Ballot, ReplicaId, Slot, StoreId } from '@rsl/core';
 import type { LogRecord } from '@rsl/core/protocol';
-import { applyMigration } from '@rsl/core/internal';
 import { AcceptorState } from '../acceptor-state.ts';
 import type { OwnerEntry } from './stored-types.ts';
 import type { InspectedStore } from './report.ts';
@@ -90,9 +89,7 @@ export class StoreSummary {
     const findRecord = <K extends LogRecord['kind']>(kind: K) =>
       records.find((record): record is Extract<LogRecord, { kind: K }> => record.kind === kind);
     const start = findRecord('start');
-    const migration = findRecord('migration')?.migration;
-    const report = {
-      ...(migration && { migration }),
+    return {
       ...(findRecord('divergence')?.difference && { hasDiverged: true as const }),
       group,
       replica,
@@ -114,8 +111,6 @@ export class StoreSummary {
       lostTail,
       lost: [...damaged].map(([slot, ballot]) => ({ slot, ballot })),
     };
-    // If the log was migrated, report the store ID and position by which peers know the replica.
-    return applyMigration(report, migration, start?.count ?? 0);
   }
 }
 

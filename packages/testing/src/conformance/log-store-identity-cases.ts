@@ -156,32 +156,6 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
     },
   },
   {
-    name: 'retains the latest migration record after truncation and changeStoreId',
-    async run(open) {
-      const log = await openTestLog(open);
-      const migration = {
-        commitFile: '/data/migration-1',
-        from: '/data/lög',
-        to: '/mnt/log',
-        store: '00000000000000a1',
-        ownStore: log.info().store,
-        lostTail: { through: 2 ** 40, ballot: ballotOf(3) },
-        position: 2 ** 50,
-        startCount: 4,
-        positionOffset: 7,
-      };
-      const first: LogRecord = { kind: 'migration', migration: { ...migration, phase: 'active' } };
-      const last: LogRecord = { kind: 'migration', migration: { ...migration, phase: 'retired' } };
-      await appendRecords(log, [first, last]);
-      await forceSpaceReclamation(log);
-      const truncated = await reopenLog(log, open);
-      assert.deepEqual(lastRecordOfKind(truncated.records, 'migration'), last);
-      await truncated.log.changeStoreId();
-      const { records } = await reopenLog(truncated.log, open);
-      assert.deepEqual(lastRecordOfKind(records, 'migration'), last);
-    },
-  },
-  {
     name: 'changeStoreId durably assigns a new store ID',
     async run(open) {
       const log = await openTestLog(open);

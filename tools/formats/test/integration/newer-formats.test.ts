@@ -36,9 +36,6 @@ async function start(dataDir: string): Promise<void> {
   await (await node.startNode({ ...valuesOptions().options, ...common, members, dataDir })).close();
 }
 
-const migrate = (dataDir: string) =>
-  node.migrateLog({ id: 1, dataDir, from: log, to: fileLog(join(dataDir, 'new'), fileLogOptions) });
-
 const refusal = (text: string) => ({
   code: 'RSL_INCOMPATIBLE',
   message: expect.stringContaining(text),
@@ -71,7 +68,6 @@ describe.each<readonly [string, (directory: string) => void]>([
     raise(directory);
     await expectRefusals(folder, 'log format', {
       start: () => start(dataDir),
-      migrate: () => migrate(dataDir),
       inspect: () => inspectLog(directory),
       lock: () => lockLog(directory),
       recover: () => openSurvivorLog(directory),
@@ -109,7 +105,6 @@ describe.each([
     const to = { dataDir: join(folder, 'restored') };
     await expectRefusals(folder, format, {
       start: () => start(dataDir),
-      migrate: () => migrate(dataDir),
       replay: () => replay({ log: decided, snapshots, stateMachine: machine.create() }),
       restoreDirectory: () => node.restoreBackup({ ...to, backup: snapshots }),
       restoreFile: () => node.restoreBackup({ ...to, backup: newestIn(snapshots) }),
@@ -162,7 +157,6 @@ test('a newer address.json is refused', async () => {
   fs.writeFileSync(join(dataDir, 'address.json'), '{"format":2}\n');
   await expectRefusals(folder, 'format', {
     start: () => start(dataDir),
-    migrate: () => migrate(dataDir),
   });
 });
 
