@@ -348,9 +348,6 @@ importers:
 
   apps/server:
     dependencies:
-      '@peculiar/x509':
-        specifier: 'catalog:'
-        version: 3.1.0(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)
       '@rsl/admin':
         specifier: workspace:0.x
         version: link:../../packages/admin
@@ -384,9 +381,6 @@ importers:
       '@rsl/transport-tcp':
         specifier: workspace:0.x
         version: link:../../packages/transport-tcp
-      cli-progress:
-        specifier: 'catalog:'
-        version: 3.12.0
       cluster-key-slot:
         specifier: 'catalog:'
         version: 1.1.2
@@ -399,18 +393,12 @@ importers:
       pino:
         specifier: 'catalog:'
         version: 10.4.0
-      pretty-bytes:
-        specifier: 'catalog:'
-        version: 7.2.0
       prom-client:
         specifier: 'catalog:'
         version: 15.1.3
-      reflect-metadata:
-        specifier: 'catalog:'
-        version: 0.2.2
-      yaml:
-        specifier: 'catalog:'
-        version: 2.9.1
+      rsl:
+        specifier: workspace:0.x
+        version: link:../../packages/cli
     devDependencies:
       '@rsl/bytes':
         specifier: workspace:*
@@ -427,9 +415,6 @@ importers:
       '@rsl/platform':
         specifier: workspace:*
         version: link:../../packages/platform
-      '@types/cli-progress':
-        specifier: 'catalog:'
-        version: 3.11.6
       '@types/functional-red-black-tree':
         specifier: 'catalog:'
         version: 1.0.6
@@ -548,6 +533,64 @@ importers:
       reflect-metadata:
         specifier: 'catalog:'
         version: 0.2.2
+
+  packages/cli:
+    dependencies:
+      '@peculiar/x509':
+        specifier: 'catalog:'
+        version: 3.1.0(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@rsl/admin':
+        specifier: workspace:0.x
+        version: link:../admin
+      '@rsl/client':
+        specifier: workspace:0.x
+        version: link:../client
+      '@rsl/core':
+        specifier: workspace:0.x
+        version: link:../core
+      '@rsl/log-file':
+        specifier: workspace:0.x
+        version: link:../log-file
+      '@rsl/log-nvm':
+        specifier: workspace:0.x
+        version: link:../log-nvm
+      '@rsl/node':
+        specifier: workspace:0.x
+        version: link:../node
+      '@rsl/snapshot':
+        specifier: workspace:0.x
+        version: link:../snapshot
+      '@rsl/transport-tcp':
+        specifier: workspace:0.x
+        version: link:../transport-tcp
+      cli-progress:
+        specifier: 'catalog:'
+        version: 3.12.0
+      commander:
+        specifier: 'catalog:'
+        version: 14.0.3
+      pretty-bytes:
+        specifier: 'catalog:'
+        version: 7.2.0
+      reflect-metadata:
+        specifier: 'catalog:'
+        version: 0.2.2
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
+    devDependencies:
+      '@rsl/certificates':
+        specifier: workspace:*
+        version: link:../certificates
+      '@rsl/platform':
+        specifier: workspace:*
+        version: link:../platform
+      '@types/cli-progress':
+        specifier: 'catalog:'
+        version: 3.11.6
+      get-port:
+        specifier: 'catalog:'
+        version: 7.2.0
 
   packages/client:
     devDependencies:

@@ -44,6 +44,8 @@ export interface Hello {
   /** The highest protocol version that the client supports. */
   readonly version: number;
   readonly group: string;
+  /** The client sends only `admin` requests. It is served even if the replica cannot serve calls. */
+  readonly isForAdmin?: true;
   /** `ticket` is that of the latest welcome that had one. */
   readonly auth?: Credentials & { readonly ticket?: Uint8Array | undefined };
 }
@@ -145,7 +147,7 @@ export interface ClientRequest {
   readonly number: number;
   readonly timeoutMs: number;
   readonly body: RequestBody;
-  /** A batch of queries (see query-batch.ts) if `body.what` is 'queries'; otherwise empty. */
+  /** For `queries`, a batch (see query-batch.ts). For `admin`, JSON arguments. Otherwise empty. */
   readonly bytes: Uint8Array;
 }
 
@@ -158,6 +160,7 @@ export type RequestBody =
   | { readonly what: 'use'; readonly session: string; readonly acknowledged: number }
   | { readonly what: 'close'; readonly session: string }
   | { readonly what: 'queries'; readonly consistency: ReadLevel }
+  | { readonly what: 'admin'; readonly operation: string }
   | { readonly what: 'status' }
   | { readonly what: 'ping' };
 
@@ -258,6 +261,7 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
   switch (message.kind) {
     case 'hello':
       fields.u16(message.version);
+      fields.u8(Number(message.isForAdmin === true));
       writeText(message.group, out);
       if (message.auth === undefined) return;
       writeText(message.auth.username, out);
@@ -354,7 +358,9 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
   const next = (): Uint8Array => values.nextBytes(fields);
   switch (kind) {
     case 'hello': {
-      const hello = { kind, version: fields.u16(), group: textOf(next()) };
+      const version = fields.u16();
+      const purpose = readBoolean(fields.u8()) && { isForAdmin: true as const };
+      const hello = { kind, version, ...purpose, group: textOf(next()) };
       if (fields.remaining === 0) return hello;
       const credentials = { username: textOf(next()), password: textOf(next()) };
       return {
@@ -515,7 +521,7 @@ function parseRequestBody(value: Uint8Array): RequestBody {
   if (value.length > requestBodyBytesMax) {
     throw frameError(`a request has ${value.length} bytes; the limit is ${requestBodyBytesMax}`);
   }
-  const { acknowledged, consistency, session, ttlMs, what } = parseJsonObject(value);
+  const { acknowledged, consistency, operation, session, ttlMs, what } = parseJsonObject(value);
   const hasSession = typeof session === 'string';
   if (what === 'open' && isNumber(ttlMs)) return { what, ttlMs };
   if (what === 'use' && hasSession && isNumber(acknowledged)) {
@@ -523,6 +529,7 @@ function parseRequestBody(value: Uint8Array): RequestBody {
   }
   if (what === 'close' && hasSession) return { what, session };
   if (what === 'queries') return { what, consistency: parseConsistency(consistency) };
+  if (what === 'admin' && typeof operation === 'string') return { what, operation };
   if (what === 'status' || what === 'ping') return { what };
   throw frameError('unknown or malformed request');
 }

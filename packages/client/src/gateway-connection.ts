@@ -1,16 +1,9 @@
 /** The replica's end of one client connection: relays its commands and answers its requests. */
 import { unreachable } from '@rsl/contracts';
-import {
-  isRslError,
-  type Replica,
-  type Role,
-  QueryFailedError,
-  RslError,
-  sessionLimits,
-} from '@rsl/core';
-import { type ClientConnection, type ClientConnectionEvents, frameError } from '@rsl/core/protocol';
+import { isRslError, type Role, QueryFailedError, RslError, sessionLimits } from '@rsl/core';
+import { type ClientConnectionEvents, frameError } from '@rsl/core/protocol';
 import { checkRole, decodeSubBatch, encodeSessionId } from '@rsl/core/internal';
-import type { AccessControl, Principal, RefusalEvent } from './access/access-control.ts';
+import type { Principal, RefusalEvent } from './access/access-control.ts';
 import {
   type ClientRequest,
   type ClientCommands,
@@ -25,46 +18,21 @@ import {
 } from './client-messages.ts';
 import { replicaSideTimeoutMs } from './client-options.ts';
 import { partAt } from './commands/command-parts.ts';
+import { answerAdminRequest } from './gateway/admin-requests.ts';
 import { ConnectionQueries, requestOverheadBytes } from './gateway/connection-queries.ts';
+import type { GatewayContext, Query } from './gateway/gateway-context.ts';
 import { type FrameSteps, Inbox } from './gateway/inbox.ts';
 import { Outbox, type OutgoingMessage, slowReaderBytes } from './gateway/outbox.ts';
-import type { MemoryAccount, MemoryBudget } from './memory-budget.ts';
+import type { MemoryAccount } from './memory-budget.ts';
 import { toWireError } from './wire-error.ts';
 import { ConnectionWatches } from './watches/connection-watches.ts';
-import type { WatchHub } from './watches/watch-hub.ts';
-import type { WorkShare } from './work-share.ts';
 
 /** The commands of one frame, whose bytes stay in memory while any part of it is pending. */
 type SubBatch = ReturnType<typeof decodeSubBatch> & { pendingPartCount: number };
-type Query = (query: Uint8Array) => Uint8Array;
 
 interface Answer {
   readonly slot: number;
   readonly bytes: Uint8Array;
-}
-
-export interface GatewayContext {
-  readonly replica: Pick<
-    Replica,
-    'barrier' | 'executedThrough' | 'id' | 'limits' | 'relay' | 'status'
-  >;
-  /** The name of the replica's group. */
-  readonly group: string;
-  readonly connection: ClientConnection;
-  /** Runs a query on the state machine. Undefined if the state machine does not support queries. */
-  readonly query: Query | undefined;
-  /** Returns the role that a client needs for a query. */
-  readonly queryRole?: ((query: Uint8Array) => Role | undefined) | undefined;
-  readonly hub?: WatchHub | undefined;
-  readonly access: AccessControl;
-  readonly leaderHint: () => LeaderHint;
-  /** Reading from the client pauses while this many commands and requests are pending. */
-  readonly commandsMax: number;
-  /** Divides memory among the connections. */
-  readonly budget: MemoryBudget;
-  /** Divides time, and the capacity for pending commands, among the connections. */
-  readonly share: WorkShare;
-  readonly onClosed: () => void;
 }
 
 /** The interval of `onTick`. */
@@ -90,6 +58,8 @@ const refusalEventsByCode: Readonly<Record<string, RefusalEvent>> = {
 };
 
 export class GatewayConnection implements ClientConnectionEvents {
+  /** See `Hello.isForAdmin`. */
+  isForAdmin = false;
   readonly #context: GatewayContext;
   readonly #account: MemoryAccount;
   readonly #inbox: Inbox;
@@ -165,6 +135,8 @@ export class GatewayConnection implements ClientConnectionEvents {
     const principal = this.#principal;
     if (principal === undefined)
       throw frameError('the client must send hello first, and wait for the welcome');
+    if (this.isForAdmin !== (message.kind === 'request' && message.body.what === 'admin'))
+      throw frameError('admin requests need a connection of their own');
     if (message.kind === 'commands') yield* this.#onCommands(message, principal);
     else if (message.kind === 'request') void this.#onRequest(message, principal);
     else if (message.kind === 'watch')
@@ -273,8 +245,10 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (this.#principal !== undefined) this.#sendOrQueue(hint);
   }
 
-  #onHello({ auth, group, version }: Hello): void {
+  #onHello(hello: Hello): void {
+    const { group, isForAdmin = false, version } = hello;
     this.#hasHello = true;
+    this.isForAdmin = isForAdmin;
     const { access, connection, group: localGroup } = this.#context;
     // A newer client is accepted: the welcome tells it to use this replica's protocol version.
     if (group !== localGroup || version < clientProtocolVersion) {
@@ -291,7 +265,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     }
     let login;
     try {
-      login = access.logIn(connection, auth, this.#abort.signal);
+      login = access.logIn(connection, hello, this.#abort.signal);
     } catch (error) {
       return this.#onLoginFailed(error);
     }
@@ -325,7 +299,8 @@ export class GatewayConnection implements ClientConnectionEvents {
     }
     this.#principal = principal;
     principal.revoked?.addEventListener('abort', this.#onRevoked);
-    connection.setAuthenticated?.(true);
+    // A removed member keeps its certificate, so it must not be able to crowd out clients.
+    connection.setAuthenticated?.(principal.memberIds === undefined);
     const { commandBytesMax, pendingBytesMax, pendingCommandsMax } = replica.limits;
     const { multicallBytesMax } = replica.relay;
     const limits = { commandBytesMax, multicallBytesMax, pendingBytesMax, pendingCommandsMax };
@@ -515,7 +490,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     try {
       // Allow one request at a time regardless, so that the user's sessions stay alive.
       if (this.#pendingCount > 1) this.#account.checkAbandoned();
-      const response = await this.#handleRequest(body, { timeoutMs }, principal);
+      const response = await this.#handleRequest(body, request.bytes, { timeoutMs }, principal);
       this.#sendOrQueue({ kind: 'response', number, ...response });
     } catch (error) {
       this.#deny(number, error);
@@ -532,11 +507,12 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   async #handleRequest(
     body: Exclude<RequestBody, { readonly what: 'queries' }>,
+    bytes: Uint8Array,
     options: { readonly timeoutMs: number },
     principal: Principal,
   ): Promise<Answer> {
     const { relay } = this.#context.replica;
-    const { owner, role } = principal;
+    const { memberIds, name: user, owner, role } = principal;
     if ('session' in body) this.#checkSession(body.session, principal);
     switch (body.what) {
       case 'open': {
@@ -552,6 +528,13 @@ export class GatewayConnection implements ClientConnectionEvents {
         // Send the last results first, because the client disconnects when it gets this response.
         this.#outbox.flush(() => false);
         return { slot: 0, bytes: emptyBytes };
+      case 'admin': {
+        const { signal } = this.#abort;
+        const request = { ...options, operation: body.operation, user, role, memberIds, signal };
+        const input = { bytes, pendingCount: this.#pendingCount };
+        const { administer } = this.#context;
+        return { slot: 0, bytes: await answerAdminRequest(administer, request, input) };
+      }
       case 'status':
         return { slot: 0, bytes: Buffer.from(JSON.stringify(this.#context.replica.status())) };
       case 'ping':

@@ -12,5 +12,6 @@ export {
   type QueryOptions,
 } from './client-options.ts';
 export { type Client, connectClient } from './client.ts';
+export type { Administer, AdminRequest } from './gateway/admin-requests.ts';
 export { machineCalls } from './machine-client.ts';
 export { type ClientServer, serveClients, type ServeClientsOptions } from './serve-clients.ts';

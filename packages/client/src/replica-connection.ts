@@ -69,7 +69,7 @@ export interface ReplicaConnectionOptions extends CredentialOptions {
 const backoffExponentMax = 16;
 
 /** True if the error shows a protocol or TLS mismatch between this client and the other side. */
-const isOtherProtocol = (error: Error): boolean =>
+export const isOtherProtocol = (error: Error): boolean =>
   error instanceof ConnectError
     ? ['not-rsl', 'incompatible', 'peer-port', 'tls'].includes(error.reason)
     : isRslError(error, 'RSL_FRAME_INVALID');

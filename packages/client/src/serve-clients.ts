@@ -20,6 +20,7 @@ import { AccessControl } from './access/access-control.ts';
 import { resolveUsers, type Users } from './access/users.ts';
 import { connectionLimitsOf, type LeaderHint, noLeaderCondition } from './client-messages.ts';
 import { GatewayConnection, gatewayTickMs } from './gateway-connection.ts';
+import type { Administer } from './gateway/admin-requests.ts';
 import { budgetOf } from './memory-budget.ts';
 import { type QueryMachine, withExceptionLog } from './watches/query-machine.ts';
 import { watchHubOf } from './watches/local-watches.ts';
@@ -37,6 +38,8 @@ export interface ServeClientsOptions {
    * certificate, and every plaintext client is an admin.
    */
   readonly users?: string | Uint8Array | Users | undefined;
+  /** Runs the operations of the `rsl` command. `startNode` supplies it. */
+  readonly administer?: Administer;
   readonly logger?: Logger;
   readonly clock?: Clock;
 }
@@ -72,6 +75,7 @@ const optionNames: OptionNames<ServeClientsOptions> = {
   listen: true,
   stateMachine: true,
   users: true,
+  administer: true,
   logger: true,
   clock: true,
 };
@@ -109,7 +113,7 @@ export async function serveClients<C, R>(
 
 type GatewayOptions = ServeClientsOptions &
   typeof internalOptions &
-  Required<Omit<ServeClientsOptions, 'stateMachine'>> & { readonly users: Users | undefined };
+  Required<Omit<ServeClientsOptions, 'administer' | 'stateMachine'>> & { readonly users: Users | undefined };
 
 class Gateway<C, R> implements ClientServer {
   readonly #connections = new Set<GatewayConnection>();
@@ -126,7 +130,7 @@ class Gateway<C, R> implements ClientServer {
     this.#replica = replica;
     this.#listener = listener;
     this.#users = options.users;
-    const { clock, connectionCommandsMax: commandsMax, logger, stateMachine } = options;
+    const { administer, clock, connectionCommandsMax: commandsMax, logger, stateMachine } = options;
     const query =
       stateMachine?.query && withExceptionLog(stateMachine.query.bind(stateMachine), logger, clock);
     const queryRole = stateMachine?.queryRole?.bind(stateMachine);
@@ -142,7 +146,7 @@ class Gateway<C, R> implements ClientServer {
     const sharedOptions = { replica, group, query, queryRole, hub, access, leaderHint, ...bounds };
     listener.serve((connection: ClientConnection) => {
       const onClosed = (): void => void this.#connections.delete(gatewayConnection);
-      const gatewayConnection = new GatewayConnection({ connection, onClosed, ...sharedOptions });
+      const gatewayConnection = new GatewayConnection({ connection, onClosed, administer, ...sharedOptions });
       this.#connections.add(gatewayConnection);
       return gatewayConnection;
     });
@@ -230,7 +234,7 @@ class Gateway<C, R> implements ClientServer {
     if (this.#connections.size === 0) return;
     const status = this.#replica.status();
     if (!isNotAdmitted(status) && status.release?.missing === undefined) return;
-    for (const connection of this.#connections) connection.end();
+    for (const connection of this.#connections) if (!connection.isForAdmin) connection.end();
   }
 }
 

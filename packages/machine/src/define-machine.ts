@@ -156,7 +156,7 @@ function count(byModule: Map<string, number>, module: string): number {
   return earlier;
 }
 
-function machineOf(definition: AnyDefinition, copies?: ReleaseCopies): Machine {
+export function machineOf(definition: AnyDefinition, copies?: ReleaseCopies): Machine {
   const create = (options: CreateMachineOptions = {}): MachineInstance => {
     checkOptionNames(options, createOptionNames);
     return new RunningMachine(copies ?? withoutCopies(definition), options);

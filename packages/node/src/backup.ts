@@ -1,4 +1,4 @@
-/** `RslNode.backup`: saves a snapshot of every acknowledged command, and copies it. */
+/** Backups, for `RslNode.backup` and `rsl backup`: saves a current snapshot, and copies it. */
 import fs from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import {
@@ -11,7 +11,8 @@ import {
   type Slot,
 } from '@rsl/core';
 import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
-import { copySnapshot, type Snapshots } from '@rsl/snapshot';
+import type { SnapshotReader } from '@rsl/core/protocol';
+import { copySnapshot, type CopySnapshotOptions, type Snapshots } from '@rsl/snapshot';
 import { describeValue } from './addresses.ts';
 
 /** The result of `RslNode.backup`. */
@@ -28,7 +29,7 @@ export interface Backup {
 
 const optionNames: OptionNames<CallOptions> = { signal: true, timeoutMs: true };
 const { pendingCallsMax } = defaultLimits;
-const readBytes = 1024 * 1024;
+export const readBytes = 1024 * 1024;
 
 /** Makes one node's backups, one at a time. */
 export class BackupQueue {
@@ -96,23 +97,8 @@ export class BackupQueue {
   ): Promise<Backup> {
     const { signal } = options;
     await unlessAborted(previous, signal);
-    // A node that is behind or cut off would otherwise supply the same old state day after day.
-    await this.#replica.barrier('linearizable', options);
-    const saved = await unlessAborted(this.#snapshots.saveNow(), signal);
-    // A newer snapshot may already have replaced the saved one.
-    const reader = await this.#snapshots.open(this.#snapshots.list[0] ?? saved.meta);
-    try {
-      const { meta, location } = await copySnapshot({
-        directory,
-        group: this.#replica.status().group,
-        meta: reader.meta,
-        read: (offset) => reader.read(offset, readBytes),
-        signal,
-      });
-      return { slot: meta.slot, location, bytes: meta.bytes, digest: meta.digest };
-    } finally {
-      await reader.close();
-    }
+    const reader = await openCurrentSnapshot(this.#replica, this.#snapshots, options);
+    return writeBackup(reader, { directory, group: this.#replica.status().group, signal });
   }
 
   #resolveDirectory(directory: string): string {
@@ -130,6 +116,33 @@ export class BackupQueue {
   }
 }
 
+/** Saves and opens a snapshot that has every command that was acknowledged before the call. */
+export async function openCurrentSnapshot(
+  replica: Pick<Replica, 'barrier'>,
+  snapshots: Snapshots,
+  options: CallOptions & { readonly signal: AbortSignal },
+): Promise<SnapshotReader> {
+  // A node that is behind or cut off would otherwise supply the same old state day after day.
+  await replica.barrier('linearizable', options);
+  const saved = await unlessAborted(snapshots.saveNow(), options.signal);
+  // A newer snapshot may already have replaced the saved one.
+  return snapshots.open(snapshots.list[0] ?? saved.meta);
+}
+
+/** Makes a verified and durable copy of a local or remote snapshot, and closes `reader`. */
+export async function writeBackup(
+  reader: SnapshotReader,
+  options: Omit<CopySnapshotOptions, 'meta' | 'read'>,
+): Promise<Backup> {
+  try {
+    const read = (offset: number): Promise<Uint8Array> => reader.read(offset, readBytes);
+    const { meta, location } = await copySnapshot({ ...options, meta: reader.meta, read });
+    return { slot: meta.slot, location, bytes: meta.bytes, digest: meta.digest };
+  } finally {
+    await reader.close();
+  }
+}
+
 /** Resolves the symbolic links in the part of an absolute path that exists. */
 function realPathOf(path: string): string {
   try {
@@ -142,8 +155,9 @@ function realPathOf(path: string): string {
 /** Settles like `work`, or rejects once `signal` has fired. The work itself continues. */
 function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((onDone, onFailed) => {
-    if (signal.aborted) onFailed(signal.reason);
-    signal.addEventListener('abort', () => onFailed(signal.reason));
-    work.then(onDone, onFailed);
+    const onAbort = (): void => onFailed(signal.reason);
+    if (signal.aborted) onAbort();
+    signal.addEventListener('abort', onAbort);
+    void work.then(onDone, onFailed).finally(() => signal.removeEventListener('abort', onAbort));
   });
 }

@@ -106,7 +106,7 @@ export function connect<M extends Machine = Machine>(options: ConnectOptions<M>)
   };
 }
 
-function resolveConnector(
+export function resolveConnector(
   { addresses, logger, resolve, tls }: ConnectOptions,
   transport: ConnectOptions['transport'] = {},
 ): { readonly connector: ClientConnector; readonly tlsControls: readonly TlsControl[] } {

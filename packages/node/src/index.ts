@@ -128,6 +128,11 @@ export {
   type TlsStatus,
 } from '@rsl/transport-tcp';
 export type { MemberAddress, MemberAddresses } from './addresses.ts';
+export {
+  type AdminConnection,
+  type ConnectAdminOptions,
+  connectAdmin,
+} from './administration/connect-admin.ts';
 export type * from './api.ts';
 export type { Backup } from './backup.ts';
 export { type ConnectOptions, connect, type RslClient } from './connect.ts';

@@ -40,6 +40,8 @@ export interface MembersChange {
   readonly move?: MemberAddresses;
   /** Members that should vote again after their data was lost, copied or rolled back. */
   readonly renew?: ReplicaId | readonly ReplicaId[];
+  /** Replaces the application's text that is stored with the members. At most 8 KiB. */
+  readonly cookie?: string;
 }
 
 /** The result of a change that took effect. */
@@ -112,6 +114,7 @@ const changeNames: OptionNames<MembersChange> = {
   demote: true,
   move: true,
   renew: true,
+  cookie: true,
 };
 const optionNames: OptionNames<AddOptions> = {
   role: true,
@@ -183,6 +186,9 @@ function parseChange(change: MembersChange, options: AddOptions): MembersEdit {
   const { role = 'voter' } = options;
   if (role !== 'voter' && role !== 'observer')
     throw new InvalidOptionError('role', `expected voter or observer, got ${describeValue(role)}`);
+  const { cookie } = change;
+  if (cookie !== undefined && typeof cookie !== 'string')
+    throw new InvalidOptionError('cookie', `expected a string, got ${describeValue(cookie)}`);
   const parseIds = (name: 'demote' | 'promote' | 'remove' | 'renew'): readonly ReplicaId[] => {
     const ids = [change[name] ?? []].flat();
     for (const id of ids) checkId(name, id);
@@ -195,6 +201,7 @@ function parseChange(change: MembersChange, options: AddOptions): MembersEdit {
     demote: parseIds('demote'),
     move: parseMembers('move', change.move ?? {}),
     renew: parseIds('renew'),
+    ...(cookie !== undefined && { cookie }),
   };
 }
 

@@ -34,7 +34,7 @@ function logMembershipProblems(
         { event: 'non-voter', store, memberStore: member.store },
         'this member cannot vote, because its data was lost or is a copy; if voting does not ' +
           `resume automatically, let member ${self} vote again with node.members.renew() or ` +
-          '`rsl-server members renew`',
+          '`rsl members renew`',
       );
     }
   };
@@ -77,6 +77,6 @@ async function warnOfMemberListMismatch(
     { event: 'ignored-option', option: 'members' },
     `the list of members has the IDs ${idsOf(listed)}, but the stored members are ` +
       `${idsOf(replica.status().members)}; correct the list, or change the membership ` +
-      'with node.members or `rsl-server members`',
+      'with node.members or `rsl members`',
   );
 }

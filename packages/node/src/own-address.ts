@@ -170,7 +170,7 @@ export class OwnAddressUpdater {
       { event: 'address', given, stored: current },
       `the group knows this node as ${peerAddressOf(current)}, but its entry in the list of ` +
         `members (${peerAddressOf(given)}) differs; correct the list, or use ` +
-        'node.members.move() or `rsl-server members address`',
+        'node.members.move() or `rsl members address`',
     );
   }
 

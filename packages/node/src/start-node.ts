@@ -5,6 +5,7 @@ import type { Invocation } from '@rsl/machine';
 import { resolveUsers } from '@rsl/client/internal';
 import { checkNoDuplicateCore, resolveLogger } from '@rsl/core/internal';
 import { type ClientServer, serveClients, type ServeClientsOptions } from '@rsl/client';
+import { createAdministration } from './administration/administration.ts';
 import type { LocalNodeOptions, NodeMachine, NodeOptions, RslNode } from './api.ts';
 import { FailureReporter } from './failure-report.ts';
 import { warnOfFileSystem } from './file-system-warnings.ts';
@@ -122,7 +123,8 @@ export async function assembleNode(
     if (ownsLog) recordLogLocation(dataDir, log);
     if (ownsLog) warnOfFileSystem(dataDir, logger);
     if (isLocal) await startLocalGroup(node, logger);
-    node.clients = await serve(replica, network, { stateMachine, users, logger });
+    const administer = createAdministration(node, members, logger);
+    node.clients = await serve(replica, network, { stateMachine, users, administer, logger });
   });
   logWhileWaiting(replica, logger);
   if (!isLocal)

@@ -60,6 +60,8 @@ export interface Snapshots extends Layer {
   pauseSaving(): void;
   /** Resumes automatic saves. A save that is due starts immediately. */
   resumeSaving(): void;
+  /** True between `pauseSaving` and `resumeSaving`. */
+  readonly isSavingPaused: boolean;
   /** The complete, durable snapshots, newest first. Empty before the replica starts. */
   readonly list: readonly SnapshotMeta[];
   /** The operations in progress, at most one of each kind. */
@@ -129,6 +131,7 @@ export const snapshotsWorkerEntry = (options: SnapshotProtocolOptions): Factory<
 });
 
 class SnapshotsImpl implements Snapshots {
+  isSavingPaused = false;
   readonly name = 'snapshots';
   readonly channel = snapshotChannel;
   readonly truncatesLog = true;
@@ -183,10 +186,12 @@ class SnapshotsImpl implements Snapshots {
 
   pauseSaving(): void {
     this.#runningService.pauseSaving();
+    this.isSavingPaused = true;
   }
 
   resumeSaving(): void {
     this.#runningService.resumeSaving();
+    this.isSavingPaused = false;
   }
 
   get #runningService(): SnapshotService {

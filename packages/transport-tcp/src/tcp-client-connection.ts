@@ -67,7 +67,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
 
   selectGroup(group: string): string | undefined {
     this.identity = this.#session?.clientIdentityIn(group);
-    return this.#session?.checkClient(group)?.detail;
+    return this.#session?.checkClientOrMember(group)?.detail;
   }
 
   setEventHandlers(events: ClientConnectionEvents): void {

@@ -1,6 +1,6 @@
 /** The options of `start` and `join` that configure the admin port. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { parseHostPort } from '../cli-common/option-parsers.ts';
+import { parseHostPort } from 'rsl/internal';
 
 export function addAdminOptions(command: Command): void {
   const adminHelp = 'listen address for metrics, health checks and the dashboard';

@@ -2,7 +2,7 @@
 import { hostname } from 'node:os';
 import type { PeerAddress, Replica } from '@rsl/core';
 import { formatAddress, type HostPort, parseAddress } from '@rsl/transport-tcp';
-import { peerHostOf } from '../members/member-list.ts';
+import { peerHostOf } from 'rsl/internal';
 import type { StartSettings } from './start-settings.ts';
 
 const isWildcard = (host: string): boolean => host === '0.0.0.0' || host === '::';

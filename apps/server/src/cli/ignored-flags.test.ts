@@ -4,7 +4,6 @@ import { findIgnoredFlags } from './ignored-flags.ts';
 import { numberOptions } from './number-options.ts';
 import type { StartSettings } from './start-settings.ts';
 
-const members = [{ id: 1, addresses: { tcp: 'a:1', client: 'a:2' } }];
 const logBytes = numberOptions.logBytes.defaultValue;
 const tlsOnly = { tlsCert: 'cert.pem', tlsMode: 'tls-only' } as const;
 
@@ -16,14 +15,10 @@ test.each<[Partial<StartSettings>, string[]]>([
   [{ sharedKeyFile: 'key', transport: 'rdma' }, []],
   [{ allowPlaintext: true, ...tlsOnly }, ['--allow-plaintext']],
   [{ allowPlaintext: true }, []],
-  [{ members }, ['the session address a:2 in --members']],
-  [{ members, sessionListen: { host: 'a', port: 2 } }, []],
   [{ adminHost: ['a'] }, ['--admin-host']],
 ])('%j ignores %j', (given, expected) => {
   const settings = {
-    id: 1,
     adminHost: [],
-    members: [],
     logBytes,
     transport: 'tcp',
     ...given,

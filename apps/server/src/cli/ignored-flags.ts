@@ -9,9 +9,7 @@ export interface IgnoredFlag {
 }
 
 export function findIgnoredFlags(settings: StartSettings): readonly IgnoredFlag[] {
-  const { id, logBytes, members, sessionListen, sharedKeyFile, transport } = settings;
-  // `addresses.client` is for session clients (`@rsl/client`), not for Redis clients.
-  const sessionAddress = members.find((member) => member.id === id)?.addresses.client;
+  const { logBytes, sharedKeyFile, transport } = settings;
   const usesNvmLog = settings.log !== undefined;
   const checks = [
     {
@@ -33,11 +31,6 @@ export function findIgnoredFlags(settings: StartSettings): readonly IgnoredFlag[
       option: '--allow-plaintext',
       isIgnored: settings.allowPlaintext && !acceptsPlaintext(settings),
       reason: 'in the TLS mode tls-only, every port refuses plaintext',
-    },
-    {
-      option: `the session address ${sessionAddress} in --members`,
-      isIgnored: sessionAddress !== undefined && sessionListen === undefined,
-      reason: 'this server accepts no session clients without --session-listen',
     },
   ];
   return checks.filter(({ isIgnored }) => isIgnored);

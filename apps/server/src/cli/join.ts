@@ -1,15 +1,14 @@
 /** `rsl-server join`: gets a group's member list, and starts a replica that waits to be added. */
-import { InvalidOptionError, type PeerAddress, type ReplicaStatus } from '@rsl/core';
+import { InvalidOptionError, type PeerAddress } from '@rsl/core';
+import type { ConnectAdminOptions } from '@rsl/node';
 import { formatAddress } from '@rsl/transport-tcp';
-import { type ServerAddress, withAdminClient } from '../cli-common/admin-client.ts';
-import { withReplicaCredentials } from '../cli-common/credential-options.ts';
+import { memberConnectOptionsOf, withConnection } from 'rsl/internal';
 import { hasLog } from './log-store.ts';
 import type { JoinSettings } from './start-settings.ts';
 import { startServer } from './start.ts';
 
 export async function joinGroup({ member, ...settings }: JoinSettings): Promise<void> {
-  const server = { ...withReplicaCredentials(member, settings), group: settings.group };
-  const members = await fetchMembers(server, settings);
+  const members = await fetchMembers(memberConnectOptionsOf(member, settings), settings);
   await startServer({ ...settings, members });
 }
 
@@ -18,19 +17,16 @@ export async function joinGroup({ member, ...settings }: JoinSettings): Promise<
  * replica can use the list in its log.
  */
 async function fetchMembers(
-  server: ServerAddress,
-  { group, id, listen, ...settings }: Omit<JoinSettings, 'member'>,
+  member: ConnectAdminOptions,
+  { id, listen, ...settings }: Omit<JoinSettings, 'member'>,
 ): Promise<readonly PeerAddress[]> {
   const isRestart = hasLog(settings);
-  const status = await fetchStatus(server).catch((error: unknown) => {
+  const status = await withConnection(member, (node) => node.call('node.identity')).catch((error: unknown) => {
     if (isRestart) return undefined;
     throw error;
   });
   if (status === undefined) return [];
-  if (status.group !== group) {
-    throw new InvalidOptionError('--group', `the member is in group ${status.group}, not ${group}`);
-  }
-  const members = status.members.map((peer) => ({ id: peer.id, addresses: peer.addresses }));
+  const { members } = status;
   const transport = settings.transport === 'rdma' ? 'rdma' : 'tcp';
   const address = members.find((peer) => peer.id === id)?.addresses[transport];
   if (!isRestart && address !== undefined && address !== formatAddress(listen)) {
@@ -40,6 +36,3 @@ async function fetchMembers(
   // uses `--listen` to update its address in the group's configuration.
   return members.filter((peer) => peer.id !== id);
 }
-
-const fetchStatus = (address: ServerAddress): Promise<ReplicaStatus> =>
-  withAdminClient(address, (server) => server.requestJson<ReplicaStatus>('RSL.STATUS'));

@@ -40,7 +40,7 @@ export const numberOptions = {
     min: 1,
     max: 65_536,
     defaultValue: 4_096,
-    description: 'maximum connections per listener (--client and --session-listen)',
+    description: 'maximum connections per listener (--client and --listen)',
   },
   maxCommandBytes: {
     flags: '--max-command-bytes <n>',

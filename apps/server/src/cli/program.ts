@@ -2,47 +2,22 @@
 import type { LeaseOptions, PeerAddress } from '@rsl/core';
 import { type HostPort, parseAddress } from '@rsl/transport-tcp';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { addOperatorCommands, createBaseProgram } from 'rsl';
+import { addPasswordOptions, collectSkipSlot, parseBoundedInteger, parseGroupName, parseHostPort, parseMemberList, parseNvmLogPath, parsePriority, parseReplicaId } from 'rsl/internal';
 import { addAdminOptions } from '../admin/admin-options.ts';
-import { addBackupCommands, type BackupActions } from '../backup/backup-command.ts';
-import { addCertsCommands } from '../certs/certs-command.ts';
-import { addCredentialOptions, addPasswordOptions } from '../cli-common/credential-options.ts';
-import {
-  clientOption,
-  collectSkipSlot,
-  parseBoundedInteger,
-  parseGroupName,
-  parseHostPort,
-  parseNvmLogPath,
-  parsePriority,
-  parseReplicaId,
-} from '../cli-common/option-parsers.ts';
-import { addInspectCommands, type InspectActions } from '../inspect/inspect-command.ts';
-import { addLeaderCommands, type LeaderActions } from '../leader/leader-command.ts';
-import { parseMemberList } from '../members/member-list.ts';
-import { addMembersCommands, type MembersActions } from '../members/members-command.ts';
+import { KeyValueMachine } from '../key-value-machine.ts';
 import { maxMemoryBytesMin } from '../memory/memory-plan.ts';
 import { addSecurityOptions, checkSecuritySettings } from '../security/security-options.ts';
-import { ConfigurableProgram } from '../settings/configurable-program.ts';
-import { addSnapshotCommands, type SnapshotActions } from '../snapshots/snapshot-command.ts';
 import { applicationVersion } from '../state/application-version.ts';
-import { addCanStopCommand } from '../status/can-stop-command.ts';
-import { addStatusCommand, type StatusActions } from '../status/status-command.ts';
-import { addUsersCommands } from '../users/users-command.ts';
 import { serverVersion } from '../version.ts';
+import { doctorSettingsOf } from './doctor-settings.ts';
 import { printFailure } from './logger.ts';
 import { numberOptions } from './number-options.ts';
 import type { JoinSettings, StartSettings } from './start-settings.ts';
 
-export interface CliActions
-  extends BackupActions,
-    InspectActions,
-    LeaderActions,
-    MembersActions,
-    SnapshotActions,
-    StatusActions {
+export interface CliActions {
   start(settings: StartSettings): Promise<void>;
   join(settings: JoinSettings): Promise<void>;
-  resetTime(client: HostPort): Promise<void>;
 }
 
 const basicHeading = 'Basic options:';
@@ -61,60 +36,32 @@ type JoinFlags = Omit<JoinSettings, SlotListSettings> & Pick<StartFlags, 'skipSl
 
 /** The returned program throws CommanderError or InvalidOptionError on an invalid argument. */
 export function createProgram(actions: CliActions): Command {
-  const root = new ConfigurableProgram('rsl-server', (text) => printFailure(`rsl-server: ${text}`))
+  const root = createBaseProgram('rsl-server', printFailure)
     .description('A replicated, Redis-compatible key-value server.')
-    .version(serverVersion.rsl)
-    .exitOverride()
-    .configureOutput({ writeErr: () => undefined });
+    .version(serverVersion.rsl);
   const start = root
     .command('start')
     .description('Runs one replica and serves clients. A new group also needs `init`, once.')
     .optionsGroup(basicHeading)
     .option('--members <list>', 'initial members: 1=HOST:PORT,2=HOST:PORT,…', parseMemberList)
-    .option('--listen <host:port>', 'peer listen address (default: from --members)', parseHostPort);
+    .option('--listen <host:port>', 'listen address (default: from --members)', parseHostPort);
   addReplicaOptions(start).action((flags: StartFlags) => actions.start(resolveSettings(flags)));
   const join = root
     .command('join')
     .description('Runs a new replica, which waits until `members add` makes it a member.')
     .optionsGroup(basicHeading)
-    .requiredOption('--member <host:port>', 'client address of any member', parseHostPort)
-    .requiredOption('--listen <host:port>', 'listen address for peers', parseHostPort);
+    .requiredOption('--member <host:port>', 'address of any member, as in --members', parseHostPort)
+    .requiredOption('--listen <host:port>', 'listen address for peers and operators', parseHostPort);
   addReplicaOptions(addPasswordOptions(join)).action(({ member, ...flags }: JoinFlags) =>
     actions.join({ ...resolveSettings(flags), member }),
   );
-  addStatusCommand(root, actions);
-  addCanStopCommand(root);
-  addDoctorCommand(root, [start, join]);
-  root
-    .command('reset-time')
-    .description("Moves the group's time back. Run it after correcting clocks that were ahead.")
-    .addOption(clientOption('client address of any server in the group'))
-    .action(({ client }: { client: HostPort }) => actions.resetTime(client));
-  addMembersCommands(root, actions);
-  addLeaderCommands(root, actions);
-  addSnapshotCommands(root, actions);
-  addBackupCommands(root, actions);
-  addInspectCommands(root, actions);
-  addCertsCommands(root);
-  addUsersCommands(root);
-  addCredentialOptions(root);
-  return root;
+  const settingsOf = (flags: StartFlags) => doctorSettingsOf(flags, () => resolveSettings(flags));
+  return addOperatorCommands(root, { machine, doctor: { commands: [start, join], settingsOf } });
 }
 
-/** Adds `doctor`, which accepts every option of `checkedCommands` but requires none. */
-function addDoctorCommand(root: Command, checkedCommands: readonly Command[]): void {
-  const doctor = root
-    .command('doctor')
-    .description('Checks this machine and the settings of `start`. Exits with 1 if a check fails.')
-    .option('--json', 'print JSON instead of a table', false)
-    .action(async (flags: StartFlags & { readonly json: boolean }) => {
-      const { runDoctor } = await import('../doctor/doctor.ts');
-      await runDoctor(flags, () => resolveSettings(flags));
-    });
-  for (const option of checkedCommands.flatMap(({ options }) => options)) {
-    if (doctor.options.some(({ long }) => long === option.long)) continue;
-    doctor.addOption(Object.assign(new Option(option.flags), option, { mandatory: false }));
-  }
+function machine() {
+  const stateMachine = new KeyValueMachine(/* queryReplyBytesMax */ 0);
+  return { stateMachine, describe: () => ({ keys: stateMachine.keyspace.size }) };
 }
 
 /** Adds the options that `start` and `join` share. `--help` lists them in this order. */
@@ -167,7 +114,6 @@ function addMonitoringOptions(command: Command): void {
 function addClientOptions(command: Command): void {
   command
     .optionsGroup('Clients and memory:')
-    .option('--session-listen <host:port>', 'listen address for library clients', parseHostPort)
     .option(
       '--sentinel-names <names>',
       'comma-separated master names for Sentinel clients such as redis-py (default: mymaster)',
@@ -246,9 +192,8 @@ function resolveSettings({ skipSlot, unskipSlot, ...flags }: StartFlags): StartS
     throw new InvalidArgumentError('--transport both and --listen-rdma must be used together');
   }
   checkSecuritySettings(flags, {
-    '--listen': transport === 'tcp' ? listen : undefined,
+    '--listen': listen,
     '--client': flags.client,
-    '--session-listen': flags.sessionListen,
     '--admin': flags.admin,
   });
   return { ...flags, members, listen, skipSlots: skipSlot, unskipSlots: unskipSlot };

@@ -1,32 +1,34 @@
-/** Creates the transport between replicas: TCP, RDMA with a shared key, or both. */
-import { type Factory, InvalidOptionError, lanes } from '@rsl/core';
-import type { ProcessContext, Transport } from '@rsl/core/protocol';
+/** Creates the transport between replicas (TCP, RDMA or both), and the listener for `rsl`. */
+import { InvalidOptionError, lanes } from '@rsl/core';
+import type { NodeOptions } from '@rsl/node';
 import { rdma } from '@rsl/transport-rdma';
-import { formatAddress, tcp } from '@rsl/transport-tcp';
-import { readOptionFile } from '../cli-common/read-secret.ts';
+import { formatAddress, tcp, tcpEndpoint, tcpListener } from '@rsl/transport-tcp';
+import { readOptionFile } from 'rsl/internal';
 import type { ServerSecurity } from '../security/server-security.ts';
 import type { StartSettings } from './start-settings.ts';
 
-type TransportSettings = Pick<
-  StartSettings,
-  'allowPlaintext' | 'listen' | 'listenRdma' | 'sharedKeyFile' | 'transport'
->;
-
 /** Throws RSL_INVALID_OPTION if RDMA is selected and the shared key cannot be read. */
-export function createTransportFactory(
-  settings: TransportSettings,
+export function createNetwork(
+  settings: StartSettings,
   security: ServerSecurity,
-): Factory<Transport, ProcessContext> {
-  const { allowPlaintext, listen, listenRdma = listen, sharedKeyFile, transport } = settings;
-  const { tls } = security;
-  const createTcp = (): Factory<Transport, ProcessContext> =>
-    security.registerForTlsReload(
-      tcp({ listen: formatAddress(listen), allowPlaintext, ...(tls && { tls }) }),
-    );
-  if (transport === 'tcp') return createTcp();
-  const overRdma = rdma({ listen: formatAddress(listenRdma), sharedKey: readKey(sharedKeyFile) });
+): Required<Pick<NodeOptions, 'clients' | 'transport'>> {
+  const { allowPlaintext, id, listenRdma = settings.listen, members, transport } = settings;
+  const listen = formatAddress(settings.listen);
+  const options = { allowPlaintext, ...(security.tls && { tls: security.tls }) };
+  const limits = { connectionsMax: settings.maxConnections };
+  const { client, ...peer } = members.find((member) => member.id === id)?.addresses ?? {};
+  const separate = Object.values(peer).includes(client) ? undefined : client;
+  const createListener = () =>
+    security.registerForTlsReload(tcpListener(separate ?? listen, { ...options, ...limits }));
+  const createRdma = () =>
+    rdma({ listen: formatAddress(listenRdma), sharedKey: readKey(settings.sharedKeyFile) });
+  if (transport === 'rdma') return { transport: createRdma(), clients: createListener() };
+  const { clients, transport: bulk } =
+    separate === undefined
+      ? security.registerForTlsReload(tcpEndpoint({ listen, ...options, clients: limits }))
+      : { transport: security.registerForTlsReload(tcp({ listen, ...options })), clients: createListener() };
   // With `both`, small messages such as votes use RDMA, and commands and snapshots use TCP.
-  return transport === 'rdma' ? overRdma : lanes({ votes: overRdma, bulk: createTcp() });
+  return { clients, transport: transport === 'tcp' ? bulk : lanes({ votes: createRdma(), bulk }) };
 }
 
 function readKey(file: string | undefined): string {

@@ -1,7 +1,7 @@
 /** The validated options of `rsl-server start` and `rsl-server join`. */
 import type { LeaseOptions, PeerAddress } from '@rsl/core';
 import type { HostPort } from '@rsl/transport-tcp';
-import type { PasswordFlags } from '../cli-common/credential-options.ts';
+import { type PasswordFlags } from 'rsl/internal';
 import type { SecuritySettings } from '../security/security-options.ts';
 
 export type LogFormat = 'json' | 'pretty';
@@ -13,13 +13,11 @@ export interface StartSettings extends SecuritySettings {
   readonly members: readonly PeerAddress[];
   /** The listen address for Redis clients. */
   readonly client: HostPort;
-  /** The listen address for the library's own client, @rsl/client. Disabled if unset. */
-  readonly sessionListen?: HostPort;
   /** The listen address for metrics, health checks and the dashboard. Disabled if unset. */
   readonly admin?: HostPort;
   /** Additional host names by which browsers may reach the admin port. */
   readonly adminHost: readonly string[];
-  /** The listen address for other replicas. */
+  /** The listen address for other replicas, and for the clients of the library, such as `rsl`. */
   readonly listen: HostPort;
   /** The RDMA listen address if `transport` is `both`. `listen` is then the TCP address. */
   readonly listenRdma?: HostPort;
@@ -83,6 +81,6 @@ export interface StartSettings extends SecuritySettings {
  * with the password or with this server's certificate.
  */
 export interface JoinSettings extends Omit<StartSettings, 'members'>, PasswordFlags {
-  /** The Redis address of one of the existing members. */
+  /** The address of one of the existing members. */
   readonly member: HostPort;
 }

@@ -1,38 +1,36 @@
 /** `rsl-server start`: starts the node and the listener for Redis clients, and handles shutdown. */
 import type { AdminHandler } from '@rsl/admin';
+import type { ConfigChange } from '@rsl/config-change';
 import {
-  type Factory,
   type Logger,
   type Replica,
   type RslError,
   readProcessLimits,
 } from '@rsl/core';
 import { jsRuntime } from '@rsl/core/internal';
-import type { ClientListener } from '@rsl/core/protocol';
 import { type NodeSnapshotOptions, type RslNode, startNode } from '@rsl/node';
-import { formatAddress, isLoopback, tcpListener } from '@rsl/transport-tcp';
+import { formatAddress, isLoopback } from '@rsl/transport-tcp';
 import { serverSignals } from '@rsl/platform';
+import { formatFailure } from 'rsl/internal';
 import { AdminServer } from '../admin/admin-server.ts';
 import { createAdminHandler } from '../admin/create-handler.ts';
-import { formatFailure } from '../cli-common/failure.ts';
 import { defaultClientLimits } from '../client-limits.ts';
 import { RespServer } from '../connection/resp-server.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { reduceFullGcFrequency } from '../memory/heap-growth.ts';
 import { raiseHeapLimit } from '../memory/heap-limit.ts';
-import { MembersAdmin } from '../members/members-admin.ts';
 import { LimitMonitor } from '../memory/limit-monitor.ts';
 import { heapBytesNeededFor, type MemoryPlan, planMemory } from '../memory/memory-plan.ts';
 import { acceptsPlaintext } from '../security/security-options.ts';
 import { ServerSecurity } from '../security/server-security.ts';
-import { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
+import { SnapshotTracker } from '../snapshots/snapshot-tracker.ts';
 import { advertiseClientAddress, toAdvertisedAddress } from './advertised-address.ts';
 import { logNodeEvents } from './event-logging.ts';
 import { exitWithoutClosing, killProcess } from './exit.ts';
 import { findIgnoredFlags } from './ignored-flags.ts';
 import { createLogOption } from './log-store.ts';
 import { captureProcessOutput, createLogger, printFailure } from './logger.ts';
-import { createTransportFactory } from './replica-transport.ts';
+import { createNetwork } from './replica-transport.ts';
 import type { StartSettings } from './start-settings.ts';
 import { scaleSlowThresholds, scaleTimings } from './timings.ts';
 
@@ -64,22 +62,22 @@ export async function startServer(settings: StartSettings): Promise<void> {
   reduceFullGcFrequency();
   const memory = chooseMemoryLimit(settings, logger);
   const machine = new KeyValueMachine(settings.maxOutputBytes, memory);
-  const snapshotAdmin = new SnapshotAdmin(logger);
+  const snapshots = new SnapshotTracker(logger);
   // Open the admin port before `openNode` replays the log. Otherwise liveness probes would fail
   // during a long replay, which could get the server killed.
   const adminServer = settings.admin && new AdminServer(security, logger);
   const adminAddress = settings.admin && (await adminServer?.listen(settings.admin));
-  const node = await openNode(settings, machine, snapshotAdmin, security, logger);
-  const { replica, clients: sessionServer } = node;
+  const node = await openNode(settings, machine, snapshots, security, logger);
+  const { replica } = node;
   const stopped = new Promise<RslError | undefined>((resolve) => {
     node.once('stopped', ({ error }) => resolve(error));
   });
-  snapshotAdmin.attach(node.snapshots);
+  snapshots.attach(node.snapshots);
   logNodeEvents(node, logger);
   new LimitMonitor(replica, machine, memory, logger).start();
-  const members = new MembersAdmin(node.members.layer, logger);
+  const members = node.members.layer;
   const admin = createAdminHandler(node, security, settings, adminServer, logger);
-  const context = { settings, replica, machine, snapshots: snapshotAdmin, members, admin, logger };
+  const context = { settings, replica, machine, snapshots, members, admin, logger };
   const server = await serveRedis(context, security).catch(async (error: unknown) => {
     await node.close();
     throw error;
@@ -91,12 +89,10 @@ export async function startServer(settings: StartSettings): Promise<void> {
     server.drain(drainMs);
     const exitForRestart = (): void => void stop('added back to the group', /* exitCode */ 1);
     setTimeout(exitForRestart, removedStopTimeoutMs).unref();
-    // The clients on `--session-listen` need no draining, because they retry on another replica.
-    void sessionServer?.close();
   });
   const endpoints = {
     clients: server.address,
-    ...(sessionServer === undefined ? {} : { sessionClients: sessionServer.address }),
+    address: node.clients?.address,
     replicas: formatAddress(settings.listen),
     admin:
       adminAddress &&
@@ -120,10 +116,10 @@ function chooseMemoryLimit({ maxMemory }: StartSettings, logger: Logger): Memory
 
 /** Logs what `--allow-plaintext` or RDMA leaves unprotected. */
 function warnOfExposure(settings: StartSettings, logger: Logger): void {
-  const { admin, client, sessionListen, tlsCert, transport, usersFile } = settings;
+  const { admin, client, listen, tlsCert, transport, usersFile } = settings;
   const warn = (message: string): void => logger.warn({ event: 'unprotected' }, message);
   if (tlsCert !== undefined && transport !== 'tcp') warn('TLS does not cover RDMA traffic');
-  const addresses = [admin, client, sessionListen];
+  const addresses = [admin, client, listen];
   const isLocal = addresses.every((address) => !address || isLoopback(address.host));
   if (isLocal || !acceptsPlaintext(settings)) return;
   if (usersFile !== undefined) warn('clients may send passwords over the network unencrypted');
@@ -133,7 +129,7 @@ function warnOfExposure(settings: StartSettings, logger: Logger): void {
 function openNode(
   settings: StartSettings,
   machine: KeyValueMachine,
-  snapshotAdmin: SnapshotAdmin,
+  snapshots: SnapshotTracker,
   security: ServerSecurity,
   logger: Logger,
 ): Promise<RslNode<KeyValueMachine>> {
@@ -149,10 +145,9 @@ function openNode(
     dataDir: settings.data,
     renewsLostStores: settings.renewLostStores,
     log: createLogOption(settings),
-    transport: createTransportFactory(settings, security),
-    clients: createSessionListener(settings, security),
-    ...(security.users && settings.sessionListen && { users: security.users }),
-    snapshots: { ...snapshotOptionsOf(settings), onProgress: snapshotAdmin.onProgress },
+    ...createNetwork(settings, security),
+    ...(security.users && { users: security.users }),
+    snapshots: { ...snapshotOptionsOf(settings), onProgress: snapshots.onProgress },
     skip: settings.skipSlots,
     unskip: settings.unskipSlots,
     limits: { slotsInFlightMax: settings.window },
@@ -180,24 +175,12 @@ const snapshotOptionsOf = (settings: StartSettings): NodeSnapshotOptions => ({
   bytesPerSecondMax: settings.snapshotBytesPerSecond,
 });
 
-/** Returns the listener for clients of @rsl/client, or false without `--session-listen`. */
-function createSessionListener(
-  settings: StartSettings,
-  security: ServerSecurity,
-): Factory<ClientListener> | false {
-  const { sessionListen, allowPlaintext, maxConnections: connectionsMax } = settings;
-  if (sessionListen === undefined) return false;
-  const { tls } = security;
-  const options = { allowPlaintext, connectionsMax, ...(tls && { tls }) };
-  return security.registerForTlsReload(tcpListener(formatAddress(sessionListen), options));
-}
-
 interface StartContext {
   readonly settings: StartSettings;
   readonly replica: Replica;
   readonly machine: KeyValueMachine;
-  readonly snapshots: SnapshotAdmin;
-  readonly members: MembersAdmin;
+  readonly snapshots: SnapshotTracker;
+  readonly members: ConfigChange;
   readonly admin: AdminHandler;
   readonly logger: Logger;
 }

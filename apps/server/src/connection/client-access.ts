@@ -37,9 +37,6 @@ export class ClientAccess {
   findRefusal(command: RedisCommand, args: Args): string | undefined {
     const { level: role, name: user } = this.principal;
     const needed = requiredRoleOf(command, args);
-    // An outsider may be about to join, and so gets a reduced reply to RSL.STATUS.
-    if (role === 'member' && needed === 'member' && command.name !== 'rsl.status')
-      return this.#findOutsiderRefusal(`run the '${command.name}' command`);
     if (isLevelAtLeast(role, needed)) return undefined;
     const isAnonymous = role === 'anyone';
     if (isAnonymous) return this.refuseUnauthenticated();

@@ -18,8 +18,6 @@ export interface ConnectionLimiter {
   countAsOperator(): void;
   /** Keeps newer guests from displacing the connection while its password is checked. */
   markLoggingIn(): void;
-  /** Gives a guest, once, the time to wait for a command that consults the group. */
-  extendGuestTime(): void;
   /** Counts and logs that the connection was refused for lack of room. */
   onRefused(): void;
   /** Counts the connection as a guest again, after its client has logged out. */

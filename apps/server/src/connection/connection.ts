@@ -622,7 +622,6 @@ export class Connection implements ClientContext {
   }
 
   #enqueueAsync(command: AsyncCommand): void {
-    if (this.principal.level === 'member') this.#limiter.extendGuestTime();
     // Copy the arguments, because the parser reuses its buffer. Async commands are rare and short.
     const args = Args.of(this.#parser.args.texts(0));
     const bytes = args.bytes.length + stringOverheadBytes * args.count;

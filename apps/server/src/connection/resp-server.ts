@@ -1,5 +1,6 @@
 /** The TCP server for Redis clients. */
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import type { ConfigChange } from '@rsl/config-change';
 import type { Logger, Membership, Replica } from '@rsl/core';
 import { listenError } from '@rsl/core/protocol';
 import { budgetOf, type MemoryBudget, shareOf, type WorkShare } from '@rsl/client/internal';
@@ -15,7 +16,6 @@ import { registerServerMetrics } from '../admin/server-metrics.ts';
 import { Waiters } from '../blocking/waiters.ts';
 import type { ClientLimits } from '../client-limits.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
-import type { MembersAdmin } from '../members/members-admin.ts';
 import { Broker } from '../pubsub/broker.ts';
 import { Slab } from '../resp/slab.ts';
 import {
@@ -29,7 +29,7 @@ import { RefusalLog } from '../security/refusal-log.ts';
 import { allCommands } from '../server-commands/command-table.ts';
 import type { ServerContext, ServerCounters } from '../server-commands/command-types.ts';
 import { defaultSentinelName } from '../server-commands/discovery.ts';
-import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
+import type { SnapshotTracker } from '../snapshots/snapshot-tracker.ts';
 import { Connection, stalledChecksMax } from './connection.ts';
 import { DiscoveringHosts } from './discovering-hosts.ts';
 import { SocketPool } from './guest-pool.ts';
@@ -47,8 +47,8 @@ export interface RespServerOptions {
   readonly users?: Users | undefined;
   readonly replica: Replica;
   readonly machine: KeyValueMachine;
-  readonly snapshots?: SnapshotAdmin;
-  readonly members?: MembersAdmin;
+  readonly snapshots?: SnapshotTracker;
+  readonly members?: ConfigChange;
   readonly admin?: ServerContext['admin'];
   readonly advertise?: ServerContext['advertise'];
   readonly sentinelNames?: readonly string[] | undefined;
@@ -61,8 +61,6 @@ export interface RespServerOptions {
 
 /** The accept queue's length. Raised from Node's 511, since overflows delay clients by seconds. */
 const backlog = 4_096;
-/** Covers RSL.GROUP and RSL.CAN-STOP in a slow group, for which `status` waits up to 40 s more. */
-const memberCommandMsMax = 55_000;
 
 export class RespServer {
   readonly #server: Server;
@@ -235,7 +233,6 @@ export class RespServer {
           descriptorBudget.protect(socket);
         },
         markLoggingIn: () => this.#guests.markLoggingIn(socket),
-        extendGuestTime: () => this.#guests.extend(socket, memberCommandMsMax),
         onRefused: () => this.#onRefused(socket, connection.address),
         countAsGuest: () => {
           this.#uncount(socket);

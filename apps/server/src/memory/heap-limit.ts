@@ -3,7 +3,7 @@
  * restarts Node with `execve`. This preserves the process ID, which supervisors rely on.
  */
 import { readProcessLimits } from '@rsl/core';
-import { wasAnyOptionPiped } from '../cli-common/read-secret.ts';
+import { wasAnyOptionPiped } from 'rsl/internal';
 import { heapBytesNeededFor, planMemory, readNodeFlags } from './memory-plan.ts';
 
 const MiB = 1024 * 1024;

@@ -2,7 +2,7 @@
 import { InvalidOptionError } from '@rsl/core';
 import { formatAddress, type HostPort, isLoopback, type TlsMode } from '@rsl/transport-tcp';
 import { type Command, Option } from 'commander';
-import { type TlsFiles, usesTls } from './tls-files.ts';
+import { type TlsFiles, usesTls } from 'rsl/internal';
 
 export interface SecuritySettings extends TlsFiles {
   /** Defaults to `tls-only`. */

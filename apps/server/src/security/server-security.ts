@@ -8,9 +8,8 @@ import {
   type TlsOptions,
   tlsAcceptor,
 } from '@rsl/transport-tcp';
-import { readOptionFile } from '../cli-common/read-secret.ts';
+import { readOptionFile, readTlsFiles, toFlagError, usesTls } from 'rsl/internal';
 import type { SecuritySettings } from './security-options.ts';
-import { readTlsFiles, toFlagError, usesTls } from './tls-files.ts';
 
 export class ServerSecurity {
   /** The TLS options that were loaded at startup. Undefined without TLS. */

@@ -9,9 +9,6 @@ import { connectionCommands, slotCommand } from './connection-commands.ts';
 import { discoveryCommands } from './discovery.ts';
 import { infoCommands } from './info.ts';
 import { commandCommand } from './introspection.ts';
-import { leaderCommand } from './leader.ts';
-import { membersCommand } from './members.ts';
-import { resetTimeCommand } from './reset-time.ts';
 import { immediateSnapshotCommands, asyncSnapshotCommands } from './snapshots.ts';
 import { subscriptionCommands } from './subscriptions.ts';
 import { transactionCommands } from './transactions.ts';
@@ -67,9 +64,6 @@ export const allCommands = new CommandTable([
   ...discoveryCommands,
   ...immediateSnapshotCommands,
   ...asyncSnapshotCommands,
-  membersCommand,
-  leaderCommand,
-  resetTimeCommand,
   clientCommand,
   commandCommand,
   configCommand,

@@ -1,5 +1,6 @@
 /** The kinds of command that the server handles outside the state machine, and their contexts. */
 import type { AdminHandler } from '@rsl/admin';
+import type { ConfigChange } from '@rsl/config-change';
 import type { ReadLevel, Replica } from '@rsl/core';
 import type { Users } from '@rsl/client';
 import type { WorkShare } from '@rsl/client/internal';
@@ -13,14 +14,13 @@ import {
   type StateCommand,
 } from '../state-commands/command.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
-import type { MembersAdmin } from '../members/members-admin.ts';
 import type { Broker, SubscriptionChange } from '../pubsub/broker.ts';
 import type { Subscriber } from '../pubsub/subscriber.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { ReplyWriter, RespVersion } from '../resp/reply-writer.ts';
 import type { AccessLevel, Principal } from '../security/access-level.ts';
 import type { RefusalLog } from '../security/refusal-log.ts';
-import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
+import type { SnapshotTracker } from '../snapshots/snapshot-tracker.ts';
 import type { ClientLimits } from '../client-limits.ts';
 import type { DiscoveringHosts } from '../connection/discovering-hosts.ts';
 import type { TimeRefresher } from '../connection/time-refresher.ts';
@@ -125,9 +125,9 @@ export interface ServerContext {
   /** Delivers pub/sub messages. */
   readonly broker: Broker;
   /** Undefined if snapshots are disabled. */
-  readonly snapshots: SnapshotAdmin | undefined;
+  readonly snapshots: SnapshotTracker | undefined;
   /** Undefined if membership changes are disabled. */
-  readonly members: MembersAdmin | undefined;
+  readonly members: ConfigChange | undefined;
   /** The handler from `@rsl/admin`, which reports this server's status. */
   readonly admin: AdminHandler | undefined;
   /** Undefined if there is no `--users-file`. */

@@ -1,17 +1,13 @@
 /** The commands that report server state: INFO, ROLE, RSL.STATUS and the like. */
+import { formatReplicaAddress } from 'rsl/internal';
 import { topicKinds } from '../state/pubsub/subscription-counts.ts';
 import type { Alarm, MemberStatus, ReplicaStatus } from '@rsl/core';
-import { descriptorBudget } from '@rsl/transport-tcp';
-import { formatReplicaAddress } from '../members/member-list.ts';
-import type { MembersState } from '../members/members-admin.ts';
+import { type MembersState, membersStateOf } from '@rsl/node/internal';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { SnapshotStatus } from '../snapshots/snapshot-tracker.ts';
 import { reportedMaxMemoryOf } from '../state/memory-limits.ts';
-import { CommandError } from '../state-commands/command.ts';
 import { serverVersion } from '../version.ts';
-import { readAdminArguments } from './admin-arguments.ts';
-import type { AsyncCommand, ConnectionCommand, ServerContext } from './command-types.ts';
-import { isOutsider } from '../security/access-level.ts';
+import type { ConnectionCommand, ServerContext } from './command-types.ts';
 import { jsonReply } from './json-reply.ts';
 
 type InfoFields = Readonly<Record<string, string | number>>;
@@ -22,7 +18,7 @@ const commonSpec = {
   group: 'server',
 } as const;
 
-export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
+export const infoCommands: readonly ConnectionCommand[] = [
   {
     ...commonSpec,
     kind: 'connection',
@@ -57,17 +53,14 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
     kind: 'connection',
     name: 'rsl.status',
     arity: 1,
-    role: 'member', // Allows the group's members, and clients with any role.
+    role: 'read-only',
     summary: 'Returns the status of the replica and the server as JSON.',
-    run({ principal, server }, _, reply) {
+    run({ server }, _, reply) {
       const status = server.replica.status();
-      if (isOutsider(principal, status)) return jsonReply(statusForOutsider(status))(reply);
       const { counters, address, machine, refusals, snapshots, tls } = server;
       const keys = machine.keyspace.size;
       const serverStatus = {
         address,
-        clockMs: Date.now(),
-        openFiles: { limit: descriptorBudget.limit, reserve: descriptorBudget.reserve },
         applicationVersion: machine.version,
         keys,
         usedMemory: machine.keyspace.totalBytes,
@@ -78,43 +71,6 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
         refusals: refusals.counts,
       };
       jsonReply({ ...status, server: serverStatus })(reply);
-    },
-  },
-  {
-    ...commonSpec,
-    kind: 'connection',
-    name: 'rsl.member-ids',
-    arity: 1,
-    // A client calls this before it sends a password, to find out whom it may send it to.
-    role: 'anyone',
-    summary: "Returns the members' IDs as JSON. Needs no login.",
-    run: ({ server }, _, reply) =>
-      jsonReply(server.replica.status().members.map(({ id }) => id))(reply),
-  },
-  {
-    ...commonSpec,
-    kind: 'async',
-    name: 'rsl.group',
-    arity: 1,
-    role: 'member',
-    summary: 'Returns the health of the group and the state of every member as JSON.',
-    async run({ admin }) {
-      if (admin === undefined) throw new CommandError('ERR this server does not monitor its group');
-      return jsonReply(await admin.overview());
-    },
-  },
-  {
-    ...commonSpec,
-    kind: 'async',
-    name: 'rsl.can-stop',
-    arity: -1,
-    role: 'member',
-    summary: 'Says as JSON whether the group stays writable without a member, by default this one.',
-    async run({ replica }, args) {
-      const [id = `${replica.id}`, ...rest] = readAdminArguments(args);
-      if (rest.length > 0 || !/^[1-9]\d{0,4}$/.test(id) || Number(id) > 65_535)
-        throw new CommandError('ERR RSL.CAN-STOP accepts only a member ID from 1 to 65535');
-      return jsonReply(await replica.canStop(Number(id)));
     },
   },
   {
@@ -227,7 +183,7 @@ const sections: Readonly<
     ...Object.fromEntries(status.members.flatMap(progressInfoField)),
   }),
   Members: ({ members }): InfoFields =>
-    members === undefined ? {} : membersInfoFields(members.state),
+    members === undefined ? {} : membersInfoFields(membersStateOf(members)),
   Keyspace: ({ machine }): InfoFields => {
     const { size, expiries } = machine.keyspace;
     return size === 0 ? {} : { db0: `keys=${size},expires=${expiries.size},avg_ttl=0` };
@@ -361,10 +317,4 @@ function writeRole(status: ReplicaStatus, reply: ReplySink): void {
   reply.bulk('master');
   reply.integer(status.executedThrough);
   reply.array(0);
-}
-
-/** Returns only what `rsl-server join` and `doctor` need before a replica has been added. */
-function statusForOutsider({ group, leader, leaderCookie, members, self }: ReplicaStatus): object {
-  const addresses = members.map((member) => ({ id: member.id, addresses: member.addresses }));
-  return { group, self, leader, leaderCookie, members: addresses, server: { clockMs: Date.now() } };
 }

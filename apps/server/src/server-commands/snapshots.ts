@@ -1,17 +1,13 @@
-/** The snapshot commands: SAVE, BGSAVE and LASTSAVE as in Redis, and RSL.SNAPSHOT. */
-import type { Args } from '../args.ts';
+/** The snapshot commands: SAVE, BGSAVE and LASTSAVE as in Redis. */
 import { CommandError } from '../state-commands/command.ts';
-import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
-import { parseInteger } from '../state/integers.ts';
-import { notAnInteger, syntaxError } from '../state/error-messages.ts';
-import { readAdminArguments } from './admin-arguments.ts';
+import type { SnapshotTracker } from '../snapshots/snapshot-tracker.ts';
+import { syntaxError } from '../state/error-messages.ts';
 import type {
   ConnectionCommand,
   AsyncCommand,
   ServerContext,
   DeferredReply,
 } from './command-types.ts';
-import { jsonReply } from './json-reply.ts';
 
 const commonFields = {
   keys: [0, 0, 0], // No key arguments.
@@ -19,9 +15,6 @@ const commonFields = {
   group: 'server',
   role: 'admin',
 } as const;
-
-/** The maximum size of a reply to RSL.SNAPSHOT READ. */
-const readBytesMax = 256 * 1024;
 
 export const immediateSnapshotCommands: readonly ConnectionCommand[] = [
   {
@@ -67,75 +60,11 @@ export const asyncSnapshotCommands: readonly AsyncCommand[] = [
       return okReply;
     },
   },
-  {
-    ...commonFields,
-    kind: 'async',
-    name: 'rsl.snapshot',
-    arity: -2,
-    summary:
-      'Manages snapshots: SAVE, FETCH, LIST, PAUSE, RESUME or READ <digest> <offset> <bytes>.',
-    async run(server, args) {
-      const [first = ''] = readAdminArguments(args);
-      const name = first.toUpperCase();
-      const [argCount, run] = subcommands[name] ?? [];
-      if (argCount === undefined || run === undefined) {
-        const names = Object.keys(subcommands).join(', ');
-        throw new CommandError(`ERR unknown subcommand '${first}'. Try ${names}.`);
-      }
-      if (args.count - 1 !== argCount) {
-        throw new CommandError(
-          `ERR wrong number of arguments for 'rsl.snapshot|${name.toLowerCase()}'`,
-        );
-      }
-      return run(requireSnapshots(server), args, server);
-    },
-  },
 ];
-
-type Subcommand = (
-  admin: SnapshotAdmin,
-  args: Args,
-  server: ServerContext,
-) => DeferredReply | Promise<DeferredReply>;
-
-const subcommands: Readonly<Record<string, readonly [args: number, run: Subcommand]>> = {
-  SAVE: [0, async (admin) => jsonReply(await admin.save())],
-  FETCH: [0, async (admin) => jsonReply((await admin.fetch()) ?? { meta: null })],
-  LIST: [0, (admin) => jsonReply(admin.list)],
-  PAUSE: [
-    0,
-    (admin) => {
-      admin.pause();
-      return okReply;
-    },
-  ],
-  RESUME: [
-    0,
-    (admin) => {
-      admin.resume();
-      return okReply;
-    },
-  ],
-  READ: [3, readChunk],
-};
-
-async function readChunk(
-  admin: SnapshotAdmin,
-  args: Args,
-  { limits }: ServerContext,
-): Promise<DeferredReply> {
-  const [offset, bytes] = [parseInteger(args.text(2)), parseInteger(args.text(3))];
-  const isValid = (value: unknown): value is number => typeof value === 'number' && value >= 0;
-  if (!isValid(offset) || !isValid(bytes)) throw new CommandError(notAnInteger);
-  // Stay well below `outputBytesMax`, because a reply that exceeds it becomes an error.
-  const bytesMax = Math.min(bytes, readBytesMax, Math.floor(limits.outputBytesMax / 2));
-  const chunk = await admin.read(args.text(1), offset, bytesMax);
-  return (reply) => reply.bulk(Buffer.from(chunk).toString('latin1'));
-}
 
 const okReply: DeferredReply = (reply) => reply.simple('OK');
 
-function requireSnapshots({ snapshots }: ServerContext): SnapshotAdmin {
+function requireSnapshots({ snapshots }: ServerContext): SnapshotTracker {
   if (snapshots !== undefined) return snapshots;
   throw new CommandError('ERR snapshots are disabled on this server');
 }

@@ -10,7 +10,7 @@ const namesByReason: Readonly<Record<string, string>> = {
     'pfadd pfcount pfdebug pfmerge pfselftest',
   'Only database 0 exists.': 'swapdb',
   'Keys are not sharded, and cannot be sent to another server.': 'asking migrate restore-asking',
-  "Redis's replication is not supported. Use RSL.MEMBERS and RSL.LEADER.":
+  "Redis's replication is not supported. Use `rsl-server members` and `rsl-server leader`.":
     'failover psync replconf replicaof slaveof sync',
   'There is no append-only file. Use BGSAVE.': 'bgrewriteaof',
   'Clients cannot stop a server. Send SIGTERM to its process.': 'shutdown',

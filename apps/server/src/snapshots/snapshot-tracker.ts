@@ -1,7 +1,7 @@
-/** Tracks snapshot progress for INFO and RSL.STATUS, and logs what @rsl/snapshot does not log. */
+/** Tracks snapshot progress for SAVE and INFO, and logs what @rsl/snapshot does not log. */
 import type { Logger } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
-import type { SnapshotOperation, SnapshotProgress, Snapshots } from '@rsl/snapshot';
+import type { SavedSnapshot, SnapshotOperation, SnapshotProgress, Snapshots } from '@rsl/snapshot';
 
 type OperationKind = SnapshotOperation['kind'];
 
@@ -33,6 +33,7 @@ export class SnapshotTracker {
   readonly #counters = { saved: 0, failed: 0, copied: 0, loaded: 0, quarantined: 0 };
   #lastSave: SnapshotStatus['lastSave'] = null;
   #lastError: string | null = null;
+  #snapshots: Snapshots | undefined;
 
   constructor(logger: Logger) {
     this.#logger = logger;
@@ -42,10 +43,22 @@ export class SnapshotTracker {
     return this.#lastSave?.atMs ?? 0;
   }
 
-  getStatus(snapshots: Snapshots | undefined, isSavingPaused: boolean): SnapshotStatus {
+  /** Call this with the result of `snapshots()`. */
+  attach(snapshots: Snapshots): void {
+    this.#snapshots = snapshots;
+  }
+
+  /** Resolves once the snapshot is durable. Rejects with a storage error or RSL_CLOSED. */
+  async save(): Promise<SavedSnapshot> {
+    if (this.#snapshots === undefined) throw new Error('the snapshot layer is not attached yet');
+    return this.#snapshots.saveNow();
+  }
+
+  get status(): SnapshotStatus {
+    const snapshots = this.#snapshots;
     return {
       retained: (snapshots?.list ?? []).map(({ slot, bytes, digest }) => ({ slot, bytes, digest })),
-      isSavingPaused,
+      isSavingPaused: snapshots?.isSavingPaused ?? false,
       inProgress: snapshots?.operations ?? [],
       lastSave: this.#lastSave,
       lastError: this.#lastError,
@@ -53,7 +66,8 @@ export class SnapshotTracker {
     };
   }
 
-  onProgress(progress: SnapshotProgress): void {
+  /** Pass this as the `onProgress` option of `snapshots()`. */
+  readonly onProgress = (progress: SnapshotProgress): void => {
     switch (progress.kind) {
       case 'saving':
         return this.#logProgress('saving', progress.slot, progress.bytes);
@@ -94,7 +108,7 @@ export class SnapshotTracker {
         this.#lastError = `no peer offers a snapshot that includes slot ${progress.neededSlot}`;
         return;
     }
-  }
+  };
 
   #logProgress(kind: OperationKind, slot: number, bytes: number, bytesTotal?: number): void {
     const previous = this.#lastLogged.get(kind);

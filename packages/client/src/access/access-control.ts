@@ -12,6 +12,8 @@ export interface Principal {
   readonly role: Role;
   /** The ID recorded as the owner of the client's sessions. Every replica derives the same ID. */
   readonly owner: string | undefined;
+  /** Set for a member's certificate, whose holder may send only `admin` requests. */
+  readonly memberIds?: readonly number[];
   /** Aborts when the user is removed, or when its role or password changes. */
   readonly revoked?: AbortSignal;
   /** Lets the client log in at other replicas without scrypt. It is as secret as the password. */
@@ -66,7 +68,7 @@ export class AccessControl {
    */
   logIn(
     connection: ClientConnection,
-    auth: Hello['auth'],
+    { auth, isForAdmin }: Pick<Hello, 'auth' | 'isForAdmin'>,
     signal: AbortSignal,
   ): Principal | Promise<Principal> {
     const { identity, remote } = connection;
@@ -74,6 +76,13 @@ export class AccessControl {
       // Without authentication, every client is an admin. If the client gave a user name, that user
       // owns its sessions, so that they stay usable if authentication is turned on later.
       return { name: undefined, role: 'admin', owner: auth && ownerOf('user', auth.username) };
+    }
+    // Ignore a password here, because the certificate may be that of a removed member.
+    if (identity?.memberIds !== undefined) {
+      const { memberIds, name } = identity;
+      if (isForAdmin) return { name, role: 'read-only', owner: undefined, memberIds };
+      const problem = `the certificate identifies ${name}, not a client`;
+      throw new RslError('RSL_PERMISSION_DENIED', `${problem}; issue one with \`rsl certs client\``);
     }
     const users = this.#users;
     if (auth !== undefined && users !== undefined) {

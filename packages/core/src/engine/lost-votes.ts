@@ -31,7 +31,7 @@ export function checkLostVotes(
     'acknowledged commands, and the group has no other voter to repair them';
   const advice =
     'keep the files and check the disk; to continue without those commands, follow the procedure ' +
-    'for a lost majority (`rsl-server recover`, or `openSurvivorLog` in the library)';
+    'for a lost majority (`rsl recover`, or `rsl-server recover` for the Redis server)';
   const unknownOffset = 0;
   const error = new CorruptionError('log', unknownOffset, problem, advice);
   if (membership.members.length === 1) throw error;

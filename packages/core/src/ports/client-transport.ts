@@ -14,6 +14,8 @@ export interface ClientIdentity {
   readonly name: string;
   /** Undefined if the certificate identifies the client but grants no role. */
   readonly role: Role | undefined;
+  /** Set for the certificate of a past, present or future member, which has no role. */
+  readonly memberIds?: readonly number[];
 }
 
 /** The events of one client connection. No event follows `closed`. */

@@ -120,7 +120,7 @@ function listLog(directory: string): DirectoryListing {
   }
   const { hasIdentity, segments } = listing;
   if (hasIdentity || segments.length > 0) return listing;
-  const advice = "pass the log's directory (for rsl-server, usually DATA/log)";
+  const advice = "pass the log's directory (usually DATA/log)";
   throw new InvalidOptionError('directory', `no log in ${directory}; ${advice}`);
 }
 

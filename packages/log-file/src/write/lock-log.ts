@@ -40,10 +40,15 @@ export async function lockLog(directory: string): Promise<LockedLog> {
     throw toStorageError(directory, error);
   });
   try {
-    const identity = readUnsharedIdentity(directory);
+    const identity = readIdentity(directory);
     return {
-      abandon: ({ digest, slot, where }) =>
-        replaceIdentity(directory, { ...identity, successor: { slot, digest, where } }),
+      abandon: ({ digest, slot, where }) => {
+        if (identity.group === sharedIdentity.group && identity.replica === sharedIdentity.self) {
+          const problem = `${directory} is a shared log; only the log of one group can be abandoned`;
+          throw new InvalidOptionError('directory', problem);
+        }
+        replaceIdentity(directory, { ...identity, successor: { slot, digest, where } });
+      },
       release: () => lock.release(),
     };
   } catch (error) {
@@ -52,13 +57,9 @@ export async function lockLog(directory: string): Promise<LockedLog> {
   }
 }
 
-function readUnsharedIdentity(directory: string): StoreIdentity {
+function readIdentity(directory: string): StoreIdentity {
   const identity = parseIdentity(fs.readFileSync(identityFile(directory), 'utf8'));
   if (identity === undefined) throw noLogError(directory);
-  if (identity.group === sharedIdentity.group && identity.replica === sharedIdentity.self) {
-    const problem = `${directory} is a shared log; only the log of one group can be locked`;
-    throw new InvalidOptionError('directory', problem);
-  }
   return identity;
 }
 

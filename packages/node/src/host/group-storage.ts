@@ -4,6 +4,7 @@
  *
  *   log/                     the shared log, whose lock covers all of `dataDir`
  *   groups/NAME/             a group's snapshots, failure reports and other files
+ *   groups/NAME/recovered    `rsl recover` has made a new group from this member
  *   groups/NAME.deleting/    the group is deleted, but may still have files or records
  *   groups/NAME.restoring/   an unfinished restore
  *
@@ -15,6 +16,7 @@ import { InvalidOptionError, type Logger, RslError } from '@rsl/core';
 import type { OpenSharedLog } from '@rsl/log-file';
 import { type RestoredBackup, restoreBackup } from '@rsl/snapshot/offline';
 import { retryIfOpen, syncDirectory } from '@rsl/platform';
+import { replaceFile } from '../replace-file.ts';
 import type { HostedRestoreOptions } from './api.ts';
 import { directoryNameOf, groupOf } from './directory-names.ts';
 
@@ -23,6 +25,10 @@ const restoring = '.restoring';
 
 export const groupDirectoryOf = (dataDir: string, group: string): string =>
   resolve(dataDir, 'groups', directoryNameOf(group));
+
+/** Keeps the group in `directory` from ever starting again. `where` names its successor. */
+export const markRecovered = (directory: string, where: string): void =>
+  replaceFile(join(directory, 'recovered'), `${where}\n`);
 
 const remove = (path: string): Promise<void> =>
   retryIfOpen(() => fs.promises.rm(path, { recursive: true, force: true }));
@@ -69,6 +75,15 @@ export class GroupStorage {
 
   hasDirectory(group: string): boolean {
     return group !== '' && fs.existsSync(this.directoryOf(group));
+  }
+
+  /** Throws RSL_WRONG_STORE after `markRecovered`. */
+  checkNotRecovered(group: string): void {
+    const marker = join(this.directoryOf(group), 'recovered');
+    if (!fs.existsSync(marker)) return;
+    const where = fs.readFileSync(marker, 'utf8').trimEnd();
+    const problem = `group ${JSON.stringify(group)} was recovered as a new group in ${where}`;
+    throw new RslError('RSL_WRONG_STORE', `${problem}; start that one, and delete this one`);
   }
 
   /** Deletes a group that is not running. Returns false if there is none. */

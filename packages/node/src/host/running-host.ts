@@ -63,6 +63,7 @@ export class RunningHost extends EventEmitter<HostEvents> implements RslHost {
       }
       if (previous !== undefined) await closeNode(previous);
       await storage.finishDeletion(group);
+      storage.checkNotRecovered(group);
       const node = await assembleNode(nodeOptions, shared).catch((error: unknown) => {
         this.#closeIfLogFailed(error);
         throw error;

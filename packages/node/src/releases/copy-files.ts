@@ -54,11 +54,15 @@ export class CopyFiles {
     this.#withStorageErrors(() => {
       const unused = this.#listIds()
         .filter((id) => !inUse.has(id))
-        .map((id) => ({ id, usedAtMs: fs.statSync(this.#fileOf(id)).mtimeMs }))
+        .map((id) => ({ id, usedAtMs: this.usedAtMs(id) }))
         .sort((a, b) => b.usedAtMs - a.usedAtMs);
       for (const { id } of unused.slice(Math.max(0, copiesMax - inUse.size)))
         removeFileSync(this.#fileOf(id));
     });
+  }
+
+  usedAtMs(id: string): number {
+    return fs.statSync(this.#fileOf(id)).mtimeMs;
   }
 
   #fileOf(id: string): string {

@@ -13,6 +13,7 @@ import {
   type MachineSource,
   moduleOf,
   type ReleaseCopies,
+  machineOf,
   withCopies,
 } from '@rsl/machine/internal';
 import { hasMethod } from '../options.ts';
@@ -70,7 +71,14 @@ export async function openCopies(
   logger: Logger,
 ): Promise<ReleaseCopies | undefined> {
   const own = await ownReleaseOf(machine);
-  if (own === undefined) return undefined;
+  return own && copiesAround(own, dataDir, logger);
+}
+
+async function copiesAround(
+  own: OwnRelease,
+  dataDir: string | undefined,
+  logger: Logger,
+): Promise<ReleaseCopies> {
   const ownId = releaseIdOf(own.copy);
   const files = dataDir === undefined ? undefined : new CopyFiles(dataDir);
   const earlier = new Map<string, { copy: Copy; evaluate: () => LoadedRelease }>();
@@ -124,4 +132,21 @@ export async function withReleases<M extends Machine>(machine: M, dataDir: strin
     throw new InvalidOptionError('dataDir', `expected a path, got ${typeof dataDir}`);
   const copies = await openCopies(machine, dataDir, silentLogger);
   return copies ? (withCopies(machine, { ...copies, store: async () => {} }) as M) : machine;
+}
+
+/**
+ * Like `withReleases`, but needs only the stored copies. Their packages are imported from the
+ * working directory. Resolves with undefined if `dataDir` has no copies.
+ */
+export async function loadStoredMachine(dataDir: string): Promise<Machine | undefined> {
+  const files = new CopyFiles(dataDir);
+  const [newest] = [...files.readAll(silentLogger)].sort(
+    ([a], [b]) => files.usedAtMs(b) - files.usedAtMs(a),
+  );
+  if (newest === undefined) return undefined;
+  const [id, copy] = newest;
+  const file = resolve('machine.js');
+  const loaded = evaluateEarlier(id, await prepareCopy(copy, file));
+  const copies = await copiesAround({ file, copy, loaded }, dataDir, silentLogger);
+  return machineOf(loaded.definition, { ...copies, store: async () => {} });
 }

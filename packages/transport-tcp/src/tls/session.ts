@@ -89,8 +89,13 @@ export class TlsSession implements SocketSecurity {
   checkClient(group: string): TlsProblem | undefined {
     if (this.handshake?.chain === undefined || this.problem !== undefined)
       return this.checkClientIgnoringGroup();
-    if (this.clientIdentityIn(group) !== undefined) return undefined;
+    if (findClientIdentity(this.identities, group) !== undefined) return undefined;
     return this.#wrongCertificate(`a client of ${describeGroup(group)}`);
+  }
+
+  /** Like `checkClient`, but also accepts a member, which may read the status of its group. */
+  checkClientOrMember(group: string): TlsProblem | undefined {
+    return this.memberIdsIn(group).length > 0 ? this.checkConnection() : this.checkClient(group);
   }
 
   /** The part of `checkClient` that does not depend on the group. */
@@ -101,7 +106,10 @@ export class TlsSession implements SocketSecurity {
   }
 
   clientIdentityIn(group: string): ClientIdentity | undefined {
-    return findClientIdentity(this.identities, group);
+    const client = findClientIdentity(this.identities, group);
+    const memberIds = this.memberIdsIn(group);
+    if (client !== undefined || memberIds.length === 0) return client;
+    return { name: `member ${memberIds.join(' and ')}`, role: undefined, memberIds };
   }
 
   memberIdsIn(group: string | undefined): readonly number[] {

@@ -16,6 +16,7 @@ import {
 import type { HostPort } from '../address.ts';
 import { SecurityOptions } from '../security-options.ts';
 import { systemClock } from '../system-clock.ts';
+import { findClientIdentity } from './identity.ts';
 import type { TlsControl, TlsOptions } from './api.ts';
 import { dialMember, explainTlsError } from './dial.ts';
 import { type ReadySocket, TlsHandshakes } from './handshakes.ts';
@@ -121,7 +122,7 @@ export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
           const { isEncrypted } = session;
           return onAccepted({
             socket,
-            identity: session.clientIdentityIn(group),
+            identity: findClientIdentity(session.identities, group),
             isEncrypted,
             memberIds,
           });

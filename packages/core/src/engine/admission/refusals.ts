@@ -16,7 +16,7 @@ const loggedRefusalsMax = 32;
 /** A refusal expires after this long. A replica that is still refused keeps receiving new ones. */
 const refusalTtlMs = 10_000;
 
-const membersAddHint = 'members.add or `rsl-server members add`';
+const membersAddHint = 'members.add or `rsl members add`';
 
 const adviceForOperator: Readonly<Record<RefusalReason, string>> = {
   // The group is still in its first configuration, and the peer is not a member of it.

@@ -663,7 +663,7 @@ export class MemberMonitor implements GroupView {
     const aheadMs = application.progress.timeMs - (this.timestampMs() ?? Infinity);
     if (aheadMs > timeAheadFactor * timings.clockSkewMsMax) {
       const problem = `replicated time is ${aheadMs} ms ahead of the clocks, so timers do not fire`;
-      const advice = 'if the clocks are right, call resetTime (rsl-server: reset-time)';
+      const advice = 'if the clocks are right, call resetTime or run `rsl reset-time`';
       alarms.push({ kind: 'time-ahead', message: `${problem}; ${advice}` });
     }
     return alarms;

@@ -1,0 +1,73 @@
+/** Defines `restore`, `replay` and `recover`, which work on data directories. */
+import { join } from 'node:path';
+import { InvalidOptionError } from '@rsl/core';
+import { findExistingFile, restoreBackup } from '@rsl/snapshot/offline';
+import type { Command } from 'commander';
+import { groupFilesOf, isHostDirectory } from '../common/offline-log.ts';
+import {
+  collectSkipSlot,
+  parseGroupName,
+  parseNvmLogPath,
+  parseSlot,
+} from '../common/option-parsers.ts';
+import { printJson } from '../common/output.ts';
+import { showOfflineProgress, withProgress } from '../common/progress.ts';
+import { type RecoverOptions, recover } from './recover.ts';
+import { type BuiltInMachine, type ReplayOptions, runReplay } from './replay.ts';
+
+interface RestoreOptions {
+  readonly data: string;
+  readonly group: string;
+  readonly onHost: boolean;
+  /** The slot after which the new group continues. See `RestoreTarget.slot` in @rsl/snapshot. */
+  readonly slot?: number;
+}
+
+export function addOfflineCommands(root: Command, builtIn: BuiltInMachine | undefined): void {
+  root
+    .command('restore')
+    .description('Prepares the data directory of a member of a new group from a backup.')
+    .argument('<backup>', 'a snapshot file, or a directory whose newest snapshot is used')
+    .requiredOption('--data <directory>', "a new or empty data directory, or a host's")
+    .option('--group <name>', 'name of the new group', parseGroupName, 'default')
+    .option('--on-host', '--data is for a host that has never been started', false)
+    .option('--slot <slot>', "slot to continue after (default: the backup's + 10^12)", parseSlot)
+    .action(restore);
+  const addReplaying = (name: string, description: string): Command => {
+    const command = root
+      .command(name)
+      .description(description)
+      .requiredOption('--data <directory>', 'data directory of the stopped node or host')
+      .option('--group <name>', 'the group, if --data belongs to a host', parseGroupName)
+      .option('--log <nvm:path>', 'the log, if that is on persistent memory', parseNvmLogPath)
+      .option('--skip-slot <n>', 'additional slot to skip (repeatable)', collectSkipSlot, [])
+      .option('--accept-mismatch-at <slot>', 'accept a replay that differs in this slot', parseSlot);
+    const machineHelp =
+      'module that exports the machine, and `store` for a state on disk (default: the copies of ' +
+      'the code in --data)';
+    return builtIn === undefined ? command.option('--machine <path>', machineHelp) : command;
+  };
+  addReplaying('replay', 'Executes the log of a stopped node without modifying its data.')
+    .option('--through <slot>', 'last slot to execute (default: last decided slot)', parseSlot)
+    .option('--to <directory>', 'new or empty directory for a snapshot of the resulting state')
+    .action((options: ReplayOptions) => runReplay({ ...options, builtIn }));
+  addReplaying('recover', 'Creates a new group from one survivor after a majority is lost for good.')
+    .requiredOption('--to <directory>', 'data directory of the new node (empty or missing) or host')
+    .option('--new-group <name>', 'name of the new group (default: unchanged)', parseGroupName)
+    .option('--yes', 'do not ask for confirmation', false)
+    .action((options: RecoverOptions) => withProgress(() => recover({ ...options, builtIn })));
+}
+
+async function restore(backup: string, options: RestoreOptions): Promise<void> {
+  const { data, group, onHost, slot } = options;
+  const directory = groupFilesOf(data, onHost || isHostDirectory(data) ? group : undefined);
+  if ((await findExistingFile(directory)) !== undefined) {
+    const reason = `${directory} is not empty; restore into an empty directory`;
+    throw new InvalidOptionError('data', reason);
+  }
+  const target = { to: join(directory, 'snapshots'), group, ...(slot !== undefined && { slot }) };
+  const { bytes, initialState, location } = await withProgress(() =>
+    restoreBackup({ backup, ...target, onProgress: showOfflineProgress }),
+  );
+  printJson({ ...initialState, bytes, location });
+}

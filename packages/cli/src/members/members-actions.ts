@@ -1,0 +1,102 @@
+/** Implements the `init` and `members` subcommands. */
+import { isRslError, type PeerAddress, RslError } from '@rsl/core';
+import type { AdminConnection, MembersChange } from '@rsl/node';
+import { printJson, printLine, printToStderr } from '../common/output.ts';
+import { canShowProgress, showProgress, withProgress } from '../common/progress.ts';
+import {
+  pollOptions,
+  type RemoteFlags,
+  type TimedFlags,
+  withAnyNode,
+  withPolling,
+} from '../common/remote.ts';
+import { formatMembersTable, type MembersReport } from './members-table.ts';
+
+export type ChangeFlags = TimedFlags & { readonly force: boolean };
+type LaggingMember = MembersReport['changeBlockers'][number];
+
+const forceWarning =
+  '--force: the change is applied even if too few of the new members are running and up to date. ' +
+  'The group is unavailable until enough of them catch up, which may never happen.';
+
+export async function init(flags: TimedFlags): Promise<void> {
+  const waitMs = 1_000 * flags.timeout;
+  const deadlineMs = performance.now() + waitMs;
+  const create = (node: AdminConnection): Promise<object> => {
+    showProgress({ label: 'waiting for all members' });
+    const timeoutMs = Math.max(1, Math.round(deadlineMs - performance.now()));
+    return node.call('group.create', {}, { timeoutMs });
+  };
+  const result = await withProgress(() => {
+    showProgress({ label: 'waiting for a node' });
+    return withAnyNode(flags, create, { waitMs });
+  });
+  printJson(result);
+}
+
+export async function listMembers(flags: RemoteFlags): Promise<void> {
+  const report = await withAnyNode(flags, (node) => node.call('members.list'));
+  if (flags.json) printJson(report);
+  else if (report === null) printLine('not in a group yet; see `rsl init` and `rsl members add`');
+  else printLine(formatMembersTable(report));
+}
+
+export async function changeMembers(
+  changeOf: (current: readonly PeerAddress[]) => MembersChange,
+  flags: ChangeFlags,
+): Promise<void> {
+  const { force, timeout } = flags;
+  if (force) printToStderr(forceWarning);
+  const change = async (node: AdminConnection) => {
+    const args = { ...changeOf((await node.call('members.list'))?.members ?? []), force };
+    const show = createLagReporter();
+    const poll = async (): Promise<void> => show(await node.call('members.list', {}, pollOptions));
+    const changing = node.call('members.change', args, { timeoutMs: 1_000 * timeout });
+    return withPolling(changing, poll).catch((cause: unknown) => {
+      if (!isRslError(cause, 'RSL_OUTCOME_UNKNOWN')) throw cause;
+      const advice = 'the change may still be applied, so check `rsl members list`';
+      throw new RslError('RSL_CHANGE_UNFINISHED', `${cause.message}; ${advice}`, { cause });
+    });
+  };
+  const result = await withProgress(() => withAnyNode(flags, change));
+  printJson(result);
+  if (result.waitingFor.length === 0) return;
+  // Those members may need data from the removed ones.
+  const ids = result.waitingFor.join(', ');
+  printToStderr(
+    `the change is applied, but some members are still catching up (${ids}); ` +
+      'keep the removed nodes and their data until `rsl members list` shows no member catching up',
+  );
+  process.exitCode = 3; // Tells scripts that the change is applied, but not yet complete.
+}
+
+/** Returns a function that shows the lagging members: as a progress bar, or else as lines. */
+function createLagReporter(): (report: MembersReport | null) => void {
+  let lastLine = '';
+  let total = 0;
+  return (report) => {
+    const { changeBlockers = [], members = [], waitingFor = [] } = report ?? {};
+    if (!canShowProgress()) {
+      const line = changeBlockers.map(formatLag).join('; ');
+      if (line !== lastLine && line !== '') printToStderr(`waiting for ${line}`);
+      lastLine = line;
+      return;
+    }
+    // These members are still catching up after the last change took effect.
+    const stragglers = members
+      .filter(({ id }) => waitingFor.includes(id))
+      .map(({ id, lagSlots }) => ({ id, behindSlots: lagSlots }));
+    const lagOf = ({ behindSlots = Number.MAX_SAFE_INTEGER }: LaggingMember): number => behindSlots;
+    const [slowest] = [...changeBlockers, ...stragglers].toSorted((a, b) => lagOf(b) - lagOf(a));
+    if (slowest === undefined) return showProgress({ label: 'changing the members' });
+    const { behindSlots, id } = slowest;
+    if (behindSlots === undefined)
+      return showProgress({ label: `waiting for ${formatLag(slowest)}` });
+    total = Math.max(total, behindSlots);
+    const done = total - behindSlots;
+    showProgress({ label: `member ${id}: catching up`, done, total, unit: 'slots' });
+  };
+}
+
+const formatLag = ({ behindSlots, id }: LaggingMember): string =>
+  `member ${id} (${behindSlots === undefined ? 'no contact yet' : `${behindSlots} slots behind`})`;

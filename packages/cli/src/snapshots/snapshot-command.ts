@@ -1,0 +1,104 @@
+/** Defines `rsl backup` and `rsl snapshot`. Results are printed as JSON. */
+import { isRslError } from '@rsl/core';
+import type { SnapshotMeta } from '@rsl/core/protocol';
+import type { AdminConnection } from '@rsl/node';
+import { writeBackup } from '@rsl/node/internal';
+import type { Command } from 'commander';
+import { timeoutOption } from '../common/option-parsers.ts';
+import { printJson, printToStderr } from '../common/output.ts';
+import { showProgress, withProgress } from '../common/progress.ts';
+import {
+  pollOptions,
+  type RemoteFlags,
+  remoteCommand,
+  withAnyNode,
+  withOneNode,
+  withPolling,
+} from '../common/remote.ts';
+
+type CopyFlags = RemoteFlags & { readonly to: string };
+
+/** Saving has no time limit. The polling for its progress detects a node that has gone silent. */
+const untilDone = { timeoutMs: 2_000_000_000 };
+const toOption = ['--to <directory>', 'directory on this machine, created if missing'] as const;
+
+export function addSnapshotCommands(root: Command): void {
+  remoteCommand(root, 'backup')
+    .description('Writes a backup with every acknowledged command to a directory on this machine.')
+    .requiredOption(...toOption)
+    .addOption(timeoutOption(10))
+    .action((flags: CopyFlags & { readonly timeout: number }) =>
+      withAnyNode(flags, (node) => backUp(node, flags)),
+    );
+  const snapshot = root.command('snapshot').description('Manages the snapshots of one node.');
+  const add = (
+    name: string,
+    description: string,
+    run: (node: AdminConnection, flags: CopyFlags) => Promise<unknown>,
+  ): Command =>
+    remoteCommand(snapshot, name)
+      .description(description)
+      .action(async (flags: CopyFlags) => {
+        await withOneNode(flags, (node) => run(node, flags));
+      });
+  add('save', 'Saves a snapshot and prints its location once it is durable.', async (node) => {
+    const { location, meta } = await track(node, node.call('snapshot.save', {}, untilDone));
+    printJson({ ...summarize(meta), location });
+  });
+  add('fetch', 'Downloads a newer snapshot from another member, if any.', async (node) => {
+    const fetched = await track(node, node.call('snapshot.fetch', {}, untilDone));
+    if (fetched === null) printToStderr('no connected member has a newer snapshot');
+    else printJson({ ...summarize(fetched.meta), location: fetched.location });
+  });
+  add('list', 'Lists the snapshots of the node, newest first.', async (node) => {
+    for (const meta of (await node.call('snapshot.list')).stored) printJson(summarize(meta));
+  });
+  add('pause', 'Pauses automatic snapshots until `resume` or a restart.', (node) =>
+    node.call('snapshot.pause'),
+  );
+  add('resume', 'Resumes automatic snapshots after `pause`.', (node) =>
+    node.call('snapshot.resume'),
+  );
+  add('copy', 'Copies the newest snapshot, even without a majority.', async (node, flags) =>
+    download(node, await node.call('snapshot.open-stored'), flags),
+  ).requiredOption(...toOption);
+}
+
+async function backUp(node: AdminConnection, flags: CopyFlags & { timeout: number }) {
+  // The timeout limits only the wait for the group.
+  const args = { waitMs: 1_000 * flags.timeout };
+  const opening = node.call('snapshot.open-current', args, untilDone);
+  const meta = await track(node, opening).catch((error: unknown) => {
+    if (isRslError(error, 'RSL_NOT_LEADER'))
+      error.message +=
+        '; no backup was made, because this node may lack recent commands. Use another node, or ' +
+        'take what this one has with `rsl snapshot save` and `rsl snapshot copy`';
+    throw error;
+  });
+  await download(node, meta, flags);
+}
+
+/** Copies the snapshot that `node` has opened. */
+async function download(node: AdminConnection, meta: SnapshotMeta, { group, to }: CopyFlags) {
+  const read = (offset: number) => node.call('snapshot.read', { offset }, pollOptions);
+  // The node closes the snapshot with the connection.
+  const reader = { meta, read, close: async () => {} };
+  const onBytes = (done: number): void =>
+    showProgress({ label: 'copying the snapshot', done, total: meta.bytes });
+  printJson(await withProgress(() => writeBackup(reader, { directory: to, group, onBytes })));
+}
+
+/** Shows what the node is doing with snapshots until `work` settles. */
+const track = <T>(node: AdminConnection, work: Promise<T>): Promise<T> => {
+  work.catch(() => {}); // `withProgress` may first load its library.
+  return withProgress(() =>
+    withPolling(work, async () => {
+      const [operation] = (await node.call('snapshot.list', {}, pollOptions)).inProgress;
+      if (operation === undefined) return showProgress({ label: 'waiting for the node' });
+      const { bytes: done, bytesTotal: total, kind } = operation;
+      showProgress({ label: `${kind} a snapshot`, done, total });
+    }),
+  );
+};
+
+const summarize = ({ slot, bytes, digest }: SnapshotMeta): object => ({ slot, bytes, digest });

@@ -1,0 +1,205 @@
+/** The table of what a client may ask a node to do, apart from calling its machine. */
+import type { LaggingMember } from '@rsl/config-change';
+import { InvalidOptionError, type PeerAddress, type ReplicaId, RslError } from '@rsl/core';
+import { checkInteger, type OptionNames } from '@rsl/core/internal';
+import { descriptorBudget } from '@rsl/transport-tcp';
+import { checkId, describeValue } from '../addresses.ts';
+import type { RslNode } from '../api.ts';
+import { openCurrentSnapshot } from '../backup.ts';
+import type { AddOptions, MembersChange } from '../members.ts';
+import { membersStateOf } from './members-state.ts';
+import type { RemoteReaders } from './remote-readers.ts';
+import { toTaggedJson } from './tagged-json.ts';
+
+export type AdministeredNode = Pick<
+  RslNode,
+  'createGroup' | 'members' | 'setAside' | 'snapshots' | 'tlsStatus'
+>;
+
+export interface OperationContext {
+  readonly node: AdministeredNode;
+  readonly replica: Omit<RslNode['replica'], 'executed' | 'openSession' | 'propose'>;
+  /** The node's `members` option. */
+  readonly listedMembers: readonly PeerAddress[];
+  readonly readers: RemoteReaders;
+  /** What the latest membership change through this node is waiting for. */
+  readonly progress: { lagging: readonly LaggingMember[] };
+  /** The client's timeout, and a signal that aborts when its connection closes. */
+  readonly call: { readonly timeoutMs: number; readonly signal: AbortSignal };
+}
+
+export interface Operation<Args, Result> {
+  /**
+   * A current member's certificate counts as `read-only`. With `any`, even the certificate of a
+   * replica that is about to join, or was removed, is enough.
+   */
+  readonly role: 'any' | 'read-only' | 'admin';
+  readonly argNames: OptionNames<Args>;
+  /** Only the names of `args` are checked. `run`, or what it calls, must check the values. */
+  run(context: OperationContext, args: Args): Result | Promise<Result>;
+}
+
+type NoArgs = Record<never, never>;
+
+const withArgs =
+  <Args>(role: Operation<Args, unknown>['role'], argNames: OptionNames<Args>) =>
+  <Result>(run: Operation<Args, Result>['run']): Operation<Args, Result> => ({
+    role,
+    argNames,
+    run,
+  });
+const reading = withArgs<NoArgs>('read-only', {});
+const changing = withArgs<NoArgs>('admin', {});
+const changingItems = withArgs<{ ids: readonly number[] }>('admin', { ids: true });
+
+type ChangeArgs = MembersChange & Pick<AddOptions, 'force' | 'role'>;
+const changeNames: OptionNames<ChangeArgs> = {
+  remove: true,
+  add: true,
+  promote: true,
+  demote: true,
+  move: true,
+  renew: true,
+  cookie: true,
+  force: true,
+  role: true,
+};
+
+interface ElectionArgs {
+  readonly priority?: number;
+  readonly canLead?: boolean;
+  readonly withholdFrom?: readonly ReplicaId[] | 'all';
+  readonly electionTimeoutMs?: number;
+}
+
+/** Keeps a page well within a frame, unless one item is larger. */
+const pageCharactersMax = 512 * 1024;
+
+export const operations = {
+  'node.identity': withArgs<NoArgs>('any', {})(({ replica }) => {
+    const { group, members, self } = replica.status();
+    const addresses = members.map((member) => ({ id: member.id, addresses: member.addresses }));
+    return { group, self, members: addresses, clockMs: Date.now() };
+  }),
+  'node.status': reading(({ replica }) => replica.status()),
+  'node.metrics': reading(({ replica }) => replica.metrics()),
+  /** `limit` is null if unlimited. `reserve` is the number of files that clients may not use. */
+  'node.open-files': reading(() => {
+    const { limit, reserve } = descriptorBudget;
+    return { limit: Number.isFinite(limit) ? limit : null, reserve };
+  }),
+
+  'group.create': changing(createGroup),
+  'group.reset-time': changing(async ({ call, replica }) => {
+    const previousTimeMs = replica.status().timeMs;
+    await replica.resetTime(call);
+    return { previousTimeMs, timeMs: replica.status().timeMs };
+  }),
+
+  'members.list': reading(({ node, progress, replica }) => {
+    const state = membersStateOf(node.members.layer);
+    if (state === undefined) return null;
+    const { alarms, members: statuses, settings } = replica.status();
+    const members = state.members.map((member) => ({
+      ...member,
+      applicationVersion: statuses.find(({ id }) => id === member.id)?.applicationVersion,
+    }));
+    const changeBlockers = state.change?.lagging ?? progress.lagging;
+    return { ...state, members, changeBlockers, settings, alarms };
+  }),
+  'members.change': withArgs<ChangeArgs>('admin', changeNames)(changeMembers),
+
+  'leader.transfer': withArgs<{ to?: ReplicaId | undefined }>('admin', { to: true })(
+    async ({ call, replica }, { to }) => {
+      if (to !== undefined) checkId('to', to);
+      return { leader: await replica.transferLeadership(to, call) };
+    },
+  ),
+  'leader.campaign': changing(async ({ call, replica }) => {
+    await replica.campaign(call);
+    return { leader: replica.id };
+  }),
+  'leader.configure': withArgs<ElectionArgs>('admin', {
+    priority: true,
+    canLead: true,
+    withholdFrom: true,
+    electionTimeoutMs: true,
+  })(async ({ replica }, { canLead, electionTimeoutMs, priority, withholdFrom }) => {
+    if (priority !== undefined) await replica.setPriority(priority);
+    if (canLead !== undefined) await replica.setCanLead(canLead);
+    if (withholdFrom !== undefined) await replica.withholdVotes(withholdFrom);
+    if (electionTimeoutMs !== undefined) await replica.setElectionTimeout(electionTimeoutMs);
+    return { self: replica.id, ...replica.status().election };
+  }),
+
+  'snapshot.list': reading(({ node: { snapshots } }) => ({
+    stored: snapshots.list,
+    inProgress: snapshots.operations,
+  })),
+  'snapshot.save': changing(({ node }) => node.snapshots.saveNow()),
+  'snapshot.fetch': changing(async ({ node }) => (await node.snapshots.fetchNow()) ?? null),
+  'snapshot.pause': changing(({ node }) => node.snapshots.pauseSaving()),
+  'snapshot.resume': changing(({ node }) => node.snapshots.resumeSaving()),
+  /** Opens a new snapshot with every acknowledged command. `waitMs` is the time for the group. */
+  'snapshot.open-current': withArgs<{ waitMs: number }>('admin', { waitMs: true })(
+    ({ call: { signal }, node, readers, replica }, { waitMs: timeoutMs }) =>
+      readers.open(signal, () => openCurrentSnapshot(replica, node.snapshots, { signal, timeoutMs })),
+  ),
+  /** Opens the newest stored snapshot, which needs no majority. */
+  'snapshot.open-stored': changing(({ call, node, readers }) => {
+    const [meta] = node.snapshots.list;
+    if (meta !== undefined) return readers.open(call.signal, () => node.snapshots.open(meta));
+    throw new InvalidOptionError('snapshot', 'the node has none yet; run `rsl snapshot save`');
+  }),
+  'snapshot.read': withArgs<{ offset: number }>('admin', { offset: true })(
+    ({ call, readers }, { offset }) => {
+      checkInteger('offset', offset, 0, Number.MAX_SAFE_INTEGER);
+      return readers.read(call.signal, offset);
+    },
+  ),
+
+  /** The items hold the application's data, which no query may expose, so this needs `admin`. */
+  'set-aside.list': withArgs<{ after: number }>('admin', { after: true })(
+    async ({ call, node }, { after }) => {
+      const page = [];
+      let characters = 0;
+      for (const { args, ...item } of await node.setAside.list({ after, ...call })) {
+        const argsJson = JSON.stringify(toTaggedJson(args));
+        characters += argsJson.length;
+        if (characters > pageCharactersMax && page.length > 0) break;
+        page.push({ ...item, argsJson });
+      }
+      return page;
+    },
+  ),
+  'set-aside.retry': changingItems(({ node }, { ids }) => node.setAside.retry(ids)),
+  'set-aside.drop': changingItems(({ node }, { ids }) => node.setAside.drop(ids)),
+};
+
+/** Unlike `RslNode.createGroup`, this may be repeated after the node has restarted. */
+async function createGroup({ call, listedMembers, node, replica }: OperationContext) {
+  const idsOf = (members: readonly PeerAddress[]) => members.map(({ id }) => id);
+  const listed = idsOf(listedMembers);
+  const { configuration, members } = replica.status();
+  if (configuration === 0) return { outcome: await node.createGroup(call), members: listed };
+  const actual = idsOf(members);
+  if (configuration > 1 || actual.join() === listed.join())
+    return { outcome: 'already-bootstrapped' as const, members: actual };
+  const problem = `the group exists with members ${actual.join(', ')}, not ${listed.join(', ')}`;
+  throw new RslError('RSL_ALREADY_BOOTSTRAPPED', `${problem}; nothing was changed`);
+}
+
+async function changeMembers(
+  { call: { timeoutMs }, node, progress }: OperationContext,
+  { force = false, role = 'voter', ...change }: ChangeArgs,
+) {
+  if (typeof force !== 'boolean')
+    throw new InvalidOptionError('force', `expected true or false, got ${describeValue(force)}`);
+  const onProgress = (lagging: readonly LaggingMember[]): void => void (progress.lagging = lagging);
+  try {
+    const result = await node.members.change(change, { force, role, timeoutMs, onProgress });
+    return { ...result, members: node.members.list().map(({ id }) => id) };
+  } finally {
+    progress.lagging = [];
+  }
+}

@@ -1,0 +1,7 @@
+/** Helpers for the `rsl` command and `rsl-server`. Applications must not import them. */
+export type { OperationArgs, OperationName, OperationResult } from './administration/connect-admin.ts';
+export { type MembersState, membersStateOf } from './administration/members-state.ts';
+export { fromTaggedJson, toTaggedJson } from './administration/tagged-json.ts';
+export { writeBackup } from './backup.ts';
+export { groupDirectoryOf, markRecovered } from './host/group-storage.ts';
+export { loadStoredMachine } from './releases/release-copies.ts';
