@@ -16,7 +16,6 @@ export class SocketPool {
   /** The sockets from each remote host, oldest first. */
   readonly #byHost = new Map<string, Set<Socket>>();
   readonly #loggingIn = new WeakSet<Socket>();
-  readonly #extended = new WeakSet<Socket>();
 
   /** `onExpelled` must close the socket. */
   constructor(limits: GuestLimits, onExpelled: (socket: Socket, reason: string) => void) {
@@ -32,16 +31,6 @@ export class SocketPool {
     this.#guests.set(socket, { host, timer: this.#expelAfter(socket, guestMsMax) });
     this.#byHost.set(host, (this.#byHost.get(host) ?? new Set<Socket>()).add(socket));
     if (this.#guests.size > guestsMax) this.#expelFromBusiestHost();
-  }
-
-  /** Restarts the socket's timeout, lengthened by `extraMs`. Works only once for each socket. */
-  extend(socket: Socket, extraMs: number): void {
-    const guest = this.#guests.get(socket);
-    if (guest === undefined || this.#extended.has(socket)) return;
-    this.#extended.add(socket);
-    clearTimeout(guest.timer);
-    const timer = this.#expelAfter(socket, this.#limits.guestMsMax + extraMs);
-    this.#guests.set(socket, { ...guest, timer });
   }
 
   /** Notes that the socket has sent a password, which may take seconds to check. */
