@@ -44,7 +44,10 @@ export interface ConfigChange extends Layer {
    * to fetch the group's data as soon as the change begins, and catches up before it votes.
    *
    * Resolves once every member has all slots that precede the new configuration, so that removed
-   * members can be shut down; see `ChangeResult.waitingFor` for exceptions. Rejects with:
+   * members can be shut down; see `ChangeResult.waitingFor` for exceptions. The empty edit `{}`
+   * changes nothing, and waits in that way for the last change that this replica knows of.
+   *
+   * Rejects with:
    * - RSL_ILLEGAL_CHANGE, without changing anything, if the edit violates one of `changeRules`.
    * - RSL_CHANGE_UNFINISHED if the change has not taken effect by the timeout.
    * - RSL_CLOSED if the replica is not running.

@@ -91,13 +91,11 @@ test('a removed member that returns learns of its removal, and of no later slot'
   await group.proposeCommands(1, 3);
   await pass(1_000);
   await group.start(3, three);
-  await until('3 retires', () => statusOf(3).reason?.code === 'RSL_RETIRED');
-  await group.stop(3);
-  await group.start(3, three);
   await untilAlarm(3, 'not-admitted');
   expect(alarmOf(3, 'not-admitted')?.message).toContain('was removed');
   await pass(2_000);
   expect(statusOf(3).executedThrough).toBe(membership.firstSlot - 1);
+  expect(statusOf(3).reason).toBeUndefined();
 });
 
 test('a removed member that keeps running is admitted only for lingerMs', async () => {
@@ -182,7 +180,7 @@ test('a quiescent group with a large configuration serves wiped and removed memb
   await group.proposeCommands(1, 3);
   await until('the group quiesces', () => statusOf(1).isQuiescent);
   await group.start(4, three);
-  await until('4 retires', () => statusOf(4).reason?.code === 'RSL_RETIRED');
+  await until('4 learns of its removal', () => statusOf(4).configuration === 2);
   await group.stop(3);
   group.disks.delete(3);
   await until('the group quiesces', () => statusOf(1).isQuiescent);

@@ -8,7 +8,7 @@ import { defaultGroup } from './options.ts';
 
 /** The node that receives the state. */
 export interface NewNode extends Pick<offline.RestoreTarget, 'slot'> {
-  /** The node's `dataDir`. It must be empty or not exist. */
+  /** The node's `dataDir`. It may hold only what the same call has written before. */
   readonly dataDir: string;
   /** The name of the new group. Defaults to `default`. */
   readonly group?: string;
@@ -52,7 +52,8 @@ async function targetOf({
   if (typeof dataDir !== 'string' || dataDir === '')
     throw new InvalidOptionError('dataDir', `expected a path, got ${describeValue(dataDir)}`);
   jsRuntime.checkCanSyncFiles();
-  const existingFile = await offline.findExistingFile(dataDir);
+  // Writing the snapshot checks the content of `snapshots`.
+  const existingFile = await offline.findExistingFile(dataDir, (name) => name === 'snapshots');
   if (existingFile === undefined) return { to: join(dataDir, 'snapshots'), group };
   throw new InvalidOptionError(
     'dataDir',

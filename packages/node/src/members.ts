@@ -8,6 +8,7 @@ import {
   type PeerAddress,
   type Replica,
   type ReplicaId,
+  type ReplicaStatus,
 } from '@rsl/core';
 import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import {
@@ -63,17 +64,22 @@ export interface MembersChangeResult {
  * - RSL_INVALID_OPTION if an argument is invalid, or on a single local node.
  * - RSL_NOT_LEADER or RSL_ILLEGAL_CHANGE if the change was refused and had no effect.
  * - RSL_CHANGE_UNFINISHED if the change has not taken effect but still may.
+ *
+ * Every change can be repeated, on any member, because a call skips what is already in effect.
  */
 export interface Members {
   /** The members as this node knows them, in order of ID. Empty until it has found its group. */
   list(): readonly NodeMember[];
   /**
    * Adds nodes as members, once they are running and have caught up. The nodes may be started
-   * before or during the call. Skips any node that is already a member with the same address and
-   * role.
+   * before or during the call, and may have the data with which they were once removed. Skips any
+   * node that is already a member with the same address and role.
    */
   add(members: MemberAddresses, options?: AddOptions): Promise<MembersChangeResult>;
-  /** Removes members. A removed node that is running emits `retired`, and then stops. */
+  /**
+   * Removes members, and skips IDs that are not members. A removed node that is running emits
+   * `retired`, and then stops. One that starts after its removal waits to be added again.
+   */
   remove(
     ids: ReplicaId | readonly ReplicaId[],
     options?: ChangeCallOptions,
@@ -90,7 +96,10 @@ export interface Members {
   ): Promise<MembersChangeResult>;
   /** Changes the addresses of members. Does nothing if the addresses are already up to date. */
   move(members: MemberAddresses, options?: ChangeCallOptions): Promise<MembersChangeResult>;
-  /** Lets members vote again after their data was lost, copied or rolled back. */
+  /**
+   * Lets members vote again after their data was lost, copied or rolled back. Skips any member that
+   * is running with the data that the group expects.
+   */
   renew(
     ids: ReplicaId | readonly ReplicaId[],
     options?: ChangeCallOptions,
@@ -123,7 +132,7 @@ const optionNames: OptionNames<AddOptions> = {
   onProgress: true,
 };
 
-type MembersReplica = Pick<Replica, 'barrier' | 'status'>;
+type MembersReplica = Pick<Replica, 'barrier' | 'peerReports' | 'status'>;
 
 export function createMembers(
   replica: MembersReplica,
@@ -134,15 +143,29 @@ export function createMembers(
     if (isLocal) throw localNodeError();
     const edit = parseChange(changes, options);
     const { role: _, timeoutMs = defaultTimeoutMs, ...rest } = options;
-    const deadlineMs = performance.now() + timeoutMs;
+    const startMs = performance.now();
+    const deadlineMs = startMs + timeoutMs;
     const remainingMs = (): number => Math.max(1, Math.round(deadlineMs - performance.now()));
     for (let barrierTimeoutMs = timeoutMs; ; barrierTimeoutMs = remainingMs()) {
       // The barrier waits for the group to exist, and for this node to learn of earlier changes.
       await replica.barrier('linearizable', { timeoutMs: barrierTimeoutMs });
+      const canRetry = (): boolean => remainingMs() >= 2 * retryDelayMs;
+      const reports = await replica.peerReports();
+      const answered = reports.filter(({ ageMs }) => ageMs < performance.now() - startMs);
+      const status = replica.status();
+      const { isCertain, missing } = findMissingPart(edit, status, answered);
+      const { configuration } = status;
+      // Even a removal that is in effect must wait until the removed members are not needed.
+      if (edit.remove.length === 0 && Object.values(missing).flat().length === 0)
+        return { configuration, waitingFor: layer.group?.waitingFor ?? [] };
       try {
-        return await applyEdit(replica, layer, edit, { ...rest, timeoutMs: remainingMs() });
+        if (isCertain || !canRetry()) {
+          const result = await layer.change(missing, { ...rest, timeoutMs: remainingMs() });
+          return { configuration: result.membership.number, waitingFor: result.waitingFor };
+        }
       } catch (error) {
-        if (!isBlockedByOtherChange(error) || remainingMs() < 2 * retryDelayMs) throw error;
+        const isOutdated = configuration !== replica.status().configuration;
+        if (!canRetry() || !isBlockedByOtherChange(error, isOutdated)) throw error;
       }
       await timers.setTimeout(retryDelayMs);
     }
@@ -172,15 +195,18 @@ const localNodeError = (): Error =>
   );
 
 /** True if another change probably caused `error`, so that a retry may succeed. */
-const isBlockedByOtherChange = (error: unknown): boolean =>
+const isBlockedByOtherChange = (error: unknown, hasConfigurationChanged: boolean): boolean =>
   error instanceof IllegalChangeError &&
-  [
-    'one-at-a-time', // Another change is in progress.
-    'follows-the-newest', // Another change took effect first.
-    'from-member', // This node is not a member, but another change may be adding it.
-  ].includes(error.rule);
+  (hasConfigurationChanged ||
+    [
+      'one-at-a-time', // Another change is in progress.
+      'follows-the-newest', // Another change took effect first.
+      'from-member', // This node is not a member, but another change may be adding it.
+    ].includes(error.rule));
 
-function parseChange(change: MembersChange, options: AddOptions): MembersEdit {
+type Edit = Required<Omit<MembersEdit, 'cookie'>>;
+
+function parseChange(change: MembersChange, options: AddOptions): Edit {
   checkOptionNames(change, changeNames);
   checkOptionNames(options, optionNames);
   const { role = 'voter' } = options;
@@ -206,39 +232,33 @@ function parseChange(change: MembersChange, options: AddOptions): MembersEdit {
 }
 
 /**
- * Applies `edit`, but skips additions and moves that have already taken effect. This lets all nodes
- * run the same program, and request the same change, without errors.
+ * Returns the part of `edit` that is not in effect. That is not certain while a member to renew
+ * seems connected but has not `answered` since the call began, because its host may just have died.
  */
-async function applyEdit(
-  replica: MembersReplica,
-  layer: ConfigChange,
-  edit: MembersEdit,
-  options: ChangeCallOptions,
-): Promise<MembersChangeResult> {
-  const { add: additions = [], move = [] } = edit;
-  const changeCount = Object.values(edit).flat().length;
-  const isOnlyAdding = additions.length > 0 && additions.length === changeCount;
-  const findNotYetAdded = (): typeof additions => {
-    const kept = replica.status().members.filter(({ id }) => !edit.remove?.includes(id));
-    return additions.filter(({ addresses, id, role }) => {
-      const member = kept.find((other) => other.id === id);
-      return !member || member.role !== role || !haveSameAddresses(member.addresses, addresses);
-    });
-  };
-  const isOnlyMoving = move.length > 0 && move.length === changeCount;
-  const isMoved = ({ addresses, id }: PeerAddress): boolean =>
-    replica.status().members.some((m) => m.id === id && haveSameAddresses(m.addresses, addresses));
-  const isDone = (): boolean =>
-    isOnlyMoving ? move.every(isMoved) : isOnlyAdding && findNotYetAdded().length === 0;
-  try {
-    if (!isDone()) {
-      const result = await layer.change({ ...edit, add: findNotYetAdded() }, options);
-      return { configuration: result.membership.number, waitingFor: result.waitingFor };
-    }
-  } catch (error) {
-    // Another node may have made the same change just before this call reached the leader.
-    if (!(error instanceof IllegalChangeError) || !isDone()) throw error;
-  }
-  const { configuration } = replica.status();
-  return { configuration, waitingFor: layer.group?.waitingFor ?? [] };
+function findMissingPart(
+  edit: Edit,
+  status: ReplicaStatus,
+  answered: readonly { id: ReplicaId }[],
+) {
+  const { members, self, store } = status;
+  const memberOf = (id: ReplicaId) => members.find((member) => member.id === id);
+  const isAt = ({ addresses, id }: PeerAddress): boolean =>
+    members.some((member) => member.id === id && haveSameAddresses(member.addresses, addresses));
+  const hasListedStore = (id: ReplicaId): boolean =>
+    id === self
+      ? memberOf(id)?.store === store
+      : memberOf(id)?.connected === true && answered.some((peer) => peer.id === id);
+  const add = edit.add.filter((added) => !isAt(added) || memberOf(added.id)?.role !== added.role);
+  // To remove a member and add it as it is can only mean to replace its data.
+  const kept = edit.add.filter((added) => !add.includes(added)).map(({ id }) => id);
+  const replaced = edit.remove.filter((id) => kept.includes(id));
+  const remove = edit.remove.filter((id) => memberOf(id) !== undefined && !kept.includes(id));
+  const promote = edit.promote.filter((id) => memberOf(id)?.role !== 'voter');
+  const demote = edit.demote.filter(
+    (id) => memberOf(id)?.role !== 'observer' || promote.includes(id),
+  );
+  const move = edit.move.filter((moved) => !isAt(moved));
+  const renew = [...edit.renew, ...replaced].filter((id) => !hasListedStore(id));
+  const isCertain = renew.every((id) => id === self || memberOf(id)?.connected !== true);
+  return { missing: { remove, add, promote, demote, move, renew }, isCertain };
 }

@@ -12,6 +12,9 @@ export type OperatorStep =
   | 'wipesDuringCreation'
   | 'growths'
   | 'changesRepeated'
+  | 'changesConfirmed'
+  | 'removalsWhileDown'
+  | 'returnsWithOldData'
   | 'renewals'
   | 'listsCorrected'
   | 'rollingRestarts'
@@ -29,6 +32,7 @@ export type OperatorStep =
   | 'movesByHand'
   | 'backups'
   | 'restores'
+  | 'restoresRepeated'
   | 'recoveries'
   | 'toolsInterrupted'
   | 'oldNodesReturned';

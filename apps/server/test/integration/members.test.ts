@@ -67,7 +67,7 @@ test('bootstraps once, then replaces a member with a server that joined', async 
 test('reports an illegal, unfinished or malformed change with its own exit code', async () => {
   group = await ServerGroup.create([1, 2]);
   await group.bootstrap(1);
-  const illegal = await group.runCli(1, 'members', 'remove', '2');
+  const illegal = await group.runCli(1, 'members', 'promote', '2');
   expect(illegal.exitCode).toBe(1);
   expect(illegal.stderr).toMatch(
     /^rsl-server: RSL_ILLEGAL_CHANGE: 2 is not a member \(rule known-member\)/,

@@ -41,7 +41,11 @@ export function addOfflineCommands(root: Command, builtIn: BuiltInMachine | unde
       .option('--group <name>', 'the group, if --data belongs to a host', parseGroupName)
       .option('--log <nvm:path>', 'the log, if that is on persistent memory', parseNvmLogPath)
       .option('--skip-slot <n>', 'additional slot to skip (repeatable)', collectSkipSlot, [])
-      .option('--accept-mismatch-at <slot>', 'accept a replay that differs in this slot', parseSlot);
+      .option(
+        '--accept-mismatch-at <slot>',
+        'accept a replay that differs in this slot',
+        parseSlot,
+      );
     const machineHelp =
       'module that exports the machine, and `store` for a state on disk (default: the copies of ' +
       'the code in --data)';
@@ -51,7 +55,10 @@ export function addOfflineCommands(root: Command, builtIn: BuiltInMachine | unde
     .option('--through <slot>', 'last slot to execute (default: last decided slot)', parseSlot)
     .option('--to <directory>', 'new or empty directory for a snapshot of the resulting state')
     .action((options: ReplayOptions) => runReplay({ ...options, builtIn }));
-  addReplaying('recover', 'Creates a new group from one survivor after a majority is lost for good.')
+  addReplaying(
+    'recover',
+    'Creates a new group from one survivor after a majority is lost for good.',
+  )
     .requiredOption('--to <directory>', 'data directory of the new node (empty or missing) or host')
     .option('--new-group <name>', 'name of the new group (default: unchanged)', parseGroupName)
     .option('--yes', 'do not ask for confirmation', false)
@@ -61,7 +68,7 @@ export function addOfflineCommands(root: Command, builtIn: BuiltInMachine | unde
 async function restore(backup: string, options: RestoreOptions): Promise<void> {
   const { data, group, onHost, slot } = options;
   const directory = groupFilesOf(data, onHost || isHostDirectory(data) ? group : undefined);
-  if ((await findExistingFile(directory)) !== undefined) {
+  if ((await findExistingFile(directory, (name) => name === 'snapshots')) !== undefined) {
     const reason = `${directory} is not empty; restore into an empty directory`;
     throw new InvalidOptionError('data', reason);
   }

@@ -47,8 +47,11 @@ export async function recover(
   const { data, group, newGroup = group, to, yes } = options;
   const source = sourceFilesOf(options);
   const directory = groupFilesOf(to, isHostDirectory(data) ? newGroup : undefined);
-  if ((await findExistingFile(directory)) !== undefined) {
-    throw new InvalidOptionError('to', `${directory} is not empty; recover into an empty directory`);
+  if ((await findExistingFile(directory, (name) => name === 'snapshots')) !== undefined) {
+    throw new InvalidOptionError(
+      'to',
+      `${directory} is not empty; recover into an empty directory`,
+    );
   }
   if (existsSync(join(source, 'recovered')))
     throw new InvalidOptionError('data', `${source} was already recovered as a new group`);
@@ -80,7 +83,10 @@ async function withSurvivor(
     .filter((candidate) => candidate !== undefined)
     .toSorted((a, b) => b.number - a.number);
   if (membership === undefined || membership.number === 0)
-    throw new InvalidOptionError('data', `${options.data} never joined a group; nothing to recover`);
+    throw new InvalidOptionError(
+      'data',
+      `${options.data} never joined a group; nothing to recover`,
+    );
   await replayLog(options, { log }, (replayResult) => use({ log, membership, replayResult }));
 }
 

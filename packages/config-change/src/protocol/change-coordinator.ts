@@ -91,6 +91,7 @@ export class ChangeCoordinator {
     if (refusal !== undefined) return this.#sendRefusal(from, request, refusal, nowMs);
     this.#change ??= new MembershipChange(request);
     if (!isEquivalentMembership(this.#change.target, target)) return;
+    this.#change.isForced = request.isForced; // A retry may differ from the first attempt.
     this.#change.addRequester(from, requestId, nowMs);
   }
 

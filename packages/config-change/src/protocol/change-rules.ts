@@ -1,6 +1,6 @@
 /** Applies an edit to a membership, and checks the rules that make a change legal. */
 import { membershipCookieBytesMax } from '@rsl/core/internal';
-import type { Addresses, Member, Membership, ReplicaId, StoreId } from '@rsl/core';
+import type { Member, Membership, ReplicaId, StoreId } from '@rsl/core';
 import {
   decodeMembership,
   encodeMembership,
@@ -134,12 +134,19 @@ export const isEquivalentMembership = (a: Membership, b: Membership): boolean =>
   a.members.length === b.members.length &&
   b.members.every((member) => a.members.some((other) => isSameMember(other, member)));
 
-function isSameMember(a: Member, b: Member): boolean {
-  const serialize = (addresses: Addresses): string =>
-    JSON.stringify(Object.entries(addresses).sort(([x], [y]) => (x < y ? -1 : 1)));
-  if (a.id !== b.id || a.role !== b.role) return false;
-  return a.store === b.store && serialize(a.addresses) === serialize(b.addresses);
-}
+const isSameMember = (a: Member, b: Member): boolean =>
+  a.role === b.role && a.store === b.store && haveSameIdAndAddresses(a, b);
+
+/** True if both entries describe the same server, even if its log has been replaced. */
+export const isSameServer = (a: Member, b: Member): boolean =>
+  haveSameIdAndAddresses(a, b) || (a.id === b.id && a.store === b.store);
+
+const haveSameIdAndAddresses = (a: Member, b: Member): boolean =>
+  a.id === b.id &&
+  Object.keys({ ...a.addresses, ...b.addresses }).every((k) => a.addresses[k] === b.addresses[k]);
+
+export const isEmptyEdit = ({ cookie, ...lists }: MembersEdit): boolean =>
+  cookie === undefined && Object.values(lists).every((list = []) => list.length === 0);
 
 type Members = Map<ReplicaId, Member>;
 

@@ -49,7 +49,12 @@ export class ChangeTimeouts {
     return this.#allowForVote(500);
   }
 
-  /** How long a removed member keeps running after the hand-over, to complete its commands. */
+  /** How long a removed member waits after the hand-over before it retires. */
+  get graceMs(): number {
+    return this.lingerMs / 2;
+  }
+
+  /** How long a removed member keeps running once it has retired, to complete its commands. */
   get lingerMs(): number {
     return this.#allowForVote(this.#lingerMsMin);
   }

@@ -7,7 +7,7 @@
  * - A `status` message reports the sender's configuration number and its last dispatched slot.
  * - The *hand-over* to a new configuration is complete once all of its members have caught up.
  */
-import type { Membership, ReplicaId, StoreId } from '@rsl/core';
+import type { Member, Membership, ReplicaId, StoreId } from '@rsl/core';
 import { Quorum } from '@rsl/core/internal';
 import {
   type Input,
@@ -24,7 +24,14 @@ import type {
   ChangeNotification,
   ConfigMessage,
 } from '../messages.ts';
-import { placeholderStoreId, applyEdit, isRefusal, changesOnlyStoreIdOf } from './change-rules.ts';
+import {
+  applyEdit,
+  changesOnlyStoreIdOf,
+  isEmptyEdit,
+  isRefusal,
+  placeholderStoreId,
+  isSameServer,
+} from './change-rules.ts';
 import { ChangeCoordinator } from './change-coordinator.ts';
 import type { ChangeTimeouts } from './change-timeouts.ts';
 import { PollTimer } from './poll-timer.ts';
@@ -69,8 +76,17 @@ export class ConfigExchange {
   #membership: Membership;
   #announcer: ConfigAnnouncer;
   #isMember: boolean;
-  /** This replica was removed, but members may still need its log. */
-  #isRetiring = false;
+  /**
+   * False while this replica may be replaying changes that were made before it started. Those do
+   * not retire it, because the operator may have started it in order to add it again.
+   */
+  #hasSeenLeader: boolean;
+  /** This replica's last entry in a configuration, if it was removed while it was running. */
+  #removedAs: Member | undefined;
+  /** Since when the removed replica has been neither needed by a member nor named by a change. */
+  #unneededSinceMs = Infinity;
+  /** True while a pending change adds the removed replica again. */
+  #isReturning = false;
   /** This replica was removed and will shut down. No change can add it back until it restarts. */
   #isRetired = false;
   #reportedAtMs = -Infinity;
@@ -92,6 +108,7 @@ export class ConfigExchange {
     this.#membership = membership;
     this.#announcer = new ConfigAnnouncer(membership, self);
     this.#isMember = memberOf(membership, self, store) !== undefined;
+    this.#hasSeenLeader = layerContext.isNewStore;
     this.#pending = new PendingChanges((event) => outbox.sendToApplication(event));
     this.#extraPeers = new ExtraPeers({
       peers: this.#peers,
@@ -130,7 +147,7 @@ export class ConfigExchange {
 
   onSubmission(call: ChangeSubmission, nowMs: number): void {
     const { limits, self } = this.#context.layerContext;
-    if (!this.#isMember && !this.#isOwnRenewal(call)) {
+    if (!this.#isMember && !isEmptyEdit(call.edit) && !this.#isOwnRenewal(call)) {
       const reason = `replica ${self} is not a member; request the change on a member`;
       const refusal = { requestId: call.requestId, rule: 'from-member', reason };
       return this.#context.outbox.sendToApplication({ kind: 'refused', ...refusal });
@@ -165,7 +182,9 @@ export class ConfigExchange {
     const { self, store } = this.#context.layerContext;
     const isMember = memberOf(next, self, store) !== undefined;
     if (isMember && !this.#isMember) this.#context.outbox.sendToApplication({ kind: 'rejoined' });
-    this.#isRetiring = !isMember && (this.#isRetiring || this.#isMember);
+    const lastEntry = memberOf(this.#membership, self, store) ?? this.#removedAs;
+    this.#removedAs = isMember || !this.#hasSeenLeader ? undefined : lastEntry;
+    this.#isReturning = false;
     this.#isMember = isMember;
     this.#isRetired = this.#isRetired && !isMember;
     this.#membership = next;
@@ -198,7 +217,7 @@ export class ConfigExchange {
       case 'leader-info':
         return this.#onLeaderInfo(from, message, nowMs);
       case 'handed-over':
-        if (this.#isRetiring && message.number === this.#membership.number)
+        if (this.#removedAs !== undefined && message.number === this.#membership.number)
           this.#announcer.markAllConfirmed();
         return;
       case 'change':
@@ -290,11 +309,13 @@ export class ConfigExchange {
   }
 
   /**
-   * The store ID to report. A removed replica that is shutting down hides its store ID behind a
-   * placeholder, because the leader could use the real ID to add the replica back.
+   * The store ID to report. A removed replica hides its store ID behind a placeholder until a
+   * change names it. The leader could otherwise add a replica that is shutting down, or mistake it
+   * for a new replica with the same ID at another address.
    */
   get #storeToSend(): StoreId {
-    return this.#isRetired ? placeholderStoreId : this.#context.layerContext.store;
+    const isHidden = this.#removedAs !== undefined && !this.#isReturning;
+    return isHidden ? placeholderStoreId : this.#context.layerContext.store;
   }
 
   #send(to: ReplicaId, message: ConfigMessage, nowMs: number): void {
@@ -313,6 +334,7 @@ export class ConfigExchange {
     if (!this.#isMember) this.#pollMembers(view, nowMs);
     const { leader } = view;
     if (leader !== undefined) {
+      this.#hasSeenLeader = true;
       const due = this.#pending.takeDueRequests(leader.ballot, nowMs);
       for (const request of due) this.#send(leader.id, request, nowMs);
     }
@@ -322,17 +344,29 @@ export class ConfigExchange {
       id !== self &&
       (!this.#peers.isConnectedOrUp(id, nowMs) || unfitnessOf(id)?.kind === 'disk-stalled');
     this.#pending.finishCalls(this.#membership, waitingFor, isDown, nowMs);
-    if (this.#isRetiring && waitingFor.length === 0) {
-      this.#isRetiring = false;
-      this.#isRetired = true;
-      const { outbox, timeouts } = this.#context;
-      const { lingerMs } = timeouts;
-      outbox.sendToApplication({ kind: 'retired', membership: this.#membership, lingerMs });
-    }
+    this.#retireIfUnneeded(waitingFor, nowMs);
     if (nowMs - this.#reportedAtMs >= statusIntervalMs) this.#reportStatus(view, waitingFor, nowMs);
     if (waitingFor.length > 0) return;
     if (!this.#isHandOverComplete) this.#onHandOverComplete();
     this.#extraPeers.onTickAfterHandover(nowMs);
+  }
+
+  /** Retirement is final, so a removed replica first waits for a change that adds it again. */
+  #retireIfUnneeded(waitingFor: readonly ReplicaId[], nowMs: number): void {
+    const entry = this.#removedAs;
+    if (entry === undefined || this.#isRetired) return;
+    const { members = [] } = this.#changeReportedByLeader(nowMs)?.target ?? {};
+    this.#isReturning = members.some((member) => isSameServer(member, entry));
+    // Start over in a new configuration, and after a time without inputs, such as a snapshot load.
+    const hasMissedReports = nowMs - this.#reportedAtMs >= 2 * statusIntervalMs;
+    if (hasMissedReports) this.#unneededSinceMs = Infinity;
+    const isNeeded = this.#isReturning || waitingFor.length > 0;
+    this.#unneededSinceMs = isNeeded ? Infinity : Math.min(this.#unneededSinceMs, nowMs);
+    const { graceMs, lingerMs } = this.#context.timeouts;
+    if (nowMs - this.#unneededSinceMs < graceMs) return;
+    this.#isRetired = true;
+    const membership = this.#membership;
+    this.#context.outbox.sendToApplication({ kind: 'retired', membership, lingerMs });
   }
 
   /**

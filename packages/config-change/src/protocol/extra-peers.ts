@@ -14,7 +14,7 @@ import type { PeerTracker } from './peer-tracker.ts';
 
 export interface ExtraPeersContext {
   readonly peers: PeerTracker;
-  readonly timeouts: Pick<ChangeTimeouts, 'lingerMs' | 'peerMs'>;
+  readonly timeouts: Pick<ChangeTimeouts, 'graceMs' | 'lingerMs' | 'peerMs'>;
   onChanged(peers: readonly ExtraPeer[]): void;
 }
 
@@ -53,15 +53,13 @@ export class ExtraPeers {
       this.#set(joiners, this.#leaving);
   }
 
-  /**
-   * Revokes each leaving member's access once it disconnects, or once `lingerMs` plus the peer
-   * timeout have passed.
-   */
+  /** Revokes each leaving member's access once it disconnects, or has had the time to stop. */
   onTickAfterHandover(nowMs: number): void {
     this.#handedOverAtMs = Math.min(this.#handedOverAtMs, nowMs);
     if (this.#leaving.length === 0) return;
     const { peers, timeouts } = this.#context;
-    const isLingerOver = nowMs - this.#handedOverAtMs >= timeouts.lingerMs + timeouts.peerMs;
+    const { graceMs, lingerMs, peerMs } = timeouts;
+    const isLingerOver = nowMs - this.#handedOverAtMs >= graceMs + lingerMs + peerMs;
     // A leaving member now needs access only to complete its pending commands. If it has
     // disconnected, assume that it has stopped and has none.
     const kept = this.#leaving.filter(({ id }) => !isLingerOver && peers.isConnected(id));

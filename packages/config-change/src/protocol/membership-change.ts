@@ -41,7 +41,7 @@ export interface ChangeContext {
 
 export class MembershipChange {
   readonly target: Membership;
-  readonly isForced: boolean;
+  isForced: boolean;
   readonly isAutomatic: boolean;
   readonly #requesters = new Map<ReplicaId, ChangeRequestId>();
   /** Since when `checkQuorum` has returned a refusal without interruption. */
@@ -148,6 +148,10 @@ export class MembershipChange {
 
   /** Says why a replica that is up does not count as a voter of the target. */
   #problemOf(id: ReplicaId, context: ChangeContext): string | undefined {
+    const store = context.peers.get(id)?.store;
+    if (store === placeholderStoreId) return 'was removed; if it stops, start it again';
+    if (this.#targetStore(id) === undefined && store && memberOf(context.current, id, store))
+      return 'has not lost its data, and so needs no renewal';
     const unfitness = context.unfitnessOf(id);
     const isExcused =
       unfitness?.kind === 'log-full' &&

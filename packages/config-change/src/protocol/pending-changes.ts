@@ -4,7 +4,7 @@
  */
 import { ensures } from '@rsl/contracts';
 import type { Ballot, Membership, ReplicaId } from '@rsl/core';
-import { memberOf, sameBallot } from '@rsl/core/protocol';
+import { sameBallot } from '@rsl/core/protocol';
 import type { LaggingMember } from '../api.ts';
 import type {
   ChangeSubmission,
@@ -13,7 +13,7 @@ import type {
   ChangeRequestId,
   ConfigMessage,
 } from '../messages.ts';
-import { applyEdit, matchesTarget, isRefusal } from './change-rules.ts';
+import { applyEdit, isEmptyEdit, isRefusal, matchesTarget, isSameServer } from './change-rules.ts';
 
 /** How often a request is resent. The leader abandons a change whose request is not repeated. */
 const resendIntervalMs = 500;
@@ -62,7 +62,7 @@ function findOutcome(latest: Membership, { base, target }: PendingChange): Membe
  */
 function mustWaitFor({ base, target }: PendingChange, id: ReplicaId, isDown: boolean): boolean {
   const removesMember = base.members.some(
-    (old) => memberOf(target, old.id, old.store) === undefined,
+    (old) => !target.members.some((member) => isSameServer(member, old)),
   );
   const isNewMember = !base.members.some((old) => old.id === id);
   return !isDown || removesMember || isNewMember;
@@ -80,16 +80,19 @@ export class PendingChanges {
     return this.#changes.size === 0;
   }
 
-  submit(call: ChangeSubmission, base: Membership, membersMax: number, nowMs: number): void {
+  submit(call: ChangeSubmission, current: Membership, membersMax: number, nowMs: number): void {
     const { edit, timeoutMs, isForced, requestId } = call;
-    const target = applyEdit(base, edit, membersMax);
+    // An empty edit stands for the change that led to the current configuration.
+    const isApplied = isEmptyEdit(edit);
+    const base = isApplied ? { ...current, members: current.previous } : current;
+    const target = isApplied ? current : applyEdit(base, edit, membersMax);
     if (isRefusal(target)) return this.#notify({ kind: 'refused', requestId, ...target });
     if (this.#changes.size >= pendingChangesMax) {
       const reason = `${pendingChangesMax} changes are already pending on this replica`;
       return this.#notify({ kind: 'refused', requestId, rule: 'one-at-a-time', reason });
     }
     const request = { requestId, base, target, isForced, deadlineMs: nowMs + timeoutMs };
-    this.#changes.set(requestId, { ...request, sentMs: -Infinity, lagging: [], isApplied: false });
+    this.#changes.set(requestId, { ...request, sentMs: -Infinity, lagging: [], isApplied });
   }
 
   /** Returns the requests to send or resend now to the leader of `ballot`, and marks them sent. */

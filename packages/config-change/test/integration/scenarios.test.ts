@@ -111,7 +111,7 @@ test('an illegal change is refused with the name of the rule that it violates', 
   expect(await violatedRule({ remove: [4] })).toBe('known-member');
   expect(await violatedRule({ add: [memberAt(1)] })).toBe('new-id');
   expect(await violatedRule({ demote: [1, 2, 3] })).toBe('has-voter');
-  expect(await violatedRule({})).toBe('is-change');
+  expect(await violatedRule({ promote: [1] })).toBe('is-change');
   expect(group.replica(1).status().configuration).toBe(1);
   expect((await group.layer(2).change({ cookie: 'blue' }, { timeoutMs })).membership).toMatchObject(
     {

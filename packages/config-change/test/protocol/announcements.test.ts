@@ -92,13 +92,13 @@ test('removed members retire only once all new members have every earlier slot o
   cluster.until('configuration 2 starts', () => cluster.checker.newestConfiguration.number === 2);
   // Replica 6 learns every slot, but its disk stalls before they are all durable.
   cluster.node(6).isStalled = true;
-  cluster.wait(3_000);
+  cluster.wait(5_500);
   expect(cluster.node(6).executed).toEqual(['a', '(stop)']);
   expect(cluster.leader).toBeGreaterThan(3);
   expect(cluster.outcome(call)).toBeUndefined();
   expect([1, 2, 3].map(isRetired)).toEqual([false, false, false]);
   cluster.node(6).isStalled = false;
-  cluster.wait(3_000);
+  cluster.wait(5_500);
   expect(cluster.outcome(call)).toMatchObject({ kind: 'changed', waitingFor: [] });
   expect([1, 2, 3].map(isRetired)).toEqual([true, true, true]);
 });
@@ -141,7 +141,7 @@ test('members stay connected to a removed replica until it stops', () => {
   // Closing the connections when it retires would lose the frames in flight.
   const cluster = createCluster();
   cluster.change(1, { remove: [3] });
-  cluster.wait(1_000);
+  cluster.wait(3_500);
   expect(cluster.node(3).notifications.some(({ kind }) => kind === 'retired')).toBe(true);
   expect([1, 2].map((id) => cluster.node(id).extraPeers)).toEqual([[3], [3]]);
   // The connections also survive the next change.
@@ -237,13 +237,13 @@ test('a member’s new store cannot confirm earlier slots on behalf of its lost 
     () => cluster.checker.newestConfiguration.number === 2 && cluster.leader !== undefined,
   );
   cluster.wipe(6, 4);
-  cluster.wait(3_000);
+  cluster.wait(5_500);
   const isNeeded = (): boolean =>
     !cluster.node(1).notifications.some(({ kind }) => kind === 'retired');
   expect(cluster.node(6).executed).toEqual(cluster.node(4).executed);
   expect(isNeeded()).toBe(true);
   cluster.change(4, { renew: [6] });
-  cluster.wait(3_000);
+  cluster.wait(5_500);
   expect(isNeeded()).toBe(false);
 });
 

@@ -87,7 +87,7 @@ test('every node may add the same member, also right after its start', async () 
   const { members } = group.node(4);
   expect(await members.add(group.members(4))).toMatchObject({ configuration: 2 });
   await expect(members.add({ 4: group.address(5) })).rejects.toMatchObject({ rule: 'new-id' });
-  await expect(members.remove(5)).rejects.toMatchObject({ rule: 'known-member' });
+  await expect(members.promote(5)).rejects.toMatchObject({ rule: 'known-member' });
   await expect(members.remove([0])).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
 });
 

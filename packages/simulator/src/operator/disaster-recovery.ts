@@ -142,16 +142,16 @@ export class DisasterRecovery {
     return group;
   }
 
-  /** Repeats the restore until it succeeds. Empties the directory when the error asks for that. */
+  /** Repeats the restore until it succeeds, and sometimes after that. */
   async #restore({ operator }: SimGroup, process: SimProcess, source: Source): Promise<void> {
     const options = { interruptPercent: 30, random: this.#random };
     const program = () => restoreBackup({ backup: source.backup, dataDir, group: groupName });
     process.host.disk.restoreImage(copyDirectory, source.image, 'copy');
     for (;;) {
       const { error, value } = await runTool(operator.context, process, options, program);
-      if (value !== undefined) return;
-      if (error?.message.includes('already contains') === true) process.data.wipe();
-      else if (error !== undefined) {
+      if (value !== undefined && this.#random.chance(70)) return;
+      operator.context.count('restoresRepeated');
+      if (error !== undefined) {
         const hasFault = process.expectedErrorCodes.size + process.expectedStartErrorCodes.size > 0;
         check(hasFault, () => `a restore on node ${process.id} failed with ${String(error)}`);
       }

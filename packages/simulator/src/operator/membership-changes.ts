@@ -4,8 +4,10 @@
  * new *store ID*, so the group no longer recognizes it as the same member.
  */
 import type { Member, Membership, ReplicaId, ReplicaStatus, RetiredError, Slot } from '@rsl/core';
+import { IllegalChangeError } from '@rsl/core';
 import { memberOf, votersOf } from '@rsl/core/protocol';
 import type { SeededRandom } from '@rsl/testing';
+import { check } from '../checkers/check.ts';
 import type { SimProcess } from '../nodes/process.ts';
 import type { OperatorContext } from './operator-context.ts';
 
@@ -70,6 +72,28 @@ export class MembershipChanges {
       faults.recordFault('membershipChange', caller.id);
       this.#request(caller, edit, timeoutMs).catch(this.#context.timeline.fail);
     }
+    // The operator scales down by stopping a member and removing it, and keeps its data.
+    const stopped = candidates.find(({ id }) => edit.remove?.includes(id));
+    if (stopped !== undefined && random.chance(50))
+      this.#context.spawn(this.#stopUntilRemoved(stopped, timeoutMs));
+  }
+
+  async #stopUntilRemoved(process: SimProcess, timeoutMs: number): Promise<void> {
+    const context = this.#context;
+    await context.stop(process, { isGraceful: false });
+    const isRemoved = (): boolean => !context.runningMembers.includes(process);
+    await context.waitFor(() => isRemoved() || !context.faults.isFaultPhase, timeoutMs);
+    if (isRemoved()) context.count('removalsWhileDown');
+    context.start(process);
+  }
+
+  /** True if some configuration lists the replica with the data that it has now. */
+  #wasMember(id: ReplicaId, before = Infinity): boolean {
+    const { checkers, faults } = this.#context;
+    const store = faults.allProcesses.find((process) => process.id === id)?.log.store ?? '';
+    return checkers.decisions.configurations.some(
+      (membership) => membership.number < before && memberOf(membership, id, store) !== undefined,
+    );
   }
 
   get #hasSpares(): boolean {
@@ -189,11 +213,18 @@ export class MembershipChanges {
     this.#pendingUntilMs = Math.max(this.#pendingUntilMs, world.nowMs + timeoutMs + graceMs);
     const { add = [], role = 'voter', ...rest } = edit;
     const change = { ...rest, add: context.addressesOf(add) };
-    const { value } = await context.call(caller, timeoutMs, ({ members }) =>
+    const { members: before = [], number = 0 } = context.membership ?? {};
+    const returning = add.filter((id) => this.#wasMember(id) && !before.some((m) => m.id === id));
+    const { error, value } = await context.call(caller, timeoutMs, ({ members }) =>
       members.change(change, { role, timeoutMs }),
     );
+    check(!(error instanceof IllegalChangeError && error.rule === 'is-change'), () => {
+      return `node ${caller.id} refused ${JSON.stringify(edit)}, because it is already in effect`;
+    });
     if (value === undefined) return false;
-    this.completedChanges += 1;
+    if (value.configuration <= number) context.count('changesConfirmed');
+    else this.completedChanges += 1;
+    if (returning.some((id) => this.#wasMember(id, number))) context.count('returnsWithOldData');
     if (edit.renew !== undefined) context.count('renewals');
     if (value.waitingFor.length === 0) lossBudget.markConfigurationCaughtUp(value.configuration);
     return true;
@@ -212,6 +243,8 @@ export class MembershipChanges {
     const wiped = this.#context.runningMembers.filter((p) => !this.#context.isMember(p));
     const renew = restarted.length > 0 || random.chance(50) ? restarted : wiped.map(({ id }) => id);
     if (renew.length > 0) return { renew };
+    const former = spares.filter((id) => this.#wasMember(id));
+    if (former.length > 0 && random.chance(40)) return this.#addEdit([random.pick(former)]);
     const roll = random.nextInt(10);
     if (roll === 0) return { ...this.#addEdit(spares), remove: members };
     if (roll === 1) return { demote: [random.pick(voters)] };
@@ -237,7 +270,7 @@ export class MembershipChanges {
       !faults.lossBudget.areLossesForbidden &&
       !this.#context.isMember(process) &&
       faults.world.nowMs > this.#pendingUntilMs;
-    if (this.#retired.delete(process) && canWipe && this.#random.chance(70)) process.data.wipe();
+    if (this.#retired.delete(process) && canWipe && this.#random.chance(50)) process.data.wipe();
     processes.push(process);
     process.peers = this.#context.currentPeersOf(process);
     if (!process.isUp) process.start();

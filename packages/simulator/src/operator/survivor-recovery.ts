@@ -39,8 +39,8 @@ export async function recoverFromSurvivors(
   }
   const { survivor } = best;
   let written: Recovered | undefined;
+  const directory = `${mountPoint}/new/snapshots`;
   for (let attempt = 1; ; attempt += 1) {
-    const directory = `${mountPoint}/new-${attempt}/snapshots`;
     const onWritten = (state: InheritedState): unknown =>
       (written = { survivor, directory, state });
     const { error } = await runTool(context, survivor, { interruptPercent: 60, random }, () =>

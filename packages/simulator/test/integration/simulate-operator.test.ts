@@ -17,10 +17,14 @@ const cases: [Partial<FaultProfile>, number, OperatorStep[]][] = [
     3_000,
     ['growths', 'creationsByMistake', 'creationsOnEmptyNodes', 'renewals'],
   ],
-  [{ membershipChange: 3 }, 4_000, ['changesRepeated']],
+  [
+    { membershipChange: 3 },
+    6_000,
+    ['changesRepeated', 'changesConfirmed', 'removalsWhileDown', 'returnsWithOldData'],
+  ],
   [{ addressChange: 3 }, 10_000, ['movesByRestart', 'movesOfSeveral', 'movesByHand']],
   [{ rollingRestart: 3, duplicateStart: 3 }, 2_000, ['rollingRestarts', 'duplicateStartsRefused']],
-  [{ restore: 1 }, 1, ['backups', 'restores', 'oldNodesReturned']],
+  [{ restore: 1 }, 1, ['backups', 'restores', 'restoresRepeated', 'oldNodesReturned']],
   [{ majorityLoss: 1 }, 1, ['recoveries', 'toolsInterrupted', 'oldNodesReturned']],
 ];
 

@@ -12,20 +12,28 @@ const depthMax = 2;
 /**
  * Returns the path of the first file found under `directory`, or undefined if the directory is
  * missing or has no files. Ignores empty subdirectories and `lost+found`, which appear where new
- * volumes are mounted. Rejects with RSL_STORAGE_FAILED if a directory cannot be read.
+ * volumes are mounted, and the entries of `directory` itself whose name `isIgnored` accepts.
+ * Rejects with RSL_STORAGE_FAILED if a directory cannot be read.
  */
-export async function findExistingFile(directory: string): Promise<string | undefined> {
+export async function findExistingFile(
+  directory: string,
+  isIgnored?: (name: string) => boolean,
+): Promise<string | undefined> {
   checkPath('directory', directory);
-  return withStorageErrors(directory, () => findIn(directory, depthMax));
+  return withStorageErrors(directory, () => findIn(directory, depthMax, isIgnored));
 }
 
-async function findIn(directory: string, levelsLeft: number): Promise<string | undefined> {
+async function findIn(
+  directory: string,
+  levelsLeft: number,
+  isIgnored?: (name: string) => boolean,
+): Promise<string | undefined> {
   const names = await fs.readdir(directory).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];
     throw error;
   });
   for (const name of names) {
-    if (name === 'lost+found') continue;
+    if (name === 'lost+found' || isIgnored?.(name) === true) continue;
     const path = join(directory, name);
     const stats = await fs.stat(path).catch(() => undefined);
     const found =

@@ -44,7 +44,8 @@ const optionNames: OptionNames<RestoreBackupOptions> = {
  *
  * Rejects without writing anything if the backup is corrupt (RSL_SNAPSHOT_CORRUPT) or has a newer
  * format (RSL_INCOMPATIBLE), or if it is missing, holds snapshots of several groups, or the
- * directory `to` is not empty (RSL_INVALID_OPTION). Also rejects on disk errors.
+ * directory `to` has other content (RSL_INVALID_OPTION). Also rejects on disk errors. A restore can
+ * be repeated, whether it succeeded or was interrupted.
  */
 export async function restoreBackup(options: RestoreBackupOptions): Promise<RestoredBackup> {
   checkOptionNames(options, optionNames);

@@ -7,7 +7,7 @@ import { writeSnapshot } from './write-snapshot.ts';
 
 /** The new replica that receives an initial state. */
 export interface RestoreTarget {
-  /** The replica's snapshot directory. It must be empty or not exist. */
+  /** The replica's snapshot directory. It may hold only what the same call has written before. */
   readonly to: string;
   /** The name of the new group. It is a distinct group even if it reuses the old name. */
   readonly group: string;

@@ -1,7 +1,13 @@
-/** Durably writes one snapshot into an empty directory, without a running replica. */
+/**
+ * Durably writes one snapshot into an empty directory, without a running replica. The call can be
+ * repeated: the directory may hold what an earlier call for the same snapshot has left there.
+ */
+import { createHash } from 'node:crypto';
+import { basename } from 'node:path';
 import { InvalidOptionError, silentLogger } from '@rsl/core';
 import type { SnapshotDescriptor, SnapshotMeta } from '@rsl/core/protocol';
 import { checkPath } from '../errors.ts';
+import { committedPath, isDraftFileName } from '../store/file-names.ts';
 import { FileSnapshotStore } from '../store/file-snapshot-store.ts';
 import { nodeFileSystem } from '../store/file-system.ts';
 import { saveImage } from '../service/save-image.ts';
@@ -26,12 +32,19 @@ export async function writeSnapshot({
   image,
   onWritten = () => {},
 }: WriteSnapshotOptions): Promise<{ readonly meta: SnapshotMeta; readonly location: string }> {
-  await assertEmpty(directory);
+  checkPath('to', directory);
+  const ownName = basename(committedPath(directory, descriptor.slot));
+  const isLeftover = (name: string): boolean =>
+    name === ownName || isDraftFileName(name) || name.startsWith('lock.');
+  if ((await findExistingFile(directory, isLeftover)) !== undefined) throw notEmptyError(directory);
   const options = resolveStoreOptions(directory, {});
   const context = { group, logger: silentLogger };
   const store = await FileSnapshotStore.open(directory, options, context, nodeFileSystem);
   try {
-    const meta = await saveImage(store, descriptor, image(), {
+    const [existing] = await store.list();
+    // Write an existing snapshot again, because the earlier call may not have made it durable.
+    const content = existing === undefined ? image() : requireSame(image(), existing, directory);
+    const meta = await saveImage(store, descriptor, content, {
       isAborted: () => false,
       onWritten,
       throttle: () => new Promise((resolve) => setImmediate(resolve)),
@@ -42,9 +55,20 @@ export async function writeSnapshot({
   }
 }
 
-async function assertEmpty(directory: string): Promise<void> {
-  checkPath('to', directory);
-  if ((await findExistingFile(directory)) === undefined) return;
-  // The offline tools, such as `replay`, call their output directory `to`.
-  throw new InvalidOptionError('to', `${directory} is not empty; specify an empty directory`);
+/** Yields `image`, and then throws if it differs from the content of `existing`. */
+async function* requireSame(
+  image: AsyncIterable<Uint8Array>,
+  existing: SnapshotMeta,
+  directory: string,
+): AsyncGenerator<Uint8Array, undefined, undefined> {
+  const hash = createHash('sha256');
+  for await (const chunk of image) {
+    hash.update(chunk);
+    yield chunk;
+  }
+  if (hash.digest('hex') !== existing.digest) throw notEmptyError(directory);
 }
+
+// The offline tools, such as `replay`, call their output directory `to`.
+const notEmptyError = (directory: string): Error =>
+  new InvalidOptionError('to', `${directory} is not empty; specify an empty directory`);
