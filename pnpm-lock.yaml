@@ -729,6 +729,9 @@ importers:
       esbuild:
         specifier: 'catalog:'
         version: 0.27.7
+      valibot:
+        specifier: 'catalog:'
+        version: 1.6.0(typescript@6.0.3)
     devDependencies:
       '@rsl/certificates':
         specifier: workspace:*

@@ -50,11 +50,11 @@ export class DemoServer {
     const forgery = findRequestForgery(request);
     if (forgery !== undefined) return reply(403, forgery);
     if (!URL.canParse(request.url, 'http://localhost')) return reply(400, 'The URL is not valid.');
-    const { pathname, search } = new URL(request.url, 'http://localhost');
+    const { pathname } = new URL(request.url, 'http://localhost');
     if (!pathname.startsWith('/')) return reply(400, 'The path must start with a slash.');
     if (request.method === 'POST') return await this.#post(request, pathname);
     if (!['GET', 'HEAD'].includes(request.method)) return reply(405, 'Use GET or POST.');
-    if (pathname === '/api/dashboard') return await this.#poll(pathname + search);
+    if (pathname === '/api/dashboard') return await this.#poll(pathname);
     return this.#files.get(pathname) ?? (await this.#read(pathname));
   }
 
@@ -107,7 +107,6 @@ export class DemoServer {
     let data = { message: 'No replica is ready.' };
     for (const replica of this.#listReady()) {
       const response = await forward(replica, path, readTimeoutMs).catch((error) => ({ error }));
-      if (response.status === 400) return response;
       if (response.status === 200) {
         data = JSON.parse(response.body);
         this.#source = replica;
@@ -135,7 +134,7 @@ export class DemoServer {
     return await forward(replica, path, actionTimeoutMs);
   }
 
-  /** The replica that has been usable for longest is first, because it has the most history. */
+  /** The replica that has been usable for longest is first, so that the source rarely changes. */
   #listReady() {
     const ready = this.#cluster.replicas.filter(({ isReady }) => isReady);
     return ready.sort((a, b) => a.usableSinceMs - b.usableSinceMs);

@@ -33,7 +33,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
     kind: 'healthy',
     failuresTolerated: 0,
     message: 'The group works.',
-    members: [{ id: 1, isVoting: true, canStop: false, problem: undefined }],
+    members: [{ id: 1, isVoting: true, canStop: false, problem: undefined, alarms: [] }],
   };
   readonly ended = new AbortController().signal;
   readonly limits = defaultLimits;

@@ -31,7 +31,9 @@ test('INFO shows the verdict and the timeouts', async () => {
 test('a server that is not voting names itself as master only if no other is better', async () => {
   const client = await server.client();
   const discover = () => client.call('SENTINEL', 'get-master-addr-by-name', 'any');
-  const members = [{ id: 1, isVoting: false, canStop: true, problem: 'has a full log' }];
+  const members = [
+    { id: 1, isVoting: false, canStop: true, problem: 'has a full log', alarms: [] },
+  ];
   server.replica.health = { kind: 'degraded', failuresTolerated: 0, message: '', members };
   expect(JSON.stringify(await discover())).toContain('ERR this server has a full log');
   server.replica.health = { ...server.replica.health, kind: 'unavailable' };

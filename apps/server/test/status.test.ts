@@ -1,7 +1,7 @@
 /** How `rsl-server status` compares the answers of several servers, and formats them. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
-import type { GroupOverview, MemberReport } from '@rsl/admin';
+import type { GroupOverview, MemberReport } from '@rsl/node';
 import type { ReplicaStatus } from '@rsl/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { type Answer, askEndpoint, compareAnswers } from '../src/status/group-report.ts';

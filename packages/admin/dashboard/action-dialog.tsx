@@ -1,6 +1,6 @@
 /** Asks the operator to confirm an action, sends the request, and shows its error. */
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { GroupOverview } from '../src/overview.ts';
+import type { GroupOverview } from './data.ts';
 import { type Action, describeAction } from './actions.tsx';
 import { type Outcome, post } from './api.ts';
 import { Button, isRepeatedClick, Notice } from './elements.tsx';

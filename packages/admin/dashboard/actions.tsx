@@ -1,7 +1,7 @@
 /** The content of each action's confirmation dialog: its consequences, fields and request body. */
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import type { ActionBodies, ActionName, GroupOverview } from '../src/overview.ts';
+import type { ActionBodies, ActionName, GroupOverview } from './data.ts';
 import { Notice } from './elements.tsx';
 import { predictQuorum } from './membership.ts';
 
@@ -72,8 +72,8 @@ function Addition({ overview }: { overview: GroupOverview }) {
   return (
     <>
       <p>
-        Start the new replica first, for example with <code>rsl-server join</code>. It receives a
-        copy of all data. This request waits up to a minute for it to catch up.
+        Start the new replica first. It receives a copy of all data. This request waits up to a
+        minute for it to catch up.
       </p>
       <label>
         ID

@@ -1,6 +1,6 @@
 /** The panels that show what is happening in the group: alarms, progress and the timeline. */
 import { useMemo } from 'preact/hooks';
-import type { GroupOverview, MemberOverview, TimelineEvent } from '../src/overview.ts';
+import type { GroupOverview, MemberOverview, TimelineEvent } from './data.ts';
 import { Card, Icon, Status } from './elements.tsx';
 import {
   formatAge,
@@ -124,7 +124,7 @@ function fractionOf(done: number, total: number): number {
 
 export function Timeline({ events, nowMs }: { events: readonly TimelineEvent[]; nowMs: number }) {
   const today = formatDate(nowMs);
-  // Every poll returns all events, but they rarely change.
+  // Every poll makes a new list, but its events rarely change.
   const items = useMemo(
     () =>
       events.map(({ atMs, kind, severity, message }) => (

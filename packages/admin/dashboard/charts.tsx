@@ -1,7 +1,7 @@
 /** The charts of the last five minutes. Each legend gives the newest values as text. */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
-import type { Percentiles, Sample } from '../src/overview.ts';
+import type { Percentiles, Sample } from './data.ts';
 import { Card } from './elements.tsx';
 import { formatCompact, formatDuration, formatTime } from './format.ts';
 import {

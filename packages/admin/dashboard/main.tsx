@@ -4,7 +4,7 @@
  */
 import { render } from 'preact';
 import { useState } from 'preact/hooks';
-import type { DashboardData } from '../src/overview.ts';
+import type { DashboardData } from './data.ts';
 import { ActionDialog } from './action-dialog.tsx';
 import type { Action } from './actions.tsx';
 import { Alarms, Progress, Timeline } from './activity.tsx';

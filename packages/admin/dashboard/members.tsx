@@ -1,5 +1,5 @@
 /** The table of members, with the buttons that open the actions. */
-import type { ActionName, DashboardData, GroupOverview, MemberOverview } from '../src/overview.ts';
+import type { ActionName, DashboardData, GroupOverview, MemberOverview } from './data.ts';
 import type { Action } from './actions.tsx';
 import { Button, Card, Icon, Status } from './elements.tsx';
 import {

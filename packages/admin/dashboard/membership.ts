@@ -1,5 +1,5 @@
 /** Derives facts from the overview: which reports are current, and the quorum after a change. */
-import type { MemberOverview, MemberReport } from '../src/overview.ts';
+import type { MemberOverview, MemberReport } from './data.ts';
 import { formatCount } from './format.ts';
 
 /** Returns the member's report, unless it may no longer be true. */

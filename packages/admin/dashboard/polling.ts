@@ -1,8 +1,8 @@
 /** Polls the server while the page is visible, and detects when the data is stale. */
 import { useEffect, useState } from 'preact/hooks';
-import type { DashboardData } from '../src/overview.ts';
 import { get, RequestError } from './api.ts';
-import { mergeSamples } from './samples.ts';
+import type { DashboardData, DashboardResponse } from './data.ts';
+import { addToHistory } from './history.ts';
 
 const intervalMs = 1_000;
 /** Drawing the page costs far more than answering it, and a healthy group needs less attention. */
@@ -17,7 +17,7 @@ export interface Demo {
 }
 
 /** The demo sends a `message` instead of data if no replica responds. */
-type PollResponse = (DashboardData | { readonly message: string }) & { readonly demo?: Demo };
+type PollResponse = (DashboardResponse | { readonly message: string }) & { readonly demo?: Demo };
 
 export interface PollState {
   /** The last data that arrived, and the browser's time of its arrival. */
@@ -55,15 +55,13 @@ async function pollWhilePageIsOpen(publish: (state: PollState) => void): Promise
 }
 
 async function poll(state: PollState): Promise<PollState> {
-  const known = state.data?.samples ?? [];
   try {
-    const response = await get<PollResponse>(`api/dashboard?after=${known.at(-1)?.atMs ?? 0}`);
+    const response = await get<PollResponse>('api/dashboard');
     const { demo } = response;
     if (!('overview' in response)) {
       return { ...state, demo, error: new RequestError(response.message) };
     }
-    const samples = mergeSamples(known, response.samples, response.overview.atMs);
-    return { data: { ...response, samples }, receivedAtMs: Date.now(), demo };
+    return { data: addToHistory(state.data, response), receivedAtMs: Date.now(), demo };
   } catch (error) {
     return { ...state, demo: undefined, error: error as RequestError };
   }

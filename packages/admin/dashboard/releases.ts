@@ -1,5 +1,5 @@
 /** Describes the releases of the machine's code, and the progress of a deploy. */
-import type { GroupOverview, MemberOverview } from '../src/overview.ts';
+import type { GroupOverview, MemberOverview } from './data.ts';
 
 type Overview = Pick<GroupOverview, 'release'>;
 

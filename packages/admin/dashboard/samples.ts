@@ -1,23 +1,9 @@
-/** Keeps the history of measurements, and derives the values of the charts from it. */
-import type { Measurements, Percentiles, Sample } from '../src/overview.ts';
+/** Derives the values of the charts from the history of measurements. */
+import type { Measurements, Percentiles, Sample } from './data.ts';
 
 export const historyMs = 300_000;
 /** A chart's line is interrupted between samples that are further apart than this. */
 const gapMs = 3_500;
-
-/**
- * Returns the last five minutes, in order of time. The `known` samples may come from another member
- * whose clock is ahead. Those after `nowMs` are dropped, since they would hide all new samples.
- */
-export function mergeSamples(
-  known: readonly Sample[],
-  received: readonly Sample[],
-  nowMs: number,
-): Sample[] {
-  const beforeMs = received[0]?.atMs ?? Infinity;
-  const earlier = known.filter(({ atMs }) => atMs < beforeMs && atMs <= nowMs);
-  return [...earlier, ...received].filter(({ atMs }) => atMs >= nowMs - historyMs);
-}
 
 /** Inserts an empty sample wherever samples are missing. */
 export function markGaps(samples: readonly Sample[]): Sample[] {

@@ -1,5 +1,5 @@
 /** Shows the end of each member's log, where slots are proposed, then decided, then executed. */
-import type { GroupOverview, MemberOverview, SlotWindow } from '../src/overview.ts';
+import type { GroupOverview, MemberOverview, SlotWindow } from './data.ts';
 import { Card } from './elements.tsx';
 import { formatCount, formatInteger } from './format.ts';
 import { currentReport } from './membership.ts';

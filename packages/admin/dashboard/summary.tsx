@@ -1,6 +1,6 @@
 /** The top of the page: whether the group works, and its main figures. */
 import { useEffect } from 'preact/hooks';
-import type { DashboardData } from '../src/overview.ts';
+import type { DashboardData } from './data.ts';
 import { Notice, type Tone } from './elements.tsx';
 import { formatCount, formatDuration, formatInteger, formatTime } from './format.ts';
 import type { PollState } from './polling.ts';

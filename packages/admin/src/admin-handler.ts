@@ -1,21 +1,16 @@
 /** `adminHandler`: assembles the monitor, the metrics and the routes of one replica. */
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import { hostname } from 'node:os';
 import { InvalidOptionError } from '@rsl/core';
 import { checkNoDuplicateCore, checkOptionNames, resolveLogger } from '@rsl/core/internal';
+import { groupMonitorOf } from '@rsl/node/internal';
 import * as v from 'valibot';
 import type { AdminHandler, AdminOptions, AdminTarget } from './api.ts';
+import { coalesce } from './coalesce.ts';
 import { Actions } from './http/actions.ts';
-import { HttpError, type Reply, send } from './http/reply.ts';
-import { Router } from './http/router.ts';
-import { createRoutes } from './http/routes.ts';
-import { GroupMonitor } from './monitor/group-monitor.ts';
+import { authenticateRequest } from './http/authentication.ts';
+import { type Access, Router } from './http/router.ts';
+import { createDashboardRoutes, createMemberRoutes } from './http/routes.ts';
 import { createRegistry } from './prometheus/registry.ts';
-
-/**
- * A monitor exchanges status reports with a replica's peers. All handlers of a replica share one
- * monitor, because two would overwrite each other's reports.
- */
-const monitors = new WeakMap<object, GroupMonitor>();
 
 /**
  * Returns a request listener that serves `/metrics`, `/livez`, `/readyz`, `/status`, `/can-stop`,
@@ -25,36 +20,36 @@ const monitors = new WeakMap<object, GroupMonitor>();
  * createServer(adminHandler(node)).listen(9401, '127.0.0.1');
  * ```
  *
- * Call it once on every member. From then on, the member reports its disk usage, alarms and
- * measurements to its peers. The HTTP server is responsible for TLS and for limiting connections.
+ * The HTTP server is responsible for TLS and for limiting connections.
  */
 export function adminHandler(target: AdminTarget, options: AdminOptions = {}): AdminHandler {
   checkArguments(target, options);
   const { replica } = target;
   checkNoDuplicateCore({ replica });
   const logger = resolveLogger(options.logger, replica.status().group, replica.id);
-  const monitor = monitors.get(replica) ?? new GroupMonitor(target, options.version, logger);
-  monitors.set(replica, monitor);
+  const monitor = groupMonitorOf(target);
   monitor.version ??= options.version;
   const registry = createRegistry(target, monitor);
-  const routes = createRoutes({ replica, monitor, registry, actions: new Actions(target, logger) });
-  const router = new Router(routes, target, options);
-  const onError = (err: unknown): Reply => {
-    if (err instanceof HttpError) return err.reply;
-    logger.error({ err }, 'failed to answer an admin request');
-    return new HttpError(500, "The request failed. The server's log has the cause.").reply;
+  const overview = coalesce(() => monitor.overview('new'));
+  const recentOverview = coalesce(() => monitor.overview('recent'));
+  const routes = new Map([
+    ...createDashboardRoutes(recentOverview, new Actions(target, logger)),
+    ...createMemberRoutes(replica, overview, registry),
+  ]);
+  const access: Access = {
+    basePath: options.basePath ?? '',
+    hosts() {
+      const { members, peers } = replica.status();
+      const addresses = [...members, ...peers].flatMap((peer) => Object.values(peer.addresses));
+      return [...(options.hosts ?? []), hostname(), ...addresses];
+    },
+    async authenticate(request, response) {
+      const user = await authenticateRequest(request, response, target, options);
+      options.onAuthenticated?.(request, user);
+      return user;
+    },
   };
-  const listener = (request: IncomingMessage, response: ServerResponse): void => {
-    router
-      .answer(request, response)
-      .catch(onError)
-      .then((reply) => send(request, response, reply))
-      .catch((error: unknown) => {
-        onError(error);
-        request.socket?.destroy();
-      });
-  };
-  return Object.assign(listener, { registry, overview: monitor.overview });
+  return Object.assign(new Router(routes, access, logger).listener, { registry, overview });
 }
 
 const matching = (pattern: RegExp) => v.pipe(v.string(), v.regex(pattern));

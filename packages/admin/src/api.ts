@@ -1,10 +1,9 @@
 /** The public interface of the admin handler. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Logger, Replica, Role } from '@rsl/core';
-import type { Members, TlsStatus, Users } from '@rsl/node';
+import type { GroupOverview, Members, TlsStatus, Users } from '@rsl/node';
 import type { Snapshots } from '@rsl/snapshot';
 import type { Registry } from 'prom-client';
-import type { GroupOverview } from './overview.ts';
 
 /**
  * The node from `startNode`. If you use `startReplica` instead, pass `{ replica }` and any of the
@@ -21,6 +20,23 @@ export interface AdminTarget {
    * uses TLS, and refuses anonymous requests.
    */
   readonly tlsStatus?: (() => TlsStatus | undefined) | undefined;
+}
+
+/** What the dashboard's actions call. An `AdminTarget` has all of it. */
+export interface ActionTarget {
+  readonly replica: Pick<AdminTarget['replica'], 'id' | 'transferLeadership'>;
+  readonly snapshots?: { saveNow(): Promise<{ meta: { readonly slot: number } }> } | undefined;
+  readonly members?: AdminTarget['members'];
+}
+
+/** The remote group that `dashboardHandler` shows. The page displays an `RslError`'s message. */
+export interface DashboardSource extends ActionTarget {
+  overview(): Promise<GroupOverview>;
+  /** The user whose credentials the source uses. */
+  user(): AdminUser;
+  /** The host names that browsers may use, besides IP addresses and `localhost`. */
+  readonly hosts: readonly string[];
+  readonly logger: Logger;
 }
 
 /** The sender of a request. Every role may read, and only `admin` may request actions. */
@@ -71,8 +87,8 @@ export interface AdminHandler {
    */
   readonly registry: Registry;
   /**
-   * Resolves with the document that `/status` serves. It tries a read and gathers new evidence,
-   * which can take 5 s if a member has a problem, and up to 40 s if the timeouts have grown.
+   * Resolves with the document that `/status` serves. It gathers new evidence and reports, which
+   * can take 3 s if a member has a problem, and up to 40 s if the timeouts have grown.
    */
   overview(): Promise<GroupOverview>;
 }

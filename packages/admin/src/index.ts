@@ -3,8 +3,8 @@
  *
  * @module @rsl/admin
  */
-export type { DashboardData, GroupOverview, MemberOverview, MemberReport } from './overview.ts';
 export { adminHandler } from './admin-handler.ts';
 export type * from './api.ts';
+export { dashboardHandler } from './dashboard-handler.ts';
 // Detects cross-site request forgery and DNS rebinding.
 export { findRequestForgery } from './http/forgery.ts';

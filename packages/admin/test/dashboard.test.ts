@@ -1,8 +1,10 @@
 /** Tests the dashboard's files and calculations. tools/cluster/integration runs it in a browser. */
 import { expect, test } from 'vitest';
+import type { DashboardData, DashboardResponse } from '../dashboard/data.ts';
+import { addToHistory } from '../dashboard/history.ts';
 import { predictQuorum } from '../dashboard/membership.ts';
 import { describeRelease, listDeploys } from '../dashboard/releases.ts';
-import { markGaps, mergeSamples } from '../dashboard/samples.ts';
+import { markGaps } from '../dashboard/samples.ts';
 import { assetPaths, loadAsset } from '../src/http/assets.ts';
 
 const samplesAt = (...seconds: number[]) => seconds.map((s) => ({ atMs: s * 1_000, members: {} }));
@@ -14,14 +16,40 @@ test('the page refers to exactly the other assets, by relative URLs', async () =
   for (const path of paths) expect((await loadAsset(path)).body.length).toBeGreaterThan(0);
 });
 
-test('the history keeps five minutes, without duplicates', () => {
-  expect(mergeSamples(samplesAt(1, 2, 301), samplesAt(301, 302), 302_000)).toEqual(
-    samplesAt(2, 301, 302),
+function historyOf(...changes: object[]): DashboardData | undefined {
+  const initial = { atMs: 0, self: 1, leader: 1, configuration: 1, members: [] };
+  const responses = changes.map((change) => ({ overview: { ...initial, ...change } }));
+  return (responses as unknown as DashboardResponse[]).reduce<DashboardData | undefined>(
+    addToHistory,
+    undefined,
   );
+}
+
+test.for([
+  ['keeps five minutes, without duplicates', [1, 2, 301, 301, 302], [2, 301, 302]],
+  ['continues on a member whose clock is behind', [1, 2, 4, 5, 3], [1, 2, 3]],
+] as const)('the history %s', ([, polled, kept]) => {
+  const history = historyOf(...polled.map((seconds) => ({ atMs: seconds * 1_000 })));
+  expect(history?.samples).toMatchObject(samplesAt(...kept));
 });
 
-test('the history continues on a member whose clock is behind', () => {
-  expect(mergeSamples(samplesAt(1, 2, 3, 4), [], 2_500)).toEqual(samplesAt(1, 2));
+test('the timeline has each change once, and frequent snapshots displace no election', () => {
+  const withReport = (report: object, isReachable = true) => ({
+    members: [{ id: 3, role: 'observer', isReachable, report: { alarms: [], ...report } }],
+  });
+  const alarming = withReport({ alarms: [{ kind: 'log-full', message: 'free some space' }] });
+  const last = { ...withReport({}, false), leader: 2, configuration: 2 };
+  const { events = [] } = historyOf(withReport({}), alarming, alarming, withReport({}), last) ?? {};
+  expect(events.map(({ message }) => message).toReversed()).toEqual([
+    'Member 1 is the leader.',
+    'Member 3 raised the alarm log-full: free some space.',
+    'Member 3 cleared the alarm log-full.',
+    'Member 2 became the leader.',
+    'Configuration 2 has the members 3 (observer).',
+    'Member 3 became unreachable.',
+  ]);
+  const saves = Array.from({ length: 50 }, (_, slot) => withReport({ newestSnapshot: { slot } }));
+  expect(historyOf(...saves)?.events.slice(20)).toMatchObject([{ kind: 'election' }]);
 });
 
 test('a chart draws no line across missing samples', () => {

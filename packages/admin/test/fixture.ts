@@ -14,6 +14,8 @@ export const counter = defineMachine({
   commands: { increment: (state) => ++state.count },
 });
 
+export const memoryStore = () => memory.memorySnapshots(new memory.MemorySnapshotDisk());
+
 export async function startWithoutGroup(options: Partial<NodeOptions<typeof counter>>) {
   const node = await startNode({
     machine: counter,
@@ -21,7 +23,7 @@ export async function startWithoutGroup(options: Partial<NodeOptions<typeof coun
     members: { 1: '127.0.0.1:7001' },
     listen: '127.0.0.1:0',
     log: memory.memoryLog(),
-    snapshots: { store: memory.memorySnapshots(new memory.MemorySnapshotDisk()) },
+    snapshots: { store: memoryStore() },
     logger: silentLogger,
     ...options,
   });

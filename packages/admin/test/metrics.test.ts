@@ -4,7 +4,7 @@ import { adminHandler } from '@rsl/admin';
 import { defineMachine, effect } from '@rsl/machine';
 import { Gauge, Registry } from 'prom-client';
 import { expect, test, vi } from 'vitest';
-import { serve, startSingleNode } from './fixture.ts';
+import { memoryStore, serve, startSingleNode } from './fixture.ts';
 
 const labels = 'group="default",replica="1"';
 
@@ -23,7 +23,9 @@ test('exports the verdict, except while a quiescent group gathers no evidence', 
   const { replica } = await startSingleNode();
   const { registry } = adminHandler({ replica });
   const status = replica.status();
-  const members = [{ id: 1, isVoting: false, canStop: false, problem: 'has a full log' }];
+  const members = [
+    { id: 1, isVoting: false, canStop: false, problem: 'has a full log', alarms: [] },
+  ];
   const health = { kind: 'unavailable', failuresTolerated: 0, message: '', members } as const;
   const timeouts = { ...status.timeouts, writeMs: 7_000 };
   const spy = vi.spyOn(replica, 'status').mockReturnValue({ ...status, health, timeouts });
@@ -136,19 +138,20 @@ test('the metrics and the status show the releases, and what a deploy waits for'
   expect(await readLines()).toEqual([]);
 });
 
-test.each(['release-failed', 'work-set-aside', 'backlog-full', 'timers-behind'] as const)(
-  'the alarm %s degrades the group, but fails no probe',
-  async (kind) => {
-    const { replica } = await startSingleNode();
-    const status = replica.status.bind(replica);
-    const alarms = [{ kind, member: 1, message: 'look at it' }];
-    vi.spyOn(replica, 'status').mockImplementation(() => ({ ...status(), alarms }));
-    const { get } = await serve(adminHandler({ replica }));
-    expect(JSON.parse((await get('/status')).body).health.kind).toBe('degraded');
-    expect((await get('/metrics')).body).toContain(`rsl_alarms{${labels},kind="${kind}"} 1`);
-    for (const path of ['/livez', '/readyz']) expect((await get(path)).status).toBe(200);
-  },
-);
+test('an alarm degrades the verdict everywhere, but fails no probe', async () => {
+  const node = await startSingleNode({ snapshots: { store: memoryStore(), alarmBytes: 1 } });
+  const { get } = await serve(adminHandler(node));
+  await node.snapshots.saveNow();
+  const { health } = node.status();
+  expect(health.message).toContain('Member 1 has the alarm snapshot-large.');
+  expect(JSON.parse((await get('/status')).body).health).toEqual(health);
+  expect(JSON.parse((await get('/api/dashboard')).body).overview.health).toEqual(health);
+  expect(JSON.parse((await get('/can-stop')).body).message).toContain(health.message);
+  const { body } = await get('/metrics');
+  expect(body).toContain(`rsl_alarms{${labels},kind="snapshot-large"} 1`);
+  expect(body).toContain(`rsl_health{${labels},kind="degraded"} 1`);
+  for (const path of ['/livez', '/readyz']) expect((await get(path)).status).toBe(200);
+});
 
 test('histograms are cumulative and in seconds', async () => {
   const node = await startSingleNode();

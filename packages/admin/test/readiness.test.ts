@@ -2,13 +2,13 @@
 import type { GroupHealth, MemberHealth } from '@rsl/core';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { AdminTarget } from '../src/api.ts';
-import { createReadinessCheck } from '../src/monitor/readiness.ts';
+import { createReadinessCheck } from '../src/readiness.ts';
 
 const verdictOf = (kind: GroupHealth['kind'], own: Partial<MemberHealth> = {}): GroupHealth => ({
   kind,
   failuresTolerated: 0,
   message: '',
-  members: [{ id: 1, isVoting: true, canStop: true, problem: undefined, ...own }],
+  members: [{ id: 1, isVoting: true, canStop: true, problem: undefined, alarms: [], ...own }],
 });
 const behind = verdictOf('degraded', { isVoting: false, problem: 'is behind the leader' });
 const observers = [{ id: 1, role: 'observer' }];

@@ -16,3 +16,18 @@ test('an observer can be stopped, and does not stand in for a voter', async () =
       members: [voter, voter, { id: 3, isVoting: false, canStop: true }],
     });
 });
+
+test('an observer that does not keep up degrades the verdict', async () => {
+  const group = await new Group().bootstrap([1, 2]);
+  onTestFinished(() => group.close());
+  await group.start(3);
+  await group.layer(1).change({ add: [{ ...memberAt(3), role: 'observer' }] });
+  const health = () => group.replica(1).status().health;
+  await until('good health', () => health().kind === 'healthy');
+  group.shouldDeliver = (_, to, bytes) => to !== 3 || bytes < 10_000;
+  await group.replica(1).propose(new Uint8Array(10_000));
+  await until('the lag shows', () => health().members[2]?.problem === 'is behind the leader');
+  expect(health().kind).toBe('degraded');
+  group.shouldDeliver = () => true;
+  await until('good health again', () => health().kind === 'healthy');
+});

@@ -7,9 +7,10 @@
 import type { PeerReport, ReplicaHistograms, ReplicaMetrics, ReplicaStatus } from './api/api.ts';
 import type { GroupHealth } from './api/health.ts';
 import type { ChecksumHistory } from './codec/checksum-history.ts';
+import type { ReportMessage } from './codec/engine-codec.ts';
 import type { GroupSettings } from './codec/group-settings.ts';
 import type { ScratchBuffer } from './codec/scratch-buffer.ts';
-import type { HeapReport } from './codec/status-codec.ts';
+import type { Condition, HeapReport } from './codec/status-codec.ts';
 import type { DivergenceFinding, RslError, TransferErrorReason } from './errors/errors.ts';
 import type { EmitEvent } from './api/events.ts';
 import type { Ballot } from './paxos/ballot.ts';
@@ -84,6 +85,7 @@ export interface Application {
   readonly commands: CommandSource;
   readonly leadership: LeadershipListener;
   readonly emit: EmitEvent;
+  readonly condition: Condition;
   readonly isIdle: boolean; // True if no command or read is pending.
   /** True if a caller or client of this replica may be waiting for another slot to execute. */
   readonly awaitsDecisions: boolean;
@@ -157,6 +159,8 @@ export interface EngineCalls {
   /** Sets the user-defined values that future 1a, heartbeat and 2b messages carry. */
   setUserData(values: Partial<UserData>): Promise<void>;
   setMetadata(metadata: Uint8Array | undefined): Promise<void>;
+  /** See `ReportChannel`. */
+  sendReport(to: ReplicaId, message: ReportMessage): Promise<void>;
   /** Sets the report that future status requests carry. If `isUrgent`, sends requests now. */
   setHeapReport(report: HeapReport, isUrgent: boolean): Promise<void>;
   checkHealth(): Promise<GroupHealth>;

@@ -4,6 +4,7 @@
  * packages are released independently.
  */
 export type { MulticallTarget } from './api/multicall-target.ts';
+export type { ReportChannel } from './api/report-channel.ts';
 export { checkRole } from './api/roles.ts';
 export { ImageStream } from './application/image-stream.ts';
 export { createEmptyImage, toInitialStateImage } from './application/image.ts';

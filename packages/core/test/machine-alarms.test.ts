@@ -2,7 +2,7 @@
 import { type Alarm, RslError, silentLogger } from '@rsl/core';
 import { DigestMachine } from '@rsl/testing';
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
-import { bytesOf, Cluster, clusterMode, type ClusterOptions } from './cluster.ts';
+import { bytesOf, Cluster, clusterMode, type ClusterOptions, until } from './cluster.ts';
 
 async function startCluster(options: ClusterOptions): Promise<Cluster> {
   const cluster = new Cluster({ replicas: 1, ...options });
@@ -54,6 +54,26 @@ describe.each([false, true])('with a worker: %s', (useWorker) => {
       'work-set-aside: alarm ended',
       'backlog-full: alarm ended',
     ]);
+  });
+
+  test("one member's alarm is in the verdict of every member, until it ends", async () => {
+    clusterMode.useWorker = useWorker;
+    const machines: DigestMachine[] = [];
+    const machine = () => machines[machines.push(new DigestMachine()) - 1] as DigestMachine;
+    const cluster = await startCluster({ replicas: 3, machine });
+    const leader = await cluster.leader();
+    const setAlarms = async (alarms: Alarm[], kind: string): Promise<void> => {
+      Object.assign(machines[0] as object, { alarms });
+      await leader.propose(bytesOf('x'));
+      for (const replica of cluster.replicas.values()) {
+        await until(kind, () => replica.status().health.kind === kind);
+        expect(await replica.checkHealth()).toMatchObject({ kind, failuresTolerated: 1 });
+      }
+    };
+    await setAlarms([], 'healthy');
+    await setAlarms([{ kind: 'backlog-full', message: 'full' }], 'degraded');
+    expect(leader.status().health.message).toMatch(/\. Member \d has the alarm backlog-full\.$/);
+    await setAlarms([], 'healthy');
   });
 
   test('after a replay, logs only the alarms that are still active', async () => {

@@ -1,4 +1,5 @@
 /** Tests what a replica offers to monitoring: peer reports, metadata and histograms. */
+import type { ReportChannel } from '@rsl/core/internal';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { bytesOf, clock, Cluster, clusterMode, until } from './cluster.ts';
 
@@ -26,6 +27,22 @@ test('the largest metadata reaches the members, and can be removed', async () =>
   expect(await reportOf(2)).toMatchObject({ metadata: undefined });
 });
 
+/** Has member 1 ask member 2 for a report, and resolves with what arrives. */
+function exchangeReport(text: string): Promise<unknown> {
+  const channelOf = (id: number) => cluster.replica(id) as unknown as ReportChannel;
+  channelOf(2).on('report', ({ from }) => channelOf(2).sendReport(from, text));
+  channelOf(1).sendReport(2);
+  return new Promise((resolve) => channelOf(1).on('report', resolve));
+}
+
+test('the largest report reaches the member that asks, and leaves the metadata alone', async () => {
+  const text = 'x'.repeat(16_384);
+  cluster.replica(2).setMetadata('mine');
+  expect(await exchangeReport(text)).toEqual({ from: 2, text });
+  await pass(600);
+  expect((await reportOf(2))?.metadata).toBe('mine');
+});
+
 test('the last report of a silent member remains, and shows the silence', async () => {
   cluster.replica(2).setMetadata('last');
   await pass(600);
@@ -45,6 +62,7 @@ if (!clusterMode.useWorker) {
     await until('quiescence', () => replica.status().isQuiescent);
     replica.setMetadata('idle');
     await replica.peerReports();
+    await exchangeReport('idle');
     expect(replica.status().isQuiescent).toBe(true);
   });
 }

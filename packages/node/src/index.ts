@@ -152,5 +152,6 @@ export type {
   MembersChangeResult,
   NodeMember,
 } from './members.ts';
+export type * from './monitor/overview.ts';
 export { withReleases } from './releases/release-copies.ts';
 export { startNode } from './start-node.ts';

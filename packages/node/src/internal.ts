@@ -5,3 +5,5 @@ export { fromTaggedJson, toTaggedJson } from './administration/tagged-json.ts';
 export { writeBackup } from './backup.ts';
 export { groupDirectoryOf, markRecovered } from './host/group-storage.ts';
 export { loadStoredMachine } from './releases/release-copies.ts';
+export { type GroupMonitor, groupMonitorOf } from './monitor/group-monitor.ts';
+export { replicaStates } from './monitor/member-report.ts';

@@ -27,6 +27,7 @@ import type { Snapshots } from '@rsl/snapshot';
 import type { TlsControl } from '@rsl/transport-tcp';
 import { type Backup, BackupQueue } from './backup.ts';
 import { createMembers, type Members } from './members.ts';
+import { groupMonitorOf } from './monitor/group-monitor.ts';
 import { NodeEventEmitter } from './node-events.ts';
 
 /**
@@ -117,6 +118,7 @@ export class RunningNode extends NodeEventEmitter {
     this.#listedMembers = parts.listedMembers;
     this.#backups = new BackupQueue(replica, snapshots, parts.dataDir);
     this.users = users;
+    groupMonitorOf(this);
   }
 
   /** Emits `retired`: this node was removed, and no member needs its log any more. */

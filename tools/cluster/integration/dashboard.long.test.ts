@@ -5,7 +5,7 @@ import { createServer, type IncomingMessage, request } from 'node:http';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { DashboardData, MemberOverview, MemberReport } from '@rsl/admin';
+import type { GroupOverview, MemberOverview, MemberReport } from '@rsl/node';
 import pWaitFor from 'p-wait-for';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { waitOptions } from '../deadline.ts';
@@ -49,8 +49,8 @@ describe('npm start', () => {
     },
   );
 
-  test.for(['/', 'api/dashboard?after=x'])('the URL /%s is a bad request', async (path) => {
-    expect((await fetch(cluster.dashboardUrl + path)).status).toBe(400);
+  test('the URL // is a bad request', async () => {
+    expect((await fetch(`${cluster.dashboardUrl}/`)).status).toBe(400);
   });
 
   test('shows a failover, transfers leadership, and outlives all replicas', async (context) => {
@@ -216,7 +216,7 @@ describe('the admin port of a server', () => {
 
   test('shows a read-only user the faults of 31 members, in both themes', async (context) => {
     const ui = await createPage(context);
-    const data = (await (await fetch(`${url}api/dashboard`)).json()) as DashboardData;
+    const data = (await (await fetch(`${url}api/dashboard`)).json()) as { overview: GroupOverview };
     const member = { ...(data.overview.members[0] as MemberOverview), problem: undefined };
     const ids = Array.from({ length: 31 }, (_, i) => i + 1);
     const report = { ...(member.report as MemberReport), state: 'follower' as const };

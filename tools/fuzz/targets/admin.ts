@@ -2,7 +2,7 @@
  * What an admin, or a stranger on the admin port, can send: HTTP requests, admin commands and users
  * files. Also what the monitor and the subcommands read from other servers.
  */
-import { deepStrictEqual, ok } from 'node:assert';
+import { ok } from 'node:assert';
 import { EventEmitter } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { RslError, silentLogger } from '@rsl/core';
@@ -19,10 +19,14 @@ import { asyncSnapshotCommands } from '../../../apps/server/src/server-commands/
 import { CommandError } from '../../../apps/server/src/state-commands/command.ts';
 import type { AdminTarget } from '../../../packages/admin/src/api.ts';
 import { Actions } from '../../../packages/admin/src/http/actions.ts';
+import { authenticateRequest } from '../../../packages/admin/src/http/authentication.ts';
 import { HttpError } from '../../../packages/admin/src/http/reply.ts';
 import { Router } from '../../../packages/admin/src/http/router.ts';
-import { createRoutes, type Route } from '../../../packages/admin/src/http/routes.ts';
-import { parseAnnouncement } from '../../../packages/admin/src/monitor/announcement.ts';
+import {
+  createDashboardRoutes,
+  createMemberRoutes,
+  type Route,
+} from '../../../packages/admin/src/http/routes.ts';
 import { createUsers } from '../../../packages/client/src/access/users.ts';
 import { type Decoder, type FuzzTarget, hasCode, oneOf } from '../target.ts';
 
@@ -61,18 +65,26 @@ const node = {
   members: { add: changed, remove: changed },
   users: { authenticate },
 } as unknown as AdminTarget;
-const routes = createRoutes({
-  replica: node.replica,
-  actions: new Actions(node, silentLogger),
-  monitor: { overview: resolving({}), recentOverview: resolving({}), samples: [], timeline: {} },
-} as unknown as Parameters<typeof createRoutes>[0]);
+const overview = resolving({} as never);
+const routes = new Map([
+  ...createDashboardRoutes(overview, new Actions(node, silentLogger)),
+  ...createMemberRoutes(node.replica, overview, undefined as never),
+]);
 // These routes take no input, and their cost is that of their output.
 for (const [path, { kind }] of routes)
   if (kind === 'scrape' || (kind === 'read' && !/^\/(status|can-stop|api)/.test(path)))
     routes.delete(path);
 // The real check takes no input either, and waits between its runs.
 routes.set('/readyz', routes.get('/livez') as Route);
-const router = new Router(routes, node, { hosts: ['rsl.example'] });
+const router = new Router(
+  routes,
+  {
+    basePath: '',
+    hosts: () => ['rsl.example', 'db1:7401'],
+    authenticate: (request, response) => authenticateRequest(request, response, node, {}),
+  },
+  silentLogger,
+);
 
 /**
  * Builds what Node's HTTP parser would pass on. The header `basic` holds Basic credentials as text,
@@ -114,7 +126,7 @@ const httpRequests: Decoder = {
       'HEAD\n/readyz',
       'GET\n/can-stop?id=2\nhost: db1\nbasic: bob:pw',
       `GET\n/status\nhost: [::1]:9401\nauthorization: Basic ${btoa('bob:pw')}`,
-      'GET\n/api/dashboard?after=17&x=%41\nhost: rsl.example.:80\nbasic: bob:pw',
+      'GET\n/api/dashboard?x=%41\nhost: rsl.example.:80\nbasic: bob:pw',
       post('save-snapshot', {}).replace('origin: http://db1', 'sec-fetch-site: same-origin'),
       post('transfer-leadership', { to: 2 }),
       post('add-member', { id: 4, address: 'db4:7401', role: 'observer' }),
@@ -182,33 +194,6 @@ const usersFiles: Decoder = {
   run: (input, measure) => void measure(() => createUsers(input)),
 };
 
-const percentiles = { p50: 1, p90: 2, p99: 3 };
-const announcement = {
-  uptimeMs: 9,
-  report: {
-    state: 'leader',
-    version: '1.0',
-    startedAtMs: 1,
-    slots: { first: 1, executedThrough: 2, decidedThrough: 3, proposedThrough: 4, inFlightMax: 8 },
-    disk: { usedBytes: 1, freeBytes: 2 },
-    newestSnapshot: { slot: 1, bytes: 2 },
-    snapshotOperations: [{ kind: 'saving', slot: 1, bytes: 2, bytesTotal: 3 }],
-    alarms: [{ kind: 'low-disk', message: 'text' }],
-  },
-  measurements: { commandsPerSecond: 1, decideMs: percentiles, fsyncMs: percentiles },
-  events: [{ number: 1, uptimeMs: 2, kind: 'alarm', severity: 'info', message: 'text' }],
-  lagSlots: { 2: 0, 1000: 7 },
-};
-
-const announcements: Decoder = {
-  seeds: () => bytesOf([JSON.stringify(announcement)]),
-  run(input, measure) {
-    const parsed = measure(() => parseAnnouncement(bufferOf(input).toString()));
-    const text = JSON.stringify(parsed);
-    deepStrictEqual(JSON.stringify(parseAnnouncement(text)), text);
-  },
-};
-
 const replies: Decoder = {
   seeds: () => bytesOf([':12\r\n', '-ERR no\r\n', '$22\r\n{"members":[{"id":1}]}\r\n']),
   run(input, measure) {
@@ -222,7 +207,6 @@ export const target: FuzzTarget = {
     ...['actions', 'authentication', 'body', 'forgery', 'router'].map(
       (name) => `packages/admin/src/http/${name}.ts`,
     ),
-    'packages/admin/src/monitor/announcement.ts',
     'packages/client/src/access/users-file.ts',
     'apps/server/src/cli-common/admin-reply.ts',
     'apps/server/src/leader/election-subcommands.ts',
@@ -239,5 +223,5 @@ export const target: FuzzTarget = {
     error instanceof CommandError ||
     error instanceof InvalidReplyError ||
     hasCode('RSL_INVALID_OPTION')(error),
-  ...oneOf(httpRequests, ...adminCommands, usersFiles, announcements, replies),
+  ...oneOf(httpRequests, ...adminCommands, usersFiles, replies),
 };

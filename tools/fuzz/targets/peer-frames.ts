@@ -1,8 +1,6 @@
 /** Frames between replicas: the messages of the protocol, the engine, the layers and monitors. */
-import {
-  type Announcement,
-  parseAnnouncement,
-} from '../../../packages/admin/src/monitor/announcement.ts';
+import { strictEqual } from 'node:assert';
+import { parseReport } from '../../../packages/node/src/monitor/member-report.ts';
 import { changeChannel } from '../../../packages/config-change/src/messages.ts';
 import { changeCodec } from '../../../packages/config-change/src/protocol/change-codec.ts';
 import { decodeMessage, encodeMessage } from '../../../packages/core/src/codec/any-message.ts';
@@ -29,32 +27,32 @@ const layer = (channel: number, codec: LayerCodec, messages: readonly object[]):
     },
   });
 
-const announcement: Announcement = {
-  uptimeMs: 1,
-  report: {
-    state: 'leader',
-    startedAtMs: 2,
-    slots: { first: 1, executedThrough: 2, decidedThrough: 3, proposedThrough: 4, inFlightMax: 5 },
-    disk: { usedBytes: 6, freeBytes: 7 },
-    snapshotOperations: [{ kind: 'saving', slot: 2, bytes: 8 }],
-    alarms: [{ kind: 'disk', message: 'almost full' }],
-  },
-  measurements: { commandsPerSecond: 9 },
-  events: [{ number: 1, uptimeMs: 1, kind: 'alarm', severity: 'info', message: 'cleared' }],
-  lagSlots: { 2: 0 },
+const report = {
+  state: 'leader',
+  version: '1.0',
+  startedAtMs: 2,
+  slots: { first: 1, executedThrough: 2, decidedThrough: 3, proposedThrough: 4, inFlightMax: 5 },
+  disk: { usedBytes: 6, freeBytes: 7 },
+  newestSnapshot: { slot: 1, bytes: 2 },
+  snapshotOperations: [{ kind: 'saving', slot: 2, bytes: 8, bytesTotal: 9 }],
+  alarms: [{ kind: 'disk', message: 'almost full' }],
+  measurements: { commandsPerSecond: 9, decideMs: { p50: 1, p90: 2, p99: 3 } },
 };
 
-/** The metadata of a status reply, as @rsl/admin reads it. */
-const announcements: Decoder = {
-  seeds: () => [Buffer.from(JSON.stringify(announcement))],
-  run: (input, measure) => void measure(() => parseAnnouncement(Buffer.from(input).toString())),
+/** The text of a `report-reply`, as @rsl/node reads it. */
+const reports: Decoder = {
+  seeds: () => [Buffer.from(JSON.stringify(report))],
+  run(input, measure) {
+    const text = JSON.stringify(measure(() => parseReport(Buffer.from(input).toString())));
+    strictEqual(JSON.stringify(parseReport(text)), text);
+  },
 };
 
 const coreFiles = 'bytes frame message-codec engine-codec status-codec membership-json';
 
 export const target: FuzzTarget = {
   files: [
-    'packages/admin/src/monitor/announcement.ts',
+    'packages/node/src/monitor/member-report.ts',
     ...coreFiles.split(' ').map((name) => `packages/core/src/codec/${name}.ts`),
     'packages/snapshot/src/protocol/snapshot-codec.ts',
     'packages/config-change/src/protocol/change-codec.ts',
@@ -68,6 +66,6 @@ export const target: FuzzTarget = {
     }),
     layer(snapshotChannel, snapshotCodec, snapshotMessages),
     layer(changeChannel, changeCodec, changeMessages),
-    announcements,
+    reports,
   ),
 };

@@ -34,12 +34,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   ],
   'packages/client': ['@rsl/bytes', '@rsl/contracts', '@rsl/core', '@rsl/machine'],
   'packages/contracts': [],
-  'packages/core': [
-    '@rsl/bytes',
-    '@rsl/contracts',
-    'fastest-levenshtein',
-    'msgpackr',
-  ],
+  'packages/core': ['@rsl/bytes', '@rsl/contracts', 'fastest-levenshtein', 'msgpackr'],
   'packages/config-change': ['@rsl/contracts', '@rsl/core'],
   'packages/log-file': [
     '@rsl/bytes',
@@ -66,6 +61,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/snapshot',
     '@rsl/transport-tcp',
     'esbuild',
+    'valibot',
   ],
   'packages/certificates': ['@peculiar/x509', 'reflect-metadata'],
   'packages/simulator': [
@@ -211,10 +207,9 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
     ],
   },
   'packages/admin': {
-    'overview.ts': [],
-    monitor: ['api.ts', 'coalesce.ts', 'overview.ts'],
-    prometheus: ['api.ts', 'monitor'],
-    http: ['api.ts', 'coalesce.ts', 'monitor', 'overview.ts', 'prometheus'],
+    'dashboard-data.ts': [],
+    prometheus: ['api.ts'],
+    http: ['api.ts', 'coalesce.ts', 'dashboard-data.ts', 'prometheus', 'readiness.ts'],
   },
   'packages/log-file': {
     format: [],

@@ -11,7 +11,7 @@ import type { AdminServer } from './admin-server.ts';
 
 /**
  * Creates the admin handler. Every server needs one, even without `--admin`, because the handler
- * also reports this server's status to the other members.
+ * also reports this server's version to the other members.
  */
 export function createAdminHandler(
   { members, replica, snapshots }: Pick<RslNode, 'members' | 'replica' | 'snapshots'>,

@@ -2,8 +2,8 @@
 import { type Logger, RslError } from '@rsl/core';
 import type { MembersChangeResult } from '@rsl/node';
 import * as v from 'valibot';
-import type { AdminTarget, AdminUser } from '../api.ts';
-import type { ActionName } from '../overview.ts';
+import type { ActionTarget, AdminUser } from '../api.ts';
+import type { ActionName } from '../dashboard-data.ts';
 import { HttpError } from './reply.ts';
 
 /** Validates a request's body. `perform` runs the action and describes its result. */
@@ -32,7 +32,7 @@ export class Actions {
   readonly #logger: Logger;
   #runningCount = 0;
 
-  constructor({ members, replica, snapshots }: AdminTarget, logger: Logger) {
+  constructor({ members, replica, snapshots }: ActionTarget, logger: Logger) {
     this.#logger = logger;
     this.#define('transfer-leadership', { to: v.optional(replicaId) }, async ({ to }) => {
       return `Member ${await replica.transferLeadership(to)} is now the leader.`;

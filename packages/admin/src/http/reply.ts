@@ -29,6 +29,7 @@ const commonHeaders = {
   'cache-control': 'no-store',
   'content-security-policy': "default-src 'self'; img-src 'self' data:; frame-ancestors 'none'",
   'cross-origin-resource-policy': 'same-origin',
+  'referrer-policy': 'same-origin',
   'x-content-type-options': 'nosniff',
 };
 

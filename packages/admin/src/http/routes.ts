@@ -1,12 +1,12 @@
 /** The paths that the handler serves, and who may request each. */
 import type { IncomingMessage } from 'node:http';
+import { RslError } from '@rsl/core';
+import type { GroupOverview } from '@rsl/node';
 import type { Registry } from 'prom-client';
 import type { AdminTarget, AdminUser } from '../api.ts';
 import { coalesce } from '../coalesce.ts';
-import type { GroupMonitor } from '../monitor/group-monitor.ts';
-import { createReadinessCheck } from '../monitor/readiness.ts';
-import type { DashboardData } from '../overview.ts';
 import { scrape } from '../prometheus/registry.ts';
+import { createReadinessCheck } from '../readiness.ts';
 import type { Actions } from './actions.ts';
 import { assetPaths, loadAsset } from './assets.ts';
 import { readJson } from './body.ts';
@@ -30,19 +30,11 @@ export type Route =
   | { readonly kind: 'probe'; run(): Promise<Reply> }
   | { readonly kind: 'scrape' | 'read' | 'action'; run(call: Call): Promise<Reply> };
 
-interface RouteDependencies {
-  readonly replica: AdminTarget['replica'];
-  readonly monitor: GroupMonitor;
-  readonly registry: Registry;
-  readonly actions: Actions;
-}
-
-export function createRoutes({
-  actions,
-  monitor,
-  registry,
-  replica,
-}: RouteDependencies): Map<string, Route> {
+export function createMemberRoutes(
+  replica: AdminTarget['replica'],
+  overview: () => Promise<GroupOverview>,
+  registry: Registry,
+): [string, Route][] {
   const livez = async (): Promise<Reply> => {
     if (replica.ended.aborted) throw new HttpError(503, 'The replica has stopped.');
     return json({ message: 'ok' });
@@ -57,30 +49,31 @@ export function createRoutes({
     contentType: registry.contentType,
     body: Buffer.from(await scrape(registry)),
   }));
-  const dashboard = async ({ query, user }: Call): Promise<Reply> => {
-    const afterMs = Number(query.get('after'));
-    if (Number.isNaN(afterMs)) throw new HttpError(400, '`after` must be a time in milliseconds.');
-    return json({
-      overview: await monitor.recentOverview(),
-      samples: monitor.samples.filter(({ atMs }) => atMs > afterMs),
-      events: monitor.timeline.events,
-      user,
-      actions: user.role === 'admin' ? actions.names : [],
-    } satisfies DashboardData);
-  };
-  const routes = new Map<string, Route>([
+  return [
     ['/livez', { kind: 'probe', run: livez }],
     ['/readyz', { kind: 'probe', run: readyz }],
     ['/metrics', { kind: 'scrape', run: metrics }],
-    ['/status', { kind: 'read', run: async () => json(await monitor.overview()) }],
+    ['/status', { kind: 'read', run: async () => json(await overview()) }],
     ['/can-stop', { kind: 'read', run: ({ query }) => answerCanStop(replica, query.get('id')) }],
-    ['/api/dashboard', { kind: 'read', run: dashboard }],
-  ]);
-  for (const path of assetPaths) routes.set(path, { kind: 'read', run: () => loadAsset(path) });
+  ];
+}
+
+export function createDashboardRoutes(
+  getOverview: () => Promise<GroupOverview>,
+  actions: Actions,
+): [string, Route][] {
+  const dashboard = async ({ user }: Call): Promise<Reply> => {
+    const overview = await getOverview().catch((error: unknown) => {
+      throw error instanceof RslError ? new HttpError(503, `${error.message}.`) : error;
+    });
+    return json({ overview, user, actions: user.role === 'admin' ? actions.names : [] });
+  };
+  const routes: [string, Route][] = [['/api/dashboard', { kind: 'read', run: dashboard }]];
+  for (const path of assetPaths) routes.push([path, { kind: 'read', run: () => loadAsset(path) }]);
   for (const name of actions.names) {
     const run = async ({ request, user }: Call): Promise<Reply> =>
       json({ message: await actions.run(name, await readJson(request), user) });
-    routes.set(`/api/${name}`, { kind: 'action', run });
+    routes.push([`/api/${name}`, { kind: 'action', run }]);
   }
   return routes;
 }

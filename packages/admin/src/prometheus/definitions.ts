@@ -6,13 +6,12 @@ import type {
   ReplicaStatus,
   TimerBacklog,
 } from '@rsl/core';
+import { type GroupMonitor, replicaStates } from '@rsl/node/internal';
 import type { AdminTarget } from '../api.ts';
-import { replicaStates } from '../monitor/announcement.ts';
-import type { GroupMonitor } from '../monitor/group-monitor.ts';
-import { lagSlotsOf } from '../monitor/own-report.ts';
+import type { EventCounts } from './event-counts.ts';
 
 /** The replica's state at the time of a scrape. All metrics are derived from it. */
-export interface Reading extends ReplicaStatus {
+export interface Reading extends ReplicaStatus, EventCounts {
   readonly histograms: ReplicaHistograms;
   readonly monitor: GroupMonitor;
   readonly target: AdminTarget;
@@ -51,6 +50,7 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'timers-behind': 0,
 };
 
+const healthKinds = ['healthy', 'degraded', 'unavailable'];
 const secondsOf = (date: Date | undefined): Value => date && date.getTime() / 1_000;
 const votersOf = ({ members }: Reading) => members.filter(({ role }) => role === 'voter');
 
@@ -90,18 +90,15 @@ export const scalars: Readonly<Record<string, ScalarDefinition>> = {
   },
   rsl_leader_changes_total: {
     help: 'Times that the replica has learned of a new leader.',
-    read: ({ monitor }) => monitor.timeline.leaderChanges,
+    read: ({ leaderChanges }) => leaderChanges,
   },
   rsl_voters: { help: 'Voters in the configuration.', read: (reading) => votersOf(reading).length },
   // A quiescent group gathers no evidence, so the next three metrics are then omitted.
   rsl_health: {
     help: '1 for the health of the group as the replica judges it, and 0 for the other kinds.',
     label: 'kind',
-    read: (reading) => {
-      if (reading.isQuiescent) return [];
-      const { kind } = reading.monitor.healthOf(reading);
-      return ['healthy', 'degraded', 'unavailable'].map((name) => [name, name === kind]);
-    },
+    read: ({ health, isQuiescent }) =>
+      isQuiescent ? [] : healthKinds.map((kind) => [kind, kind === health.kind]),
   },
   rsl_failures_tolerated: {
     help: 'How many more voters may fail before the group stops.',
@@ -167,8 +164,12 @@ export const scalars: Readonly<Record<string, ScalarDefinition>> = {
   rsl_peer_lag_slots: {
     help: 'Decided slots that the member has not executed. Only the leader exports this.',
     label: 'peer',
-    read: (reading) =>
-      Object.entries(lagSlotsOf(reading)).filter(([id]) => id !== `${reading.self}`),
+    read: ({ dispatchedThrough, members, self }) =>
+      members.flatMap(({ id, progress: { executedThrough } = {} }) =>
+        id === self || executedThrough === undefined
+          ? []
+          : [[id, Math.max(0, dispatchedThrough - executedThrough)] as const],
+      ),
   },
   rsl_first_slot: { help: 'The oldest slot in the log.', read: ({ firstSlot }) => firstSlot },
   rsl_proposed_slot: {
@@ -249,7 +250,7 @@ export const scalars: Readonly<Record<string, ScalarDefinition>> = {
   rsl_snapshots_total: {
     help: 'Snapshot operations that have ended.',
     label: 'result',
-    read: ({ monitor }) => Object.entries(monitor.timeline.snapshotCounts),
+    read: ({ snapshots }) => Object.entries(snapshots),
   },
   rsl_certificate_expiry_timestamp_seconds: {
     help: "The expiry time of the member's certificate, and of the trusted CA that expires first.",

@@ -3,9 +3,9 @@
  * histograms. They are read only during a scrape, so exporting them adds no cost per command.
  */
 import type { HistogramTotals, ReplicaHistograms } from '@rsl/core';
+import type { GroupMonitor } from '@rsl/node/internal';
 import type { Metric, Registry } from 'prom-client';
 import type { AdminTarget } from '../api.ts';
-import type { GroupMonitor } from '../monitor/group-monitor.ts';
 import {
   type HistogramDefinition,
   histograms,
@@ -13,6 +13,7 @@ import {
   type ScalarDefinition,
   scalars,
 } from './definitions.ts';
+import { countEvents } from './event-counts.ts';
 import { loadPromClient } from './load-prom-client.ts';
 
 interface Series {
@@ -28,13 +29,15 @@ export function createRegistry(target: AdminTarget, monitor: GroupMonitor): Regi
   const labels = { group: replica.status().group, replica: replica.id };
   const prom = loadPromClient();
   const registry = new prom.Registry();
+  const counts = countEvents(replica);
   let reading: Reading | undefined;
   // Cache the reading until the next microtask. A registry calls all collectors synchronously, so
   // all metrics of one scrape come from the same reading.
   const read = (): Reading => {
     if (reading !== undefined) return reading;
     queueMicrotask(() => (reading = undefined));
-    return (reading = { ...replica.status(), histograms: replica.histograms(), monitor, target });
+    const status = replica.status();
+    return (reading = { ...status, ...counts, histograms: replica.histograms(), monitor, target });
   };
   // prom-client's Histogram cannot be given bucket counts, so each metric is a plain object with
   // the methods that a registry calls.

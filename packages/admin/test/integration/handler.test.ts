@@ -127,7 +127,6 @@ test('a bad request gets a status and a message that explain the problem', async
   const large = ' '.repeat(5_000);
   for (const [response, status, message] of [
     [get('/../package.json'), 404, 'no such path'],
-    [get('/api/dashboard?after=x'), 400, '`after`'],
     [post('/status'), 405, 'GET'],
     [post(save, '{'), 400, 'not valid JSON'],
     [post(save, '[]'), 400, 'array'],
@@ -181,12 +180,12 @@ test('a body that a framework has consumed is reported as such', async () => {
   });
 });
 
-test('a burst of requests shares a few reads', async () => {
+test('a burst of requests shares a few checks', async () => {
   const node = await startSingleNode();
   const handler = adminHandler(node);
-  const barrier = vi.spyOn(node.replica, 'barrier');
+  const checkHealth = vi.spyOn(node.replica, 'checkHealth');
   await Promise.all(Array.from({ length: 100 }, () => handler.overview()));
-  expect(barrier).toHaveBeenCalledTimes(2);
+  expect(checkHealth).toHaveBeenCalledTimes(2);
 });
 
 test('works under a prefix, and behind middleware that has parsed the body', async () => {

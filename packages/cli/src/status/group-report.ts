@@ -1,5 +1,5 @@
 /** Asks several servers about their group, and compares the answers. */
-import type { GroupOverview } from '@rsl/admin';
+import type { GroupOverview } from '@rsl/node';
 import { InvalidOptionError, type ReplicaStatus } from '@rsl/core';
 import { formatAddress } from '@rsl/transport-tcp';
 import {

@@ -644,9 +644,8 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    */
   setVotePayload(payload: bigint | number): void;
   /**
-   * Sets text that the members receive with this replica's status; see `peerReports`. The text is
-   * neither stored nor replicated, and needs no quorum. Do not call this if you use @rsl/admin,
-   * which overwrites the text. Throws RSL_INVALID_OPTION beyond 16 KiB of UTF-8.
+   * Sets UTF-8 text that the members receive with this replica's status; see `peerReports`. It is
+   * neither stored nor replicated, and needs no quorum. Throws RSL_INVALID_OPTION beyond 16 KiB.
    */
   setMetadata(metadata: string | undefined): void;
   /**

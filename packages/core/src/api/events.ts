@@ -5,6 +5,7 @@
 import { EventEmitter, errorMonitor } from 'node:events';
 import type { Alarm } from '../ports/alarm.ts';
 import type { ReplicaEvents } from './api.ts';
+import type { ReportEvent } from './report-channel.ts';
 import { RslError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import { callListener } from '../system/guarded-logger.ts';
@@ -18,6 +19,8 @@ import type { Logger } from '../ports/logger.ts';
 export interface ReportedEvents extends Omit<ReplicaEvents, 'error'> {
   /** All active alarms of one side. Published through `node:diagnostics_channel` only. */
   alarms: [event: { readonly side: 'application' | 'engine'; readonly alarms: readonly Alarm[] }];
+  /** Not public; see `ReportChannel`. */
+  report: [event: ReportEvent];
 }
 
 type EventName = keyof ReportedEvents;

@@ -8,15 +8,14 @@ import type { Alarm } from '../ports/alarm.ts';
  */
 export interface GroupHealth {
   /**
-   * - `healthy`: there is a leader, and no member has a problem.
-   * - `degraded`: a leader and a quorum are voting, but a member has a problem, or the state
-   *   machine has an alarm, such as `work-set-aside`.
+   * - `healthy`: there is a leader, and no member has a problem or an alarm.
+   * - `degraded`: a leader and a quorum are voting, but a member has a problem or an alarm.
    * - `unavailable`: there is no evidence that the group can decide commands.
    */
   readonly kind: 'healthy' | 'degraded' | 'unavailable';
   /** How many more voters may fail, whichever they are. 0 if the group is `unavailable`. */
   readonly failuresTolerated: number;
-  /** Full sentences for an operator, including each member's `problem`. */
+  /** Full sentences for an operator, including each member's `problem` and `alarms`. */
   readonly message: string;
   /** The members of the configuration. Empty if this replica has none, or has stopped. */
   readonly members: readonly MemberHealth[];
@@ -34,6 +33,8 @@ export interface MemberHealth {
   readonly canStop: boolean;
   /** Completes a sentence that starts with "Member 2". Undefined if there is no problem. */
   readonly problem: string | undefined;
+  /** The kinds of the member's active alarms. They affect neither `isVoting` nor `canStop`. */
+  readonly alarms: readonly Alarm['kind'][];
 }
 
 /** The answer of `Replica.canStop`. */
@@ -63,12 +64,8 @@ export const unavailableHealth = (message: string): GroupHealth => ({
   members: [],
 });
 
-/** Adds the state machine's own alarms. They concern the whole group, whose state is replicated. */
-export function withMachineAlarms(health: GroupHealth, alarms: readonly Alarm[] = []): GroupHealth {
-  if (alarms.length === 0 || health.kind === 'unavailable') return health;
-  const problems = alarms.map(({ kind }) => `The state machine has the alarm ${kind}.`);
-  return { ...health, kind: 'degraded', message: [health.message, ...problems].join(' ') };
-}
+export const stoppedHealth = (self: ReplicaId, failure: Error | undefined): GroupHealth =>
+  unavailableHealth(`Member ${self} has stopped${failure ? `: ${failure.message}` : ''}.`);
 
 /** Answers whether member `id` can be stopped, given the group's health. */
 export function stopVerdictOf(health: GroupHealth, id: ReplicaId): StopVerdict {

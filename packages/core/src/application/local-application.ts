@@ -405,6 +405,11 @@ export class LocalApplication implements Application, ProposalSink {
     return [{ kind: 'diverged', member, message: error.message }, ...otherAlarms];
   }
 
+  get condition(): Application['condition'] {
+    const refusesCalls = this.#divergences.size > 0 || this.#releaseError !== undefined;
+    return { alarms: this.alarms.map(({ kind }) => kind), isBlocked: false, refusesCalls };
+  }
+
   /** The services that the application gives to layers. */
   get layerServices(): Pick<
     ApplicationLayersOptions,

@@ -1,10 +1,5 @@
 /** Implements the public `Replica` interface by delegating to the application and the engine. */
-import {
-  type GroupHealth,
-  type StopVerdict,
-  stopVerdictOf,
-  withMachineAlarms,
-} from '../api/health.ts';
+import { type GroupHealth, type StopVerdict, stopVerdictOf } from '../api/health.ts';
 import { coreModuleUrl } from '../errors/duplicate-core.ts';
 import type {
   CallOptions,
@@ -315,6 +310,13 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#context.engine.call('setMetadata', bytes).catch(() => {});
   }
 
+  /** See `ReportChannel`. */
+  sendReport(to: ReplicaId, text?: string): void {
+    encodeText('report', text, metadataBytesMax); // Checks the size.
+    const kind = text === undefined ? 'report-request' : 'report-reply';
+    this.#context.engine.call('sendReport', to, { kind, text }).catch(() => {});
+  }
+
   async peerReports(): Promise<readonly PeerReport[]> {
     this.#context.application.throwIfClosed();
     return this.#context.engine.call('peerReports');
@@ -322,8 +324,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
 
   async checkHealth(): Promise<GroupHealth> {
     this.#context.application.throwIfClosed();
-    const health = await this.#context.engine.call('checkHealth');
-    return withMachineAlarms(health, this.#options.stateMachine.alarms);
+    return this.#context.engine.call('checkHealth');
   }
 
   async canStop(id: ReplicaId = this.id): Promise<StopVerdict> {
@@ -365,7 +366,6 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       executedThrough,
       timeMs,
       settings,
-      health: withMachineAlarms(status.health, this.#options.stateMachine.alarms),
       alarms: [...application.alarms, ...status.alarms],
       pendingCommands: commands,
       pendingBytes: bytes,

@@ -18,10 +18,12 @@ import { decodeMembership, encodeMembership } from './membership-codec.ts';
 import {
   readStatusReply,
   readStatusRequest,
+  readText,
   type StatusReply,
   type StatusRequest,
   writeStatusReply,
   writeStatusRequest,
+  writeText,
 } from './status-codec.ts';
 
 /** Commands that a follower forwards to the leader of `ballot`. */
@@ -188,6 +190,12 @@ export interface LinkProgress {
   readonly kind: 'link-progress';
 }
 
+/** See `ReportChannel`. Only a reply has a `text`. */
+export interface ReportMessage {
+  readonly kind: 'report-request' | 'report-reply';
+  readonly text?: string | undefined;
+}
+
 export type LinkMessage = LinkProbe | LinkProgress;
 
 export type QuiescenceMessage = QuiesceRequest | QuiesceAck | WakeMessage;
@@ -206,6 +214,7 @@ export type EngineMessage =
   | NotAdmittedMessage
   | StoreVersionMessage
   | StoreVersionReply
+  | ReportMessage
   | StatusRequest
   | StatusReply;
 export type EngineMessageKind = EngineMessage['kind'];
@@ -222,6 +231,8 @@ export const engineMessageKinds: Readonly<Record<EngineMessageKind, WireCode>> =
   'link-probe': [channels.requests, 23],
   'link-echo': [channels.requests, 24],
   'link-progress': [channels.requests, 25],
+  'report-request': [channels.requests, 26],
+  'report-reply': [channels.requests, 27],
   discover: [channels.bootstrap, 1],
   'bootstrap-request': [channels.bootstrap, 2],
   'bootstrap-accepted': [channels.bootstrap, 3],
@@ -271,6 +282,9 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
       fields.u64(message.sentAtMs);
       if (isPadded(message)) fields.raw(deliveryPadding);
       return;
+    case 'report-reply':
+      return writeText(Buffer.from(message.text ?? '', 'latin1'), fields);
+    case 'report-request':
     case 'link-progress':
     case 'discover':
       return;
@@ -343,6 +357,9 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
     case 'link-probe':
     case 'link-echo':
       return readProbe(kind, frame);
+    case 'report-reply':
+      return { kind, text: Buffer.from(readText(fields) ?? []).toString('latin1') };
+    case 'report-request':
     case 'link-progress':
     case 'discover':
       return { kind };

@@ -48,14 +48,25 @@ export interface StatusRequest {
 
 /** Far more than a replica has members and joining peers. */
 const evidencePeersMax = 2_048;
+const alarmKindsMax = 64;
 
 /** The wire code of an obstacle is its index plus one. */
 const obstacles = ['waiting', 'non-voter', 'log-full', 'disk-stalled'] as const;
 /** Why a replica cannot vote. */
 export type Obstacle = (typeof obstacles)[number];
 
+/** What is wrong with a replica, although it may be able to vote. */
+export interface Condition {
+  /** The kinds of its active alarms. A later version may know more kinds. */
+  readonly alarms: readonly string[];
+  /** True if the thread of its state machine has not run for seconds. */
+  readonly isBlocked: boolean;
+  /** True if it fails all reads and commands, as when its state may have diverged. */
+  readonly refusesCalls: boolean;
+}
+
 /** A replica's evidence that it can vote. Ages are in milliseconds, as of the reply. */
-export interface Evidence {
+export interface Evidence extends Condition {
   /** The number of the replica's configuration. */
   readonly configuration: number;
   readonly obstacle: Obstacle | undefined;
@@ -66,10 +77,10 @@ export interface Evidence {
   /** For each peer, the age of its last confirmation of a full-size packet. */
   readonly deliveryAges: readonly (readonly [peer: ReplicaId, ageMs: number])[];
   /**
-   * The voters that do not keep up with this replica's proposals, and this replica itself while it
+   * The members that do not keep up with this replica's proposals, and this replica itself while it
    * lacks decided slots. Undefined unless it leads.
    */
-  readonly lateVoters: readonly ReplicaId[] | undefined;
+  readonly lateMembers: readonly ReplicaId[] | undefined;
 }
 
 /** What a replica supports. It is fixed until the replica restarts. */
@@ -158,15 +169,14 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
   out.u8(reply.election === undefined ? 0 : 1);
   if (reply.election !== undefined) writeElection(reply.election, out);
   out.u8(reply.isLogFull ? 1 : 0);
-  out.u16(reply.metadata?.length ?? 0);
-  if (reply.metadata !== undefined) out.raw(reply.metadata);
+  writeText(reply.metadata, out);
   out.u8(reply.evidence === undefined ? 0 : 1);
   if (reply.evidence !== undefined) writeEvidence(reply.evidence, out);
   out.shortText(reply.jsRuntime);
 }
 
 function writeEvidence(evidence: Evidence, out: ByteWriter): void {
-  const { deliveryAges, lateVoters, obstacle } = evidence;
+  const { deliveryAges, lateMembers, obstacle } = evidence;
   const writeDuration = (ms: number): void => out.u32(Math.min(2 ** 32 - 1, Math.ceil(ms)));
   out.u32(evidence.configuration);
   out.u8(obstacle === undefined ? 0 : obstacles.indexOf(obstacle) + 1);
@@ -177,10 +187,14 @@ function writeEvidence(evidence: Evidence, out: ByteWriter): void {
     out.u16(peer);
     writeDuration(ageMs);
   }
-  out.u8(lateVoters === undefined ? 0 : 1);
-  if (lateVoters === undefined) return;
-  out.u16(lateVoters.length);
-  for (const id of lateVoters) out.u16(id);
+  out.u8(evidence.alarms.length);
+  for (const kind of evidence.alarms) out.shortText(kind);
+  out.u8(evidence.isBlocked ? 1 : 0);
+  out.u8(evidence.refusesCalls ? 1 : 0);
+  out.u8(lateMembers === undefined ? 0 : 1);
+  if (lateMembers === undefined) return;
+  out.u16(lateMembers.length);
+  for (const id of lateMembers) out.u16(id);
 }
 
 function readEvidence(reader: ByteReader): Evidence {
@@ -197,13 +211,31 @@ function readEvidence(reader: ByteReader): Evidence {
     writeMs: reader.u32(),
     writeAgeMs: reader.u32(),
     deliveryAges: reader.list(readCount(), () => [reader.u16(), reader.u32()] as const),
-    lateVoters: reader.u8() === 1 ? reader.list(readCount(), () => reader.u16()) : undefined,
+    alarms: readAlarmKinds(reader),
+    isBlocked: reader.u8() === 1,
+    refusesCalls: reader.u8() === 1,
+    lateMembers: reader.u8() === 1 ? reader.list(readCount(), () => reader.u16()) : undefined,
   };
 }
 
-function readMetadata(reader: ByteReader): Uint8Array | undefined {
+/** Checks the kinds, because they appear in messages for the operator. */
+function readAlarmKinds(reader: ByteReader): string[] {
+  const kinds = reader.list(reader.u8(), () => reader.shortText());
+  if (kinds.length <= alarmKindsMax && kinds.every((kind) => /^[a-z-]{1,32}$/.test(kind)))
+    return kinds;
+  throw frameError(`a peer's evidence lists ${kinds.length} alarms, too many or with a bad name`);
+}
+
+export function writeText(text: Uint8Array | undefined, out: ByteWriter): void {
+  out.u16(text?.length ?? 0);
+  if (text !== undefined) out.raw(text);
+}
+
+/** Reads a peer's metadata or report. */
+export function readText(reader: ByteReader): Uint8Array | undefined {
   const length = reader.u16();
-  if (length > metadataBytesMax) throw frameError(`a peer's metadata has ${length} bytes`);
+  if (length > metadataBytesMax)
+    throw frameError(`a peer's metadata or report has ${length} bytes`);
   // The bytes are copied, because the reply outlives its frame.
   return length === 0 ? undefined : new Uint8Array(reader.raw(length));
 }
@@ -244,7 +276,7 @@ export function readStatusReply(reader: ByteReader): StatusReply {
     checksums: reader.u8() === 1 ? ChecksumHistory.read(reader) : undefined,
     election: reader.u8() === 1 ? readElection(reader) : undefined,
     isLogFull: reader.u8() === 1,
-    metadata: readMetadata(reader),
+    metadata: readText(reader),
     evidence: reader.u8() === 1 ? readEvidence(reader) : undefined,
     jsRuntime: reader.shortText(),
   };

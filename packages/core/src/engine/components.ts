@@ -177,6 +177,7 @@ function createReporters(options: LocalEngineOptions, io: Io, memberMonitor: Mem
   const delays = new DelayMonitor({ ...sources, application, lifecycle });
   const health = new HealthMonitor({
     ...sources,
+    application,
     clock,
     lifecycle,
     tracker,

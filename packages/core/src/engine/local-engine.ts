@@ -41,6 +41,7 @@ import type { CheckOutcome } from './rollback-detector.ts';
 /** The calls that must not wake an idle group, because they are made periodically. */
 const nonWakingCalls: ReadonlySet<keyof EngineCalls> = new Set([
   'peerReports',
+  'sendReport',
   'setHeapReport',
   'setMetadata',
 ]);
@@ -70,7 +71,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#restored = options.recovered.restored;
     this.#components = createComponents(options);
     const { bootstrapper, election, inbox, lifecycle, links, logSpace } = this.#components;
-    const { health, memberMonitor, transferCalls } = this.#components;
+    const { health, memberMonitor, send, transferCalls } = this.#components;
     this.#lifecycle = lifecycle;
     this.#inbox = inbox;
     this.#makeProtocol = options.createProtocolFactory({
@@ -93,6 +94,7 @@ export class LocalEngine implements Engine, TransportEvents {
       awaitTakeoverRequest: () => election.awaitTakeoverRequest(),
       setUserData: async (values) => void Object.assign(userData, values),
       setMetadata: async (metadata) => void (memberMonitor.metadata = metadata),
+      sendReport: async (to, message) => (lifecycle.isStopped ? undefined : send(to, message)),
       setHeapReport: async (report, isUrgent) => memberMonitor.setHeapReport(report, isUrgent),
       checkHealth: () => health.check(),
       peerReports: async () => memberMonitor.peerReports(),
@@ -244,6 +246,9 @@ export class LocalEngine implements Engine, TransportEvents {
           readGate.release();
         });
         return this.#inbox.scheduleTurn();
+      case 'report-request':
+      case 'report-reply':
+        return this.#application.emit('report', { from: from.id, text: message.text });
       case 'store-version':
         return lifecycle.runOrFail(() => rollbackDetector.onStoreVersion(from, message));
       case 'store-version-reply':

@@ -6,6 +6,7 @@ import { requires } from '@rsl/contracts';
 import { ByteReader } from '../codec/bytes.ts';
 import { ChecksumHistory } from '../codec/checksum-history.ts';
 import { initialGroupSettings } from '../codec/group-settings.ts';
+import type { Condition } from '../codec/status-codec.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { EmitEvent } from '../api/events.ts';
 import type { Application, ExecutionProgress, HeapNews } from '../boundary.ts';
@@ -80,6 +81,8 @@ export class ApplicationProxy implements Application {
   readonly #inFlightReads = new Map<ReadId, ReadId[]>();
   #lastReadId: ReadId = 0;
   #outcomes: OutcomesRecord[] = [];
+  /** Set by the engine's worker. */
+  condition: Condition = { alarms: [], isBlocked: false, refusesCalls: false };
 
   constructor(options: ApplicationProxyOptions) {
     this.#options = options;
@@ -98,6 +101,7 @@ export class ApplicationProxy implements Application {
       event === 'following' ||
       event === 'configuration' ||
       event === 'peer' ||
+      event === 'report' ||
       event === 'alarms'
     )
       this.#options.onEvent({ kind: event, payload } as EngineEvent);

@@ -64,7 +64,7 @@ export class EngineEventQueue {
 /**
  * Drops obsolete events, without changing the leader, peers and configuration that the application
  * ends up with. It drops:
- * - all log lines;
+ * - all log lines and reports;
  * - all but the latest event of each kind that supersedes earlier ones, such as `alarms`;
  * - all but the latest `peer` and `heap` events of each peer;
  * - leadership events before the last `leadership-ended`.
@@ -81,6 +81,7 @@ export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
   return events.filter((event, index) => {
     switch (event.kind) {
       case 'log':
+      case 'report':
         return false;
       case 'peer':
         return lastIndexByPeer.get(event.payload.id) === index;

@@ -2,8 +2,9 @@
  * The main thread's proxy for an engine (protocol, log and transport) on a worker thread. The
  * *application* is the main thread's part of the replica, which runs the state machine.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { unreachable } from '@rsl/contracts';
-import { unavailableHealth } from '../api/health.ts';
+import { stoppedHealth } from '../api/health.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { Counters } from '../metrics/counters.ts';
 import type {
@@ -55,6 +56,7 @@ export interface EngineProxyOptions {
 
 /** How long the main thread may execute slots before it yields to the event loop. */
 const executeMsMax = 5;
+const conditionIntervalMs = 500;
 
 interface PendingCall {
   readonly name: keyof EngineCalls;
@@ -79,6 +81,7 @@ export class EngineProxy implements Engine {
   #resetCount = 0;
   #isWakeScheduled = false;
   #outcomesSentAtMs = -Infinity;
+  #sentCondition: { readonly condition?: object; readonly atMs: number } = { atMs: -Infinity };
   #stopped: { readonly failure: RslError | undefined } | undefined;
 
   constructor(options: EngineProxyOptions, executedThrough: Slot) {
@@ -147,7 +150,7 @@ export class EngineProxy implements Engine {
       ...m,
       connected: m.id === self,
     }));
-    const health = unavailableHealth(`Member ${self} has stopped.`);
+    const health = stoppedHealth(self, failure);
     return { ...status, state: 'stopped', reason, members, health };
   }
 
@@ -252,10 +255,19 @@ export class EngineProxy implements Engine {
     this.#commandFeed.cancelReads(application.expire(clock.nowMs()));
     this.#commandFeed.scheduleChecksums();
     this.#executeSlotsAndSendCommands();
+    this.#sendConditionIfDue(clock.nowMs());
     const isDue = clock.nowMs() - this.#outcomesSentAtMs >= recordIntervalMsMin;
     // The engine takes no records before it runs, and a replay may yet be refused.
     const isRunning = this.#stopped === undefined && !application.progress.isVerifyingReplay;
     if (isDue && isRunning && application.hasOutcomes) this.#sendOutcomes();
+  }
+
+  #sendConditionIfDue(atMs: number): void {
+    const [{ condition }, sent] = [this.#options.application, this.#sentCondition];
+    if (atMs - sent.atMs < conditionIntervalMs && isDeepStrictEqual(condition, sent.condition))
+      return;
+    this.#sentCondition = { condition, atMs };
+    this.#options.send({ kind: 'condition', condition });
   }
 
   /** Starts the engine after the replay. Its first turn writes what the replay has recorded. */
@@ -263,6 +275,7 @@ export class EngineProxy implements Engine {
     if (this.#stopped === undefined) this.#sendOutcomes();
     // The engine must know the settings of a restored state before it proposes anything.
     this.#executeSlotsAndSendCommands();
+    this.#sendConditionIfDue(this.#options.clock.nowMs());
     this.#options.send({ kind: 'run' });
   }
 
@@ -344,6 +357,8 @@ export class EngineProxy implements Engine {
         return application.emit('configuration', event.payload);
       case 'alarms':
         return application.emit('alarms', event.payload);
+      case 'report':
+        return application.emit('report', event.payload);
       case 'peer':
         return application.emit('peer', event.payload);
       case 'log':

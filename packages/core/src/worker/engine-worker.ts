@@ -51,6 +51,8 @@ export interface EngineWorkerOptions {
 
 const statusIntervalMs = 20;
 const metricsIntervalMs = 200;
+/** The main thread counts as blocked once it has sent no `condition` message for this long. */
+const blockedAfterMs = 4_000;
 
 export class EngineWorker {
   readonly #options: EngineWorkerOptions;
@@ -77,6 +79,8 @@ export class EngineWorker {
   #isWatchingLog = false;
   #failure: StatusUpdate['failure'];
   #metricsResetCount = 0;
+  /** The ticks of this thread since the last `condition` message. A pause of both adds none. */
+  #silentTicks = 0;
   #lastStatusMs = 0;
   #lastMetricsMs = -Infinity;
   #metrics = emptyMetrics;
@@ -180,6 +184,10 @@ export class EngineWorker {
         return this.#events.onAck();
       case 'call':
         return this.#call(request);
+      case 'condition':
+        this.#silentTicks = 0;
+        this.#application.condition = request.condition;
+        return;
       case 'reset-metrics':
         this.#metricsResetCount += 1;
         this.#lastMetricsMs = -Infinity;
@@ -262,6 +270,8 @@ export class EngineWorker {
   }
 
   #tick(): void {
+    if (++this.#silentTicks * this.#options.data.timings.tickMs > blockedAfterMs)
+      this.#application.condition = { ...this.#application.condition, isBlocked: true };
     try {
       this.#pollMainThread();
       this.#slotFeed?.sendBacklog();

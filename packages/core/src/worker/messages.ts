@@ -6,6 +6,7 @@
 import type { EngineCalls, HeapNews } from '../boundary.ts';
 import type { MessagePort } from 'node:worker_threads';
 import type { ReplicaEvents } from '../api/api.ts';
+import type { Condition } from '../codec/status-codec.ts';
 import type { EngineOptions, OpenedLog } from '../engine/open-engine.ts';
 import type { DivergenceFinding } from '../errors/errors.ts';
 import type { ResolvedOptions } from '../options/options.ts';
@@ -68,6 +69,7 @@ export type EngineEvent =
   | { readonly kind: 'following'; readonly payload: ReplicaEvents['following'][0] }
   | { readonly kind: 'configuration'; readonly payload: ReplicaEvents['configuration'][0] }
   | { readonly kind: 'alarms'; readonly payload: EventPayload<'alarms'> }
+  | { readonly kind: 'report'; readonly payload: EventPayload<'report'> }
   | { readonly kind: 'peer'; readonly payload: ReplicaEvents['peer'][0] }
   | {
       readonly kind: 'log';
@@ -143,6 +145,8 @@ export type MessageToEngine =
       readonly name: keyof EngineCalls;
       readonly args: Parameters<EngineCalls[keyof EngineCalls]>;
     }
+  /** Sent after each change and twice per second, which shows that the thread runs. */
+  | { readonly kind: 'condition'; readonly condition: Condition }
   | { readonly kind: 'reset-metrics' }
   /** The replica is closing, so send `log-stalled` if a write to the log hangs. */
   | { readonly kind: 'watch-log' }

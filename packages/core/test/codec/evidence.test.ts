@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { readEngineMessage } from '../../src/codec/engine-codec.ts';
 import { readFrame } from '../../src/codec/frame.ts';
-import type { StatusReply } from '../../src/codec/status-codec.ts';
+import type { Evidence, StatusReply } from '../../src/codec/status-codec.ts';
 import { engineMessages, frameOfEngineMessage } from '../frame-samples.ts';
 
 test.each([
@@ -23,10 +23,20 @@ test('durations in the evidence round up and saturate, so that nothing looks mor
     writeMs: 0.1,
     writeAgeMs: Infinity,
     deliveryAges: [[2, 2 ** 32]],
-    lateVoters: [],
+    alarms: [],
+    isBlocked: false,
+    refusesCalls: false,
+    lateMembers: [],
   } as const;
   const frame = frameOfEngineMessage({ ...reply, evidence });
   expect(readEngineMessage(readFrame(frame))).toMatchObject({
     evidence: { writeMs: 1, writeAgeMs: 2 ** 32 - 1, deliveryAges: [[2, 2 ** 32 - 1]] },
   });
+});
+
+test('refuses the kind of an alarm that is not safe to print', () => {
+  const reply = engineMessages.find(({ kind }) => kind === 'status-reply') as StatusReply;
+  const evidence = { ...reply.evidence, alarms: ['\u001B[2J'] } as Evidence;
+  const frame = frameOfEngineMessage({ ...reply, evidence });
+  expect(() => readEngineMessage(readFrame(frame))).toThrow('bad name');
 });

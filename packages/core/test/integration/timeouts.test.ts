@@ -37,7 +37,9 @@ test.each([
     for (let i = 0; i < 10; i += 1) await write(leader);
     expect(leader.status()).toMatchObject({ state: 'leader', ballot });
     expect(alarmsOf(leader)[0]?.message).toMatch(cause);
-    expect(await leader.checkHealth()).toMatchObject({ kind: 'healthy', failuresTolerated: 1 });
+    const { failuresTolerated, members, message } = await leader.checkHealth();
+    expect([failuresTolerated, members.flatMap(({ problem }) => problem ?? [])]).toEqual([1, []]);
+    expect(message).toContain('has the alarm timeouts-grown');
 
     cluster.latencyMs = 0;
     cluster.writeMsOf = () => 0;

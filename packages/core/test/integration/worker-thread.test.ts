@@ -84,6 +84,17 @@ test('answers checks of its health, and reports none once it has stopped', async
   await expect(replica.checkHealth()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
 });
 
+test('the verdict names a blocked main thread, even in an idle group', async () => {
+  const replica = await start('none');
+  await replica.bootstrap(members);
+  await until('good health', () => replica.status().health.kind === 'healthy');
+  const cell = new Int32Array(new SharedArrayBuffer(4));
+  const problem = () => replica.status().health.members[0]?.problem;
+  for (let i = 0; i < 1_000 && !problem()?.includes('blocked'); i++) Atomics.wait(cell, 0, 0, 50);
+  expect(problem()).toBe('has a blocked main thread');
+  await until('good health again', () => replica.status().health.kind === 'healthy');
+});
+
 test('executes commands that are larger than the shared rings', async () => {
   const limits = withInternalOptions({ undecidedBytesMax: 65_536, stagedBytesMax: 65_536 });
   const replica = await start('none', { limits });

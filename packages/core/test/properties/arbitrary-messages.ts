@@ -156,7 +156,10 @@ const evidence: Arbitrary<Evidence> = fc.record({
   writeMs: u32,
   writeAgeMs: u32,
   deliveryAges: fc.array(fc.tuple(integer(65_535), u32)),
-  lateVoters: fc.option(fc.array(integer(65_535)), { nil: undefined }),
+  alarms: fc.subarray(['diverged', 'log-full']),
+  isBlocked: fc.boolean(),
+  refusesCalls: fc.boolean(),
+  lateMembers: fc.option(fc.array(integer(65_535)), { nil: undefined }),
 });
 
 export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(

@@ -27,8 +27,8 @@ const groups = (kinds: readonly FaultKind[]) =>
           reaches: ids.filter((to) => to !== id && !has('cut', id, to)),
           withholdsVotesFrom: ids.filter((to) => to !== id && has('withholds', id, to)),
         }));
-        const lateVoters = ids.filter((id) => id !== leader && has('late', id));
-        return { members, leader: leader === 0 ? undefined : { id: leader, lateVoters } };
+        const lateMembers = ids.filter((id) => id !== leader && has('late', id));
+        return { members, leader: leader === 0 ? undefined : { id: leader, lateMembers } };
       });
   });
 
@@ -36,7 +36,7 @@ const groups = (kinds: readonly FaultKind[]) =>
 function canWork({ leader, members }: GroupFacts, stopped: readonly number[]): boolean {
   const voters = members.filter(({ isVoter }) => isVoter);
   const able = voters.filter(
-    ({ id, obstacle }) => !stopped.includes(id) && !obstacle && !leader?.lateVoters.includes(id),
+    ({ id, obstacle }) => !stopped.includes(id) && !obstacle && !leader?.lateMembers.includes(id),
   );
   const votesFor = (a: MemberFacts, b: MemberFacts): boolean =>
     a === b ||
@@ -90,3 +90,23 @@ test(
   },
   propertyTimeoutMs,
 );
+
+test.for([
+  [{ isBlocked: true }, 2, 'degraded', [true, true, false]],
+  [{ refusesCalls: true }, 1, 'degraded', [true, true, true]],
+  [{ refusesCalls: true }, 3, 'unavailable', [false, false, false]],
+  [{ alarms: ['clock-skew'] }, 3, 'degraded', [true, true, true]],
+] as const)('%j on %i of 3 members makes the group %s', ([fault, count, kind, stoppable]) => {
+  const ids = [1, 2, 3];
+  const members = ids.map((id) => ({
+    id,
+    isVoter: true,
+    obstacle: undefined,
+    canLead: true,
+    reaches: ids,
+    withholdsVotesFrom: [],
+    condition: { alarms: [], isBlocked: false, refusesCalls: false, ...(id <= count && fault) },
+  }));
+  const health = judgeHealth({ members, leader: { id: 3, lateMembers: [] } });
+  assert.deepEqual([health.kind, health.members.map(({ canStop }) => canStop)], [kind, stoppable]);
+});

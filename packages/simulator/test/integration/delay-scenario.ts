@@ -76,8 +76,13 @@ class DelayedGroup extends ScriptFixture {
     expect([this.leader?.id, this.round]).toEqual([leader, round]);
   }
 
+  /** True if every verdict is `healthy`, or would be without the alarm about the delays. */
   get #isHealthy(): boolean {
-    return this.processes.every(({ replica }) => replica?.status().health.kind === 'healthy');
+    return this.processes.every(({ replica }) => {
+      const { kind = 'unavailable', members = [] } = replica?.status().health ?? {};
+      const faults = members.flatMap(({ alarms, problem }) => [...alarms, problem ?? []].flat());
+      return kind !== 'unavailable' && faults.every((fault) => fault === 'timeouts-grown');
+    });
   }
 
   /** Cuts the leader's power, which closes no connection, and restarts it after the failover. */

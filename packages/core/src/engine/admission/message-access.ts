@@ -68,6 +68,8 @@ const accessByKind: Readonly<Record<MessageKind | EngineMessageKind, MessageAcce
   // Status polls.
   'status-request': { from: readers, to: readers },
   'status-reply': { from: readers, to: readers },
+  'report-request': membersToReaders,
+  'report-reply': { from: readers, to: members },
 
   // Rollback detection: a peer asks whether its log was replaced by an older copy. It is safe to
   // let non-members ask, because a peer can ask only about its own log.

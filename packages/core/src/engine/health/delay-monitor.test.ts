@@ -14,7 +14,7 @@ interface Peer {
   readonly writeMs?: number;
   readonly unansweredSinceMs?: number;
   /** Set on a leader. */
-  readonly lateVoters?: readonly number[];
+  readonly lateMembers?: readonly number[];
 }
 
 /** Member 1 measures. The peers are members 2 and up, and an undefined one is disconnected. */
@@ -24,8 +24,8 @@ function setUp(peers: (Peer | undefined)[], ownWriteMs = 0) {
   const contactWith = (id: number): Contact | undefined => {
     const peer = peers[id - 2];
     if (peer === undefined) return undefined;
-    const { lateVoters, roundTripMs = 0, unansweredSinceMs, writeMs = 0 } = peer;
-    const reply = { evidence: { writeMs, lateVoters } } as Contact['reply'];
+    const { lateMembers, roundTripMs = 0, unansweredSinceMs, writeMs = 0 } = peer;
+    const reply = { evidence: { writeMs, lateMembers } } as Contact['reply'];
     return { roundTripMs, unansweredSinceMs, reply };
   };
   const application = { heapBytes: 0 };
@@ -76,7 +76,7 @@ test.each<[string, (Peer | undefined)[], number, [electionMs: number, voteMs: nu
 });
 
 const MiB = 1024 * 1024;
-const leader = { lateVoters: [] };
+const leader = { lateMembers: [] };
 
 test.each<[string, number, (Peer | undefined)[], number]>([
   ['a small heap', 300, [leader, {}], 300],

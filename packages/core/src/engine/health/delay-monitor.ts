@@ -140,7 +140,7 @@ export class DelayMonitor {
       if (contact === undefined) continue;
       const { reply, roundTripMs, unansweredSinceMs = nowMs } = contact;
       const isSilent = nowMs - unansweredSinceMs > timeoutMs;
-      const isLeading = reply.evidence?.lateVoters !== undefined; // Only a leader reports them.
+      const isLeading = reply.evidence?.lateMembers !== undefined; // Only a leader reports them.
       const writeMs = reply.evidence?.writeMs ?? 0;
       voters.push({ id, roundTripMs, writeMs, isSilent, isLeading, runId: reply.runId });
     }

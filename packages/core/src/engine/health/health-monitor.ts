@@ -1,10 +1,11 @@
 /**
  * Gathers the evidence that members can vote, and turns it into the group's health. Each replica
  * keeps evidence about itself: its last durable write, and the peers to which it has delivered a
- * full-size packet. A leader adds which voters fall behind its proposals. Status replies carry the
+ * full-size packet. A leader adds which members fall behind its proposals. Status replies carry the
  * evidence to every member, so a verdict needs no quorum. See docs/guide/health.md.
  */
-import { type GroupHealth, unavailableHealth } from '../../api/health.ts';
+import { type GroupHealth, stoppedHealth, unavailableHealth } from '../../api/health.ts';
+import type { Application } from '../../boundary.ts';
 import type { Evidence, Obstacle } from '../../codec/status-codec.ts';
 import { RslError } from '../../errors/errors.ts';
 import type { Timings } from '../../limits.ts';
@@ -14,6 +15,7 @@ import type { ReplicaView } from '../../paxos/protocol.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Unfitness } from '../../ports/layer.ts';
 import type { PeerTable } from '../admission/peer-table.ts';
+import { explainMissingLeader } from '../leadership/election-report.ts';
 import type { Lifecycle } from '../lifecycle.ts';
 import type { LinkMonitor } from '../links/link-monitor.ts';
 import type { MemberMonitor } from '../members/member-monitor.ts';
@@ -42,7 +44,8 @@ interface HealthMonitorDeps {
   readonly self: ReplicaId;
   readonly clock: Clock;
   readonly timings: Timings;
-  readonly lifecycle: Pick<Lifecycle, 'isStopped' | 'protocol'>;
+  readonly application: Pick<Application, 'condition'>;
+  readonly lifecycle: Pick<Lifecycle, 'failure' | 'isStopped' | 'protocol'>;
   readonly tracker: Pick<MembershipTracker, 'membership'>;
   readonly peers: Pick<PeerTable, 'statusOf'>;
   readonly links: Pick<LinkMonitor, 'delays' | 'deliveryAges' | 'requestDeliveryProbes'>;
@@ -51,7 +54,12 @@ interface HealthMonitorDeps {
   readonly writes: WriteMonitor;
   readonly memberMonitor: Pick<
     MemberMonitor,
-    'contactWith' | 'electionStatusOfMember' | 'releases' | 'requestUnlessPending' | 'setAlarms'
+    | 'alarms'
+    | 'contactWith'
+    | 'electionStatusOfMember'
+    | 'releases'
+    | 'requestUnlessPending'
+    | 'setAlarms'
   >;
 }
 
@@ -65,6 +73,7 @@ interface Check {
 
 /** How far the leader had got at one time. */
 interface Mark {
+  readonly atMs: number;
   readonly proposedThrough: number;
   readonly dispatchedThrough: number;
 }
@@ -76,10 +85,9 @@ export class HealthMonitor {
   readonly #deps: HealthMonitorDeps;
   /** The running check, and the one for the calls that were made after it had started. */
   readonly #checks: Check[] = [];
-  /** A voter is late unless it has reached the older mark. The marks are `#overdueMs` apart. */
-  #olderMark: Mark = { proposedThrough: 0, dispatchedThrough: 0 };
+  /** A member is late unless it has reached the older mark. The marks are `#overdueMs` apart. */
+  #olderMark: Mark = { atMs: -Infinity, proposedThrough: 0, dispatchedThrough: 0 };
   #newerMark = this.#olderMark;
-  #markedAtMs = -Infinity;
   #probedAtMs = -Infinity;
   #askedAtMs = -Infinity;
   /** True soon after a request for new evidence, which needs regular ticks. */
@@ -158,15 +166,19 @@ export class HealthMonitor {
 
   /** What this replica tells its peers about itself. */
   ownEvidence(): Evidence {
-    const { clock, lifecycle, links, tracker, writes } = this.#deps;
+    const { application, clock, lifecycle, links, memberMonitor, tracker, writes } = this.#deps;
     const view = lifecycle.protocol?.view;
+    const { alarms, isBlocked, refusesCalls } = application.condition;
     return {
+      alarms: [...new Set([...alarms, ...memberMonitor.alarms.map(({ kind }) => kind)])],
+      isBlocked,
+      refusesCalls,
       configuration: tracker.membership.number,
       obstacle: this.#ownObstacle(view),
       writeMs: writes.writeMs,
       writeAgeMs: clock.nowMs() - writes.durableAtMs,
       deliveryAges: links.deliveryAges(),
-      lateVoters: view?.role === 'phase2' ? this.#lateVoters(view) : undefined,
+      lateMembers: view?.role === 'phase2' ? this.#lateMembers(view) : undefined,
     };
   }
 
@@ -184,12 +196,11 @@ export class HealthMonitor {
 
   onTick(nowMs: number): void {
     this.#isRenewing &&= nowMs - this.#probedAtMs < this.#deps.timings.heartbeatMs;
-    if (nowMs - this.#markedAtMs >= this.#overdueMs) {
+    if (nowMs - this.#newerMark.atMs >= this.#overdueMs) {
       const { dispatchedThrough = 0, proposedThrough = 0 } =
         this.#deps.lifecycle.protocol?.view ?? {};
       this.#olderMark = this.#newerMark;
-      this.#newerMark = { proposedThrough, dispatchedThrough };
-      this.#markedAtMs = nowMs;
+      this.#newerMark = { atMs: nowMs, proposedThrough, dispatchedThrough };
     }
     if (this.#isDiskStalled !== this.#hasDiskAlarm) this.#toggleDiskAlarm();
     if (this.#checks[0] !== undefined) this.#advanceCheck(this.#checks[0], nowMs);
@@ -231,10 +242,10 @@ export class HealthMonitor {
   }
 
   /**
-   * The voters that have not voted in this ballot, or lack slots that are overdue. That includes
-   * the leader while it fetches decided slots, because they may exist on a single other replica.
+   * The voters that have not voted in this ballot, and the members that lack overdue slots. The
+   * leader is late while it fetches decided slots, because they may exist on one other replica.
    */
-  #lateVoters(view: ReplicaView): ReplicaId[] {
+  #lateMembers(view: ReplicaView): ReplicaId[] {
     const { dispatchedThrough, followers, knownThrough = 0, membership, proposedThrough } = view;
     const mark = this.#olderMark;
     // The mark may be from an earlier ballot, whose last proposals were never decided.
@@ -243,11 +254,16 @@ export class HealthMonitor {
     const executedThroughMin = Math.max(mark.dispatchedThrough, membership.firstSlot - 1);
     const isLate = ({ id, role }: Member): boolean => {
       if (id === this.#deps.self) return dispatchedThrough < knownThrough;
+      const shouldExecute = this.#missingReleaseOf(id) === undefined;
+      if (role !== 'voter') {
+        const reply = this.#deps.memberMonitor.contactWith(id)?.reply;
+        const isRecent = reply !== undefined && reply.requestId.sentAtMs > mark.atMs;
+        return shouldExecute && isRecent && reply.executedThrough < mark.dispatchedThrough;
+      }
       const follower = followers?.get(id);
-      if (follower === undefined || role !== 'voter') return false;
+      if (follower === undefined) return false;
       const { acceptedThrough, executedThrough, payload } = follower;
       const hasVoted = payload !== undefined && acceptedThrough >= votedThroughMin;
-      const shouldExecute = this.#missingReleaseOf(id) === undefined;
       return !hasVoted || (shouldExecute && executedThrough < executedThroughMin);
     };
     return membership.members.filter(isLate).map(({ id }) => id);
@@ -277,9 +293,9 @@ export class HealthMonitor {
 
   /** Uses the evidence from `sinceMs` on, or by default the evidence that is not overdue. */
   #judge(sinceMs: number | undefined): GroupHealth {
-    const { lifecycle, peers, self, tracker } = this.#deps;
+    const { lifecycle, memberMonitor, peers, self, tracker } = this.#deps;
     const { members, number } = tracker.membership;
-    if (lifecycle.isStopped) return unavailableHealth(`Member ${self} has stopped.`);
+    if (lifecycle.isStopped) return stoppedHealth(self, lifecycle.failure);
     if (members.length === 0)
       return unavailableHealth(`Replica ${self} is waiting to create or join the group.`);
     const facts = members.map((member): MemberFacts => {
@@ -292,10 +308,16 @@ export class HealthMonitor {
       return { ...found, obstacle: `is in configuration ${configuration}, not ${number}` };
     });
     const id = lifecycle.protocol?.view.leader?.id;
-    const lateVoters = id && this.#reportOf(id, sinceMs)?.evidence.lateVoters;
+    const lateMembers = id && this.#reportOf(id, sinceMs)?.evidence.lateMembers;
+    const electionOf = (member: Member) => ({
+      ...member,
+      connected: peers.statusOf(member).connected,
+      election: memberMonitor.electionStatusOfMember(member.id),
+    });
     return judgeHealth({
+      noLeaderReason: id === undefined ? explainMissingLeader(members.map(electionOf)) : undefined,
       members: facts,
-      leader: id && lateVoters ? { id, lateVoters } : undefined,
+      leader: id && lateMembers ? { id, lateMembers } : undefined,
     });
   }
 
@@ -331,6 +353,7 @@ export class HealthMonitor {
     const unproven = hasWritten ? undefined : 'has not made a write durable recently';
     const obstacle = reported === undefined ? unproven : obstacleTexts[reported];
     const missingRelease = this.#missingReleaseOf(id);
-    return { id, isVoter, canLead, missingRelease, withholdsVotesFrom, reaches, obstacle };
+    const facts = { id, isVoter, canLead, missingRelease, withholdsVotesFrom, reaches, obstacle };
+    return Object.assign(facts, { condition: evidence });
   }
 }

@@ -1,5 +1,6 @@
 /** Judges the health of a group from the evidence that its members report. Pure. */
 import type { GroupHealth, MemberHealth } from '../../api/health.ts';
+import type { Condition } from '../../codec/status-codec.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 
 /** What is known about one member. Evidence that is too old has already been left out. */
@@ -9,6 +10,7 @@ export interface MemberFacts {
   /** Why the member cannot vote, whatever its links are like. */
   readonly obstacle: string | undefined;
   readonly canLead: boolean;
+  readonly condition?: Condition;
   /** The release without which it votes, but neither executes nor leads. */
   readonly missingRelease?: string | undefined;
   /** The members to which it has delivered a full-size packet. */
@@ -18,10 +20,12 @@ export interface MemberFacts {
 
 export interface GroupFacts {
   readonly members: readonly MemberFacts[];
-  /** The leader, if it has confirmed that it leads, and the voters that do not keep up with it. */
+  /** The leader, if it has confirmed that it leads, and the members that do not keep up. */
   readonly leader:
-    | { readonly id: ReplicaId; readonly lateVoters: readonly ReplicaId[] }
+    | { readonly id: ReplicaId; readonly lateMembers: readonly ReplicaId[] }
     | undefined;
+  /** Set if the election settings keep every connected voter from leading. */
+  readonly noLeaderReason?: string | undefined;
 }
 
 /** Says why `a` cannot work with `b`, if it cannot. */
@@ -49,43 +53,54 @@ function fullyLinked(members: readonly MemberFacts[]): readonly MemberFacts[] {
   return gapsMax === 0 ? members : fullyLinked(members.toSpliced(gaps.indexOf(gapsMax), 1));
 }
 
+/** Says why a member that may be voting serves no callers, and so would be of no use as leader. */
+function impairmentOf({ condition, missingRelease }: MemberFacts): string | undefined {
+  if (missingRelease) return `lacks release ${missingRelease}, so it only votes`;
+  if (condition?.isBlocked) return 'has a blocked main thread';
+  return condition?.refusesCalls ? 'refuses all calls' : undefined;
+}
+
 /** How many of `voting` may fail, whichever they are. Negative if they cannot work as they are. */
 function marginOf(voting: readonly MemberFacts[], quorumSize: number): number {
   const linked = fullyLinked(voting);
-  return Math.min(linked.length - quorumSize, linked.filter(({ canLead }) => canLead).length - 1);
+  const candidates = linked.filter((member) => member.canLead && !impairmentOf(member));
+  return Math.min(linked.length - quorumSize, candidates.length - 1);
 }
 
-export function judgeHealth({ leader, members }: GroupFacts): GroupHealth {
+export function judgeHealth(facts: GroupFacts): GroupHealth {
+  const { leader, members } = facts;
   const voters = members.filter(({ isVoter }) => isVoter);
   const quorumSize = Math.floor(voters.length / 2) + 1;
   const leaderFacts = members.find(({ id }) => id === leader?.id);
   const obstacleOf = (member: MemberFacts): string | undefined => {
     if (member.obstacle !== undefined || leaderFacts === undefined) return member.obstacle;
-    const isLate = leader?.lateVoters.includes(member.id) === true;
+    const isLate = leader?.lateMembers.includes(member.id) === true;
     const lag = member === leaderFacts ? 'is still fetching decided slots' : 'is behind the leader';
     return linkProblemOf(member, leaderFacts) ?? (isLate ? lag : undefined);
   };
   const voting = voters.filter((member) => obstacleOf(member) === undefined);
-  const canLeaderExecute = leader !== undefined && !leader.lateVoters.includes(leader.id);
-  const isAvailable = canLeaderExecute && voting.length >= quorumSize;
+  const outage = findOutage(facts, voting, quorumSize);
+  const isAvailable = outage === undefined;
   const margin = marginOf(voting, quorumSize);
   const judged = members.map((member): MemberHealth => {
     const isVoting = voting.includes(member);
     const others = voting.filter((other) => other !== member);
     const linkProblems = isVoting ? others.map((other) => linkProblemOf(member, other)) : [];
-    const lack =
-      member.missingRelease && `lacks release ${member.missingRelease}, so it only votes`;
     return {
       id: member.id,
       isVoting,
       canStop: isAvailable && (margin > 0 || marginOf(others, quorumSize) >= 0),
-      problem: obstacleOf(member) ?? [...linkProblems, lack].find((text) => text !== undefined),
+      problem: obstacleOf(member) ?? linkProblems.find(Boolean) ?? impairmentOf(member),
+      alarms: (member.condition?.alarms ?? []) as MemberHealth['alarms'],
     };
   });
-  const problems = judged.flatMap(({ id, problem }) => (problem ? `Member ${id} ${problem}.` : []));
+  const problems = judged.flatMap(({ alarms, id, problem }) => [
+    ...(problem ? [`Member ${id} ${problem}.`] : []),
+    ...alarms.map((kind) => `Member ${id} has the alarm ${kind}.`),
+  ]);
   const failuresTolerated = isAvailable ? Math.max(0, margin) : 0;
   const count = `Voting: ${voting.length} of ${voters.length}, with ${quorumSize} needed.`;
-  const summary = isAvailable ? describeMargin(failuresTolerated) : describeOutage(leader);
+  const summary = outage ?? describeMargin(failuresTolerated);
   return {
     kind: !isAvailable ? 'unavailable' : problems.length > 0 ? 'degraded' : 'healthy',
     failuresTolerated,
@@ -99,8 +114,16 @@ const describeMargin = (failures: number): string =>
     ? 'The group works, but may not survive a failure.'
     : `The group works, and can survive ${failures} ${failures === 1 ? 'failure' : 'failures'}.`;
 
-function describeOutage(leader: GroupFacts['leader']): string {
-  if (leader === undefined) return 'The group has no known leader.';
-  if (leader.lateVoters.includes(leader.id)) return 'The leader cannot execute commands yet.';
-  return 'The group has no voting quorum.';
+/** Says why the group is unavailable, if it is. */
+function findOutage(
+  { leader, noLeaderReason }: GroupFacts,
+  voting: readonly MemberFacts[],
+  quorumSize: number,
+): string | undefined {
+  if (leader === undefined)
+    return `The group has no known leader${noLeaderReason ? `: ${noLeaderReason}` : ''}.`;
+  if (leader.lateMembers.includes(leader.id)) return 'The leader cannot execute commands yet.';
+  if (voting.length < quorumSize) return 'The group has no voting quorum.';
+  const isRefusing = voting.every(({ condition }) => condition?.refusesCalls);
+  return isRefusing ? 'Every voting member refuses calls.' : undefined;
 }

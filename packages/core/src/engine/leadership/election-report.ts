@@ -33,7 +33,9 @@ export function electionStatusOf(
  * Returns an explanation if `canLead` settings or refusals to accept a leader prevent every
  * connected voter from being elected. Otherwise returns undefined.
  */
-export function explainMissingLeader(members: readonly MemberStatus[]): string | undefined {
+export function explainMissingLeader(
+  members: readonly Pick<MemberStatus, 'connected' | 'election' | 'id' | 'role'>[],
+): string | undefined {
   const voters = members.filter(({ role }) => role === 'voter');
   const connected = voters.filter((voter) => voter.connected);
   const quorumSize = quorumSizeOf(voters.length);

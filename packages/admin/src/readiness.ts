@@ -4,11 +4,13 @@
  * member as soon as this one is ready, so a member that can only read must not be ready.
  */
 import { type Alarm, type GroupHealth, type ReplicaStatus, RslError } from '@rsl/core';
-import type { AdminTarget } from '../api.ts';
-import { coalesce } from '../coalesce.ts';
-import { checkHealth, failoverMsOf, recentHealth, tryRead } from './health.ts';
+import type { AdminTarget } from './api.ts';
+import { coalesce } from './coalesce.ts';
 
 const pollIntervalMs = 100;
+/** Covers the status replies that bring the evidence about a new leader. */
+const evidenceDelayMs = 1_500;
+const failoverMsMax = 20_000;
 const blockingAlarms: readonly Alarm['kind'][] = ['disk-stalled', 'log-full', 'release-missing'];
 
 /**
@@ -28,19 +30,22 @@ async function findUnreadiness(replica: AdminTarget['replica']): Promise<string 
   const obstacle = findOwnObstacle(status);
   if (obstacle !== undefined) return obstacle;
   // Wait out a failover, which would otherwise make every member unready at once.
-  const deadlineMs = performance.now() + failoverMsOf(status);
-  const readError = await tryRead(replica);
-  if (readError !== undefined) {
-    const code = readError instanceof RslError ? readError.code : readError.name;
+  const timeoutMs = Math.min(failoverMsMax, evidenceDelayMs + 3 * status.timeouts.voteMs);
+  const deadlineMs = performance.now() + timeoutMs;
+  let health: GroupHealth;
+  try {
+    await replica.barrier('linearizable', { timeoutMs });
+    // The read has woken a quiescent group, but its evidence is still old.
+    health = status.isQuiescent ? await replica.checkHealth() : replica.status().health;
+  } catch (error) {
+    const code = error instanceof RslError ? error.code : (error as Error).name;
     return `A linearizable read failed (${code}).`;
   }
-  // The read has woken a quiescent group, but its evidence is still old.
-  let health = await (status.isQuiescent ? checkHealth(replica) : recentHealth(replica));
   while (true) {
     const reason = findProblem(health, status);
     if (reason === undefined || performance.now() >= deadlineMs) return reason;
     await new Promise((resolve) => setTimeout(resolve, pollIntervalMs).unref());
-    health = await recentHealth(replica);
+    health = replica.status().health;
   }
 }
 

@@ -1,8 +1,27 @@
-/** Derives rates and percentiles from the difference between two readings of the histograms. */
+/** Derives a member's rates and percentiles from two readings of its histograms. */
 import type { HistogramTotals, ReplicaHistograms } from '@rsl/core';
-import type { Measurements, Percentiles } from '../overview.ts';
+import type { Measurements, Percentiles } from './overview.ts';
 
-export function computeMeasurements(
+/** A shorter period has too few samples, and a longer one says little about the present. */
+const periodMsMin = 500;
+const periodMsMax = 10_000;
+
+export class Measurer {
+  #previous: { readonly atMs: number; readonly histograms: ReplicaHistograms } | undefined;
+  #measurements: Measurements | undefined;
+
+  /** Returns the measurements since the previous call, if that was recent. */
+  measure(histograms: ReplicaHistograms): Measurements | undefined {
+    const [atMs, previous] = [performance.now(), this.#previous];
+    const elapsedMs = atMs - (previous?.atMs ?? -Infinity);
+    if (elapsedMs < periodMsMin) return this.#measurements;
+    this.#previous = { atMs, histograms };
+    const before = elapsedMs <= periodMsMax ? previous?.histograms : undefined;
+    return (this.#measurements = before && computeMeasurements(before, histograms, elapsedMs));
+  }
+}
+
+function computeMeasurements(
   before: ReplicaHistograms,
   after: ReplicaHistograms,
   elapsedMs: number,
@@ -10,7 +29,7 @@ export function computeMeasurements(
   const commands = after.batchCommands.sum - before.batchCommands.sum;
   const batches = after.batchCommands.count - before.batchCommands.count;
   return {
-    commandsPerSecond: round((1_000 * commands) / Math.max(1, elapsedMs)),
+    commandsPerSecond: round((1_000 * commands) / elapsedMs),
     batchCommands: batches === 0 ? undefined : round(commands / batches),
     decideMs: percentilesMs(before.decideUs, after.decideUs),
     fsyncMs: percentilesMs(before.appendUs, after.appendUs),

@@ -13,17 +13,16 @@ export type ReplicaState =
   | 'leader'
   | 'stopped';
 
-/** The body of `GET /status`. */
+/** What `rsl status --json` prints, and the body of `GET /status`. */
 export interface GroupOverview {
   readonly group: string;
+  /** Distinguishes the group from others of the same name. */
+  readonly groupId?: string | undefined;
   /** The member that produced this document. `state` is its state, and `atMs` is its clock. */
   readonly self: number;
   readonly state: ReplicaState;
   readonly atMs: number;
-  /**
-   * The verdict of `Replica.checkHealth`; see docs/guide/health.md. An alarm or a blocked thread on
-   * any member makes it `degraded` at best, and a read that fails on `self` makes it `unavailable`.
-   */
+  /** The verdict; see `GroupHealth`. */
   readonly health: {
     readonly kind: 'healthy' | 'degraded' | 'unavailable';
     readonly failuresTolerated: number;
@@ -99,17 +98,17 @@ export interface MemberOverview {
   readonly lagSlots?: number | undefined;
   /**
    * The progress of catch-up, which began at `fromSlot`. Present while the member is reachable but
-   * several seconds behind.
+   * far behind.
    */
   readonly catchUp?: { readonly fromSlot: number; readonly targetSlot: number } | undefined;
-  /** The member's latest report. Absent if it has never replied or does not use @rsl/admin. */
+  /** The member's latest report. Absent if it has never answered a request from `self` for one. */
   readonly report?: MemberReport | undefined;
   /** The time since `report` arrived. `isStale` is true if the report is too old to rely on. */
   readonly reportAgeMs?: number | undefined;
   readonly isStale: boolean;
 }
 
-/** What each member publishes about itself, once per second. */
+/** What a member reports about itself when it is asked. */
 export interface MemberReport {
   readonly state: ReplicaState;
   /** The version of the program that the member runs. */
@@ -122,7 +121,10 @@ export interface MemberReport {
   readonly certificateExpiresAtMs?: number | undefined;
   readonly newestSnapshot?: { readonly slot: number; readonly bytes: number } | undefined;
   readonly snapshotOperations: readonly SnapshotActivity[];
+  /** Up to 6 of the active alarms, with their messages cut to 300 characters. */
   readonly alarms: readonly { readonly kind: string; readonly message: string }[];
+  /** Absent unless the member has made another report in the last ten seconds. */
+  readonly measurements?: Measurements | undefined;
 }
 
 /** The positions in one member's log. `executedThrough <= decidedThrough <= proposedThrough`. */
@@ -144,14 +146,14 @@ export interface SnapshotActivity {
   readonly bytesTotal?: number | undefined;
 }
 
-/** Percentiles of the durations measured during one second. The values are in milliseconds. */
+/** Percentiles of durations, in milliseconds. */
 export interface Percentiles {
   readonly p50: number;
   readonly p90: number;
   readonly p99: number;
 }
 
-/** One member's measurements over about one second. A field without samples is absent. */
+/** One member's measurements since its previous report. A field without samples is absent. */
 export interface Measurements {
   /** The execution rate. Every member executes every command, so do not sum it across members. */
   readonly commandsPerSecond: number;
@@ -162,50 +164,3 @@ export interface Measurements {
   /** The time from a log append until it is durable. */
   readonly fsyncMs?: Percentiles | undefined;
 }
-
-/** One point of the charts. */
-export interface Sample {
-  readonly atMs: number;
-  readonly leader?: number | undefined;
-  /** The measurements by member ID. Members without a recent report are absent. */
-  readonly members: Readonly<Record<number, Measurements>>;
-}
-
-/** An entry of the timeline. */
-export interface TimelineEvent {
-  readonly atMs: number;
-  readonly kind: 'election' | 'snapshot' | 'membership' | 'alarm' | 'connection';
-  readonly severity: 'info' | 'warning';
-  /** A sentence that names the member, such as `Member 2 became the leader.` */
-  readonly message: string;
-}
-
-/** The body of `GET /api/dashboard`. Only the dashboard of the same version may rely on it. */
-export interface DashboardData {
-  readonly overview: GroupOverview;
-  /** The last five minutes of samples, oldest first. `?after=T` selects those with `atMs` > T. */
-  readonly samples: readonly Sample[];
-  /** Up to 100 events, newest first. */
-  readonly events: readonly TimelineEvent[];
-  /** The user who made the request. `actions` lists what that user may do on this member. */
-  readonly user: { readonly name: string; readonly role: string };
-  readonly actions: readonly ActionName[];
-}
-
-/** Maps each action NAME to the JSON body of `POST /api/NAME`. All respond with `{ message }`. */
-export interface ActionBodies {
-  /** Without `to`, the leader picks another voter. */
-  readonly 'transfer-leadership': { readonly to?: number | undefined };
-  /** Saves a snapshot on the member that receives the request. */
-  readonly 'save-snapshot': Record<never, never>;
-  /** Responds once the new member has caught up. Times out after a minute. */
-  readonly 'add-member': {
-    readonly id: number;
-    readonly address: string;
-    readonly role?: 'voter' | 'observer' | undefined;
-  };
-  readonly 'remove-member': { readonly id: number };
-}
-
-/** The name of an action that only an admin may request. */
-export type ActionName = keyof ActionBodies;

@@ -1,0 +1,38 @@
+/** The data that the page shows. */
+import type { GroupOverview, Measurements } from '../../node/src/monitor/overview.ts';
+import type { ActionName } from '../src/dashboard-data.ts';
+
+export type * from '../../node/src/monitor/overview.ts';
+export type * from '../src/dashboard-data.ts';
+
+/** The body of `GET /api/dashboard`. `actions` lists what `user` may do. */
+export interface DashboardResponse {
+  readonly overview: GroupOverview;
+  readonly user: { readonly name: string; readonly role: string };
+  readonly actions: readonly ActionName[];
+}
+
+/** The last response, and the history that the page has derived from all of them. */
+export interface DashboardData extends DashboardResponse {
+  /** The last five minutes, oldest first. */
+  readonly samples: readonly Sample[];
+  /** Newest first. */
+  readonly events: readonly TimelineEvent[];
+}
+
+/** One point of the charts. */
+export interface Sample {
+  readonly atMs: number;
+  readonly leader?: number | undefined;
+  /** The measurements by member ID. Members without a recent report are absent. */
+  readonly members: Readonly<Record<number, Measurements>>;
+}
+
+/** An entry of the timeline. `atMs` is when the page noticed the change. */
+export interface TimelineEvent {
+  readonly atMs: number;
+  readonly kind: 'election' | 'snapshot' | 'membership' | 'alarm' | 'connection';
+  readonly severity: 'info' | 'warning';
+  /** A sentence that names the member, such as `Member 2 became the leader.` */
+  readonly message: string;
+}

@@ -1,0 +1,158 @@
+/**
+ * Describes the whole group as one member sees it. The member asks its peers for their reports only
+ * when it is asked itself, so a group that nobody looks at has no timers and sends no messages.
+ */
+import type { GroupHealth, MemberStatus, PeerReport, ReplicaId, ReplicaStatus } from '@rsl/core';
+import type { ReportChannel } from '@rsl/core/internal';
+import { Measurer } from './measurements.ts';
+import { createReport, type MonitorTarget, parseReport } from './member-report.ts';
+import type { GroupOverview, MemberOverview, MemberReport } from './overview.ts';
+
+/** How long to wait for reports, unless the links are slow. The next overview shows a late one. */
+const reportWaitMs = 1_000;
+const staleAfterMs = 4_000;
+
+type ListedReplica = Pick<MemberStatus, 'connected' | 'id'> & Partial<MemberStatus>;
+
+/** What is known about a replica that has answered a status request, or about this one. */
+interface ReplicaRecord extends Pick<PeerReport, 'executedThrough' | 'unansweredMs'> {
+  report?: MemberReport;
+  /** When `report` arrived, on the monotonic clock. */
+  reportedAtMs?: number;
+  catchUp?: MemberOverview['catchUp'];
+}
+
+const monitors = new WeakMap<object, GroupMonitor>();
+
+/** Returns the replica's monitor. From the first call on, the replica reports to its peers. */
+export function groupMonitorOf(target: MonitorTarget): GroupMonitor {
+  const monitor = monitors.get(target.replica) ?? new GroupMonitor(target);
+  monitors.set(target.replica, monitor);
+  return monitor;
+}
+
+export class GroupMonitor {
+  /** The version of the program, in ASCII. */
+  version: string | undefined;
+  readonly #target: MonitorTarget;
+  readonly #channel: ReportChannel;
+  readonly #measurer = new Measurer();
+  readonly #startedAtMs = Date.now();
+  #records = new Map<ReplicaId, ReplicaRecord>();
+  /** The round of requests in progress, which concurrent callers share. */
+  #gathering: Promise<void> | undefined;
+  #onReport: ((from: ReplicaId) => void) | undefined;
+
+  constructor(target: MonitorTarget) {
+    this.#target = target;
+    this.#channel = target.replica as unknown as ReportChannel;
+    this.#channel.on('report', ({ from, text }) => {
+      if (text === undefined) return this.#channel.sendReport(from, JSON.stringify(this.#report()));
+      this.#store(from, parseReport(text));
+      this.#onReport?.(from);
+    });
+  }
+
+  /**
+   * Has the verdict of `checkHealth` for `new` evidence. For `recent` evidence it has the verdict
+   * of `status`, unless the group is quiescent and so has gathered none. Never rejects.
+   */
+  async overview(evidence: 'new' | 'recent'): Promise<GroupOverview> {
+    const { replica } = this.#target;
+    const mustCheck = evidence === 'new' || replica.status().isQuiescent;
+    // The check fails only if the replica stops, which the verdict in its status then says.
+    const checked = mustCheck ? await replica.checkHealth().catch(() => undefined) : undefined;
+    await (this.#gathering ??= this.#gather().finally(() => (this.#gathering = undefined)));
+    const status = replica.status();
+    const { configuration, group, groupId, leader, self, state, timeouts, timers } = status;
+    const health = checked ?? status.health;
+    const effects = status.effects.map(({ backlogMax, name, oldestTimeMs, pending, setAside }) => {
+      return { name, pending, setAside, backlogMax, oldestAtMs: oldestTimeMs };
+    });
+    const { active, failed, next, waitsFor = [] } = status.release ?? {};
+    const release = status.release && { active, failed, next, waitsFor };
+    const [atMs, members] = [Date.now(), this.#describeMembers(status, health)];
+    const rest = { leader, configuration, release, members, effects, timers };
+    return { group, groupId, self, state, atMs, health, timeouts, ...rest };
+  }
+
+  #report(): MemberReport {
+    const measurements = this.#measurer.measure(this.#target.replica.histograms());
+    const { version } = this;
+    return { ...createReport(this.#target), version, startedAtMs: this.#startedAtMs, measurements };
+  }
+
+  /** Ignores a replica that was not asked, which bounds the records. */
+  #store(id: ReplicaId, report: MemberReport | undefined): void {
+    const record = this.#records.get(id);
+    if (record === undefined || report === undefined) return;
+    const { executedThrough } = report.slots;
+    Object.assign(record, { report, executedThrough, reportedAtMs: performance.now() });
+  }
+
+  async #gather(): Promise<void> {
+    const { replica } = this.#target;
+    // A failure only means that the replica is closing, which the overview also shows.
+    const peers = await replica.peerReports().catch(() => []);
+    const { executedThrough, members, self, timeouts } = replica.status();
+    const listed = [{ id: self, executedThrough, unansweredMs: 0 }, ...peers];
+    const previous = this.#records;
+    this.#records = new Map(listed.map((peer) => [peer.id, { ...previous.get(peer.id), ...peer }]));
+    this.#store(self, this.#report());
+    const awaited = new Set(peers.map(({ id }) => id));
+    for (const { connected, id } of members) if (!connected) awaited.delete(id);
+    if (awaited.size === 0) return;
+    let timer: NodeJS.Timeout | undefined;
+    await new Promise<void>((resolve) => {
+      timer = setTimeout(resolve, Math.max(reportWaitMs, timeouts.electionMs));
+      this.#onReport = (from) => awaited.delete(from) && awaited.size === 0 && resolve();
+      for (const id of awaited) this.#channel.sendReport(id);
+    });
+    clearTimeout(timer);
+  }
+
+  #describeMembers(status: ReplicaStatus, health: GroupHealth): MemberOverview[] {
+    const listed = new Map<ReplicaId, ListedReplica>();
+    for (const id of this.#records.keys()) listed.set(id, { id, connected: true });
+    for (const peer of [...status.peers, ...status.members]) listed.set(peer.id, peer);
+    // Compare only slots that were read at about the same time, or every member would seem to lag.
+    const decidedThrough = Math.max(
+      this.#records.get(status.self)?.report?.slots.decidedThrough ?? 0,
+      ...status.members.map(({ id }) => this.#records.get(id)?.executedThrough ?? 0),
+    );
+    return [...listed.values()]
+      .toSorted((a, b) => a.id - b.id)
+      .map((member) => this.#describe(member, health, decidedThrough));
+  }
+
+  #describe(member: ListedReplica, health: GroupHealth, targetSlot: number): MemberOverview {
+    const { addresses = {}, connected, id, role = 'non-member' } = member;
+    const { isVoting = false, problem } = health.members.find((other) => other.id === id) ?? {};
+    const record: Partial<ReplicaRecord> = this.#records.get(id) ?? {};
+    const { executedThrough, report, reportedAtMs, unansweredMs = 0 } = record;
+    const reportAgeMs = report && Math.round(performance.now() - (reportedAtMs ?? 0));
+    const lagSlots = Math.max(0, targetSlot - (executedThrough ?? targetSlot));
+    // A member that the verdict finds in order lags only for a moment.
+    const isBehind = connected && (problem !== undefined || role === 'non-member');
+    const fromSlot = Math.min(record.catchUp?.fromSlot ?? Infinity, executedThrough ?? 0);
+    const isFarBehind = isBehind && lagSlots > this.#target.replica.limits.slotsInFlightMax;
+    record.catchUp = isFarBehind ? { fromSlot, targetSlot } : undefined;
+    return {
+      id,
+      role,
+      address: addresses.tcp ?? addresses.rdma ?? Object.values(addresses)[0],
+      isVoting,
+      problem,
+      isReachable: connected,
+      lastError: member.lastError,
+      applicationVersion: member.applicationVersion,
+      release: member.release,
+      executedThrough,
+      lagSlots: executedThrough === undefined ? undefined : lagSlots,
+      catchUp: record.catchUp,
+      report,
+      reportAgeMs,
+      isStale: !connected || Math.max(reportAgeMs ?? 0, unansweredMs) > staleAfterMs,
+    };
+  }
+}
