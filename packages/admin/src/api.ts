@@ -1,7 +1,15 @@
 /** The public interface of the admin handler. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Logger, Replica, Role } from '@rsl/core';
-import type { GroupOverview, Members, TlsStatus, Users } from '@rsl/node';
+import type {
+  AddOptions,
+  GroupOverview,
+  MemberAddresses,
+  Members,
+  MembersChangeResult,
+  TlsStatus,
+  Users,
+} from '@rsl/node';
 import type { Snapshots } from '@rsl/snapshot';
 import type { Registry } from 'prom-client';
 
@@ -26,7 +34,15 @@ export interface AdminTarget {
 export interface ActionTarget {
   readonly replica: Pick<AdminTarget['replica'], 'id' | 'transferLeadership'>;
   readonly snapshots?: { saveNow(): Promise<{ meta: { readonly slot: number } }> } | undefined;
-  readonly members?: AdminTarget['members'];
+  readonly members?:
+    | {
+        add(
+          members: MemberAddresses,
+          options?: Pick<AddOptions, 'role'>,
+        ): Promise<MembersChangeResult>;
+        remove(id: number): Promise<MembersChangeResult>;
+      }
+    | undefined;
 }
 
 /** The remote group that `dashboardHandler` shows. The page displays an `RslError`'s message. */

@@ -24,3 +24,4 @@ export {
   parseMemberList,
   peerHostOf,
 } from './members/member-list.ts';
+export { parseMemberAddresses } from './status/remote-group.ts';

@@ -14,6 +14,9 @@ import { addMembersCommands } from './members/members-command.ts';
 import { ConfigurableProgram } from './settings/configurable-program.ts';
 import { runnableCommandsOf } from './settings/scopes.ts';
 import { addSnapshotCommands } from './snapshots/snapshot-command.ts';
+import { addCanStopCommand } from './status/can-stop-command.ts';
+import { addDashboardCommand } from './status/dashboard-command.ts';
+import { addStatusCommand } from './status/status-command.ts';
 import { addUsersCommands } from './users/users-command.ts';
 
 /** What a program that starts nodes itself, such as `rsl-server`, knows about them. */
@@ -37,6 +40,9 @@ export function createBaseProgram(name: string, warn = printToStderr): Command {
 /** Adds every subcommand of `rsl` to `root`, and returns `root`. */
 export function addOperatorCommands(root: Command, options: OperatorCommandOptions = {}): Command {
   const ownCount = root.commands.length;
+  addStatusCommand(root);
+  addCanStopCommand(root);
+  addDashboardCommand(root);
   addMembersCommands(root);
   addLeaderCommands(root);
   addCallCommands(root);

@@ -16,6 +16,7 @@ interface AdminChannelOptions extends CredentialOptions {
   readonly address: string;
   readonly group: string;
   readonly timeoutMs: number;
+  readonly memberIds?: readonly number[];
 }
 
 interface PendingReply {
@@ -43,11 +44,22 @@ export class AdminChannel {
     return channel;
   }
 
-  private constructor({ address, auth, connector, group }: AdminChannelOptions) {
+  private constructor({ address, auth, connector, group, memberIds = [] }: AdminChannelOptions) {
     const version = clientProtocolVersion;
-    const hello = { kind: 'hello', version, group, isForAdmin: true, ...(auth && { auth }) } as const;
+    const hello = {
+      kind: 'hello',
+      version,
+      group,
+      isForAdmin: true,
+      ...(auth && { auth }),
+    } as const;
     const events = {
-      open: () => this.#send(hello),
+      open: () => {
+        const ids = memberIds.length === 0 ? [] : (this.#connection.memberIdsIn?.(group) ?? []);
+        if (ids.length === 0 || ids.some((id) => memberIds.includes(id))) return this.#send(hello);
+        const problem = `${address} has the certificate of replica ${ids.join(', ')}`;
+        this.#fail(new RslError('RSL_CLIENT_REFUSED', `${problem}, which is not a member`));
+      },
       frame: (bytes: Uint8Array) => this.#onMessage(readClientMessage(bytes)),
       drain() {},
       closed: (error?: Error) => this.#onLost(error?.message ?? 'it closed the connection', error),

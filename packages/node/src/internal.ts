@@ -1,5 +1,9 @@
 /** Helpers for the `rsl` command and `rsl-server`. Applications must not import them. */
-export type { OperationArgs, OperationName, OperationResult } from './administration/connect-admin.ts';
+export type {
+  OperationArgs,
+  OperationName,
+  OperationResult,
+} from './administration/connect-admin.ts';
 export { type MembersState, membersStateOf } from './administration/members-state.ts';
 export { fromTaggedJson, toTaggedJson } from './administration/tagged-json.ts';
 export { writeBackup } from './backup.ts';

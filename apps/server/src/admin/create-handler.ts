@@ -1,9 +1,9 @@
 /** Adapts the server's node to @rsl/admin. */
 import { isIP } from 'node:net';
 import { type AdminHandler, adminHandler } from '@rsl/admin';
-import { type Addresses, InvalidOptionError, type Logger } from '@rsl/core';
-import type { MemberAddresses, RslNode } from '@rsl/node';
-import { parseMember } from 'rsl/internal';
+import type { Logger } from '@rsl/core';
+import type { RslNode } from '@rsl/node';
+import { parseMemberAddresses } from 'rsl/internal';
 import type { StartSettings } from '../cli/start-settings.ts';
 import type { ServerSecurity } from '../security/server-security.ts';
 import { serverVersion } from '../version.ts';
@@ -21,7 +21,7 @@ export function createAdminHandler(
   logger: Logger,
 ): AdminHandler {
   const add: typeof members.add = (added, addOptions) =>
-    members.add(parseAddresses(added), addOptions);
+    members.add(parseMemberAddresses(added), addOptions);
   const listenHost = admin?.host ?? 'localhost';
   const isHostName = isIP(listenHost) === 0;
   const hosts = [...allowedHosts, ...(isHostName ? [listenHost] : [])];
@@ -30,17 +30,4 @@ export function createAdminHandler(
     { replica, snapshots, members: { ...members, add }, users, tlsStatus: tlsAcceptor?.tlsStatus },
     { authenticate, onAuthenticated, hosts, logger, version: serverVersion.rsl },
   );
-}
-
-/** Converts addresses from the dashboard, which use `--members` syntax, to `startNode` format. */
-function parseAddresses(members: MemberAddresses): MemberAddresses {
-  const parsed: Record<string, Addresses> = {};
-  try {
-    for (const [id, address] of Object.entries(members))
-      parsed[id] =
-        typeof address === 'string' ? parseMember(`${id}=${address}`).addresses : address;
-  } catch (error) {
-    throw new InvalidOptionError('address', (error as Error).message);
-  }
-  return parsed;
 }

@@ -17,6 +17,7 @@ const unsharedFlags = new Set([
   'skip-slot',
   'unskip-slot',
   'accept-mismatch-at',
+  'allow-remote',
   'role',
   'host',
   // These describe a single run.
@@ -30,6 +31,7 @@ const unsharedFlags = new Set([
   'inspect log --group',
   'users add --password-file',
   'status --timeout',
+  'dashboard --listen',
 ]);
 
 /** The names of the flags that each scope accepts. */

@@ -1,14 +1,9 @@
-/** Asks several servers about their group, and compares the answers. */
-import type { GroupOverview } from '@rsl/node';
+/** Asks several nodes about their group, and compares the answers. */
 import { InvalidOptionError, type ReplicaStatus } from '@rsl/core';
-import { formatAddress } from '@rsl/transport-tcp';
-import {
-  type AdminClient,
-  type ServerAddress,
-  withAdminClient,
-} from '../common/admin-client.ts';
-import { parseJsonReply } from '../common/admin-reply.ts';
+import type { AdminConnection, ConnectAdminOptions, GroupOverview } from '@rsl/node';
 import { describeError } from '../common/failure.ts';
+import { toPrintable } from '../common/format.ts';
+import { connectOptionsOf, type TimedFlags, withConnection } from '../common/remote.ts';
 
 export interface Answer {
   readonly endpoint: string;
@@ -25,46 +20,50 @@ export interface GroupReport {
   readonly disagreements: readonly string[];
   /**
    * - 0: everything is healthy.
-   * - 1: the group is unavailable, or the servers are in different groups.
+   * - 1: the group is unavailable, or the nodes are in different groups.
    * - 3: there is a lesser problem.
    */
   readonly exitCode: 0 | 1 | 3;
 }
 
-const groupReplyVoteTimeouts = 5;
-const groupReplyMsMax = 40_000;
+/** A node waits up to 20 s for new evidence, and as long again for reports. */
+const overviewMsMax = 40_000;
 
-/** Fetches one server's status. Errors are returned as text, except for RSL_INVALID_OPTION. */
-export async function askEndpoint(
-  address: ServerAddress,
-  timeoutMs: number,
-): Promise<EndpointResult> {
-  const endpoint = formatAddress(address);
-  const ask = async (server: AdminClient, extendTimeout: (ms: number) => void): Promise<Answer> => {
-    // RSL.GROUP waits for a read and for new evidence, which takes longer in a slow group.
-    const { timeouts } = await requestDocument<ReplicaStatus>(server, 'RSL.STATUS');
-    const extraMs = groupReplyVoteTimeouts * timeouts?.voteMs;
-    if (extraMs > 0) extendTimeout(Math.min(groupReplyMsMax, extraMs));
-    const overview = await requestDocument<GroupOverview>(server, 'RSL.GROUP');
-    const status = await requestDocument<ReplicaStatus>(server, 'RSL.STATUS');
-    return { endpoint, overview, status };
-  };
-  return withAdminClient(address, ask, { timeoutMs }).catch((error: unknown) => {
-    if (error instanceof InvalidOptionError) throw error;
-    const reason = describeError(error).replace(/^Error: /, '');
-    return { endpoint, error: reason.replace(`${endpoint}: `, '').trim() };
-  });
+export async function askEndpoints(flags: TimedFlags): Promise<EndpointResult[]> {
+  const timeoutMs = 1_000 * flags.timeout;
+  const targets = flags.address.map((each) => ({ ...connectOptionsOf(each, flags), timeoutMs }));
+  const results: EndpointResult[] = [];
+  let memberIds: number[] = [];
+  // The certificate of a removed member stays valid. To keep the password from such a member, ask
+  // one node at a time until a working member has said who the others are.
+  for (const target of targets.filter(({ auth, tls }) => auth && tls)) {
+    const result = await askEndpoint(target);
+    results.push(result);
+    if ('status' in result && isAvailable(result))
+      memberIds = result.status.members.map(({ id }) => id);
+    if (memberIds.length > 0) break;
+  }
+  const rest = targets.slice(results.length).map((target) => askEndpoint({ ...target, memberIds }));
+  return [...results, ...(await Promise.all(rest))];
 }
 
-/** Fetches a JSON document, and validates it just enough to detect the wrong kind of server. */
-async function requestDocument<T extends GroupOverview | ReplicaStatus>(
-  server: AdminClient,
-  command: string,
-): Promise<T> {
-  // `askEndpoint` already has one timeout for the whole exchange.
-  const document = parseJsonReply(await server.requestWithoutClientTimeout(command)) as T | null;
-  if (Array.isArray(document?.members)) return document;
-  throw new Error('the reply is not from an rsl-server; check --client');
+/** Errors are returned as text, except for RSL_INVALID_OPTION. */
+function askEndpoint(target: ConnectAdminOptions & { timeoutMs: number }): Promise<EndpointResult> {
+  const { address: endpoint, timeoutMs } = target;
+  const ask = async (node: AdminConnection): Promise<Answer> => {
+    // New evidence takes longer in a slow group.
+    const { timeouts } = await node.call('node.status', {}, { timeoutMs });
+    const slow = { timeoutMs: timeoutMs + Math.min(overviewMsMax, Math.ceil(3 * timeouts.voteMs)) };
+    const overview = await node.call('group.overview', { evidence: 'new' }, slow);
+    return { endpoint, overview, status: await node.call('node.status', {}, { timeoutMs }) };
+  };
+  return withConnection(target, ask).catch((error: unknown) => {
+    if (error instanceof InvalidOptionError) throw error;
+    return {
+      endpoint,
+      error: toPrintable(describeError(error)).replace(`${endpoint}: `, '').trim(),
+    };
+  });
 }
 
 export function compareAnswers(endpoints: readonly EndpointResult[]): GroupReport {
@@ -84,22 +83,16 @@ export function compareAnswers(endpoints: readonly EndpointResult[]): GroupRepor
 const isAvailable = ({ overview }: Answer): boolean =>
   ['healthy', 'degraded'].includes(overview.health.kind);
 
-/**
- * Returns whether two answers come from the same group. The name is not enough, as many groups are
- * named `default`. The member lists must also have a `store` (a log's random ID) in common.
- */
-function isSameGroup({ status: a }: Answer, { status: b }: Answer): boolean {
-  if (a.group !== b.group) return false;
-  if (a.members.length === 0 || b.members.length === 0) return true;
-  return a.members.some(({ store }) => b.members.some((member) => member.store === store));
-}
+/** The name is not enough, as many groups are named `default`. A waiting node has no ID yet. */
+const isSameGroup = ({ overview: a }: Answer, { overview: b }: Answer): boolean =>
+  a.group === b.group && (!a.groupId || !b.groupId || a.groupId === b.groupId);
 
 function findDisagreements(answer: Answer, shown: Answer): readonly string[] {
   const endpointPair = `${shown.endpoint} and ${answer.endpoint}`;
   const valuesOf = (field: 'group' | 'leader' | 'configuration'): string =>
     `${shown.overview[field] ?? 'none'} and ${answer.overview[field] ?? 'none'}`;
   if (!isSameGroup(answer, shown)) {
-    return [`${endpointPair} are in different groups, named ${valuesOf('group')}; check --client`];
+    return [`${endpointPair} are in different groups, named ${valuesOf('group')}; check --address`];
   }
   return (['leader', 'configuration'] as const)
     .filter((field) => answer.overview[field] !== shown.overview[field])

@@ -8,18 +8,13 @@ import {
   RslError,
 } from '@rsl/core';
 import { checkOptionNames, checkRole } from '@rsl/core/internal';
-import {
-  type AdministeredNode,
-  type Operation,
-  type OperationContext,
-  operations,
-} from './operations.ts';
+import { type Operation, type OperationContext, operations } from './operations.ts';
 import { RemoteReaders } from './remote-readers.ts';
 
 const operationsByName = new Map<string, unknown>(Object.entries(operations));
 
 export function createAdministration(
-  node: AdministeredNode & Pick<OperationContext, 'replica'>,
+  node: OperationContext['node'] & Pick<OperationContext, 'replica'>,
   listedMembers: readonly PeerAddress[],
   logger: Logger,
 ): Administer {
@@ -39,8 +34,12 @@ export function createAdministration(
     }
     checkOptionNames(args, operation.argNames);
     if (operation.role === 'admin' && name !== 'snapshot.read')
-      logger.info({ event: 'admin-operation', operation: name, args, user }, 'running an operation');
-    return operation.run({ ...shared, call: { timeoutMs, signal } }, args);
+      logger.info(
+        { event: 'admin-operation', operation: name, args, user },
+        'running an operation',
+      );
+    const client = { name: user ?? 'anonymous', role: request.role };
+    return operation.run({ ...shared, client, call: { timeoutMs, signal } }, args);
   };
 }
 

@@ -24,6 +24,11 @@ export interface ConnectAdminOptions
   readonly address: string;
   /** The time allowed for connecting and logging in. Defaults to 10,000. */
   readonly timeoutMs?: number;
+  /**
+   * Unless empty, a node whose certificate has none of these IDs gets no password, and the call
+   * rejects with RSL_CLIENT_REFUSED. The certificate of a removed member is otherwise still valid.
+   */
+  readonly memberIds?: readonly number[];
 }
 
 /** A connection to one node. It works without a group or a leader, and never reconnects. */
@@ -54,6 +59,7 @@ const optionNames: OptionNames<ConnectAdminOptions> = {
   transport: true,
   logger: true,
   timeoutMs: true,
+  memberIds: true,
 };
 const defaultTimeoutMs = 10_000;
 const timeoutMsMax = 2_000_000_000;

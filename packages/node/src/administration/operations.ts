@@ -1,12 +1,20 @@
 /** The table of what a client may ask a node to do, apart from calling its machine. */
 import type { LaggingMember } from '@rsl/config-change';
-import { InvalidOptionError, type PeerAddress, type ReplicaId, RslError } from '@rsl/core';
+import {
+  InvalidOptionError,
+  type PeerAddress,
+  type ReplicaId,
+  type Role,
+  RslError,
+} from '@rsl/core';
 import { checkInteger, type OptionNames } from '@rsl/core/internal';
 import { descriptorBudget } from '@rsl/transport-tcp';
 import { checkId, describeValue } from '../addresses.ts';
 import type { RslNode } from '../api.ts';
 import { openCurrentSnapshot } from '../backup.ts';
 import type { AddOptions, MembersChange } from '../members.ts';
+import { groupMonitorOf } from '../monitor/group-monitor.ts';
+import type { MonitorTarget } from '../monitor/member-report.ts';
 import { membersStateOf } from './members-state.ts';
 import type { RemoteReaders } from './remote-readers.ts';
 import { toTaggedJson } from './tagged-json.ts';
@@ -17,7 +25,8 @@ export type AdministeredNode = Pick<
 >;
 
 export interface OperationContext {
-  readonly node: AdministeredNode;
+  readonly node: AdministeredNode & MonitorTarget;
+  readonly client: { readonly name: string; readonly role: Role };
   readonly replica: Omit<RslNode['replica'], 'executed' | 'openSession' | 'propose'>;
   /** The node's `members` option. */
   readonly listedMembers: readonly PeerAddress[];
@@ -76,7 +85,11 @@ interface ElectionArgs {
 const pageCharactersMax = 512 * 1024;
 
 export const operations = {
-  'node.identity': withArgs<NoArgs>('any', {})(({ replica }) => {
+  'client.identity': reading(({ client }) => client),
+  'node.identity': withArgs<NoArgs>(
+    'any',
+    {},
+  )(({ replica }) => {
     const { group, members, self } = replica.status();
     const addresses = members.map((member) => ({ id: member.id, addresses: member.addresses }));
     return { group, self, members: addresses, clockMs: Date.now() };
@@ -89,6 +102,17 @@ export const operations = {
     return { limit: Number.isFinite(limit) ? limit : null, reserve };
   }),
 
+  'group.overview': withArgs<{ evidence: 'new' | 'recent' }>('read-only', { evidence: true })(
+    ({ node }, { evidence }) => {
+      if (evidence === 'new' || evidence === 'recent')
+        return groupMonitorOf(node).overview(evidence);
+      const reason = `expected 'new' or 'recent', got ${describeValue(evidence)}`;
+      throw new InvalidOptionError('evidence', reason);
+    },
+  ),
+  'group.can-stop': withArgs<{ id?: ReplicaId | undefined }>('read-only', { id: true })(
+    ({ replica }, { id }) => replica.canStop(id),
+  ),
   'group.create': changing(createGroup),
   'group.reset-time': changing(async ({ call, replica }) => {
     const previousTimeMs = replica.status().timeMs;
@@ -143,7 +167,9 @@ export const operations = {
   /** Opens a new snapshot with every acknowledged command. `waitMs` is the time for the group. */
   'snapshot.open-current': withArgs<{ waitMs: number }>('admin', { waitMs: true })(
     ({ call: { signal }, node, readers, replica }, { waitMs: timeoutMs }) =>
-      readers.open(signal, () => openCurrentSnapshot(replica, node.snapshots, { signal, timeoutMs })),
+      readers.open(signal, () =>
+        openCurrentSnapshot(replica, node.snapshots, { signal, timeoutMs }),
+      ),
   ),
   /** Opens the newest stored snapshot, which needs no majority. */
   'snapshot.open-stored': changing(({ call, node, readers }) => {

@@ -1,10 +1,8 @@
-/** How `rsl-server status` compares the answers of several servers, and formats them. */
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
+/** How `rsl status` compares the answers of several nodes, and formats them. */
 import type { GroupOverview, MemberReport } from '@rsl/node';
 import type { ReplicaStatus } from '@rsl/core';
-import { expect, onTestFinished, test } from 'vitest';
-import { type Answer, askEndpoint, compareAnswers } from '../src/status/group-report.ts';
+import { expect, test } from 'vitest';
+import { type Answer, compareAnswers } from '../src/status/group-report.ts';
 import { formatStatus } from '../src/status/status-table.ts';
 
 const healthOf = (kind: GroupOverview['health']['kind']) => ({
@@ -13,9 +11,10 @@ const healthOf = (kind: GroupOverview['health']['kind']) => ({
   message: 'Why.',
 });
 
-function answerOf(self: number, changes: Partial<GroupOverview> = {}, store = 'a'): Answer {
+function answerOf(self: number, changes: Partial<GroupOverview> = {}, groupId = 'a'): Answer {
   const overview: GroupOverview = {
     group: 'shop',
+    groupId,
     self,
     state: 'follower',
     atMs: 0,
@@ -28,8 +27,7 @@ function answerOf(self: number, changes: Partial<GroupOverview> = {}, store = 'a
     members: [],
     ...changes,
   };
-  const status = { group: overview.group, members: [{ store }] } as unknown as ReplicaStatus;
-  return { endpoint: `h:${self}`, overview, status };
+  return { endpoint: `h:${self}`, overview, status: {} as ReplicaStatus };
 }
 
 const dead = { endpoint: 'h:9', error: 'refused' };
@@ -96,20 +94,4 @@ test('shows alarms and progress, but does not present a stale report as current'
     'member 1: catching up, at slot 4 of 9',
     'member 2: timed out',
   ]);
-});
-
-test.for([
-  ['+{}', 'not from an rsl-server'],
-  ['+null', 'not from an rsl-server'],
-  ['+OK', 'not from an rsl-server'],
-  ['-ERR \u001B[2J', 'ERR  [2J'],
-] as const)('reports the reply %j as a printable error of its endpoint', async ([reply, error]) => {
-  const listener = createServer((socket) => {
-    socket.on('error', () => {}).on('data', () => socket.write(`${reply}\r\n`));
-  }).listen(0, '127.0.0.1');
-  onTestFinished(() => void listener.close());
-  await once(listener, 'listening');
-  const { port } = listener.address() as AddressInfo;
-  const result = await askEndpoint({ host: '127.0.0.1', port }, 60_000);
-  expect(result).toMatchObject({ error: expect.stringContaining(error) });
 });

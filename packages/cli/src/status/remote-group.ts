@@ -1,0 +1,159 @@
+/** The source of `rsl dashboard`. It asks one member, and moves on if that one is of no use. */
+import type { AdminUser, DashboardSource } from '@rsl/admin';
+import { InvalidOptionError, isRslError, RslError, stderrLogger } from '@rsl/core';
+import { type AdminConnection, type ConnectAdminOptions, connectAdmin } from '@rsl/node';
+import type { GroupOverview, MemberAddresses } from '@rsl/node';
+import type { OperationArgs, OperationName } from '@rsl/node/internal';
+import { connectOptionsOf, type RemoteFlags, withConnection } from '../common/remote.ts';
+import { toFlagError } from '../common/tls-files.ts';
+import { parseMember } from '../members/member-list.ts';
+
+/** A connection to a node, and what the node answered on it first. */
+interface View {
+  readonly node: AdminConnection;
+  readonly user: AdminUser;
+  readonly overview: GroupOverview;
+}
+
+/** A node that takes longer for an overview counts as hung. Slow links add to this time. */
+const answerMsMin = 4_000;
+/** How often to look for a better member, which costs each member a login. */
+const searchIntervalMs = 5_000;
+const actionOptions = { timeoutMs: 60_000 };
+
+/** False for a node that is cut off or was removed. Another may then know more. */
+const isInWorkingGroup = ({ health, members, self }: GroupOverview): boolean =>
+  health.kind !== 'unavailable' &&
+  members.some(({ id, role }) => id === self && role !== 'non-member');
+
+export class RemoteGroup implements DashboardSource {
+  readonly hosts: readonly string[];
+  readonly logger = stderrLogger;
+  readonly #given: readonly ConnectAdminOptions[];
+  /** The members' IDs and addresses, as of `configuration`. */
+  #known = { configuration: 0, ids: [] as number[], addresses: [] as string[] };
+  #view: View | undefined;
+  /** A better view that a search has found. The next overview adopts it. */
+  #found: View | undefined;
+  #searchedAtMs = -Infinity;
+  #answerMsMax = answerMsMin;
+  #loading: Promise<GroupOverview> | undefined;
+
+  constructor(flags: RemoteFlags, hosts: readonly string[]) {
+    this.#given = flags.address.map((address) => connectOptionsOf(address, flags));
+    this.hosts = hosts;
+  }
+
+  get replica(): DashboardSource['replica'] {
+    return {
+      id: this.#view?.overview.self ?? 0,
+      transferLeadership: async (to) => (await this.#act('leader.transfer', { to })).leader,
+    };
+  }
+
+  readonly snapshots = { saveNow: () => this.#act('snapshot.save', {}) };
+
+  readonly members: DashboardSource['members'] = {
+    add: (added, { role = 'voter' } = {}) =>
+      this.#act('members.change', { add: parseMemberAddresses(added), role }),
+    remove: (id) => this.#act('members.change', { remove: [id] }),
+  };
+
+  user(): AdminUser {
+    return this.#view?.user ?? { name: 'unknown', role: 'read-only' };
+  }
+
+  overview(): Promise<GroupOverview> {
+    return (this.#loading ??= this.#load().finally(() => (this.#loading = undefined)));
+  }
+
+  close(): void {
+    for (const view of [this.#view, this.#found]) view?.node.close();
+  }
+
+  async #load(): Promise<GroupOverview> {
+    if (this.#found !== undefined) this.#adopt(this.#found);
+    const overview =
+      (this.#view && (await this.#ask(this.#view.node).catch(() => undefined))) ??
+      this.#adopt(await this.#search(() => true));
+    this.#answerMsMax = answerMsMin + 3 * overview.timeouts.voteMs;
+    if (overview.configuration > this.#known.configuration) await this.#learnMembers(overview);
+    if (!isInWorkingGroup(overview) && performance.now() - this.#searchedAtMs > searchIntervalMs) {
+      this.#searchedAtMs = Infinity;
+      void this.#search(isInWorkingGroup)
+        .then((view) => (this.#found = view))
+        .catch(() => {}) // No member knows more, so the page keeps showing this one's view.
+        .finally(() => (this.#searchedAtMs = performance.now()));
+    }
+    return overview;
+  }
+
+  #adopt(view: View): GroupOverview {
+    for (const old of [this.#view, this.#found]) if (old !== view) old?.node.close();
+    [this.#view, this.#found] = [view, undefined];
+    return view.overview;
+  }
+
+  async #learnMembers({ configuration }: GroupOverview): Promise<void> {
+    // After a failure, the next overview tries again.
+    const { members } = (await this.#view?.node.call('node.identity').catch(() => {})) ?? {};
+    if (members === undefined) return;
+    const addresses = members.flatMap((member) => member.addresses['client'] ?? []);
+    this.#known = { configuration, ids: members.map(({ id }) => id), addresses };
+  }
+
+  /** Asks all nodes at once, and resolves with the first acceptable answer. */
+  async #search(isAcceptable: (overview: GroupOverview) => boolean): Promise<View> {
+    const given = this.#given.map(({ address }) => address);
+    let isFound = false;
+    const attempts = [...new Set([...given, ...this.#known.addresses])].map(async (address) => {
+      const node = await connectAdmin({
+        ...this.#optionsFor(address),
+        timeoutMs: this.#answerMsMax,
+      });
+      try {
+        const [overview, user] = await Promise.all([this.#ask(node), node.call('client.identity')]);
+        if (isFound || !isAcceptable(overview)) throw new Error(`${address} is not needed`);
+        isFound = true;
+        return { node, user, overview };
+      } catch (error) {
+        node.close();
+        throw error;
+      }
+    });
+    return Promise.any(attempts).catch(({ errors }: { errors: Error[] }) => {
+      const transient = ['RSL_UNREACHABLE', 'RSL_OUTCOME_UNKNOWN', 'RSL_CLOSED'];
+      const refusal = errors.find((error) => isRslError(error) && !transient.includes(error.code));
+      const reasons = errors.map(({ message }) => message).join('; ');
+      throw toFlagError(refusal ?? new RslError('RSL_UNREACHABLE', `no node answers: ${reasons}`));
+    });
+  }
+
+  #ask(node: AdminConnection): Promise<GroupOverview> {
+    const timer = setTimeout(() => node.close(), this.#answerMsMax);
+    const overview = node.call('group.overview', { evidence: 'recent' }, actionOptions);
+    return overview.finally(() => clearTimeout(timer));
+  }
+
+  /** Uses a connection of its own, so that a move to another member does not interrupt it. */
+  #act<Name extends OperationName>(name: Name, args: OperationArgs<Name>) {
+    const options = this.#optionsFor(this.#view?.node.address ?? '');
+    return withConnection(options, (node) => node.call(name, args, actionOptions));
+  }
+
+  /** The certificate of a removed member stays valid, but that member must not get the password. */
+  #optionsFor(address: string): ConnectAdminOptions {
+    const { auth, ...options } = this.#given[0] ?? {};
+    return { ...options, address, ...(auth && { auth, memberIds: this.#known.ids }) };
+  }
+}
+
+/** Converts addresses in the syntax of `rsl members add`, as the dashboard sends them. */
+export function parseMemberAddresses(members: MemberAddresses): MemberAddresses {
+  try {
+    const parse = ([id, text]: [string, unknown]) => [id, parseMember(`${id}=${text}`).addresses];
+    return Object.fromEntries(Object.entries(members).map(parse));
+  } catch (error) {
+    throw new InvalidOptionError('address', (error as Error).message);
+  }
+}

@@ -1,0 +1,75 @@
+/** Runs `status`, `can-stop` and `dashboard` against nodes that have no code for them. */
+import { createAuthority, issueMemberCertificate } from '@rsl/certificates';
+import { connectAdmin, type GroupOverview, hashPassword } from '@rsl/node';
+import { parseAddress } from '@rsl/transport-tcp';
+import { afterEach, expect, onTestFinished, test } from 'vitest';
+import { TestGroup } from '../../../node/test/test-group.ts';
+import { TestHosts } from '../../../node/test/test-hosts.ts';
+import { serveDashboard } from '../../src/status/dashboard-command.ts';
+import { rsl, rslJson } from '../run.ts';
+
+const patience = { timeout: 120_000 };
+afterEach(() => void (process.exitCode = undefined));
+
+test('status and can-stop show a group on hosts, and leave its metadata alone', async () => {
+  const hosts = await TestHosts.start(3);
+  const node = await hosts.createGroup('shop', 1n);
+  hosts.node(2, 'shop').replica.setMetadata('mine');
+  const at = ['--group', 'shop', '--address', hosts.places.address(1)];
+  expect(await rslJson('can-stop', '3', '--wait', '120', ...at)).toMatchObject({ canStop: true });
+  const reported = { report: { disk: { usedBytes: expect.any(Number) } } };
+  const overview = { health: { kind: 'healthy' }, members: [reported, reported, reported] };
+  await expect.poll(() => rslJson('status', ...at), patience).toMatchObject({ overview });
+  expect(process.exitCode).toBe(0);
+  expect(await node.replica.peerReports()).toContainEqual(
+    expect.objectContaining({ id: 2, metadata: 'mine' }),
+  );
+
+  await hosts.host(3).close();
+  await expect.poll(() => rsl('status', ...at), patience).toContain('sees it: degraded');
+  expect(process.exitCode).toBe(3);
+  expect(await rsl('can-stop', ...at)).toContain('Member 1 must not be stopped');
+  expect(process.exitCode).toBe(3);
+  await rsl('status', '--address', hosts.places.address(3));
+  expect(process.exitCode).toBe(1);
+});
+
+test('the dashboard outlives the only member that it was given, and then still acts', async () => {
+  const group = await TestGroup.create(3);
+  await group.startWithAccount([1, 2, 3]);
+  const address = [parseAddress(group.address(1))].filter((each) => each !== undefined);
+  const flags = { address, group: 'default', json: false };
+  const listen = { host: '0.0.0.0', port: 0 };
+  await expect(serveDashboard({ ...flags, listen })).rejects.toThrow('--allow-remote');
+  const { close, url } = await serveDashboard(flags);
+  onTestFinished(close);
+  const load = async () =>
+    (await (await fetch(`${url}api/dashboard`)).json()) as { overview: GroupOverview };
+  expect(await load()).toMatchObject({ overview: { self: 1 }, user: { role: 'admin' } });
+
+  await group.stop(1);
+  const overview = { health: { kind: 'degraded' }, members: [{ isReachable: false }, {}, {}] };
+  await expect.poll(load, patience).toMatchObject({ overview });
+  const headers = { 'content-type': 'application/json' };
+  const post = async (name: string, body: string) =>
+    (await fetch(`${url}api/${name}`, { method: 'POST', headers, body })).text();
+  expect(await post('save-snapshot', '{}')).toMatch(/Member [23] saved a snapshot/);
+  expect(await post('remove-member', '{"id":1}')).toContain('Member 1 was removed');
+
+  await group.stop(2, 3);
+  expect(await load()).toEqual({ message: expect.stringContaining('no node answers') });
+});
+
+test('a node whose certificate is not that of a known member gets no password', async () => {
+  const group = await TestGroup.create(1);
+  const authority = await createAuthority();
+  const certificate = await issueMemberCertificate(authority, { group: 'default', id: 1 });
+  const users = `root admin ${await hashPassword('sesame', { cost: 10 })}`;
+  await group.start(1, [1], { tls: certificate, users });
+  const auth = { username: 'root', password: 'wrong' };
+  const options = { address: group.address(1), tls: certificate, auth };
+  await expect(connectAdmin({ ...options, memberIds: [2, 3] })).rejects.toThrow('not a member');
+  await expect(connectAdmin({ ...options, memberIds: [1] })).rejects.toMatchObject({
+    code: 'RSL_AUTH_FAILED',
+  });
+});
