@@ -77,7 +77,7 @@ export type PeerMessage =
     }
   /** The sender cannot serve this snapshot. */
   | { readonly kind: 'unavailable'; readonly digest: string }
-  /** The sender needs no more chunks of this snapshot. */
+  /** The sender no longer needs this snapshot, nor the log after it. */
   | { readonly kind: 'done'; readonly digest: string }
   | DigestsMessage;
 

@@ -63,7 +63,7 @@ export const defaultProtocolOptions = {
 
   /** The limit on concurrent chunk reads across all peers. Each takes up to 1 MiB of memory. */
   readsMax: 16,
-  /** How long a snapshot and the log after it stay pinned (retained) after a download stops. */
+  /** The longest that a snapshot and the log after it are retained after a download stops. */
   pinMs: 600_000,
   /** How many snapshots can be pinned for peers. */
   pinsMax: 4,

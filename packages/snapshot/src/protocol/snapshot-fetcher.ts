@@ -26,6 +26,8 @@ import { type FetchGoal, FetchTarget } from './fetch-target.ts';
 
 /** Serving a bad snapshot counts as this many failures when peers are ranked as sources. */
 const badSnapshotPenalty = 4;
+/** A replica has caught up if it lags by at most this long. Under load, it always lags a little. */
+const caughtUpLagMs = 1_000;
 
 export interface SnapshotFetcherContext {
   readonly options: SnapshotProtocolOptions;
@@ -34,6 +36,8 @@ export interface SnapshotFetcherContext {
   readonly peers: () => Iterable<ReplicaId>;
   /** The last slot handed to the state machine. Only a later snapshot is worth installing. */
   readonly dispatchedThrough: () => Slot;
+  /** The last slot known to be decided. Undefined without a leader, as it may then be outdated. */
+  readonly knownThrough: () => Slot | undefined;
   /** Durable local snapshots, newest first. */
   readonly localSnapshots: () => readonly SnapshotMeta[];
 }
@@ -57,8 +61,10 @@ export class SnapshotFetcher {
   #state: State = { kind: 'idle' };
   /** The digest of a snapshot that failed to install, and so must be downloaded again. */
   #failedDigest: string | undefined;
-  /** The peers that served the snapshot being installed. */
-  #installSources: readonly ReplicaId[] = [];
+  /** The last completed copy, while its sources retain the log after it for this replica. */
+  #pinned: { readonly digest: string; readonly sources: readonly ReplicaId[] } | undefined;
+  /** This replica has caught up if it reaches `slot` before `untilMs`. */
+  #catchUpTarget = { slot: 0, untilMs: -Infinity };
   #failureCount = 0;
   #requestId = 0;
   #missingBytes = 0;
@@ -85,6 +91,7 @@ export class SnapshotFetcher {
   /** True if no ticks are needed: there is no fetch, or a `store` fetch is waiting for an offer. */
   get isIdle(): boolean {
     const { state } = this;
+    if (this.#pinned !== undefined) return false;
     return state === 'idle' || (state === 'discovering' && this.#target.goal?.purpose === 'store');
   }
 
@@ -179,6 +186,7 @@ export class SnapshotFetcher {
   }
 
   #startCopy(meta: SnapshotMeta, nowMs: number, out: SnapshotOutbox): void {
+    this.#unpin(out);
     this.#requestId += 1;
     this.#missingBytes = meta.bytes;
     const request = { kind: 'copy', meta, requestId: this.#requestId } as const;
@@ -190,6 +198,7 @@ export class SnapshotFetcher {
   }
 
   onTick(nowMs: number, out: SnapshotOutbox): void {
+    if (this.#pinned !== undefined && this.#hasCaughtUp(nowMs)) this.#unpin(out);
     const state = this.#state;
     if (state.kind === 'idle' || state.kind === 'installing') return;
     if (this.#target.isObsolete) return this.#cancel(nowMs, out);
@@ -198,6 +207,22 @@ export class SnapshotFetcher {
     if (state.kind === 'discovering') return this.#chooseIfDue(nowMs, out);
     if (this.#trySwitchSnapshot(state.copy, nowMs, out)) return;
     state.copy.onTick(nowMs, out);
+  }
+
+  #hasCaughtUp(nowMs: number): boolean {
+    const slot = this.#context.knownThrough();
+    if (slot === undefined || this.#target.goal?.purpose === 'install') return false;
+    if (nowMs >= this.#catchUpTarget.untilMs)
+      this.#catchUpTarget = { slot, untilMs: nowMs + caughtUpLagMs };
+    return this.#context.dispatchedThrough() >= this.#catchUpTarget.slot;
+  }
+
+  /** Lets the sources of the last copy delete that snapshot, and truncate the log after it. */
+  #unpin(out: SnapshotOutbox): void {
+    if (this.#pinned === undefined) return;
+    const { digest, sources } = this.#pinned;
+    for (const peer of sources) out.send(peer, { kind: 'done', digest });
+    this.#pinned = undefined;
   }
 
   /** Warns the operator every `noSourceMs` without a source. The fetch continues regardless. */
@@ -300,8 +325,8 @@ export class SnapshotFetcher {
   }
 
   #onCopied(copy: SnapshotDownload, meta: SnapshotMeta, out: SnapshotOutbox): void {
-    for (const peer of copy.usedSources) out.send(peer, { kind: 'done', digest: meta.digest });
-    this.#installSources = [...copy.usedSources];
+    this.#pinned = { digest: meta.digest, sources: [...copy.usedSources] };
+    this.#catchUpTarget.untilMs = -Infinity;
     this.#target.clearPartialCopy();
     this.#failedDigest = undefined;
     const shouldInstall =
@@ -341,7 +366,8 @@ export class SnapshotFetcher {
 
   #onInstallFailed(meta: SnapshotMeta, nowMs: number, out: SnapshotOutbox): void {
     this.#failedDigest = meta.digest;
-    this.#penalizeAndRetry(this.#installSources, nowMs, out);
+    const sources = this.#pinned?.digest === meta.digest ? this.#pinned.sources : [];
+    this.#penalizeAndRetry(sources, nowMs, out);
   }
 
   /**
@@ -360,7 +386,6 @@ export class SnapshotFetcher {
   #reset(): void {
     this.#state = { kind: 'idle' };
     this.#target.goal = undefined;
-    this.#installSources = [];
     this.#failureCount = 0;
     this.#missingBytes = 0;
   }

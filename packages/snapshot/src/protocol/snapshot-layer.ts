@@ -75,6 +75,7 @@ export class SnapshotLayer implements Protocol {
       links: context.links,
       peers: () => this.#peers(),
       dispatchedThrough: () => this.#inner.view.dispatchedThrough,
+      knownThrough: () => this.#inner.view.leader && (this.#inner.view.knownThrough ?? 0),
       localSnapshots: () => this.#server.snapshots,
     });
     this.#initialCatchUp = new InitialCatchUp({
@@ -271,6 +272,7 @@ export class SnapshotLayer implements Protocol {
     const { executedThrough, role } = this.#inner.view;
     const local = { executedThrough, isLeader: role === 'phase2' };
     this.#server.onMessage(from, message, local, nowMs, this.#out);
+    if (message.kind === 'done') this.#truncateLog(nowMs); // An idle replica gets no ticks.
     const filtered = this.#filterOffer(message);
     this.#fetcher.onMessage(from, filtered, nowMs, this.#out);
     if (filtered.kind !== 'offer') return;

@@ -66,7 +66,7 @@ export class SnapshotServer {
 
   /** The slots of the snapshots pinned by peers' downloads. The log after them must be retained. */
   get pinnedSlots(): readonly Slot[] {
-    return this.#pins.slots;
+    return this.#pins.snapshots.map(({ slot }) => slot);
   }
 
   get isIdle(): boolean {
@@ -135,16 +135,14 @@ export class SnapshotServer {
    */
   get #offeredSnapshots(): readonly SnapshotMeta[] {
     const digests = new Set(this.#snapshots.map(({ digest }) => digest));
-    const deleted = this.#pins.openSnapshots.filter(({ digest }) => !digests.has(digest));
+    const deleted = this.#pins.snapshots.filter(({ digest }) => !digests.has(digest));
     return [...deleted, ...this.#snapshots]
       .slice(0, offeredSnapshotsMax)
       .sort((a, b) => b.slot - a.slot);
   }
 
   #metaOf(digest: string): SnapshotMeta | undefined {
-    return (
-      this.#snapshots.find((meta) => meta.digest === digest) ?? this.#pins.findOpenSnapshot(digest)
-    );
+    return [...this.#snapshots, ...this.#pins.snapshots].find((meta) => meta.digest === digest);
   }
 
   #onGet(request: ChunkRequest, nowMs: number, out: SnapshotOutbox): void {
@@ -168,7 +166,7 @@ export class SnapshotServer {
 
   #onDone(from: ReplicaId, digest: string, nowMs: number, out: SnapshotOutbox): void {
     this.#cancel((request) => request.peer === from && request.digest === digest);
-    this.#pins.markDownloadDone(from, digest, nowMs);
+    this.#pins.unpin(from, digest);
     this.#releaseUnusedSnapshots(nowMs, out);
     this.#startReads(nowMs, out);
   }

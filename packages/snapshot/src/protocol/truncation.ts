@@ -7,7 +7,7 @@ import type { LogSizeIndex } from './log-size-index.ts';
 export interface RetentionState {
   /** The slots of the durable local snapshots, newest first. */
   readonly snapshots: readonly Slot[];
-  /** The slots of the snapshots that peers are copying from this replica, or have just copied. */
+  /** The slots of the snapshots that peers are copying from this replica, or catching up from. */
   readonly pinned: readonly Slot[];
   readonly executedThrough: Slot;
   /** How many already snapshotted slots the log has space to keep. Default: no limit. */

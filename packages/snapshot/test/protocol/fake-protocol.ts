@@ -22,6 +22,7 @@ export class FakeProtocol implements Protocol {
   firstSlot: Slot = 1;
   isIdle = true;
   isLoading = false;
+  hasLeader = true;
   valueBytes = 100;
   #membership: Membership;
   readonly #logs: () => PeerLogs;
@@ -40,10 +41,11 @@ export class FakeProtocol implements Protocol {
       ballot,
       promised: ballot,
       isVoter: true,
-      leader: { id: 1, ballot },
+      leader: this.hasLeader ? { id: 1, ballot } : undefined,
       membership: this.#membership,
       firstSlot: this.firstSlot,
       dispatchedThrough: this.dispatchedThrough,
+      knownThrough: Math.max(this.dispatchedThrough, this.#logs().decidedThrough),
       executedThrough: this.dispatchedThrough,
       proposedThrough: 0,
       freeSlots: this.role === 'phase2' ? 10 : 0,

@@ -39,11 +39,13 @@ class Fixture {
   readonly layer: SnapshotLayer;
   nowMs = 0;
   effects: Effect[] = [];
+  /** The last slot that the peers have decided. */
+  decidedThrough = 0;
 
   constructor(options: Partial<SnapshotProtocolOptions> = {}, dispatchedThrough = 10) {
     this.inner = new ScriptedProtocol(membership, dispatchedThrough, () => ({
-      decidedThrough: 0,
-      through: () => undefined,
+      decidedThrough: this.decidedThrough,
+      through: (slot) => (slot > meta.slot ? this.decidedThrough : undefined),
     }));
     const context = createLayerContext(3);
     this.layer = new SnapshotLayer(this.inner, context, resolveProtocolOptions(options));
@@ -268,6 +270,66 @@ test('retains the log after a snapshot that a peer is copying until the pin expi
   fixture.nowMs = 61_000;
   fixture.step({ kind: 'tick' });
   expect(fixture.inner.firstSlot).toBe(401);
+});
+
+test('truncates the log as soon as the peer that copied a snapshot is done', () => {
+  const fixture = new Fixture({ retainSlots: 0, spareSnapshots: 0 }, 500);
+  fixture.inner.firstSlot = 1;
+  fixture.respond({ kind: 'snapshots', snapshots: [meta] });
+  fixture.receive(1, { kind: 'get', digest: meta.digest, offset: 0, bytesMax: 100 });
+  fixture.respond({ kind: 'snapshots', snapshots: [createFakeSnapshot(400, 10, membership).meta] });
+  fixture.receive(1, { kind: 'done', digest: meta.digest });
+  expect(fixture.inner.firstSlot).toBe(401);
+});
+
+/** Copies and installs `meta` from replica 1. A tick of 100 ms then learns up to 50 slots. */
+function installFromPeer() {
+  const fixture = new Fixture();
+  const tick = (): void => {
+    fixture.nowMs += 100;
+    fixture.step({ kind: 'tick' });
+  };
+  fixture.reportBehind(11);
+  fixture.receive(1, { kind: 'offer', snapshots: [meta], isLeader: true });
+  for (let i = 0; i < 3; i += 1) tick();
+  fixture.respond({ kind: 'copying', requestId: 1, bytes: 0 });
+  const bytes = new Uint8Array(meta.bytes);
+  fixture.receive(1, { kind: 'chunk', digest: meta.digest, offset: 0, bytes });
+  fixture.respond({ kind: 'written', requestId: 1, bytes: meta.bytes });
+  fixture.respond({ kind: 'copied', requestId: 1, meta });
+  tick();
+  fixture.respond(installed);
+  const isDone = (): boolean =>
+    fixture.effects.some(
+      (effect) => effect.kind === 'layer-send' && (effect.message as PeerMessage).kind === 'done',
+    );
+  return { fixture, isDone, tick };
+}
+
+test('keeps its pin until it has caught up with a group that goes on deciding', () => {
+  const { fixture, isDone, tick } = installFromPeer();
+  fixture.decidedThrough = 5_000;
+  // The replica gains 10 slots in each tick, but never reaches the latest slot.
+  while (fixture.decidedThrough - fixture.inner.dispatchedThrough > 20) {
+    if (fixture.decidedThrough - fixture.inner.dispatchedThrough > 500) {
+      expect(isDone()).toBe(false);
+      expect(fixture.layer.isIdle).toBe(false);
+    }
+    fixture.decidedThrough += 40;
+    tick();
+  }
+  expect(isDone()).toBe(true);
+  expect(fixture.layer.isIdle).toBe(true);
+});
+
+test('keeps its pin while it has no leader, and so cannot tell how far behind it is', () => {
+  const { fixture, isDone, tick } = installFromPeer();
+  fixture.inner.hasLeader = false;
+  for (let i = 0; i < 30; i += 1) tick();
+  expect(isDone()).toBe(false);
+  fixture.inner.hasLeader = true;
+  tick();
+  expect(isDone()).toBe(true);
 });
 
 test('is idle only if the protocol is idle and no snapshot is being fetched or served', () => {

@@ -196,17 +196,13 @@ test('still offers and serves a discarded snapshot that a peer is reading', () =
   expect(fixture.sent).toMatchObject([{ to: 3, message: { snapshots: [meta, older] } }]);
 });
 
-test('releases a snapshot when the peer is done, and pins the log after it for pinMs', () => {
-  const fixture = new Fixture({ pinMs: 60_000 });
+test('releases a snapshot and the log after it when the peer is done', () => {
+  const fixture = new Fixture();
   fixture.receiveGet(2, 0);
+  expect(fixture.server.pinnedSlots).toEqual([10]);
   fixture.receive(2, { kind: 'done', digest });
   expect(fixture.released).toEqual([digest]);
-  expect(fixture.server.pinnedSlots).toEqual([10]);
-  fixture.advance(59_999);
-  expect(fixture.server.pinnedSlots).toEqual([10]);
-  fixture.advance(1);
   expect(fixture.server.pinnedSlots).toEqual([]);
-  expect(fixture.released).toEqual([digest]);
 });
 
 test('releases a snapshot only when its last reader is done', () => {
