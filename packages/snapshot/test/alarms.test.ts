@@ -1,5 +1,6 @@
-/** Tests the alarms about the size of snapshots and the space for them. */
-import { silentLogger } from '@rsl/core';
+/** Tests the alarms about failed saves, the size of snapshots, and the space for them. */
+import { RslError, silentLogger } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import { MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { afterEach, expect, test, vi } from 'vitest';
 import { snapshots } from '../src/index.ts';
@@ -52,4 +53,31 @@ test('an alarm lasts while the store has no room for two more snapshots', async 
   await group.until('the alarm', () => kindsOf(1).includes('snapshot-space'));
   bytesFree += 1;
   await group.until('the end of the alarm', () => kindsOf(1).length === 0);
+});
+
+test('an alarm lasts while saves fail, and a retry ends it even in an idle group', async () => {
+  let isBroken = true;
+  const inner = memorySnapshots(new MemorySnapshotDisk());
+  const open: typeof inner.open = async (context) => {
+    const store = await inner.open(context);
+    const create = store.create.bind(store);
+    const failure = new RslError('RSL_STORAGE_FAILED', 'a secret');
+    store.create = (descriptor) => (isBroken ? Promise.reject(failure) : create(descriptor));
+    return store;
+  };
+  const layer = snapshots(withInternalOptions({ store: { open }, saveRetryMs: 500 }));
+  group = new Group();
+  group.overrides.set(1, { layers: [layer] });
+  await group.bootstrap();
+  await group.proposeCommands(1);
+  await expect(layer.saveNow()).rejects.toThrow('a secret');
+  expect(group.ids.map(kindsOf)).toEqual([['snapshot-failed'], [], []]);
+  // Failure reports include the alarms, and must not quote the application's data.
+  const [alarm] = group.replica(1).status().alarms;
+  expect(alarm?.message).toContain('RSL_STORAGE_FAILED');
+  expect(alarm?.message).not.toContain('a secret');
+  for (const id of [2, 3]) await group.stop(id);
+  isBroken = false;
+  await group.until('the end of the alarm', () => kindsOf(1).length === 0);
+  expect(layer.list).toHaveLength(1);
 });

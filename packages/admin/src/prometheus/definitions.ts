@@ -40,6 +40,7 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'disk-stalled': 0,
   'timeouts-grown': 0,
   'heap-full': 0,
+  'snapshot-failed': 0,
   'snapshot-large': 0,
   'snapshot-space': 0,
   'release-failed': 0,

@@ -137,7 +137,7 @@ export interface LayerCodec {
 
 /** An alarm that a layer adds to the replica's status; see `Alarm`. */
 export interface LayerAlarm {
-  readonly kind: 'snapshot-large' | 'snapshot-space';
+  readonly kind: 'snapshot-failed' | 'snapshot-large' | 'snapshot-space';
   readonly member: ReplicaId;
   readonly message: string;
 }

@@ -1,4 +1,5 @@
-/** Raises alarms while the newest snapshot is too large or the snapshot store is low on space. */
+/** Raises alarms while saves fail, the newest snapshot is too large, or its store is low on space. */
+import type { Slot } from '@rsl/core';
 import type { LayerAlarm, OpenContext, SnapshotMeta, SnapshotStore } from '@rsl/core/protocol';
 import type { SaveOptions } from './save-options.ts';
 
@@ -14,7 +15,8 @@ export interface SnapshotAlarmsContext extends Pick<OpenContext, 'clock' | 'logg
 export class SnapshotAlarms {
   readonly #context: SnapshotAlarmsContext;
   #active: readonly LayerAlarm[] = [];
-  #newestBytes = 0;
+  #newest: SnapshotMeta | undefined;
+  #lastFailure: { readonly slot: Slot; readonly code: string } | undefined;
   #bytesFree = Infinity;
   #isMeasuring = false;
   #isClosed = false;
@@ -28,12 +30,18 @@ export class SnapshotAlarms {
   onSnapshots([newest]: readonly SnapshotMeta[]): void {
     if (this.#isClosed) return;
     const { clock, options, store } = this.#context;
-    this.#newestBytes = newest?.bytes ?? 0;
+    this.#newest = newest;
     this.#update();
     if (newest === undefined || store.bytesFree === undefined) return;
     if (options.alarmHeadroomSnapshots === 0) return;
     this.#stopTimer ??= clock.everyMs(checkIntervalMs, () => void this.#measure());
     void this.#measure();
+  }
+
+  /** Raises an alarm until a snapshot of `slot` or a later slot has been saved or downloaded. */
+  onSaveFailed(slot: Slot, code: string): void {
+    this.#lastFailure = { slot, code };
+    if (!this.#isClosed) this.#update();
   }
 
   close(): void {
@@ -68,8 +76,15 @@ export class SnapshotAlarms {
   #findAlarms(): LayerAlarm[] {
     const { options, self: member } = this.#context;
     const { alarmBytes, alarmHeadroomSnapshots } = options;
-    const bytes = this.#newestBytes;
+    const { bytes = 0, slot = 0 } = this.#newest ?? {};
     const alarms: LayerAlarm[] = [];
+    if (this.#lastFailure !== undefined && this.#lastFailure.slot > slot) {
+      // Leave out the error's message, which may quote the application's data.
+      const message =
+        `cannot save a snapshot (${this.#lastFailure.code}), so the log is not truncated; ` +
+        "fix the cause, which is in the replica's log output and in the snapshots' `lastError`";
+      alarms.push({ kind: 'snapshot-failed', member, message });
+    }
     if (alarmBytes > 0 && bytes > alarmBytes) {
       const problem = `the newest snapshot has ${bytes} bytes (alarmBytes = ${alarmBytes})`;
       const message = `${problem}; reduce the state, or raise the threshold`;

@@ -82,8 +82,7 @@ export interface SnapshotSaverContext {
   readonly divergenceError: () => Error | undefined;
   /** Called with the bytes written so far during a save, and with 0 if the save fails. */
   readonly onSaveProgress: (bytes: number) => void;
-  /** Called when a save has failed for lack of space. */
-  readonly onStoreFull: () => void;
+  readonly onSaveFailed: (slot: Slot, code: string) => void;
   /** Stops the replica after an unexpected error. */
   readonly fail: (error: Error) => void;
 }
@@ -101,8 +100,9 @@ export class SnapshotSaver {
   #isAutomaticSave = true;
   #isAborted = false;
   #isSuspended = false;
-  #retryAtMs = -Infinity;
-  /** When to retry a failed save if the log is filling up, instead of waiting for `#retryAtMs`. */
+  /** Set while a failed save waits to be retried. The timer also covers a group that is idle. */
+  #stopRetryTimer: (() => void) | undefined;
+  /** When to retry a failed save if the log is filling up, instead of waiting for that timer. */
   #earlyRetryAtMs = -Infinity;
   #failureLoggedAtMs = -Infinity;
   /** True while the log is critically short of space. Saves are not throttled then. */
@@ -174,9 +174,10 @@ export class SnapshotSaver {
     for (const { reject } of this.#waiters.splice(0)) reject(logFullError());
   }
 
-  /** Retries a save that failed for lack of space. */
-  onSpaceFreed(): void {
-    this.#retryAtMs = -Infinity;
+  /** Retries a failed save without further delay. */
+  retry(): void {
+    this.#stopRetryTimer?.();
+    this.#stopRetryTimer = undefined;
     this.saveIfDue();
   }
 
@@ -241,6 +242,7 @@ export class SnapshotSaver {
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.suspend();
+    this.#stopRetryTimer?.();
     for (const { reject } of this.#waiters.splice(0)) reject(closedError());
   }
 
@@ -263,7 +265,7 @@ export class SnapshotSaver {
   #isDue(): boolean {
     const { clock, policy } = this.#context;
     if (policy.isSpaceNeeded && clock.nowMs() >= this.#earlyRetryAtMs) return policy.isDue;
-    return policy.isDue && clock.nowMs() >= this.#retryAtMs;
+    return policy.isDue && this.#stopRetryTimer === undefined;
   }
 
   /**
@@ -339,7 +341,8 @@ export class SnapshotSaver {
       this.#waiters.unshift(...waiters);
       return;
     }
-    this.#retryAtMs = clock.nowMs() + saveRetryMs;
+    this.#stopRetryTimer?.();
+    this.#stopRetryTimer = clock.everyMs(saveRetryMs, () => this.retry());
     const fields = { err: error, slot, saveRetryMs };
     // Retries can be frequent while the log is full, so log them only once per `saveRetryMs`.
     if (waiters.length > 0 || clock.nowMs() - this.#failureLoggedAtMs >= saveRetryMs) {
@@ -349,7 +352,7 @@ export class SnapshotSaver {
         logger.error(fields, `cannot save snapshots, so the log keeps growing: ${error.message}`);
       else logger.warn(fields, 'failed to save a snapshot; will retry');
     }
-    if (errorCodeOf(error) === 'RSL_STORAGE_FULL') this.#context.onStoreFull();
+    this.#context.onSaveFailed(slot, errorCodeOf(error));
     reporter.report({ kind: 'save-failed', slot, error });
     for (const { reject } of waiters) reject(error);
   }

@@ -288,7 +288,7 @@ export class SnapshotService implements ApplicationLayer {
     const respond = (response: SnapshotResponse): void => this.#sendToEngine(response);
     const hasher = new StateHasher({ state, options, clock, logger, respond });
     const space = this.#createSpaceReclaimer(catalog, divergence);
-    const saver = this.#createSaver({ replica, catalog, divergence, reporter, space });
+    const saver = this.#createSaver({ alarms, replica, catalog, divergence, reporter, space });
     const loader = new SnapshotLoader({ catalog, state, clock, logger, reporter });
     const readers = new ReaderPool(catalog, readersMax);
     const copyWriter = new CopyWriter(catalog, reporter, this.#context);
@@ -315,14 +315,14 @@ export class SnapshotService implements ApplicationLayer {
       respond: (response) => this.#sendToEngine(response),
       enqueue: (task) => this.#enqueue(task),
       onCorrupt: (meta, error) => this.#onSnapshotLost(meta, error),
-      onFreed: () => this.#startedComponents().saver.onSpaceFreed(),
+      onFreed: () => this.#startedComponents().saver.retry(),
     });
   }
 
   #createSaver(
-    parts: Pick<Components, 'catalog' | 'divergence' | 'replica' | 'reporter' | 'space'>,
+    parts: Pick<Components, 'alarms' | 'catalog' | 'divergence' | 'replica' | 'reporter' | 'space'>,
   ): SnapshotSaver {
-    const { catalog, divergence, replica, reporter, space } = parts;
+    const { alarms, catalog, divergence, replica, reporter, space } = parts;
     const { clock, logger } = this.#context;
     const { keep, saveRetryMs, saveBytesPerSecondMax } = this.#options;
     return new SnapshotSaver({
@@ -339,7 +339,10 @@ export class SnapshotService implements ApplicationLayer {
       reporter,
       divergenceError: () => divergence.error,
       onSaveProgress: (bytes) => space.onSaveProgress(bytes),
-      onStoreFull: () => space.onStoreFull('save'),
+      onSaveFailed: (slot, code) => {
+        alarms.onSaveFailed(slot, code);
+        if (code === 'RSL_STORAGE_FULL') space.onStoreFull('save');
+      },
       fail: (error) => replica.fail(error),
     });
   }
