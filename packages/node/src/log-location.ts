@@ -43,8 +43,10 @@ export async function checkLogLocation(
   throw new RslError(
     'RSL_WRONG_STORE',
     `this node's log is in ${previous === defaultLocation ? defaultLog : previous}, and ` +
-      `${log.location ?? 'the given store'} is empty; start with the existing log; if it ` +
-      'is lost, or to change stores, start with an empty data directory',
+      `${log.location ?? 'the given store'} is empty; start with the existing log. If it is ` +
+      'lost, or to change the log store, keep this data directory and start with an empty one. ' +
+      'That needs a running majority of the voters without this node; see ' +
+      'docs/guide/nvm.md#move-a-running-group',
   );
 }
 

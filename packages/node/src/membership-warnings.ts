@@ -34,7 +34,8 @@ function logMembershipProblems(
         { event: 'non-voter', store, memberStore: member.store },
         'this member cannot vote, because its data was lost or is a copy; if voting does not ' +
           `resume automatically, let member ${self} vote again with node.members.renew() or ` +
-          '`rsl members renew`',
+          '`rsl members renew`. That needs a majority of the voters; if the group has none, ' +
+          'restart this member with its previous data directory and log',
       );
     }
   };
