@@ -46,3 +46,4 @@ export { resolveLogger } from './system/stderr-logger.ts';
 export { systemClock } from './system/system-clock.ts';
 export { systemRandom } from './system/system-random.ts';
 export { resolveWorkerModule } from './system/worker-entry.ts';
+export { encodeCheckedJson, parseCheckedJson } from './system/checked-json.ts';

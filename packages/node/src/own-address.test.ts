@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import timers, { setImmediate } from 'node:timers/promises';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type Replica, silentLogger } from '@rsl/core';
-import { chooseOwnAddresses, OwnAddressUpdater } from './own-address.ts';
+import { checkAddressFormat, chooseOwnAddresses, OwnAddressUpdater } from './own-address.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -175,4 +175,20 @@ test('a move is recorded as pending even if the first write fails', async () => 
     { listed: 'a:1', stored: 'a:1', latest: 'b:1' },
   );
   expect(requests).toEqual(moveTo('a:1'));
+});
+
+test('no flipped bit in address.json undoes a move, or is taken for a newer format', async () => {
+  const start = { listed: 'a:1', stored: 'proxy:1' };
+  let [file, intact] = ['', Buffer.alloc(0)];
+  const read = (dataDir: string) => void (intact = fs.readFileSync(join(dataDir, 'address.json')));
+  await requestsAfter({ ...start, stored: 'a:1' }, { ...start, prepare: read });
+  for (let at = 0; at < intact.length; at += 1) {
+    const prepare = (dataDir: string): void => {
+      file = join(dataDir, 'address.json');
+      fs.writeFileSync(file, intact.with(at, intact.readUInt8(at) ^ 2));
+      checkAddressFormat(dataDir);
+    };
+    expect(await requestsAfter({ ...start, prepare }), `byte ${at}`).toEqual([]);
+    expect(fs.readFileSync(file)).toEqual(intact);
+  }
 });

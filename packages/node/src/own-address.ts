@@ -12,9 +12,9 @@ import { resolve } from 'node:path';
 import timers from 'node:timers/promises';
 import type { ConfigChange } from '@rsl/config-change';
 import { type Addresses, type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
-import { newerFormatError } from '@rsl/core/protocol';
+import { encodeCheckedJson, parseCheckedJson } from '@rsl/core/internal';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
-import { haveSameAddresses, isRecord, peerAddressOf } from './addresses.ts';
+import { haveSameAddresses, peerAddressOf } from './addresses.ts';
 import { waitForLatestConfiguration } from './membership-warnings.ts';
 import { replaceFile } from './replace-file.ts';
 
@@ -253,8 +253,14 @@ export class OwnAddressUpdater {
 
   async #loadHistory(): Promise<void> {
     await this.#accessFile((file) => {
-      this.#history = readHistory(file);
-      this.#fileContent = this.#history && encodeHistory(this.#history);
+      this.#fileContent = readIfExists(file);
+      if (this.#fileContent === undefined) return;
+      this.#history = parseHistory(this.#fileContent, file);
+      if (this.#history !== undefined) return;
+      // Assume that the options are unchanged. The opposite guess could undo a move.
+      this.#history = { ...this.#own, former: [] };
+      const message = `${file} is corrupt; rewriting it, and keeping this node's stored address`;
+      this.#options.logger.warn({ event: 'address' }, message);
     });
     if (this.#history === undefined) await this.#writePendingHistory();
   }
@@ -268,11 +274,11 @@ export class OwnAddressUpdater {
 
   /** Writes `address.json` if its content has changed. */
   async #writeHistory(history: AddressHistory): Promise<void> {
-    const text = encodeHistory(history);
+    const text = encodeCheckedJson({ format: formatVersion, ...history });
     if (text === this.#fileContent) return;
     await this.#accessFile((file) => {
       try {
-        replaceFile(file, `${text}\n`);
+        replaceFile(file, text);
         this.#fileContent = text;
       } catch (err) {
         if (!isMissing(err)) throw err;
@@ -301,38 +307,27 @@ export class OwnAddressUpdater {
   }
 }
 
-const encodeHistory = (history: AddressHistory): string =>
-  JSON.stringify({ format: formatVersion, ...history });
-
 /** Throws RSL_INCOMPATIBLE if `address.json` has a newer format. Ignores all other problems. */
 export function checkAddressFormat(dataDir: string): void {
   const file = addressFileOf(dataDir);
-  let format: unknown;
   try {
-    ({ format } = JSON.parse(fs.readFileSync(file, 'utf8')) as { format?: unknown });
-  } catch {
-    return;
+    parseHistory(fs.readFileSync(file, 'utf8'), file);
+  } catch (err) {
+    if (err instanceof RslError) throw err;
   }
-  if (typeof format === 'number' && format > formatVersion)
-    throw newerFormatError(file, 'format', format, formatVersion);
 }
 
 const isMissing = (err: unknown): boolean => (err as NodeJS.ErrnoException).code === 'ENOENT';
 
-/**
- * Reads `address.json`. Returns undefined, as at a first start, if it is missing or damaged. Throws
- * after any other error.
- */
-function readHistory(file: string): AddressHistory | undefined {
+function readIfExists(file: string): string | undefined {
   try {
-    const text = fs.readFileSync(file, 'utf8');
-    const history = (JSON.parse(text) ?? {}) as AddressHistory;
-    const { attempted, former, isPending, listed, listen } = history;
-    const isValid = isRecord(listed) && typeof listen === 'string' && Array.isArray(former);
-    const pending = { isPending: true, attempted: Array.isArray(attempted) ? attempted : [] };
-    return isValid ? { listed, listen, former, ...(isPending === true && pending) } : undefined;
+    return fs.readFileSync(file, 'utf8');
   } catch (err) {
-    if (isMissing(err) || err instanceof SyntaxError) return undefined;
+    if (isMissing(err)) return undefined;
     throw err;
   }
 }
+
+/** Returns undefined if `text` is damaged. */
+const parseHistory = (text: string, file: string): AddressHistory | undefined =>
+  parseCheckedJson(text, { file, version: formatVersion }) as AddressHistory | undefined;

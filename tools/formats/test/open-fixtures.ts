@@ -89,7 +89,8 @@ export async function checkNodeFixture(release: string, kind: LogKind): Promise<
   const folder = copyFixture(release, `node-${kind}`);
   const dataDir = join(folder, 'data');
   const address = await freeAddress();
-  const readHistory = () => fs.readFileSync(join(dataDir, 'address.json'), 'utf8');
+  const readHistory = () =>
+    fs.readFileSync(join(dataDir, 'address.json'), 'utf8').replace(/"checksum":\d+/, '');
   const [history, names] = [readHistory(), fs.readdirSync(dataDir)];
   const { delivered, options } = valuesOptions();
   const start = async () => {

@@ -11,9 +11,9 @@
 import crypto from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
-import { crc32 } from 'node:zlib';
 import { CorruptionError, type ReplicaId, RslError, type StoreId } from '@rsl/core';
-import { newerFormatError, type OpenContext } from '@rsl/core/protocol';
+import { encodeCheckedJson, parseCheckedJson } from '@rsl/core/internal';
+import type { OpenContext } from '@rsl/core/protocol';
 import { isStoreId } from '@rsl/storage';
 import { type FileSystem, runTask } from './file-system.ts';
 import { formatVersion } from './segment-header.ts';
@@ -178,37 +178,22 @@ export const createIdentity = (
 
 export function encodeIdentity({ formerly, successor, ...rest }: StoreIdentity): Uint8Array {
   const fields = { ...rest, formerly: formerly.length === 0 ? undefined : formerly, successor };
-  const checksum = crc32(JSON.stringify(fields));
-  return Buffer.from(`${JSON.stringify({ ...fields, checksum })}\n`);
+  return Buffer.from(encodeCheckedJson(fields));
 }
-
-/** The checksum covers the JSON text without its last key, which holds the checksum. */
-const checksumOfText = (text: string): number => crc32(text.replace(/,"checksum":\d+\}\s*$/, '}'));
 
 /**
  * Parses an identity file, or returns undefined if it is invalid. Throws RSL_INCOMPATIBLE if it is
  * intact, but has a newer format.
  */
 export function parseIdentity(text: string, file = 'the log'): StoreIdentity | undefined {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-  if (typeof parsed !== 'object' || parsed === null) return undefined;
-  const { format, group, replica, store, checksum } = parsed as Record<string, unknown>;
-  const { formerly = [], successor: storedSuccessor } = parsed as Record<string, unknown>;
-  // Every version computes the checksum in this way, so a flipped bit is not taken for a version.
-  if (!Number.isSafeInteger(format) || checksum !== checksumOfText(text)) return undefined;
-  if ((format as number) > formatVersion)
-    throw newerFormatError(file, 'log format', format as number, formatVersion);
-  if (format !== formatVersion) return undefined;
+  const parsed = parseCheckedJson(text, { file, formatName: 'log format', version: formatVersion });
+  if (parsed === undefined) return undefined;
+  const { group, replica, store, formerly = [], successor: storedSuccessor } = parsed;
   if (typeof group !== 'string' || typeof store !== 'string') return undefined;
   if (!Number.isSafeInteger(replica) || !isStoreId(store)) return undefined;
   if (!Array.isArray(formerly) || !formerly.every(isStoreId)) return undefined;
   const successor = parseSuccessor(storedSuccessor);
   if (successor === undefined && storedSuccessor !== undefined) return undefined;
-  const fields = { format, group, replica: replica as ReplicaId, store, formerly };
+  const fields = { format: formatVersion, group, replica: replica as ReplicaId, store, formerly };
   return successor === undefined ? fields : { ...fields, successor };
 }

@@ -2,9 +2,8 @@
 import fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type Logger, RslError } from '@rsl/core';
-import { newerFormatError } from '@rsl/core/protocol';
+import { encodeCheckedJson, parseCheckedJson } from '@rsl/core/internal';
 import { removeFileSync, syncDirectorySync } from '@rsl/platform';
-import { isRecord } from '../addresses.ts';
 import { createDirectory, replaceFile } from '../replace-file.ts';
 import { type Copy, releaseIdOf } from './copy.ts';
 
@@ -37,7 +36,7 @@ export class CopyFiles {
   /** Makes `copy` durable, and marks it as the most recently used. */
   save(id: string, copy: Copy): void {
     const file = this.#fileOf(id);
-    const text = JSON.stringify({ format: formatVersion, ...copy });
+    const text = encodeCheckedJson({ format: formatVersion, ...copy });
     this.#withStorageErrors(() => {
       createDirectory(this.#directory);
       // An intact copy is not written again, so that a node can restart on a full disk.
@@ -86,15 +85,7 @@ export class CopyFiles {
 }
 
 function parse(file: string, text: string): Copy | undefined {
-  let content: unknown;
-  try {
-    content = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-  const { code, format, index, map } = isRecord(content) ? content : ({} as Record<string, never>);
-  if (typeof format === 'number' && format > formatVersion)
-    throw newerFormatError(file, 'format', format, formatVersion);
+  const { code, index, map } = parseCheckedJson(text, { file, version: formatVersion }) ?? {};
   const isValid = typeof code === 'string' && typeof index === 'number' && typeof map === 'string';
   return isValid ? { code, index, map } : undefined;
 }

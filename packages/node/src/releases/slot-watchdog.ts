@@ -34,7 +34,7 @@ const workerCode = `
     const steps = readSteps();
     Atomics.wait(never, 0, 0, ${pollMs});
     const file = Buffer.from(path.slice(0, flags[${cells.pathBytes}]));
-    const text = slot[0] + '\\n';
+    const text = slot[0] + ' ' + slot[0] + '\\n';
     if (readSteps() !== steps) continue;
     if ((steps & 1) === 0) {
       sleepWhile(steps);
@@ -117,9 +117,10 @@ export function watchSlots(dataDir: string, logger: Logger): (slot: number) => v
   return (executing) => shared.onExecuting(marker, executing);
 }
 
+/** Returns 0 unless the marker is intact. It holds its slot twice, which reveals damage. */
 function readMarker(marker: Buffer): number {
   try {
-    return Number(fs.readFileSync(marker, 'utf8'));
+    return Number(/^(\d+) \1\n$/.exec(fs.readFileSync(marker, 'utf8'))?.[1] ?? 0);
   } catch {
     return 0;
   }

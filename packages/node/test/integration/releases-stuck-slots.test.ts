@@ -70,7 +70,7 @@ test.each([
     await Promise.race([once(stuck.child.stdout as never, 'data'), ended]);
     if (body === exhaust) await ended;
     const readMarker = () => fs.readFileSync(marker, 'utf8');
-    await expect.poll(readMarker, { timeout: patiently.timeoutMs }).toMatch(/^\d+\n$/);
+    await expect.poll(readMarker, { timeout: patiently.timeoutMs }).toMatch(/^(\d+) \1\n$/);
   } finally {
     stuck.child.kill('SIGKILL');
     expect(await ended).toMatchObject({ stdout: 'stuck' });

@@ -152,13 +152,18 @@ describe('a copy', () => {
     expect(stacks.join()).toContain(`${file}:8:`);
   });
 
-  test('is rewritten if it is corrupt and the node has its code', async () => {
+  test.each([
+    ['fee=1', 'fee=7'],
+    ['"format":1', '"format":3'],
+    ['mappings', 'mappingz'],
+  ])('is rewritten if %s is corrupt and the node has its code', async (intact, corrupt) => {
     const app = new TestApp();
     const { id } = await app.runOnce(charging, fee(1));
     const file = join(app.dataDir, 'releases', `${id}.json`);
     const text = fs.readFileSync(file, 'utf8');
-    fs.writeFileSync(file, text.replace('fee=1', 'fee=7'));
+    fs.writeFileSync(file, text.replace(intact, corrupt));
     expect((await app.runOnce(charging, fee(1))).values).toEqual([1, 1]);
+    expect(app.warnings).toContain('ignoring a corrupt copy of a release');
     expect(fs.readFileSync(file, 'utf8')).toBe(text);
   });
 

@@ -5,12 +5,7 @@ import type { StoredPosition } from '@rsl/core';
 import { openSurvivorLog } from '@rsl/log-file/inspect';
 import { replay } from '@rsl/snapshot/offline';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import {
-  createSnapshot,
-  restoreBackup,
-  rewriteSnapshot,
-  startNode,
-} from '../../src/index.ts';
+import { createSnapshot, restoreBackup, rewriteSnapshot, startNode } from '../../src/index.ts';
 import { CounterStore, storedCounter as machine } from '../counter-store.ts';
 import { patiently, TestGroup } from '../test-group.ts';
 

@@ -45,10 +45,10 @@ const copyData = () => join(copyFixture(newer.newestRelease, 'node-file'), 'data
 const snapshotsOf = (dataDir: string) =>
   fingerprintOf(dataDir).filter((line) => /^snapshots\/(?!lock)/.test(line));
 
-function raiseInIdentity(directory: string): void {
+function raiseInJson(file: string): void {
   const fields = { format: 2, 'a new field': true };
   const text = JSON.stringify({ ...fields, checksum: crc32(JSON.stringify(fields)) });
-  fs.writeFileSync(join(directory, 'identity'), `${text}\n`);
+  fs.writeFileSync(file, `${text}\n`);
 }
 
 const raiseInSegment = (directory: string, index: number): void =>
@@ -58,7 +58,7 @@ const raiseInSegment = (directory: string, index: number): void =>
   });
 
 describe.each<readonly [string, (directory: string) => void]>([
-  ['identity file', raiseInIdentity],
+  ['identity file', (directory) => raiseInJson(join(directory, 'identity'))],
   ['oldest segment', (directory) => raiseInSegment(directory, 0)],
   ['newest segment', (directory) => raiseInSegment(directory, -1)],
 ])('a newer %s', (_, raise) => {
@@ -154,7 +154,7 @@ describe.each([
 
 test('a newer address.json is refused', async () => {
   const { dataDir, folder } = await copyAfterCrash('node-file');
-  fs.writeFileSync(join(dataDir, 'address.json'), '{"format":2}\n');
+  raiseInJson(join(dataDir, 'address.json'));
   await expectRefusals(folder, 'format', {
     start: () => start(dataDir),
   });
@@ -162,7 +162,7 @@ test('a newer address.json is refused', async () => {
 
 test('a newer copy of a release is refused', async () => {
   const { dataDir, folder } = await copyAfterCrash('node-file');
-  fs.writeFileSync(filesIn(join(dataDir, 'releases'), '.json')[0] as string, '{"format":2}');
+  raiseInJson(filesIn(join(dataDir, 'releases'), '.json')[0] as string);
   await expectRefusals(folder, 'format', {
     start: () => start(dataDir),
     withReleases: () => node.withReleases(machine, dataDir),
