@@ -100,9 +100,10 @@ export class SnapshotSaver {
   #isAutomaticSave = true;
   #isAborted = false;
   #isSuspended = false;
-  /** Set while a failed save waits to be retried. The timer also covers a group that is idle. */
+  /** Stops the timer that retries a failed save if no slot does, as in an idle group. */
   #stopRetryTimer: (() => void) | undefined;
-  /** When to retry a failed save if the log is filling up, instead of waiting for that timer. */
+  #retryAtMs = -Infinity;
+  /** When to retry a failed save if the log is filling up, instead of waiting for `#retryAtMs`. */
   #earlyRetryAtMs = -Infinity;
   #failureLoggedAtMs = -Infinity;
   /** True while the log is critically short of space. Saves are not throttled then. */
@@ -177,7 +178,7 @@ export class SnapshotSaver {
   /** Retries a failed save without further delay. */
   retry(): void {
     this.#stopRetryTimer?.();
-    this.#stopRetryTimer = undefined;
+    this.#retryAtMs = -Infinity;
     this.saveIfDue();
   }
 
@@ -265,7 +266,7 @@ export class SnapshotSaver {
   #isDue(): boolean {
     const { clock, policy } = this.#context;
     if (policy.isSpaceNeeded && clock.nowMs() >= this.#earlyRetryAtMs) return policy.isDue;
-    return policy.isDue && this.#stopRetryTimer === undefined;
+    return policy.isDue && clock.nowMs() >= this.#retryAtMs;
   }
 
   /**
@@ -341,6 +342,7 @@ export class SnapshotSaver {
       this.#waiters.unshift(...waiters);
       return;
     }
+    this.#retryAtMs = clock.nowMs() + saveRetryMs;
     this.#stopRetryTimer?.();
     this.#stopRetryTimer = clock.everyMs(saveRetryMs, () => this.retry());
     const fields = { err: error, slot, saveRetryMs };

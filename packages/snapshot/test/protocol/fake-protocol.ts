@@ -27,6 +27,7 @@ export class FakeProtocol implements Protocol {
   #membership: Membership;
   readonly #logs: () => PeerLogs;
   #lastBehindMs = -Infinity;
+  #knownThrough: Slot = 0;
 
   constructor(membership: Membership, dispatchedThrough: Slot, logs: () => PeerLogs) {
     this.#membership = membership;
@@ -45,7 +46,7 @@ export class FakeProtocol implements Protocol {
       membership: this.#membership,
       firstSlot: this.firstSlot,
       dispatchedThrough: this.dispatchedThrough,
-      knownThrough: Math.max(this.dispatchedThrough, this.#logs().decidedThrough),
+      knownThrough: Math.max(this.dispatchedThrough, this.#knownThrough),
       executedThrough: this.dispatchedThrough,
       proposedThrough: 0,
       freeSlots: this.role === 'phase2' ? 10 : 0,
@@ -89,6 +90,7 @@ export class FakeProtocol implements Protocol {
 
   #learn(nowMs: number): Effect[] {
     const logs = this.#logs();
+    this.#knownThrough = logs.decidedThrough;
     const neededSlot = this.dispatchedThrough + 1;
     if (this.role === 'phase2' || logs.decidedThrough < neededSlot) return [];
     const through = logs.through(neededSlot);

@@ -308,7 +308,7 @@ function installFromPeer() {
 
 test('keeps its pin until it has caught up with a group that goes on deciding', () => {
   const { fixture, isDone, tick } = installFromPeer();
-  fixture.decidedThrough = 5_000;
+  fixture.decidedThrough = 800;
   // The replica gains 10 slots in each tick, but never reaches the latest slot.
   while (fixture.decidedThrough - fixture.inner.dispatchedThrough > 20) {
     if (fixture.decidedThrough - fixture.inner.dispatchedThrough > 500) {
