@@ -27,6 +27,8 @@ overrides:
 
 # pnpm refuses to install unless every dependency with an install script is allowed or denied here.
 allowBuilds:
+  # Compiling SQLite can take minutes, so only the tests that need it do; see packages/state-sqlite/test.
+  better-sqlite3: false
   esbuild: true
   msgpackr-extract: false
 
@@ -50,6 +52,7 @@ catalog:
   '@socket.io/redis-streams-adapter': 0.3.1
   '@stryker-mutator/core': 9.6.1
   '@stryker-mutator/vitest-runner': 9.6.1
+  '@types/better-sqlite3': 9.6.0
   '@types/cli-progress': 3.11.6
   '@types/express': 5.0.6
   '@types/express-session': 1.19.0
@@ -60,6 +63,7 @@ catalog:
   '@types/shell-quote': 1.7.5
   '@vitest/coverage-v8': 4.1.12
   axe-core: 4.14.1
+  better-sqlite3: 12.11.1
   birpc: 4.2.0
   bull: 4.16.5
   bullmq: 6.9.0

@@ -27,7 +27,10 @@ const tests = allFiles()
 const needsOwnProcess = /^vi\.mock\(|\bmemoryUsage\(/m;
 const isolated = tests.filter((file) => needsOwnProcess.test(readFileSync(pathOf(file), 'utf8')));
 const native = tests.filter((file) => addonsNeededBy(file).length > 0);
-const others = tests.filter((file) => !isolated.includes(file) && !native.includes(file));
+const sqlite = tests.filter((file) => file.startsWith('packages/state-sqlite/'));
+const others = tests.filter(
+  (file) => ![isolated, native, sqlite].some((one) => one.includes(file)),
+);
 
 /** Built code is included: if Vite loaded it too, a test would see two copies of each class. */
 const packageCode = /\/(packages|apps)\/[^/]+\/(src|dist)\/(?!.*\.test\.ts)/;
@@ -90,6 +93,15 @@ export default defineConfig({
           ...shared,
           globalSetup: [pathOf('tools/repo/native/global-setup.ts')],
           setupFiles: [pathOf('tools/repo/native/skip.ts')],
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: 'sqlite',
+          include: sqlite,
+          ...shared,
+          globalSetup: [pathOf('tools/repo/native/sqlite-setup.ts')],
         },
       },
     ],

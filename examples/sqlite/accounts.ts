@@ -1,6 +1,6 @@
 /** Accounts and transfers in SQL tables, which may be larger than memory. */
 import { ApplicationError, defineMachine, effect, onDisk } from '@rsl/node';
-import type { SqliteStore } from './sqlite-store.ts';
+import type { SqliteStore } from '@rsl/state-sqlite';
 
 const schema = `
   CREATE TABLE accounts (
@@ -23,7 +23,7 @@ export const accounts = defineMachine({
   module: import.meta.url,
   state: onDisk<SqliteStore>(),
   // A state on disk starts empty, at version 1. To change the tables later, add migration 3.
-  migrate: { 2: (db) => db.changeSchema(schema) },
+  migrate: { 2: (db) => db.exec(schema) },
   effects: { welcome: effect<string>() },
   commands: {
     add(db, account: Account, { effects }) {
@@ -39,17 +39,15 @@ export const accounts = defineMachine({
   // A query blocks the event loop, so each one uses an index and reads a bounded number of rows.
   queries: {
     balances: (db, afterId: number) =>
-      db
-        .sql<Omit<Account, 'name'>>(
-          'SELECT id, balance FROM accounts WHERE id > ? ORDER BY id LIMIT 1000',
-        )
-        .all(afterId),
+      db.all<Omit<Account, 'name'>>(
+        'SELECT id, balance FROM accounts WHERE id > ? ORDER BY id LIMIT 1000',
+        afterId,
+      ),
     latestPayments: (db, payer: number) =>
-      db
-        .sql<{ name: string; amount: number }>(
-          `SELECT name, amount FROM transfers JOIN accounts ON accounts.id = payee
-             WHERE payer = ? ORDER BY transfers.id DESC LIMIT 10`,
-        )
-        .all(payer),
+      db.all<{ name: string; amount: number }>(
+        `SELECT name, amount FROM transfers JOIN accounts ON accounts.id = payee
+           WHERE payer = ? ORDER BY transfers.id DESC LIMIT 10`,
+        payer,
+      ),
   },
 });

@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { type MemberAddresses, startNode } from '@rsl/node';
+import { SqliteStore } from '@rsl/state-sqlite';
 import { accounts as machine } from './accounts.ts';
-import { SqliteStore } from './sqlite-store.ts';
 
 const [id = '', members = '', dataDir = ''] = process.argv.slice(2);
 const patiently = { timeoutMs: 1_800_000 };
@@ -19,8 +19,6 @@ const node = await startNode({
   id: Number(id),
   members: JSON.parse(members) as MemberAddresses,
   dataDir,
-  // The checkpoint after a long save can block SQLite for seconds. Heartbeats must not wait for it.
-  isolation: 'thread',
   snapshots: { keep: 1 },
   effects: { welcome: (name) => console.log(`welcome, ${name}`) },
 });

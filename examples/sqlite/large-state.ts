@@ -11,10 +11,10 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createSnapshot, type MemberAddresses, restoreBackup } from '@rsl/node';
+import { SqliteStore } from '@rsl/state-sqlite';
 import getPort from 'get-port';
 import { accounts as machine } from './accounts.ts';
 import type { Calls } from './large-state-member.ts';
-import { SqliteStore } from './sqlite-store.ts';
 
 const { values: flags } = parseArgs({
   options: { megabytes: { type: 'string', default: '5' }, 'check-speed': { type: 'boolean' } },
@@ -68,8 +68,8 @@ const imported = await timed('import', () =>
     machine,
     store: () => new SqliteStore(join(folder, 'import', 'accounts.sqlite')),
     edit(db) {
-      const insert = db.sql('INSERT INTO accounts VALUES (?, ?, ?)');
-      for (let id = 1; id <= accounts; id += 1) insert.run(id, `${id}`.padEnd(nameBytes), balance);
+      for (let id = 1; id <= accounts; id += 1)
+        db.run('INSERT INTO accounts VALUES (?, ?, ?)', id, `${id}`.padEnd(nameBytes), balance);
     },
   }),
 );

@@ -5,9 +5,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type MemberAddresses, restoreBackup, startNode } from '@rsl/node';
+import { SqliteStore } from '@rsl/state-sqlite';
 import getPort from 'get-port';
 import { accounts } from './accounts.ts';
-import { SqliteStore } from './sqlite-store.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'rsl-sqlite-'));
 const freeAddress = async (): Promise<string> => `127.0.0.1:${await getPort()}`;
@@ -27,9 +27,7 @@ function start(name: string, id: number, members: MemberAddresses) {
   const store = () => new SqliteStore(join(dataDir, 'accounts.sqlite'));
   // The defaults suit production. These values truncate the log after only a few commands.
   const snapshots = { keep: 1, retainSlots: 0 };
-  const options = { machine: accounts, store, id, members, dataDir, effects, snapshots };
-  // The protocol gets its own thread, so that a slow statement or checkpoint causes no election.
-  return startNode({ ...options, isolation: 'thread' });
+  return startNode({ machine: accounts, store, id, members, dataDir, effects, snapshots });
 }
 
 const members = { 1: await freeAddress(), 2: await freeAddress(), 3: await freeAddress() };

@@ -91,7 +91,10 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    * effect runs at least once, and may run again after a failure; see docs/guide/effects.md.
    */
   readonly effects?: NoInfer<EffectsOf<M>>;
-  /** Creates this node's store, if the machine has `state: onDisk()`. */
+  /**
+   * Creates this node's store, if the machine has `state: onDisk()`. `isolation` then defaults to
+   * `thread`, unless another option rules that out.
+   */
   readonly store?: CreateMachineOptions['store'];
   /** The ID of this node, 1 to 65,535. Must be unique within the group. */
   readonly id: ReplicaId;

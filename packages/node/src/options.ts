@@ -133,6 +133,17 @@ export function resolveHeap({ clock, heap }: NodeOptions): Heap | undefined {
   return heap ?? (clock === undefined ? processHeap() : undefined);
 }
 
+/** A database blocks now and then, so a state on disk gets the engine thread if that can work. */
+export function ownEngineOptions<T extends Factory<unknown>>(
+  { clock, isolation, random, store, timings }: NodeOptions,
+  log: Factory<unknown>,
+  transport: T,
+): { readonly isolation: 'inline' | 'thread'; readonly transport: T } {
+  const canUseThread =
+    log.remote && transport.remote && !(clock ?? random ?? timings?.quiesceAfterMs);
+  return { isolation: isolation ?? (store && canUseThread ? 'thread' : 'inline'), transport };
+}
+
 export interface ResolvedMachine {
   readonly stateMachine: StateMachine;
   /** The same object as `stateMachine` if it came from `defineMachine`, otherwise undefined. */

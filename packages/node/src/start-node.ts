@@ -26,6 +26,7 @@ import {
   resolveHeap,
   resolveMachine,
   forwardedOptionsOf,
+  ownEngineOptions,
 } from './options.ts';
 import { OwnAddressUpdater } from './own-address.ts';
 import { prepareMachine } from './releases/node-machine.ts';
@@ -102,7 +103,7 @@ export async function assembleNode(
     stateMachine,
     heap: resolveHeap(options),
     log,
-    ...(shared === undefined ? { transport: network.transport } : { runtime: shared.runtime }),
+    ...(shared ? { runtime: shared.runtime } : ownEngineOptions(options, log, network.transport)),
     layers: [snapshots, membershipLayer],
     peers: members.filter((member) => member !== ownMember),
   }).catch((error: unknown) => {

@@ -4,12 +4,14 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { SessionId, StateMachine } from '@rsl/core';
-import type { Machine, MachineInstance } from '@rsl/machine';
+import type { CreateMachineOptions, Machine, MachineInstance } from '@rsl/machine';
+import { SqliteStore } from '@rsl/state-sqlite';
 import { stateMachineCases, type StateMachineUnderTest } from '@rsl/testing';
 import { build } from 'esbuild';
+import { setup as buildSqlite } from '../../repo/native/sqlite-setup.ts';
 import { messageOf } from './blocks.ts';
 import { type FoundMachine, findMachines } from './find-machines.ts';
-import { brokenMachines, samples, stores } from './samples.ts';
+import { brokenMachines, samples, sqliteMachines } from './samples.ts';
 
 type Definition = Machine | MachineInstance | StateMachine | (() => Definition);
 
@@ -45,10 +47,13 @@ async function checkMachine(path: string, { module, name }: FoundMachine): Promi
   if (calls === undefined) {
     throw new Error(`add sample commands for "${name}" to tools/docs/code-blocks/samples.ts`);
   }
+  const isSqlite = sqliteMachines.includes(name);
+  if (isSqlite) buildSqlite();
   const succeeded = new Set<string>();
   let names = ['bytes'];
   const open = (): StateMachineUnderTest => {
-    const machine = instantiate(evaluate(), name);
+    const store = () => new SqliteStore(`${path}.${randomUUID()}.sqlite`);
+    const machine = instantiate(evaluate(), isSqlite ? { store } : {});
     if ('commands' in machine) names = Object.keys(machine.commands({} as never));
     const own = rounds.flatMap((i) => Object.entries(calls(i))).filter(([n]) => names.includes(n));
     const commands = own.map(([command, args]) =>
@@ -75,11 +80,10 @@ async function checkMachine(path: string, { module, name }: FoundMachine): Promi
 
 function instantiate(
   definition: Definition,
-  name: string,
+  options: CreateMachineOptions,
 ): MachineInstance<unknown, object> | StateMachine {
-  if (typeof definition === 'function') return instantiate(definition(), name);
-  const store = stores[name];
-  return 'create' in definition ? definition.create(store && { store }) : definition;
+  if (typeof definition === 'function') return instantiate(definition(), options);
+  return 'create' in definition ? definition.create(options) : definition;
 }
 
 /** Reports the commands that succeed, and gives each a session, which the suite does not. */

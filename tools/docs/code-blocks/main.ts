@@ -3,9 +3,8 @@ import { allFiles, read } from '../../repo/conventions/source-files.ts';
 import { checkFiles } from './check.ts';
 
 // STYLE.md is not on the site. It quotes fragments of the source, and examples of bad code.
-// The SQLite example needs a native module, which only `npm run check -- examples` installs.
 const isChecked = (path: string): boolean =>
-  /\.md$|^examples\/(?!sqlite\/).*\.(ts|mjs)$/.test(path) && path !== 'STYLE.md';
+  /\.md$|^examples\/.*\.(ts|mjs)$/.test(path) && path !== 'STYLE.md';
 
 const paths = process.argv.length > 2 ? process.argv.slice(2) : allFiles().filter(isChecked);
 const { problems, summary } = await checkFiles(new Map(paths.map((path) => [path, read(path)])));

@@ -1,12 +1,14 @@
 /** The commands with which the conformance suite tests the machines in the pages and examples. */
-import type { Store } from '@rsl/node';
-import { MyStore } from './machine-parts.ts';
 
 /**
  * By the name of a machine's variable: the argument of each command in round `i`, counted from 1.
  * A machine executes the commands that it defines, in this order. A byte-level one gets `bytes`.
  */
 export const samples: Readonly<Record<string, (i: number) => Record<string, unknown>>> = {
+  accounts: (i) => ({
+    add: { id: i, name: `name ${i}`, balance: 10 },
+    transfer: { from: i, to: 1, amount: i },
+  }),
   bank: (i) => ({
     open: `account ${i}`,
     deposit: { id: `account ${i}`, amount: BigInt(i) },
@@ -37,6 +39,7 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
   machine: () => ({ add: 1 }),
   next: (i) => ({ add: i }),
   notebook: (i) => ({ append: `note ${i}` }),
+  notes: (i) => ({ add: `note ${i}` }),
   registry: (i) => ({ register: `worker ${i}` }),
   reminder: (i) => ({ remindInAnHour: `text ${i}`, remindNow: `text ${i}` }),
   scores: (i) => ({ score: `team ${i % 3}` }),
@@ -54,8 +57,8 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
   tickets: () => ({ issue: undefined }),
 };
 
-/** By the name of a machine's variable: creates the store of its state on disk. */
-export const stores: Readonly<Record<string, () => Store>> = { settings: () => new MyStore() };
+/** The names of the machines whose state is in SQLite. */
+export const sqliteMachines = ['accounts', 'notes', 'settings'];
 
 /** By file: the machine that demonstrates a bug, and must therefore fail the suite. */
 export const brokenMachines: Readonly<Record<string, string>> = {

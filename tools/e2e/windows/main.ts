@@ -9,7 +9,13 @@ import { join } from 'node:path';
 import pWaitFor from 'p-wait-for';
 import { connectAndSend } from '../../cluster/connection.ts';
 import { createPortReplacer, freePortRange } from '../../cluster/ports.ts';
-import { packTarballs, root, run, withTempDir } from '../../repo/packages/tarballs.ts';
+import {
+  packTarballs,
+  prebuiltPackages,
+  root,
+  run,
+  withTempDir,
+} from '../../repo/packages/tarballs.ts';
 import { describeMissingMicromamba } from '../../repo/runtimes/install.ts';
 import { describeMissingPrograms, printCounts, skipSuite } from '../suite.ts';
 import { installEsbuild, type WindowsProcess, Wine } from './wine.ts';
@@ -116,7 +122,7 @@ await withTempDir('windows', async (folder) => {
   const project = join(folder, 'My Documents', 'a project with a long name '.repeat(4).trim());
   mkdirSync(project, { recursive: true });
   writeFileSync(join(project, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
-  const tarballs = packTarballs(folder, ['server']).values();
+  const tarballs = packTarballs(folder, ['server'], prebuiltPackages).values();
   run('npm', ['install', '--no-audit', '--no-fund', ...tarballs], project);
   installEsbuild(project);
   const wine = new Wine(folder);

@@ -18,10 +18,14 @@ export const packages = [
   'node',
   'simulator',
   'snapshot',
+  'state-sqlite',
   'testing',
   'transport-rdma',
   'transport-tcp',
 ];
+
+/** The packages whose installation never compiles anything. Compiling SQLite takes minutes. */
+export const prebuiltPackages = packages.filter((name) => name !== 'state-sqlite');
 
 /** Runs `work` in a temporary folder and deletes the folder afterwards. */
 export async function withTempDir(
@@ -36,14 +40,15 @@ export async function withTempDir(
   }
 }
 
-/** Packs every published library, and `apps`. Returns a map from package name to tarball path. */
+/** Packs `libraries` and `apps`. Returns a map from package name to tarball path. */
 export function packTarballs(
   folder: string,
   apps: readonly string[] = [],
+  libraries: readonly string[] = packages,
 ): ReadonlyMap<string, string> {
   const destination = join(folder, 'packed');
   mkdirSync(destination);
-  const names = [...packages, ...apps];
+  const names = [...libraries, ...apps];
   for (const name of names) {
     const parent = apps.includes(name) ? 'apps' : 'packages';
     run('pnpm', ['pack', '--pack-destination', destination], join(root, parent, name));

@@ -12,7 +12,7 @@ import {
   skipPart,
 } from '../../e2e/suite.ts';
 import { checkServersAndClient, copyPrograms } from '../packages/quick-start-programs.ts';
-import { packTarballs, root, run, withTempDir } from '../packages/tarballs.ts';
+import { packTarballs, prebuiltPackages, root, run, withTempDir } from '../packages/tarballs.ts';
 import { describeMissingMicromamba, install, type Runtime, runtimes } from './install.ts';
 import { checkNodeUpgrade } from './node-upgrade.ts';
 import { checkDeploys, checkLock, checkPermissionModel, checkSync, checkTls } from './safety.ts';
@@ -38,7 +38,7 @@ await withTempDir('runtimes', async (folder) => {
   const cwd = join(folder, 'app');
   mkdirSync(cwd);
   writeFileSync(join(cwd, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
-  const tarballs = packTarballs(folder, ['server']).values();
+  const tarballs = packTarballs(folder, ['server'], prebuiltPackages).values();
   run('npm', ['install', '--no-audit', '--no-fund', ...tarballs], cwd);
   await copyPrograms(cwd);
   cpSync(join(root, 'tools/repo/runtimes/programs'), cwd, { recursive: true });

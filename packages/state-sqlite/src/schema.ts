@@ -1,0 +1,70 @@
+/** Reads the application's part of a database's schema. */
+import type Database from 'better-sqlite3';
+import { unsupportedError } from './errors.ts';
+
+/** A row of `sqlite_schema`, without the page number, which differs between replicas. */
+export interface SchemaEntry {
+  readonly id: number;
+  readonly type: string;
+  readonly name: string;
+  readonly tableName: string;
+  readonly sql: string | null;
+  /** The kind of B-tree that holds the entry's rows. A WITHOUT ROWID table has an `index` tree. */
+  readonly tree: 'table' | 'index' | null;
+}
+
+export interface TableLayout {
+  /** A name of the row ID that no column hides. Is undefined for a WITHOUT ROWID table. */
+  readonly rowId: string | undefined;
+  /** The quoted names of the row ID, and of the columns that are not generated. */
+  readonly stored: readonly string[];
+  readonly primaryKey: readonly string[];
+  /** The generated columns that are computed when they are read. */
+  readonly computed: readonly string[];
+}
+
+/** A save selects two values for each column and the row ID, and SQLite allows 2,000. */
+const columnsMax = 999;
+export const rowIdNames = ['_rowid_', 'rowid', 'oid'];
+/** The SQL condition for the entries of `sqlite_schema` that are not the store's own. */
+export const isApplicationEntry = "tbl_name NOT GLOB '_rsl*'";
+
+export const quote = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+
+export const readSchema = (db: Database.Database): SchemaEntry[] =>
+  db
+    .prepare<[], SchemaEntry>(
+      `SELECT rowid AS id, type, name, tbl_name AS tableName, sql,
+         CASE WHEN rootpage = 0 THEN NULL
+           WHEN type = 'index' OR EXISTS (SELECT 1 FROM pragma_index_info(entry.name)) THEN 'index'
+           ELSE 'table' END AS tree
+       FROM sqlite_schema AS entry WHERE ${isApplicationEntry} ORDER BY rowid`,
+    )
+    .all();
+
+export const holdsRows = ({ tree, type }: SchemaEntry): boolean =>
+  type === 'table' && tree !== null;
+
+/** Throws if the rows of the table could not be saved. */
+export function readLayout(db: Database.Database, { name, tree }: SchemaEntry): TableLayout {
+  type Column = { name: string; pk: number; hidden: number };
+  const columns = db.prepare<[string], Column>('SELECT * FROM pragma_table_xinfo(?)').all(name);
+  if (columns.length > columnsMax) {
+    const advice = `split it into tables of at most ${columnsMax} columns`;
+    throw unsupportedError(`the table ${name} with ${columns.length} columns`, advice);
+  }
+  const isFree = (id: string): boolean => columns.every((one) => one.name.toLowerCase() !== id);
+  const rowId = tree === 'table' ? rowIdNames.find(isFree) : undefined;
+  if (tree === 'table' && rowId === undefined) {
+    const reason = 'they hide its row IDs from snapshots; rename one';
+    throw unsupportedError(`the table ${name} with the columns rowid, _rowid_ and oid`, reason);
+  }
+  const namesOf = (test: (column: Column) => boolean): string[] =>
+    columns.filter(test).map((column) => quote(column.name));
+  return {
+    rowId,
+    stored: [...(rowId === undefined ? [] : [rowId]), ...namesOf(({ hidden }) => hidden === 0)],
+    primaryKey: namesOf(({ pk }) => pk > 0),
+    computed: namesOf(({ hidden }) => hidden === 2),
+  };
+}

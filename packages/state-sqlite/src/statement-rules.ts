@@ -1,0 +1,127 @@
+/**
+ * Decides from its text whether a statement may run. The driver does not expose SQLite's
+ * authorizer, so the rules work on tokens, and refuse a statement when in doubt.
+ */
+import { unsupportedError } from './errors.ts';
+import { checkDateArguments, dateFunctions, refusedFunctions } from './functions.ts';
+import { syntaxOf, type Token, tokenize } from './sql-tokens.ts';
+
+export interface StatementFacts {
+  readonly kind: 'data' | 'pragma' | 'create' | 'drop' | 'alter';
+  /** The statement names `sqlite_sequence`, which holds the AUTOINCREMENT counters. */
+  readonly usesCounters: boolean;
+  /** The statement may add a generated column to a table that has rows. */
+  readonly addsGeneratedColumn: boolean;
+}
+
+const dataKeywords = ['select', 'values', 'with', 'insert', 'replace', 'update', 'delete'];
+const transactionReason = 'each command is already a transaction; throw to undo it';
+const localReason = 'it is not part of the replicated state';
+/** The pragmas that depend only on the schema, or on a field that snapshots include. */
+const pragmas = /^(user_version|application_id|table_x?info|index_(list|x?info)|foreign_key_list)$/;
+/** The store's own tables, and the tables that describe one node's file or connection. */
+const reservedNames = /^(_rsl|sqlite_|pragma_|(dbstat|bytecode|tables_used)$)/;
+/** After these tokens, a name and a parenthesis are a table and its columns, and not a call. */
+const beforeTableNames = ['table', 'exists', 'into', 'references', 'view', 'on', 'with', '.'];
+
+/** Throws an ApplicationError with the code `unsupported-sql` unless `source` may run. */
+export function checkStatement(source: string): StatementFacts {
+  if (source.includes('\0'))
+    throw unsupportedError('a NUL in the text of a statement', 'bind the value as a parameter');
+  const tokens = tokenize(source);
+  const kind = kindOf(tokens);
+  const isDefinition = kind === 'create' || kind === 'alter';
+  for (const [i, token] of tokens.entries()) {
+    checkKeywords(tokens, i);
+    if (token.kind !== 'other' && reservedNames.test(token.text))
+      checkReservedName(token.text, tokens, kind);
+    // A call in any other statement fails when it is evaluated.
+    if (isDefinition) checkCall(tokens, i);
+  }
+  const has = (keyword: string): boolean => tokens.some((token) => syntaxOf(token) === keyword);
+  return {
+    kind,
+    usesCounters: tokens.some(({ text }) => text === 'sqlite_sequence'),
+    addsGeneratedColumn: kind === 'alter' && has('add') && has('as'),
+  };
+}
+
+function kindOf(tokens: readonly Token[]): StatementFacts['kind'] {
+  const [first = '', second = '', third] = tokens.slice(0, 3).map(syntaxOf);
+  if (dataKeywords.includes(first)) return 'data';
+  if (first === 'pragma') {
+    if (pragmas.test(second) && third !== '.') return first;
+    throw unsupportedError(`PRAGMA ${tokens[1]?.text}`, `${localReason}; remove the statement`);
+  }
+  if (/^(begin|commit|end|rollback|savepoint|release)$/.test(first))
+    throw unsupportedError(first.toUpperCase(), transactionReason);
+  if (first !== 'create' && first !== 'drop' && first !== 'alter') {
+    const advice = 'use SELECT, INSERT, REPLACE, UPDATE, DELETE, CREATE, ALTER or DROP';
+    throw unsupportedError(`a statement that begins with "${first.toUpperCase()}"`, advice);
+  }
+  // A column of a table named "temp" looks the same, so only the defined name is checked.
+  const nameAt = tokens.findIndex((token) => syntaxOf(token) === '.') - 1;
+  const header = /^(table|view|index|trigger|exists)$/.test(syntaxOf(tokens[nameAt - 1]));
+  if (/^temp(orary)?$/.test(second) || (header && tokens[nameAt]?.text === 'temp'))
+    throw unsupportedError('a temporary object', `${localReason}; create an ordinary one`);
+  if (second === 'virtual') {
+    const module = tokens[tokens.findIndex((token) => syntaxOf(token) === 'using') + 1]?.text;
+    if (module !== 'fts5' && module !== 'fts5vocab')
+      throw unsupportedError(`the module ${module}`, 'use fts5, fts5vocab or an ordinary table');
+  }
+  return first;
+}
+
+/** Refuses the clauses that act on SQLite's transaction, which spans several commands. */
+function checkKeywords(tokens: readonly Token[], i: number): void {
+  const keyword = syntaxOf(tokens[i]);
+  if (keyword === 'rollback')
+    throw unsupportedError('ROLLBACK', 'it would undo other commands too; use ABORT');
+  if (keyword === 'deferred' && syntaxOf(tokens[i - 1]) === 'initially') {
+    const reason = 'it would be checked after the command has ended; use an immediate foreign key';
+    throw unsupportedError('INITIALLY DEFERRED', reason);
+  }
+}
+
+function checkReservedName(name: string, tokens: readonly Token[], kind: string): void {
+  if (name.startsWith('pragma_') && pragmas.test(name.slice('pragma_'.length))) return;
+  if (kind === 'data' && name === 'sqlite_sequence') return;
+  if (kind === 'data' && /^sqlite_(schema|master)$/.test(name)) {
+    if (!tokens.some((_, i) => mayReadRootPage(tokens, i))) return;
+    const reason = 'its column rootpage differs between replicas; name the other columns';
+    throw unsupportedError(`reading all of ${name}`, reason);
+  }
+  const advice = 'choose another name, or bind it as a parameter if it is a value';
+  throw unsupportedError(`the name ${name}`, `it is reserved for one node's own data; ${advice}`);
+}
+
+function mayReadRootPage(tokens: readonly Token[], i: number): boolean {
+  const [previous, current, next] = [i - 1, i, i + 1].map((at) => syntaxOf(tokens[at]));
+  if (current === '*') return previous !== '(';
+  return current === 'in' ? next !== '(' : current === 'natural' || tokens[i]?.text === 'rootpage';
+}
+
+/** Refuses a definition, such as a default or a trigger, that would fail whenever it is used. */
+function checkCall(tokens: readonly Token[], i: number): void {
+  const name = tokens[i]?.text ?? '';
+  const isCall =
+    syntaxOf(tokens[i + 1]) === '(' && !beforeTableNames.includes(syntaxOf(tokens[i - 1]));
+  const reason = refusedFunctions.get(name);
+  if (reason !== undefined && (isCall || syntaxOf(tokens[i]).startsWith('current_')))
+    throw unsupportedError(`${name}()`, reason);
+  if (isCall && dateFunctions.has(name)) checkDateArguments(name, literalArguments(tokens, i + 2));
+}
+
+/** Returns the arguments that begin at `first`, with '' for each that is not a plain string. */
+function literalArguments(tokens: readonly Token[], first: number): string[] {
+  const texts: string[] = [];
+  for (let [i, start, depth] = [first, first, 0]; i < tokens.length && depth >= 0; i += 1) {
+    const symbol = syntaxOf(tokens[i]);
+    depth += symbol === '(' ? 1 : symbol === ')' ? -1 : 0;
+    if (i === start || (depth >= 0 && (depth > 0 || symbol !== ','))) continue;
+    const token = tokens[start];
+    texts.push(i === start + 1 && token?.kind === 'string' ? token.text : '');
+    start = i + 1;
+  }
+  return texts;
+}

@@ -1,0 +1,138 @@
+/** The statements that a store accepts and refuses, and what it saves. */
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { testMachine } from '@rsl/machine';
+import { SqliteStore } from '@rsl/state-sqlite';
+import { expect, test } from 'vitest';
+import { createFolder, machine, TestStore } from '../fixture.ts';
+
+const largest = '9223372036854775807';
+const schema = `
+  CREATE TABLE t (id INTEGER PRIMARY KEY AUTOINCREMENT, a UNIQUE); -- A comment; with a semicolon.
+  CREATE TABLE changes (a, b DEFAULT ';');
+  CREATE TRIGGER copy AFTER INSERT ON t BEGIN
+    INSERT INTO changes (a) VALUES (CASE WHEN new.a THEN 1 END); SELECT 1;
+  END;;
+  CREATE VIRTUAL TABLE f USING fts5(a);
+  INSERT INTO t (a) VALUES ('now')`;
+
+function createStore(script = schema): TestStore {
+  const store = new TestStore();
+  store.db.exec(script);
+  store.command();
+  return store;
+}
+
+test('SQL that could differ between replicas fails, and has no effect', () => {
+  const store = createStore();
+  const before = store.save();
+  const refused = [
+    ...['BEGIN', 'COMMIT', '/**/ end', 'SAVEPOINT s', 'RELEASE handler', 'ROLLBACK', '; COMMIT'],
+    ...["ATTACH ':memory:' AS m", 'VACUUM', 'ANALYZE', 'REINDEX', 'EXPLAIN SELECT 1'],
+    ...['PRAGMA foreign_keys = OFF', 'PRAGMA temp.user_version = 1', 'PRAGMA optimize'],
+    ...['random()', '"randomblob"(1)', 'changes()', 'total_changes()', 'last_insert_rowid()']
+      .concat('current_timestamp', 'date()', 'date(a) FROM t', "time(0, 'LocalTime')")
+      .concat("strftime('%s')", "unixepoch('subsec')", "date(x'6e6f770078')", 'sqlite_version()')
+      .concat('* FROM dbstat', "* FROM 'dbstat'", '* FROM \ufeffdbstat', '* FROM pragma_page_count')
+      .concat('* FROM sqlite_schema', 'rootpage FROM sqlite_master', '* FROM [_rsl_position]')
+      .map((rest) => `SELECT ${rest}`),
+    'CREATE TEMP TABLE x (a)',
+    'CREATE TABLE IF NOT EXISTS "TEMP".x (a)',
+    'CREATE VIRTUAL TABLE temp.x USING fts5(a)',
+    'CREATE VIRTUAL TABLE x USING rtree(id, a, b)',
+    'CREATE VIRTUAL TABLE x USING fts5(name, content=dbstat)',
+    'CREATE TABLE x (a DEFAULT CURRENT_TIMESTAMP)',
+    "CREATE TABLE x (a DEFAULT (strftime('%s', 'now')))",
+    'CREATE VIEW x AS SELECT random()',
+    'CREATE TABLE x (a UNIQUE ON CONFLICT ROLLBACK)',
+    'CREATE TABLE x (a REFERENCES t DEFERRABLE INITIALLY DEFERRED)',
+    'CREATE TABLE x (rowid, oid, _rowid_)',
+    `CREATE TABLE x (${Array.from({ length: 1_000 }, (_, i) => `c${i}`).join()})`,
+    "INSERT OR ROLLBACK INTO t (a) VALUES ('now')",
+    `INSERT INTO t (id) VALUES (${largest}), (NULL)`,
+    `UPDATE t SET id = ${largest}`,
+    `UPDATE changes SET oid = ${largest}`,
+    `INSERT INTO f (rowid, a) VALUES (${largest}, 'x')`,
+    `UPDATE sqlite_sequence SET seq = ${largest}`,
+  ];
+  for (const sql of refused) {
+    // The exception is caught here, so only the statement itself is undone.
+    const unsupported = expect.objectContaining({ code: 'unsupported-sql' });
+    expect(() => store.db.run(sql), sql).toThrow(unsupported);
+    store.command();
+    expect(store.save(), sql).toEqual(before);
+  }
+});
+
+test('a generated column that fails for an existing row is refused', () => {
+  const result = createStore().command("ALTER TABLE t ADD COLUMN b AS (a ->> '$.b')");
+  expect(result).toEqual({ code: 'sql', message: 'malformed JSON' });
+});
+
+test('values keep their types, and date functions work on given times', () => {
+  const { db } = createStore();
+  const select = 'SELECT typeof(?) AS a, typeof(?) AS b, ? AS c, :d AS d';
+  const row = { a: 'integer', b: 'real', c: 2n ** 60n, d: 3 };
+  expect(db.get(select, 1, 1.5, 2n ** 60n, { d: 3n })).toEqual(row);
+  db.exec("DELETE FROM t; CREATE INDEX day ON t (date(a, 'unixepoch'))");
+  expect(db.run('INSERT INTO t (a) VALUES (?), (?)', 86_400, 0)).toBe(2);
+  expect(db.all("SELECT id FROM t WHERE date(a, 'unixepoch') = '1970-01-02'")).toEqual([{ id: 2 }]);
+  expect(db.get("SELECT name FROM sqlite_schema WHERE type = 'trigger'")).toEqual({ name: 'copy' });
+});
+
+test('a failed statement changes nothing, even with OR FAIL', () => {
+  const { db } = createStore();
+  const insert = () => db.run("INSERT OR FAIL INTO t (a) VALUES ('new'), ('now')");
+  expect(insert).toThrow(expect.objectContaining({ code: 'constraint' }));
+  expect(db.all('SELECT a FROM t')).toEqual([{ a: 'now' }]);
+});
+
+test('an index that does not match its external content fails only the command', () => {
+  const store = createStore(`CREATE TABLE t (a); CREATE VIRTUAL TABLE f USING fts5(a, content=t)`);
+  const result = store.command("INSERT INTO f (f, rowid, a) VALUES ('delete', 1, 'missing')");
+  expect(result).toMatchObject({ code: 'sql', message: expect.stringContaining('does not match') });
+  expect(store.command('SELECT 1 AS one')).toEqual([[{ one: 1 }]]);
+});
+
+test('triggers and indexes have the same order before and after a restart', async () => {
+  const store = createStore('CREATE TABLE t (a, b, c); CREATE TABLE log (entry)');
+  for (const [i, key] of ['a', 'b', 'c'].entries()) {
+    const log = `BEGIN INSERT INTO log VALUES (${i}); END`;
+    store.command(`CREATE UNIQUE INDEX i${i} ON t (${key})`);
+    store.command(`CREATE TRIGGER g${i} AFTER INSERT ON t ${log}`);
+  }
+  const insert = 'INSERT INTO t VALUES (1, 1, 1)';
+  const observe = () => [
+    store.command('DELETE FROM t', 'DELETE FROM log', insert, 'SELECT * FROM log'),
+    store.command(insert),
+  ];
+  const before = observe();
+  await store.restart();
+  expect(observe()).toEqual(before);
+});
+
+test('the encoding of a snapshot keeps unusual values and large rows', async () => {
+  const folder = createFolder();
+  const store = () => new SqliteStore(join(folder, 'state.sqlite'));
+  await using tested = await testMachine(machine, { store });
+  const values = `-0.0, 1.0, 9e999, -9223372036854775808, 1, '', x'', CAST(x'efbbbf00ff' AS TEXT),
+    printf('%.*c', 700000, 'x') || 'y', zeroblob(300000)`;
+  const columns = [...'abcdefghij'];
+  await tested.commands.run([`CREATE TABLE t (${columns})`, `INSERT INTO t VALUES (${values})`]);
+  const cells = columns.map((name) => `typeof(${name}), hex(${name})`);
+  const select = `SELECT a, ${cells.join()} FROM t`;
+  const before = await tested.queries.all(select);
+  await tested.restart();
+  expect(await tested.queries.all(select)).toEqual(before);
+});
+
+test('a save sees no later commit, and the file catches up on another thread', async () => {
+  const store = createStore();
+  const before = store.save();
+  const items = store.db.save();
+  const first = items.next().value;
+  store.command('INSERT INTO changes (a) VALUES (zeroblob(9000000))');
+  expect([first, ...items]).toEqual(before);
+  expect(statSync(store.file).size).toBeLessThan(9e6);
+  await expect.poll(() => statSync(store.file).size).toBeGreaterThan(9e6);
+});

@@ -1,0 +1,4 @@
+import { defineConfig } from 'tsup';
+import { createBuildConfig } from '../../tools/repo/build/tsup-preset.ts';
+
+export default defineConfig(createBuildConfig({ entry: { index: 'src/index.ts' } }));
