@@ -1,6 +1,7 @@
 /** Checks the options of `startNode` that no other package checks, without any I/O. */
 import {
   defaultLimits,
+  type Factory,
   type Heap,
   InvalidOptionError,
   type PeerAddress,

@@ -6,7 +6,7 @@ import { InvalidOptionError, RslError, type StoredPosition } from '@rsl/core';
 import type { Store, WorkStore } from '@rsl/machine';
 import Database from 'better-sqlite3';
 import { Checkpointer } from './checkpointer.ts';
-import { faultError, isDamage, toStatementError } from './errors.ts';
+import { faultError, isDamage, toStatementError, unsupportedError } from './errors.ts';
 import { replaceFunctions } from './functions.ts';
 import { type Item, ItemLoader, saveItems } from './snapshot.ts';
 import { splitStatements } from './sql-tokens.ts';
@@ -51,6 +51,7 @@ export class SqliteStore implements Store {
   readonly #file: string;
   #connection: Connection | undefined;
   #position = emptyPosition;
+  #isInCall = false;
   /** Once this is set, every call throws it, so a handler cannot hide a fault by catching it. */
   #fault: Error | undefined;
 
@@ -156,17 +157,26 @@ export class SqliteStore implements Store {
 
   /** Opens the savepoint of a call. */
   begin(): void {
+    this.#checkOutsideCall('begin');
     this.#guard((runner) => runner.begin());
+    this.#isInCall = true;
   }
 
   /** Keeps the changes of a call. */
   release(): void {
+    this.#isInCall = false;
     this.#write('RELEASE handler');
   }
 
   /** Discards the changes of a call. */
   rollBack(): void {
+    this.#isInCall = false;
     this.#guard((runner) => runner.rollBack('handler'));
+  }
+
+  #checkOutsideCall(method: string): void {
+    if (this.#isInCall)
+      throw unsupportedError(`${method}() in a handler`, 'each command is already a transaction');
   }
 
   /** True for the error that stops this node. */
@@ -185,6 +195,7 @@ export class SqliteStore implements Store {
 
   /** Commits all changes together with `position`. */
   commit(position: StoredPosition): void {
+    this.#checkOutsideCall('commit');
     const { history = null, slot, version } = position;
     this.#write('REPLACE INTO _rsl_position VALUES (1, ?, ?, ?)', slot, version, history);
     this.#write('COMMIT');

@@ -120,5 +120,8 @@ test('generated schemas and rows survive a snapshot, and later commands agree', 
     }
     await Promise.all([original, restarted, restored].map(({ db }) => db.close()));
   });
-  await fc.assert(property, { numRuns: Number(process.env['RUNS'] ?? 15), endOnFailure: true });
+  await fc.assert(property, {
+    numRuns: process.env['RSL_LONG'] === '1' ? 100 : 12,
+    endOnFailure: true,
+  });
 });

@@ -64,6 +64,13 @@ test('SQL that could differ between replicas fails, and has no effect', () => {
   }
 });
 
+test('a handler cannot begin or commit a transaction', () => {
+  const { db } = createStore();
+  db.begin();
+  expect(() => db.begin()).toThrow('begin() in a handler');
+  expect(() => db.commit({ slot: 2, version: 1 })).toThrow('commit() in a handler');
+});
+
 test('a generated column that fails for an existing row is refused', () => {
   const result = createStore().command("ALTER TABLE t ADD COLUMN b AS (a ->> '$.b')");
   expect(result).toEqual({ code: 'sql', message: 'malformed JSON' });
