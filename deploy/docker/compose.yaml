@@ -10,6 +10,7 @@ x-settings: &settings
   RSL_RENEW_LOST_STORES: 'true'
   RSL_DATA: /var/lib/rsl
   RSL_LISTEN: 0.0.0.0:7401
+  RSL_ADDRESS: 127.0.0.1:7401
   RSL_CLIENT: 0.0.0.0:6401
   RSL_ADMIN: 0.0.0.0:8401
   RSL_ALLOW_PLAINTEXT: 'true'

@@ -113,6 +113,7 @@ spec:
             - { name: RSL_RENEW_LOST_STORES, value: 'true' }
             - { name: RSL_DATA, value: /var/lib/rsl }
             - { name: RSL_LISTEN, value: '0.0.0.0:7401' }
+            - { name: RSL_ADDRESS, value: '127.0.0.1:7401' }
             - { name: RSL_CLIENT, value: '0.0.0.0:6401' }
             - { name: RSL_ADMIN, value: '0.0.0.0:8401' }
             - { name: RSL_TLS_CERT, value: /etc/rsl/member-$(RSL_ID).crt }

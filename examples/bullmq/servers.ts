@@ -9,20 +9,21 @@ import getPort from 'get-port';
 const host = '127.0.0.1';
 
 export async function startServers(folder: string) {
-  const members = [];
-  for (const id of [1, 2, 3]) members.push(`${id}=${host}:${await getPort()}`);
-  const common = ['--members', members.join(',')];
-  const start = (id: number) => startServer(id, join(folder, `${id}`), common);
+  const addresses: string[] = [];
+  while (addresses.length < 3) addresses.push(`${host}:${await getPort()}`);
+  const start = (id: number) => startServer(id, join(folder, `${id}`), addresses);
   const servers = await Promise.all([start(1), start(2), start(3)]);
-  await servers[0].command('init', ...common);
+  await servers[0].command('init');
   return servers;
 }
 
-async function startServer(id: number, data: string, common: string[]) {
+async function startServer(id: number, data: string, addresses: string[]) {
   const port = await getPort();
+  const members = ['--members', addresses.map((text, i) => `${i + 1}=${text}`).join()];
+  const address = ['--address', `${addresses[id - 1]}`];
   const client = ['--client', `${host}:${port}`];
   // `npm start` puts rsl-server on the PATH.
-  const args = ['start', '--id', `${id}`, '--data', data, ...client, ...common];
+  const args = ['start', '--id', `${id}`, '--data', data, ...client, ...members];
   const child = spawn('rsl-server', args, { stdio: ['ignore', 'pipe', 'inherit'] });
   process.on('exit', () => child.kill('SIGKILL'));
   const exited = once(child, 'exit');
@@ -33,7 +34,7 @@ async function startServer(id: number, data: string, common: string[]) {
   return {
     address: { host, port },
     /** Runs a subcommand of rsl-server against this server. */
-    command: (...words: string[]) => promisify(execFile)('rsl-server', [...words, ...client]),
+    command: (...words: string[]) => promisify(execFile)('rsl-server', [...words, ...address]),
     async kill(): Promise<void> {
       child.kill('SIGKILL');
       await exited;

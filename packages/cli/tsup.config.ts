@@ -1,4 +1,8 @@
 import { defineConfig } from 'tsup';
 import { createBuildConfig } from '../../tools/repo/build/tsup-preset.ts';
 
-export default defineConfig(createBuildConfig({ entry: { main: 'src/main.ts', index: 'src/index.ts', internal: 'src/internal.ts' } }));
+export default defineConfig(
+  createBuildConfig({
+    entry: { main: 'src/main.ts', index: 'src/index.ts', internal: 'src/internal.ts' },
+  }),
+);

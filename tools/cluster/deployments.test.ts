@@ -6,12 +6,12 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { printFailure } from '../../apps/server/src/cli/logger.ts';
 import { type CliActions, createProgram } from '../../apps/server/src/cli/program.ts';
-import { runnableCommandsOf } from '../../apps/server/src/settings/scopes.ts';
+import { runnableCommandsOf } from '../../packages/cli/src/settings/scopes.ts';
 import { deployPath, readDeployFile } from './deployments.ts';
 
 vi.mock('../../apps/server/src/cli/logger.ts');
 // The certificates exist only on a member's machine.
-vi.mock('../../apps/server/src/security/tls-files.ts', async (importOriginal) => ({
+vi.mock('../../packages/cli/src/common/tls-files.ts', async (importOriginal) => ({
   ...(await importOriginal<object>()),
   readTlsFiles: () => undefined,
 }));

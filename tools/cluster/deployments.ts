@@ -111,7 +111,7 @@ export class DeployedGroup {
   /** Runs `rsl-server init` as the guide does. */
   async #init(): Promise<void> {
     const args = this.localizeAddresses(
-      '--members 1=db1:7401,2=db2:7401,3=db3:7401 --client db1:6401 --tls-ca certs/ca.crt ' +
+      '--address db1:7401 --tls-ca certs/ca.crt ' +
         '--tls-cert certs/client-admin.crt --tls-key certs/client-admin.key',
     ).split(' ');
     const options = { cwd: this.directory, env: {} };

@@ -25,7 +25,7 @@ export function startCluster(
   extraArgs: readonly string[] = [],
 ): Promise<LocalCluster> {
   const args = ['--data', data, '--client-port', `${firstPort}`];
-  args.push('--peer-port', `${firstPort + 3}`, '--session-port', `${firstPort + 6}`);
+  args.push('--peer-port', `${firstPort + 3}`);
   const child = spawn(process.execPath, [main, ...args, ...extraArgs], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });

@@ -19,8 +19,7 @@ const preload = new URL('./stop-with-parent.mjs', import.meta.url).href;
 const usage = `usage: npm start -- [options]
   --data <directory>       where the replicas store their data (default: ./data)
   --client-port <port>     first port for Redis clients (default: 6401)
-  --peer-port <port>       first port for traffic between replicas (default: 7401)
-  --session-port <port>    first port for clients with sessions (default: 7501)
+  --peer-port <port>       first port for replicas and the rsl command (default: 7401)
   --admin-port <port>      first port for metrics and health checks (default: any free ports)
   --dashboard-port <port>  port of the dashboard (default: ${defaultDashboardPort}, if it is free)
   --replicas <n>           number of replicas: 1, 3, 5 or 7 (default: 3)
@@ -95,8 +94,7 @@ async function agreeOnLeader() {
 
 /** Runs `rsl-server init`, unless the data directory has had a group before. Returns false. */
 async function createGroupOnce() {
-  const client = `127.0.0.1:${replicas[0].clientPort}`;
-  const args = [main, 'init', '--members', formatMembers(), '--client', client];
+  const args = [main, 'init', '--address', `127.0.0.1:${replicas[0].peerPort}`];
   const failure = existsSync(createdFile)
     ? `The replicas have lost their data. To start again, delete ${settings.displayedData}.`
     : await promisify(execFile)(process.execPath, args).then(
@@ -134,11 +132,11 @@ function printSummary(status, url) {
   console.log(
     `The cluster is ready${keys > 0 ? `, with ${pluralize(keys, 'key')} from the last run` : ''}.`,
   );
-  for (const { id, clientPort, peerPort, sessionPort, adminUrl } of replicas) {
+  for (const { id, clientPort, peerPort, adminUrl } of replicas) {
     const memberRole = id === leader ? 'leader  ' : 'follower';
     const role = isMember(status, id) ? memberRole : 'excluded';
     console.log(
-      `  replica ${id}  ${role}  clients 127.0.0.1:${clientPort}  sessions :${sessionPort}` +
+      `  replica ${id}  ${role}  clients 127.0.0.1:${clientPort}` +
         `  peers :${peerPort}  admin :${adminUrl.port}` +
         `  data ${join(settings.displayedData, String(id))}`,
     );
@@ -174,11 +172,9 @@ async function restart(id) {
 function startReplica(id) {
   const clientPort = settings.clientPort + id - 1;
   const peerPort = settings.peerPort + id - 1;
-  const sessionPort = settings.sessionPort + id - 1;
   const data = join(settings.data, String(id));
   const args = ['start', '--id', String(id), '--members', formatMembers(), '--data', data];
   args.push('--client', `127.0.0.1:${clientPort}`);
-  args.push('--session-listen', `127.0.0.1:${sessionPort}`);
   const adminPort = settings.adminPort === undefined ? 0 : settings.adminPort + id - 1;
   args.push('--admin', `127.0.0.1:${adminPort}`);
   // `onLogLine` depends on these settings.
@@ -186,7 +182,7 @@ function startReplica(id) {
   // `detached` creates a separate process group, so Ctrl-C reaches the server only through `stop`.
   const options = { detached: true, windowsHide: true };
   const child = spawn(process.execPath, ['--import', preload, main, ...args], options);
-  const ports = { clientPort, peerPort, sessionPort };
+  const ports = { clientPort, peerPort };
   const replica = { id, ...ports, data, child, isReady: false, hasExited: false, lastError: '' };
   createInterface(child.stdout).on('line', (line) => onLogLine(replica, line));
   createInterface(child.stderr).on('line', (line) => {
@@ -267,7 +263,7 @@ function formatMembers() {
 }
 
 function formatAddress(id) {
-  return `127.0.0.1:${settings.peerPort + id - 1}/127.0.0.1:${settings.sessionPort + id - 1}`;
+  return `127.0.0.1:${settings.peerPort + id - 1}`;
 }
 
 function formatReplicas(subset) {
@@ -320,7 +316,6 @@ function parseSettings(args) {
     const ports = {
       'client-port': text,
       'peer-port': text,
-      'session-port': text,
       'admin-port': text,
       'dashboard-port': text,
     };
@@ -342,7 +337,6 @@ function parseSettings(args) {
     displayedData: String(values.data ?? 'data'),
     clientPort: parsePort('--client-port', values['client-port'] ?? '6401', replicas),
     peerPort: parsePort('--peer-port', values['peer-port'] ?? '7401', replicas),
-    sessionPort: parsePort('--session-port', values['session-port'] ?? '7501', replicas),
     adminPort: parsePort('--admin-port', values['admin-port'], replicas),
     dashboardPort: parsePort('--dashboard-port', values['dashboard-port'], 1),
     replicas,

@@ -1,7 +1,8 @@
-/** Changes the membership of a test cluster with RSL.MEMBERS, as `rsl-server members` does. */
+/** Changes the membership of a test cluster as `rsl members` does. */
+import type { MembersChange } from '@rsl/node';
+import type { MembersState } from '@rsl/node/internal';
 import pWaitFor from 'p-wait-for';
-import type { MembersState } from '../../apps/server/src/members/members-admin.ts';
-import { connectAndSend, ErrorReply } from './connection.ts';
+import { connectAndSend } from './connection.ts';
 import { hangTimeoutMs } from './deadline.ts';
 import type { ServerProcess } from './servers.ts';
 
@@ -19,16 +20,10 @@ export class MembershipOperator {
 
   /** Returns the membership according to the running server with the latest configuration. */
   async fetchMembership(): Promise<MembersState | undefined> {
-    const list = ['RSL.MEMBERS', 'LIST'];
     const states = await Promise.all(
       this.#servers
         .filter(({ isRunning }) => isRunning)
-        .map(async (server) => {
-          const reply = await connectAndSend(server.endpoint, list, hangTimeoutMs).catch(
-            () => null,
-          );
-          return typeof reply === 'string' ? (JSON.parse(reply) as MembersState | null) : null;
-        }),
+        .map((server) => server.call('members.list').catch(() => null)),
     );
     const known = states.filter((state) => state !== null);
     return known.sort((a, b) => b.number - a.number)[0];
@@ -36,7 +31,7 @@ export class MembershipOperator {
 
   /** True if the server answers its clients, whether or not it is a member. */
   isAnswering({ endpoint }: ServerProcess): Promise<boolean> {
-    return connectAndSend(endpoint, ['RSL.MEMBERS', 'LIST'], hangTimeoutMs).then(
+    return connectAndSend(endpoint, ['PING'], hangTimeoutMs).then(
       () => true,
       () => false,
     );
@@ -47,7 +42,7 @@ export class MembershipOperator {
     const isChanged = async (): Promise<boolean> => {
       const state = await this.fetchMembership();
       const args = state && planChange(state, to, this.#servers);
-      if (args?.length === 0) return true;
+      if (args === 'done') return true;
       const target = this.#servers.find(({ id, isRunning }) => isRunning && isMember(state, id));
       if (args !== undefined && target !== undefined) await this.#requestChange(target, args);
       return false;
@@ -61,13 +56,10 @@ export class MembershipOperator {
     await pWaitFor(isChanged, { interval: 50, timeout: { milliseconds: hangTimeoutMs, fallback } });
   }
 
-  async #requestChange(server: ServerProcess, args: readonly string[]): Promise<void> {
-    const command = ['RSL.MEMBERS', ...args, 'TIMEOUT', String(changeTimeoutMs)];
-    const failure = await connectAndSend(server.endpoint, command, hangTimeoutMs).then(
-      (reply) => (reply instanceof ErrorReply ? reply.text : undefined),
-      (error: Error) => error.message,
-    );
-    if (failure !== undefined) this.retriedErrors.push(failure);
+  async #requestChange(server: ServerProcess, args: MembersChange): Promise<void> {
+    await server
+      .call('members.change', args, { timeoutMs: changeTimeoutMs })
+      .catch((error: Error) => this.retriedErrors.push(error.message));
   }
 }
 
@@ -75,20 +67,18 @@ const isMember = (state: MembersState | undefined, id: number): boolean =>
   state?.members.some((member) => member.id === id && member.role !== 'non-member') ?? false;
 
 /**
- * Returns the arguments of the next RSL.MEMBERS command: an empty array if the change is complete,
+ * Returns the next change, `done` if the change is complete,
  * or undefined if the members are correct but some of them are still catching up.
  */
 function planChange(
   state: MembersState,
   to: readonly number[],
   servers: readonly ServerProcess[],
-): readonly string[] | undefined {
+): MembersChange | 'done' | undefined {
   const current = servers.map(({ id }) => id).filter((id) => isMember(state, id));
-  const toRemove = current.filter((id) => !to.includes(id)).join(',');
+  const remove = current.filter((id) => !to.includes(id));
   const added = servers.filter(({ id }) => to.includes(id) && !current.includes(id));
-  const toAdd = added.map(({ memberSpec }) => memberSpec).join(',');
-  if (toRemove !== '' && toAdd !== '') return ['REPLACE', toRemove, toAdd];
-  if (toRemove !== '') return ['REMOVE', toRemove];
-  if (toAdd !== '') return ['ADD', toAdd];
-  return state.waitingFor.length === 0 ? [] : undefined;
+  const add = Object.fromEntries(added.map(({ address, id }) => [id, address]));
+  if (remove.length + added.length > 0) return { remove, add };
+  return state.waitingFor.length === 0 ? 'done' : undefined;
 }

@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { ReplicaStatus } from '@rsl/core';
+import { type AdminConnection, connectAdmin } from '@rsl/node';
 import { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
 import { readResidentBytes } from '../../apps/bench/src/resident-bytes.ts';
@@ -21,8 +22,6 @@ export interface ServerProcessOptions {
   readonly host: Host;
   readonly peerPort: number;
   readonly clientPort: number;
-  /** The port of `--session-listen`. */
-  readonly sessionPort: number;
   readonly directory: string;
   /** The server's stdout and stderr are appended to this file. */
   readonly logFile: string;
@@ -80,13 +79,12 @@ export class ServerProcess {
   }
 
   start(): void {
-    const { id, host, members, directory, clientPort, lease, peerPort, sessionPort } = this.options;
+    const { id, host, members, directory, clientPort, lease, peerPort } = this.options;
     const { build = 'production', extraArgs = [], snapshotEverySlots: everySlots } = this.options;
     const { program = serverProgramPath(build) } = this.options;
     const args = ['start', '--id', String(id), '--members', members, '--data', directory];
     args.push('--client', `${host.address}:${clientPort}`);
     args.push(...(this.options.certificates?.serverArgs(id) ?? ['--allow-plaintext']));
-    args.push('--session-listen', `${host.address}:${sessionPort}`);
     args.push('--listen', `${host.address}:${peerPort}`);
     if (lease !== undefined) args.push('--lease', lease);
     if (everySlots !== undefined) {
@@ -147,10 +145,26 @@ export class ServerProcess {
     return redis;
   }
 
+  /** The address for peers, for the library's clients, and for the subcommands. */
+  get address(): string {
+    return `${this.options.host.address}:${this.options.peerPort}`;
+  }
+
+  /** Runs an operation as an admin, on a new connection. */
+  readonly call: AdminConnection['call'] = async (name, args, options) => {
+    const node = await connectAdmin({
+      address: this.address,
+      tls: this.options.certificates?.admin,
+    });
+    return node
+      .call(name, args, options ?? { timeoutMs: hangTimeoutMs })
+      .finally(() => node.close());
+  };
+
   /** This server's entry in a `--members` list. */
   get memberSpec(): string {
-    const { host, id, peerPort, sessionPort } = this.options;
-    return `${id}=${host.address}:${peerPort}/${host.address}:${sessionPort}`;
+    const { host, id, peerPort } = this.options;
+    return `${id}=${host.address}:${peerPort}`;
   }
 
   get endpoint(): Endpoint {
@@ -201,10 +215,9 @@ export function createServers(options: ClusterOptions): ServerProcess[] {
   const { hosts, directory, firstPort, build = 'production', environment = {} } = options;
   const { certificates, directIoIds = [], extraArgs = [], lease, snapshotEverySlots } = options;
   const peerPort = (i: number): number => firstPort + portsPerServer * i;
-  const sessionPort = (i: number): number => peerPort(i) + 1;
   const { initialMemberIds = hosts.map((_, i) => i + 1) } = options;
   const members = hosts
-    .map(({ address }, i) => `${i + 1}=${address}:${peerPort(i)}/${address}:${sessionPort(i)}`)
+    .map(({ address }, i) => `${i + 1}=${address}:${peerPort(i)}`)
     .filter((_, i) => initialMemberIds.includes(i + 1))
     .join(',');
   return hosts.map(
@@ -214,7 +227,6 @@ export function createServers(options: ClusterOptions): ServerProcess[] {
         host,
         peerPort: peerPort(i),
         clientPort: peerPort(i) + 2,
-        sessionPort: sessionPort(i),
         directory: `${directory}/${i + 1}`,
         logFile: `${directory}/${i + 1}.log`,
         members,
@@ -234,7 +246,7 @@ export async function createGroup(servers: readonly ServerProcess[]): Promise<vo
   const client = first.createClient();
   try {
     await pWaitFor(() => client.status === 'ready', waitOptions('the first server to listen'));
-    await client.call('RSL.MEMBERS', 'INIT', first.options.members, 'TIMEOUT', hangTimeoutMs);
+    await first.call('group.create');
   } finally {
     client.disconnect();
   }

@@ -80,7 +80,7 @@ await createGroup(servers);
 const redisClients = servers.map((server) => server.createClient());
 const libraryClient = connectClient({
   group: 'default',
-  addresses: servers.map(({ options }) => `${options.host.address}:${options.sessionPort}`),
+  addresses: servers.map(({ options }) => `${options.host.address}:${options.peerPort}`),
   connector: tcpConnector(),
   codec: textCodec,
 });
@@ -145,9 +145,10 @@ async function waitForCommands(): Promise<void> {
 }
 
 /** Waits as an operator would before a restart; see docs/guide/health.md. */
-async function waitUntilSafeToStop({ id }: ServerProcess): Promise<void> {
+async function waitUntilSafeToStop(server: ServerProcess): Promise<void> {
+  const { id } = server;
   const canStop = async (): Promise<boolean> =>
-    JSON.parse(String(await redisClients[id - 1]?.call('RSL.CAN-STOP'))).canStop;
+    (await server.call('node.status')).health.members.some((m) => m.id === id && m.canStop);
   await pWaitFor(() => canStop().catch(() => false), waitOptions(`a quorum without server ${id}`));
 }
 

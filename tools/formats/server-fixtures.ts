@@ -122,15 +122,15 @@ export async function writeServerFixture(folder: string, scratch: string, kind: 
   const servers = [new ServerProcess(...startArgs(data, await unusedAddress(), kind))];
   try {
     const port = await (await (servers[0] as ServerProcess).createGroup()).clientPort();
-    const [first, address] = [`127.0.0.1:${port}`, await unusedAddress()];
+    const [first, address] = [await (servers[0] as ServerProcess).address(), await unusedAddress()];
     const joining = ['--id', '2', '--member', first, '--listen', address, '--data', scratch];
     servers.push(new ServerProcess('join', ...joining, '--client', '127.0.0.1:0'));
-    await runCli('members', 'add', `2=${address}`, '--client', first);
+    await runCli('members', 'add', `2=${address}`, '--address', first);
     const client = await RedisClient.connect(port);
     await sendCommands(port, client, 'snapshot');
-    await runCli('backup', '--to', join(folder, 'backup'), '--client', first);
+    await runCli('backup', '--to', join(folder, 'backup'), '--address', first);
     await pWaitFor(async () => (await statusOf(client)).firstSlot > 1);
-    await runCli('members', 'remove', '2', '--client', first);
+    await runCli('members', 'remove', '2', '--address', first);
     await sendCommands(port, client, 'log');
     const sha = await textOf(client, 'SCRIPT', 'LOAD', script);
     const stored = checks.map(([command, reply]) => [command.replace('SCRIPT_SHA', sha), reply]);

@@ -20,7 +20,7 @@ export class ExternalGroup {
   async start(): Promise<void> {
     await this.#clients.start(this.#group.addresses).catch((error: Error) => {
       error.message +=
-        "; --group must list the servers' --session-listen addresses, " +
+        "; --group must list the servers' --members addresses, " +
         "and --group-name must equal the servers' --group";
       throw error;
     });

@@ -170,7 +170,7 @@ function addWorkloadOptions(command: Command): Command {
     .addOption(choiceOption('--transport <kind>', 'transport between replicas', transports))
     .option('--rdma-address <ip>', 'IP address of the local RDMA device', parseIpAddress)
     .addOption(
-      new Option('--group <addresses>', 'measure rsl-servers at these --session-listen addresses')
+      new Option('--group <addresses>', 'measure rsl-servers at these --members addresses')
         .argParser(parseAddresses)
         .conflicts(localOnlyOptions),
     )

@@ -5,7 +5,7 @@ import type { Credentials } from '@rsl/certificates';
 /** With `at-least`, any replica may reply, but not with older data than the client last read. */
 export const readLevels = ['linearizable', 'at-least', 'local'] as const;
 
-/** A running group of `rsl-server` processes that were started with `--session-listen`. */
+/** A running group of `rsl-server` processes. */
 export interface ExternalGroupOptions {
   readonly name: string;
   readonly addresses: readonly string[];

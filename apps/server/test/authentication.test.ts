@@ -122,10 +122,6 @@ test.each([
     'CLIENT KILL USER root',
     'SAVE',
     'BGSAVE',
-    'RSL.SNAPSHOT READ x 0 1',
-    'RSL.MEMBERS REMOVE 1',
-    'RSL.LEADER TRANSFER',
-    'RSL.RESET-TIME',
     'RSL.METRICS RESET',
   ].map((command) => ['default', command]),
 ])('the user %s may not run %s, even in a transaction', async (user = '', command = '') => {

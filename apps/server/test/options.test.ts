@@ -7,15 +7,11 @@ import {
 } from '@rsl/core';
 import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { expect, test, vi } from 'vitest';
-import { backupActions } from '../src/backup/backup-actions.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
-import { leaderActions } from '../src/leader/leader-actions.ts';
-import { membersActions } from '../src/members/members-actions.ts';
-import { exitCodeOf, formatFailure } from '../src/cli-common/failure.ts';
+import { exitCodeOf, formatFailure } from '../../../packages/cli/src/common/failure.ts';
 import { numberOptions } from '../src/cli/number-options.ts';
 import { createProgram, type CliActions } from '../src/cli/program.ts';
 import type { JoinSettings, StartSettings } from '../src/cli/start-settings.ts';
-import { snapshotActions } from '../src/snapshots/snapshot-actions.ts';
 import { scaleSlowThresholds, scaleTimings } from '../src/cli/timings.ts';
 
 const members = '1=127.0.0.1:7401,2=[::1]:7402,3=localhost:7403';
@@ -34,14 +30,6 @@ async function parse(...args: readonly string[]): Promise<StartSettings | string
       join: async ({ member, ...options }) => {
         settings = { ...options, members: [], member };
       },
-      status: async () => undefined,
-      resetTime: async () => undefined,
-      inspectLog: async () => undefined,
-      inspectSnapshots: async () => undefined,
-      ...membersActions,
-      ...leaderActions,
-      ...snapshotActions,
-      ...backupActions,
     }).parseAsync([...args], { from: 'user' });
   } catch (error) {
     return `${exitCodeOf(error)} ${formatFailure(error)}`;
@@ -53,9 +41,9 @@ test('omitted options take their defaults', async () => {
   expect(await parse(...startArgs, ...requiredArgs)).toEqual({
     id: 1,
     members: [
-      { id: 1, addresses: { tcp: '127.0.0.1:7401' } },
-      { id: 2, addresses: { tcp: '[::1]:7402' } },
-      { id: 3, addresses: { tcp: 'localhost:7403' } },
+      { id: 1, addresses: { tcp: '127.0.0.1:7401', client: '127.0.0.1:7401' } },
+      { id: 2, addresses: { tcp: '[::1]:7402', client: '[::1]:7402' } },
+      { id: 3, addresses: { tcp: 'localhost:7403', client: 'localhost:7403' } },
     ],
     client: { host: '127.0.0.1', port: 6401 },
     listen: { host: '127.0.0.1', port: 7401 },
@@ -113,10 +101,6 @@ test.each([
   [['--listen', '10.0.0.1:1'], '--listen: 10.0.0.1:1 can be reached from other machines'],
   [['--skip-slot', '0'], 'Expected an integer from 1 to 9007199254740991'],
   [['--skip-slot', '9007199254740992'], 'Expected an integer from 1 to 9007199254740991'],
-  [
-    ['--session-listen', '0.0.0.0:1'],
-    '--session-listen: 0.0.0.0:1 can be reached from other machines',
-  ],
   [['--members', '1=127.0.0.1:1/127.0.0.1:0'], 'is not ID=HOST:PORT or ID=HOST:PORT/HOST:PORT'],
   [['--members', '1=127.0.0.1:1/127.0.0.1:1'], 'Two members have the same address.'],
   [['--election-timeout-ms', '99'], 'an integer from 100 to 60000 (default: 300).'],
@@ -142,9 +126,8 @@ test.each([
 
 test('a member can have an address for session clients', async () => {
   const memberList = '1=127.0.0.1:7401/127.0.0.1:7501,2=[::1]:7402/[::1]:7502,3=localhost:7403';
-  const options = ['--members', memberList, '--session-listen', '127.0.0.1:7501'];
+  const options = ['--members', memberList];
   expect(await parse(...startArgs, ...requiredArgs, ...options)).toMatchObject({
-    sessionListen: { host: '127.0.0.1', port: 7501 },
     members: [
       { addresses: { tcp: '127.0.0.1:7401', client: '127.0.0.1:7501' } },
       { addresses: { tcp: '[::1]:7402', client: '[::1]:7502' } },
@@ -248,7 +231,7 @@ test('TLS permits non-loopback addresses', async () => {
 
 test('a subcommand does not send a password to another machine in plaintext', async () => {
   vi.stubEnv('RSL_PASSWORD', 'secret');
-  expect(await parse('members', 'list', '--client', '10.0.0.1:6401')).toContain(
+  expect(await parse('members', 'list', '--address', '10.0.0.1:6401')).toContain(
     'the password would reach 10.0.0.1:6401 unencrypted',
   );
 });

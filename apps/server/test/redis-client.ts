@@ -2,7 +2,7 @@
 import { connect, type Socket } from 'node:net';
 import { once } from 'node:events';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
-import { RespReader, type RespValue } from './resp-reader.ts';
+import { RespReader, type RespValue, textOf } from './resp-reader.ts';
 
 /** Encodes a command as a RESP array. Strings are encoded as latin1. */
 export function encodeRequest(...words: readonly (string | number)[]): Buffer {
@@ -89,4 +89,10 @@ export class RedisClient {
       this.#waiters.shift()?.(value);
     }
   }
+}
+
+/** Sends one command on a new connection, and returns its reply, which must be text. */
+export async function callOnce(port: number, ...words: readonly string[]): Promise<string> {
+  const client = await RedisClient.connect(port);
+  return textOf(await client.call(...words).finally(() => client.close()));
 }

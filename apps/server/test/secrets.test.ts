@@ -6,7 +6,7 @@ import { inspect } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { joinGroup } from '../src/cli/join.ts';
 import type { JoinSettings } from '../src/cli/start-settings.ts';
-import { readOptionFile } from '../src/cli-common/read-secret.ts';
+import { readOptionFile } from '../../../packages/cli/src/common/read-secret.ts';
 
 test.each([
   ['--tls-key', '-----BEGIN PRIVATE KEY-----\nhunter2\n-----END PRIVATE KEY-----'],

@@ -46,7 +46,7 @@ export class ServerGroup {
   }
 
   async join(id: number, member: number): Promise<ServerProcess> {
-    return this.#spawn('join', id, '--member', await this.clientAddress(member));
+    return this.#spawn('join', id, '--member', await this.server(member).address());
   }
 
   #spawn(subcommand: string, id: number, ...options: readonly string[]): ServerProcess {
@@ -62,25 +62,21 @@ export class ServerGroup {
     return this.#running.get(id) as ServerProcess;
   }
 
-  async clientAddress(id: number): Promise<string> {
-    return `127.0.0.1:${await this.server(id).clientPort()}`;
-  }
-
   async connect(id: number): Promise<RedisClient> {
     return RedisClient.connect(await this.server(id).clientPort());
   }
 
   /** Runs an `rsl-server` command against server `id`. */
   async runCli(id: number, ...args: readonly string[]): Promise<CliResult> {
-    const command = new ServerProcess(...args, '--client', await this.clientAddress(id));
+    const command = new ServerProcess(...args, '--address', await this.server(id).address());
     const stderr = await command.waitForStderr();
     return { exitCode: await command.exitCode, output: command.output, stderr };
   }
 
   /** Starts the servers, and bootstraps the group through the first one. */
   async bootstrap(...ids: readonly number[]): Promise<void> {
-    for (const id of ids) this.start(id);
-    const result = await this.runCli(ids[0] ?? 1, 'init', '--members', this.formatMembers(...ids));
+    for (const id of ids) this.start(id, '--members', this.formatMembers(...ids));
+    const result = await this.runCli(ids[0] ?? 1, 'init');
     expect(result).toMatchObject({ exitCode: 0, stderr: '' });
   }
 

@@ -3,7 +3,7 @@ import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process'
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { withAdminClient } from '../src/cli-common/admin-client.ts';
+import { type AdminConnection, connectAdmin } from '@rsl/node';
 
 /** Selects between the sources and a built bundle, which starts faster. */
 const { RSL_BUILD = 'source', RSL_PROGRAMS: build = RSL_BUILD } = process.env;
@@ -32,7 +32,6 @@ export class ServerProcess {
   readonly exitCode: Promise<number | null>;
   output = '';
   readonly #child: ChildProcess;
-  readonly #args: readonly string[];
   #stderr = '';
   #onLine: () => void = () => undefined;
 
@@ -40,7 +39,6 @@ export class ServerProcess {
   constructor(...args: readonly (string | readonly string[])[]) {
     const wrapper = args.filter((arg) => typeof arg !== 'string').flat();
     const words = args.filter((arg) => typeof arg === 'string');
-    this.#args = words;
     this.#child = spawnServer(words, ['ignore', 'pipe', 'pipe'], wrapper);
     this.#child.stderr?.on('data', (bytes) => {
       this.#stderr += String(bytes);
@@ -83,12 +81,20 @@ export class ServerProcess {
     return Number(String(clients).split(':').at(-1));
   }
 
+  /** The address for the subcommands. */
+  async address(): Promise<string> {
+    return String((await this.waitForEvent('ready'))['address']);
+  }
+
+  readonly call: AdminConnection['call'] = async (name, args) => {
+    const group = String((await this.waitForEvent('ready'))['group']);
+    const node = await connectAdmin({ address: await this.address(), group });
+    return node.call(name, args, { timeoutMs: 60_000 }).finally(() => node.close());
+  };
+
   /** Creates the group of this server's `--members`, as `rsl-server init` does. */
   async createGroup(): Promise<this> {
-    const members = this.#args[this.#args.lastIndexOf('--members') + 1] ?? '';
-    await withAdminClient({ host: '127.0.0.1', port: await this.clientPort() }, (client) =>
-      client.requestWithoutClientTimeout('RSL.MEMBERS', 'INIT', members),
-    );
+    await this.call('group.create');
     return this;
   }
 

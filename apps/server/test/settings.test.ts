@@ -2,17 +2,22 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { HostPort } from '@rsl/transport-tcp';
 import { afterAll, afterEach, expect, test, vi } from 'vitest';
 import { type CliActions, createProgram } from '../src/cli/program.ts';
-import { exitCodeOf, formatFailure } from '../src/cli-common/failure.ts';
-import { listFlagsByScope, runnableCommandsOf } from '../src/settings/scopes.ts';
-import { unknownVariableWarnings, variableNameOf } from '../src/settings/variables.ts';
+import { exitCodeOf, formatFailure } from '../../../packages/cli/src/common/failure.ts';
+import { connectOptionsOf, type RemoteFlags } from '../../../packages/cli/src/common/remote.ts';
+import { listFlagsByScope, runnableCommandsOf } from '../../../packages/cli/src/settings/scopes.ts';
+import {
+  unknownVariableWarnings,
+  variableNameOf,
+} from '../../../packages/cli/src/settings/variables.ts';
 
 vi.mock('../src/cli/logger.ts');
 
 const directory = mkdtempSync(join(tmpdir(), 'rsl-settings-'));
 const path = join(directory, 'rsl.yaml');
-const host = 'id: 1\nclient: 127.0.0.1:6401\nlisten: 127.0.0.1:7401\ndata: state\n';
+const host = 'id: 1\nclient: 127.0.0.1:6401\nlisten: 127.0.0.1:7401\ndata: state\naddress: a:1\n';
 const flagsByScope = listFlagsByScope(createProgram({} as CliActions));
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -52,7 +57,7 @@ test('a flag overrides a variable, which overrides the file; the narrower scope 
 });
 
 test('--config overrides RSL_CONFIG, before or after the command, and may be JSON', async () => {
-  const file = '{"client": "a:1", "commands": {"leader": {"timeout": 7}}}';
+  const file = '{"address": "a:1", "commands": {"leader": {"timeout": 7}}}';
   for (const line of [`--config ${path} leader`, `leader show --config ${path}`]) {
     expect(await parse(line, file, { RSL_CONFIG: '/none' })).toMatchObject({ timeout: 7 });
   }
@@ -82,9 +87,11 @@ test('only the paths in the file are relative to the file', async () => {
 });
 
 test('a command reaches a wildcard address over loopback, and prefers RSL_PASSWORD', async () => {
-  const file = 'client: 0.0.0.0:6401\npassword-file: missing';
-  expect(await parse('members list', file, { RSL_PASSWORD: 'x' })).toMatchObject({
-    client: { host: '127.0.0.1', port: 6401, credentials: { password: 'x' } },
+  const file = 'address: 0.0.0.0:7401\npassword-file: missing';
+  const flags = (await parse('members list', file, { RSL_PASSWORD: 'x' })) as RemoteFlags;
+  expect(connectOptionsOf(flags.address[0] as HostPort, flags)).toMatchObject({
+    address: '127.0.0.1:7401',
+    auth: { password: 'x' },
   });
 });
 

@@ -2,13 +2,9 @@
 import { RslError } from '@rsl/core';
 import { expect, test, vi } from 'vitest';
 import { LogSink } from '../src/cli/log-sink.ts';
-import { backupActions } from '../src/backup/backup-actions.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
-import { leaderActions } from '../src/leader/leader-actions.ts';
-import { membersActions } from '../src/members/members-actions.ts';
 import { createProgram } from '../src/cli/program.ts';
 import { startServer } from '../src/cli/start.ts';
-import { snapshotActions } from '../src/snapshots/snapshot-actions.ts';
 import { FakeReplica } from './fake-replica.ts';
 
 const startReplica = vi.hoisted(() => vi.fn());
@@ -32,18 +28,11 @@ test('the process exits if the replica stops before clients are served', async (
     replica.fail(new RslError('RSL_STORAGE_FAILED', 'the disk is gone'));
     return replica;
   });
-  const inspectActions = { inspectLog: async () => {}, inspectSnapshots: async () => {} };
-  const otherActions = { join: async () => {}, status: async () => {}, ...inspectActions };
   const args = ['--listen', '127.0.0.1:0', '--data', '/nowhere', '--log-level', 'silent'];
   // Resolving `localhost` delays listening until after the replica has stopped.
   await createProgram({
     start: startServer,
-    resetTime: async () => {},
-    ...otherActions,
-    ...membersActions,
-    ...leaderActions,
-    ...snapshotActions,
-    ...backupActions,
+    join: async () => {},
   }).parseAsync(['start', '--id', '1', '--client', 'localhost:0', ...args], { from: 'user' });
   await vi.waitFor(() => expect(exit).toHaveBeenCalledWith(1), 20_000);
   expect(String(writeStderr.mock.calls[0]?.[0])).toContain('RSL_STORAGE_FAILED');

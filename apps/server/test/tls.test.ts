@@ -116,10 +116,9 @@ test.each([
   expect(keyspace.size).toBe(0);
 });
 
-test("a member's certificate can only ask for the status", async () => {
+test("a member's certificate has no role on the Redis port", async () => {
   const { connect, lines } = await start();
   const client = await connect(await issueMemberCertificate(authority, { group, id: 1 }));
-  expect(await client.call('RSL.STATUS')).toContain('"mode":"tls-only"');
   expect(await client.call('GET', 'k')).toEqual({ text: expect.stringMatching(/^NOPERM/) });
   expect(lines).toMatchObject([{ event: 'missing-role', user: 'member' }]);
 });

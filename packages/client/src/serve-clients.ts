@@ -113,7 +113,9 @@ export async function serveClients<C, R>(
 
 type GatewayOptions = ServeClientsOptions &
   typeof internalOptions &
-  Required<Omit<ServeClientsOptions, 'administer' | 'stateMachine'>> & { readonly users: Users | undefined };
+  Required<Omit<ServeClientsOptions, 'administer' | 'stateMachine'>> & {
+    readonly users: Users | undefined;
+  };
 
 class Gateway<C, R> implements ClientServer {
   readonly #connections = new Set<GatewayConnection>();
@@ -146,7 +148,12 @@ class Gateway<C, R> implements ClientServer {
     const sharedOptions = { replica, group, query, queryRole, hub, access, leaderHint, ...bounds };
     listener.serve((connection: ClientConnection) => {
       const onClosed = (): void => void this.#connections.delete(gatewayConnection);
-      const gatewayConnection = new GatewayConnection({ connection, onClosed, administer, ...sharedOptions });
+      const gatewayConnection = new GatewayConnection({
+        connection,
+        onClosed,
+        administer,
+        ...sharedOptions,
+      });
       this.#connections.add(gatewayConnection);
       return gatewayConnection;
     });

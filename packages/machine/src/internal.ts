@@ -16,7 +16,13 @@ export { checkEffectHandlers } from './work/effect-runner.ts';
 export { workOf } from './work/pending-work.ts';
 export { encodeReport, FollowUp, isReport, Report, updateKinds } from './work/work-commands.ts';
 export { decodeRecord, isSetAside, payloadOf } from './work/work-item.ts';
-export { collectDefinitions, definitionOf, machineOf, moduleOf, withCopies } from './define-machine.ts';
+export {
+  collectDefinitions,
+  definitionOf,
+  machineOf,
+  moduleOf,
+  withCopies,
+} from './define-machine.ts';
 export type { MachineSource } from './define-machine.ts';
 export type { AnyDefinition } from './definition.ts';
 export { type LoadedRelease, type ReleaseCopies, versionOf } from './release-copies.ts';

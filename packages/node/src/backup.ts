@@ -131,7 +131,7 @@ export async function openCurrentSnapshot(
 
 /** Makes a verified and durable copy of a local or remote snapshot, and closes `reader`. */
 export async function writeBackup(
-  reader: SnapshotReader,
+  reader: Omit<SnapshotReader, 'verify'>,
   options: Omit<CopySnapshotOptions, 'meta' | 'read'>,
 ): Promise<Backup> {
   try {

@@ -5,6 +5,7 @@ import type { Command } from 'commander';
 import { parse } from 'shell-quote';
 import { createProgram as createBench } from '../../../apps/bench/src/program.ts';
 import { createProgram as createServer } from '../../../apps/server/src/cli/program.ts';
+import { addOperatorCommands, createBaseProgram } from '../../../packages/cli/src/index.ts';
 import { allFiles, read } from '../../repo/conventions/source-files.ts';
 import { stepsFor } from '../../repo/scripts.mjs';
 import type { Block } from './blocks.ts';
@@ -12,6 +13,7 @@ import type { Block } from './blocks.ts';
 // The programs are only inspected, so they need no actions.
 const [server, bench] = [createServer({} as never), createBench({} as never)];
 const programs = new Map([
+  ['rsl', addOperatorCommands(createBaseProgram('rsl'))],
   ['rsl-server', server],
   ['@rsl/server', server],
   ['rsl-bench', bench],

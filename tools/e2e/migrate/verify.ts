@@ -24,9 +24,5 @@ export async function countMissingKeys(
 export async function fetchSnapshotDigest(
   server: ServerProcess,
 ): Promise<{ slot: number; digest: string }> {
-  const reply = await connectAndSend(server.endpoint, ['RSL.SNAPSHOT', 'SAVE'], hangTimeoutMs);
-  if (typeof reply !== 'string') {
-    throw new Error(`unexpected RSL.SNAPSHOT SAVE reply: ${JSON.stringify(reply)}`);
-  }
-  return (JSON.parse(reply) as { meta: { slot: number; digest: string } }).meta;
+  return (await server.call('snapshot.save')).meta;
 }

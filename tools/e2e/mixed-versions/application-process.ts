@@ -22,7 +22,6 @@ const { positionals, values: flags } = parseArgs({
     listen: text,
     client: text,
     admin: text,
-    'session-listen': text,
     'retain-slots': text,
     // These two are ignored.
     'group-version-max': text,
@@ -34,14 +33,9 @@ if (positionals[0] === 'restore') {
   process.exit(0);
 }
 
-/** Parses `1=PEER_ADDRESS/CLIENT_ADDRESS,…`. */
+/** Parses `1=ADDRESS,…`. */
 const parseMembers = (list: string): MemberAddresses =>
-  Object.fromEntries(
-    list.split(',').map((member) => {
-      const [id, tcp, client] = member.split(/[=/]/);
-      return [id, { tcp, client }];
-    }),
-  );
+  Object.fromEntries(list.split(',').map((member) => member.split('=')));
 
 const logAt = (level: number) => (fields: object, msg: string) => {
   const replacer = (_: string, value: unknown): unknown =>
@@ -49,7 +43,7 @@ const logAt = (level: number) => (fields: object, msg: string) => {
   console.log(JSON.stringify({ level, ...fields, msg }, replacer));
 };
 
-const ownEntry = `${flags.id}=${flags.listen}/${flags['session-listen']}`;
+const ownEntry = `${flags.id}=${flags.listen}`;
 const node = await startNode({
   machine: journal,
   id: Number(flags.id),

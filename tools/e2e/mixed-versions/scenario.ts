@@ -80,7 +80,7 @@ export class Scenario {
     this.#members = [1, 2, 3].map(() => this.#createMember(this.#earlier));
     await this.#startGroup(this.#members);
     // Members 6 and 7 belong to the restored groups.
-    const addresses = options.slice(0, 5).map(({ sessionPort }) => `127.0.0.1:${sessionPort}`);
+    const addresses = options.slice(0, 5).map(({ peerPort }) => `127.0.0.1:${peerPort}`);
     for (const revision of [this.#earlier, workingTree])
       this.#load.startClients(launcher, revision, addresses);
     for (const member of this.#members) await this.#load.attach(member);

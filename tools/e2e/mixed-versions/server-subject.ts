@@ -22,7 +22,7 @@ async function withRedis<T>(member: Member, use: (redis: Redis) => Promise<T>): 
 export function createServerSubject(earlier: Revision): Subject {
   const cli = (member: Member, ...args: string[]): Promise<string> => {
     const revision = member.revision === earlier ? workingTree : earlier;
-    const allArgs = [...args, '--client', member.clientAddress];
+    const allArgs = [...args, '--address', member.server.address];
     return member.options.launcher.start(revision, programOf(revision), allArgs).exit;
   };
   return {
@@ -33,7 +33,7 @@ export function createServerSubject(earlier: Revision): Subject {
     expectedState: expectedRedisState,
     readState: (member, writer) => withRedis(member, (redis) => readRedisState(redis, writer)),
     status: (member) => withRedis(member, fetchStatus),
-    createGroup: (member) => cli(member, 'init', '--members', member.options.members, ...timeout),
+    createGroup: (member) => cli(member, 'init', ...timeout),
     waitUntilCanStop: (member) => cli(member, 'can-stop', '--wait', seconds),
     transferLeadership: (via, to) => cli(via, 'leader', 'transfer', `${to.id}`, ...timeout),
     async replace(via, removed, added) {

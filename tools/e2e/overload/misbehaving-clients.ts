@@ -5,7 +5,7 @@ import type { ServerProcess } from '../../cluster/servers.ts';
 import { encodeCommand } from './encode-command.ts';
 
 interface Misbehavior {
-  readonly port: 'clientPort' | 'sessionPort' | 'peerPort';
+  readonly port: 'clientPort' | 'peerPort';
   /** Each server gets this many new connections per second. The client never closes one. */
   readonly perSecond: number;
   /** Sent once. The client then neither reads nor writes. */
@@ -31,8 +31,8 @@ const misbehaviors = {
   unfinishedTransaction: onRedisPort(2, multi + setLarge),
   protocolError: onRedisPort(2, '*1\r\n$-7\r\n'),
   costlyTransaction: onRedisPort(0.2, multi + costlyReads + encodeCommand('EXEC')),
-  idleSession: { port: 'sessionPort', perSecond: 2, bytes: nothing },
-  garbageSession: { port: 'sessionPort', perSecond: 2, bytes: garbage },
+  idleSession: { port: 'peerPort', perSecond: 2, bytes: nothing },
+  garbageSession: { port: 'peerPort', perSecond: 2, bytes: garbage },
   idlePeer: { port: 'peerPort', perSecond: 2, bytes: nothing },
   garbagePeer: { port: 'peerPort', perSecond: 2, bytes: garbage },
 } satisfies Record<string, Misbehavior>;

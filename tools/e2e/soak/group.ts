@@ -97,7 +97,6 @@ export class Group {
       id,
       host,
       peerPort,
-      sessionPort: peerPort + 1,
       clientPort: peerPort + 2,
       directory: join(this.#directory, `${name}-${id}`),
       logFile: join(this.#directory, `${name}-${id}.log`),

@@ -16,9 +16,8 @@ const { values } = parseArgs({
   options: { id: text, members: text, data: text, client: text, listen: text },
 });
 
-/** Keeps the first address of each `ID=PEERS/CLIENTS`: peers and clients share that port. */
 const parseMembers = (list: string): Record<string, string> =>
-  Object.fromEntries(list.split(',').map((member) => member.split(/[=/]/, 2) as [string, string]));
+  Object.fromEntries(list.split(',').map((member) => member.split('=') as [string, string]));
 
 const node = await startNode({
   machine,

@@ -2,7 +2,6 @@
 import { fileURLToPath } from 'node:url';
 import type { ReplicaStatus } from '@rsl/core';
 import type { SavedSnapshot } from '@rsl/snapshot';
-import { connectAndSend, ErrorReply } from '../../cluster/connection.ts';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
 import { MembershipOperator } from '../../cluster/membership-operator.ts';
 import { createGroup, type ServerProcess, serverProgramPath } from '../../cluster/servers.ts';
@@ -46,10 +45,9 @@ export const serverProgram: Program = {
       `--election-timeout-ms 3000 --timeout-ms ${hangTimeoutMs} --disk-stall-ms ${hangTimeoutMs}`,
     ].flatMap((flags) => flags.split(' ')),
   create: (first) => createGroup([first]),
-  status: (member) => callServer(member, 'RSL.STATUS'),
-  save: (member) => callServer(member, 'RSL.SNAPSHOT', 'SAVE'),
-  transfer: (member, to) =>
-    callServer(member, 'RSL.LEADER', 'TRANSFER', `${to}`, 'TIMEOUT', '30000'),
+  status: (member) => member.call('node.status'),
+  save: (member) => member.call('snapshot.save'),
+  transfer: (member, to) => member.call('leader.transfer', { to }, { timeoutMs: 30_000 }),
   replace: (kept, removed, added) =>
     new MembershipOperator([...kept, removed, added]).changeMembers(
       [...kept, added].map(({ id }) => id),
@@ -62,10 +60,4 @@ async function callNode<T>(member: ServerProcess, ...call: [Operation, ...unknow
   const response = await fetch(`http://${host}:${port}`, request);
   if (!response.ok) throw new Error(await response.text());
   return (await response.json()) as T;
-}
-
-async function callServer<T>(member: ServerProcess, ...args: string[]): Promise<T> {
-  const reply = await connectAndSend(member.endpoint, args, hangTimeoutMs);
-  if (reply instanceof ErrorReply) throw new Error(reply.text);
-  return JSON.parse(reply as string) as T;
 }

@@ -92,8 +92,8 @@ export class FakeCluster implements ClusterUnderTest {
   }
 
   #reply([command = '', key = '', value]: readonly string[], replica: number): string {
-    if (command === 'RSL.STATUS') return this.#status();
-    if (command === 'RSL.SNAPSHOT') return this.#snapshot(replica);
+    if (command === 'RSL.STATUS') return this.#status(replica);
+    if (command === 'SAVE') return '+OK\r\n';
     const input = { command, key, ...(value === undefined ? {} : { value }) } as RedisInput;
     const state = this.#state.get(key) ?? null;
     const isBuggy = ++this.#commandCount % bugInterval === 0;
@@ -121,15 +121,18 @@ export class FakeCluster implements ClusterUnderTest {
     return applyCommand(state, input).output;
   }
 
-  #snapshot(replica: number): string {
+  #status(replica: number): string {
     const hasDiverged = replica === 2 && this.#bug === 'has a different snapshot on one replica';
-    return encode(JSON.stringify({ meta: { slot: 1, digest: hasDiverged ? 'b' : 'a' } }));
-  }
-
-  #status(): string {
+    const server = { snapshots: { retained: [{ slot: 1, digest: hasDiverged ? 'b' : 'a' }] } };
     const alarms = this.#bug === 'raises an alarm' ? 1 : 0;
     return encode(
-      JSON.stringify({ self: 1, pendingCommands: 0, executedThrough: 1, counters: { alarms } }),
+      JSON.stringify({
+        self: 1,
+        pendingCommands: 0,
+        executedThrough: 1,
+        counters: { alarms },
+        server,
+      }),
     );
   }
 }

@@ -79,9 +79,10 @@ async function areSnapshotsEqual({ endpoints }: ClusterUnderTest): Promise<boole
 }
 
 async function saveSnapshot(endpoint: Endpoint): Promise<SnapshotMeta> {
-  const reply = await sendOrThrow(endpoint, ['RSL.SNAPSHOT', 'SAVE'], hangTimeoutMs);
-  if (typeof reply !== 'string') throw new Error('expected a string reply to RSL.SNAPSHOT SAVE');
-  return (JSON.parse(reply) as { meta: SnapshotMeta }).meta;
+  await sendOrThrow(endpoint, ['SAVE'], hangTimeoutMs);
+  const reply = await sendOrThrow(endpoint, ['RSL.STATUS'], hangTimeoutMs);
+  if (typeof reply !== 'string') throw new Error('expected a string reply to RSL.STATUS');
+  return JSON.parse(reply).server.snapshots.retained[0] as SnapshotMeta;
 }
 
 const keysPerRequest = 500;

@@ -56,7 +56,7 @@ export class ProcessCluster implements ClusterUnderTest, FaultInjector {
     });
     this.endpoints = this.#servers.map(({ endpoint }) => endpoint);
     this.sessionAddresses = this.#servers.map(
-      ({ options: { host, sessionPort } }) => `${host.address}:${sessionPort}`,
+      ({ options: { host, peerPort } }) => `${host.address}:${peerPort}`,
     );
   }
 

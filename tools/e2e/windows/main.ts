@@ -85,6 +85,7 @@ const checkServer: Check = async (wine, cwd) => {
   const ids = [1, 2, 3];
   const members = ['--members', ids.map((id) => `${id}=127.0.0.1:${firstPort + id - 1}`).join()];
   const portOf = (id: number) => firstPort + id + 2;
+  const address = (id: number) => ['--address', `127.0.0.1:${firstPort + id - 1}`];
   const client = (id: number) => ['--client', `127.0.0.1:${portOf(id)}`];
   const send = (id: number, ...args: string[]) =>
     connectAndSend({ host: '127.0.0.1', port: portOf(id) }, args, 60_000);
@@ -95,13 +96,13 @@ const checkServer: Check = async (wine, cwd) => {
   const admin = (...args: string[]) => wine.run(cwd, serverMain, ...args);
 
   await Promise.all(ids.map(start));
-  await admin('init', ...members, ...client(1));
+  await admin('init', ...address(1));
   assert.equal(await send(1, 'SET', 'greeting', 'hello'), 'OK');
   assert.equal(await send(2, 'EVAL', "return redis.call('APPEND', 'greeting', '!')", '0'), 6);
   await wine.killAll();
   await Promise.all(ids.map(start));
   assert.equal(await send(3, 'GET', 'greeting'), 'hello!');
-  assert.match(await admin('status', ...client(2)), /leader/);
+  assert.match(await admin('status', ...address(2)), /leader/);
   await admin('inspect', 'log', '1/log');
 };
 

@@ -127,8 +127,8 @@ export class ServerGroup implements Group {
   /** Prepares to send `count` copies of an encoded bundle of commands as a session client. */
   overSession(method: 'propose' | 'query', bundle: Uint8Array, count = 1): PreparedRequest {
     const send = async (): Promise<string> => {
-      const { host, sessionPort } = this.#leader.options;
-      const addresses = [`${host.address}:${sessionPort}`];
+      const { host, peerPort } = this.#leader.options;
+      const addresses = [`${host.address}:${peerPort}`];
       const client = connectClient({ group: 'default', addresses, connector: tcpConnector() });
       try {
         const calls = Array.from({ length: count }, () => client[method](bundle));

@@ -156,7 +156,7 @@ export async function checkServerFixture(release: string, kind: LogKind): Promis
 
   // The client that was blocked on this key is gone, so it must not take the item.
   expect(await client.call('RPUSH', 'snapshot:empty', 'item')).toBe(1);
-  expect(await client.call('RSL.SNAPSHOT', 'SAVE')).toContain('.snapshot');
+  expect(await client.call('SAVE')).toBe('OK');
   server.signal('SIGTERM');
   expect(await server.exitCode).toBe(0);
   const restarted = await startServer(data, address, kind);

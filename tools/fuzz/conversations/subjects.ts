@@ -1,7 +1,7 @@
 /** What differs between the programs under test: a node with a typed machine, and rsl-server. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { connect, silentLogger } from '@rsl/node';
+import { connect, connectAdmin, silentLogger } from '@rsl/node';
 import { type Command, textCodec } from '@rsl/server/codec';
 import { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
@@ -18,7 +18,7 @@ import { type Call, machineCommand, machineQuery, serverCommand, type Shape } fr
 /** An admin's connection to the first node. It does nothing extreme. */
 export interface Bystander {
   /** The clients that can talk to this program, each with the port that it uses. */
-  readonly clients: readonly (readonly [Client, 'clientPort' | 'peerPort' | 'sessionPort'])[];
+  readonly clients: readonly (readonly [Client, 'clientPort' | 'peerPort'])[];
   createGroup(): Promise<unknown>;
   /** Writes a few bytes. Resolves if the replicated data is too close to its limit for that. */
   write(): Promise<unknown>;
@@ -99,7 +99,7 @@ const machine: Subject = {
 const server: Subject = {
   name: 'rsl-server',
   program: serverProgramPath('production'),
-  async connect({ endpoint, options: { members } }) {
+  async connect({ address, endpoint }) {
     const redis = new Redis({
       ...atMostOnceOptions,
       ...endpoint,
@@ -121,8 +121,13 @@ const server: Subject = {
     const isNearLimit = async (): Promise<boolean> =>
       (await field('used_memory')) > 0.9 * (await field('maxmemory'));
     return {
-      clients: [resp, resp, resp, [frameClient(bundle, bundle), 'sessionPort']],
-      createGroup: () => redis.call('RSL.MEMBERS', 'INIT', members, 'TIMEOUT', hangTimeoutMs),
+      clients: [resp, resp, resp, [frameClient(bundle, bundle), 'peerPort']],
+      createGroup: async () => {
+        const node = await connectAdmin({ address, auth });
+        await node
+          .call('group.create', {}, { timeoutMs: hangTimeoutMs })
+          .finally(() => node.close());
+      },
       write: () =>
         redis.set('beat', '1').catch(async (error: Error) => {
           if (!error.message.startsWith('OOM') || !(await isNearLimit())) throw error;

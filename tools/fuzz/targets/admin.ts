@@ -6,17 +6,6 @@ import { ok } from 'node:assert';
 import { EventEmitter } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { RslError, silentLogger } from '@rsl/core';
-import { Args } from '../../../apps/server/src/args.ts';
-import {
-  InvalidReplyError,
-  parseJsonReply,
-  parseReply,
-} from '../../../apps/server/src/cli-common/admin-reply.ts';
-import type { ServerContext } from '../../../apps/server/src/server-commands/command-types.ts';
-import { leaderCommand } from '../../../apps/server/src/server-commands/leader.ts';
-import { membersCommand } from '../../../apps/server/src/server-commands/members.ts';
-import { asyncSnapshotCommands } from '../../../apps/server/src/server-commands/snapshots.ts';
-import { CommandError } from '../../../apps/server/src/state-commands/command.ts';
 import type { AdminTarget } from '../../../packages/admin/src/api.ts';
 import { Actions } from '../../../packages/admin/src/http/actions.ts';
 import { authenticateRequest } from '../../../packages/admin/src/http/authentication.ts';
@@ -28,6 +17,9 @@ import {
   type Route,
 } from '../../../packages/admin/src/http/routes.ts';
 import { createUsers } from '../../../packages/client/src/access/users.ts';
+import { answerAdminRequest } from '../../../packages/client/src/gateway/admin-requests.ts';
+import { createAdministration } from '../../../packages/node/src/administration/administration.ts';
+import { parseReply } from '../../../packages/node/src/administration/connect-admin.ts';
 import { type Decoder, type FuzzTarget, hasCode, oneOf } from '../target.ts';
 
 const bytesOf = (texts: readonly string[]): Buffer[] => texts.map((text) => Buffer.from(text));
@@ -138,54 +130,38 @@ const httpRequests: Decoder = {
   },
 };
 
-const server = {
-  replica,
-  limits: { timeoutMs: 1, outputBytesMax: 1_024 },
-  members: { layer: { group: { members } }, state: { members }, change: changed },
-  snapshots: { save: saved, fetch: saved, pause() {}, resume() {}, read: resolving([]), list: [] },
-} as unknown as ServerContext;
-const snapshotCommand = asyncSnapshotCommands.filter(({ name }) => name === 'rsl.snapshot');
-const commandSeeds: Readonly<Record<string, readonly string[]>> = {
-  'rsl.members': [
-    'LIST',
-    'INIT 1=db1:1/db1:2,2=rdma:[::1]:3 TIMEOUT 5',
-    'REPLACE 2,3 4=db4:1 FORCE',
-    'ADDRESS 1 db9:1',
-    'add 4=a:1',
-    'remove 1',
-    'promote 1',
-    'demote 1',
-    'renew 1',
-    'cookie é',
-  ],
-  'rsl.leader': [
-    'show',
-    'transfer 2 TIMEOUT 9',
-    'campaign',
-    'priority -3',
-    'veto on',
-    'evict 1,2',
-    'election-timeout 500',
-  ],
-  'rsl.snapshot': ['SAVE', 'FETCH', 'LIST', 'PAUSE', 'RESUME', 'READ abc 0 10'],
-};
-
-/** The input holds the arguments, separated by spaces. */
-const adminCommands = [membersCommand, leaderCommand, ...snapshotCommand].map(
-  (command): Decoder => ({
-    seeds: () => bytesOf(commandSeeds[command.name] ?? []),
-    async run(input, measure) {
-      const args = new Args();
-      args.resetTo(bufferOf(input));
-      let start = 0;
-      for (const { length } of bufferOf(input).toString('latin1').split(' ')) {
-        args.add(start, start + length);
-        start += length + 1;
-      }
-      await measure(() => command.run(server, args, '127.0.0.1:50000'));
-    },
-  }),
+const administer = createAdministration(
+  {
+    replica,
+    members: { change: changed, list: () => members, layer: {} },
+    snapshots: { list: [] },
+    setAside: { list: resolving([]), retry: resolving(0) },
+  } as never,
+  [],
+  silentLogger,
 );
+
+/** The input holds the name of an operation, a space, and its arguments. */
+const adminRequests: Decoder = {
+  seeds: () =>
+    bytesOf([
+      'members.list {}',
+      'members.change {"remove":[2,3],"add":{"4":"db4:1"},"force":true}',
+      'leader.transfer {"to":2}',
+      'leader.configure {"priority":-3,"canLead":false,"withholdFrom":[1,2]}',
+      'set-aside.list {"after":0}',
+      'set-aside.retry {"ids":[1]}',
+    ]),
+  async run(input, measure) {
+    const [name = ''] = bufferOf(input).toString('latin1').split(' ');
+    // The fakes lack what the other operations need.
+    const operation = /^(group|snapshot|node)\./.test(name) ? 'snapshot.read' : name;
+    const client = { user: 'ann', role: 'admin', memberIds: undefined } as const;
+    const request = { ...client, operation, timeoutMs: 1, signal: replica.ended };
+    const bytes = input.subarray(name.length + 1);
+    await measure(() => answerAdminRequest(administer, request, { bytes, pendingCount: 1 }));
+  },
+};
 
 const hash = `$scrypt-sha256$ln=15,r=8,p=1$${'A'.repeat(22)}$${'B'.repeat(43)}`;
 
@@ -195,11 +171,8 @@ const usersFiles: Decoder = {
 };
 
 const replies: Decoder = {
-  seeds: () => bytesOf([':12\r\n', '-ERR no\r\n', '$22\r\n{"members":[{"id":1}]}\r\n']),
-  run(input, measure) {
-    const reply = measure(() => parseReply(bufferOf(input)));
-    if (Buffer.isBuffer(reply)) measure(() => parseJsonReply(reply));
-  },
+  seeds: () => bytesOf(['{"members":[{"id":1}]}']),
+  run: (input, measure) => void measure(() => parseReply(input)),
 };
 
 export const target: FuzzTarget = {
@@ -208,20 +181,13 @@ export const target: FuzzTarget = {
       (name) => `packages/admin/src/http/${name}.ts`,
     ),
     'packages/client/src/access/users-file.ts',
-    'apps/server/src/cli-common/admin-reply.ts',
-    'apps/server/src/leader/election-subcommands.ts',
-    'apps/server/src/leader/leader-subcommands.ts',
-    'apps/server/src/members/member-list.ts',
-    'apps/server/src/members/members-subcommands.ts',
-    ...['admin-arguments', 'leader', 'members', 'snapshots'].map(
-      (name) => `apps/server/src/server-commands/${name}.ts`,
-    ),
+    'packages/client/src/gateway/admin-requests.ts',
+    'packages/node/src/administration/administration.ts',
   ],
   inputBytesMax: 16 * 1024,
   isRefusal: (error) =>
     (error instanceof HttpError && error.reply.status !== 500) ||
-    error instanceof CommandError ||
-    error instanceof InvalidReplyError ||
+    hasCode('RSL_FRAME_INVALID')(error) ||
     hasCode('RSL_INVALID_OPTION')(error),
-  ...oneOf(httpRequests, ...adminCommands, usersFiles, replies),
+  ...oneOf(httpRequests, adminRequests, usersFiles, replies),
 };

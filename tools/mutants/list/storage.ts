@@ -172,10 +172,8 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'S9: does not abandon the survivor’s old store',
-    file: 'apps/server/src/recover/recover.ts',
-    find:
-      'lockedLog.abandon({ slot: initialState.slot, digest: ' +
-      'initialState.digest, where: resolve(to) });',
+    file: 'packages/cli/src/backup/recover.ts',
+    find: 'else lockedLog.abandon(successor);',
     replace: '',
     killer: 'apps/server/test/integration/recovered-group.test.ts',
   },

@@ -13,7 +13,7 @@ describe.each(published)('the README of $name', ({ name, path }) => {
   // The introduction and the first section.
   const start = text.split(/^## /m).slice(0, 2).join('');
   const [install = '', ...examples] = start.match(/^```\w+\n[\s\S]*?^```/gm) ?? [];
-  const isLibrary = path.startsWith('packages/');
+  const isLibrary = path.startsWith('packages/') && name !== 'rsl';
 
   test('starts with a line that installs everything that the first example needs', () => {
     expect(install).toMatch(/^```sh\nnpm install /);

@@ -9,6 +9,7 @@ import { spawnArguments } from '../command-line.mjs';
 export const root = fileURLToPath(new URL('../../../', import.meta.url));
 export const packages = [
   'admin',
+  'cli',
   'client',
   'config-change',
   'core',

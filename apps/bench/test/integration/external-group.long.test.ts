@@ -54,5 +54,5 @@ test('rejects options that apply only to a local group', async () => {
 
 test('fails with a hint if the group name is wrong', async () => {
   const other = measure('--group-name', 'other');
-  await expect(other).rejects.toThrow(/--group must list the servers' --session-listen/);
+  await expect(other).rejects.toThrow(/--group must list the servers' --members/);
 }, 60_000);

@@ -13,34 +13,26 @@ const program = nodeArgsFor('server');
 export class SingleNodeServer {
   readonly #child: ChildProcess;
   readonly #folder: string;
-  /** The `--session-listen` address. */
+  /** The address in `--members`. */
   readonly address: string;
 
   static async start(): Promise<SingleNodeServer> {
-    const [peer, session] = await findFreePorts(2);
-    const server = new SingleNodeServer(`127.0.0.1:${peer}`, `127.0.0.1:${session}`);
+    const [peer] = await findFreePorts(1);
+    const server = new SingleNodeServer(`127.0.0.1:${peer}`);
     for await (const line of createInterface(server.#child.stdout ?? process.stdin)) {
-      const { clients, event } = JSON.parse(line) as { clients: string; event?: string };
+      const { event } = JSON.parse(line) as { event?: string };
       if (event === 'leading') return server;
       if (event !== 'ready') continue;
-      const members = `1=127.0.0.1:${peer}/${server.address}`;
-      execFileSync(process.execPath, [
-        ...program,
-        'init',
-        '--members',
-        members,
-        '--client',
-        clients,
-      ]);
+      execFileSync(process.execPath, [...program, 'init', '--address', server.address]);
     }
     throw new Error('rsl-server exited before it became the leader');
   }
 
-  private constructor(peer: string, session: string) {
-    this.address = session;
+  private constructor(peer: string) {
+    this.address = peer;
     this.#folder = mkdtempSync(join(tmpdir(), 'rsl-bench-server-'));
-    const members = ['--id', '1', '--members', `1=${peer}/${session}`];
-    const flags = ['--session-listen', session, '--client', '127.0.0.1:0', '--data', this.#folder];
+    const members = ['--id', '1', '--members', `1=${peer}`];
+    const flags = ['--client', '127.0.0.1:0', '--data', this.#folder];
     this.#child = spawn(process.execPath, [...program, 'start', ...members, ...flags], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });

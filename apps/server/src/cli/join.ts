@@ -21,10 +21,12 @@ async function fetchMembers(
   { id, listen, ...settings }: Omit<JoinSettings, 'member'>,
 ): Promise<readonly PeerAddress[]> {
   const isRestart = hasLog(settings);
-  const status = await withConnection(member, (node) => node.call('node.identity')).catch((error: unknown) => {
-    if (isRestart) return undefined;
-    throw error;
-  });
+  const status = await withConnection(member, (node) => node.call('node.identity')).catch(
+    (error: unknown) => {
+      if (isRestart) return undefined;
+      throw error;
+    },
+  );
   if (status === undefined) return [];
   const { members } = status;
   const transport = settings.transport === 'rdma' ? 'rdma' : 'tcp';

@@ -3,7 +3,17 @@ import type { LeaseOptions, PeerAddress } from '@rsl/core';
 import { type HostPort, parseAddress } from '@rsl/transport-tcp';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { addOperatorCommands, createBaseProgram } from 'rsl';
-import { addPasswordOptions, collectSkipSlot, parseBoundedInteger, parseGroupName, parseHostPort, parseMemberList, parseNvmLogPath, parsePriority, parseReplicaId } from 'rsl/internal';
+import {
+  addPasswordOptions,
+  collectSkipSlot,
+  parseBoundedInteger,
+  parseGroupName,
+  parseHostPort,
+  parseMemberList,
+  parseNvmLogPath,
+  parsePriority,
+  parseReplicaId,
+} from 'rsl/internal';
 import { addAdminOptions } from '../admin/admin-options.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { maxMemoryBytesMin } from '../memory/memory-plan.ts';
@@ -51,15 +61,22 @@ export function createProgram(actions: CliActions): Command {
     .description('Runs a new replica, which waits until `members add` makes it a member.')
     .optionsGroup(basicHeading)
     .requiredOption('--member <host:port>', 'address of any member, as in --members', parseHostPort)
-    .requiredOption('--listen <host:port>', 'listen address for peers and operators', parseHostPort);
+    .requiredOption(
+      '--listen <host:port>',
+      'listen address for peers and operators',
+      parseHostPort,
+    );
   addReplicaOptions(addPasswordOptions(join)).action(({ member, ...flags }: JoinFlags) =>
     actions.join({ ...resolveSettings(flags), member }),
   );
   const settingsOf = (flags: StartFlags) => doctorSettingsOf(flags, () => resolveSettings(flags));
-  return addOperatorCommands(root, { machine, doctor: { commands: [start, join], settingsOf } });
+  return addOperatorCommands(root, {
+    machine: createReplayMachine,
+    doctor: { commands: [start, join], settingsOf },
+  });
 }
 
-function machine() {
+export function createReplayMachine() {
   const stateMachine = new KeyValueMachine(/* queryReplyBytesMax */ 0);
   return { stateMachine, describe: () => ({ keys: stateMachine.keyspace.size }) };
 }

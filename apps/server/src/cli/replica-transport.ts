@@ -17,7 +17,7 @@ export function createNetwork(
   const options = { allowPlaintext, ...(security.tls && { tls: security.tls }) };
   const limits = { connectionsMax: settings.maxConnections };
   const { client, ...peer } = members.find((member) => member.id === id)?.addresses ?? {};
-  const separate = Object.values(peer).includes(client) ? undefined : client;
+  const separate = Object.values(peer).includes(client ?? '') ? undefined : client;
   const createListener = () =>
     security.registerForTlsReload(tcpListener(separate ?? listen, { ...options, ...limits }));
   const createRdma = () =>
@@ -26,7 +26,10 @@ export function createNetwork(
   const { clients, transport: bulk } =
     separate === undefined
       ? security.registerForTlsReload(tcpEndpoint({ listen, ...options, clients: limits }))
-      : { transport: security.registerForTlsReload(tcp({ listen, ...options })), clients: createListener() };
+      : {
+          transport: security.registerForTlsReload(tcp({ listen, ...options })),
+          clients: createListener(),
+        };
   // With `both`, small messages such as votes use RDMA, and commands and snapshots use TCP.
   return { clients, transport: transport === 'tcp' ? bulk : lanes({ votes: createRdma(), bulk }) };
 }

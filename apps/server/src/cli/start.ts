@@ -1,12 +1,7 @@
 /** `rsl-server start`: starts the node and the listener for Redis clients, and handles shutdown. */
 import type { AdminHandler } from '@rsl/admin';
 import type { ConfigChange } from '@rsl/config-change';
-import {
-  type Logger,
-  type Replica,
-  type RslError,
-  readProcessLimits,
-} from '@rsl/core';
+import { type Logger, type Replica, type RslError, readProcessLimits } from '@rsl/core';
 import { jsRuntime } from '@rsl/core/internal';
 import { type NodeSnapshotOptions, type RslNode, startNode } from '@rsl/node';
 import { formatAddress, isLoopback } from '@rsl/transport-tcp';

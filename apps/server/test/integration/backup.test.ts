@@ -51,8 +51,13 @@ async function connectToFirst([server]: readonly ServerProcess[]): Promise<Redis
   return RedisClient.connect(await (server as ServerProcess).clientPort());
 }
 
-const addressOfFirst = async ([server]: readonly ServerProcess[]): Promise<string> =>
-  `127.0.0.1:${await (server as ServerProcess).clientPort()}`;
+/** Returns the flags for reaching the first server of the group `old`. */
+const flagsOfFirst = async ([server]: readonly ServerProcess[]): Promise<string[]> => [
+  '--group',
+  'old',
+  '--address',
+  await (server as ServerProcess).address(),
+];
 
 /** Runs `rsl-server`. Returns its last line of output as JSON, or the exit code if it fails. */
 async function runCli(
@@ -71,7 +76,7 @@ test('a new group starts from a backup that is restored on each member', async (
     await client.call('SET', key, value);
   }
   const to = join(folder, 'backup');
-  const backup = await runCli('backup', '--client', await addressOfFirst(oldServers), '--to', to);
+  const backup = await runCli('backup', ...(await flagsOfFirst(oldServers)), '--to', to);
   await client.call('SET', 'a', 'later');
   client.close();
   await stopServers(oldServers);
@@ -99,17 +104,17 @@ test('a new group starts from a backup that is restored on each member', async (
 
 test('a server that is cut off from its group makes no backup', async () => {
   const servers = await startGroup('old', 3, '--timeout-ms', '1000');
-  const address = await addressOfFirst(servers);
+  const flags = await flagsOfFirst(servers);
   const to = join(folder, 'backup');
   const client = await connectToFirst(servers);
   await expect.poll(() => client.call('SET', 'a', '1'), { timeout: 60_000 }).toBe('OK');
   client.close();
   await stopServers(servers.slice(1));
-  const backup = new ServerProcess('backup', '--client', address, '--to', to);
+  const backup = new ServerProcess('backup', ...flags, '--timeout', '1', '--to', to);
   expect(await backup.exitCode).toBe(1);
-  expect(await backup.waitForStderr()).toContain('may lack recent writes');
+  expect(await backup.waitForStderr()).toContain('may lack recent commands');
   expect(fs.existsSync(to)).toBe(false);
-  expect(await runCli('snapshot', 'save', '--client', address)).toHaveProperty('digest');
+  expect(await runCli('snapshot', 'save', ...flags)).toHaveProperty('digest');
 });
 
 test('replays a stopped replica to a chosen slot without modifying its files', async () => {

@@ -1,16 +1,16 @@
 /** Runs `rsl-server doctor` in this process, and makes each of its checks fail. */
-import { once } from 'node:events';
 import fs from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createAuthority, issueMemberCertificate } from '@rsl/certificates';
-import { silentLogger } from '@rsl/core';
+import { serveClients } from '@rsl/client';
+import { silentLogger, startReplica } from '@rsl/core';
 import { startNode } from '@rsl/node';
-import { descriptorBudget } from '@rsl/transport-tcp';
+import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
+import { descriptorBudget, tcpListener } from '@rsl/transport-tcp';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type CliActions, createProgram } from '../../src/cli/program.ts';
-import type { CheckResult } from '../../src/doctor/doctor.ts';
+import type { CheckResult } from '../../../../packages/cli/src/doctor/doctor.ts';
 import { KeyValueMachine } from '../../src/key-value-machine.ts';
 import { freePort } from '../free-port.ts';
 
@@ -43,17 +43,21 @@ async function run(name: string, ...args: readonly string[]): Promise<string> {
 
 /** Answers every request with the status of member 2. Returns the address. */
 async function serveStatus(changes: object = {}, offsetMs = 0): Promise<string> {
-  const listener = createServer((socket) => {
-    socket.on('error', () => {});
-    socket.on('data', () => {
-      const server = { clockMs: Date.now() + offsetMs, openFiles: { limit: 200, reserve: 100 } };
-      const status = { group: 'default', self: 2, members: [], alarms: [], server, ...changes };
-      socket.write(`+${JSON.stringify(status)}\r\n`);
-    });
-  }).listen(0, '127.0.0.1');
-  onTestFinished(() => void listener.close());
-  await once(listener, 'listening');
-  return `127.0.0.1:${(listener.address() as AddressInfo).port}`;
+  const administer = async (): Promise<object> => {
+    const identity = { group: 'default', self: 2, members: [], clockMs: Date.now() + offsetMs };
+    return { ...identity, alarms: [], limit: 200, reserve: 100, ...changes };
+  };
+  const replica = await startReplica({
+    group: 'default',
+    self: 2,
+    stateMachine: new KeyValueMachine(1_024),
+    log: memoryLog(),
+    transport: memoryTransport(new MemoryNetwork(), '2'),
+    logger: silentLogger,
+  });
+  onTestFinished(() => replica.close());
+  const listen = tcpListener('127.0.0.1:0');
+  return (await serveClients(replica, { listen, administer, logger: silentLogger })).address;
 }
 
 test.for(['settings', 'fsync', 'free-space', 'certificates', 'clock', 'ports', 'reachability'])(
@@ -142,7 +146,7 @@ test('warns if systemd reports that the clock is not synchronized', async () => 
 });
 
 test("a port may be in use only by this member's server", async () => {
-  const client = ['--client', await serveStatus()];
+  const client = ['--listen', await serveStatus()];
   expect(await run('ports', '--id', '2', ...client)).toMatch(/^ok .*running/);
   expect(await run('ports', '--id', '1', ...client)).toMatch(/^fail .*in use .*is member 2/);
   expect(await run('ports', '--listen', '127.0.0.1:0')).toMatch(/^ok .*free/);
@@ -157,8 +161,8 @@ test('a peer that has not started is a warning, and one without a route is a fai
 test('reports the limit, the clock alarms and the connections of a running server', async () => {
   const members = [{ id: 3, addresses: { tcp: '127.0.0.1:1' }, connected: false, lastError: 'x' }];
   const alarms = [{ kind: 'clock-skew', message: 'skewed' }];
-  const client = ['--client', await serveStatus({ members, alarms })];
-  expect(await run('descriptors', ...client)).toMatch(/^fail the running server may open 200/);
+  const client = ['--listen', await serveStatus({ members, alarms })];
+  expect(await run('descriptors', ...client)).toMatch(/^fail the running node may open 200/);
   expect(await run('clock', ...client)).toMatch(/^fail skewed/);
   expect(await run('reachability', ...client)).toBe('fail member 3 at 127.0.0.1:1: x');
 });
@@ -200,7 +204,9 @@ test('fails two flags with the same port, unless their hosts differ', async () =
 test('does not pass a clock that it has not compared with another member', async () => {
   const second = ['--member', await serveStatus()];
   expect(await run('clock', '--id', '2', ...second)).toMatch(/^skipped /);
-  expect(await run('clock', '--member', await serveStatus({ server: {} }))).toMatch(/^skipped /);
+  expect(await run('clock', '--member', await serveStatus({ clockMs: undefined }))).toMatch(
+    /^skipped /,
+  );
   expect(await run('clock', ...second, '--members', '3=127.0.0.1:1')).toMatch(/skipped member 3/);
 });
 
@@ -208,13 +214,13 @@ test('does not pass a clock if the round trip is too slow to measure it', async 
   let nowMs = Date.now();
   const toJSON = () => {
     nowMs += 2_000;
-    return { clockMs: nowMs };
+    return nowMs;
   };
   vi.spyOn(Date, 'now').mockImplementation(() => nowMs);
-  const address = await serveStatus({ server: { toJSON } });
+  const address = await serveStatus({ clockMs: { toJSON } });
   expect(await run('clock', '--member', address)).toMatch(/^skipped member 2 is 999 ± 1001 ms/);
 });
 
 test('skips reachability beside a server that knows no members yet', async () => {
-  expect(await run('reachability', '--client', await serveStatus())).toMatch(/^skipped /);
+  expect(await run('reachability', '--listen', await serveStatus())).toMatch(/^skipped /);
 });

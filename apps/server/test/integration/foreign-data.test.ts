@@ -7,9 +7,10 @@ import { defineMachine } from '@rsl/machine';
 import { openDecidedLog } from '@rsl/log-file/inspect';
 import { connect, startNode } from '@rsl/node';
 import { expect, onTestFinished, test } from 'vitest';
-import { backupActions } from '../../src/backup/backup-actions.ts';
+import { runReplay } from '../../../../packages/cli/src/backup/replay.ts';
+import { createReplayMachine as builtIn } from '../../src/cli/program.ts';
 import { KeyValueMachine } from '../../src/key-value-machine.ts';
-import { recover } from '../../src/recover/recover.ts';
+import { recover } from '../../../../packages/cli/src/backup/recover.ts';
 import { freePort } from '../free-port.ts';
 
 const counter = defineMachine({
@@ -40,8 +41,8 @@ test.each(['log', 'snapshot'])('refuses the %s of another application', async (k
   await node.close();
 
   const message = 'another application';
-  await expect(recover(flags, operator)).rejects.toThrow(message);
-  await expect(backupActions.replay(flags)).rejects.toThrow(message);
+  await expect(recover({ ...flags, builtIn }, operator)).rejects.toThrow(message);
+  await expect(runReplay({ ...flags, builtIn })).rejects.toThrow(message);
   await expect(startNode({ ...options, machine: new KeyValueMachine(0) })).rejects.toThrow(message);
   expect(existsSync(flags.to)).toBe(false);
 
@@ -64,6 +65,6 @@ test('malformed bundles neither stop a new server nor block its recovery', async
   await propose(255);
   await expect(propose(2, 2, 2, 99)).rejects.toMatchObject({ code: 'RSL_COMMAND_UNREADABLE' });
   await node.close();
-  await recover(flags, operator);
+  await recover({ ...flags, builtIn }, operator);
   expect(existsSync(flags.to)).toBe(true);
 });

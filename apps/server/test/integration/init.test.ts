@@ -31,35 +31,28 @@ test('a wiped server that lists only itself waits until its grown group is back'
 
   for (const id of [2, 3]) group.server(id).signal('SIGSTOP');
   const { msg } = await startFirst().waitForEvent('waiting');
-  expect(msg).toMatch(/^waiting for a group.*`rsl-server init`/);
+  expect(msg).toMatch(/^waiting for a group.*`rsl init`/);
   for (const id of [2, 3]) group.server(id).signal('SIGCONT');
   expect(await call(group, 1, 'SET', 'lock', 'b', 'NX')).toBe(null);
   expect(await call(group, 1, 'GET', 'lock')).toBe('a');
 });
 
-test('init refuses a list that omits members which the server was started with', async () => {
-  const group = await setUp(1, 2, 3);
-  group.start(1, '--members', group.formatMembers(1, 2, 3));
-  const { stderr } = await group.runCli(1, 'init', '--members', group.formatMembers(1));
-  expect(stderr).toMatch(/^rsl-server: RSL_INVALID_OPTION: members: omits 2, 3, /);
-});
-
 test('init waits for a server that is not listening yet, even behind a proxy', async () => {
   const group = await setUp(1);
   const port = await freePort();
-  const client = ['--client', `127.0.0.1:${port}`];
+  const address = `127.0.0.1:${port}`;
   const proxy = createServer((socket) => socket.destroy()).listen(port, '127.0.0.1');
-  const init = new ServerProcess('init', '--members', group.formatMembers(1), ...client);
+  const init = new ServerProcess('init', '--address', address);
   await once(proxy, 'connection');
   await once(proxy.close(), 'close');
-  group.start(1, ...client);
+  group.start(1, '--members', `1=${address}`, '--listen', address);
   expect(await init.waitForStderr()).toBe('');
   expect(JSON.parse(init.output)).toEqual({ outcome: 'bootstrapped', members: [1] });
 });
 
 test('init fails with the reason if no server appears within its timeout', async () => {
-  const client = ['--client', `127.0.0.1:${await freePort()}`];
-  const init = new ServerProcess('init', '--members', '1=db1:7401', '--timeout', '1', ...client);
+  const address = ['--address', `127.0.0.1:${await freePort()}`];
+  const init = new ServerProcess('init', '--timeout', '1', ...address);
   expect(await init.waitForStderr()).toContain('ECONNREFUSED');
   expect(await init.exitCode).toBe(1);
 });
@@ -68,9 +61,11 @@ test('init changes nothing on a server that has restarted with its group', async
   const group = await setUp(1, 2);
   await group.bootstrap(1);
   await group.stop(1);
-  group.start(1);
-  const repeated = await group.runCli(1, 'init', '--members', group.formatMembers(1));
+  group.start(1, '--members', group.formatMembers(1));
+  const repeated = await group.runCli(1, 'init');
   expect(JSON.parse(repeated.output)).toEqual({ outcome: 'already-bootstrapped', members: [1] });
-  const other = await group.runCli(1, 'init', '--members', group.formatMembers(1, 2));
+  await group.stop(1);
+  group.start(1, '--members', group.formatMembers(1, 2));
+  const other = await group.runCli(1, 'init');
   expect(other.stderr).toContain('the group exists with members 1, not 1, 2');
 });

@@ -10,16 +10,14 @@ import type { LogRecord, LogStore, OpenContext } from '@rsl/core/protocol';
 import { fileLog, sharedFileLog } from '@rsl/log-file';
 import { fileSnapshots } from '@rsl/snapshot';
 import { afterAll, describe, expect, test } from 'vitest';
-import { backupActions } from '../../src/backup/backup-actions.ts';
-import type { InspectLogOptions } from '../../src/inspect/inspect-command.ts';
-import { printLog } from '../../src/inspect/inspect-log.ts';
-import { printSnapshots } from '../../src/inspect/inspect-snapshots.ts';
-import { TextWriter } from '../../src/inspect/text-writer.ts';
-import { exitCodeOf, formatFailure } from '../../src/cli-common/failure.ts';
+import {
+  type InspectLogOptions,
+  printLog,
+} from '../../../../packages/cli/src/inspect/inspect-log.ts';
+import { printSnapshots } from '../../../../packages/cli/src/inspect/inspect-snapshots.ts';
+import { TextWriter } from '../../../../packages/cli/src/inspect/text-writer.ts';
+import { exitCodeOf, formatFailure } from '../../../../packages/cli/src/common/failure.ts';
 import { createProgram } from '../../src/cli/program.ts';
-import { leaderActions } from '../../src/leader/leader-actions.ts';
-import { membersActions } from '../../src/members/members-actions.ts';
-import { snapshotActions } from '../../src/snapshots/snapshot-actions.ts';
 import { freePort } from '../free-port.ts';
 import { ServerProcess } from '../server-process.ts';
 
@@ -332,17 +330,9 @@ describe('rsl-server inspect', () => {
     [['nothing'], "unknown command 'nothing'"],
   ])('rejects %j with exit code 2', async (args, message) => {
     const unreachable = async () => expect.unreachable();
-    const inspectActions = { inspectLog: unreachable, inspectSnapshots: unreachable };
     const actions = {
       start: unreachable,
-      status: unreachable,
-      resetTime: unreachable,
-      ...inspectActions,
       join: unreachable,
-      ...membersActions,
-      ...leaderActions,
-      ...snapshotActions,
-      ...backupActions,
     };
     const parsing = createProgram(actions).parseAsync(['inspect', ...args], { from: 'user' });
     const error: unknown = await parsing.catch((cause: unknown) => cause);

@@ -1,6 +1,5 @@
 /** Tests `rsl-server leader`, and the handover on SIGTERM, with three real server processes. */
 import { expect, onTestFinished, test } from 'vitest';
-import { textOf } from '../resp-reader.ts';
 import { ServerGroup } from '../server-group.ts';
 
 async function startGroup(): Promise<ServerGroup> {
@@ -23,8 +22,7 @@ test('the leader subcommands show and move leadership, and SIGTERM hands it over
   expect(refused.stderr).toContain('RSL_TRANSFER_FAILED: cannot make member 9 the leader');
 
   const [writer, observer] = await Promise.all([group.connect(3), group.connect(2)]);
-  const observers = [observer, await group.connect(3)];
-  onTestFinished(() => [writer, ...observers].forEach((client) => client.close()));
+  onTestFinished(() => [writer, observer].forEach((client) => client.close()));
   const counts: unknown[] = [];
   const controller = new AbortController();
   const writes = (async () => {
@@ -33,8 +31,8 @@ test('the leader subcommands show and move leadership, and SIGTERM hands it over
   await group.stop(1);
   // Without a handover, the followers would name the stopped leader until their election timeout.
   // Ask both, because only the successor is certain to know of the handover by now.
-  const replies = await Promise.all(observers.map((client) => client.call('RSL.LEADER')));
-  expect(replies.map((reply) => JSON.parse(textOf(reply)) as unknown)).toContainEqual(
+  const replies = await Promise.all([2, 3].map((id) => group.server(id).call('node.status')));
+  expect(replies).toContainEqual(
     expect.objectContaining({ leader: expect.toBeOneOf([2, 3]) as number }),
   );
   controller.abort();
@@ -49,11 +47,7 @@ test('the leader subcommands change who may lead', async () => {
     JSON.parse((await group.runCli(id, 'leader', ...args)).output);
   expect(await run(1, 'veto', 'on')).toMatchObject({ self: 1, canLead: false });
   expect((await group.runCli(1, 'leader', 'campaign')).stderr).toContain('is vetoed');
-  const client = await group.connect(2);
-  onTestFinished(() => client.close());
-  const call = async (...args: string[]): Promise<unknown> =>
-    JSON.parse(textOf(await client.call('RSL.LEADER', ...args)));
-  expect(await call('PRIORITY', '-3')).toMatchObject({ priority: -3 });
-  expect(await call('EVICT', '1')).toMatchObject({ withholdsVotesFrom: [1] });
-  expect(await call('ELECTION-TIMEOUT', '5000')).toMatchObject({ electionTimeoutMsMin: 5_000 });
+  expect(await run(2, 'priority', '-3')).toMatchObject({ priority: -3 });
+  expect(await run(2, 'evict', '1')).toMatchObject({ withholdsVotesFrom: [1] });
+  expect(await run(2, 'election-timeout', '5000')).toMatchObject({ electionTimeoutMsMin: 5_000 });
 });

@@ -18,16 +18,11 @@ afterEach(async () => {
 test('bootstraps once, then replaces a member with a server that joined', async () => {
   group = await ServerGroup.create([1, 2, 3, 4]);
   await group.bootstrap(1, 2, 3);
-  const repeated = await group.runCli(2, 'init', '--members', group.formatMembers(1, 2, 3));
+  const repeated = await group.runCli(2, 'init');
   expect(JSON.parse(repeated.output)).toEqual({
     outcome: 'already-bootstrapped',
     members: [1, 2, 3],
   });
-  const conflicting = await group.runCli(2, 'init', '--members', group.formatMembers(1, 2));
-  expect(conflicting.exitCode).toBe(1);
-  expect(conflicting.stderr).toMatch(
-    /^rsl-server: RSL_ALREADY_BOOTSTRAPPED: the group exists with members 1, 2, 3, /,
-  );
 
   const client = await group.connect(1);
   expect(await client.call('SET', 'a', 'kept')).toBe('OK');
@@ -35,7 +30,7 @@ test('bootstraps once, then replaces a member with a server that joined', async 
   await group.server(2).waitForEvent('peer-refused');
   const replaced = await group.runCli(3, 'members', 'replace', '1', group.formatMembers(4));
   expect(JSON.parse(replaced.output)).toMatchObject({
-    number: 2,
+    configuration: 2,
     members: [2, 3, 4],
     waitingFor: [],
   });
@@ -157,7 +152,7 @@ test('with --renew-lost-stores, a member that lost its disk becomes a voter agai
   rmSync(group.dataDirectory(3), { recursive: true });
   group.start(3, '--members', group.formatMembers(1, 2, 3));
   const client = await group.connect(1);
-  while (!JSON.stringify(await client.call('RSL.MEMBERS', 'LIST')).includes('number\\":2')) {
+  while ((await group.server(1).call('members.list'))?.number !== 2) {
     await new Promise((resolve) => setImmediate(resolve));
   }
   await group.stop(2);

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { withAdminClient } from '../../src/cli-common/admin-client.ts';
 import { freePort } from '../free-port.ts';
+import { RedisClient } from '../redis-client.ts';
 import { ServerGroup } from '../server-group.ts';
 import { ServerProcess } from '../server-process.ts';
 
@@ -30,10 +30,12 @@ async function runOnTerminal(...args: readonly string[]): Promise<string> {
 
 test('one config file serves `status` and `doctor` beside a running server', async () => {
   const [data, path] = [group.dataDirectory(1), join(group.folder, 'rsl.json')];
-  const member = await group.clientAddress(2);
+  const member = await group.server(2).address();
   writeFileSync(path, JSON.stringify({ id: 1, data, members: group.formatMembers(1, 2), member }));
   const files = readdirSync(data);
-  const { output } = await group.runCli(1, 'doctor', '--config', path);
+  const doctor = new ServerProcess('doctor', '--config', path, '--client', '127.0.0.1:0');
+  await doctor.exitCode;
+  const { output } = doctor;
   for (const check of ['settings', 'ports', 'reachability']) {
     expect(output).toMatch(new RegExp(`^ok +${check} `, 'm'));
   }
@@ -62,9 +64,9 @@ test('`can-stop` exits with 3 for a needed voter or a non-member, or else with 0
 test('long operations draw a bar on a terminal, and nowhere else', async ({ skip }) => {
   if (spawnSync('script', ['--version']).status !== 0) skip('needs `script` from util-linux');
   const [backup, data] = [join(group.folder, 'backup'), join(group.folder, 'restored')];
-  const client = ['--client', await group.clientAddress(1)];
+  const client = ['--address', await group.server(1).address()];
   expect(await runOnTerminal('backup', '--to', backup, ...client)).toMatch(
-    /saving a snapshot.*copying the snapshot +█+ 100%.*\[2K\{"slot"/s,
+    /copying the snapshot +█+ 100%.*\[2K\{"slot"/s,
   );
   const [restored, verified, replayed, piped] = await Promise.all([
     runOnTerminal('restore', backup, '--data', data),
@@ -79,13 +81,13 @@ test('long operations draw a bar on a terminal, and nowhere else', async ({ skip
 });
 
 test('the config file may be a pipe', async () => {
-  const wrapper = ['sh', '-c', `echo 'client: ${await group.clientAddress(1)}' | "$@"`, 'sh'];
+  const wrapper = ['sh', '-c', `echo 'address: ${await group.server(1).address()}' | "$@"`, 'sh'];
   const command = new ServerProcess(wrapper, 'members', 'list', '--config', '/dev/stdin');
   expect([await command.exitCode, await command.waitForStderr()]).toEqual([0, '']);
 });
 
 test('a command ignores a closed pipe, but fails if its output cannot be written', async () => {
-  const args = ['members', 'list', '--client', await group.clientAddress(1)];
+  const args = ['members', 'list', '--address', await group.server(1).address()];
   const [closed, unwritable] = ['> >(:); wait $!', '1</dev/null'].map(
     (redirect) => new ServerProcess(['bash', '-c', `exec ${redirect}; exec "$@"`, 'bash'], ...args),
   );
@@ -108,19 +110,18 @@ test('a server on a wildcard address advertises the host by which peers know it'
   const address = { host: '127.0.0.1', port: await server.clientPort() };
   await server.createGroup();
   await server.waitForEvent('leading');
-  await withAdminClient(address, async (client) => {
-    const readInfo = async () => String(await client.request('INFO'));
-    expect(await readInfo()).toContain(`rsl_leader_cookie:"localhost:${address.port}"`);
-    await client.requestWithoutClientTimeout('RSL.MEMBERS', 'ADDRESS', 1, `127.0.0.1:${peerPort}`);
-    expect(await readInfo()).toContain(`rsl_leader_cookie:"127.0.0.1:${address.port}"`);
-  });
+  const client = await RedisClient.connect(address.port);
+  onTestFinished(() => client.close());
+  expect(await client.call('INFO')).toContain(`rsl_leader_cookie:"localhost:${address.port}"`);
+  await server.call('members.change', { move: { 1: `127.0.0.1:${peerPort}` } });
+  expect(await client.call('INFO')).toContain(`rsl_leader_cookie:"127.0.0.1:${address.port}"`);
   expect((await server.waitForEvent('ready'))['admin']).toMatch(/^http:\/\/localhost:\d+\/$/);
 });
 
 test('`status` reports an endpoint that hangs and one that is dead', async () => {
   group.server(2).signal('SIGSTOP');
   const dead = group.formatMembers(3).replace('3=', '');
-  const result = await group.runCli(2, 'status', '--json', '--timeout', '1', '--client', dead);
+  const result = await group.runCli(2, 'status', '--json', '--timeout', '1', '--address', dead);
   expect(result.exitCode).toBe(1);
   expect(JSON.parse(result.output).endpoints).toMatchObject([
     { endpoint: dead, error: expect.stringContaining('ECONNREFUSED') },

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
+import { rsl } from '../../../../packages/cli/test/run.ts';
 import { freePort } from '../free-port.ts';
 import { spawnServer } from '../server-process.ts';
 
@@ -28,7 +29,7 @@ async function serveAndStop(directory: string, output: string) {
   const exited = new Promise((resolve) => child.once('exit', resolve));
   const redis = new Redis({ port, maxRetriesPerRequest: null }).on('error', () => {});
   onTestFinished(() => redis.disconnect());
-  await redis.call('RSL.MEMBERS', 'INIT', `1=127.0.0.1:${peerPort}`);
+  await rsl('init', '--address', `127.0.0.1:${peerPort}`);
   await redis.set('key', 'value');
   const info = await redis.info('stats');
   redis.disconnect();

@@ -111,9 +111,9 @@ test('shuts down cleanly with commands in flight, and retains its data', async (
 });
 
 test('executes each command of a session client exactly once across kills', async () => {
-  const sessionAddress = `127.0.0.1:${await freePort()}`;
-  let server = await start('--session-listen', sessionAddress).createGroup();
-  expect(await server.waitForEvent('ready')).toMatchObject({ sessionClients: sessionAddress });
+  const sessionAddress = `127.0.0.1:${peerPort}`;
+  let server = await start().createGroup();
+  expect(await server.waitForEvent('ready')).toMatchObject({ address: sessionAddress });
   const client = connectClient({
     group: 'default',
     addresses: [sessionAddress],
@@ -132,7 +132,7 @@ test('executes each command of a session client exactly once across kills', asyn
     while (acknowledged < before + 20) await setImmediate();
     server.signal('SIGKILL');
     await server.exitCode;
-    server = start('--session-listen', sessionAddress);
+    server = start();
   }
   await Promise.all(increments);
   expect(await client.query(['GET', 'n'])).toBe('600');
@@ -179,9 +179,6 @@ test('fails if the client, session or peer address is already in use', async () 
   expect(await clientClash.waitForStderr()).toMatch(
     new RegExp(`^rsl-server: RSL_LISTEN_FAILED: cannot listen on 127.0.0.1:${port}[^\n]+\n$`),
   );
-  const sessionClash = start('--session-listen', `127.0.0.1:${port}`);
-  expect(await sessionClash.exitCode).toBe(1);
-  expect(await sessionClash.waitForStderr()).toMatch(/^rsl-server: RSL_LISTEN_FAILED: [^\n]+\n$/);
   const peerClash = start('--listen', `127.0.0.1:${port}`);
   expect(await peerClash.exitCode).toBe(1);
   expect(await peerClash.waitForStderr()).toMatch(/^rsl-server: RSL_LISTEN_FAILED: [^\n]+\n$/);

@@ -13,8 +13,9 @@ import { fileLog } from '@rsl/log-file';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { type Reply, textCodec } from '../../src/codec/index.ts';
+import { createReplayMachine } from '../../src/cli/program.ts';
 import { KeyValueMachine } from '../../src/key-value-machine.ts';
-import { recover } from '../../src/recover/recover.ts';
+import { recover } from '../../../../packages/cli/src/backup/recover.ts';
 
 let folder: string;
 let network: MemoryNetwork;
@@ -88,6 +89,7 @@ const recoverOptions = () => ({
   to: dataDirectory('new', 3),
   skipSlot: [],
   yes: false,
+  builtIn: createReplayMachine,
 });
 
 /** An operator who gives `answer` at the prompt. `printed` collects the output. */

@@ -15,7 +15,7 @@ import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { freePort } from '../free-port.ts';
-import { runOffline } from '../offline-commands.ts';
+import { rsl } from '../../../../packages/cli/test/run.ts';
 import { RedisClient } from '../redis-client.ts';
 import { ServerProcess } from '../server-process.ts';
 
@@ -26,7 +26,7 @@ const servers: ServerProcess[] = [];
 let ports: number[];
 let sessionAddresses: string[];
 
-const certs = (...args: string[]): Promise<string> => runOffline('certs', ...args, '--dir', dir);
+const certs = (...args: string[]): Promise<string> => rsl('certs', ...args, '--dir', dir);
 
 function tlsArgs(name: string): string[] {
   const files = { cert: `${name}.crt`, key: `${name}.key`, ca: 'ca.crt' };
@@ -56,11 +56,11 @@ beforeAll(async () => {
   writeFileSync(pathOf('password'), password);
   for (const [name, role] of Object.entries({ root: 'admin', reader: 'read-only' })) {
     const files = ['--users-file', pathOf('users'), '--password-file', pathOf('password')];
-    await runOffline('users', 'add', name, '--role', role, ...files);
+    await rsl('users', 'add', name, '--role', role, ...files);
   }
   const list: string[] = [];
   for (const id of [1, 2, 3]) list.push(`${id}=127.0.0.1:${await freePort()}`);
-  const common = ['--members', list.join(), '--session-listen', '127.0.0.1:0'];
+  const common = ['--members', list.join()];
   common.push('--admin', '127.0.0.1:0');
   servers.push(
     spawnServer('start', 1, ...common),
@@ -69,8 +69,8 @@ beforeAll(async () => {
   );
   ports = await Promise.all(servers.map((server) => server.clientPort()));
   const readyLines = await Promise.all(servers.map((server) => server.waitForEvent('ready')));
-  sessionAddresses = readyLines.map(({ sessionClients }) => String(sessionClients));
-  const init = await runCli(1, 'init', '--members', list.join(), ...tlsArgs('client-admin'));
+  sessionAddresses = readyLines.map(({ address }) => String(address));
+  const init = await runCli(1, 'init', ...tlsArgs('client-admin'));
   expect(init).toMatch(/^0 /);
 });
 
@@ -83,7 +83,7 @@ const portOf = (id: number): number => ports[id - 1] as number;
 
 /** Returns the exit code, followed by the output. */
 async function runCli(id: number, ...args: string[]): Promise<string> {
-  const command = new ServerProcess(...args, '--client', `127.0.0.1:${portOf(id)}`);
+  const command = new ServerProcess(...args, '--address', `${sessionAddresses[id - 1]}`);
   const stderr = await command.waitForStderr();
   return `${await command.exitCode} ${command.output}${stderr}`;
 }
@@ -172,29 +172,29 @@ test('the admin port grants the same roles as the Redis port, and admits probes'
 test('the subcommands authenticate, and explain why they are refused', async () => {
   const ca = ['--tls-ca', pathOf('ca.crt')];
   vi.stubEnv('RSL_PASSWORD', 'wrong');
-  const wrongPassword = runCli(3, 'status', ...ca, '--user', 'root');
+  const wrongPassword = runCli(3, 'leader', ...ca, '--user', 'root');
   vi.unstubAllEnvs();
   const root = ['--user', 'root', '--password-file', pathOf('password')];
   const results = await Promise.all([
     runCli(1, 'backup', '--to', pathOf('backup'), ...tlsArgs('client-admin')),
     runCli(3, 'leader', ...ca, ...root),
     runCli(1, 'members', 'remove', '3', ...tlsArgs('client-app')),
-    runCli(1, 'status', ...ca),
-    runCli(1, 'status'),
+    runCli(1, 'leader', ...ca),
+    runCli(1, 'leader'),
     wrongPassword,
   ]);
   expect(results).toEqual(
     [
       /^0 .*"digest"/,
       /^0 .*"leader"/,
-      /^1 rsl-server: NOPERM .*needs the role admin/,
-      /^1 rsl-server: \S+ ERR TLS: a TLS certificate is required/,
-      /^1 rsl-server: \S+ ERR TLS: the port accepts only TLS/,
-      /^1 rsl-server: \S+ WRONGPASS /,
+      /^1 rsl-server: RSL_PERMISSION_DENIED: .*needs the role admin/,
+      /^1 rsl-server: RSL_CLIENT_REFUSED: .*certificate is required/,
+      /^1 rsl-server: RSL_CLIENT_REFUSED: .*only TLS/,
+      /^1 rsl-server: RSL_AUTH_FAILED: /,
     ].map((pattern) => expect.stringMatching(pattern)),
   );
-  await servers[0]?.waitForEvent('missing-role');
-  await servers[2]?.waitForEvent('wrong-password');
+  await servers[0]?.waitForEvent('permission-denied');
+  await servers[2]?.waitForEvent('auth-failed');
   expect(servers.map(({ output }) => output).join()).not.toMatch(/sesame|PRIVATE KEY/);
 });
 
@@ -227,7 +227,7 @@ test('the session port applies the same roles', async () => {
 test('a server joins with its own certificate, and one without TLS survives SIGHUP', async () => {
   await certs('member', '4');
   const listen = `127.0.0.1:${await freePort()}`;
-  const joiner = spawnServer('join', 4, '--listen', listen, '--member', `127.0.0.1:${portOf(1)}`);
+  const joiner = spawnServer('join', 4, '--listen', listen, '--member', `${sessionAddresses[0]}`);
   const addresses = ['--listen', `127.0.0.1:${await freePort()}`, '--client', '127.0.0.1:0'];
   const plain = new ServerProcess('start', '--id', '5', '--data', pathOf('5'), ...addresses);
   onTestFinished(async () => void (await Promise.all([joiner, plain].map(kill))));

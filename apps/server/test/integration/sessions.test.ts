@@ -45,8 +45,7 @@ function start(id: number): void {
   const list = members.map(
     (member) => `${member.id}=${member.peerAddress}/${member.sessionAddress}`,
   );
-  const { sessionAddress } = members[id - 1] as MemberAddresses;
-  const options = ['--id', `${id}`, '--members', list.join(), '--session-listen', sessionAddress];
+  const options = ['--id', `${id}`, '--members', list.join()];
   options.push('--client', '127.0.0.1:0', '--data', join(folder, `${id}`));
   // Processes that start at the same time may stall for a while.
   options.push('--election-timeout-ms', '1000');

@@ -117,9 +117,9 @@ test('an operator can save, list and copy a snapshot while the server runs', asy
   const client = await connect(server);
   await client.call('SET', 'large', 'x'.repeat(500_000));
   await client.call('APPEND', 'large', 'y'.repeat(500_000));
-  const clientArgs = ['--client', `127.0.0.1:${await server.clientPort()}`];
+  const clientArgs = ['--address', await server.address()];
   const to = join(folder, 'copy');
-  expect((await runCli('snapshot', 'copy', ...clientArgs, '--to', to)).code).toBe(1);
+  expect((await runCli('snapshot', 'copy', ...clientArgs, '--to', to)).code).toBe(2);
 
   const saved = JSON.parse((await runCli('snapshot', 'save', ...clientArgs)).out) as Record<
     string,
@@ -151,7 +151,7 @@ test('pausing stops automatic snapshots but not manual ones', async () => {
   await allocateMembers(1);
   const server = await start(1, ...frequentSnapshots).createGroup();
   const client = await connect(server);
-  const clientArgs = ['--client', `127.0.0.1:${await server.clientPort()}`];
+  const clientArgs = ['--address', await server.address()];
   expect((await runCli('snapshot', 'pause', ...clientArgs)).code).toBe(0);
   await write(client, 0, 200);
   const paused = await fetchStatus(client);

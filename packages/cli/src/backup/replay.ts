@@ -5,7 +5,11 @@ import { pathToFileURL } from 'node:url';
 import { InvalidOptionError, type StateMachine } from '@rsl/core';
 import { type CreateMachineOptions, type Machine, withReleases } from '@rsl/node';
 import { loadStoredMachine } from '@rsl/node/internal';
-import { type ReplayOptions as LibraryOptions, type ReplayResult, replay } from '@rsl/snapshot/offline';
+import {
+  type ReplayOptions as LibraryOptions,
+  type ReplayResult,
+  replay,
+} from '@rsl/snapshot/offline';
 import { isHostDirectory, logPathOf, sourceFilesOf, withLogReader } from '../common/offline-log.ts';
 import { printJson, stderrLogger } from '../common/output.ts';
 import { showLogProgress, showOfflineProgress, withProgress } from '../common/progress.ts';

@@ -188,6 +188,8 @@ function printClientFlags(directory: CertificateDirectory, name: string, role: s
   const stem = `client-${name}`;
   printMessage(`\nClient ${name}, with the role ${role}:`);
   if (programName === 'rsl-server')
-  printMessage(`  redis-cli --tls ${formatFlags(directory, stem, ['--cert', '--key', '--cacert'])}`);
+    printMessage(
+      `  redis-cli --tls ${formatFlags(directory, stem, ['--cert', '--key', '--cacert'])}`,
+    );
   printMessage(`  rsl status --address HOST:PORT ${formatFlags(directory, stem, serverFlags)}`);
 }

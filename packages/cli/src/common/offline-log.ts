@@ -29,7 +29,13 @@ export const groupFilesOf = (data: string, hostedGroup: string | undefined): str
   hostedGroup === undefined ? data : groupDirectoryOf(data, hostedGroup);
 
 /** Like `groupFilesOf`, for a directory that a node or a host has used. */
-export function sourceFilesOf({ data, group }: { data: string; group?: string | undefined }): string {
+export function sourceFilesOf({
+  data,
+  group,
+}: {
+  data: string;
+  group?: string | undefined;
+}): string {
   if (!isHostDirectory(data)) return data;
   if (group !== undefined) return groupFilesOf(data, group);
   throw new InvalidOptionError('--group', `required, because ${data} belongs to a host`);

@@ -83,7 +83,9 @@ export async function checkFreeSpace(settings: DoctorSettings): Promise<readonly
   const { snapshotEveryBytes = defaultSnapshotsOptions.everyBytes } = settings;
   if (data === undefined) return [noDataDirectory];
   const { logReserveBytes } = resolveLimits(slotsInFlightMax ? { slotsInFlightMax } : {});
-  const snapshotBytes = await newestSnapshotBytes(join(sourceFilesOf({ data, group: settings.group }), 'snapshots'));
+  const snapshotBytes = await newestSnapshotBytes(
+    join(sourceFilesOf({ data, group: settings.group }), 'snapshots'),
+  );
   const snapshotVolume = directoryOnVolumeOf(data, 'snapshots');
   const logVolume = nvmLog === undefined ? directoryOnVolumeOf(data, 'log') : undefined;
   return [...new Set([logVolume ?? snapshotVolume, snapshotVolume])].map((directory) => {

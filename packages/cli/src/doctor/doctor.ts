@@ -30,9 +30,7 @@ export async function runDoctor(settings: DoctorSettings): Promise<void> {
 }
 
 /** Runs one check at a time, so that none distorts the measurements of another. */
-async function runChecks(
-  settings: DoctorSettings,
-): Promise<CheckResult[]> {
+async function runChecks(settings: DoctorSettings): Promise<CheckResult[]> {
   showProgress({ label: 'looking for running nodes' });
   const servers = await findRunningServers(settings);
   const dataAdvice = "check --data and its volume, and run this command as the node's user";
@@ -63,11 +61,15 @@ async function checkSettings(settings: DoctorSettings): Promise<readonly Finding
   const { data, group, id, log } = settings;
   const findings = (await settings.checkSettings?.()) ?? [];
   if (data === undefined || id === undefined)
-    return findings.length > 0 ? findings : [skipped('the data is unchecked', 'pass --data and --id')];
+    return findings.length > 0
+      ? findings
+      : [skipped('the data is unchecked', 'pass --data and --id')];
   const hasOwnLog = !isHostDirectory(data) && existsSync(log ?? join(data, 'log', 'identity'));
   try {
     if (hasOwnLog)
-      await withLogReader(logPathOf({ data, log }), async (reader) => reader.checkLogOwner({ group, self: id }));
+      await withLogReader(logPathOf({ data, log }), async (reader) =>
+        reader.checkLogOwner({ group, self: id }),
+      );
   } catch (error) {
     // Skip the check if the log is locked, as a persistent-memory log is while its node runs.
     if (!isRslError(error, 'RSL_STORAGE_LOCKED')) throw error;

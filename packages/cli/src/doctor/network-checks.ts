@@ -32,10 +32,13 @@ export async function checkPorts(
 ): Promise<readonly Finding[]> {
   const { localError } = servers;
   if (isRslError(localError, 'RSL_AUTH_FAILED') || isRslError(localError, 'RSL_PERMISSION_DENIED'))
-    return [warn(`the running node replied: ${localError.message}`, 'pass --user and --password-file')];
-  const ports = Object.entries({ '--listen': listenAddressOf(settings), ...settings.ports }).flatMap(
-    ([flag, address]) => (address ? [{ flag, address }] : []),
-  );
+    return [
+      warn(`the running node replied: ${localError.message}`, 'pass --user and --password-file'),
+    ];
+  const ports = Object.entries({
+    '--listen': listenAddressOf(settings),
+    ...settings.ports,
+  }).flatMap(([flag, address]) => (address ? [{ flag, address }] : []));
   if (ports.length === 0)
     return [skipped('no listen address is given', 'pass --listen, or --id and --members')];
   const checks = ports.map(async ({ address, flag }) => {

@@ -16,7 +16,10 @@ export function addInspectCommands(root: Command): void {
   inspect
     .command('log')
     .description('Prints and verifies a log. Exits with 1 if it is damaged.')
-    .argument('<directory>', 'a data directory, its log directory, or nvm:PATH for persistent memory')
+    .argument(
+      '<directory>',
+      'a data directory, its log directory, or nvm:PATH for persistent memory',
+    )
     .option('--json', jsonHelp, false)
     .option('--group <name>', 'if several groups share the log, print only this one')
     .addOption(slotOption('--from <slot>', 'first slot whose records are printed', 0))

@@ -1,9 +1,7 @@
 /** Tests parsing of membership changes and formatting of the members table. */
-import type { GroupStatus } from '@rsl/config-change';
 import { expect, test } from 'vitest';
-import type { MembersReport } from './members-admin.ts';
-import { findMembersSubcommand } from './members-subcommands.ts';
-import { formatMembersTable } from './members-table.ts';
+import { membersSubcommands } from './members-subcommands.ts';
+import { formatMembersTable, type MembersReport } from './members-table.ts';
 
 const voter = { id: 1, role: 'voter', store: '00000000000000aa' } as const;
 const state: MembersReport = {
@@ -43,27 +41,30 @@ const state: MembersReport = {
 };
 
 test.each([
-  ['add 4=127.0.0.1:4,5=[::1]:5/[::1]:6', { add: [{ id: 4 }, { id: 5 }] }],
+  [
+    'add 4=127.0.0.1:4,5=[::1]:5/[::1]:6',
+    { add: { 4: { client: '127.0.0.1:4' }, 5: { client: '[::1]:6' } } },
+  ],
   ['remove 1,2', { remove: [1, 2] }],
-  ['replace 1,2 4=127.0.0.1:4', { remove: [1, 2], add: [{ addresses: { tcp: '127.0.0.1:4' } }] }],
+  ['replace 1,2 4=127.0.0.1:4', { remove: [1, 2], add: { 4: { tcp: '127.0.0.1:4' } } }],
   ['promote 4', { promote: [4] }],
   ['demote 4', { demote: [4] }],
   ['renew 3', { renew: [3] }],
   ['cookie east', { cookie: 'east' }],
 ])('parses %s', (line, edit) => {
   const [name = '', ...args] = line.split(' ');
-  expect(findMembersSubcommand(name)?.parse(args, undefined)).toMatchObject(edit);
+  expect(membersSubcommands[name]?.parse(args, [])).toMatchObject(edit);
 });
 
 test('changing a peer address retains the client address unless a new one is specified', () => {
-  const parseMove = (address: string, group: GroupStatus = state): unknown =>
-    findMembersSubcommand('address')?.parse(['1', address], group);
+  const parseMove = (address: string): unknown =>
+    membersSubcommands['address']?.parse(['1', address], state.members);
   const tcp = '10.0.0.1:7401';
   expect(parseMove(tcp)).toEqual({
-    move: [{ id: 1, addresses: { tcp, client: '127.0.0.1:7501' } }],
+    move: { 1: { tcp, client: '127.0.0.1:7501' } },
   });
   expect(parseMove(`${tcp}/10.0.0.1:1`)).toEqual({
-    move: [{ id: 1, addresses: { tcp, client: '10.0.0.1:1' } }],
+    move: { 1: { tcp, client: '10.0.0.1:1' } },
   });
 });
 
@@ -77,7 +78,7 @@ test.each([
   'remove 65536',
 ])('rejects %s', (line) => {
   const [name = '', ...args] = line.split(' ');
-  expect(() => findMembersSubcommand(name)?.parse(args, undefined)).toThrow(/' is not ID/);
+  expect(() => membersSubcommands[name]?.parse(args, [])).toThrow(/' is not ID/);
 });
 
 test('formats the members as an aligned table', () => {

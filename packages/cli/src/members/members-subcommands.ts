@@ -15,7 +15,8 @@ interface MembersSubcommand {
 export const membersSubcommands: Readonly<Record<string, MembersSubcommand>> = {
   add: {
     argNames: ['<members>'],
-    description: 'Adds nodes that are running with an empty data directory. Example: add 4=HOST:PORT',
+    description:
+      'Adds nodes that are running with an empty data directory. Example: add 4=HOST:PORT',
     parse: ([members = '']) => ({ add: byId(parseMemberList(members)) }),
   },
   remove: {
@@ -26,7 +27,10 @@ export const membersSubcommands: Readonly<Record<string, MembersSubcommand>> = {
   replace: {
     argNames: ['<ids>', '<members>'],
     description: 'Removes and adds members in one change. Example: replace 3 4=HOST:PORT',
-    parse: ([ids = '', members = '']) => ({ remove: parseIds(ids), add: byId(parseMemberList(members)) }),
+    parse: ([ids = '', members = '']) => ({
+      remove: parseIds(ids),
+      add: byId(parseMemberList(members)),
+    }),
   },
   promote: {
     argNames: ['<ids>'],

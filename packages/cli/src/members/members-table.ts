@@ -35,5 +35,7 @@ export function formatMembersTable(report: MembersReport): string {
     ...(catchingUpIds.length === 0 ? [] : [`still catching up: ${catchingUpIds.join(', ')}`]),
     `the group runs application version ${report.settings.applicationVersion}`,
     ...report.alarms.map(({ kind, message }) => `alarm ${kind}: ${message}`),
-  ].map(toPrintable).join('\n');
+  ]
+    .map(toPrintable)
+    .join('\n');
 }

@@ -82,7 +82,10 @@ export class AccessControl {
       const { memberIds, name } = identity;
       if (isForAdmin) return { name, role: 'read-only', owner: undefined, memberIds };
       const problem = `the certificate identifies ${name}, not a client`;
-      throw new RslError('RSL_PERMISSION_DENIED', `${problem}; issue one with \`rsl certs client\``);
+      throw new RslError(
+        'RSL_PERMISSION_DENIED',
+        `${problem}; issue one with \`rsl certs client\``,
+      );
     }
     const users = this.#users;
     if (auth !== undefined && users !== undefined) {

@@ -20,8 +20,7 @@ function tagOf(object: object): string | undefined {
 export function toTaggedJson(value: unknown): unknown {
   if (value === undefined) return { $undefined: true };
   if (typeof value === 'bigint') return { $bigint: String(value) };
-  if (typeof value === 'number' && !isPlainNumber(value))
-    return { $number: inspect(value) };
+  if (typeof value === 'number' && !isPlainNumber(value)) return { $number: inspect(value) };
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return Array.from(value, toTaggedJson);
   if (value instanceof Date) return { $date: value.toJSON() };
@@ -44,7 +43,8 @@ export function fromTaggedJson(json: unknown): unknown {
   if (tag === '$undefined') return undefined;
   if (typeof content === 'string') {
     if (tag === '$bigint' && /^-?\d+$/.test(content)) return BigInt(content);
-    if (tag === '$number' && /^(NaN|-?Infinity|-?\d[\d.]*(e[+-]?\d+)?)$/.test(content)) return Number(content);
+    if (tag === '$number' && /^(NaN|-?Infinity|-?\d[\d.]*(e[+-]?\d+)?)$/.test(content))
+      return Number(content);
     if (tag === '$date' && !Number.isNaN(Date.parse(content))) return new Date(content);
     if (tag === '$bytes' && /^[A-Za-z\d+/]*={0,2}$/.test(content))
       return Buffer.from(content, 'base64');

@@ -60,7 +60,9 @@ export function findTlsPortRefusal(
   }
   session.isClient = protocol === 'client';
   const checkClient = () =>
-    clientGroup === '' ? session.checkClientIgnoringGroup() : session.checkClientOrMember(clientGroup);
+    clientGroup === ''
+      ? session.checkClientIgnoringGroup()
+      : session.checkClientOrMember(clientGroup);
   const problem = session.isClient ? checkClient() : session.checkMember();
   if (problem === undefined) return undefined;
   tls.report('refused', inbound.remote, problem);

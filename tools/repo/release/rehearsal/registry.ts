@@ -40,6 +40,7 @@ export class Registry {
       packages: {
         ...Object.fromEntries(denied.map((name) => [name, { access: '$all', publish: 'nobody' }])),
         '@rsl/*': { access: '$all', publish: '$all' },
+        rsl: { access: '$all', publish: '$all' },
         '**': { access: '$all', proxy: 'configured' },
       },
       web: { enable: false },

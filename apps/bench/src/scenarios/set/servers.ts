@@ -56,18 +56,16 @@ export class ServerProcesses {
   async startReplicas(): Promise<number[]> {
     const ports = await findFreePorts(3);
     const peers = await findFreeAddresses(3);
-    const sessionAddresses = await findFreeAddresses(3);
-    const members = peers.map((peer, i) => `${i + 1}=${peer}/${sessionAddresses[i]}`).join(',');
+    const members = peers.map((peer, i) => `${i + 1}=${peer}`).join(',');
     const startArgs = [serverProgramPath(), 'start'];
     await Promise.all(
       ports.map((port, i) => {
         const args = [...startArgs, '--id', String(i + 1), '--members', members];
         args.push('--data', join(this.#folder, String(i + 1)), '--client', `127.0.0.1:${port}`);
-        args.push('--session-listen', sessionAddresses[i] as string);
         return this.#start(process.execPath, args, '"event":"ready"');
       }),
     );
-    const initArgs = ['init', '--members', members, '--client', `127.0.0.1:${ports[0]}`];
+    const initArgs = ['init', '--address', peers.join()];
     await exec(process.execPath, [serverProgramPath(), ...initArgs]);
     return ports;
   }

@@ -5,8 +5,8 @@ import path from 'node:path';
 import type { ReplicaStatus } from '@rsl/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { hasLog } from '../../../src/cli/log-store.ts';
-import { withAdminClient } from '../../../src/cli-common/admin-client.ts';
 import { freePort } from '../../free-port.ts';
+import { callOnce } from '../../redis-client.ts';
 import { ServerProcess } from '../../server-process.ts';
 
 const MiB = 1024 * 1024;
@@ -30,9 +30,7 @@ test('a server with a persistent-memory log retains its data after SIGKILL', asy
   };
   const request = async (server: ServerProcess, ...words: string[]): Promise<string> => {
     const port = await server.clientPort();
-    return withAdminClient({ host: '127.0.0.1', port }, async (client) =>
-      String(await client.request(...words)),
-    );
+    return callOnce(port, ...words);
   };
 
   const first = await start().createGroup();

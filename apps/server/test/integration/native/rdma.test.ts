@@ -7,8 +7,9 @@ import os from 'node:os';
 import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { buildFakeVerbs } from '@rsl/transport-rdma/fake-verbs';
-import { withAdminClient } from '../../../src/cli-common/admin-client.ts';
+import { rsl } from '../../../../../packages/cli/test/run.ts';
 import { freePort } from '../../free-port.ts';
+import { callOnce } from '../../redis-client.ts';
 import { ServerProcess } from '../../server-process.ts';
 
 function start(...options: readonly string[]): Promise<ServerProcess> {
@@ -43,10 +44,7 @@ test('a server with the RDMA transport bootstraps and serves clients', async () 
   const server = await start('--transport', 'rdma', '--shared-key-file', 'KEY');
   await server.createGroup();
   const port = await server.clientPort();
-  const request = (...words: string[]): Promise<string> =>
-    withAdminClient({ host: '127.0.0.1', port }, async (client) =>
-      String(await client.request(...words)),
-    );
+  const request = (...words: string[]): Promise<string> => callOnce(port, ...words);
   expect(await request('SET', 'key', 'kept')).toBe('OK');
   expect(await request('GET', 'key')).toBe('kept');
   expect(await request('INFO')).toMatch(/rsl_members_1:role=\w+,address=rdma:127\.0\.0\.1:\d+,/);
@@ -76,12 +74,9 @@ test('a server with both transports can be given an RDMA address to migrate from
   const server = await startWithScheme('', ...transportArgs, '--isolation', 'thread');
   await server.createGroup();
   const port = await server.clientPort();
-  const request = (...words: string[]): Promise<string> =>
-    withAdminClient({ host: '127.0.0.1', port }, async (client) =>
-      String(await client.request(...words)),
-    );
+  const request = (...words: string[]): Promise<string> => callOnce(port, ...words);
   expect(await request('SET', 'key', 'kept')).toBe('OK');
-  await request('RSL.MEMBERS', 'ADDRESS', '1', `rdma:${address}`);
+  await rsl('members', 'address', '1', `rdma:${address}`, '--address', await server.address());
   expect(JSON.parse(await request('RSL.STATUS'))).toMatchObject({
     members: [{ addresses: { rdma: address, tcp: expect.stringMatching(/^127\.0\.0\.1:\d+$/) } }],
   });

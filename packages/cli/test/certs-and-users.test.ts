@@ -1,4 +1,4 @@
-/** `rsl-server certs` and `rsl-server users`, which only read and write files. */
+/** `rsl certs` and `rsl users`, which only read and write files. */
 import { X509Certificate } from 'node:crypto';
 import { appendFileSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { rmSync, statSync, writeFileSync } from 'node:fs';
@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createUsers } from '@rsl/client';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { runOffline } from './offline-commands.ts';
+import { rsl } from './run.ts';
 
 let dir: string;
 beforeEach(() => {
@@ -14,7 +14,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true }));
 
-const certs = (...args: string[]): Promise<string> => runOffline('certs', ...args, '--dir', dir);
+const certs = (...args: string[]): Promise<string> => rsl('certs', ...args, '--dir', dir);
 const read = (file: string): string => readFileSync(join(dir, file), 'utf8');
 const namesIn = (file: string): string | undefined =>
   new X509Certificate(read(file)).subjectAltName;
@@ -68,7 +68,7 @@ test('a CA rotation keeps all names, and refuses to skip a step', async () => {
 
 test('users are added, listed and removed, and the file keeps its comments', async () => {
   const users = (...args: string[]): Promise<string> =>
-    runOffline('users', ...args, '--users-file', join(dir, 'users'));
+    rsl('users', ...args, '--users-file', join(dir, 'users'));
   writeFileSync(join(dir, 'password'), 'open sesame\n');
   const add = ['add', 'ann', '--password-file', join(dir, 'password'), '--role'];
   await users(...add, 'admin');
