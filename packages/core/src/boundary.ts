@@ -35,8 +35,8 @@ export interface ExecutionProgress {
   readonly wakeAtMs: number | undefined;
   /** The minimum time from one batch to the next batch for a timer. 0 unless a timer is stuck. */
   readonly timerBackoffMs: number;
-  /** The time until the next client session expires, if any is open. */
-  readonly sessions: { readonly nextExpiryInMs: number | undefined };
+  /** The time until a batch must age or expire the client sessions, if any is open. */
+  readonly sessions: { readonly batchDueInMs: number | undefined };
   readonly settings: GroupSettings;
   /** The running checksums of executed slots. They may lag somewhat behind `executedThrough`. */
   readonly checksums: ChecksumHistory;

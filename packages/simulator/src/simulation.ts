@@ -5,6 +5,7 @@ import { publish, runDrainPhase, runKillerEffect } from './application/drain-pha
 import { plainPublication } from './application/publication.ts';
 import { check } from './checkers/check.ts';
 import type { CheckerSet } from './checkers/checker-set.ts';
+import { checkSessionExpiry } from './checkers/session-expiry.ts';
 import { checkStates } from './checkers/states.ts';
 import { checkTimers } from './checkers/timers.ts';
 import { ExternalClients } from './external-clients.ts';
@@ -160,6 +161,8 @@ export class Simulation {
         faults.process.killerLabel = undefined;
         await runDrainPhase(this.#group, this.#externalClients);
       }
+      if (this.#rounds === 1 && this.faultProfile.leadershipTransfer > 0)
+        await checkSessionExpiry(this.#group, clients);
       await this.#setTimer(random);
     }
     await checkTimers({ processes: this.processes, clients, timeline, world: this.world });

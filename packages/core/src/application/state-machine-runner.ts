@@ -377,10 +377,12 @@ export class StateMachineRunner {
   #openBatch(value: Value): boolean {
     const reader = this.#reader;
     reader.open(value);
-    if (compareBallots(reader.ballot, this.highestBatchBallot) < 0) {
+    const order = compareBallots(reader.ballot, this.highestBatchBallot);
+    if (order < 0) {
       this.voidBatches += 1;
       return false;
     }
+    if (order > 0) this.sessions.beginTerm();
     this.highestBatchBallot = reader.ballot;
     this.timeMs = Math.max(this.timeMs, reader.timestampMs);
     // Sessions expire by *leader time*, a clock that stops while the group has no leader.

@@ -176,7 +176,7 @@ export class Batcher {
   }
 
   /**
-   * Milliseconds until an empty batch is needed to expire a session or fire a state machine timer.
+   * Milliseconds until an empty batch is needed to age the sessions or fire a state machine timer.
    * Zero or negative if it is overdue, and undefined if nothing is scheduled.
    */
   get emptyBatchDueInMs(): number | undefined {
@@ -188,13 +188,13 @@ export class Batcher {
   #emptyBatchDueInMsAt(timestampMs: number): number {
     const { clock, execution } = this.#options;
     const { timeMs, timerBackoffMs, wakeAtMs = Infinity } = execution;
-    const { nextExpiryInMs = Infinity } = execution.sessions;
+    const { batchDueInMs = Infinity } = execution.sessions;
     // Replicated time may be ahead of the clocks. A timer that it has reached is due all the same.
     const timerDueInMs =
       wakeAtMs <= timeMs
         ? this.#lastBatchAtMs + timerBackoffMs - clock.nowMs()
         : wakeAtMs - timestampMs;
-    return Math.min(nextExpiryInMs - Math.floor(this.#leaderTimeMs), timerDueInMs);
+    return Math.min(batchDueInMs - Math.floor(this.#leaderTimeMs), timerDueInMs);
   }
 
   /** Acknowledges the forwarded commands received since the last call. */
@@ -312,7 +312,7 @@ export class Batcher {
     ];
   }
 
-  /** True if a session expiry or timer is due and no batch is in flight that could trigger it. */
+  /** True if the sessions or a timer need a batch, and none is in flight. */
   #isTimerDue(view: ReplicaView, timestampMs: number): boolean {
     if (view.proposedThrough > view.executedThrough) return false;
     return this.#emptyBatchDueInMsAt(timestampMs) <= 0;

@@ -69,7 +69,7 @@ export class Ticker {
   }
 
   /**
-   * Wakes a quiescent leader when a session expires or a state machine timer is due. Polls instead
+   * Wakes a quiescent leader when the sessions or a state machine timer need a batch. Polls instead
    * of setting one long timer: `Batcher` would treat a long gap between `onTick` calls as a stall,
    * and would not count that time toward session expiry.
    */

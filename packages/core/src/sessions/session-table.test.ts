@@ -20,6 +20,39 @@ function createTable(memoryBytesMax: number): SessionTable {
 
 const idsOf = (sessions: Iterable<SessionState>): string[] => [...sessions].map(({ id }) => id);
 
+/** Leads an idle group for `termMs`, or until no session is left. Returns the batches proposed. */
+function lead(sessions: SessionTable, termMs: number): number {
+  let count = 0;
+  for (let leftMs = termMs; (sessions.batchDueInMs ?? Infinity) <= leftMs; count += 1) {
+    leftMs -= sessions.batchDueInMs as number;
+    sessions.advanceTime(sessions.batchDueInMs as number);
+    sessions.expire();
+  }
+  return count;
+}
+
+test.each([100, 999, 3_000, 8_000])('an unused session expires in terms of %i ms', (termMs) => {
+  const sessions = new SessionTable();
+  sessions.open(keyAt(1), 10_000);
+  const terms = Math.ceil((1.15 * 10_000) / termMs);
+  for (let term = 0; term < terms; term += 1) {
+    sessions.beginTerm();
+    lead(sessions, termMs);
+  }
+  expect(sessions.count).toBe(0);
+});
+
+test('a session needs no batches once its client has renewed it in this term', () => {
+  const sessions = new SessionTable();
+  sessions.open(keyAt(1), 30_000);
+  sessions.close(sessions.open(keyAt(2), 30_000) as SessionState);
+  sessions.beginTerm();
+  expect(lead(sessions, 10_500)).toBeLessThan(50);
+  sessions.touch(keyAt(1));
+  expect(lead(sessions, 10_500)).toBe(0);
+  expect(lead(sessions, 11_500)).toBe(1);
+});
+
 test('touch does not create a session (P9)', () => {
   const sessions = new SessionTable();
   expect(sessions.touch(keyAt(3))).toBeUndefined();

@@ -22,6 +22,9 @@ const { sessionResultBytesMax, sessionTtlMsMax, sessionTtlMsMin } = sessionLimit
 const heldPerFree = 3;
 /** The state machine is told of each session that ends, so further ones wait for the next slot. */
 const expiriesPerSlotMax = 256;
+/** Slightly over the third of its TTL after which a client renews its session. */
+const unrecordedShareOfTtl = 3 / 8;
+const unrecordedShareOfTerm = 1 / 8;
 
 /** What the sessions of one user hold. The sessions without an owner count as one user's. */
 interface Usage {
@@ -41,6 +44,9 @@ export class SessionTable {
    * They take no room from other users, whom one user could otherwise lock out indefinitely.
    */
   #excessCount = 0;
+  /** When the current leader's term began, and the open sessions that were not used since. */
+  #termStartMs = 0;
+  #unusedInTerm = new Set<SessionState>();
   leaderTimeMs = 0;
   /** The memory of all retained results. */
   bytes = 0;
@@ -67,6 +73,12 @@ export class SessionTable {
   advanceTime(ms: number): void {
     requires(() => ms >= 0, 'sessions-1: leader time never decreases (P10)');
     this.leaderTimeMs += ms;
+  }
+
+  /** Call for the first batch of each ballot. Affects only `batchDueInMs`. */
+  beginTerm(): void {
+    this.#termStartMs = this.leaderTimeMs;
+    this.#unusedInTerm = new Set(this.all());
   }
 
   /**
@@ -120,6 +132,7 @@ export class SessionTable {
     const session = this.#byId.get(sessionIdOf(key));
     if (session === undefined) return undefined;
     session.lastUsedMs = this.leaderTimeMs;
+    this.#unusedInTerm.delete(session);
     const { withResults } = this.#usageOf(session);
     if (withResults.delete(session)) withResults.add(session);
     return session;
@@ -185,6 +198,7 @@ export class SessionTable {
     // The expiry queue may still refer to the session, so free its results now.
     this.#evict(session);
     this.#byId.delete(session.id);
+    this.#unusedInTerm.delete(session);
     const usage = this.#usageOf(session);
     if (usage.sessions > this.#userSessionsMax) this.#excessCount -= 1;
     if ((usage.sessions -= 1) === 0) this.#usages.delete(session.owner);
@@ -212,6 +226,21 @@ export class SessionTable {
     return first === undefined ? undefined : first.expiresAtMs + 1 - this.leaderTimeMs;
   }
 
+  /**
+   * The leader time after which the leader must propose a batch, even an empty one. Time that no
+   * batch has recorded is lost when the leader changes. An unused session thus loses at most 3/8 of
+   * its TTL in the term of its last use, and an eighth of each later term, or 20 ms if that is
+   * more. Once all clients have renewed their sessions in a term, they cause no further batches.
+   */
+  get batchDueInMs(): number | undefined {
+    const { nextExpiryInMs } = this;
+    if (nextExpiryInMs === undefined) return undefined;
+    const termMs = this.#unusedInTerm.size > 0 ? this.leaderTimeMs - this.#termStartMs : Infinity;
+    const forTtlMs = Math.max(250, unrecordedShareOfTtl * nextExpiryInMs);
+    const forTermMs = Math.max(20, unrecordedShareOfTerm * termMs);
+    return Math.ceil(Math.min(nextExpiryInMs, forTtlMs, forTermMs));
+  }
+
   /** Takes over the contents of `restored`, which must not be used afterwards. */
   replaceWith(restored: SessionTable): void {
     this.#byId = restored.#byId;
@@ -221,6 +250,7 @@ export class SessionTable {
     for (const session of this.all()) this.#expiries.add(session);
     this.leaderTimeMs = restored.leaderTimeMs;
     this.bytes = restored.bytes;
+    this.beginTerm();
   }
 
   /** The open sessions, in the order in which they were opened. */

@@ -52,7 +52,7 @@ export function decodeSubBatchRecord(bytes: Uint8Array): { ballot: Ballot; subBa
   return { ballot: { configuration, round, proposer }, subBatch };
 }
 
-/** Stands for an undefined `wakeAtMs` or `nextExpiryInMs`. */
+/** Stands for an undefined `wakeAtMs` or `batchDueInMs`. */
 const noDeadline = Infinity;
 
 /**
@@ -67,9 +67,9 @@ export function encodeProgress(
   sentSettings?: GroupSettings,
 ): readonly Uint8Array[] {
   const { executedThrough, timeMs, highestBatchBallot, settings, wakeAtMs = noDeadline } = progress;
-  const { nextExpiryInMs = noDeadline } = progress.sessions;
+  const { batchDueInMs = noDeadline } = progress.sessions;
   const ballot = ballotNumbers(highestBatchBallot);
-  const rest = [wakeAtMs, progress.timerBackoffMs, nextExpiryInMs];
+  const rest = [wakeAtMs, progress.timerBackoffMs, batchDueInMs];
   const numbers = encodeNumbers([executedThrough, timeMs, ...ballot, ...rest]);
   if (settings === sentSettings) return [numbers];
   const out = new ByteWriter();
@@ -81,7 +81,7 @@ export function encodeProgress(
 export function decodeProgress(bytes: Uint8Array, lastSettings: GroupSettings): ProgressRecord {
   const numbers = decodeNumbers(bytes, 8);
   const [executedThrough = 0, timeMs = 0, configuration = 0, round = 0, proposer = 0] = numbers;
-  const [wakeAtMs, timerBackoffMs = 0, nextExpiryInMs] = numbers.subarray(5);
+  const [wakeAtMs, timerBackoffMs = 0, batchDueInMs] = numbers.subarray(5);
   const reader = bytes.length > numbers.byteLength && new ByteReader(bytes, numbers.byteLength);
   return {
     executedThrough,
@@ -89,7 +89,7 @@ export function decodeProgress(bytes: Uint8Array, lastSettings: GroupSettings): 
     highestBatchBallot: { configuration, round, proposer },
     wakeAtMs: wakeAtMs === noDeadline ? undefined : wakeAtMs,
     timerBackoffMs,
-    sessions: { nextExpiryInMs: nextExpiryInMs === noDeadline ? undefined : nextExpiryInMs },
+    sessions: { batchDueInMs: batchDueInMs === noDeadline ? undefined : batchDueInMs },
     settings: reader ? readGroupSettings(reader) : lastSettings,
   };
 }

@@ -100,7 +100,7 @@ function reportProgress(...executedThrough: readonly number[]): void {
     onStopped: noop,
   });
   for (const through of executedThrough) {
-    const sessions = { nextExpiryInMs: undefined };
+    const sessions = { batchDueInMs: undefined };
     const progress = {
       timeMs: 0,
       highestBatchBallot: zeroBallot,

@@ -191,26 +191,26 @@ test('the first batch of a ballot carries no leader time', () => {
   expect(readerOf(proposed.at(-1)).leaderTimeMs).toBe(0);
 });
 
-test('proposes an empty batch when a session is due to expire', () => {
+test('proposes an empty batch when the sessions need one', () => {
   const { execution, lead, proposed, tick } = createLeaderFixture();
   const before = proposed.length;
-  const { nextExpiryInMs = 0 } = execution.sessions;
-  for (let nowMs = 1_010; nowMs < 1_000 + nextExpiryInMs; nowMs += 10) tick(nowMs, 1);
+  const { batchDueInMs = 0 } = execution.sessions;
+  for (let nowMs = 1_010; nowMs < 1_000 + batchDueInMs; nowMs += 10) tick(nowMs, 1);
   lead(ballot(1, 1), 1);
   expect(proposed).toHaveLength(before);
-  tick(1_000 + nextExpiryInMs, 1);
+  tick(1_000 + batchDueInMs, 1);
   lead(ballot(1, 1), 1);
   lead(ballot(1, 1), 1);
   expect(proposed).toHaveLength(before + 1);
-  expect(readerOf(proposed.at(-1))).toMatchObject({ count: 0, leaderTimeMs: nextExpiryInMs });
+  expect(readerOf(proposed.at(-1))).toMatchObject({ count: 0, leaderTimeMs: batchDueInMs });
 });
 
-test('emptyBatchDueInMs counts down to the next session expiry', () => {
+test('emptyBatchDueInMs counts down to the batch that the sessions need', () => {
   const { batcher, execution, tick } = createLeaderFixture();
-  const { nextExpiryInMs = 0 } = execution.sessions;
-  expect(batcher.emptyBatchDueInMs).toBe(nextExpiryInMs);
+  const { batchDueInMs = 0 } = execution.sessions;
+  expect(batcher.emptyBatchDueInMs).toBe(batchDueInMs);
   tick(1_400.5, 1);
-  expect(batcher.emptyBatchDueInMs).toBe(nextExpiryInMs - 400);
+  expect(batcher.emptyBatchDueInMs).toBe(batchDueInMs - 400);
   expect(createFixture().batcher.emptyBatchDueInMs).toBeUndefined();
 });
 
