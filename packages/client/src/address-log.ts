@@ -15,13 +15,11 @@ export interface AddressAnswer {
   readonly error?: Error | undefined;
 }
 
-/** The number of recent redirect addresses to remember. */
-const redirectsMax = 4;
-
 export class AddressLog {
   readonly #group: string;
   readonly #configured = new Map<string, AddressAnswer>();
-  readonly #redirects = new Map<string, AddressAnswer>();
+  /** The last address that the client has used because a replica named it as the leader's. */
+  #redirect: readonly [string, AddressAnswer] | undefined;
 
   constructor(group: string, addresses: readonly string[]) {
     this.#group = JSON.stringify(group);
@@ -30,20 +28,13 @@ export class AddressLog {
 
   /** Records an attempt in progress, unless the address has an earlier, more informative answer. */
   onDial(address: string): void {
-    if ((this.#answersFor(address).get(address) ?? notTried) === notTried)
+    if (this.#configured.get(address) === notTried)
       this.record(address, { kind: 'no-answer', description: 'no answer yet' });
   }
 
   record(address: string, answer: AddressAnswer): void {
-    // `#redirects` is ordered from oldest to newest. Deleting first moves the address to the end.
-    this.#redirects.delete(address);
-    this.#answersFor(address).set(address, answer);
-    const [oldest = ''] = this.#redirects.keys();
-    if (this.#redirects.size > redirectsMax) this.#redirects.delete(oldest);
-  }
-
-  #answersFor(address: string): Map<string, AddressAnswer> {
-    return this.#configured.has(address) ? this.#configured : this.#redirects;
+    if (this.#configured.has(address)) this.#configured.set(address, answer);
+    else this.#redirect = [address, answer];
   }
 
   /**
@@ -107,7 +98,7 @@ export class AddressLog {
    * the connection error, or an AggregateError if several addresses had errors.
    */
   #buildErrorArgs(problem: string, advice: string): [message: string, options: ErrorOptions] {
-    const answers = [...this.#configured, ...this.#redirects];
+    const answers = [...this.#configured, ...(this.#redirect ? [this.#redirect] : [])];
     const lines = answers.map(([address, { description }]) => `${address}: ${description}`);
     const message = `${problem}. ${advice}. The client tried:\n  ${lines.join('\n  ')}`;
     const errors = answers.flatMap(([, { error }]) => error ?? []);

@@ -65,6 +65,7 @@ export interface MemberList {
 }
 
 /** The values of `LeaderHint.condition` that a client acts on. */
+export const leaderCondition = 'is the leader';
 export const noLeaderCondition = 'knows no leader (is a majority of the members up?)';
 export const closingCondition = 'is closing the connection';
 

@@ -59,12 +59,12 @@ export type ClientLimits = Readonly<
 /** How long a replica waits for a client's command to finish before it reports a failure. */
 export const replicaSideTimeoutMs = 10_000;
 
-/** The timings of a client, in milliseconds. Only `connectTimeoutMs` is an option. */
+/** The timings of a client, in milliseconds. Only tests can change them. */
 export const defaultClientTimings = {
   /** How often the client checks its timers. */
   tickMs: 20,
-  /** The least time allowed for connecting, including the handshake. See `ConnectTimeout`. */
-  connectTimeoutMs: 2_000,
+  /** The time allowed for connecting, including the handshake. Other dials do not wait for it. */
+  connectTimeoutMs: 16_000,
   /** The delay between connection attempts: exponential backoff with jitter, up to the maximum. */
   retryMsMin: 50,
   retryMsMax: 2_000,
@@ -90,7 +90,7 @@ export type ClientTimings = { readonly [K in keyof typeof defaultClientTimings]:
 export interface ClientOptions<C = Uint8Array, R = Uint8Array> {
   /** The name of the replica group. */
   readonly group: string;
-  /** The client addresses of 1 to 64 replicas. The leader need not be among them. */
+  /** 1 to 64 client addresses of replicas, which need not lead, or of TCP load balancers. */
   readonly addresses: readonly string[];
   readonly connector: ClientConnector;
   /** The user name and password to log in with. Replicas without `users` ignore the password. */
@@ -101,9 +101,9 @@ export interface ClientOptions<C = Uint8Array, R = Uint8Array> {
    */
   readonly allowPlaintext?: boolean;
   /**
-   * With `leader`, the default, the client connects to the current leader. With `any`, it uses the
-   * first replica that accepts a connection, and that replica forwards commands to the leader. Use
-   * `any` to spread queries at the consistency levels `local` and `atLeast` across the replicas.
+   * The client starts on the first replica that it reaches, which forwards commands to the leader.
+   * With `leader`, the default, it then moves to the leader if it can reach it. With `any`, it
+   * stays, which spreads queries and watches across the replicas.
    */
   readonly connectTo?: 'leader' | 'any';
   /** The state machine's codec, such as `machineCodec()`. Defaults to raw bytes. */
@@ -112,11 +112,6 @@ export interface ClientOptions<C = Uint8Array, R = Uint8Array> {
   readonly sessionTtlMs?: number;
   /** Integers from 1 to 2^31. See `defaultClientLimits`. */
   readonly limits?: { readonly [K in keyof typeof defaultClientLimits]?: number };
-  /**
-   * `connectTimeoutMs` is the time allowed for connecting and the handshake. Defaults to 2,000. On
-   * a slow network, the client allows up to eight times as long.
-   */
-  readonly timings?: { readonly connectTimeoutMs?: number };
   readonly logger?: Logger;
   /** For tests: simulated time and randomness. */
   readonly clock?: Clock;
@@ -148,7 +143,6 @@ const clientOptionNames: OptionNames<ClientOptions> = {
   codec: true,
   sessionTtlMs: true,
   limits: true,
-  timings: true,
   logger: true,
   clock: true,
   random: true,
@@ -164,11 +158,10 @@ export interface ResolvedClientOptions {
 }
 
 const addFixedLimits = <T>(limits: T) => ({ ...fixedClientLimits, ...limits });
-const addFixedTimings = <T>(timings: T) => ({ ...defaultClientTimings, ...timings });
 
 /** Fills in defaults. Throws InvalidOptionError if an option is invalid. */
 export function validateClientOptions<C, R>(options: ClientOptions<C, R>): ResolvedClientOptions {
-  checkOptionNames(options, clientOptionNames);
+  checkOptionNames(options, clientOptionNames, '', { timings: true });
   const { addresses, connectTo = 'leader', group, sessionTtlMs: ttlMs = 30_000 } = options;
   checkGroup(group);
   if (!Array.isArray(addresses) || addresses.length < 1 || addresses.length > 64) {
@@ -190,13 +183,9 @@ export function validateClientOptions<C, R>(options: ClientOptions<C, R>): Resol
   const { sessionTtlMsMax, sessionTtlMsMin } = sessionLimits;
   checkInteger('sessionTtlMs', ttlMs, sessionTtlMsMin, sessionTtlMsMax);
   const limits = mergeWithDefaults('limits', defaultClientLimits, options.limits, addFixedLimits);
-  const { connectTimeoutMs } = defaultClientTimings;
-  const timings = mergeWithDefaults(
-    'timings',
-    { connectTimeoutMs },
-    options.timings,
-    addFixedTimings,
-  );
+  // After an outage, the client must be back in time to renew its session.
+  const retryMsMax = Math.min(defaultClientTimings.retryMsMax, ttlMs / 6);
+  const timings = { ...defaultClientTimings, retryMsMax, ...Reflect.get(options, 'timings') };
   const { allowPlaintext, auth } = options;
   return { limits, timings, ttlMs, connectTo, auth: auth && { ...auth }, allowPlaintext };
 }

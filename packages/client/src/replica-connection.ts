@@ -1,4 +1,8 @@
-/** Keeps a client connected to one replica at a time, preferably the leader. */
+/**
+ * Keeps a client connected to one replica at a time, preferably the leader. No call waits for an
+ * address that may be unreachable: a slow dial continues while the next one starts, and the client
+ * leaves a replica only once the leader has welcomed it on a second connection.
+ */
 import {
   type Clock,
   ConnectError,
@@ -13,6 +17,7 @@ import {
   type ClientMessage,
   clientProtocolVersion,
   closingCondition,
+  leaderCondition,
   noLeaderCondition,
   readClientMessage,
   type GroupIdentity,
@@ -28,7 +33,6 @@ import {
   type CredentialOptions,
   exposedPasswordError,
 } from './access/credentials.ts';
-import { ConnectTimeout } from './connect-timeout.ts';
 import { KnownMembers } from './known-members.ts';
 import { fromWireError } from './wire-error.ts';
 
@@ -46,6 +50,8 @@ export interface ReplicaConnectionEvents {
   down(reason: string, lostRun: number | undefined): void;
   /** While this returns true, the client does not move to the leader. */
   mustStay?(): boolean;
+  /** True while a response is outstanding. The client waits briefly for it before it moves. */
+  isBusy?(): boolean;
   /** A replica refused the login, or every address belongs to another group or protocol. */
   refused(): void;
   message(message: ClientMessage): void;
@@ -66,7 +72,36 @@ export interface ReplicaConnectionOptions extends CredentialOptions {
   readonly on: ReplicaConnectionEvents;
 }
 
+/** A connection, from its dial on. */
+interface Dial {
+  readonly address: string;
+  readonly connection: ClientConnection;
+  /** True if a replica named the address, which may mean something else on the client's network. */
+  readonly isRedirect: boolean;
+  /** These two are readings of `runningMs`. */
+  readonly startedAtMs: number;
+  helloSentAtMs: number;
+}
+
+/** A connection to the leader that is ready to replace the current one. */
+interface Move {
+  readonly dial: Dial;
+  readonly welcome: Welcome;
+  readonly roundTripMs: number;
+  readonly drainUntilMs: number;
+}
+
 const backoffExponentMax = 16;
+/** Each unfinished dial delays the next one by this much. */
+const dialDelayMs = 500;
+/** How long a client waits for outstanding responses before it moves, besides two round trips. */
+const drainMs = 100;
+/**
+ * A load balancer leads to another server on each dial. Calls therefore fail only after this many
+ * refusals, and a replica without a leader is passed over until this many dials have failed.
+ */
+const refusalsMax = 20;
+const leaderlessDialsMax = 4;
 
 /** True if the error shows a protocol or TLS mismatch between this client and the other side. */
 export const isOtherProtocol = (error: Error): boolean =>
@@ -76,21 +111,20 @@ export const isOtherProtocol = (error: Error): boolean =>
 
 export class ReplicaConnection {
   readonly #options: ReplicaConnectionOptions;
-  #connection: ClientConnection | undefined;
-  #isUp = false;
+  /** The connection that carries the calls. */
+  #current: Dial | undefined;
+  /** The other connections. While there is a current one, only a redirect can be among them. */
+  readonly #dials = new Set<Dial>();
+  #move: Move | undefined;
   #isClosed = false;
-  #address = '';
-  /** If not empty, the leader's address, which is dialed next instead of a configured address. */
-  #redirectAddress = '';
   #nextIndex: number; // The index of the configured address to dial next.
   #failureCount = 0;
+  #refusalCount = 0;
+  /** True from when the calls have failed because of a refusal until the next call or welcome. */
+  #isRefused = false;
   #retryAtMs = 0;
-  /** These two are readings of `runningMs`. */
-  #dialedAtMs = 0;
-  #helloSentAtMs = 0;
-  readonly #connectTimeout: ConnectTimeout;
   #upSinceMs = 0;
-  #leaderAddress = ''; // As reported by the connected replica.
+  #leaderAddress = ''; // As reported by the connected replica, unless it leads.
   readonly #backoff: AddressBackoff;
   readonly #addressLog: AddressLog;
   /** The ID of the connected replica. */
@@ -116,14 +150,12 @@ export class ReplicaConnection {
     this.#options = options;
     this.#nextIndex = options.random.nextInt(options.addresses.length);
     this.#backoff = new AddressBackoff(options.timings);
-    const { connectTimeoutMs } = options.timings;
-    this.#connectTimeout = new ConnectTimeout(connectTimeoutMs, options.addresses.length);
     this.#addressLog = new AddressLog(options.group, options.addresses);
     this.#knownMembers = new KnownMembers(options.addresses.length);
   }
 
   get address(): string | undefined {
-    return this.#isUp ? this.#address : undefined;
+    return this.#current?.address;
   }
 
   get groupId(): string | undefined {
@@ -131,7 +163,12 @@ export class ReplicaConnection {
   }
 
   get isUp(): boolean {
-    return this.#isUp;
+    return this.#current !== undefined;
+  }
+
+  /** While true, send nothing, so that the move to the leader leaves no call to be resent. */
+  get isDraining(): boolean {
+    return this.#move !== undefined && this.#options.clock.nowMs() < this.#move.drainUntilMs;
   }
 
   /** False if the connected replica has reported that it knows no leader. */
@@ -140,12 +177,12 @@ export class ReplicaConnection {
   }
 
   get partialFrameBytes(): number {
-    return this.#connection?.partialFrameBytes ?? 0;
+    return this.#current?.connection.partialFrameBytes ?? 0;
   }
 
   /** True if connected, or if a replica answered the latest dial of any configured address. */
   get hasReachedReplica(): boolean {
-    return this.#isUp || this.#addressLog.hasReachedReplica;
+    return this.isUp || this.#addressLog.hasReachedReplica;
   }
 
   /** Returns an error that says what each address answered. */
@@ -161,8 +198,8 @@ export class ReplicaConnection {
 
   /** Forgets earlier refusals, so that they do not fail a new call, and redials soon. */
   redialIfRefused(): void {
-    if (this.#isUp || (this.#loginError === undefined && !this.#addressLog.isRefusedEverywhere))
-      return;
+    if (!this.#isRefused) return;
+    this.#isRefused = false;
     this.#loginError = undefined;
     this.#addressLog.expireRefusals();
     this.#failureCount = 0;
@@ -178,26 +215,24 @@ export class ReplicaConnection {
   #recordReplicaReached(detail?: string, error?: Error): void {
     const replica = `reached replica ${this.#replicaId}, which ${this.#replicaDescription}`;
     const description = detail === undefined ? replica : `${replica}; ${detail}`;
-    this.#addressLog.record(this.#address, { kind: 'replica', description, error });
+    if (this.#current !== undefined)
+      this.#addressLog.record(this.#current.address, { kind: 'replica', description, error });
   }
 
   /** Returns false, and sends nothing, if the connection is down or its send queue is full. */
   send(message: ClientMessage): boolean {
-    return this.#isUp && (this.#connection?.send(encodeClientMessage(message)) ?? false);
+    return this.#current?.connection.send(encodeClientMessage(message)) ?? false;
   }
 
-  /** Reconnects, times out the handshake, or switches to the leader, whichever is due. */
+  /** Times out handshakes, and reconnects or dials the leader if that is due. */
   onTick(): void {
-    const nowMs = this.#options.clock.nowMs();
-    if (this.#isClosed) return;
-    if (this.#connection === undefined) {
-      if (nowMs >= this.#retryAtMs) this.#dial();
-    } else if (this.#isUp) {
-      this.#switchToLeader(nowMs);
-    } else if (this.#options.runningMs() >= this.#dialedAtMs + this.#connectTimeout.timeoutMs) {
-      this.disconnect(`handshake timed out after ${this.#connectTimeout.timeoutMs} ms`);
-      this.#connectTimeout.onTimeout();
+    const { clock, runningMs, timings } = this.#options;
+    for (const dial of this.#dials) {
+      if (dial !== this.#move?.dial && runningMs() >= dial.startedAtMs + timings.connectTimeoutMs)
+        this.#fail(dial, `handshake timed out after ${timings.connectTimeoutMs} ms`);
     }
+    if (this.isUp) this.#dialLeader();
+    else if (clock.nowMs() >= this.#retryAtMs) this.#dialNext();
   }
 
   onLeaderHint({ address, condition }: Omit<LeaderHint, 'kind'>): void {
@@ -205,20 +240,29 @@ export class ReplicaConnection {
     if (this.#isReplicaClosing) return;
     this.#replicaDescription = condition;
     this.#recordReplicaReached();
-    this.#leaderAddress = address;
-    this.#switchToLeader(this.#options.clock.nowMs());
+    this.#leaderAddress = condition === leaderCondition ? '' : address;
+    for (const dial of this.#dials)
+      if (dial.address !== this.#leaderAddress) this.#fail(dial, 'no longer leads');
+    this.#dialLeader();
   }
 
-  #switchToLeader(nowMs: number): void {
+  #dialLeader(): void {
     const leader = this.#leaderAddress;
-    if (this.#options.connectTo === 'any' || this.#options.on.mustStay?.() === true) return;
-    if (leader === '' || leader === this.#address || !this.#backoff.isAvailable(leader, nowMs))
-      return;
-    if (!isSafeToDial(leader, this.#options)) return this.#warnPlaintextLeader(leader);
-    this.#redirectAddress = leader;
-    this.disconnect('moving to the leader');
-    this.#retryAtMs = nowMs;
-    this.#dial();
+    if (this.#options.connectTo === 'any' || this.#dials.size > 0) return;
+    if (leader === '' || leader === this.address) return;
+    if (!this.#backoff.isAvailable(leader, this.#options.clock.nowMs())) return;
+    if (isSafeToDial(leader, this.#options)) this.#dial(leader, { isRedirect: true });
+    else this.#warnPlaintextLeader(leader);
+  }
+
+  /** Moves to the leader, if it has welcomed this client and the current connection has drained. */
+  moveIfReady(): void {
+    const { on } = this.#options;
+    if (this.#move === undefined || on.mustStay?.() === true) return;
+    const isBusy = on.isBusy?.() === true;
+    // A replica that has not answered may hang in a query, which must not get to hang all others.
+    if (!isBusy || !this.isDraining)
+      this.disconnect('moving to the leader', { isReplicaGone: isBusy });
   }
 
   /**
@@ -237,40 +281,45 @@ export class ReplicaConnection {
 
   close(): void {
     this.#isClosed = true;
-    this.#connection?.close();
-    this.#connection = undefined;
-    this.#isUp = false;
+    this.#closeDials();
+    this.#current?.connection.close();
+    this.#current = undefined;
+    this.#leaderAddress = '';
   }
 
-  #dial(): void {
-    const { addresses, connector, group } = this.#options;
-    this.#address =
-      this.#redirectAddress === '' ? (addresses[this.#nextIndex] as string) : this.#redirectAddress;
-    if (this.#redirectAddress === '') {
-      this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
-      this.#knownMembers.onDial();
-    }
-    this.#redirectAddress = '';
+  #closeDials(): void {
+    for (const { connection } of this.#dials) connection.close();
+    this.#dials.clear();
+    this.#move = undefined;
+  }
+
+  #dialNext(): void {
+    if (this.#isClosed) return;
+    const { addresses, clock } = this.#options;
+    const address = addresses[this.#nextIndex] as string;
+    this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
+    this.#knownMembers.onDial();
     this.#loginError = undefined;
-    this.#addressLog.onDial(this.#address);
-    this.#dialedAtMs = this.#options.runningMs();
-    const isPasswordSafe = isSafeToDial(this.#address, this.#options);
-    let hasClosed = false;
-    const ifCurrent = (run: () => void): void => {
-      if (!hasClosed && this.#connection === connection) run();
-    };
+    this.#addressLog.onDial(address);
+    this.#dial(address, { isRedirect: false });
+    this.#retryAtMs = clock.nowMs() + dialDelayMs * this.#dials.size;
+  }
+
+  #dial(address: string, { isRedirect }: Pick<Dial, 'isRedirect'>): void {
+    const { connector, group, on, runningMs } = this.#options;
+    const isPasswordSafe = isSafeToDial(address, this.#options);
     const events: Parameters<ClientConnector['connect']>[1] = {
-      open: () => ifCurrent(() => this.#sendHello(isPasswordSafe)),
-      frame: (bytes) => ifCurrent(() => this.#onFrame(bytes)),
-      drain: () => ifCurrent(() => this.#options.on.drain()),
-      closed: (error) =>
-        ifCurrent(() => {
-          hasClosed = true;
-          this.#onClosed(error);
-        }),
+      open: () => void (this.#dials.has(dial) && this.#sendHello(dial, isPasswordSafe)),
+      frame: (bytes) => {
+        if (dial === this.#current) this.#onMessage(readClientMessage(bytes));
+        else if (this.#dials.has(dial)) this.#onHandshake(dial, readClientMessage(bytes));
+      },
+      drain: () => void (dial === this.#current && on.drain()),
+      closed: (error) => this.#onClosed(dial, error),
     };
-    const connection = connector.connect(this.#address, events, group);
-    this.#connection = connection;
+    const connection = connector.connect(address, events, group);
+    const dial = { address, connection, isRedirect, startedAtMs: runningMs(), helloSentAtMs: 0 };
+    this.#dials.add(dial);
   }
 
   /**
@@ -278,84 +327,97 @@ export class ReplicaConnection {
    * unencrypted. The latter is checked both at dial time and now, because the connector's TLS
    * settings may have changed in between.
    */
-  #sendHello(wasSafeAtDial: boolean): void {
-    const { auth, group } = this.#options;
-    if (!wasSafeAtDial || !isSafeToDial(this.#address, this.#options))
-      return this.#failLogin(exposedPasswordError(this.#address));
-    const serverIds = this.#connection?.memberIdsIn?.(group) ?? [];
-    const objection = this.#knownMembers.findObjection(serverIds);
-    if (objection) return this.disconnect(objection.text, { isRefusal: objection.isFinal });
+  #sendHello(dial: Dial, wasSafeAtDial: boolean): void {
+    const { auth, clock, group, runningMs, timings } = this.#options;
+    if (!wasSafeAtDial || !isSafeToDial(dial.address, this.#options))
+      return this.#failLogin(dial, exposedPasswordError(dial.address));
+    const objection = this.#knownMembers.findObjection(dial.connection.memberIdsIn?.(group) ?? []);
+    if (objection) return this.#fail(dial, objection.text, { isRefusal: objection.isFinal });
     const hello = { kind: 'hello', group, version: clientProtocolVersion } as const;
     const frame = encodeClientMessage(
       auth === undefined ? hello : { ...hello, auth: { ...auth, ticket: this.#ticket } },
     );
-    this.#helloSentAtMs = this.#options.runningMs();
+    dial.helloSentAtMs = runningMs();
+    // The server is alive, and logins are costly, so postpone the next dial.
+    if (!dial.isRedirect)
+      this.#retryAtMs = Math.max(this.#retryAtMs, clock.nowMs() + timings.responseTimeoutMsMin);
     try {
-      this.#connection?.send(frame);
+      dial.connection.send(frame);
     } catch (error) {
       // `send` throws RangeError if the hello exceeds the frame size limit.
       if (!(error instanceof RangeError)) throw error;
-      this.disconnect(`frameBytesMax is too small for the hello: ${error.message}`, { error });
+      this.#fail(dial, `frameBytesMax is too small for the hello: ${error.message}`, { error });
     }
   }
 
-  #onClosed(error: Error | undefined): void {
-    const { clock, timings } = this.#options;
-    const wasStable = this.#isUp && clock.nowMs() - this.#upSinceMs >= timings.retryMsMin;
-    const isReplicaGone = !this.#isReplicaClosing;
-    if (error === undefined)
-      this.disconnect('the other side closed the connection', { isReplicaGone });
-    else {
-      // Strip the address, because `AddressLog` already prefixes each reason with it.
-      const reason = error.message.replace(`${this.#address}: `, '');
-      this.disconnect(reason, {
-        error,
-        isRefusal: !this.#isUp && isOtherProtocol(error),
-        isReplicaGone,
-      });
-    }
-    if (wasStable) this.#dialAnother();
-  }
-
-  /**
-   * Dials a different address immediately. A replica that closes a working connection is probably
-   * restarting, and the other replicas are probably still up.
-   */
-  #dialAnother(): void {
-    const { addresses, clock } = this.#options;
-    if (addresses[this.#nextIndex] === this.#address)
+  #onClosed(dial: Dial, cause: Error | undefined): void {
+    const { addresses, clock, timings } = this.#options;
+    const error = cause ?? new Error('the other side closed the connection');
+    // Strip the address, because `AddressLog` already prefixes each reason with it.
+    const reason = error.message.replace(`${dial.address}: `, '');
+    if (this.#dials.has(dial))
+      this.#fail(dial, reason, { error, isRefusal: isOtherProtocol(error) });
+    if (dial !== this.#current) return;
+    const wasStable = clock.nowMs() - this.#upSinceMs >= timings.retryMsMin;
+    this.disconnect(reason, { error, isReplicaGone: !this.#isReplicaClosing });
+    if (!wasStable || this.isUp) return;
+    // A replica that closes a working connection is probably restarting, and the others are up.
+    if (addresses[this.#nextIndex] === dial.address)
       this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
-    if (!this.#isClosed && addresses[this.#nextIndex] !== this.#address) this.#dial();
+    if (addresses[this.#nextIndex] !== dial.address) this.#dialNext();
   }
 
-  #onFrame(bytes: Uint8Array): void {
-    const message = readClientMessage(bytes);
-    if (message.kind === 'refused') return this.disconnect(message.reason, { isRefusal: true });
-    if (message.kind === 'denied' && !this.#isUp) return this.#onLoginDenied(message.error);
-    // A replica without a group may be about to join another group of the same name, in which this
-    // client's session ID belongs to someone else.
-    if (message.kind === 'welcome' && message.groupId === undefined && this.#groupId !== undefined)
-      return this.disconnect(`reached replica ${message.replica}, which ${message.condition}`);
-    if (message.kind === 'welcome' || (message.kind === 'leader' && this.#isUp)) {
-      if (!this.#tryAdoptGroup(message)) return this.#refuseOtherGroup(message);
+  #onMessage(message: ClientMessage): void {
+    if (message.kind === 'leader') {
+      if (!this.#tryAdoptGroup(message)) return this.disconnect(this.#describeOtherGroup(message));
       if (message.members !== undefined) this.#knownMembers.onReported(message.members);
     }
-    if (message.kind !== 'welcome') {
-      if (!this.#isUp) throw frameError(`received ${message.kind} before a welcome`);
-      return this.#options.on.message(message);
+    this.#options.on.message(message);
+  }
+
+  #onHandshake(dial: Dial, message: ClientMessage): void {
+    const { clock, runningMs } = this.#options;
+    if (dial === this.#move?.dial) return this.#fail(dial, 'may no longer lead');
+    if (message.kind === 'refused') return this.#fail(dial, message.reason, { isRefusal: true });
+    if (message.kind === 'denied') return this.#onLoginDenied(dial, message.error);
+    if (message.kind !== 'welcome') throw frameError(`received ${message.kind} before a welcome`);
+    const { condition, groupId, replica } = message;
+    const description = `reached replica ${replica}, which ${condition}`;
+    const roundTripMs = runningMs() - dial.helloSentAtMs;
+    if (this.isUp) {
+      if (groupId !== this.#groupId || condition !== leaderCondition)
+        return this.#fail(dial, `${description}, in group ${groupId}`);
+      const drainUntilMs = clock.nowMs() + drainMs + 2 * roundTripMs;
+      this.#move = { dial, welcome: message, roundTripMs, drainUntilMs };
+      return this.moveIfReady();
     }
-    this.#isUp = true;
+    // A replica without a group may be about to join another group of the same name, in which this
+    // client's session ID belongs to someone else.
+    if (groupId === undefined && this.#groupId !== undefined) return this.#fail(dial, description);
+    if (!this.#tryAdoptGroup(message))
+      return this.#fail(dial, this.#describeOtherGroup(message), { isRefusal: true });
+    const isStillLeaderless = replica === this.#replicaId && condition === noLeaderCondition;
+    if (!isStillLeaderless || this.#failureCount >= leaderlessDialsMax)
+      return this.#use(dial, message, roundTripMs);
+    this.#fail(dial, description);
+    this.#addressLog.record(dial.address, { kind: 'replica', description });
+  }
+
+  #use(dial: Dial, welcome: Welcome, roundTripMs: number): void {
+    this.#dials.delete(dial);
+    this.#closeDials();
+    this.#current = dial;
+    if (welcome.members !== undefined) this.#knownMembers.onReported(welcome.members);
     // Copy the ticket, because it may be a view of a much larger buffer.
-    if (message.ticket?.length === ticketBytes) this.#ticket = Uint8Array.from(message.ticket);
+    if (welcome.ticket?.length === ticketBytes) this.#ticket = Uint8Array.from(welcome.ticket);
     this.#upSinceMs = this.#options.clock.nowMs();
-    this.#connectTimeout.onConnected(this.#options.runningMs() - this.#dialedAtMs);
-    this.#failureCount = 0;
-    this.#hasLoggedLoginError = false;
-    this.#replicaId = message.replica;
+    this.#failureCount = this.#refusalCount = 0;
+    this.#hasLoggedLoginError = this.#isRefused = false;
+    this.#replicaId = welcome.replica;
     this.#addressLog.expireRefusals();
-    this.#options.on.up(message, this.#options.runningMs() - this.#helloSentAtMs);
-    // Until the client switches to the leader, the connected replica forwards commands for it.
-    this.onLeaderHint({ address: message.leader, condition: message.condition });
+    this.#options.on.up(welcome, roundTripMs);
+    // Until the client moves to the leader, the connected replica forwards commands for it.
+    this.onLeaderHint({ address: welcome.leader, condition: welcome.condition });
   }
 
   /**
@@ -378,64 +440,85 @@ export class ReplicaConnection {
     return true;
   }
 
-  #refuseOtherGroup({ groupId }: GroupIdentity): void {
-    const reason =
+  #describeOtherGroup({ groupId }: GroupIdentity): string {
+    return (
       `belongs to group ${groupId}, but this client has used group ${this.#groupId}, which has ` +
-      'the same name and other data. If the group was replaced on purpose, create a new client';
-    this.disconnect(reason, { isRefusal: true });
+      'the same name and other data. If the group was replaced on purpose, create a new client'
+    );
   }
 
-  #onLoginDenied(wireError: WireError): void {
-    const message = `${this.#address} refused the login: ${wireError.message}`;
+  #onLoginDenied(dial: Dial, wireError: WireError): void {
+    const message = `${dial.address} refused the login: ${wireError.message}`;
     const error = fromWireError({ ...wireError, message });
     const isFinal = error.code === 'RSL_AUTH_FAILED' || error.code === 'RSL_PERMISSION_DENIED';
-    if (isFinal) this.#failLogin(error);
-    else this.disconnect(wireError.message, { error });
+    if (isFinal) this.#failLogin(dial, error);
+    else this.#fail(dial, wireError.message, { error });
   }
 
-  #failLogin(error: RslError): void {
+  #failLogin(dial: Dial, error: RslError): void {
     const { clock, logger, on, timings } = this.#options;
-    this.disconnect(error.message, { error });
+    this.#fail(dial, error.message, { error });
+    if (dial.isRedirect) return;
+    this.#closeDials();
     // Back off, as the same credentials would fail again. `redialIfRefused` shortens the wait.
     this.#retryAtMs = clock.nowMs() + timings.cooldownMsMax;
     this.#loginError = error;
     // Log the error too, because there may be no pending call through which to report it.
     if (!this.#hasLoggedLoginError) logger?.warn({ event: 'login-refused' }, error.message);
-    this.#hasLoggedLoginError = true;
+    this.#hasLoggedLoginError = this.#isRefused = true;
     on.refused();
   }
 
-  /** Closes the connection and schedules the next attempt, with backoff. */
-  disconnect(
-    reason: string,
-    { error = new Error(reason), isRefusal = false, isReplicaGone = false } = {},
-  ): void {
-    const { clock, on, random, timings } = this.#options;
-    const nowMs = clock.nowMs();
-    const wasUp = this.#isUp;
-    this.#backoff.onDisconnect(this.#address, wasUp ? nowMs - this.#upSinceMs : 0, nowMs);
+  /** Ends a dial. The failure of a redirect only starts the cooldown of its address. */
+  #fail(dial: Dial, reason: string, { error = new Error(reason), isRefusal = false } = {}): void {
+    const { clock, logger, on } = this.#options;
+    const { address } = dial;
+    this.#dials.delete(dial);
+    this.#move = undefined;
+    dial.connection.close();
+    this.#backoff.onDisconnect(address, /* connectedMs */ 0, clock.nowMs());
+    if (address === this.#lostReplica?.address) this.#lostReplica = undefined;
+    if (dial.isRedirect) return logger?.debug({ address, reason }, 'not moving to the leader');
     const kind = isRefusal ? 'refusal' : 'no-answer';
-    if (wasUp) this.#recordReplicaReached(reason, error);
-    else this.#addressLog.record(this.#address, { kind, description: reason, error });
+    this.#addressLog.record(address, { kind, description: reason, error });
+    if (isRefusal && (this.#refusalCount += 1) < refusalsMax) return this.#dialNext();
     const haveAllRefused = isRefusal && this.#addressLog.isRefusedEverywhere;
-    this.#leaderAddress = '';
-    this.#connection?.close();
-    this.#connection = undefined;
-    this.#isUp = false;
     // After a refusal, try the remaining addresses with the shortest delay, so that calls fail
     // quickly if every address refuses.
-    const exponent = isRefusal && !haveAllRefused ? 0 : this.#failureCount;
-    const waitMs = Math.min(timings.retryMsMax, timings.retryMsMin * 2 ** exponent);
-    this.#failureCount = Math.min(backoffExponentMax, this.#failureCount + 1);
-    this.#retryAtMs = nowMs + Math.ceil(waitMs / 2) + random.nextInt(Math.ceil(waitMs / 2));
-    if (wasUp) on.down(reason, isReplicaGone ? this.#recordLostRun() : undefined);
-    else if (this.#address === this.#lostReplica?.address) this.#lostReplica = undefined;
-    if (haveAllRefused) on.refused();
+    const retryAtMs = this.#nextRetryAtMs(isRefusal && !haveAllRefused ? 0 : this.#failureCount);
+    this.#retryAtMs = Math.min(retryAtMs, this.#dials.size > 0 ? this.#retryAtMs : Infinity);
+    if (!haveAllRefused || this.#dials.size > 0) return;
+    this.#isRefused = true;
+    on.refused();
   }
 
-  #recordLostRun(): number {
+  /** Counts a failure, and returns the end of its backoff. */
+  #nextRetryAtMs(exponent: number): number {
+    const { clock, random, timings } = this.#options;
+    const halfMs = Math.ceil(Math.min(timings.retryMsMax, timings.retryMsMin * 2 ** exponent) / 2);
+    this.#failureCount = Math.min(backoffExponentMax, this.#failureCount + 1);
+    return clock.nowMs() + halfMs + random.nextInt(halfMs);
+  }
+
+  /** Closes the current connection. Moves to the leader if possible, and otherwise redials soon. */
+  disconnect(reason: string, { error = new Error(reason), isReplicaGone = false } = {}): void {
+    if (this.#current === undefined) return;
+    const { address, connection } = this.#current;
+    const nowMs = this.#options.clock.nowMs();
+    this.#backoff.onDisconnect(address, nowMs - this.#upSinceMs, nowMs);
+    this.#recordReplicaReached(reason, error);
+    this.#leaderAddress = '';
+    this.#current = undefined;
+    connection.close();
+    this.#retryAtMs = this.#nextRetryAtMs(/* exponent */ 0);
+    this.#options.on.down(reason, isReplicaGone ? this.#recordLostRun(address) : undefined);
+    const move = this.#move;
+    if (move !== undefined) this.#use(move.dial, move.welcome, move.roundTripMs);
+  }
+
+  #recordLostRun(address: string): number {
     if (this.#lostReplica?.id !== this.#replicaId) this.#lostRunCount += 1;
-    this.#lostReplica = { id: this.#replicaId, address: this.#address };
+    this.#lostReplica = { id: this.#replicaId, address };
     return this.#lostRunCount;
   }
 }

@@ -24,7 +24,7 @@ test('does not time out a handshake during which its own process was blocked', a
   const { replicas, turn, wait } = createFixture();
   await turn();
   await wait(2 * defaultClientTimings.connectTimeoutMs);
-  expect(replicas.all.map(({ isClosed }) => isClosed)).toEqual([false]);
+  expect(replicas.all[0]?.isClosed).toBe(false);
 });
 
 test('leaves an unresponsive replica, doubling the timeout each time', async () => {

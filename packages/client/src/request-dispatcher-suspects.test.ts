@@ -41,15 +41,15 @@ async function createFixtureAt(addresses: string[], queries: string[]) {
     await reconnect(old);
   }
   /** Answers requests until none is left, or until one has the query `bad`. */
-  async function answer(): Promise<void> {
+  async function answer(replica = replicas.last): Promise<void> {
     for (;;) {
       await turn();
-      const requests = replicas.last.takeReceived('request');
+      const requests = replica.takeReceived('request');
       if (requests.length === 0) return;
       for (const { bytes: batch, number } of requests) {
         if ([...iterateCommands(batch, checkSubBatch(batch))].map(text).includes('bad')) return;
         const response = executeQueryBatch(batch, (query) => query);
-        replicas.last.send({ kind: 'response', number, slot: 1, bytes: response });
+        replica.send({ kind: 'response', number, slot: 1, bytes: response });
       }
     }
   }
@@ -76,12 +76,9 @@ test('of many queries, few fail together with the bad one', async () => {
   expect(outcomes.filter((outcome) => outcome.endsWith('ok')).length).toBe(630);
 });
 
-test('announced closes, redirects and timeouts of responsive replicas fail no query', async () => {
+test('announced closes and timeouts of responsive replicas fail no query', async () => {
   const { answer, crash, hint, outcomes, reconnect, replicas, turn } = await createFixture('x');
   for (let i = 0; i < 2; i += 1) {
-    hint('follows replica 9', `leader${i}`);
-    replicas.last.acceptConnection();
-    await turn();
     hint(closingCondition);
     await crash();
     await turn();
@@ -106,14 +103,29 @@ test('the crash of a replica without a leader does not count against a suspect',
 });
 
 test('the client moves to the leader only once the suspect in flight is answered', async () => {
-  const { answer, crash, hint, replicas, turn, wait } = await createFixture('x');
+  const { answer, crash, dispatcher, hint, replicas, turn, wait } = await createFixture('x');
   await crash();
   await turn();
+  const follower = replicas.last;
   hint('follows replica 9', 'leader');
-  expect(replicas.last.address).not.toBe('leader');
-  await answer();
+  replicas.last.acceptAsLeader();
+  await wait(200);
+  expect(dispatcher.connectedTo).toBe(follower.address);
+  await answer(follower);
   await wait(20);
-  expect(replicas.last.address).toBe('leader');
+  expect(dispatcher.connectedTo).toBe('leader');
+});
+
+test.each([
+  ['answers it', 'ok'],
+  ['goes away too', 'RSL_QUERY_ABANDONED'],
+])('if a follower leaves a query unanswered and the leader %s, it ends with %s', async (_, end) => {
+  const { answer, crash, hint, outcomes, replicas, wait } = await createFixture('x');
+  hint('follows replica 9', 'leader');
+  replicas.last.acceptAsLeader();
+  await wait(100);
+  await (end === 'ok' ? answer() : crash());
+  expect(outcomes).toEqual([`x: ${end}`]);
 });
 
 test.each([

@@ -139,8 +139,10 @@ test('never reports a command as not executed once a copy of it may execute', as
     ({ wait }: Fixture) => wait(5_000),
     async ({ replicas, wait }: Fixture) => {
       replicas.last.on.closed(undefined);
-      await wait(100);
-      replicas.last.send({ kind: 'refused', reason: 'another group' });
+      for (let i = 0; i < 20; i += 1) {
+        await wait(100);
+        replicas.last.send({ kind: 'refused', reason: 'another group' });
+      }
     },
   ];
   for (const loseFirstCopy of [reconnect, timeOut]) {
@@ -278,13 +280,13 @@ test('fails a denied request unless the error is retryable', async () => {
 });
 
 test('follows a leader hint and resends pending commands there', async () => {
-  const { replicas, turn, wait } = await createConnectedFixture('x');
+  const { replicas, wait } = await createConnectedFixture('x');
   await wait(200);
   takeCommands(replicas.last);
   replicas.last.send({ kind: 'leader', address: 'z', condition: 'is up' });
   expect(replicas.last.address).toBe('z');
-  replicas.last.acceptConnection();
-  await turn();
+  replicas.last.acceptAsLeader();
+  await wait(100);
   expect(takeCommands(replicas.last)).toEqual(['5.2 after 0, 1: x']);
 });
 

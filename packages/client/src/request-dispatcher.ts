@@ -106,11 +106,15 @@ export class RequestDispatcher<C, R> {
 
   constructor(options: RequestDispatcherOptions<C, R>) {
     this.#options = options;
-    const { clock, limits } = options;
-    const runningClock = new RunningClock(options.timings.tickMs + tickDelayMsMax);
+    const { clock, limits, timings } = options;
+    const runningClock = new RunningClock(timings.tickMs + tickDelayMsMax);
     this.#runningMs = () => runningClock.read(clock.nowMs());
-    this.#responseTimeout = new ResponseTimeout(options.timings);
-    this.#confirmationTimeout = new ResponseTimeout(options.timings);
+    // A keep-alive is sent after a third of the TTL, and must have time to reach another replica.
+    // Below a second, a probe could not show that a replica hangs.
+    const allowedMs = Math.max(1_000, options.ttlMs / 2);
+    const responseTimeoutMsMin = Math.min(timings.responseTimeoutMsMin, allowedMs);
+    this.#responseTimeout = new ResponseTimeout({ ...timings, responseTimeoutMsMin });
+    this.#confirmationTimeout = new ResponseTimeout(timings);
     this.#watches = new RemoteWatches(limits);
     const throwIfClosed = (): void => this.#throwIfClosed();
     const onQueued = (): void => this.#scheduleSend();
@@ -123,6 +127,7 @@ export class RequestDispatcher<C, R> {
       down: (reason: string, lostRun: number | undefined) => this.#onDown(reason, lostRun),
       // Leaving would hide whether the replica survives the query.
       mustStay: () => this.#queries.hasSuspectInFlight,
+      isBusy: () => this.#isAwaitingResponse || this.#watches.awaitsReplica,
       refused: () => this.#failAll((mayExecute) => this.#connection.refusalError(mayExecute)),
       message: (message: ClientMessage) => this.#onMessage(message),
       drain: () => this.#scheduleSend(),
@@ -319,7 +324,8 @@ export class RequestDispatcher<C, R> {
         this.#requests.onResponse(message);
         this.#queries.onResponse(message);
         // Send any remaining queries. A response may answer only part of a batch of queries.
-        return this.#queries.count > 0 ? this.#scheduleSend() : undefined;
+        if (this.#queries.count > 0 || this.#connection.isDraining) this.#scheduleSend();
+        return;
       case 'denied':
         return this.#onDenied(message);
       case 'leader':
@@ -469,7 +475,8 @@ export class RequestDispatcher<C, R> {
 
   #sendPending(): void {
     const nowMs = this.#options.clock.nowMs();
-    if (!this.#connection.isUp || this.#isClosed) return;
+    this.#connection.moveIfReady();
+    if (!this.#connection.isUp || this.#connection.isDraining) return;
     const send = (request: ClientRequest | WatchRequest): boolean => this.#connection.send(request);
     // Watches do not back off, because they add nothing to the replica's queue of commands.
     this.#watches.sendQueued(send, this.#connection.hasLeader);

@@ -18,7 +18,12 @@ import {
 } from '@rsl/core/internal';
 import { AccessControl } from './access/access-control.ts';
 import { resolveUsers, type Users } from './access/users.ts';
-import { connectionLimitsOf, type LeaderHint, noLeaderCondition } from './client-messages.ts';
+import {
+  connectionLimitsOf,
+  type LeaderHint,
+  leaderCondition,
+  noLeaderCondition,
+} from './client-messages.ts';
 import { GatewayConnection, gatewayTickMs } from './gateway-connection.ts';
 import type { Administer } from './gateway/admin-requests.ts';
 import { budgetOf } from './memory-budget.ts';
@@ -255,5 +260,5 @@ function conditionOf(status: ReplicaStatus): string {
   if (status.release?.missing !== undefined) return `lacks release ${status.release.missing}`;
   if (members.length === 0) return 'is not bootstrapped and has not joined a group';
   if (leader === undefined) return noLeaderCondition;
-  return leader === self ? 'is the leader' : `follows replica ${leader}`;
+  return leader === self ? leaderCondition : `follows replica ${leader}`;
 }

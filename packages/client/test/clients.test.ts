@@ -194,8 +194,10 @@ test('executes every command exactly once when the leader stops', async () => {
 test('executes every command exactly once despite repeated connection resets', async () => {
   const limits = { batchCommandsMax: 4, slotsInFlightMax: 1 };
   await startCluster({ machine: () => new CountingMachine(), limits });
-  const timings = withInternalOptions({ tickMs: 2, retryMsMin: 1, retryMsMax: 5 });
-  const client = connect({ timings, limits: withInternalOptions({ frameCommandsMax: 4 }) });
+  const timings = { tickMs: 2, retryMsMin: 1, retryMsMax: 5 };
+  const client = connect(
+    withInternalOptions({ timings, limits: withInternalOptions({ frameCommandsMax: 4 }) }),
+  );
   let remaining = 250;
   const results: string[] = [];
   const done = Array.from({ length: remaining }, (_, i) =>
@@ -313,8 +315,7 @@ test('connectClient rejects an invalid option and names it', async () => {
     ['connector', { connector: {} as never }],
     ['adresses', { adresses: [] } as object],
     ['limits.noSuchLimit', { limits: { noSuchLimit: 1 } as never }],
-    ['timings.connectTimeoutMs', { timings: { connectTimeoutMs: 0 } }],
-    ['timings.retryMsMax', { timings: { retryMsMax: 100 } as never }],
+    ['timings', { timings: { retryMsMax: 100 } } as never],
   ] as const) {
     expect(() => cluster.client(overrides)).toThrowError(
       expect.objectContaining({ code: 'RSL_INVALID_OPTION', option }) as Error,

@@ -4,7 +4,9 @@ import {
   encodeClientMessage,
   type ClientMessage,
   type ClientMessageKind,
+  leaderCondition,
   readClientMessage,
+  type Welcome,
 } from '../src/client-messages.ts';
 
 /** The replica's end of one client connection. */
@@ -26,7 +28,7 @@ export class FakeReplica {
     this.on.frame(Uint8Array.from(Buffer.concat(encodeClientMessage(message))));
   }
 
-  acceptConnection(leader = '', replica = 7): void {
+  acceptConnection(leader = '', replica = 7, fields: Partial<Welcome> = {}): void {
     this.on.open();
     this.send({
       kind: 'welcome',
@@ -37,7 +39,12 @@ export class FakeReplica {
       commandBytesMax: 1_000,
       pendingBytesMax: 2 ** 31,
       pendingCommandsMax: 2 ** 23,
+      ...fields,
     });
+  }
+
+  acceptAsLeader(replica = 9): void {
+    this.acceptConnection(this.address, replica, { condition: leaderCondition });
   }
 
   /** Removes and returns the received messages of this kind. */

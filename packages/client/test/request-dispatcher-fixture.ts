@@ -11,7 +11,7 @@ import {
 } from '../src/client-options.ts';
 import { RequestDispatcher } from '../src/request-dispatcher.ts';
 
-export const ttlMs = 3_000;
+export const ttlMs = 4_500;
 export const sessionKey = { slot: 5, offset: 2 };
 export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 export const text = (result: Uint8Array): string => new TextDecoder().decode(result);

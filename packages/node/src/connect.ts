@@ -77,7 +77,6 @@ const optionNames: OptionNames<ConnectOptions> = {
   connectTo: true,
   sessionTtlMs: true,
   limits: true,
-  timings: true,
   logger: true,
   clock: true,
   random: true,
@@ -89,7 +88,7 @@ const optionNames: OptionNames<ConnectOptions> = {
  * is disconnected waits for the connection. Throws RSL_INVALID_OPTION.
  */
 export function connect<M extends Machine = Machine>(options: ConnectOptions<M>): RslClient<M> {
-  checkOptionNames(options, optionNames);
+  checkOptionNames(options, optionNames, '', { timings: true });
   checkNoDuplicateCore({ ...options });
   const { group = defaultGroup, machine, resolve, tls, transport, ...rest } = options;
   if (machine !== undefined && !hasMethod(machine, 'create'))

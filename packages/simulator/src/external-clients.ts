@@ -114,7 +114,7 @@ export class ExternalClients {
         addresses,
         // Keep-alives must be rare enough for the group to go idle between them.
         sessionTtlMs: Math.max(10 * quiesceAfterMs, random.pick(isSoak ? longTtlsMs : ttlsMs)),
-        ...(isSoak ? { timings: withInternalOptions({ tickMs: 100 }) } : {}),
+        ...(isSoak ? withInternalOptions({ timings: { tickMs: 100 } }) : {}),
         limits: withInternalOptions({ frameCommandsMax: random.pick([1, 3, 1_024]) }),
         clock: process,
         random,

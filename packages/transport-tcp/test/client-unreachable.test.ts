@@ -58,7 +58,9 @@ test.each([
       group: 'unreachable',
       addresses: [await getAddress()],
       connector: tcpConnector({ clock, handshakeTimeoutMs: 50 }),
-      timings: withInternalOptions({ connectTimeoutMs: 100, retryMsMin: 5, retryMsMax: 10 }),
+      ...withInternalOptions({
+        timings: { tickMs: 5, connectTimeoutMs: 100, retryMsMin: 5, retryMsMax: 10 },
+      }),
     });
     const options = { timeoutMs: 400 };
     const errors: unknown[] = [];

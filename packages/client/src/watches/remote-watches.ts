@@ -55,6 +55,10 @@ export class RemoteWatches {
     return this.#subscriptions.size;
   }
 
+  get awaitsReplica(): boolean {
+    return this.#unanswered.size > 0;
+  }
+
   /** The connected replica knows nothing about the age of such results. */
   get hasResultsOfEarlierConnection(): boolean {
     return this.#carriedOver.size > 0;

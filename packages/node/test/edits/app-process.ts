@@ -47,8 +47,8 @@ export function spawnApp(app: TestApp, args: readonly string[], options: object)
 }
 
 export function connectTo(...addresses: string[]): PayingClient {
-  const timings = withInternalOptions({ retryMsMax: 100 });
-  const client = connect({ addresses, timings, logger: silentLogger });
+  const quickRetries = withInternalOptions({ timings: { retryMsMax: 100 } });
+  const client = connect({ addresses, ...quickRetries, logger: silentLogger });
   onTestFinished(() => client.close());
   return client as unknown as PayingClient;
 }

@@ -51,7 +51,7 @@ export class FileHosts {
 
   /** The options of `connect`. */
   clientOptions() {
-    return { addresses: this.addresses, timings: withInternalOptions({ retryMsMax: 100 }) };
+    return { addresses: this.addresses, ...withInternalOptions({ timings: { retryMsMax: 100 } }) };
   }
 
   dispose(): void {

@@ -138,8 +138,8 @@ async function* readEvents({ url }: SeatServer): AsyncGenerator<Seats> {
 function connectClient(servers: readonly SeatServer[], connectTo: 'any' | 'leader') {
   const addresses = servers.map(({ address }) => address);
   const timeouts = { responseTimeoutMsMin: neverMs, responseTimeoutMsMax: neverMs };
-  const timings = withInternalOptions(timeouts);
-  const client = connect({ machine: theater, addresses, connectTo, timings });
+  const patience = withInternalOptions({ timings: timeouts });
+  const client = connect({ machine: theater, addresses, connectTo, ...patience });
   onTestFinished(() => client.close());
   return client;
 }

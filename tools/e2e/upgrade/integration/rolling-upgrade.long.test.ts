@@ -67,7 +67,7 @@ class Depositor {
       addresses,
       codec,
       connectTo,
-      timings: withInternalOptions({ retryMsMax: 100 }),
+      ...withInternalOptions({ timings: { retryMsMax: 100 } }),
     };
     this.account = account;
     this.client = connectClient({ group: 'default', connector: tcpConnector(), ...options });
