@@ -1,4 +1,4 @@
-/** Raises alarms while saves fail, the newest snapshot is too large, or its store is low on space. */
+/** Raises alarms while saves fail, the newest snapshot is too large, or space is low. */
 import type { Slot } from '@rsl/core';
 import type { LayerAlarm, OpenContext, SnapshotMeta, SnapshotStore } from '@rsl/core/protocol';
 import type { SaveOptions } from './save-options.ts';

@@ -9,15 +9,12 @@ import { patiently, TestGroup } from '../../../../../packages/node/test/test-gro
 
 const ids = [1, 2, 3];
 const eventually = { timeout: patiently.timeoutMs };
-/** Small limits allow a small NVM log. */
-const limits = { commandBytesMax: 16 * 1024, batchBytesMax: 32 * 1024, logReserveBytes: 2 ** 20 };
 /** The log is truncated often, so a new log needs a snapshot. */
-const snapshots = { everySlots: 200, retainSlots: 50 };
-const common = { limits, snapshots };
+const common = { snapshots: { everySlots: 50, retainSlots: 20 } };
 
 const onNvm = ({ folder }: TestGroup, id: number) => ({
   dataDir: join(folder, `${id}-nvm`),
-  log: nvmLog(join(folder, `${id}.log`), { bytes: 8 * 2 ** 20 }),
+  log: nvmLog(join(folder, `${id}.log`), { bytes: 32 * 2 ** 20 }),
 });
 const onFiles = ({ folder }: TestGroup, id: number) => ({ dataDir: join(folder, `${id}-files`) });
 
