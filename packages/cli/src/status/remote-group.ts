@@ -77,8 +77,11 @@ export class RemoteGroup implements DashboardSource {
       (this.#view && (await this.#ask(this.#view.node).catch(() => undefined))) ??
       this.#adopt(await this.#search(() => true));
     this.#answerMsMax = answerMsMin + 3 * overview.timeouts.voteMs;
-    if (overview.configuration > this.#known.configuration) await this.#learnMembers(overview);
-    if (!isInWorkingGroup(overview) && performance.now() - this.#searchedAtMs > searchIntervalMs) {
+    const [isWorking, known] = [isInWorkingGroup(overview), this.#known.configuration];
+    // A group that was restored from a backup may have a lower number.
+    if (overview.configuration > known || (isWorking && overview.configuration < known))
+      await this.#learnMembers(overview);
+    if (!isWorking && performance.now() - this.#searchedAtMs > searchIntervalMs) {
       this.#searchedAtMs = Infinity;
       void this.#search(isInWorkingGroup)
         .then((view) => (this.#found = view))
