@@ -7,7 +7,8 @@ export type EventCounts = ReturnType<typeof countEvents>;
 
 /** Returns counts that keep growing until the replica stops. */
 export function countEvents(replica: AdminTarget['replica']) {
-  let { group, leader } = replica.status();
+  const { group, leader: firstLeader } = replica.status();
+  let leader = firstLeader;
   const snapshots = { saved: 0, 'save-failed': 0, copied: 0, loaded: 0, quarantined: 0 };
   const counts = { leaderChanges: leader === undefined ? 0 : 1, snapshots };
   const onLeader = (id: number | undefined): void => {

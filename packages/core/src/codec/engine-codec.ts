@@ -369,13 +369,8 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
       return { kind, membership: decodeMembership(values.nextBytes(fields)) };
     case 'bootstrap-accepted':
       return { kind, group: Buffer.from(fields.raw(groupIdBytes)).toString('hex') };
-    case 'bootstrap-refused': {
-      const group = Buffer.from(fields.raw(groupIdBytes)).toString('hex');
-      const reason = Buffer.from(values.nextBytes(fields)).toString('utf8');
-      if (reason.length > reasonLengthMax)
-        throw frameError(`refusal reason exceeds ${reasonLengthMax} characters`);
-      return { kind, group, reason };
-    }
+    case 'bootstrap-refused':
+      return readBootstrapRefused(frame);
     case 'not-admitted': {
       const reason = refusalReasons[fields.u8()];
       if (reason === undefined) throw frameError('unknown reason for a refusal');
@@ -392,6 +387,14 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
     default:
       return unreachable(kind);
   }
+}
+
+function readBootstrapRefused({ fields, values }: Frame): BootstrapRefused {
+  const group = Buffer.from(fields.raw(groupIdBytes)).toString('hex');
+  const reason = Buffer.from(values.nextBytes(fields)).toString('utf8');
+  if (reason.length > reasonLengthMax)
+    throw frameError(`refusal reason exceeds ${reasonLengthMax} characters`);
+  return { kind: 'bootstrap-refused', group, reason };
 }
 
 function readRoute(fields: ByteReader): ProbeRoute {
