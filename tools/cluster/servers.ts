@@ -158,7 +158,7 @@ export class ServerProcess {
     });
     return node
       .call(name, args, options ?? { timeoutMs: hangTimeoutMs })
-      .finally(() => node.close());
+      .finally(() => node.close()) as never;
   };
 
   /** This server's entry in a `--members` list. */

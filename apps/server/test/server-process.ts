@@ -89,7 +89,7 @@ export class ServerProcess {
   readonly call: AdminConnection['call'] = async (name, args) => {
     const group = String((await this.waitForEvent('ready'))['group']);
     const node = await connectAdmin({ address: await this.address(), group });
-    return node.call(name, args, { timeoutMs: 60_000 }).finally(() => node.close());
+    return node.call(name, args, { timeoutMs: 60_000 }).finally(() => node.close()) as never;
   };
 
   /** Creates the group of this server's `--members`, as `rsl-server init` does. */

@@ -44,7 +44,7 @@ export interface Hello {
   /** The highest protocol version that the client supports. */
   readonly version: number;
   readonly group: string;
-  /** The client sends only `admin` requests. It is served even if the replica cannot serve calls. */
+  /** The client sends only `admin` requests. It is served even if calls cannot be. */
   readonly isForAdmin?: true;
   /** `ticket` is that of the latest welcome that had one. */
   readonly auth?: Credentials & { readonly ticket?: Uint8Array | undefined };

@@ -44,7 +44,7 @@ export async function lockLog(directory: string): Promise<LockedLog> {
     return {
       abandon: ({ digest, slot, where }) => {
         if (identity.group === sharedIdentity.group && identity.replica === sharedIdentity.self) {
-          const problem = `${directory} is a shared log; only the log of one group can be abandoned`;
+          const problem = `${directory} is a shared log; one group cannot abandon it`;
           throw new InvalidOptionError('directory', problem);
         }
         replaceIdentity(directory, { ...identity, successor: { slot, digest, where } });

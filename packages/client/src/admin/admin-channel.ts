@@ -1,16 +1,16 @@
 /** The client's end of a connection for `admin` requests. It never redirects or reconnects. */
 import { RslError } from '@rsl/core';
 import { type ClientConnection, frameError } from '@rsl/core/protocol';
-import { type CredentialOptions, checkCredentials } from './access/credentials.ts';
+import { type CredentialOptions, checkCredentials } from '../access/credentials.ts';
 import {
   type ClientMessage,
   clientProtocolVersion,
   encodeClientMessage,
   readClientMessage,
-} from './client-messages.ts';
-import { helloRequestNumber } from './gateway-connection.ts';
-import { isOtherProtocol } from './replica-connection.ts';
-import { fromWireError } from './wire-error.ts';
+} from '../client-messages.ts';
+import { helloRequestNumber } from '../gateway-connection.ts';
+import { isOtherProtocol } from '../replica-connection.ts';
+import { fromWireError } from '../wire-error.ts';
 
 interface AdminChannelOptions extends CredentialOptions {
   readonly address: string;
