@@ -215,10 +215,13 @@ export class MembershipChanges {
     const change = { ...rest, add: context.addressesOf(add) };
     const { members: before = [], number = 0 } = context.membership ?? {};
     const returning = add.filter((id) => this.#wasMember(id) && !before.some((m) => m.id === id));
+    const isUpToDate = caller.node?.status().configuration === number;
     const { error, value } = await context.call(caller, timeoutMs, ({ members }) =>
       members.change(change, { role, timeoutMs }),
     );
-    check(!(error instanceof IllegalChangeError && error.rule === 'is-change'), () => {
+    // A call that loses a race with the same change may have no time left to look again.
+    const hasRaced = !isUpToDate || context.membership?.number !== number;
+    check(hasRaced || !(error instanceof IllegalChangeError && error.rule === 'is-change'), () => {
       return `node ${caller.id} refused ${JSON.stringify(edit)}, because it is already in effect`;
     });
     if (value === undefined) return false;
