@@ -52,9 +52,13 @@ export class FileSnapshotWriter implements SnapshotWriter {
   readonly #hash: Hash = createHash('sha256');
   readonly #headerBytes: Uint8Array;
   #file: OpenFile | undefined;
-  /** The batch being filled, in its on-disk form. It is swapped with `#spareBatch` when written. */
-  #batch: Buffer;
-  #spareBatch: Buffer | undefined;
+  readonly #fullBatchBytes: number;
+  /**
+   * The batch being filled, in its on-disk form. It is swapped with `#spareBatch` when written.
+   * Both grow on demand, because a process may write small snapshots for many groups at once.
+   */
+  #batch = Buffer.alloc(0);
+  #spareBatch = Buffer.alloc(0);
   /** The index in the file of the batch's first chunk. */
   #batchFirstChunk = 0;
   /** The size of the batch's complete chunks, including their prefixes. */
@@ -79,7 +83,9 @@ export class FileSnapshotWriter implements SnapshotWriter {
     this.#options = options;
     this.#headerBytes = encodeHeader(options.header);
     this.#offsets = new ChunkOffsets(this.#headerBytes.length, options.header);
-    this.#batch = this.#newBatch();
+    const { chunkBytes } = this.#offsets;
+    const chunks = Math.max(1, Math.min(batchChunksMax, Math.floor(batchBytesMax / chunkBytes)));
+    this.#fullBatchBytes = chunks * (chunkPrefixBytes + chunkBytes);
   }
 
   /** Opens a writer. With `resume`, continues an existing partial file if its header matches. */
@@ -104,11 +110,12 @@ export class FileSnapshotWriter implements SnapshotWriter {
     for (let offset = 0; offset < bytes.length; ) {
       const end = Math.min(bytes.length, offset + chunkBytes - this.#tailBytes);
       const batchOffset = this.#batchBytes + chunkPrefixBytes + this.#tailBytes;
+      this.#growBatch(batchOffset + end - offset);
       this.#batch.set(bytes.subarray(offset, end), batchOffset);
       this.#tailBytes += end - offset;
       offset = end;
       if (this.#tailBytes === chunkBytes) this.#finishChunk();
-      if (this.#batchBytes === this.#batch.length) await this.#flushBatch();
+      if (this.#batchBytes === this.#fullBatchBytes) await this.#flushBatch();
     }
   }
 
@@ -213,7 +220,8 @@ export class FileSnapshotWriter implements SnapshotWriter {
     const { expected } = this.#options;
     const header = await readBytesAt(file, 0, this.#headerBytes.length);
     if (Buffer.compare(header, this.#headerBytes) !== 0) return file.truncate(0);
-    const durableBytes = (await file.length()) - 2 * (syncIntervalBytes.copy + this.#batch.length);
+    const durableBytes =
+      (await file.length()) - 2 * (syncIntervalBytes.copy + this.#fullBatchBytes);
     const fullChunks = this.#offsets.chunkNumberAt(expected?.bytes ?? 0);
     while (this.#chunkCount < fullChunks) {
       // Only full chunks are read here, so the snapshot's real size does not matter.
@@ -234,10 +242,11 @@ export class FileSnapshotWriter implements SnapshotWriter {
     return writeChunks(this.#openFile, this.#offsets, this.#chunkCount, chunk);
   }
 
-  #newBatch(): Buffer {
-    const { chunkBytes } = this.#offsets;
-    const chunks = Math.max(1, Math.min(batchChunksMax, Math.floor(batchBytesMax / chunkBytes)));
-    return Buffer.allocUnsafeSlow(chunks * (chunkPrefixBytes + chunkBytes));
+  #growBatch(bytesMin: number): void {
+    if (bytesMin <= this.#batch.length) return;
+    const grown = Buffer.allocUnsafeSlow(Math.min(this.#fullBatchBytes, 4 * bytesMin));
+    grown.set(this.#batch);
+    this.#batch = grown;
   }
 
   #finishChunk(): void {
@@ -265,7 +274,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
     const batch = this.#batch.subarray(0, this.#batchBytes);
     this.#writing = this.#writeBatch(batch, this.#batchFirstChunk);
     this.#writing.catch(() => {});
-    [this.#batch, this.#spareBatch] = [this.#spareBatch ?? this.#newBatch(), this.#batch];
+    [this.#batch, this.#spareBatch] = [this.#spareBatch, this.#batch];
     this.#batchFirstChunk = this.#chunkCount;
     this.#batchBytes = 0;
   }
