@@ -154,7 +154,7 @@ test('round-trips frames regardless of how they are split into parts and chunks'
 });
 
 test('validates the length, type and channel of every envelope', () => {
-  const { frame, ping, join, opened } = envelopeTypes;
+  const { frame, ping, join, opened, stalled } = envelopeTypes;
   const cases: [string | undefined, 'one' | 'many', Uint8Array][] = [
     [undefined, 'many', envelope(frame, 100)],
     ['length', 'many', envelope(frame, 101)],
@@ -162,7 +162,10 @@ test('validates the length, type and channel of every envelope', () => {
     ['length', 'many', envelope(frame, 0)],
     ['length', 'many', envelope(ping, 5, 0)],
     ['type', 'many', envelope(0, 4)],
-    ['type', 'many', envelope(13, 4)],
+    ['type', 'many', envelope(14, 4)],
+    [undefined, 'many', envelope(stalled, 4, 0)],
+    ['length', 'many', envelope(stalled, 8, 0)],
+    ['type', 'one', envelope(stalled, 4, 0)],
     ['channel', 'many', envelope(frame, 1, 0)],
     ['channel', 'many', envelope(ping, 4, 1)],
     ['channel', 'many', envelope(opened, 0, 0)],

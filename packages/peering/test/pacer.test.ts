@@ -37,7 +37,10 @@ function run(link: LinkModel, forMs: number) {
   });
   for (; nowMs < forMs; nowMs += 1) {
     const answer = answers.get(nowMs);
-    if (answer !== undefined) sender.onReached(answer);
+    if (answer !== undefined) {
+      if (readEveryMs > 1) sender.onPeerStalled(readEveryMs);
+      sender.onReached(answer);
+    }
     while (!sender.isWaitingForWindow) sender.write([{ bytes: data }], data.length, () => {});
     passed = Math.min(sent, Math.max(burstBytes, passed + bytesPerMs));
     queueMsMax = Math.max(queueMsMax, (sent - passed) / bytesPerMs);
@@ -67,10 +70,19 @@ test('a fast link carries less than one mark per MiB', () => {
   expect(marks).toBeLessThan(read / MiB);
 });
 
-test('a receiver that is busy from the start gets the full rate within 30 s', () => {
-  const link = { bytesPerMs: 50_000, readEveryMs: 200 };
-  const laterBytes = run(link, 40_000).read - run(link, 30_000).read;
-  expect(laterBytes).toBeGreaterThan(0.95 * link.bytesPerMs * 10_000);
+test.each([100, 200, 1_000])(
+  'a receiver that reads every %i ms gets the full rate within 25 reads',
+  (readEveryMs) => {
+    const link = { bytesPerMs: 50_000, readEveryMs };
+    const laterBytes = run(link, 35 * readEveryMs).read - run(link, 25 * readEveryMs).read;
+    expect(laterBytes).toBeGreaterThan(0.95 * link.bytesPerMs * 10 * readEveryMs);
+  },
+);
+
+test('a busy receiver keeps the queue of a slow link within four of its stalls', () => {
+  const { queueMsMax, utilization } = run({ bytesPerMs: 250, readEveryMs: 200 }, 60_000);
+  expect(queueMsMax).toBeLessThan(4 * 200);
+  expect(utilization).toBeGreaterThan(0.95);
 });
 
 test('a held write is sent in order and completes once, also when the connection closes', () => {

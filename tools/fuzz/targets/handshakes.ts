@@ -117,7 +117,8 @@ const peerStreams = [
     envelope('joined', 1, join.encodeJoinIdentity(local, 2)),
     envelope('refused', 1, join.encodeRefused(3, { groupCount: 1, group: 'bank', id: 2 })),
     envelope('opened', 1, new Uint8Array(0)),
-    ...(['ping', 'pong', 'mark', 'reached'] as const).map((type) => envelope(type, 0, number)),
+    ...(['ping', 'pong'] as const).map((type) => envelope(type, 0, number)),
+    ...(['mark', 'stalled', 'reached'] as const).map((type) => envelope(type, 0, number)),
     envelope('frame', 1, number),
   ]),
   ...[1, 2].map((channel) => envelope('frame', channel, new Uint8Array(4_200))),
@@ -137,7 +138,7 @@ function split(chunks: readonly Uint8Array[], hasChannels: boolean): unknown[] {
     ping: add,
     pong: add,
     acceptsLargeFrame: (channel) => channel % 2 === 0,
-    ...(hasChannels && { offset: add, control }),
+    ...(hasChannels && { flowControl: add, control }),
   });
   for (const chunk of chunks) splitter.push(chunk);
   return messages;

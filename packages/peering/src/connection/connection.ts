@@ -13,7 +13,7 @@ import type { Chunk } from './chunk-queue.ts';
 import {
   type ControlType,
   FrameSplitter,
-  type OffsetType,
+  type FlowControlType,
   type SplitterEvents,
   WireViolation,
 } from './framing.ts';
@@ -146,7 +146,7 @@ export class Connection<Hello = Handshake> {
    */
   startFraming(
     peerFrameBytesMax: number,
-    channels?: Pick<SplitterEvents, 'control' | 'offset' | 'acceptsLargeFrame'>,
+    channels?: Pick<SplitterEvents, 'control' | 'flowControl' | 'acceptsLargeFrame'>,
   ): void {
     requires(() => this.#splitter === undefined, 'peering-13: framing starts only once');
     this.#writeLimits.frameBytesMax = Math.min(peerFrameBytesMax, this.#limits.frameBytesMax);
@@ -170,24 +170,24 @@ export class Connection<Hello = Handshake> {
    * `startFraming`.
    */
   useFlowControlLane(votes: Connection<Hello>): void {
-    const scheduler = votes.#scheduler;
+    const [scheduler, { time }] = [votes.#scheduler, this.#context];
     this.#pacer = new Pacer({
       // This clock excludes local stalls, which would inflate the measured round trips.
-      nowMs: () => this.#context.time.readUnstalledMs(),
+      nowMs: () => time.readUnstalledMs(),
       write: (chunks, done) => this.#writeChunks(chunks, done),
       sendFlowControl: (type, offset) =>
-        type === 'mark' ? scheduler.sendMark(offset) : scheduler.sendReached(offset),
+        type === 'mark'
+          ? scheduler.sendMark(offset)
+          : scheduler.sendReached(offset, time.stalledMs),
     });
   }
 
-  /**
-   * Handles a flow control message about this bulk lane, received on the votes lane. A sender
-   * announces a byte offset with `mark`, and the receiver answers `reached` after reading that far.
-   */
-  onFlowControl(type: OffsetType, offset: number): void {
+  /** Handles a flow control message about this bulk lane, received on the votes lane. */
+  onFlowControl(type: FlowControlType, value: number): void {
     if (this.#closed) return;
-    if (type === 'mark') return this.#pacer?.onMark(offset);
-    const answersOurMark = this.#pacer?.onReached(offset);
+    if (type === 'mark') return this.#pacer?.onMark(value);
+    if (type === 'stalled') return this.#pacer?.onPeerStalled(value);
+    const answersOurMark = this.#pacer?.onReached(value);
     if (answersOurMark) this.recordActivity();
   }
 

@@ -42,14 +42,18 @@ export const envelopeTypes = {
   /** Tells the receiver that it is now on the sender's list of peers. Cancels `guest`. */
   admitted: 10,
   // Flow control for bulk data: the sender announces a byte offset with `mark`, and the receiver
-  // replies with `reached` once it has read that far.
+  // replies with `reached` once it has read that far, after `stalled` if it was too busy to read.
   mark: 11,
   reached: 12,
+  stalled: 13,
 } as const;
-/** The flow control messages, which carry a byte offset. See `Pacer`. */
-export type OffsetType = 'mark' | 'reached';
+/** The flow control messages, which carry a byte offset or a duration. See `Pacer`. */
+export type FlowControlType = 'mark' | 'reached' | 'stalled';
+const flowControlTypes = new Map<number, FlowControlType>(
+  (['mark', 'reached', 'stalled'] as const).map((name) => [envelopeTypes[name], name]),
+);
 /** Messages whose body is one u32. They are always sent on channel 0, which no group uses. */
-export type NumberType = 'ping' | 'pong' | OffsetType;
+export type NumberType = 'ping' | 'pong' | FlowControlType;
 /** Messages that manage a channel. */
 export type ControlType = Exclude<keyof typeof envelopeTypes, 'frame' | NumberType>;
 export const channelMax = 0xff_ffff;
@@ -71,7 +75,7 @@ const controlFormats = new Map<number, readonly [ControlType, number, number]>([
   [envelopeTypes.guest, ['guest', 0, 0]],
   [envelopeTypes.admitted, ['admitted', 0, 0]],
 ]);
-/** The body size of a `NumberType` message: a u32 sequence number or offset. */
+/** The body size of a `NumberType` message: a u32 sequence number, offset or duration. */
 export const numberBodyBytes = 4;
 
 /** Writes an envelope byte by byte, which is four times faster than using Buffer's methods. */
@@ -115,7 +119,7 @@ export interface SplitterEvents {
   ping(number: number): void;
   pong(number: number): void;
   /** Handles a flow control message. Omitted for client connections, which have none. */
-  offset?(type: OffsetType, offset: number): void;
+  flowControl?(type: FlowControlType, value: number): void;
   /** Omitted for client connections, which have no channels. `body` is valid only in the call. */
   control?(type: ControlType, channel: number, body: Uint8Array): void;
   /**
@@ -267,8 +271,8 @@ export class FrameSplitter {
         throw new WireViolation('channel', `frame on invalid channel ${channel}`);
       return length;
     }
-    const isOffset = type === envelopeTypes.mark || type === envelopeTypes.reached;
-    if (type === envelopeTypes.ping || type === envelopeTypes.pong || (isOffset && hasChannels)) {
+    const isFlowControl = hasChannels && flowControlTypes.has(type);
+    if (type === envelopeTypes.ping || type === envelopeTypes.pong || isFlowControl) {
       if (length !== numberBodyBytes)
         throw new WireViolation('length', `invalid body length ${length}`);
       if (channel !== 0) throw new WireViolation('channel', `type ${type} on channel ${channel}`);
@@ -291,9 +295,9 @@ export class FrameSplitter {
       this.#events.frame(bytes.subarray(from, end), readChannel(bytes, offset));
     } else if (type === envelopeTypes.ping) this.#events.ping(readU32(bytes, from));
     else if (type === envelopeTypes.pong) this.#events.pong(readU32(bytes, from));
-    else if (type === envelopeTypes.mark) this.#events.offset?.('mark', readU32(bytes, from));
-    else if (type === envelopeTypes.reached) this.#events.offset?.('reached', readU32(bytes, from));
     else {
+      const flowType = flowControlTypes.get(type);
+      if (flowType !== undefined) return this.#events.flowControl?.(flowType, readU32(bytes, from));
       const name = controlFormats.get(type)?.[0];
       if (name !== undefined) {
         this.#events.control?.(name, readChannel(bytes, offset), bytes.subarray(from, end));

@@ -7,10 +7,10 @@
  * Several times per window, the sender announces a byte offset of the bulk lane in a `mark`
  * message. The receiver answers with `reached` once it has read that far. Both messages travel on
  * the processes' other connection, the *votes lane*. The window grows with the throughput, so a
- * fast network needs few marks.
+ * fast network needs few marks. A receiver whose event loop was blocked first reports for how long,
+ * in a `stalled` message, so that the sender does not mistake that delay for a slow network.
  */
 import type { Chunk } from './chunk-queue.ts';
-import type { OffsetType } from './framing.ts';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;
@@ -55,7 +55,7 @@ export interface PacerPorts {
   /** Writes to the bulk lane's socket. */
   write(chunks: readonly Pick<Chunk, 'bytes'>[], done?: () => void): void;
   /** Sends a message on the votes lane. */
-  sendFlowControl(type: OffsetType, offset: number): void;
+  sendFlowControl(type: 'mark' | 'reached', offset: number): void;
 }
 
 export class Pacer {
@@ -65,6 +65,8 @@ export class Pacer {
   #markedOffset = 0;
   #reachedOffset = 0;
   #reachedAtMs = -Infinity;
+  /** How much of the next answer's delay may be due to the peer's event loop. */
+  #peerStalledMs = 0;
   readonly #marks: Mark[] = [];
   /** The part of a write that did not fit in the window. */
   #held: { readonly parts: Uint8Array[]; readonly done: () => void } | undefined;
@@ -117,6 +119,10 @@ export class Pacer {
     this.onReceived(/* bytes */ 0);
   }
 
+  onPeerStalled(stalledMs: number): void {
+    this.#peerStalledMs = stalledMs;
+  }
+
   /** Handles the peer's answer to a mark. Returns false if no pending mark has this offset. */
   onReached(offset: number): boolean {
     const index = this.#marks.findIndex((mark) => mark.offset >>> 0 === offset);
@@ -129,6 +135,7 @@ export class Pacer {
     this.#resizeWindow(mark, wasProcessBusy, nowMs);
     this.#reachedOffset = mark.offset;
     this.#reachedAtMs = nowMs;
+    this.#peerStalledMs = 0;
     this.#release(this.#roomBytes());
     return true;
   }
@@ -139,8 +146,9 @@ export class Pacer {
 
   /** Adjusts the window according to the round-trip time of `mark`. */
   #resizeWindow(mark: Mark, wasProcessBusy: boolean, nowMs: number): void {
-    const roundTripMs = Math.max(1, nowMs - mark.atMs);
-    this.#updateBaseRoundTrip(roundTripMs, nowMs);
+    const measuredMs = Math.max(1, nowMs - mark.atMs);
+    this.#updateBaseRoundTrip(measuredMs, nowMs);
+    const roundTripMs = Math.max(this.#baseRoundTripMs, measuredMs - this.#peerStalledMs);
     // The slack is negative if the mark's bytes queued for too long.
     const slackMs = this.#baseRoundTripMs + queueDelayMs - roundTripMs;
     // Let the window grow quickly even if round trips are long. With 50 ms of slack and a 500 ms

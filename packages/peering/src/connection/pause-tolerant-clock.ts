@@ -12,6 +12,7 @@ const advanceMsMax = 4 * tickMs;
 export class PauseTolerantClock {
   readonly #clock: Clock;
   #lastTickMs: number;
+  #lastGapMs = 0;
   #ticks = 0;
   /** The time to use for timeouts. It changes only in `tick`. */
   nowMs = 0;
@@ -29,9 +30,16 @@ export class PauseTolerantClock {
     return this.#ticks * tickMs + Math.min(this.#clock.nowMs() - this.#lastTickMs, tickMs);
   }
 
+  /** How long the event loop may just have been blocked, or 0 if it has not missed a tick. */
+  get stalledMs(): number {
+    const gapMs = Math.max(this.#lastGapMs, this.#clock.nowMs() - this.#lastTickMs);
+    return gapMs < 2 * tickMs ? 0 : Math.ceil(gapMs);
+  }
+
   tick(): void {
     const realMs = this.#clock.nowMs();
-    this.nowMs += Math.min(realMs - this.#lastTickMs, advanceMsMax);
+    this.#lastGapMs = realMs - this.#lastTickMs;
+    this.nowMs += Math.min(this.#lastGapMs, advanceMsMax);
     this.#lastTickMs = realMs;
     this.#ticks += 1;
   }

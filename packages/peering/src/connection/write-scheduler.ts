@@ -185,7 +185,7 @@ export class WriteScheduler {
   #queuesInWrite: SendQueue[] = [];
   /** Queues that have rejected a send, and have not called `onDrain` yet. */
   readonly #blockedQueues = new Set<SendQueue>();
-  #unansweredMarkOffset: number | undefined;
+  #markAnswer: { readonly offset: number; readonly stalledMs: number } | undefined;
   /** The total frame bytes in the channels' queues. */
   waitingBytes = 0;
   isWriting = false;
@@ -236,11 +236,11 @@ export class WriteScheduler {
   }
 
   /**
-   * Answers the peer's `mark` by reporting that we have read up to `offset`. Only the latest offset
-   * is kept, so a flood of marks uses no memory.
+   * Answers the peer's `mark` by reporting that we have read to `offset`, up to `stalledMs` late.
+   * Only the latest answer is kept, so a flood of marks uses no memory.
    */
-  sendReached(offset: number): void {
-    this.#unansweredMarkOffset = offset;
+  sendReached(offset: number, stalledMs: number): void {
+    this.#markAnswer = { offset, stalledMs };
     this.scheduleFlush();
   }
 
@@ -266,9 +266,10 @@ export class WriteScheduler {
     const { nextWrite } = this;
     if (pongNumber !== undefined) nextWrite.pushNumericControl('pong', pongNumber);
     if (pingNumber !== undefined) nextWrite.pushNumericControl('ping', pingNumber);
-    if (this.#unansweredMarkOffset !== undefined)
-      nextWrite.pushNumericControl('reached', this.#unansweredMarkOffset);
-    this.#unansweredMarkOffset = undefined;
+    const { offset, stalledMs = 0 } = this.#markAnswer ?? {};
+    if (stalledMs > 0) nextWrite.pushNumericControl('stalled', stalledMs);
+    if (offset !== undefined) nextWrite.pushNumericControl('reached', offset);
+    this.#markAnswer = undefined;
     if (this.#controlQueue.bytes > 0) nextWrite.pushChunks(this.#controlQueue.takeAll());
     // Serve the queues round-robin: deleting and re-adding a queue moves it to the end of the set.
     for (const queue of this.#waitingQueues) {

@@ -26,7 +26,7 @@ import type { Connection, ConnectionOwner } from '../connection/connection.ts';
 import {
   channelMax,
   type ControlType,
-  type OffsetType,
+  type FlowControlType,
   WireViolation,
 } from '../connection/framing.ts';
 import { type Handshake, type RefusalReason, refusalReasons } from '../connection/handshake.ts';
@@ -105,9 +105,9 @@ export class Link implements ConnectionOwner, ChannelLink {
   readonly channelEvents = {
     control: (type: ControlType, number: number, body: Uint8Array) =>
       this.#onControl(type, number, body),
-    offset: (type: OffsetType, offset: number) => {
+    flowControl: (type: FlowControlType, value: number) => {
       if (!this.isUp) throw new WireViolation('early', `'${type}' before both lanes are up`);
-      this.#bulk?.onFlowControl(type, offset);
+      this.#bulk?.onFlowControl(type, value);
     },
     acceptsLargeFrame: (number: number, length: number) => this.#acceptsLargeFrame(number, length),
   };
