@@ -126,6 +126,17 @@ test('groups that share a heap share its room for results', async () => {
   expect(modestSessions.filter(({ hasAllResults }) => !hasAllResults)).toEqual([]);
 });
 
+test('a slot in each of 500 groups does not add up all results 500 times', () => {
+  const shared = SharedHeap.of(heapOf(128 * MiB));
+  let visits = 0;
+  for (let i = 0; i < 500; i += 1) {
+    const table = Object.defineProperty({}, 'bytes', { get: () => 0 * (visits += 1) });
+    shared.sessionTables.add(table as SessionTable);
+  }
+  for (let i = 0; i < 500; i += 1) shared.limitResults(/* nowMs */ i / 50);
+  expect(visits).toBeLessThanOrEqual(4 * 500);
+});
+
 test('a new group gets the lowest known offer even while a member is absent', () => {
   const supported = { ...initialGroupSettings, memoryBytesMax: 2 ** 33 };
   const compatibility = new Compatibility(1, { supported } as Capabilities, 1, new Map());

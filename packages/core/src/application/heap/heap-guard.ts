@@ -114,8 +114,8 @@ export class HeapGuard {
     if (this.#usageBeforeSlot === undefined) return;
     const { clock, heap } = this.#options;
     const usage = heap.measure();
-    this.#shared.limitResults();
     this.#sampledAtMs = clock.nowMs();
+    this.#shared.limitResults(this.#sampledAtMs);
     const allocatedBytes = totalOf(usage) - totalOf(this.#usageBeforeSlot);
     // If the usage fell, a collection has hidden what the slot allocated.
     if (this.#isWindowUsed() && allocatedBytes >= 0) {

@@ -15,6 +15,9 @@ const fullRoomReplicasMax = 4;
 const sessionsShare = 1 / 16;
 const sessionsBytesMin = 12 * 1024 * 1024;
 
+/** Adding up the results visits every group, so all groups together do so only this often. */
+const resultsCheckIntervalMs = 5;
+
 const sharedHeaps = new WeakMap<Heap, SharedHeap>();
 
 export class SharedHeap {
@@ -24,6 +27,7 @@ export class SharedHeap {
   readonly sessionTables = new Set<SessionTable>();
   readonly #heap: Heap;
   readonly #sessionsBytesMax: number;
+  #resultsCheckedAtMs = -Infinity;
   #latest: { readonly clock: object; readonly atMs: number; readonly usage: HeapUsage } | undefined;
 
   private constructor(heap: Heap) {
@@ -62,7 +66,10 @@ export class SharedHeap {
    * Evicts results while the groups together retain too many. Other replicas may keep them, which
    * is safe: a missing result does not let its command run again.
    */
-  limitResults(): void {
+  limitResults(nowMs: number): void {
+    // The distance can be negative, because replicas may have different clocks.
+    if (Math.abs(nowMs - this.#resultsCheckedAtMs) < resultsCheckIntervalMs) return;
+    this.#resultsCheckedAtMs = nowMs;
     while (this.sessionTables.size > 1) {
       let totalBytes = 0;
       let largest: SessionTable | undefined;
