@@ -59,7 +59,7 @@ function createIo(options: LocalEngineOptions) {
   const { clock, counters, limits, log, logger, metrics, self, timings } = options;
   const lifecycle = new Lifecycle(logger);
   const inbox = new Inbox(clock, lifecycle);
-  const timer = new TickTimer(clock, metrics, inbox, timings.tickMs);
+  const timer = new TickTimer(clock, metrics, inbox, timings);
   const tracker = new MembershipTracker(self);
   const peers = new PeerTable(self, tracker);
   const outbound = new Outbound({ self, lifecycle, inbox, peers });

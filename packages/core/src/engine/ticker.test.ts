@@ -1,5 +1,6 @@
 /** Tests the tick timer while the engine is active and while it is quiescent. */
-import { expect, test } from 'vitest';
+import { SimulatedClock } from '@rsl/testing';
+import { expect, onTestFinished, test } from 'vitest';
 import type { Protocol, ReplicaView } from '../paxos/protocol.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Batcher } from './batcher.ts';
@@ -38,7 +39,10 @@ function setUp(role: ReplicaView['role'] = 'phase2') {
     onTimerSet(_periodMs) {},
   } as Metrics;
   const inbox = { scheduleTick: () => void events.push('tick') };
-  const timer = new TickTimer(clock, metrics, inbox as Inbox, 10);
+  const timer = new TickTimer(clock, metrics, inbox as Inbox, {
+    tickMs: 10,
+    electionTimeoutMsMin: 300,
+  });
   const lifecycle = { protocol: { view: { role, idleDeadlineMs: 80 } } as Protocol };
   const quiescence = { wake: () => void events.push('wake') };
   const ticker = new Ticker({
@@ -101,4 +105,57 @@ test('an idle replica sleeps until its earliest deadline, and work ends the slee
   expect(periodsAfterTurn(false, /* isIdle */ false)).toEqual([10]);
   timer.stop();
   expect(periodsAfterTurn(true)).toEqual([]);
+});
+
+/** Starts the timers of busy replicas on one clock, by default with the timings of a host. */
+function startBusyReplicas(count: number, electionTimeoutMsMin = 2_000) {
+  const clock = new SimulatedClock();
+  onTestFinished(() => clock.cancelTimers());
+  const metrics = { onTick() {}, onTimerSet(_periodMs) {} } as Metrics;
+  let ticks = 0;
+  const timers = Array.from({ length: count }, () => {
+    const scheduleTick = (): void => {
+      ticks += 1;
+      ticker.onTurnEnd(/* wasTick */ true, /* isIdle */ false);
+    };
+    const timings = { tickMs: 25, electionTimeoutMsMin };
+    const timer = new TickTimer(clock, metrics, { scheduleTick } as Inbox, timings);
+    const ticker = new Ticker({ clock, timer } as never);
+    timer.start();
+    return timer;
+  });
+  /** Lets the periods settle, and then counts the ticks of all replicas. */
+  const countTicksPerSecond = async (): Promise<number> => {
+    await new Promise<void>((resolve) => clock.schedule(301, resolve));
+    ticks = 0;
+    await new Promise<void>((resolve) => clock.schedule(600, resolve));
+    return ticks / 0.6;
+  };
+  return { timers, countTicksPerSecond };
+}
+
+test.each([125, 300, 500, 1_000])(
+  '%i busy replicas share 5,000 ticks per second',
+  async (count) => {
+    const ticks = await startBusyReplicas(count).countTicksPerSecond();
+    expect(ticks).toBeLessThanOrEqual(5_000);
+    expect(ticks).toBeGreaterThanOrEqual(4_000);
+  },
+);
+
+test.each([
+  [2_000, 250],
+  [600, 100],
+  [100, 25],
+])('with an election timeout of %i ms, ticks slow to at most %i ms', (timeoutMs, periodMs) => {
+  const { timers } = startBusyReplicas(4_096, timeoutMs);
+  expect(timers.at(-1)?.periodMs).toBe(periodMs);
+});
+
+test('a replica ticks at its full rate again once the others have stopped ticking', async () => {
+  const { timers, countTicksPerSecond } = startBusyReplicas(500);
+  await countTicksPerSecond();
+  for (const timer of timers.slice(1, 250)) timer.stop();
+  for (const timer of timers.slice(250)) timer.runEvery(500, () => {}); // Quiescent leaders.
+  expect(await countTicksPerSecond()).toBe(40);
 });

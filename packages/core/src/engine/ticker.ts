@@ -35,8 +35,8 @@ export class Ticker {
    */
   onTurnEnd(wasTick: boolean, isIdle: boolean): void {
     const { clock, timer } = this.#deps;
-    const { sleepsUntilMs, tickMs } = timer;
-    if (!timer.isTicking || (!wasTick && sleepsUntilMs === undefined)) return;
+    const { periodMs, sleepsUntilMs, tickMs } = timer;
+    if (periodMs === undefined || (!wasTick && sleepsUntilMs === undefined)) return;
     const nowMs = clock.nowMs();
     const sleepMs = isIdle ? this.#sleepMsAt(nowMs) : 0;
     const deadlineMs = nowMs + sleepMs;
@@ -45,7 +45,7 @@ export class Ticker {
     if (sleepMs > tickMs) {
       timer.start(sleepMs);
       timer.sleepsUntilMs = deadlineMs;
-    } else if (sleepsUntilMs !== undefined) timer.start();
+    } else if (sleepsUntilMs !== undefined || periodMs !== tickMs) timer.start();
   }
 
   #sleepMsAt(nowMs: number): number {

@@ -13,7 +13,7 @@ import type { Quiescence } from '../quiescence.ts';
 import type { AppendQueue } from '../space/append-queue.ts';
 import { RecentDelay } from './recent-delay.ts';
 
-/** Ticks are at most 100 ms or `tickMs` apart. The rest of a longer gap is a process pause. */
+/** Ticks are at most 250 ms or `tickMs` apart. The rest of a longer gap is a process pause. */
 const tickGapMsMax = 250;
 const closingTickMs = 100;
 /** A write that has been pending for this long keeps the replica awake. */
