@@ -11,12 +11,15 @@ import { createFolder, machine, TestStore } from '../fixture.ts';
 const patiently = { timeoutMs: 60_000 };
 const freeAddress = async (): Promise<string> => `127.0.0.1:${await getPort()}`;
 const fileOf = (dataDir: string): string => join(dataDir, 'state.sqlite');
+/** Starts no thread, which would take long to load the sources. */
+const log = { sync: 'inline' } as const;
 const marker = 'a row to damage';
 const setUp = ['CREATE TABLE t (a)', `INSERT INTO t VALUES ('${marker}')`];
 
 async function start(dataDir: string, id: number, members: MemberAddresses) {
   const store = () => new SqliteStore(fileOf(dataDir));
-  const node = await startNode({ machine, store, id, members, dataDir, logger: silentLogger });
+  const options = { machine, store, log, id, members, dataDir, logger: silentLogger };
+  const node = await startNode({ ...options, isolation: 'inline' });
   onTestFinished(() => node.close());
   return node;
 }
@@ -80,7 +83,7 @@ test('damage stops a node even if its handler catches it, and renewal repairs it
 
 test('a state on disk gets the engine thread, unless an option rules it out', async () => {
   const store = () => new SqliteStore(fileOf(createFolder()));
-  const common = { machine, store, logger: silentLogger } as const;
+  const common = { machine, store, log, logger: silentLogger } as const;
   const countThreads = async (options: object): Promise<number> => {
     let count = 0;
     const onWorker = (): number => (count += 1);

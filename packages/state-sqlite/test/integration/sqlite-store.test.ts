@@ -27,9 +27,9 @@ test('SQL that could differ between replicas fails, and has no effect', () => {
   const store = createStore();
   const before = store.save();
   const refused = [
-    ...['BEGIN', 'COMMIT', '/**/ end', 'SAVEPOINT s', 'RELEASE handler', 'ROLLBACK', '; COMMIT'],
-    ...["ATTACH ':memory:' AS m", 'VACUUM', 'ANALYZE', 'REINDEX', 'EXPLAIN SELECT 1'],
-    ...['PRAGMA foreign_keys = OFF', 'PRAGMA temp.user_version = 1', 'PRAGMA optimize'],
+    ['BEGIN', 'COMMIT', '/**/ end', 'SAVEPOINT s', 'RELEASE handler', 'ROLLBACK', '; COMMIT'],
+    ["ATTACH ':memory:' AS m", 'VACUUM', 'ANALYZE', 'REINDEX', 'EXPLAIN SELECT 1'],
+    ['PRAGMA foreign_keys = OFF', 'PRAGMA temp.user_version = 1', 'PRAGMA optimize'],
     ...['random()', '"randomblob"(1)', 'changes()', 'total_changes()', 'last_insert_rowid()']
       .concat('current_timestamp', 'date()', 'date(a) FROM t', "time(0, 'LocalTime')")
       .concat("strftime('%s')", "unixepoch('subsec')", "date(x'6e6f770078')", 'sqlite_version()')
@@ -54,7 +54,7 @@ test('SQL that could differ between replicas fails, and has no effect', () => {
     `UPDATE changes SET oid = ${largest}`,
     `INSERT INTO f (rowid, a) VALUES (${largest}, 'x')`,
     `UPDATE sqlite_sequence SET seq = ${largest}`,
-  ];
+  ].flat();
   for (const sql of refused) {
     // The exception is caught here, so only the statement itself is undone.
     const unsupported = expect.objectContaining({ code: 'unsupported-sql' });
