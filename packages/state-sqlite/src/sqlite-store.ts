@@ -241,7 +241,8 @@ export class SqliteStore implements Store {
 
   /** Closes the file, and discards the uncommitted changes. */
   async close(): Promise<void> {
-    await this.#connection?.checkpointer.idle;
+    const thread = this.#connection?.checkpointer.idle;
+    if (thread !== undefined) await thread;
     this.#disconnect();
   }
 

@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { SessionId, StateMachine } from '@rsl/core';
 import type { CreateMachineOptions, Machine, MachineInstance } from '@rsl/machine';
+import { definitionOf } from '@rsl/machine/internal';
 import { SqliteStore } from '@rsl/state-sqlite';
 import { stateMachineCases, type StateMachineUnderTest } from '@rsl/testing';
 import { build } from 'esbuild';
@@ -52,8 +53,9 @@ async function checkMachine(path: string, { module, name }: FoundMachine): Promi
   const succeeded = new Set<string>();
   let names = ['bytes'];
   const open = (): StateMachineUnderTest => {
-    const store = () => new SqliteStore(`${path}.${randomUUID()}.sqlite`);
-    const machine = instantiate(evaluate(), isSqlite ? { store } : {});
+    const definition = evaluate();
+    const store = () => createStore(`${path}.${randomUUID()}.sqlite`, definition as Machine);
+    const machine = instantiate(definition, isSqlite ? { store } : {});
     if ('commands' in machine) names = Object.keys(machine.commands({} as never));
     const own = rounds.flatMap((i) => Object.entries(calls(i))).filter(([n]) => names.includes(n));
     const commands = own.map(([command, args]) =>
@@ -76,6 +78,17 @@ async function checkMachine(path: string, { module, name }: FoundMachine): Promi
   if (untested.length > 0 || succeeded.size === 0) {
     throw new Error(`no sample command of "${name}" succeeds for: ${untested.join(', ')}`);
   }
+}
+
+/** The suite runs no migrations, so this creates the tables. */
+function createStore(file: string, machine: Machine): SqliteStore {
+  const store = new SqliteStore(file);
+  const position = store.open();
+  for (const migrate of Object.values(definitionOf(machine).migrate ?? {}))
+    (migrate as (db: SqliteStore) => unknown)(store);
+  store.commit(position);
+  void store.close();
+  return new SqliteStore(file);
 }
 
 function instantiate(
