@@ -46,10 +46,16 @@ test('prevents opening a locked log, and leaves it unchanged on release', async 
   await log.close();
 });
 
-test('rejects an empty directory, a missing directory and a shared log', async () => {
-  const shared = createTempDirectory();
-  await (await openGroup(createSharedLog(shared), 'a')).close();
-  for (const directory of [createTempDirectory(), `${shared}/none`, shared]) {
+test('rejects an empty directory and a missing directory', async () => {
+  for (const directory of [createTempDirectory(), `${createTempDirectory()}/none`]) {
     await expect(lockLog(directory)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
   }
+});
+
+test('a shared log can be locked, but not abandoned', async () => {
+  const shared = createTempDirectory();
+  await (await openGroup(createSharedLog(shared), 'a')).close();
+  const locked = await lockLog(shared);
+  expect(() => locked.abandon(successor)).toThrow('is a shared log');
+  await locked.release();
 });

@@ -17,7 +17,7 @@ export type Command = CommandArgs | { readonly multi: readonly CommandArgs[] };
 const commandsByName = new Map(stateCommands.map((spec) => [spec.name.toUpperCase(), spec]));
 
 /**
- * The `connectClient` codec for `rsl-server --session-listen`. It supports PING, ECHO and commands
+ * The `connectClient` codec for `rsl-server`. It supports PING, ECHO and commands
  * on keys, and decodes bulk strings as UTF-8. `query` accepts only read-only commands. Send TTL and
  * PTTL with `propose`, also inside scripts, because queries do not have the current time.
  *

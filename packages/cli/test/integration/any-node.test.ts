@@ -87,7 +87,7 @@ test('a group on a host is created, backed up, replayed, recovered and restored'
   await expect(rsl(...recover)).rejects.toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
   await host.close();
 
-  await expect(rsl('replay', '--data', dataDir)).rejects.toThrow('--group: required');
+  await expect(rsl('replay', '--data', dataDir)).rejects.toThrow('A/b, other');
   expect(await rslJson('replay', ...source)).toHaveProperty('slot');
   await rsl(...recover);
   await rsl('restore', join(folder, 'backup'), '--data', dataDir, '--group', 'restored');

@@ -20,7 +20,8 @@ import type { Successor } from '@rsl/storage/inspect';
 export interface LockedLog {
   /**
    * Permanently marks the log as replaced by `successor`, a new group. Opening the log then fails
-   * with `RSL_WRONG_STORE`. The records are unchanged and can still be inspected.
+   * with `RSL_WRONG_STORE`. The records are unchanged and can still be inspected. Throws
+   * `RSL_INVALID_OPTION` for a log that groups share.
    */
   abandon(successor: Successor): void;
   /** Releases the lock. */
@@ -30,7 +31,7 @@ export interface LockedLog {
 /**
  * Prevents replicas from opening the log in `directory`. Rejects with `RSL_STORAGE_LOCKED` if the
  * log is in use, `RSL_STORAGE_UNUSABLE` if it is not writable, `RSL_INCOMPATIBLE` if it has a newer
- * format, or `RSL_INVALID_OPTION` if the directory holds no log, or a log that groups share.
+ * format, or `RSL_INVALID_OPTION` if the directory holds no log.
  */
 export async function lockLog(directory: string): Promise<LockedLog> {
   jsRuntime.checkCanSyncFiles();
