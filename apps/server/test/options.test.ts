@@ -102,7 +102,7 @@ test.each([
   [['--skip-slot', '0'], 'Expected an integer from 1 to 9007199254740991'],
   [['--skip-slot', '9007199254740992'], 'Expected an integer from 1 to 9007199254740991'],
   [['--members', '1=127.0.0.1:1/127.0.0.1:0'], 'is not ID=HOST:PORT or ID=HOST:PORT/HOST:PORT'],
-  [['--members', '1=127.0.0.1:1/127.0.0.1:1'], 'Two members have the same address.'],
+  [['--members', '1=127.0.0.1:1,2=127.0.0.1:2/127.0.0.1:1'], 'Two members have the same address.'],
   [['--election-timeout-ms', '99'], 'an integer from 100 to 60000 (default: 300).'],
   [['--lease', '250'], 'Expected MS:DRIFT, such as 250:0.001'],
   [['--lease', '250:1'], 'Expected MS:DRIFT'],

@@ -56,8 +56,10 @@ export function formatNextSteps(group: string, directory: string): string {
   ].join('\n');
 }
 
-const formatMember = ({ addresses, id, role }: Member): string =>
-  `replica ${id} (${role}) at ${Object.values(addresses).join(', ') || 'no known address'}`;
+function formatMember({ addresses, id, role }: Member): string {
+  const list = [...new Set(Object.values(addresses))].join(', ');
+  return `replica ${id} (${role}) at ${list || 'no known address'}`;
+}
 
 function formatTime(timeMs: number, nowMs: number): string {
   if (timeMs === 0) return 'unknown';
