@@ -81,7 +81,8 @@ async function runProgram(folder: string, block: Block): Promise<string> {
 
 function prepareCommand(folder: string, { code, file, language }: Block): string[] {
   if (language === 'sh') {
-    const script = code.replace(/(npx )?(@rsl\/server|rsl-server)(?= )/g, () => 'node "$0"');
+    // `rsl-server` has every subcommand of `rsl`.
+    const script = code.replace(/(npx rsl|(npx )?(@rsl\/|rsl-)server)(?= )/g, () => 'node "$0"');
     return ['bash', '-ec', script, join(root, 'apps/server/dist/production/main.js')];
   }
   if (!code.includes("from 'vitest'")) return language === 'js' ? ['node', file] : [...tsx, file];

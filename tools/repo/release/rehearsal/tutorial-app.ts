@@ -38,6 +38,8 @@ export class TutorialApp {
       const name = /^\/\/ (\S+\.ts):/.exec(code)?.[1];
       if (name !== undefined) files.set(name, code);
     }
+    // As a file, so that it gets the same ports as the servers.
+    files.set('init.sh', blocksOf('sh').find((code) => code.endsWith('npx rsl init')) ?? 'exit 1');
     await this.write(files);
   }
 
@@ -78,8 +80,7 @@ export class TutorialApp {
   async #startServers(): Promise<Server[]> {
     const isRestart = existsSync(join(this.folder, 'data'));
     const servers = commands
-      .filter((command) => / server\.ts \d( init)?$/.test(command))
-      .map((command) => (isRestart ? command.replace(/ init$/, '') : command))
+      .filter((command) => / server\.ts \d$/.test(command))
       // Starting npx for each of the rehearsal's 18 servers would only add time.
       .map((command) => new Server(command.replace('npx ', 'node_modules/.bin/'), this.folder));
     assert.equal(servers.length, 3);
@@ -89,6 +90,7 @@ export class TutorialApp {
         if (text.includes('is the leader')) this.#leader = server;
       };
     }
+    if (!isRestart) await this.sh('sh init.sh');
     await waitFor(() => this.#leader !== undefined);
     return servers;
   }
