@@ -44,13 +44,16 @@ export class RemoteGroup implements DashboardSource {
     this.hosts = hosts;
   }
 
-  get replica(): DashboardSource['replica'] {
-    return {
-      id: this.#view?.overview.self ?? 0,
-      transferLeadership: async (to) => (await this.#act('leader.transfer', { to })).leader,
-    };
+  /** The ID of the member that provides the overviews. */
+  get id(): number {
+    return this.#view?.overview.self ?? 0;
   }
 
+  async transferLeadership(to?: number): Promise<number> {
+    return (await this.#act('leader.transfer', { to })).leader;
+  }
+
+  readonly replica: DashboardSource['replica'] = this;
   readonly snapshots = { saveNow: () => this.#act('snapshot.save', {}) };
 
   readonly members: DashboardSource['members'] = {

@@ -65,9 +65,9 @@ test('a node whose certificate is not that of a known member gets no password', 
   const authority = await createAuthority();
   const certificate = await issueMemberCertificate(authority, { group: 'default', id: 1 });
   const users = `root admin ${await hashPassword('sesame', { cost: 10 })}`;
-  await group.start(1, [1], { tls: certificate, users });
+  await group.start(1, [1], { tls: { ...certificate, requiresClientCertificate: false }, users });
   const auth = { username: 'root', password: 'wrong' };
-  const options = { address: group.address(1), tls: certificate, auth };
+  const options = { address: group.address(1), tls: { ca: authority.cert }, auth };
   await expect(connectAdmin({ ...options, memberIds: [2, 3] })).rejects.toThrow('not a member');
   await expect(connectAdmin({ ...options, memberIds: [1] })).rejects.toMatchObject({
     code: 'RSL_AUTH_FAILED',
