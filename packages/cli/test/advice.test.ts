@@ -19,7 +19,8 @@ const advice = [...folders, 'apps/server/src'].flatMap((folder) =>
 test('the program has every advised command and flag', () => {
   const program = addOperatorCommands(createBaseProgram('rsl'));
   const problems = advice.filter(({ line }) => {
-    if (/^(start|join)\b/.test(line)) return false;
+    // Two are commands of `rsl-server` alone, and `rsl rdma` starts the label of a derived key.
+    if (/^(start|join|rdma)\b/.test(line)) return false;
     let command = program;
     for (const word of line.split(' ').filter((each) => /^[a-z-]+$/.test(each))) {
       const next = command.commands.find((each) => each.name() === word);

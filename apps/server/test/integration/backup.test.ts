@@ -90,7 +90,8 @@ test('a new group starts from a backup that is restored on each member', async (
   const [first] = restored as [Record<string, unknown>];
   expect(first).toMatchObject({ slot: (backup as { slot: number }).slot + 10 ** 12 });
   expect(restored).toMatchObject(restored.map(() => ({ digest: first['digest'] })));
-  const nonEmptyArgs = ['--data', data(1), '--group', 'new'];
+  expect(await runCli('restore', to, '--data', data(1), '--group', 'new')).toEqual(first);
+  const nonEmptyArgs = ['--data', join(folder, 'old', '1'), '--group', 'new'];
   expect(await runCli('restore', to, ...nonEmptyArgs)).toBe(2);
 
   const servers = await startGroup('new', 3);

@@ -191,7 +191,7 @@ export class GroupCreation {
     const timeoutMs = this.#random.pick([30, 300, 3_000]);
     if (this.#random.chance(70)) await this.#call(caller, timeoutMs);
     else {
-      // `rsl-server init` takes a list of its own, from which members may be missing.
+      // `replica.bootstrap` takes a list of its own, from which members may be missing.
       const members = listed
         .filter((process) => process === caller || this.#random.chance(30))
         .map(({ address, id }) => ({ id, addresses: { tcp: address, client: address } }));
