@@ -15,10 +15,10 @@ import { tags } from './tokens.ts';
 export const argumentDepthMax = 256;
 
 /**
- * The worst argument of this size is decoded, validated and encoded again within the default
- * election timeout.
+ * The worst argument of this size is decoded, validated and encoded again well within the
+ * default election timeout, even with a small heap.
  */
-export const argumentTokensMax = 250_000;
+export const argumentTokensMax = 125_000;
 
 /**
  * The tokens that are added to the count for each thing that V8 handles slowly: a binary value, a

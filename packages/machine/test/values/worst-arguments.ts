@@ -57,14 +57,14 @@ const objectWith = (names: readonly string[]): Tokens =>
 export const worstAccepted: Readonly<Record<string, () => Tokens>> = {
   'empty maps': () => arrayOf(() => [null, tags.map, 0]),
   'arrays of one element': () => arrayOf(() => [null, tags.array, 1, 0]),
-  'empty buffers': () => arrayOf(() => [null, tags.binary, 'Buffer', new Uint8Array(0)], 125_000),
+  'empty buffers': () => arrayOf(() => [null, tags.binary, 'Buffer', new Uint8Array(0)], 62_500),
   holes: () => arrayOf(() => [null, tags.hole]),
   'objects that all differ in shape': () =>
     arrayOf((i) => objectWith(Array.from({ length: 16 }, (_, j) => letter(16 * i + j)))),
   'one object with many names': () =>
-    objectWith(Array.from({ length: 41_000 }, (_, i) => `k${i.toString(36)}`)),
-  'objects like { 18: 0 }': () => arrayOf(() => objectWith(['18']), 138_000),
-  'objects like { 30: 0 }': () => arrayOf(() => objectWith(['30']), 138_000),
+    objectWith(Array.from({ length: 20_500 }, (_, i) => `k${i.toString(36)}`)),
+  'objects like { 18: 0 }': () => arrayOf(() => objectWith(['18']), 69_000),
+  'objects like { 30: 0 }': () => arrayOf(() => objectWith(['30']), 69_000),
   'objects like { 1023: 0 }': () => arrayOf(() => objectWith(['1023']), 9_000),
   'sets with full buckets': () => {
     const set = setOf(collidingKeys(bucketKeysMax, 5, (i) => i));
@@ -77,7 +77,7 @@ export const worstAccepted: Readonly<Record<string, () => Tokens>> = {
 /** The arguments that are not, each with a part of the error's message. */
 export const worstRefused: Readonly<Record<string, readonly [() => Tokens, string]>> = {
   'too many objects like { 1023: 0 }': [
-    () => arrayOf(() => objectWith(['1023']), 100_000),
+    () => arrayOf(() => objectWith(['1023']), 50_000),
     'integers as',
   ],
   'too many objects with their indexes out of order': [
@@ -85,18 +85,18 @@ export const worstRefused: Readonly<Record<string, readonly [() => Tokens, strin
     'integers as',
   ],
   'too many buffers': [
-    () => arrayOf(() => [null, tags.binary, 'Buffer', new Uint8Array(0)], 126_000),
-    'more than 250000',
+    () => arrayOf(() => [null, tags.binary, 'Buffer', new Uint8Array(0)], 63_000),
+    'more than 125000',
   ],
   'too many names': [
-    () => objectWith(Array.from({ length: 42_000 }, (_, i) => `k${i}`)),
-    'more than 250000',
+    () => objectWith(Array.from({ length: 21_000 }, (_, i) => `k${i}`)),
+    'more than 125000',
   ],
   'too many integers as names': [
-    () => arrayOf(() => objectWith(['2000']), 140_000),
-    'more than 250000',
+    () => arrayOf(() => objectWith(['2000']), 70_000),
+    'more than 125000',
   ],
-  'too many tokens': [() => arrayOf(() => [null, tags.map, 0], Infinity), 'more than 250000'],
+  'too many tokens': [() => arrayOf(() => [null, tags.map, 0], Infinity), 'more than 125000'],
   'colliding integers': [() => setOf(collidingKeys(2_000, 10, (i) => i)), 'collide'],
   'colliding bigints': [
     () => {
