@@ -63,6 +63,8 @@ export class SnapshotFetcher {
   #failedDigest: string | undefined;
   /** The last completed copy, while its sources retain the log after it for this replica. */
   #pinned: { readonly digest: string; readonly sources: readonly ReplicaId[] } | undefined;
+  /** The digest in the last `done` to each source. It is resent, as a broken link may lose it. */
+  readonly #lastDone = new Map<ReplicaId, string>();
   /** This replica has caught up if it reaches `slot` before `untilMs`. */
   #catchUpTarget = { slot: 0, untilMs: -Infinity };
   #failureCount = 0;
@@ -141,7 +143,12 @@ export class SnapshotFetcher {
     if (meta.slot > this.#context.dispatchedThrough()) return;
     // The state machine is already past this snapshot, so the copy will never be resumed.
     this.#target.clearPartialCopy();
-    for (const peer of usedSources) out.send(peer, { kind: 'done', digest: meta.digest });
+    for (const peer of usedSources) this.#sendDone(peer, meta.digest, out);
+  }
+
+  #sendDone(peer: ReplicaId, digest: string, out: SnapshotOutbox): void {
+    this.#lastDone.set(peer, digest);
+    out.send(peer, { kind: 'done', digest });
   }
 
   #setGoal(goal: FetchGoal, nowMs: number, out: SnapshotOutbox): void {
@@ -187,6 +194,8 @@ export class SnapshotFetcher {
 
   #startCopy(meta: SnapshotMeta, nowMs: number, out: SnapshotOutbox): void {
     this.#unpin(out);
+    for (const [peer, done] of this.#lastDone)
+      if (done === meta.digest) this.#lastDone.delete(peer);
     this.#requestId += 1;
     this.#missingBytes = meta.bytes;
     const request = { kind: 'copy', meta, requestId: this.#requestId } as const;
@@ -221,7 +230,7 @@ export class SnapshotFetcher {
   #unpin(out: SnapshotOutbox): void {
     if (this.#pinned === undefined) return;
     const { digest, sources } = this.#pinned;
-    for (const peer of sources) out.send(peer, { kind: 'done', digest });
+    for (const peer of sources) this.#sendDone(peer, digest, out);
     this.#pinned = undefined;
   }
 
@@ -250,7 +259,7 @@ export class SnapshotFetcher {
     );
     if (offer === undefined) return false;
     out.sendToApplication({ kind: 'suspend-copy' });
-    for (const peer of copy.usedSources) out.send(peer, { kind: 'done', digest });
+    for (const peer of copy.usedSources) this.#sendDone(peer, digest, out);
     this.#startCopy(offer.meta, nowMs, out);
     return true;
   }
@@ -288,7 +297,9 @@ export class SnapshotFetcher {
   }
 
   onConnection(peer: ReplicaId, up: boolean, nowMs: number, out: SnapshotOutbox): void {
+    const digest = this.#lastDone.get(peer);
     if (!up) this.#sources.removePeer(peer);
+    else if (digest !== undefined) this.#sendDone(peer, digest, out);
     if (this.#state.kind === 'idle' || this.#state.kind === 'installing') return;
     if (up) return this.#query(peer, out);
     if (this.#state.kind === 'copying') this.#state.copy.onSourceLost(peer, nowMs, out);

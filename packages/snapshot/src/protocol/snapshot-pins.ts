@@ -10,7 +10,7 @@ import type { SnapshotMeta } from '@rsl/core/protocol';
 
 interface Download {
   /** The end offset of the furthest range that the peer has requested. */
-  readonly endOffset: number;
+  endOffset: number;
   /** When this peer's pin expires, unless the peer requests a further range. */
   readonly expiresAtMs: number;
 }
@@ -49,6 +49,14 @@ export class SnapshotPins {
       'serve-1: at most pinsMax snapshots are pinned',
     );
     return true;
+  }
+
+  /** Counts the peer's next request as progress, because its download may start over. */
+  resetProgress(peer: ReplicaId): void {
+    for (const { downloads } of this.#pins.values()) {
+      const download = downloads.get(peer);
+      if (download !== undefined) download.endOffset = 0;
+    }
   }
 
   unpin(peer: ReplicaId, digest: string): void {

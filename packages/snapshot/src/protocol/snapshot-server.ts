@@ -109,6 +109,7 @@ export class SnapshotServer {
 
   onConnection(peer: ReplicaId, up: boolean, nowMs: number, out: SnapshotOutbox): void {
     if (!up) this.#cancel((request) => request.peer === peer);
+    if (!up) this.#pins.resetProgress(peer);
     this.#startReads(nowMs, out);
   }
 

@@ -322,6 +322,15 @@ test('keeps its pin until it has caught up with a group that goes on deciding', 
   expect(fixture.layer.isIdle).toBe(true);
 });
 
+test('releases its pin again when the source reconnects', () => {
+  const { fixture, isDone, tick } = installFromPeer();
+  fixture.step({ kind: 'connection', peer: 1, up: false });
+  for (let i = 0; i < 30; i += 1) tick();
+  fixture.effects.length = 0;
+  fixture.step({ kind: 'connection', peer: 1, up: true });
+  expect(isDone()).toBe(true);
+});
+
 test('keeps its pin while it has no leader, and so cannot tell how far behind it is', () => {
   const { fixture, isDone, tick } = installFromPeer();
   fixture.inner.hasLeader = false;

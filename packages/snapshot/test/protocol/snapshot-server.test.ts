@@ -229,6 +229,18 @@ test('extends a pin while the peer makes progress, and expires it otherwise', ()
   expect(fixture.server.pinnedSlots).toEqual([]);
 });
 
+test('extends the pin of a peer that starts over after a reconnect', () => {
+  const fixture = new Fixture({ pinMs: 60_000 });
+  fixture.receiveGet(2, 5_000);
+  fixture.completeRead(1);
+  fixture.disconnect(2);
+  fixture.advance(50_000);
+  fixture.receiveGet(2, 0);
+  fixture.completeRead(2);
+  fixture.advance(50_000);
+  expect(fixture.server.pinnedSlots).toEqual([10]);
+});
+
 test('releases a snapshot when its reader requests a different one', () => {
   const fixture = new Fixture();
   fixture.receiveGet(2, 0);
