@@ -80,10 +80,6 @@ export class PendingQueries {
     return this.#sent.size > 0 || this.#suspects.size > 0;
   }
 
-  get hasSuspectInFlight(): boolean {
-    return this.#sent.has(this.#suspectRequest);
-  }
-
   /** Throws RSL_OVERLOADED unless `count` more queries with a total size of `bytes` fit. */
   checkSpace(count: number, bytes: number): void {
     const { pendingBytesMax, pendingCommandsMax } = this.#limits;
@@ -129,7 +125,7 @@ export class PendingQueries {
     send: (request: ClientRequest) => boolean,
     hasLeader: boolean,
   ): void {
-    if (this.hasSuspectInFlight) return;
+    if (this.#sent.has(this.#suspectRequest)) return;
     // Without a leader, a linearizable query could not run, but would be blamed for another crash.
     const level = (['local', 'linearizable', ...this.#unsentSuspects.keys()] as const).find(
       (one) => this.#unsentSuspects.has(one) && (hasLeader || one !== 'linearizable'),

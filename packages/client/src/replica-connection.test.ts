@@ -222,16 +222,16 @@ test('reports the latest answer of an address', () => {
   expect(report()).toMatch(/^RSL_UNREACHABLE  a: handshake timed out/);
 });
 
-test('reports a refusal once every address has refused, and checks again on request', () => {
-  const { last, connection, events, receive, wait } = createFixture(['a', 'b']);
-  for (let i = 0; i < 18; i += 1) {
-    wait(50);
-    receive({ kind: 'refused', reason: 'another group' });
-  }
-  for (const expected of [[], ['refused']]) {
+test('reports a refusal after 20 dials, and paces 20 more on each request', () => {
+  const { dialed, last, connection, events, receive, wait } = createFixture(['a', 'b']);
+  for (const expected of [[], ['refused'], ['refused', 'refused']]) {
     connection.redialIfRefused();
-    wait(50);
-    receive({ kind: 'refused', reason: 'another group' });
+    for (let i = 0; i < 19; i += 1) {
+      wait(50);
+      const before = dialed.length;
+      receive({ kind: 'refused', reason: 'another group' });
+      expect(dialed.length - before).toBe(expected.length === 0 ? 1 : 0);
+    }
     expect(events).toEqual(expected);
     wait(50);
     last().on.closed(frameError('another protocol'));

@@ -120,6 +120,8 @@ export class ReplicaConnection {
   #nextIndex: number; // The index of the configured address to dial next.
   #failureCount = 0;
   #refusalCount = 0;
+  /** True once calls have failed for refusals, so that further calls cannot flood the servers. */
+  #isPaced = false;
   /** True from when the calls have failed because of a refusal until the next call or welcome. */
   #isRefused = false;
   #retryAtMs = 0;
@@ -202,7 +204,8 @@ export class ReplicaConnection {
     this.#isRefused = false;
     this.#loginError = undefined;
     this.#addressLog.expireRefusals();
-    this.#failureCount = 0;
+    this.#failureCount = this.#refusalCount = 0;
+    this.#isPaced = true;
     const { clock, timings } = this.#options;
     this.#retryAtMs = Math.min(this.#retryAtMs, clock.nowMs() + timings.retryMsMin);
   }
@@ -259,10 +262,7 @@ export class ReplicaConnection {
   moveIfReady(): void {
     const { on } = this.#options;
     if (this.#move === undefined || on.mustStay?.() === true) return;
-    const isBusy = on.isBusy?.() === true;
-    // A replica that has not answered may hang in a query, which must not get to hang all others.
-    if (!isBusy || !this.isDraining)
-      this.disconnect('moving to the leader', { isReplicaGone: isBusy });
+    if (on.isBusy?.() !== true || !this.isDraining) this.disconnect('moving to the leader');
   }
 
   /**
@@ -412,7 +412,7 @@ export class ReplicaConnection {
     if (welcome.ticket?.length === ticketBytes) this.#ticket = Uint8Array.from(welcome.ticket);
     this.#upSinceMs = this.#options.clock.nowMs();
     this.#failureCount = this.#refusalCount = 0;
-    this.#hasLoggedLoginError = this.#isRefused = false;
+    this.#hasLoggedLoginError = this.#isRefused = this.#isPaced = false;
     this.#replicaId = welcome.replica;
     this.#addressLog.expireRefusals();
     this.#options.on.up(welcome, roundTripMs);
@@ -481,7 +481,10 @@ export class ReplicaConnection {
     if (dial.isRedirect) return logger?.debug({ address, reason }, 'not moving to the leader');
     const kind = isRefusal ? 'refusal' : 'no-answer';
     this.#addressLog.record(address, { kind, description: reason, error });
-    if (isRefusal && (this.#refusalCount += 1) < refusalsMax) return this.#dialNext();
+    if (isRefusal && (this.#refusalCount += 1) < refusalsMax) {
+      this.#retryAtMs = clock.nowMs() + this.#options.timings.retryMsMin;
+      return this.#isPaced ? undefined : this.#dialNext();
+    }
     const haveAllRefused = isRefusal && this.#addressLog.isRefusedEverywhere;
     // After a refusal, try the remaining addresses with the shortest delay, so that calls fail
     // quickly if every address refuses.

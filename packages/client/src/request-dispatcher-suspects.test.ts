@@ -116,16 +116,24 @@ test('the client moves to the leader only once the suspect in flight is answered
   expect(dispatcher.connectedTo).toBe('leader');
 });
 
-test.each([
-  ['answers it', 'ok'],
-  ['goes away too', 'RSL_QUERY_ABANDONED'],
-])('if a follower leaves a query unanswered and the leader %s, it ends with %s', async (_, end) => {
-  const { answer, crash, hint, outcomes, replicas, wait } = await createFixture('x');
+test('a slow query survives one crash, although the leader has welcomed the client', async () => {
+  const { answer, hint, outcomes, replicas, wait } = await createFixture('x');
+  const follower = replicas.last;
   hint('follows replica 9', 'leader');
   replicas.last.acceptAsLeader();
-  await wait(100);
-  await (end === 'ok' ? answer() : crash());
-  expect(outcomes).toEqual([`x: ${end}`]);
+  await wait(200);
+  replicas.last.on.closed(undefined);
+  await answer(follower);
+  expect(outcomes).toEqual(['x: ok']);
+});
+
+test('a query that hangs a follower and then crashes the leader is abandoned', async () => {
+  const { crash, dispatcher, hint, outcomes, replicas, wait } = await createFixture('x');
+  hint('follows replica 9', 'leader');
+  replicas.last.acceptAsLeader();
+  while (dispatcher.connectedTo !== 'leader') await wait(100);
+  await crash();
+  expect(outcomes).toEqual(['x: RSL_QUERY_ABANDONED']);
 });
 
 test.each([

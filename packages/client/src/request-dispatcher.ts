@@ -126,8 +126,8 @@ export class RequestDispatcher<C, R> {
       up: (welcome: Welcome, roundTripMs: number) => this.#onUp(welcome, roundTripMs),
       down: (reason: string, lostRun: number | undefined) => this.#onDown(reason, lostRun),
       // Leaving would hide whether the replica survives the query.
-      mustStay: () => this.#queries.hasSuspectInFlight,
-      isBusy: () => this.#isAwaitingResponse || this.#watches.awaitsReplica,
+      mustStay: () => this.#queries.awaitsReplica || this.#watches.awaitsReplica,
+      isBusy: () => this.#isAwaitingResponse,
       refused: () => this.#failAll((mayExecute) => this.#connection.refusalError(mayExecute)),
       message: (message: ClientMessage) => this.#onMessage(message),
       drain: () => this.#scheduleSend(),
