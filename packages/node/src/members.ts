@@ -72,8 +72,8 @@ export interface Members {
   list(): readonly NodeMember[];
   /**
    * Adds nodes as members, once they are running and have caught up. The nodes may be started
-   * before or during the call, and may have the data with which they were once removed. Skips any
-   * node that is already a member with the same address and role.
+   * before or during the call, and may have the data with which they were once removed from the
+   * same address. Skips any node that is already a member with the same address and role.
    */
   add(members: MemberAddresses, options?: AddOptions): Promise<MembersChangeResult>;
   /**
@@ -146,6 +146,7 @@ export function createMembers(
     const startMs = performance.now();
     const deadlineMs = startMs + timeoutMs;
     const remainingMs = (): number => Math.max(1, Math.round(deadlineMs - performance.now()));
+    const intact: ReplicaId[] = []; // The leader has seen that these need no renewal.
     for (let barrierTimeoutMs = timeoutMs; ; barrierTimeoutMs = remainingMs()) {
       // The barrier waits for the group to exist, and for this node to learn of earlier changes.
       await replica.barrier('linearizable', { timeoutMs: barrierTimeoutMs });
@@ -153,7 +154,10 @@ export function createMembers(
       const reports = await replica.peerReports();
       const answered = reports.filter(({ ageMs }) => ageMs < performance.now() - startMs);
       const status = replica.status();
-      const { isCertain, missing } = findMissingPart(edit, status, answered);
+      const { isCertain, lists } = findMissingPart(edit, status, answered, intact);
+      const { cookie } = changes;
+      const isCookieNew = cookie !== undefined && cookie !== layer.group?.cookie;
+      const missing = isCookieNew ? { ...lists, cookie } : lists;
       const { configuration } = status;
       // Even a removal that is in effect must wait until the removed members are not needed.
       if (edit.remove.length === 0 && Object.values(missing).flat().length === 0)
@@ -165,7 +169,9 @@ export function createMembers(
         }
       } catch (error) {
         const isOutdated = configuration !== replica.status().configuration;
-        if (!canRetry() || !isBlockedByOtherChange(error, isOutdated)) throw error;
+        const isIntact = error instanceof IllegalChangeError && error.rule === 'needs-renewal';
+        if (isIntact && lists.renew.length === 1) intact.push(...lists.renew);
+        else if (!canRetry() || !isBlockedByOtherChange(error, isOutdated)) throw error;
       }
       await timers.setTimeout(retryDelayMs);
     }
@@ -202,6 +208,7 @@ const isBlockedByOtherChange = (error: unknown, hasConfigurationChanged: boolean
       'one-at-a-time', // Another change is in progress.
       'follows-the-newest', // Another change took effect first.
       'from-member', // This node is not a member, but another change may be adding it.
+      'needs-renewal', // One of several members has returned with its data.
     ].includes(error.rule));
 
 type Edit = Required<Omit<MembersEdit, 'cookie'>>;
@@ -227,7 +234,6 @@ function parseChange(change: MembersChange, options: AddOptions): Edit {
     demote: parseIds('demote'),
     move: parseMembers('move', change.move ?? {}),
     renew: parseIds('renew'),
-    ...(cookie !== undefined && { cookie }),
   };
 }
 
@@ -239,6 +245,7 @@ function findMissingPart(
   edit: Edit,
   status: ReplicaStatus,
   answered: readonly { id: ReplicaId }[],
+  intact: readonly ReplicaId[],
 ) {
   const { members, self, store } = status;
   const memberOf = (id: ReplicaId) => members.find((member) => member.id === id);
@@ -258,7 +265,9 @@ function findMissingPart(
     (id) => memberOf(id)?.role !== 'observer' || promote.includes(id),
   );
   const move = edit.move.filter((moved) => !isAt(moved));
-  const renew = [...edit.renew, ...replaced].filter((id) => !hasListedStore(id));
+  const renew = [...edit.renew, ...replaced].filter(
+    (id) => !hasListedStore(id) && !intact.includes(id),
+  );
   const isCertain = renew.every((id) => id === self || memberOf(id)?.connected !== true);
-  return { missing: { remove, add, promote, demote, move, renew }, isCertain };
+  return { lists: { remove, add, promote, demote, move, renew }, isCertain };
 }

@@ -133,6 +133,8 @@ export class ChangeCoordinator {
     const { current, nowMs } = context;
     this.#wasPipelineFull = context.freeSlots === 0;
     if (this.refuseIfIncompatible(current, context.freeSlots, nowMs)) return;
+    const needless = context.freeSlots > 0 ? change.checkRenewals(context) : undefined;
+    if (needless !== undefined) return this.#refuse(change, needless, nowMs);
     this.#lagging = change.laggingMembers(context);
     const refusal = change.checkQuorum(context);
     if (refusal === undefined) change.lacksQuorumSinceMs = Infinity;

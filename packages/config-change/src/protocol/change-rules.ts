@@ -29,6 +29,7 @@ export const changeRules = {
   'members-max': 'a configuration has at most membersMax members',
   'cookie-size': 'a cookie has at most 8 KiB of UTF-8',
   'is-change': 'the new configuration must differ from the current one',
+  'needs-renewal': 'a member that runs with the store that is listed cannot be renewed',
   'follows-the-newest': 'a change must be based on the latest configuration',
   'from-member': 'only a member can request a change, but a replica may request its own renewal',
   'one-at-a-time': 'only one change can be in progress at a time',

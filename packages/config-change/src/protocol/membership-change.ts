@@ -14,7 +14,7 @@ import type { Member, Membership, ReplicaId, Slot, StoreId } from '@rsl/core';
 import { type LayerContext, memberOf, type Value } from '@rsl/core/protocol';
 import type { LaggingMember } from '../api.ts';
 import type { ChangeRequestId } from '../messages.ts';
-import { placeholderStoreId, type Refusal } from './change-rules.ts';
+import { isSameServer, placeholderStoreId, type Refusal } from './change-rules.ts';
 import type { LagTracker } from './lag-tracker.ts';
 import type { PeerTracker } from './peer-tracker.ts';
 
@@ -46,6 +46,7 @@ export class MembershipChange {
   readonly #requesters = new Map<ReplicaId, ChangeRequestId>();
   /** Since when `checkQuorum` has returned a refusal without interruption. */
   lacksQuorumSinceMs = Infinity;
+  #firstRequestedMs = Infinity;
   #lastRequestedMs = 0;
 
   constructor({ isAutomatic = false, isForced, target }: MembershipChangeOptions) {
@@ -60,6 +61,7 @@ export class MembershipChange {
 
   addRequester(id: ReplicaId, requestId: ChangeRequestId, nowMs: number): void {
     this.#requesters.set(id, requestId);
+    this.#firstRequestedMs = Math.min(this.#firstRequestedMs, nowMs);
     this.#lastRequestedMs = nowMs;
   }
 
@@ -79,6 +81,18 @@ export class MembershipChange {
     if (voters.length - problems.length >= size) return undefined;
     const reason = `${problems.join(' and ')}, so the next configuration would have no quorum`;
     return { rule: 'quorum-is-up', reason };
+  }
+
+  /** Returns a refusal if a member to renew has run with its listed store since the request. */
+  checkRenewals({ current, nowMs, peers, self }: ChangeContext): Refusal | undefined {
+    const intact = this.target.members.find((member) => {
+      const { id, store } = member;
+      const listed = current.members.find((old) => isSameServer(old, member));
+      if (store !== placeholderStoreId || listed === undefined) return false;
+      const isAlive = (peers.get(id)?.lastContactMs ?? 0) > this.#firstRequestedMs;
+      return id === self || (isAlive && peers.storeOf(id, nowMs) === listed.store);
+    });
+    return intact && { rule: 'needs-renewal', reason: `member ${intact.id} has not lost its data` };
   }
 
   /** Returns the members that the change must wait for. */
@@ -125,10 +139,18 @@ export class MembershipChange {
   #isReady(member: Member, context: ChangeContext): boolean {
     const { id, role, store } = member;
     const isStoreKnown = store !== placeholderStoreId || resolveStore(id, context) !== undefined;
-    if (!isStoreKnown) return false;
+    if (!isStoreKnown || this.#isPredecessor(id, context)) return false;
     if (this.#isVoterNow(id, context)) return true;
     if (role === 'observer' || this.isForced) return true;
     return this.#couldVote(id, context) || this.#isRenewedInDeploy(id, context);
+  }
+
+  /** True if the peer that answers for an added ID was removed from another address. */
+  #isPredecessor(id: ReplicaId, { current, peers }: ChangeContext): boolean {
+    const former = current.previous.find((old) => old.id === id) ?? peers.formerEntries.get(id);
+    if (former === undefined || former.store !== peers.get(id)?.store) return false;
+    if (current.members.some((member) => member.id === id)) return false;
+    return !this.target.members.some((member) => isSameServer(member, former));
   }
 
   /**
@@ -150,6 +172,8 @@ export class MembershipChange {
   #problemOf(id: ReplicaId, context: ChangeContext): string | undefined {
     const store = context.peers.get(id)?.store;
     if (store === placeholderStoreId) return 'was removed; if it stops, start it again';
+    if (this.#isPredecessor(id, context))
+      return 'was removed at another address; stop that node, or delete its data if it has moved';
     if (this.#targetStore(id) === undefined && store && memberOf(context.current, id, store))
       return 'has not lost its data, and so needs no renewal';
     const unfitness = context.unfitnessOf(id);

@@ -1,5 +1,5 @@
 /** Tracks each peer's liveness, progress and store ID (which changes if the peer loses its log). */
-import type { Membership, ReplicaId, Slot, StoreId } from '@rsl/core';
+import type { Member, Membership, ReplicaId, Slot, StoreId } from '@rsl/core';
 import type { PeerStatus } from '../messages.ts';
 import type { ChangeTimeouts } from './change-timeouts.ts';
 
@@ -27,6 +27,8 @@ export class PeerTracker {
   readonly #peers = new Map<ReplicaId, PeerState>();
   readonly #connected = new Set<ReplicaId>();
   readonly #nonMembers = new Set<ReplicaId>();
+  /** The latest entry of each ID in an earlier configuration that this replica has seen. */
+  readonly formerEntries = new Map<ReplicaId, Member>();
   readonly #timeouts: Pick<ChangeTimeouts, 'peerMs'>;
 
   constructor(timeouts: Pick<ChangeTimeouts, 'peerMs'>) {
@@ -80,7 +82,8 @@ export class PeerTracker {
   }
 
   /** Removes new members from `nonMembers`. Both the replica ID and the store ID must match. */
-  onConfigurationStarted({ members }: Membership): void {
+  onConfigurationStarted({ members, previous }: Membership): void {
+    for (const member of previous) this.formerEntries.set(member.id, member);
     for (const { id, store } of members) {
       if (this.get(id)?.store === store) this.#nonMembers.delete(id);
     }

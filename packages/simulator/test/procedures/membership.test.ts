@@ -164,6 +164,19 @@ test('a removed node is not mistaken for its successor with the same ID', () =>
     expect(group.retired).toEqual([3]);
   }));
 
+test.each(['voter', 'observer'] as const)('a restarted removed node is not the new %s', (role) =>
+  withGroup(async (group) => {
+    group.kill(3);
+    await change(group, 1, removeThree);
+    if (role === 'observer') await change(group, 1, (members) => members.change({ cookie: 'x' }));
+    await group.start(3);
+    const elsewhere = { 3: addressesOf(4)[4] as string };
+    await expect(
+      change(group, 1, (members) => members.add(elsewhere, { role, timeoutMs: 4_000 })),
+    ).rejects.toThrow('3 was removed at another address');
+  }),
+);
+
 test('a member that returns with data from before it was added again gets a new store', () =>
   withGroup(async (group) => {
     group.kill(3);
@@ -241,6 +254,29 @@ test('a renewal waits for a member whose host has only just lost power', () =>
     },
     { renewsLostStores: false },
   ));
+
+test.each<[string, Change]>([
+  ['renewal', (members) => members.renew(3)],
+  ['replacement', (members) => members.change({ remove: 3, add: addressesOf(3) })],
+])('a needless %s ends when the member returns with its data', (_, call) =>
+  withGroup(async (group) => {
+    group.kill(3);
+    await group.pass(1_000);
+    const renewing = group.begin(2, ({ members }) => call(members));
+    await group.pass(1_000);
+    await group.start(3);
+    expect(await group.finish(renewing)).toMatchObject({ configuration: 1 });
+    await changeTwice(group, (members) => members.demote(2));
+  }),
+);
+
+test('a cookie is stored, alone or with another change, and only once', () =>
+  withGroup(async (group) => {
+    for (const edit of [{ cookie: 'x' }, { cookie: 'y', demote: 3 }, { cookie: '' }]) {
+      await changeTwice(group, (members) => members.change(edit));
+      expect(await group.on(2, ({ members }) => members.layer.group?.cookie)).toBe(edit.cookie);
+    }
+  }));
 
 test('a retry with `force` is forced', () =>
   withGroup(async (group) => {
