@@ -60,6 +60,8 @@ export function resolveNetwork(
   };
   const needsDefaultListener = clients !== false && !hasMethod(clients, 'open');
   if (hasMethod(options.transport, 'open')) {
+    // Without this, the node could not report when its certificate expires.
+    if (hasMethod(clients, 'tlsStatus')) tlsControls.push(clients as unknown as TlsControl);
     return {
       transport: options.transport as Factory<Transport>,
       clients: listenerAt(hasSeparateClientPort ? clientAddress : (listen ?? clientAddress)),

@@ -20,12 +20,17 @@ export function createNetwork(
   const separate = Object.values(peer).includes(client ?? '') ? undefined : client;
   const createListener = () =>
     security.registerForTlsReload(tcpListener(separate ?? listen, { ...options, ...limits }));
+  const createEndpoint = () => {
+    const endpoint = tcpEndpoint({ listen, ...options, clients: limits });
+    const { reloadTls, tlsStatus } = security.registerForTlsReload(endpoint);
+    return { ...endpoint, clients: { ...endpoint.clients, reloadTls, tlsStatus } };
+  };
   const createRdma = () =>
     rdma({ listen: formatAddress(listenRdma), sharedKey: readKey(settings.sharedKeyFile) });
   if (transport === 'rdma') return { transport: createRdma(), clients: createListener() };
   const { clients, transport: bulk } =
     separate === undefined
-      ? security.registerForTlsReload(tcpEndpoint({ listen, ...options, clients: limits }))
+      ? createEndpoint()
       : {
           transport: security.registerForTlsReload(tcp({ listen, ...options })),
           clients: createListener(),
