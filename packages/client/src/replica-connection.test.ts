@@ -222,7 +222,7 @@ test('reports the latest answer of an address', () => {
   expect(report()).toMatch(/^RSL_UNREACHABLE  a: handshake timed out/);
 });
 
-test('reports a refusal after 20 dials, and paces 20 more on each request', () => {
+test('reports a refusal after 20 paced dials, and allows 20 more on each request', () => {
   const { dialed, last, connection, events, receive, wait } = createFixture(['a', 'b']);
   for (const expected of [[], ['refused'], ['refused', 'refused']]) {
     connection.redialIfRefused();
@@ -230,7 +230,7 @@ test('reports a refusal after 20 dials, and paces 20 more on each request', () =
       wait(50);
       const before = dialed.length;
       receive({ kind: 'refused', reason: 'another group' });
-      expect(dialed.length - before).toBe(expected.length === 0 ? 1 : 0);
+      expect(dialed.length - before).toBe(i % 5 === 4 ? 0 : 1);
     }
     expect(events).toEqual(expected);
     wait(50);

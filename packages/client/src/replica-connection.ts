@@ -102,6 +102,8 @@ const drainMs = 100;
  */
 const refusalsMax = 20;
 const leaderlessDialsMax = 4;
+/** The client pauses after this many refusals, so that failing calls cannot flood the servers. */
+const refusalsPerBurst = 5;
 
 /** True if the error shows a protocol or TLS mismatch between this client and the other side. */
 export const isOtherProtocol = (error: Error): boolean =>
@@ -120,8 +122,6 @@ export class ReplicaConnection {
   #nextIndex: number; // The index of the configured address to dial next.
   #failureCount = 0;
   #refusalCount = 0;
-  /** True once calls have failed for refusals, so that further calls cannot flood the servers. */
-  #isPaced = false;
   /** True from when the calls have failed because of a refusal until the next call or welcome. */
   #isRefused = false;
   #retryAtMs = 0;
@@ -205,7 +205,6 @@ export class ReplicaConnection {
     this.#loginError = undefined;
     this.#addressLog.expireRefusals();
     this.#failureCount = this.#refusalCount = 0;
-    this.#isPaced = true;
     const { clock, timings } = this.#options;
     this.#retryAtMs = Math.min(this.#retryAtMs, clock.nowMs() + timings.retryMsMin);
   }
@@ -412,7 +411,7 @@ export class ReplicaConnection {
     if (welcome.ticket?.length === ticketBytes) this.#ticket = Uint8Array.from(welcome.ticket);
     this.#upSinceMs = this.#options.clock.nowMs();
     this.#failureCount = this.#refusalCount = 0;
-    this.#hasLoggedLoginError = this.#isRefused = this.#isPaced = false;
+    this.#hasLoggedLoginError = this.#isRefused = false;
     this.#replicaId = welcome.replica;
     this.#addressLog.expireRefusals();
     this.#options.on.up(welcome, roundTripMs);
@@ -483,7 +482,7 @@ export class ReplicaConnection {
     this.#addressLog.record(address, { kind, description: reason, error });
     if (isRefusal && (this.#refusalCount += 1) < refusalsMax) {
       this.#retryAtMs = clock.nowMs() + this.#options.timings.retryMsMin;
-      return this.#isPaced ? undefined : this.#dialNext();
+      return this.#refusalCount % refusalsPerBurst === 0 ? undefined : this.#dialNext();
     }
     const haveAllRefused = isRefusal && this.#addressLog.isRefusedEverywhere;
     // After a refusal, try the remaining addresses with the shortest delay, so that calls fail
