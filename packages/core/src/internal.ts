@@ -45,5 +45,5 @@ export { RunningClock } from './system/running-clock.ts';
 export { resolveLogger } from './system/stderr-logger.ts';
 export { systemClock } from './system/system-clock.ts';
 export { systemRandom } from './system/system-random.ts';
-export { resolveWorkerModule } from './system/worker-entry.ts';
+export { checkWorkerModule, resolveWorkerModule } from './system/worker-entry.ts';
 export { encodeCheckedJson, parseCheckedJson } from './system/checked-json.ts';

@@ -1,4 +1,4 @@
-/** Checks the options of `startNode` that no other package checks, without any I/O. */
+/** Checks the options of `startNode` that no other package checks. */
 import {
   defaultLimits,
   type Factory,
@@ -10,7 +10,7 @@ import {
 } from '@rsl/core';
 import type { Machine, MachineInstance } from '@rsl/machine';
 import { checkEffectHandlers } from '@rsl/machine/internal';
-import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import { checkOptionNames, checkWorkerModule, type OptionNames } from '@rsl/core/internal';
 import { checkId, describeValue, isRecord, parseHostPort, parseMembers } from './addresses.ts';
 import type { NodeOptions, SharedReplicaOptions } from './api.ts';
 
@@ -134,15 +134,25 @@ export function resolveHeap({ clock, heap }: NodeOptions): Heap | undefined {
   return heap ?? (clock === undefined ? processHeap() : undefined);
 }
 
+function canOpenOnThread({ remote }: Factory<unknown>): boolean {
+  if (remote === undefined) return false;
+  try {
+    checkWorkerModule(structuredClone(remote).module);
+    return true;
+  } catch {
+    return false; // Its options cannot be cloned, or a bundler has moved its module.
+  }
+}
+
 /** A database blocks now and then, so a state on disk gets the engine thread if that can work. */
 export function ownEngineOptions<T extends Factory<unknown>>(
   { clock, isolation, random, store, timings }: NodeOptions,
   log: Factory<unknown>,
   transport: T,
 ): { readonly isolation: 'inline' | 'thread'; readonly transport: T } {
-  const canUseThread =
-    log.remote && transport.remote && !(clock ?? random ?? timings?.quiesceAfterMs);
-  return { isolation: isolation ?? (store && canUseThread ? 'thread' : 'inline'), transport };
+  const wantsThread = store && !(clock ?? random ?? timings?.quiesceAfterMs);
+  const usesThread = wantsThread && canOpenOnThread(log) && canOpenOnThread(transport);
+  return { isolation: isolation ?? (usesThread ? 'thread' : 'inline'), transport };
 }
 
 export interface ResolvedMachine {

@@ -5,6 +5,7 @@ import { createServer } from 'node:net';
 import { fileSnapshots } from '@rsl/snapshot';
 import { expect, test } from 'vitest';
 import { type ConnectOptions, connect } from '../src/index.ts';
+import { ownEngineOptions } from '../src/options.ts';
 import { mailer } from './mailer.ts';
 import { type BankOptions, TestGroup } from './test-group.ts';
 
@@ -101,4 +102,13 @@ test.each([
   await once(blocker.close(), 'close');
   const node = await group.start(1, [], { members });
   expect(node.clients?.address).toBe(group.address(2));
+});
+
+test.each([
+  [{ module: import.meta.url, options: {} }, 'thread'],
+  [{ module: import.meta.url, options: { onWrite() {} } }, 'inline'],
+  [{ module: `${import.meta.url}.missing`, options: {} }, 'inline'],
+])('a state on disk defaults to a thread only if one can open the log: %#', (remote, isolation) => {
+  const factory = { remote } as never;
+  expect(ownEngineOptions({ store() {} } as never, factory, factory).isolation).toBe(isolation);
 });
