@@ -1,6 +1,6 @@
 /** Accounts and transfers in SQL tables, which may be larger than memory. */
 import { ApplicationError, defineMachine, effect, onDisk } from '@rsl/node';
-import type { SqliteStore } from '@rsl/state-sqlite';
+import type { SqlDatabase, SqliteStore } from '@rsl/state-sqlite';
 
 const schema = `
   CREATE TABLE accounts (
@@ -14,7 +14,7 @@ const schema = `
 type Account = { id: number; name: string; balance: number };
 type Transfer = { from: number; to: number; amount: number };
 
-function addToBalance(db: SqliteStore, id: number, amount: number): void {
+function addToBalance(db: SqlDatabase, id: number, amount: number): void {
   if (db.run('UPDATE accounts SET balance = balance + ? WHERE id = ?', amount, id) === 0)
     throw new ApplicationError('unknown', `no account ${id}`);
 }

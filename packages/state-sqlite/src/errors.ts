@@ -6,36 +6,34 @@ import Database from 'better-sqlite3';
 export const unsupportedError = (what: string, reason: string): ApplicationError =>
   new ApplicationError('unsupported-sql', `${what} is not supported: ${reason}`);
 
-export const largestRowIdMessage = 'the row ID 9223372036854775807';
+export const largestRowIdMessage = 'the row ID 2^63 - 1, or one above 9e18 with AUTOINCREMENT,';
 
 export const largestRowIdError = (): ApplicationError =>
-  unsupportedError(largestRowIdMessage, 'SQLite would choose later IDs at random; use a lower ID');
+  unsupportedError(largestRowIdMessage, 'SQLite would run out of IDs; use a lower ID');
 
 /** Returns SQLite's result code, such as SQLITE_FULL, or undefined for any other exception. */
 export const codeOf = (error: unknown): string | undefined =>
   error instanceof Database.SqliteError ? error.code : undefined;
 
-/**
- * Returns the error for the handler, or undefined if `error` may occur on only this node.
- *
- * FTS5 reports SQLITE_CORRUPT_VTAB if the application has let an index differ from its external
- * content. That happens on all replicas, so treating it as a fault would stop the group for good.
- */
-export function toStatementError(error: unknown, schema: { hasExternalContent: boolean }): unknown {
-  const code = codeOf(error);
-  if (code === undefined) return error;
+/** Returns the error for the handler, or undefined if `error` may occur on only this node. */
+export function toStatementError(error: unknown): unknown {
+  if (error instanceof ApplicationError) return error;
   const { message } = error as Error;
+  // The driver reports wrong arguments with these classes, and V8 a lack of memory.
+  if (error instanceof TypeError || error instanceof RangeError)
+    return message.endsWith('allocation failed') ? undefined : error;
+  const code = codeOf(error) ?? '';
   if (message === largestRowIdMessage) return largestRowIdError();
   if (/^SQLITE_(CONSTRAINT|MISMATCH)/.test(code))
     return new ApplicationError('constraint', message);
-  if (/^SQLITE_(ERROR|RANGE|TOOBIG)/.test(code)) return new ApplicationError('sql', message);
-  if (code !== 'SQLITE_CORRUPT_VTAB' || !schema.hasExternalContent) return undefined;
-  const advice = "update both together, or repair it with FTS5's 'rebuild' command";
-  return new ApplicationError('sql', `a full-text index does not match its content; ${advice}`);
+  if (isDamage(error) || !/^SQLITE_(ERROR|RANGE|TOOBIG)/.test(code)) return undefined;
+  // Each connection numbers its FTS5 cursors.
+  return new ApplicationError('sql', message.replace(/^(no such cursor).*/, '$1'));
 }
 
 export const isDamage = (error: unknown): boolean =>
-  /^SQLITE_(CORRUPT|NOTADB|IOERR)/.test(codeOf(error) ?? '');
+  /^SQLITE_(CORRUPT|NOTADB|IOERR)/.test(codeOf(error) ?? '') ||
+  (codeOf(error) === 'SQLITE_ERROR' && (error as Error).message.startsWith('invalid fts5 file'));
 
 /** Describes a fault of the database in `file`. */
 export function faultError(file: string, cause: unknown): Error {

@@ -21,6 +21,7 @@ export interface TableLayout {
   readonly primaryKey: readonly string[];
   /** The generated columns that are computed when they are read. */
   readonly computed: readonly string[];
+  readonly notNull: readonly string[];
 }
 
 /** A save selects two values for each column and the row ID, and SQLite allows 2,000. */
@@ -47,7 +48,7 @@ export const holdsRows = ({ tree, type }: SchemaEntry): boolean =>
 
 /** Throws if the rows of the table could not be saved. */
 export function readLayout(db: Database.Database, { name, tree }: SchemaEntry): TableLayout {
-  type Column = { name: string; pk: number; hidden: number };
+  type Column = { name: string; pk: number; notnull: number; hidden: number };
   const columns = db.prepare<[string], Column>('SELECT * FROM pragma_table_xinfo(?)').all(name);
   if (columns.length > columnsMax) {
     const advice = `split it into tables of at most ${columnsMax} columns`;
@@ -66,5 +67,6 @@ export function readLayout(db: Database.Database, { name, tree }: SchemaEntry): 
     stored: [...(rowId === undefined ? [] : [rowId]), ...namesOf(({ hidden }) => hidden === 0)],
     primaryKey: namesOf(({ pk }) => pk > 0),
     computed: namesOf(({ hidden }) => hidden === 2),
+    notNull: namesOf(({ notnull }) => notnull === 1),
   };
 }

@@ -37,6 +37,9 @@ export function tokenize(source: string): Token[] {
 export const syntaxOf = (token: Token | undefined): string =>
   token?.kind === 'word' || token?.kind === 'other' ? token.text : '';
 
+/** Makes a name comparable with the text of a token, in which quotes may be doubled. */
+export const withoutQuotes = (name: string): string => name.toLowerCase().replace(/["'`]/g, '');
+
 /** Returns the statements of `script`, without the empty ones. */
 export function splitStatements(script: string): string[] {
   const tokens = tokenize(script);

@@ -9,9 +9,14 @@ export type SqlValue = null | number | bigint | string | Uint8Array;
 /** The value of one `?`, or an object with the values of the named parameters, such as `:id`. */
 export type SqlParameter = SqlValue | Readonly<Record<string, SqlValue>>;
 
-/** The driver binds every number as a REAL, which a TEXT column would store as "1.0". */
-const bindValue = (value: unknown): unknown =>
-  Number.isSafeInteger(value) && !Object.is(value, -0) ? BigInt(value as number) : value;
+export const loneSurrogates = /\p{Surrogate}/gu;
+
+function bindValue(value: unknown): unknown {
+  // The bytes of a lone surrogate would depend on the version of V8.
+  if (typeof value === 'string') return value.replace(loneSurrogates, '\ufffd');
+  // The driver binds every number as a REAL, which a TEXT column would store as "1.0".
+  return Number.isSafeInteger(value) && !Object.is(value, -0) ? BigInt(value as number) : value;
+}
 
 export function bindParameter(parameter: SqlParameter): unknown {
   // The driver would bind `undefined` as NULL, which hides a misspelled field.

@@ -21,6 +21,9 @@ interface Connection {
 
 /** Another version may choose other query plans, and so return rows in another order. */
 const sqliteVersion = '3.53.2';
+/** Bounds the rows of one statement, which may be endless, long before they fill the heap. */
+const resultBytesMax = 256 * 1024 * 1024;
+const cellBytes = 32;
 const emptyPosition: StoredPosition = { slot: 0, version: 1 };
 
 // WAL mode lets a save read while commands write. A power loss may undo the latest commits, which
@@ -33,11 +36,14 @@ const setUp = `
   CREATE TABLE IF NOT EXISTS _rsl_work (key TEXT PRIMARY KEY, value BLOB);
   COMMIT`;
 
+/** What the handlers of a machine get as their state, if it is in a `SqliteStore`. */
+export type SqlDatabase = Pick<SqliteStore, 'run' | 'get' | 'all' | 'exec'>;
+
 /**
  * A state in SQLite. Declare it with `state: onDisk<SqliteStore>()`, and give each node its own,
  * with `store: () => new SqliteStore(file)`.
  *
- * Handlers call `run`, `get`, `all` and `exec`; the other members are for the library. A statement
+ * Handlers get `run`, `get`, `all` and `exec`; the other members are for the library. A statement
  * that fails has no effect, and throws an `ApplicationError` with one of these codes:
  *
  * - `constraint`: it violates a constraint.
@@ -51,9 +57,16 @@ export class SqliteStore implements Store {
   readonly #file: string;
   #connection: Connection | undefined;
   #position = emptyPosition;
-  #isInCall = false;
   /** Once this is set, every call throws it, so a handler cannot hide a fault by catching it. */
   #fault: Error | undefined;
+
+  /** Keeps handlers from ending the transaction, which would stop every replica. */
+  readonly facade: SqlDatabase = Object.freeze({
+    run: this.run.bind(this),
+    get: this.get.bind(this),
+    all: this.all.bind(this),
+    exec: this.exec.bind(this),
+  });
 
   /** Creates `file` and its folder when the node starts. Put it in the node's `dataDir`. */
   constructor(file: string) {
@@ -99,7 +112,7 @@ export class SqliteStore implements Store {
     try {
       return runner.run(sql, use);
     } catch (error) {
-      const statementError = db.inTransaction ? toStatementError(error, runner) : undefined;
+      const statementError = db.inTransaction ? toStatementError(error) : undefined;
       throw statementError ?? this.#fail(error);
     }
   }
@@ -157,26 +170,17 @@ export class SqliteStore implements Store {
 
   /** Opens the savepoint of a call. */
   begin(): void {
-    this.#checkOutsideCall('begin');
     this.#guard((runner) => runner.begin());
-    this.#isInCall = true;
   }
 
   /** Keeps the changes of a call. */
   release(): void {
-    this.#isInCall = false;
     this.#write('RELEASE handler');
   }
 
   /** Discards the changes of a call. */
   rollBack(): void {
-    this.#isInCall = false;
     this.#guard((runner) => runner.rollBack('handler'));
-  }
-
-  #checkOutsideCall(method: string): void {
-    if (this.#isInCall)
-      throw unsupportedError(`${method}() in a handler`, 'each command is already a transaction');
   }
 
   /** True for the error that stops this node. */
@@ -195,7 +199,6 @@ export class SqliteStore implements Store {
 
   /** Commits all changes together with `position`. */
   commit(position: StoredPosition): void {
-    this.#checkOutsideCall('commit');
     const { history = null, slot, version } = position;
     this.#write('REPLACE INTO _rsl_position VALUES (1, ?, ?, ?)', slot, version, history);
     this.#write('COMMIT');
@@ -253,9 +256,20 @@ export class SqliteStore implements Store {
 }
 
 function readAll(statement: Database.Statement, values: unknown[]): unknown[] {
-  if (statement.reader) return statement.all(...values);
-  statement.run(...values);
-  return [];
+  const rows: unknown[] = [];
+  if (!statement.reader) {
+    statement.run(...values);
+    return rows;
+  }
+  let bytes = 0;
+  for (const row of statement.iterate(...values) as Iterable<Record<string, unknown>>) {
+    bytes += cellBytes;
+    for (const name in row) bytes += cellBytes + ((row[name] as string | null)?.length ?? 0);
+    if (bytes > resultBytesMax)
+      throw unsupportedError('a result of over 256 MiB', 'read it in parts, with LIMIT');
+    rows.push(row);
+  }
+  return rows;
 }
 
 function checkVersion(): void {

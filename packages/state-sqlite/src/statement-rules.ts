@@ -3,15 +3,17 @@
  * authorizer, so the rules work on tokens, and refuse a statement when in doubt.
  */
 import { unsupportedError } from './errors.ts';
+import { checkHiddenColumns, checkVirtualTable } from './full-text-rules.ts';
 import { checkDateArguments, dateFunctions, refusedFunctions } from './functions.ts';
 import { syntaxOf, type Token, tokenize } from './sql-tokens.ts';
+import { loneSurrogates } from './sql-values.ts';
 
 export interface StatementFacts {
   readonly kind: 'data' | 'pragma' | 'create' | 'drop' | 'alter';
-  /** The statement names `sqlite_sequence`, which holds the AUTOINCREMENT counters. */
-  readonly usesCounters: boolean;
-  /** The statement may add a generated column to a table that has rows. */
-  readonly addsGeneratedColumn: boolean;
+  /** The statement names `rank`, through which an INSERT changes the settings of an FTS5 table. */
+  readonly namesRank: boolean;
+  /** The statement may add a column to a table that has rows. */
+  readonly addsColumn: boolean;
 }
 
 const dataKeywords = ['select', 'values', 'with', 'insert', 'replace', 'update', 'delete'];
@@ -25,26 +27,33 @@ const reservedNames = /^(_rsl|sqlite_|pragma_|(dbstat|bytecode|tables_used)$)/;
 const beforeTableNames = ['table', 'exists', 'into', 'references', 'view', 'on', 'with', '.'];
 
 /** Throws an ApplicationError with the code `unsupported-sql` unless `source` may run. */
-export function checkStatement(source: string): StatementFacts {
-  if (source.includes('\0'))
-    throw unsupportedError('a NUL in the text of a statement', 'bind the value as a parameter');
+export function checkStatement(source: string, fullTextTables: readonly string[]): StatementFacts {
+  if (source.includes('\0') || source.search(loneSurrogates) >= 0) {
+    const what = 'a NUL or a lone surrogate in the text of a statement';
+    throw unsupportedError(what, 'bind the value as a parameter');
+  }
   const tokens = tokenize(source);
   const kind = kindOf(tokens);
+  const has = (keyword: string): boolean => tokens.some((token) => syntaxOf(token) === keyword);
   const isDefinition = kind === 'create' || kind === 'alter';
+  const addsCheck = kind === 'alter' && has('check');
   for (const [i, token] of tokens.entries()) {
     checkKeywords(tokens, i);
     if (token.kind !== 'other' && reservedNames.test(token.text))
-      checkReservedName(token.text, tokens, kind);
+      checkReservedName(tokens, i, kind);
     // A call in any other statement fails when it is evaluated.
     if (isDefinition) checkCall(tokens, i);
+    if (addsCheck && dateFunctions.has(token.text) && syntaxOf(tokens[i + 1]) === '(') {
+      const reason = 'SQLite would let it read the clock; put the CHECK in a CREATE TABLE';
+      throw unsupportedError(`${token.text}() in an ALTER TABLE with a CHECK`, reason);
+    }
   }
-  const has = (keyword: string): boolean => tokens.some((token) => syntaxOf(token) === keyword);
-  return {
-    kind,
-    usesCounters: tokens.some(({ text }) => text === 'sqlite_sequence'),
-    addsGeneratedColumn: kind === 'alter' && has('add') && has('as'),
-  };
+  if (kind === 'data' || has('select')) checkHiddenColumns(tokens, fullTextTables);
+  return { kind, namesRank: namesRank(tokens), addsColumn: kind === 'alter' && has('add') };
 }
+
+export const namesRank = (tokens: readonly Token[]): boolean =>
+  tokens.some(({ text }) => text === 'rank');
 
 function kindOf(tokens: readonly Token[]): StatementFacts['kind'] {
   const [first = '', second = '', third] = tokens.slice(0, 3).map(syntaxOf);
@@ -64,11 +73,7 @@ function kindOf(tokens: readonly Token[]): StatementFacts['kind'] {
   const header = /^(table|view|index|trigger|exists)$/.test(syntaxOf(tokens[nameAt - 1]));
   if (/^temp(orary)?$/.test(second) || (header && tokens[nameAt]?.text === 'temp'))
     throw unsupportedError('a temporary object', `${localReason}; create an ordinary one`);
-  if (second === 'virtual') {
-    const module = tokens[tokens.findIndex((token) => syntaxOf(token) === 'using') + 1]?.text;
-    if (module !== 'fts5' && module !== 'fts5vocab')
-      throw unsupportedError(`the module ${module}`, 'use fts5, fts5vocab or an ordinary table');
-  }
+  if (second === 'virtual') checkVirtualTable(tokens);
   return first;
 }
 
@@ -83,10 +88,12 @@ function checkKeywords(tokens: readonly Token[], i: number): void {
   }
 }
 
-function checkReservedName(name: string, tokens: readonly Token[], kind: string): void {
+function checkReservedName(tokens: readonly Token[], at: number, kind: string): void {
+  const name = tokens[at]?.text ?? '';
   if (name.startsWith('pragma_') && pragmas.test(name.slice('pragma_'.length))) return;
   if (kind === 'data' && name === 'sqlite_sequence') return;
-  if (kind === 'data' && /^sqlite_(schema|master)$/.test(name)) {
+  const isMain = syntaxOf(tokens[at - 1]) !== '.' || tokens[at - 2]?.text === 'main';
+  if (kind === 'data' && isMain && /^sqlite_(schema|master)$/.test(name)) {
     if (!tokens.some((_, i) => mayReadRootPage(tokens, i))) return;
     const reason = 'its column rootpage differs between replicas; name the other columns';
     throw unsupportedError(`reading all of ${name}`, reason);

@@ -2,11 +2,20 @@
  * Runs the application's statements so that their effects depend only on the database's contents,
  * and not on what this connection has done since it was opened.
  */
+import { ApplicationError } from '@rsl/core';
 import type Database from 'better-sqlite3';
 import { largestRowIdError, largestRowIdMessage } from './errors.ts';
-import { holdsRows, quote, readLayout, readSchema, rowIdNames } from './schema.ts';
-import { tokenize } from './sql-tokens.ts';
-import { checkStatement, type StatementFacts } from './statement-rules.ts';
+import { checkHiddenColumns, moduleOf } from './full-text-rules.ts';
+import {
+  holdsRows,
+  quote,
+  readLayout,
+  readSchema,
+  rowIdNames,
+  type SchemaEntry,
+} from './schema.ts';
+import { syntaxOf, tokenize, withoutQuotes } from './sql-tokens.ts';
+import { checkStatement, namesRank, type StatementFacts } from './statement-rules.ts';
 
 interface Prepared extends StatementFacts {
   readonly statement: Database.Statement;
@@ -15,20 +24,19 @@ interface Prepared extends StatementFacts {
 const preparedStatementsMax = 500;
 /** Once a table has this row ID, SQLite picks new ones at random, or reports a full disk. */
 const largestRowId = '9223372036854775807';
-const largestCounter = `SELECT 1 FROM sqlite_sequence
-  WHERE CAST(seq AS INTEGER) = ${largestRowId} OR rowid = ${largestRowId}`;
+/** Even a skipped row raises an AUTOINCREMENT counter, so leave more room than a statement uses. */
+const counterMax = '9000000000000000000';
 
 export class StatementRunner {
   readonly #db: Database.Database;
   readonly #prepared = new Map<string, Prepared>();
   readonly #own = new Map<string, Database.Statement>();
-  /** Has an entry for each table of FTS5 that holds row IDs, which finds the largest row ID. */
-  #fullTextChecks: Database.Statement[] = [];
-  #hasFullText = false;
+  /** Each finds a row ID or a counter that is too large, in a table that can have no triggers. */
+  #rowIdChecks: Database.Statement[] = [];
+  #fullTextTables: string[] = [];
+  #hasTriggerWithRank = false;
   /** The connection may have cached a schema or FTS5 settings that a rollback would undo. */
   #hasCachedChanges = false;
-  /** An FTS5 table has the option `content`, so the application must keep its index in step. */
-  hasExternalContent = false;
 
   constructor(db: Database.Database) {
     this.#db = db;
@@ -49,7 +57,12 @@ export class StatementRunner {
   rollBack(savepoint: 'handler' | 'statement'): void {
     this.own(`ROLLBACK TO ${savepoint}`).run();
     this.own(`RELEASE ${savepoint}`).run();
-    if (this.#hasCachedChanges) this.reloadSchema();
+    try {
+      if (this.#hasCachedChanges) this.reloadSchema();
+    } catch (cause) {
+      // This schema has loaded before, so the error must not become a statement's.
+      throw new Error(`the schema no longer loads: ${(cause as Error).message}`, { cause });
+    }
   }
 
   /** Passes the statement to `use`. If this throws, the statement has had no effect. */
@@ -58,16 +71,19 @@ export class StatementRunner {
     const { kind, statement } = prepared;
     if (statement.readonly) return use(statement, false);
     const changesSchema = kind !== 'data' && kind !== 'pragma';
-    this.#hasCachedChanges ||= changesSchema || this.#hasFullText;
+    const hasFullText = this.#fullTextTables.length > 0;
+    const mayConfigure = hasFullText && (prepared.namesRank || this.#hasTriggerWithRank);
+    this.#hasCachedChanges ||= changesSchema || mayConfigure;
     this.own('SAVEPOINT statement').run();
     try {
       if (kind === 'alter') this.#dropRowIdTriggers();
       const result = use(statement, kind === 'data');
       // A savepoint makes FTS5 write what it has buffered. Its segments then depend only on the
       // statements, and its errors belong to this one.
-      if (this.#hasFullText || changesSchema) this.own('SAVEPOINT flush').run();
+      if (hasFullText || changesSchema) this.own('SAVEPOINT flush').run();
       if (changesSchema) this.reloadSchema();
-      this.#checkRows(prepared);
+      if (this.#rowIdChecks.some((check) => check.get())) throw largestRowIdError();
+      if (prepared.addsColumn) this.#checkAddedColumn(source);
       this.own('RELEASE statement').run();
       return result;
     } catch (error) {
@@ -81,7 +97,7 @@ export class StatementRunner {
     const cached = this.#prepared.get(source);
     if (cached !== undefined) return cached;
     // Check first, because preparing some pragmas already executes them.
-    const facts = checkStatement(source);
+    const facts = checkStatement(source, this.#fullTextTables);
     const prepared = { ...facts, statement: this.#db.prepare(source).safeIntegers() };
     // A pragma's result, and whether a DROP … IF EXISTS writes, are fixed when it is prepared.
     if (facts.kind !== 'data') return prepared;
@@ -91,16 +107,25 @@ export class StatementRunner {
     return prepared;
   }
 
-  #checkRows({ addsGeneratedColumn, usesCounters }: Prepared): void {
-    const hasCounters = (): boolean =>
-      this.own("SELECT 1 FROM sqlite_schema WHERE name = 'sqlite_sequence'").get() !== undefined;
-    if (usesCounters && hasCounters() && this.own(largestCounter).get()) throw largestRowIdError();
-    if (this.#fullTextChecks.some((check) => check.get())) throw largestRowIdError();
-    if (!addsGeneratedColumn) return;
-    // A load computes the column for each row, and would fail on a row for which that fails here.
-    for (const table of readSchema(this.#db).filter(holdsRows))
-      for (const column of readLayout(this.#db, table).computed)
-        this.#db.prepare(`SELECT count(${column}) FROM ${quote(table.name)}`).get();
+  /** A load computes and checks the column for each row, which ALTER TABLE does not. */
+  #checkAddedColumn(source: string): void {
+    const db = this.#db;
+    const tokens = tokenize(source);
+    const altered = withoutQuotes(tokens[syntaxOf(tokens[3]) === '.' ? 4 : 2]?.text ?? '');
+    for (const table of readSchema(db).filter(holdsRows)) {
+      if (withoutQuotes(table.name) !== altered) continue;
+      const { computed, notNull } = readLayout(db, table);
+      const select = (what: string): unknown =>
+        db
+          .prepare(`SELECT ${what} FROM ${quote(table.name)} LIMIT 1`)
+          .pluck()
+          .get();
+      for (const column of computed) select(`count(${column})`);
+      // All rows have the default. The planner would assume that `IS NULL` is false.
+      const column = notNull.find((one) => select(one) === null);
+      if (column !== undefined)
+        throw new ApplicationError('constraint', `the NOT NULL column ${column} defaults to NULL`);
+    }
   }
 
   /**
@@ -113,27 +138,47 @@ export class StatementRunner {
     this.#prepared.clear();
     const schema = readSchema(db);
     const virtual = schema.filter(({ tree, type }) => type === 'table' && tree === null);
-    const isPartOfFullText = (name: string): boolean => {
-      const owner = /^([^]*)_(data|idx|content|docsize|config)$/i.exec(name)?.[1]?.toLowerCase();
-      return virtual.some((table) => table.name.toLowerCase() === owner);
-    };
-    this.#hasFullText = virtual.length > 0;
-    this.hasExternalContent = virtual.some(({ sql }) => hasContentOption(sql ?? ''));
-    this.#fullTextChecks = [];
-    for (const table of schema.filter(holdsRows)) {
-      const { primaryKey, rowId } = readLayout(db, table);
-      if (rowId === undefined || table.name === 'sqlite_sequence') continue;
-      const [name, isLargest] = [quote(table.name), `${rowId} = ${largestRowId}`];
-      // SQLite allows no triggers on the tables of FTS5.
-      if (isPartOfFullText(table.name)) {
-        this.#fullTextChecks.push(db.prepare(`SELECT 1 FROM ${name} WHERE ${isLargest}`));
-        continue;
+    // A table that cannot be opened then fails the change that broke it, or else the start.
+    for (const { name } of virtual) db.prepare(`SELECT 1 FROM ${quote(name)}`);
+    this.#fullTextTables = virtual
+      .filter(({ sql }) => moduleOf(tokenize(sql ?? '')) === 'fts5')
+      .map(({ name }) => name);
+    this.#hasTriggerWithRank = false;
+    for (const { sql, type } of this.#fullTextTables.length > 0 ? schema : []) {
+      if (type !== 'trigger' && type !== 'view') continue;
+      const tokens = tokenize(sql ?? '');
+      checkHiddenColumns(tokens, this.#fullTextTables);
+      this.#hasTriggerWithRank ||= type === 'trigger' && namesRank(tokens);
+    }
+    this.#limitRowIds(schema.filter(holdsRows));
+  }
+
+  #limitRowIds(tables: readonly SchemaEntry[]): void {
+    const limited = new Set(this.own('SELECT tbl_name FROM sqlite_temp_schema').pluck().all());
+    this.#rowIdChecks = [];
+    for (const table of tables.filter(({ name }) => !limited.has(name))) {
+      const { primaryKey, rowId } = readLayout(this.#db, table);
+      if (rowId === undefined) continue;
+      const name = quote(table.name);
+      const addCheck = (condition: string): number =>
+        this.#rowIdChecks.push(this.#db.prepare(`SELECT 1 FROM ${name} WHERE ${condition}`));
+      const owner = /^([^]*)_(data|idx|content|docsize|config)$/.exec(table.name)?.[1];
+      // SQLite allows no triggers on its own tables, nor on those of FTS5.
+      if (table.name === 'sqlite_sequence')
+        addCheck(`max(rowid, ifnull(CAST(seq AS INTEGER), 0)) > ${counterMax}`);
+      else if (this.#fullTextTables.some((one) => one === owner))
+        addCheck(`${rowId} = ${largestRowId}`);
+      else {
+        const hasCounter = tokenize(table.sql ?? '').some(
+          (one) => syntaxOf(one) === 'autoincrement',
+        );
+        const events = ['AFTER INSERT', `AFTER UPDATE OF ${[...rowIdNames, ...primaryKey].join()}`];
+        const excess = hasCounter ? `> ${counterMax}` : `= ${largestRowId}`;
+        for (const [i, event] of [...events, ...(hasCounter ? ['BEFORE INSERT'] : [])].entries())
+          this.#db.exec(`CREATE TEMP TRIGGER ${quote(`_rsl_${i}_${table.name}`)}
+            ${event} ON main.${name} WHEN new.${rowId} ${excess}
+            BEGIN SELECT RAISE(ABORT, '${largestRowIdMessage}'); END`);
       }
-      const events = ['INSERT', `UPDATE OF ${[...rowIdNames, ...primaryKey].join()}`];
-      for (const [i, event] of events.entries())
-        db.exec(`CREATE TEMP TRIGGER IF NOT EXISTS ${quote(`_rsl_${i}_${table.name}`)}
-          AFTER ${event} ON main.${name} WHEN new.${isLargest}
-          BEGIN SELECT RAISE(ABORT, '${largestRowIdMessage}'); END`);
     }
   }
 
@@ -143,7 +188,3 @@ export class StatementRunner {
       this.#db.exec(`DROP TRIGGER temp.${quote(name as string)}`);
   }
 }
-
-/** FTS5 accepts any prefix of an option's name. */
-const hasContentOption = (sql: string): boolean =>
-  tokenize(sql).some(({ text }, i, all) => 'content'.startsWith(text) && all[i + 1]?.text === '=');

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ApplicationError } from '@rsl/core';
 import { defineMachine, onDisk } from '@rsl/machine';
-import { type SqlParameter, SqliteStore } from '@rsl/state-sqlite';
+import { type SqlDatabase, type SqlParameter, SqliteStore } from '@rsl/state-sqlite';
 import { onTestFinished } from 'vitest';
 
 export function createFolder(): string {
@@ -15,7 +15,7 @@ export function createFolder(): string {
 
 export type Statement = string | readonly [sql: string, ...parameters: SqlParameter[]];
 
-export const runAll = (db: SqliteStore, statements: readonly Statement[]): unknown[] =>
+export const runAll = (db: SqlDatabase, statements: readonly Statement[]): unknown[] =>
   statements.map((one) => (typeof one === 'string' ? db.all(one) : db.all(...one)));
 
 export const machine = defineMachine({
@@ -30,7 +30,7 @@ export const machine = defineMachine({
       }
     },
   },
-  queries: { all: (db, sql: string) => db.all(sql) },
+  queries: { members: (db) => Object.keys(db), all: (db, sql: string) => db.all(sql) },
 });
 
 export class TestStore {

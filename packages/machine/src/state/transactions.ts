@@ -38,7 +38,7 @@ export class StoreTransactions implements Transactions {
 
   begin(): object {
     this.#call('begin');
-    return this.#store;
+    return this.#store.facade ?? this.#store;
   }
 
   commit(): number {

@@ -12,6 +12,8 @@ import type { WorkStore } from '../work/work-item.ts';
  * one of the three throws, the node stops with RSL_STORAGE_FAILED.
  */
 export interface Store {
+  /** If present, handlers get this instead of the store, so they cannot call the members below. */
+  readonly facade?: object;
   /**
    * Returns the position that `commit` stored last, or `{ slot: 0, version: 1 }`. If its history
    * matches the log, execution resumes after its slot. Otherwise the replica replaces the state
@@ -73,7 +75,8 @@ export interface OnDisk<S = Store> {
  * Declares that a machine's state is a store of type `S`, as in `state: onDisk<SqliteStore>()`.
  * Each node creates its own store, with the `store` option of `startNode`.
  */
-export const onDisk = <S extends Store>(): OnDisk<S> => Object.freeze({ kind: 'on-disk' });
+export const onDisk = <S extends Store>(): OnDisk<S extends { facade: infer F } ? F : S> =>
+  Object.freeze({ kind: 'on-disk' });
 
 const synchronousMethods = ['begin', 'release', 'rollBack', 'isStoreFault', 'commit', 'save'];
 const workMethods = ['values', 'set', 'delete', 'clear'] as const;

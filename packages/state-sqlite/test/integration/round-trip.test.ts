@@ -26,6 +26,7 @@ const value = oneof(
   sql`CAST(x'${hex}' AS TEXT)`,
 );
 const generated = sql`ANY AS (${pick('length(b)', 'a || b', 'abs(b)', "b ->> '$'")})`;
+const nullDefault = pick('ANY NOT NULL DEFAULT -NULL');
 const reference = sql`REFERENCES ${table} (a) ON DELETE ${pick('CASCADE', 'SET NULL')}`;
 const shape = oneof(
   sql`(a ${type}, b ${type}, c ${type} ${pick('', 'UNIQUE', 'UNIQUE ON CONFLICT REPLACE')})`,
@@ -36,7 +37,7 @@ const shape = oneof(
   sql`(a UNIQUE, b, c ${generated} ${pick('STORED', 'VIRTUAL')}, rowid DEFAULT 7)`,
   sql`(a INTEGER PRIMARY KEY, b, c ${reference})`,
 );
-const fullText = pick('', ", content=''", ", content='', contentless_delete=1", ', content=t');
+const fullText = pick('', ', prefix=2', ', detail=column', ', tokenize=porter');
 const createTable = sql`CREATE TABLE ${table} ${shape}`;
 const createFullText = sql`CREATE VIRTUAL TABLE f USING fts5(b ${fullText})`;
 const definition = oneof(
@@ -48,7 +49,7 @@ const definition = oneof(
     ON ${table} BEGIN INSERT INTO log (entry) VALUES (${small}); END`,
   sql`CREATE VIEW ${name} AS SELECT a, b FROM ${table}`,
   sql`ALTER TABLE ${table} ADD COLUMN ${name}
-    ${oneof(sql`${type} DEFAULT ${oneof(small, word)}`, generated)}`,
+    ${oneof(sql`${type} DEFAULT ${oneof(small, word)}`, generated, nullDefault)}`,
   sql`ALTER TABLE ${table}
     ${oneof(sql`RENAME TO ${table}`, sql`RENAME c TO ${name}`, sql`DROP c`)}`,
   oneof(sql`DROP TABLE ${oneof(table, pick('f'))}`, sql`DROP ${pick('INDEX', 'TRIGGER')} ${name}`),

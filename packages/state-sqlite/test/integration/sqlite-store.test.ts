@@ -3,7 +3,8 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { testMachine } from '@rsl/machine';
 import { SqliteStore } from '@rsl/state-sqlite';
-import { expect, test } from 'vitest';
+import Database from 'better-sqlite3';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { createFolder, machine, TestStore } from '../fixture.ts';
 
 const largest = '9223372036854775807';
@@ -54,21 +55,99 @@ test('SQL that could differ between replicas fails, and has no effect', () => {
     `UPDATE changes SET oid = ${largest}`,
     `INSERT INTO f (rowid, a) VALUES (${largest}, 'x')`,
     `UPDATE sqlite_sequence SET seq = ${largest}`,
+    `INSERT INTO t VALUES (${largest}, 'now') ON CONFLICT DO NOTHING`,
+    `INSERT OR IGNORE INTO t VALUES (${largest} - 1, 'now'), (NULL, 'now'), (NULL, 'new')`,
+    `UPDATE t SET id = ${largest} - 1`,
+    `INSERT INTO sqlite_sequence (rowid, name, seq) VALUES (${largest} - 1, 'x', NULL)`,
+    ["content=''", 'c=t', 'columnsize=0'].map(
+      (one) => `CREATE VIRTUAL TABLE x USING fts5(a, ${one})`,
+    ),
+    ['f', 'a, f', "x.'f'", '1 IS DISTINCT FROM f', 'abs("F")', 'f = 2'].map(
+      (column) => `SELECT ${column} FROM f AS x`,
+    ),
+    'SELECT 1 FROM t, f ORDER BY 1, f',
+    'CREATE TABLE x AS SELECT f FROM f',
+    'CREATE VIEW x AS SELECT f FROM f',
+    "CREATE TABLE x (a DEFAULT '\ud83d')",
+    'SELECT name FROM temp.sqlite_master',
+    'ALTER TABLE t ADD CONSTRAINT k CHECK (unixepoch(a) > 5)',
+    'WITH RECURSIVE r AS (SELECT 1 UNION ALL SELECT 1 FROM r) SELECT zeroblob(9e6) FROM r',
   ].flat();
   for (const sql of refused) {
     // The exception is caught here, so only the statement itself is undone.
     const unsupported = expect.objectContaining({ code: 'unsupported-sql' });
-    expect(() => store.db.run(sql), sql).toThrow(unsupported);
+    expect(() => store.db.all(sql), sql).toThrow(unsupported);
     store.command();
     expect(store.save(), sql).toEqual(before);
   }
 });
 
-test('a handler cannot begin or commit a transaction', () => {
+test('a handler gets only the methods that run SQL', async () => {
+  const file = join(createFolder(), 'state.sqlite');
+  await using tested = await testMachine(machine, { store: () => new SqliteStore(file) });
+  expect(await tested.queries.members()).toEqual(['run', 'get', 'all', 'exec']);
+});
+
+test('a NOT NULL column whose default is NULL is refused', () => {
+  const store = createStore();
+  for (const value of ['-NULL', '(CAST(NULL AS TEXT))']) {
+    const result = store.command(`ALTER TABLE main."T" ADD b NOT NULL DEFAULT ${value}`);
+    expect(result).toMatchObject({ code: 'constraint' });
+  }
+  expect(store.command('ALTER TABLE t ADD b NOT NULL DEFAULT 0')).toEqual([[]]);
+});
+
+test('the usual full-text statements run', () => {
+  const store = createStore(`${schema}; ALTER TABLE f RENAME TO g; ALTER TABLE g RENAME TO f;
+    CREATE TRIGGER sync AFTER INSERT ON t BEGIN
+      DELETE FROM f WHERE rowid = new.id; INSERT INTO f (rowid, a) VALUES (new.id, new.a);
+    END;
+    INSERT INTO t (a) VALUES ('fox'); INSERT INTO main.f (f) VALUES ('optimize');
+    UPDATE OR REPLACE f SET a = 'red fox'`);
+  const select = `SELECT highlight(f, 0, '[', ']') AS a FROM t, f
+    WHERE f MATCH 'fox' AND f.rowid = t.id ORDER BY bm25(f)`;
+  expect(store.command(select)).toEqual([[{ a: 'red [fox]' }]]);
+  expect(store.command("SELECT bm25(f) FROM f('*id')")).toMatchObject({
+    message: 'no such cursor',
+  });
+  expect(store.command('ALTER TABLE f RENAME TO a')).toMatchObject({ code: 'sql' });
+});
+
+test('a failed write reloads the schema only if it may have configured FTS5', () => {
+  const store = createStore();
+  const pragma = vi.spyOn(Database.prototype, 'pragma');
+  onTestFinished(() => pragma.mockRestore());
+  const duplicate = "INSERT INTO t (a) VALUES ('now')";
+  store.command("INSERT INTO f VALUES ('fox')", duplicate);
+  expect(pragma).not.toHaveBeenCalled();
+  store.command("INSERT INTO f (f, rank) VALUES ('rank', 'missing()')", duplicate);
+  store.command("INSERT INTO f VALUES ('fox')");
+  expect(store.command("SELECT a FROM f('fox') ORDER BY rank")).toEqual([[{ a: 'fox' }]]);
+});
+
+test('a table that is named like a part of an fts5vocab table keeps its rules', async () => {
+  const store = createStore(`${schema}; CREATE TABLE x_data (a);
+    CREATE VIRTUAL TABLE x USING fts5vocab(f, row);
+    CREATE TABLE s (a); INSERT INTO s (rowid, a) VALUES (50, 1)`);
+  const restored = await new TestStore().load(store.save());
+  const copy = ['INSERT INTO x_data SELECT * FROM s', 'SELECT rowid FROM x_data'];
+  expect(restored.command(...copy)).toEqual(store.command(...copy));
+});
+
+test('a lone surrogate is bound as U+FFFD', () => {
+  const row = createStore().db.get('SELECT hex(?) AS a', '\ud83d😀');
+  expect(row).toEqual({ a: 'EFBFBDF09F9880' });
+});
+
+test('a failed allocation is a fault, and a wrong argument is not', () => {
   const { db } = createStore();
-  db.begin();
-  expect(() => db.begin()).toThrow('begin() in a handler');
-  expect(() => db.commit({ slot: 2, version: 1 })).toThrow('commit() in a handler');
+  expect(() => db.all('SELECT ?')).toThrow(RangeError);
+  vi.spyOn(Database.prototype, 'prepare').mockImplementationOnce(() => {
+    throw new RangeError('Array buffer allocation failed');
+  });
+  onTestFinished(() => void vi.restoreAllMocks());
+  expect(() => db.all('SELECT 1')).toThrow('allocation failed');
+  expect(() => db.begin()).toThrow('allocation failed');
 });
 
 test('a generated column that fails for an existing row is refused', () => {
@@ -94,12 +173,19 @@ test('a failed statement changes nothing, even with OR FAIL', () => {
   expect(db.all('SELECT a FROM t')).toEqual([{ a: 'now' }]);
 });
 
-test('an index that does not match its external content fails only the command', () => {
-  const store = createStore(`CREATE TABLE t (a); CREATE VIRTUAL TABLE f USING fts5(a, content=t)`);
-  const result = store.command("INSERT INTO f (f, rowid, a) VALUES ('delete', 1, 'missing')");
-  expect(result).toMatchObject({ code: 'sql', message: expect.stringContaining('does not match') });
-  expect(store.command('SELECT 1 AS one')).toEqual([[{ one: 1 }]]);
-});
+test.each(["UPDATE f_data SET block = x'ffffffffffffff' WHERE id = 10", 'DELETE FROM f_config'])(
+  'a damaged full-text index is a fault: %s',
+  async (damage) => {
+    const store = createStore();
+    await store.db.close();
+    new Database(store.file).unsafeMode().exec(damage).close();
+    const use = async (): Promise<unknown> => {
+      await store.restart();
+      return store.command("INSERT INTO f VALUES ('fox')");
+    };
+    await expect(use()).rejects.toThrow('If the file is damaged');
+  },
+);
 
 test('triggers and indexes have the same order before and after a restart', async () => {
   const store = createStore('CREATE TABLE t (a, b, c); CREATE TABLE log (entry)');
