@@ -6,7 +6,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { MemberAddresses, NodeMember, ReplicaStatus } from '@rsl/node';
+import { connectAdmin, type MemberAddresses } from '@rsl/node';
 import getPort from 'get-port';
 
 const folder = await mkdtemp(join(tmpdir(), 'rsl-http-cluster-'));
@@ -48,20 +48,24 @@ await third.call('PUT', `keys/${'too-long'.repeat(20)}`, 'value', 400);
 // Server 3 is lost for good. The other two still form a majority.
 await third.stop('SIGKILL');
 await Promise.all([first, second].map((server) => server.call('GET', 'keys/key-0')));
-await Promise.all([first, second].map((server) => server.call('POST', 'snapshots')));
+// `connectAdmin` does from code what an operator does with the `rsl` command.
+const admin1 = await connectAdmin({ address: members[1] });
+const admin2 = await connectAdmin({ address: members[2] });
+await Promise.all([admin1, admin2].map((admin) => admin.call('snapshot.save')));
 await second.call('PUT', 'keys/greeting', 'hello');
 
 // Replace server 3 with a new one, which has no data.
 const added = { 4: await freeAddress() };
 const fourth = await startServer(4, { ...members, ...added });
-await first.call('PATCH', 'members', JSON.stringify({ remove: 3, add: added }));
+await admin1.call('members.change', { remove: 3, add: added }, { timeoutMs: 60_000 });
 assert.equal(await fourth.call('GET', 'keys/key-0'), 'value 0');
-const list = (await fourth.call('GET', 'members')) as NodeMember[];
+const admin4 = await connectAdmin({ address: added[4] });
+const { firstSlot, members: list } = await admin4.call('node.status');
+for (const admin of [admin1, admin2, admin4]) admin.close();
 const roles = list.map(({ id, role }) => `${id} ${role}`);
 assert.deepEqual(roles, ['1 voter', '2 voter', '4 voter']);
 
 // Its log lacks the first writes, so they came from a snapshot.
-const { firstSlot } = (await fourth.call('GET', 'status')) as ReplicaStatus;
 assert.ok(firstSlot > 100, `the log of server 4 begins at slot ${firstSlot}`);
 
 // Server 4 votes: without server 1, it forms a majority with server 2.

@@ -3,13 +3,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import {
-  ApplicationError,
-  type MemberAddresses,
-  type MembersChange,
-  RslError,
-  startNode,
-} from '@rsl/node';
+import { ApplicationError, type MemberAddresses, RslError, startNode } from '@rsl/node';
 import { store } from './store.ts';
 
 const [id = '', members = '', dataDir = '', action] = process.argv.slice(2);
@@ -30,14 +24,6 @@ async function route(request: IncomingMessage): Promise<unknown> {
       return node.commands.put({ key, value: await text(request) });
     case 'GET keys':
       return node.queries.get(key);
-    case 'PATCH members':
-      return node.members.change(JSON.parse(await text(request)) as MembersChange);
-    case 'GET members':
-      return node.members.list();
-    case 'POST snapshots':
-      return (await node.snapshots.saveNow()).location;
-    case 'GET status':
-      return node.status();
     default:
       throw new ApplicationError('not-found', `no route ${request.method} ${request.url}`);
   }
@@ -48,7 +34,7 @@ function describeError(error: unknown): [status: number, body: object] {
   if (error instanceof ApplicationError) return [404, { code: error.code, message: error.message }];
   if (!(error instanceof RslError)) return [500, { message: String(error) }];
   const { code, message, outcome } = error;
-  const isInvalid = /^RSL_(INVALID_|ILLEGAL_CHANGE|COMMAND_TOO_LARGE)/.test(code);
+  const isInvalid = /^RSL_(INVALID_|COMMAND_TOO_LARGE)/.test(code);
   return [isInvalid ? 400 : 503, { code, message, outcome }];
 }
 

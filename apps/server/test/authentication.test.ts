@@ -115,15 +115,9 @@ test('HELLO sets the user, the name and the protocol, and RESET undoes it', asyn
 test.each([
   ['reader', 'SET k v'],
   ['reader', 'EXPIRE k 1'],
-  ...[
-    'FLUSHALL',
-    'CONFIG GET port',
-    'CLIENT list',
-    'CLIENT KILL USER root',
-    'SAVE',
-    'BGSAVE',
-    'RSL.METRICS RESET',
-  ].map((command) => ['default', command]),
+  ...['FLUSHALL', 'CONFIG GET port', 'CLIENT list', 'CLIENT KILL USER root', 'SAVE', 'BGSAVE'].map(
+    (command) => ['default', command],
+  ),
 ])('the user %s may not run %s, even in a transaction', async (user = '', command = '') => {
   const { keyspace, lines, logIn } = await start();
   await (await logIn('root')).call('SET', 'other', 'v');

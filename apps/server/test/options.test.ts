@@ -274,3 +274,16 @@ test('--group-version-max accepts only versions that this server supports', asyn
   expect(await parseMax('1')).toMatchObject({ groupVersionMax: 1 });
   expect(await parseMax('2')).toContain('from 1 to 1 (the version of this server)');
 });
+
+test('the port for operators is checked, and with RDMA is local unless it has logins', async () => {
+  const start = (list: string, ...args: string[]) =>
+    parse('start', '--id', '1', '--members', list, ...requiredArgs, ...args);
+  const rdma = ['1=rdma:10.9.0.1:7401', '--transport', 'rdma'] as const;
+  const local = { listenRsl: { host: '127.0.0.1', port: 7401 } };
+  expect(await start(...rdma)).toMatchObject(local);
+  expect(await start(...rdma, '--allow-plaintext')).toMatchObject(local);
+  expect(await start(...rdma, ...tlsArgs)).toMatchObject({ listenRsl: { host: '10.9.0.1' } });
+  const separate = '1=127.0.0.1:7400/lb.example:7501';
+  expect(await start(separate)).toContain('lb.example:7501 can be reached from other machines');
+  expect(await start(separate, '--listen-rsl', '127.0.0.1:7401')).toMatchObject(local);
+});

@@ -320,19 +320,6 @@ test('answers the introspection commands that clients and benchmarks send', asyn
   });
 });
 
-test('RSL.METRICS returns the metrics, and resets them on request', async () => {
-  const elapsedMs = async (...args: string[]): Promise<unknown> => {
-    const text = await client.call('RSL.METRICS', ...args);
-    const metrics = typeof text === 'string' && JSON.parse(text);
-    expect(metrics).toMatchObject({ commandUs: { count: 0 }, counters: {} });
-    return metrics.elapsedMs;
-  };
-  expect(await elapsedMs()).toBe(2);
-  expect(await elapsedMs('reset')).toBe(1);
-  const usageError = respError('ERR RSL.METRICS accepts only RESET');
-  expect(await client.call('RSL.METRICS', 'all')).toEqual(usageError);
-});
-
 test('QUIT closes the connection after all earlier commands are answered', async () => {
   expect(await client.pipeline(['SET', 'a', 1], ['QUIT'])).toEqual(['OK', 'OK']);
   await client.waitForClose();

@@ -91,20 +91,18 @@ test('a failed save is reported in its reply and in INFO', async () => {
   expect(admin.status).toMatchObject({ lastError: 'disk full' });
 });
 
-test('INFO reports the progress of a copy and a load until they finish', async () => {
-  const { admin, client, fake } = await startServer();
+test('the status has the progress of a copy and a load until they finish', async () => {
+  const { admin, fake } = await startServer();
   const meta = metaOf(9);
   fake.operations = [
     { kind: 'copying', slot: 9, bytes: 400, bytesTotal: 1_000 },
     { kind: 'loading', slot: 8, bytes: 100, bytesTotal: 1_000 },
   ];
-  const info = textOf(await client.call('INFO', 'snapshots'));
-  expect(info).toContain('rsl_snapshot_copying_bytes:400\r\nrsl_snapshot_copying_bytes_total:1000');
-  expect(info).toContain('rsl_snapshot_loading_slot:8\r\n');
+  expect(admin.status.inProgress).toEqual(fake.operations);
   fake.operations = [];
   admin.onProgress({ kind: 'copied', meta });
   admin.onProgress({ kind: 'loaded', meta: metaOf(8) });
-  expect(textOf(await client.call('INFO', 'snapshots'))).not.toContain('_bytes_total');
+  expect(admin.status.inProgress).toEqual([]);
   expect(admin.status.counters).toMatchObject({ copied: 1, loaded: 1 });
 });
 
@@ -122,5 +120,4 @@ test('replies with an error if snapshots are disabled', async () => {
   const client = await server.client();
   expect(textOf(await client.call('SAVE'))).toBe('ERR snapshots are disabled on this server');
   expect(textOf(await client.call('BGSAVE'))).toBe('ERR snapshots are disabled on this server');
-  expect(textOf(await client.call('INFO', 'snapshots'))).toBe('# Snapshots\r\n');
 });

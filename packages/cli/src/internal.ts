@@ -19,7 +19,6 @@ export {
 export { readTlsFiles, type TlsFiles, toFlagError, usesTls } from './common/tls-files.ts';
 export { type DoctorSettings, type Finding, skipped, warn } from './doctor/finding.ts';
 export {
-  formatReplicaAddress,
   parseMember,
   parseMemberList,
   peerHostOf,

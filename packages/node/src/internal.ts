@@ -4,10 +4,11 @@ export type {
   OperationName,
   OperationResult,
 } from './administration/connect-admin.ts';
-export { type MembersState, membersStateOf } from './administration/members-state.ts';
+export type { MembersState } from './administration/members-state.ts';
 export { fromTaggedJson, toTaggedJson } from './administration/tagged-json.ts';
 export { writeBackup } from './backup.ts';
-export { groupDirectoryOf, markRecovered } from './host/group-storage.ts';
+export { groupDirectoryOf, markRecovered, writeGroupDirectory } from './host/group-storage.ts';
+export { readLocation } from './log-location.ts';
 export { loadStoredMachine } from './releases/release-copies.ts';
 export { type GroupMonitor, groupMonitorOf } from './monitor/group-monitor.ts';
 export { replicaStates } from './monitor/member-report.ts';

@@ -27,6 +27,7 @@ const hosts = Array.from({ length: 3 }, () => ({ address, commandPrefix: [] }));
 const servers = createServers({ hosts, directory, firstPort: 27_900 }).map(({ options }) => {
   const members = options.members.replaceAll('=', '=rdma:');
   const extraArgs = ['--transport', 'rdma', '--shared-key-file', keyFile];
+  extraArgs.push('--listen-rsl', `${address}:${options.peerPort}`);
   extraArgs.push('--election-timeout-ms', `${electionTimeoutMs}`);
   // rsl-server.js is bundled into the same folder as this program.
   return new ServerProcess({

@@ -17,7 +17,11 @@ import {
 import { addAdminOptions } from '../admin/admin-options.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { maxMemoryBytesMin } from '../memory/memory-plan.ts';
-import { addSecurityOptions, checkSecuritySettings } from '../security/security-options.ts';
+import {
+  acceptsPlaintext,
+  addSecurityOptions,
+  checkSecuritySettings,
+} from '../security/security-options.ts';
 import { applicationVersion } from '../state/application-version.ts';
 import { serverVersion } from '../version.ts';
 import { doctorSettingsOf } from './doctor-settings.ts';
@@ -87,6 +91,7 @@ function addReplicaOptions(command: Command): Command {
     .requiredOption('--id <n>', 'ID of this replica (1 to 65535)', parseReplicaId)
     .requiredOption('--client <host:port>', 'listen address for Redis clients', parseHostPort)
     .requiredOption('--data <directory>', 'directory for durable state, created if missing')
+    .option('--listen-rsl <host:port>', 'separate listen address for operators', parseHostPort)
     .option('--group <name>', 'group name, the same on all members', parseGroupName, 'default');
   addSecurityOptions(command.optionsGroup('Security:'));
   addMonitoringOptions(command);
@@ -208,12 +213,24 @@ function resolveSettings({ skipSlot, unskipSlot, ...flags }: StartFlags): StartS
   if ((flags.transport === 'both') !== (flags.listenRdma !== undefined)) {
     throw new InvalidArgumentError('--transport both and --listen-rdma must be used together');
   }
+  const listenRsl = flags.listenRsl ?? defaultRslAddressOf(flags, listen);
   checkSecuritySettings(flags, {
-    '--listen': listen,
+    '--listen': transport === 'tcp' ? listen : undefined,
+    '--listen-rsl': listenRsl,
     '--client': flags.client,
     '--admin': flags.admin,
   });
-  return { ...flags, members, listen, skipSlots: skipSlot, unskipSlots: unskipSlot };
+  return { ...flags, members, listen, listenRsl, skipSlots: skipSlot, unskipSlots: unskipSlot };
+}
+
+function defaultRslAddressOf(flags: Omit<StartFlags, 'skipSlot' | 'unskipSlot'>, listen: HostPort) {
+  const { client = '', ...peer } =
+    flags.members?.find(({ id }) => id === flags.id)?.addresses ?? {};
+  const separate = Object.values(peer).includes(client) ? undefined : parseAddress(client);
+  if (flags.transport !== 'rdma') return separate;
+  // The shared key guards only RDMA. Without logins, this port would let anyone around it.
+  const hasLogins = flags.usersFile !== undefined || !acceptsPlaintext(flags);
+  return { ...(separate ?? listen), ...(!hasLogins && { host: '127.0.0.1' }) };
 }
 
 /** Parses a size into bytes. As in redis.conf, the units kb, mb and gb are powers of 1024. */

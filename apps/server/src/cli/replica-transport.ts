@@ -12,12 +12,11 @@ export function createNetwork(
   settings: StartSettings,
   security: ServerSecurity,
 ): Required<Pick<NodeOptions, 'clients' | 'transport'>> {
-  const { allowPlaintext, id, listenRdma = settings.listen, members, transport } = settings;
+  const { allowPlaintext, listenRdma = settings.listen, listenRsl, transport } = settings;
   const listen = formatAddress(settings.listen);
   const options = { allowPlaintext, ...(security.tls && { tls: security.tls }) };
   const limits = { connectionsMax: settings.maxConnections };
-  const { client, ...peer } = members.find((member) => member.id === id)?.addresses ?? {};
-  const separate = Object.values(peer).includes(client ?? '') ? undefined : client;
+  const separate = listenRsl && formatAddress(listenRsl);
   const createListener = () =>
     security.registerForTlsReload(tcpListener(separate ?? listen, { ...options, ...limits }));
   const createEndpoint = () => {
@@ -29,7 +28,7 @@ export function createNetwork(
     rdma({ listen: formatAddress(listenRdma), sharedKey: readKey(settings.sharedKeyFile) });
   if (transport === 'rdma') return { transport: createRdma(), clients: createListener() };
   const { clients, transport: bulk } =
-    separate === undefined
+    (separate ?? listen) === listen
       ? createEndpoint()
       : {
           transport: security.registerForTlsReload(tcp({ listen, ...options })),

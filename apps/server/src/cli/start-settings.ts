@@ -19,6 +19,8 @@ export interface StartSettings extends SecuritySettings {
   readonly adminHost: readonly string[];
   /** The listen address for other replicas, and for the clients of the library, such as `rsl`. */
   readonly listen: HostPort;
+  /** The TCP listen address for `rsl`, if that does not share the port of a TCP `listen`. */
+  readonly listenRsl?: HostPort | undefined;
   /** The RDMA listen address if `transport` is `both`. `listen` is then the TCP address. */
   readonly listenRdma?: HostPort;
   /** With `both`, the replica can also reach peers that use only TCP or only RDMA. */

@@ -1,6 +1,5 @@
 /** `rsl-server start`: starts the node and the listener for Redis clients, and handles shutdown. */
 import type { AdminHandler } from '@rsl/admin';
-import type { ConfigChange } from '@rsl/config-change';
 import { type Logger, type Replica, type RslError, readProcessLimits } from '@rsl/core';
 import { jsRuntime } from '@rsl/core/internal';
 import { type NodeSnapshotOptions, type RslNode, startNode } from '@rsl/node';
@@ -70,9 +69,8 @@ export async function startServer(settings: StartSettings): Promise<void> {
   snapshots.attach(node.snapshots);
   logNodeEvents(node, logger);
   new LimitMonitor(replica, machine, memory, logger).start();
-  const members = node.members.layer;
   const admin = createAdminHandler(node, security, settings, adminServer, logger);
-  const context = { settings, replica, machine, snapshots, members, admin, logger };
+  const context = { settings, replica, machine, snapshots, admin, logger };
   const server = await serveRedis(context, security).catch(async (error: unknown) => {
     await node.close();
     throw error;
@@ -111,10 +109,10 @@ function chooseMemoryLimit({ maxMemory }: StartSettings, logger: Logger): Memory
 
 /** Logs what `--allow-plaintext` or RDMA leaves unprotected. */
 function warnOfExposure(settings: StartSettings, logger: Logger): void {
-  const { admin, client, listen, tlsCert, transport, usersFile } = settings;
+  const { admin, client, listen, listenRsl, tlsCert, transport, usersFile } = settings;
   const warn = (message: string): void => logger.warn({ event: 'unprotected' }, message);
   if (tlsCert !== undefined && transport !== 'tcp') warn('TLS does not cover RDMA traffic');
-  const addresses = [admin, client, listen];
+  const addresses = [admin, client, listenRsl, transport === 'rdma' ? undefined : listen];
   const isLocal = addresses.every((address) => !address || isLoopback(address.host));
   if (isLocal || !acceptsPlaintext(settings)) return;
   if (usersFile !== undefined) warn('clients may send passwords over the network unencrypted');
@@ -175,7 +173,6 @@ interface StartContext {
   readonly replica: Replica;
   readonly machine: KeyValueMachine;
   readonly snapshots: SnapshotTracker;
-  readonly members: ConfigChange;
   readonly admin: AdminHandler;
   readonly logger: Logger;
 }

@@ -1,6 +1,5 @@
 /** The TCP server for Redis clients. */
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import type { ConfigChange } from '@rsl/config-change';
 import type { Logger, Membership, Replica } from '@rsl/core';
 import { listenError } from '@rsl/core/protocol';
 import { budgetOf, type MemoryBudget, shareOf, type WorkShare } from '@rsl/client/internal';
@@ -48,7 +47,6 @@ export interface RespServerOptions {
   readonly replica: Replica;
   readonly machine: KeyValueMachine;
   readonly snapshots?: SnapshotTracker;
-  readonly members?: ConfigChange;
   readonly admin?: ServerContext['admin'];
   readonly advertise?: ServerContext['advertise'];
   readonly sentinelNames?: readonly string[] | undefined;
@@ -124,7 +122,6 @@ export class RespServer {
       machine,
       broker: new Broker(replica, machine, limits, { budget, lane: workShare.background }),
       snapshots: options.snapshots,
-      members: options.members,
       admin: options.admin,
       users,
       tls,

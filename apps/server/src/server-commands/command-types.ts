@@ -1,6 +1,5 @@
 /** The kinds of command that the server handles outside the state machine, and their contexts. */
 import type { AdminHandler } from '@rsl/admin';
-import type { ConfigChange } from '@rsl/config-change';
 import type { ReadLevel, Replica } from '@rsl/core';
 import type { Users } from '@rsl/client';
 import type { WorkShare } from '@rsl/client/internal';
@@ -126,8 +125,6 @@ export interface ServerContext {
   readonly broker: Broker;
   /** Undefined if snapshots are disabled. */
   readonly snapshots: SnapshotTracker | undefined;
-  /** Undefined if membership changes are disabled. */
-  readonly members: ConfigChange | undefined;
   /** The handler from `@rsl/admin`, which reports this server's status. */
   readonly admin: AdminHandler | undefined;
   /** Undefined if there is no `--users-file`. */

@@ -1,8 +1,6 @@
 /** The commands that report server state: INFO, ROLE, RSL.STATUS and the like. */
-import { formatReplicaAddress } from 'rsl/internal';
 import { topicKinds } from '../state/pubsub/subscription-counts.ts';
-import type { Alarm, MemberStatus, ReplicaStatus } from '@rsl/core';
-import { type MembersState, membersStateOf } from '@rsl/node/internal';
+import type { Alarm, ReplicaStatus } from '@rsl/core';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { SnapshotStatus } from '../snapshots/snapshot-tracker.ts';
 import { reportedMaxMemoryOf } from '../state/memory-limits.ts';
@@ -73,19 +71,6 @@ export const infoCommands: readonly ConnectionCommand[] = [
       jsonReply({ ...status, server: serverStatus })(reply);
     },
   },
-  {
-    ...commonSpec,
-    kind: 'connection',
-    name: 'rsl.metrics',
-    arity: -1,
-    role: (args) => (args.count === 0 ? 'read-only' : 'admin'),
-    summary: 'Returns the metrics of the replica as JSON. RESET also clears them.',
-    run({ server }, args, reply) {
-      const reset = args.count === 1 && args.is(0, 'RESET');
-      if (args.count > 0 && !reset) return reply.error('ERR RSL.METRICS accepts only RESET');
-      jsonReply(server.replica.metrics({ reset }))(reply);
-    },
-  },
 ];
 
 const aliasesForAll = new Set(['all', 'default', 'everything']);
@@ -132,8 +117,6 @@ const sections: Readonly<
     aof_rewrite_in_progress: 0,
     aof_current_size: status.log.bytesUsed,
   }),
-  Snapshots: ({ snapshots }): InfoFields =>
-    snapshots === undefined ? {} : snapshotInfoFields(snapshots.status),
   Stats: ({ counters, machine: { keyspace, refusals } }, status) => ({
     pubsub_channels: keyspace.pubsub.counts.totals(topicKinds.channel).size,
     pubsub_patterns: keyspace.pubsub.counts.totals(topicKinds.pattern).size,
@@ -180,10 +163,7 @@ const sections: Readonly<
           `application_version=${member.applicationVersion ?? 'unknown'}`,
       ]),
     ),
-    ...Object.fromEntries(status.members.flatMap(progressInfoField)),
   }),
-  Members: ({ members }): InfoFields =>
-    members === undefined ? {} : membersInfoFields(membersStateOf(members)),
   Keyspace: ({ machine }): InfoFields => {
     const { size, expiries } = machine.keyspace;
     return size === 0 ? {} : { db0: `keys=${size},expires=${expiries.size},avg_ttl=0` };
@@ -201,25 +181,6 @@ function healthInfoFields({ health, timeouts }: ReplicaStatus): InfoFields {
     rsl_round_trip_ms: timeouts.roundTripMs,
     rsl_write_ms: timeouts.writeMs,
   };
-}
-
-/** Formats a member's progress, which only the leader knows. -1 means never or unknown. */
-function progressInfoField({ id, progress }: MemberStatus): [string, string][] {
-  if (progress === undefined) return [];
-  const fields = {
-    connection_failures: progress.connectionFailures,
-    last_failure_ms: progress.lastFailureAgeMs,
-    queued_bytes: progress.queuedBytes,
-    slots_outstanding: progress.slotsOutstanding,
-    last_send_slot: progress.lastSend?.slot,
-    last_send_ms: progress.lastSend?.ageMs,
-    last_vote_slot: progress.lastVote?.slot,
-    last_vote_ms: progress.lastVote?.ageMs,
-    executed_through: progress.executedThrough,
-    vote_payload: progress.votePayload, // An application-defined number sent with each vote.
-  };
-  const pairs = Object.entries(fields).map(([name, value]) => `${name}=${value ?? -1}`);
-  return [[`rsl_progress_${id}`, pairs.join(',')]];
 }
 
 function securityInfoFields({ refusals: { counts }, tls, users }: ServerContext): InfoFields {
@@ -260,49 +221,6 @@ function persistenceInfoFields(state: SnapshotStatus, startedAtMs: number): Info
     rdb_bgsave_in_progress: inProgress.some(({ kind }) => kind === 'saving') ? 1 : 0,
     rdb_last_save_time: Math.floor((lastSave?.atMs ?? startedAtMs) / 1_000),
     rdb_last_bgsave_status: lastError === null ? 'ok' : 'err',
-  };
-}
-
-function snapshotInfoFields(state: SnapshotStatus): InfoFields {
-  const { retained, isSavingPaused, inProgress, counters } = state;
-  const [newest] = retained;
-  const fields: Record<string, string | number> = {
-    rsl_snapshots: retained.length,
-    rsl_snapshot_slot: newest?.slot ?? 0,
-    rsl_snapshot_bytes: newest?.bytes ?? 0,
-    rsl_snapshot_digest: newest?.digest ?? 'none',
-    rsl_snapshot_saving_paused: isSavingPaused ? 1 : 0,
-  };
-  for (const { kind, slot, bytes, bytesTotal } of inProgress) {
-    fields[`rsl_snapshot_${kind}_slot`] = slot;
-    fields[`rsl_snapshot_${kind}_bytes`] = bytes;
-    if (bytesTotal !== undefined) fields[`rsl_snapshot_${kind}_bytes_total`] = bytesTotal;
-  }
-  for (const [name, count] of Object.entries(counters)) fields[`rsl_snapshots_${name}`] = count;
-  return fields;
-}
-
-function membersInfoFields(state: MembersState | undefined): InfoFields {
-  if (state === undefined) return { rsl_members: 0 };
-  const { waitingFor, change, cookie, firstSlot, members, number, changeBlockers } = state;
-  const formatIds = (ids: readonly number[]): string => (ids.length === 0 ? 'none' : ids.join(','));
-  return {
-    rsl_members: members.filter(({ role }) => role !== 'non-member').length,
-    rsl_members_configuration: number,
-    rsl_members_first_slot: firstSlot,
-    rsl_members_cookie_bytes: Buffer.byteLength(cookie ?? ''),
-    // The members that are still catching up after the last change.
-    rsl_members_waiting_for: formatIds(waitingFor),
-    // The pending change: its members, and those that must catch up before it takes effect.
-    rsl_members_change: formatIds(change?.members ?? []),
-    rsl_members_change_waiting_for: formatIds(changeBlockers.map(({ id }) => id)),
-    ...Object.fromEntries(
-      members.map(({ addresses, lagSlots, id, role, silentMs }) => [
-        `rsl_members_${id}`,
-        `role=${role},address=${formatReplicaAddress(addresses)},lag_slots=${lagSlots},` +
-          `last_contact_ms=${silentMs ?? -1}`,
-      ]),
-    ),
   };
 }
 

@@ -14,7 +14,7 @@ const namesByReason: Readonly<Record<string, string>> = {
     'failover psync replconf replicaof slaveof sync',
   'There is no append-only file. Use BGSAVE.': 'bgrewriteaof',
   'Clients cannot stop a server. Send SIGTERM to its process.': 'shutdown',
-  "Redis's diagnostic commands are not supported. Use INFO and RSL.METRICS.":
+  "Redis's diagnostic commands are not supported. Use INFO and /metrics.":
     'debug latency lolwut monitor slowlog',
 };
 

@@ -48,19 +48,6 @@ test('BLMOVE gives each item to one client, and serves the clients of all replic
   expect(received.flat().sort((a, b) => a - b)).toEqual(items);
 });
 
-test('INFO shows the progress of every member, on the leader only', async () => {
-  await clients[0]?.call('SET', 'a', '1');
-  const infos = await Promise.all(
-    clients.map(async (client) => textOf(await client.call('INFO', 'rsl'))),
-  );
-  for (const info of infos) {
-    const lines =
-      info.match(/^rsl_progress_\d:connection_failures=0,.*,vote_payload=-?\d+/gm) ?? [];
-    expect(lines).toHaveLength(info.includes('rsl_state:leader') ? 3 : 0);
-  }
-  expect(infos.join()).toContain('rsl_progress_1');
-});
-
 test('a read with AT-LEAST waits for a slot that another replica reported', async () => {
   for (const [i, writer] of clients.entries()) {
     await writer.call('SET', 'a', `from ${i}`);

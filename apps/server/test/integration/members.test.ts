@@ -53,8 +53,6 @@ test('bootstraps once, then replaces a member with a server that joined', async 
   const listed = await group.runCli(4, 'members', 'list');
   expect(listed.output).toMatch(/^configuration 2, from slot \d+\nid {2}role /);
   expect(listed.output.match(/^\d+ +voter/gm)).toEqual(['2   voter', '3   voter', '4   voter']);
-  const info = await newMember.call('INFO', 'members');
-  expect(info).toEqual(expect.stringContaining('rsl_members_configuration:2\r\n'));
   newMember.close();
   expect(group.server(2).lines.filter(({ level }) => Number(level) >= 50)).toEqual([]);
 });

@@ -98,7 +98,6 @@ test('the log stays short under load, and a restart loads a snapshot', async () 
     const { retained, inProgress } = server.snapshots;
     return firstSlot > 800 && retained.length === 2 && inProgress.length === 0;
   });
-  expect(await client.call('INFO', 'snapshots')).toContain('rsl_snapshots:2\r\n');
   client.close();
   await stop(first, 'SIGKILL');
 

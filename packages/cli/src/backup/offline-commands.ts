@@ -1,15 +1,12 @@
 /** Defines `restore`, `replay` and `recover`, which work on data directories. */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
-import { findExistingFile, restoreBackup } from '@rsl/snapshot/offline';
-import type { Command } from 'commander';
-import { groupFilesOf, isHostDirectory } from '../common/offline-log.ts';
-import {
-  collectSkipSlot,
-  parseGroupName,
-  parseNvmLogPath,
-  parseSlot,
-} from '../common/option-parsers.ts';
+import { lockLog } from '@rsl/log-file';
+import { restoreBackup } from '@rsl/snapshot/offline';
+import { type Command, Option } from 'commander';
+import { isHostDirectory, prepareTarget } from '../common/offline-log.ts';
+import { collectSkipSlot, parseGroupName, parseSlot } from '../common/option-parsers.ts';
 import { printJson } from '../common/output.ts';
 import { showOfflineProgress, withProgress } from '../common/progress.ts';
 import { type RecoverOptions, recover } from './recover.ts';
@@ -17,11 +14,13 @@ import { type BuiltInMachine, type ReplayOptions, runReplay } from './replay.ts'
 
 interface RestoreOptions {
   readonly data: string;
-  readonly group: string;
+  readonly group?: string;
   readonly onHost: boolean;
   /** The slot after which the new group continues. See `RestoreTarget.slot` in @rsl/snapshot. */
   readonly slot?: number;
 }
+
+const stripScheme = (text: string): string => text.replace(/^nvm:/, '');
 
 export function addOfflineCommands(root: Command, builtIn: BuiltInMachine | undefined): void {
   root
@@ -29,7 +28,7 @@ export function addOfflineCommands(root: Command, builtIn: BuiltInMachine | unde
     .description('Prepares the data directory of a member of a new group from a backup.')
     .argument('<backup>', 'a snapshot file, or a directory whose newest snapshot is used')
     .requiredOption('--data <directory>', "a new or empty data directory, or a host's")
-    .option('--group <name>', 'name of the new group', parseGroupName, 'default')
+    .option('--group <name>', 'name of the new group; required for a host', parseGroupName)
     .option('--on-host', '--data is for a host that has never been started', false)
     .option('--slot <slot>', "slot to continue after (default: the backup's + 10^12)", parseSlot)
     .action(restore);
@@ -39,7 +38,7 @@ export function addOfflineCommands(root: Command, builtIn: BuiltInMachine | unde
       .description(description)
       .requiredOption('--data <directory>', 'data directory of the stopped node or host')
       .option('--group <name>', 'the group, if --data belongs to a host', parseGroupName)
-      .option('--log <nvm:path>', 'the log, if that is on persistent memory', parseNvmLogPath)
+      .option('--log <path>', 'the log, if it has moved since the node ran', stripScheme)
       .option('--skip-slot <n>', 'additional slot to skip (repeatable)', collectSkipSlot, [])
       .option(
         '--accept-mismatch-at <slot>',
@@ -49,7 +48,9 @@ export function addOfflineCommands(root: Command, builtIn: BuiltInMachine | unde
     const machineHelp =
       'module that exports the machine, and `store` for a state on disk (default: the copies of ' +
       'the code in --data)';
-    return builtIn === undefined ? command.option('--machine <path>', machineHelp) : command;
+    if (builtIn !== undefined) return command;
+    const store = new Option('--store <kind>', 'the store of a state on disk').choices(['sqlite']);
+    return command.option('--machine <path>', machineHelp).addOption(store);
   };
   addReplaying('replay', 'Executes the log of a stopped node without modifying its data.')
     .option('--through <slot>', 'last slot to execute (default: last decided slot)', parseSlot)
@@ -66,15 +67,20 @@ export function addOfflineCommands(root: Command, builtIn: BuiltInMachine | unde
 }
 
 async function restore(backup: string, options: RestoreOptions): Promise<void> {
-  const { data, group, onHost, slot } = options;
-  const directory = groupFilesOf(data, onHost || isHostDirectory(data) ? group : undefined);
-  if ((await findExistingFile(directory, (name) => name === 'snapshots')) !== undefined) {
-    const reason = `${directory} is not empty; restore into an empty directory`;
-    throw new InvalidOptionError('data', reason);
+  const { data, group = 'default', onHost, slot } = options;
+  const isHost = onHost || isHostDirectory(data);
+  if (isHost && options.group === undefined)
+    throw new InvalidOptionError('--group', `required, because ${data} belongs to a host`);
+  const log = join(data, 'log');
+  const lock = isHost && existsSync(join(log, 'identity')) ? await lockLog(log) : undefined;
+  try {
+    const store = await prepareTarget('data', data, isHost ? group : undefined);
+    const source = { backup, group, ...(slot !== undefined && { slot }) };
+    const { bytes, initialState, location } = await withProgress(() =>
+      store((to) => restoreBackup({ ...source, to, onProgress: showOfflineProgress })),
+    );
+    printJson({ ...initialState, bytes, location });
+  } finally {
+    await lock?.release();
   }
-  const target = { to: join(directory, 'snapshots'), group, ...(slot !== undefined && { slot }) };
-  const { bytes, initialState, location } = await withProgress(() =>
-    restoreBackup({ backup, ...target, onProgress: showOfflineProgress }),
-  );
-  printJson({ ...initialState, bytes, location });
 }

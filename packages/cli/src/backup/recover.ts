@@ -5,13 +5,12 @@ import { createInterface } from 'node:readline/promises';
 import { InvalidOptionError } from '@rsl/core';
 import { markRecovered } from '@rsl/node/internal';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
-import { findExistingFile } from '@rsl/snapshot/offline';
 import {
-  groupFilesOf,
   isHostDirectory,
   type LockedLog,
   type LogReader,
   logPathOf,
+  prepareTarget,
   sourceFilesOf,
   withLockedLog,
   withLogReader,
@@ -46,13 +45,7 @@ export async function recover(
 ): Promise<void> {
   const { data, group, newGroup = group, to, yes } = options;
   const source = sourceFilesOf(options);
-  const directory = groupFilesOf(to, isHostDirectory(data) ? newGroup : undefined);
-  if ((await findExistingFile(directory, (name) => name === 'snapshots')) !== undefined) {
-    throw new InvalidOptionError(
-      'to',
-      `${directory} is not empty; recover into an empty directory`,
-    );
-  }
+  const store = await prepareTarget('to', to, isHostDirectory(data) ? newGroup : undefined);
   if (existsSync(join(source, 'recovered')))
     throw new InvalidOptionError('data', `${source} was already recovered as a new group`);
   const printSummary = (survivor: Survivor): void =>
@@ -65,7 +58,7 @@ export async function recover(
     withSurvivor(lockedLog, options, async (survivor) => {
       printSummary(survivor);
       if (!yes) await confirm(survivor.log.name, operator);
-      await createNewGroup({ ...options, directory }, survivor, lockedLog, operator);
+      await createNewGroup({ ...options, storeSnapshot: store }, survivor, lockedLog, operator);
     }),
   );
 }
@@ -99,14 +92,15 @@ const notConfirmedError = (reason: string): InvalidOptionError =>
   new InvalidOptionError('yes', `nothing was written because ${reason}`);
 
 async function createNewGroup(
-  options: RecoverOptions & { readonly directory: string },
+  options: RecoverOptions & { readonly storeSnapshot: Awaited<ReturnType<typeof prepareTarget>> },
   { log, replayResult }: Survivor,
   lockedLog: LockedLog,
   { print }: OperatorConsole,
 ): Promise<void> {
-  const { data, directory, newGroup, to } = options;
-  const target = { group: newGroup ?? log.name, to: join(directory, 'snapshots') };
-  const { bytes, initialState, location } = await replayResult.writeInitialState(target);
+  const { data, newGroup: group = log.name, storeSnapshot, to } = options;
+  const { bytes, initialState, location } = await storeSnapshot((snapshots) =>
+    replayResult.writeInitialState({ group, to: snapshots }),
+  );
   try {
     const successor = { slot: initialState.slot, digest: initialState.digest, where: resolve(to) };
     // The other groups of a host still need its log.
@@ -116,7 +110,7 @@ async function createNewGroup(
     print(`${to} was written, but ${data} could not be marked as abandoned. Never run both.`);
     throw error;
   }
-  print(formatNextSteps(target.group, to));
+  print(formatNextSteps(group, to));
   printJson({ ...initialState, bytes, location });
 }
 

@@ -1,5 +1,7 @@
 /** Rebuilds a stopped node's state from its snapshots and log, without modifying its files. */
-import { existsSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { InvalidOptionError, type StateMachine } from '@rsl/core';
@@ -25,7 +27,7 @@ export type BuiltInMachine = () => {
 export interface SourceOptions {
   readonly data: string;
   readonly group?: string;
-  /** The log's path, if it is on persistent memory. By default, the log is read from `data`. */
+  /** The log's path, if it is no longer where `data` records it. */
   readonly log?: string;
   /** Slots not to execute, in addition to those that the log marks as skipped by an operator. */
   readonly skipSlot: readonly number[];
@@ -33,6 +35,7 @@ export interface SourceOptions {
   readonly acceptMismatchAt?: number;
   /** The path of a module that exports the machine. */
   readonly machine?: string;
+  readonly store?: 'sqlite';
   readonly builtIn?: BuiltInMachine | undefined;
 }
 
@@ -72,28 +75,48 @@ export async function replayLog(
   use: (replayed: Replayed) => unknown,
 ): Promise<void> {
   const { acceptMismatchAt, builtIn, skipSlot: skip } = source;
-  const directory = sourceFilesOf(source);
-  const snapshots = join(directory, 'snapshots');
-  const { describe, stateMachine } = builtIn?.() ?? (await loadMachine(source, directory));
-  await replay({
-    ...options,
-    stateMachine,
-    skip,
-    logger: stderrLogger,
-    onProgress: showOfflineProgress,
-    beforeClose: (result) => use({ ...result, counts: describe?.() ?? {} }),
-    ...(acceptMismatchAt !== undefined && { acceptMismatchAt }),
-    ...(existsSync(snapshots) && { snapshots }),
-  });
+  const snapshots = join(sourceFilesOf(source), 'snapshots');
+  // A replay needs an empty store, so each one gets a new directory.
+  let scratch: string | undefined;
+  const getScratch = (): string => (scratch ??= mkdtempSync(join(tmpdir(), 'rsl-replay-')));
+  try {
+    const { describe, stateMachine } = builtIn?.() ?? (await loadMachine(source, getScratch));
+    await replay({
+      ...options,
+      stateMachine,
+      skip,
+      logger: stderrLogger,
+      onProgress: showOfflineProgress,
+      beforeClose: (result) => use({ ...result, counts: describe?.() ?? {} }),
+      ...(acceptMismatchAt !== undefined && { acceptMismatchAt }),
+      ...(existsSync(snapshots) && { snapshots }),
+    });
+  } finally {
+    if (scratch !== undefined) rmSync(scratch, { recursive: true, force: true });
+  }
+}
+
+type CreateStore = (directory: string) => unknown;
+
+/** Uses the application's own copy of the package, as the copies of its code do. */
+async function importSqliteStore(): Promise<CreateStore> {
+  const path = createRequire(resolve('package.json')).resolve('@rsl/state-sqlite');
+  const { SqliteStore } = await import(pathToFileURL(path).href);
+  return (directory) => new SqliteStore(join(directory, 'state.sqlite'));
 }
 
 async function loadMachine(
-  { machine: path }: SourceOptions,
-  directory: string,
+  source: SourceOptions,
+  getScratch: () => string,
 ): Promise<ReturnType<BuiltInMachine>> {
+  const [path, directory] = [source.machine, sourceFilesOf(source)];
+  const sqlite = source.store && (await importSqliteStore());
+  const instantiate = (machine: Machine, create = sqlite) => ({
+    stateMachine: createInstance(machine, create && (() => create(getScratch()))),
+  });
   if (path === undefined) {
     const stored = await loadStoredMachine(directory);
-    if (stored !== undefined) return { stateMachine: createInstance(stored, undefined) };
+    if (stored !== undefined) return instantiate(stored);
     const advice = 'For the data of the Redis server, run this subcommand with rsl-server instead';
     const reason = `required, because ${directory} has no copy of the machine's code. ${advice}`;
     throw new InvalidOptionError('--machine', reason);
@@ -108,7 +131,7 @@ async function loadMachine(
     throw new InvalidOptionError('--machine', `${path} exports ${found.length} machines, not 1`);
   if (has(found[0], 'execute')) return { stateMachine: found[0] as StateMachine };
   const machine = await withReleases(found[0] as Machine, directory);
-  return { stateMachine: createInstance(machine, exports['store']) };
+  return instantiate(machine, exports['store'] as CreateStore | undefined);
 }
 
 function createInstance(machine: Machine, store: unknown): StateMachine {
@@ -116,7 +139,8 @@ function createInstance(machine: Machine, store: unknown): StateMachine {
     return machine.create(store === undefined ? {} : ({ store } as CreateMachineOptions));
   } catch (error) {
     if (!(error instanceof InvalidOptionError) || error.option !== 'store') throw error;
-    const advice = 'pass a module that exports the machine, and a `store` for a scratch directory';
+    const advice =
+      'pass --store sqlite, or a module that exports the machine and `store(directory)`';
     throw new InvalidOptionError('--machine', `${error.message}; ${advice}`);
   }
 }

@@ -1,11 +1,12 @@
 /** Gives the offline commands one interface to a file log and to a log on persistent memory. */
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import { lockLog } from '@rsl/log-file';
 import { checkLogOwner, inspectLog, openDecidedLog, openSurvivorLog } from '@rsl/log-file/inspect';
 import { type LockedNvmLog, lockNvmLog } from '@rsl/log-nvm';
-import { groupDirectoryOf } from '@rsl/node/internal';
+import { groupDirectoryOf, readLocation, writeGroupDirectory } from '@rsl/node/internal';
+import { findExistingFile, type RestoredBackup } from '@rsl/snapshot/offline';
 
 /** A locked log of either kind. `withLockedLog` gives a file log the methods of `LockedNvmLog`. */
 export type LockedLog = LockedNvmLog;
@@ -16,19 +17,42 @@ export interface LogPath {
   readonly path: string;
 }
 
-/** Returns the location of the log, given the values of `--data` and `--log`. */
-export const logPathOf = (flags: { data: string; log?: string | undefined }): LogPath =>
-  flags.log === undefined
-    ? { kind: 'file', path: join(flags.data, 'log') }
-    : { kind: 'nvm', path: flags.log };
+/**
+ * Returns the log that the node in `data` last used. `log` may name another only if that one is
+ * gone, because an outdated copy lacks acknowledged commands.
+ */
+export function logPathOf({ data, log }: { data: string; log?: string | undefined }): LogPath {
+  const recorded = resolve(data, readLocation(data) ?? 'log');
+  const path = log ?? recorded;
+  if (!existsSync(path) && path !== resolve(data, 'log'))
+    throw new InvalidOptionError('--log', `the log ${path} does not exist; pass its current path`);
+  if (log !== undefined && existsSync(recorded) && realpathSync(recorded) !== realpathSync(log))
+    throw new InvalidOptionError('--log', `the node last used ${recorded}, not ${log}; omit --log`);
+  const isFileLog = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? true;
+  return { kind: isFileLog ? 'file' : 'nvm', path };
+}
 
 export const isHostDirectory = (data: string): boolean => existsSync(join(data, 'groups'));
 
-/** Returns the directory of a group's snapshots and code. Pass `hostedGroup` only for a host. */
-export const groupFilesOf = (data: string, hostedGroup: string | undefined): string =>
-  hostedGroup === undefined ? data : groupDirectoryOf(data, hostedGroup);
+/**
+ * Checks that `data` has room for a new group, and returns a function that stores its snapshot.
+ * Pass `hostedGroup` only for a host.
+ */
+export async function prepareTarget(option: string, data: string, hostedGroup: string | undefined) {
+  const directory = hostedGroup === undefined ? data : groupDirectoryOf(data, hostedGroup);
+  const isTaken =
+    hostedGroup === undefined
+      ? (await findExistingFile(data, (name) => name === 'snapshots')) !== undefined
+      : existsSync(directory) || existsSync(`${directory}.deleting`);
+  const advice = hostedGroup === undefined ? 'use an empty directory' : 'use another group name';
+  if (isTaken) throw new InvalidOptionError(option, `${directory} is not empty; ${advice}`);
+  return (write: (snapshots: string) => Promise<RestoredBackup>): Promise<RestoredBackup> =>
+    hostedGroup === undefined
+      ? write(join(data, 'snapshots'))
+      : writeGroupDirectory(directory, write);
+}
 
-/** Like `groupFilesOf`, for a directory that a node or a host has used. */
+/** Returns the directory of a group's snapshots and code, which a node or a host has used. */
 export function sourceFilesOf({
   data,
   group,
@@ -37,7 +61,7 @@ export function sourceFilesOf({
   group?: string | undefined;
 }): string {
   if (!isHostDirectory(data)) return data;
-  if (group !== undefined) return groupFilesOf(data, group);
+  if (group !== undefined) return groupDirectoryOf(data, group);
   throw new InvalidOptionError('--group', `required, because ${data} belongs to a host`);
 }
 

@@ -4,7 +4,7 @@ import { InvalidOptionError, isRslError, RslError, silentLogger } from '@rsl/cor
 import { type AdminConnection, type ConnectAdminOptions, connectAdmin } from '@rsl/node';
 import { formatAddress, type HostPort, isLoopback, type TlsMode } from '@rsl/transport-tcp';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { parseGroupName, parseHostPort } from './option-parsers.ts';
+import { parseGroupName, parseHostPort, parseReplicaId } from './option-parsers.ts';
 import { readPasswordFile } from './read-secret.ts';
 import { readTlsFiles, type TlsFiles, toFlagError, usesTls } from './tls-files.ts';
 
@@ -22,12 +22,16 @@ export interface CredentialFlags extends PasswordFlags, TlsFiles {
 export interface RemoteFlags extends CredentialFlags {
   readonly address: readonly HostPort[];
   readonly json: boolean;
+  /** Only a `nodeCommand` has this option. */
+  readonly node?: number;
 }
 
 /** The options of a `remoteCommand` that has a `timeoutOption`. */
 export type TimedFlags = RemoteFlags & { readonly timeout: number };
 
 const addressesMax = 64;
+/** How often to dial again, in case a load balancer then picks the wanted member. */
+const redialsMax = 32;
 const pollIntervalMs = 250;
 /** A node that is loading a large state may be silent for a long time. */
 export const pollOptions = { timeoutMs: 60_000 };
@@ -49,6 +53,14 @@ export function remoteCommand(parent: Command, usage: string, { isDefault = fals
   return addPasswordOptions(command);
 }
 
+/** Adds a subcommand that uses `withOneNode`. */
+export const nodeCommand = (parent: Command, usage: string): Command =>
+  remoteCommand(parent, usage).option(
+    '--node <id>',
+    'the member to act on (default: the one whose own address is --address)',
+    parseReplicaId,
+  );
+
 export const addPasswordOptions = (command: Command): Command =>
   command
     .option('--user <name>', 'user name (default: "default")')
@@ -69,8 +81,18 @@ export async function withConnection<T>(
   return use(node).finally(() => node.close());
 }
 
-const connectTo = (options: ConnectAdminOptions): Promise<AdminConnection> =>
-  connectAdmin(options).catch((error: unknown) => Promise.reject(toFlagError(error)));
+/** The operations that change nothing, so that a lost connection leaves no outcome in doubt. */
+const readingOperations = /\.(identity|status|overview|can-stop|list|read|open-\w+)$/;
+
+async function connectTo(options: ConnectAdminOptions): Promise<AdminConnection> {
+  const node = await connectAdmin(options).catch((error) => Promise.reject(toFlagError(error)));
+  const call: AdminConnection['call'] = (name, ...rest) =>
+    node.call(name, ...rest).catch((cause: unknown) => {
+      if (!isRslError(cause, 'RSL_OUTCOME_UNKNOWN') || !readingOperations.test(name)) throw cause;
+      throw new RslError('RSL_UNREACHABLE', cause.message, { cause });
+    });
+  return { ...node, call };
+}
 
 /**
  * Calls `use` with the first node at `--address` that is in the group and answers, for an operation
@@ -81,54 +103,114 @@ export async function withAnyNode<T>(
   use: (node: AdminConnection) => Promise<T>,
   { waitMs = 0 } = {},
 ): Promise<T> {
-  const node = await findNode(flags, performance.now() + waitMs);
-  return use(node).finally(() => node.close());
-}
-
-async function findNode(flags: RemoteFlags, deadlineMs: number): Promise<AdminConnection> {
+  const deadlineMs = performance.now() + waitMs;
   const targets = flags.address.map((address) => connectOptionsOf(address, flags));
   while (true) {
-    const errors: RslError[] = [];
-    // A node that knows no leader may be cut off, or may not be a member. It is the last resort.
-    let fallback: AdminConnection | undefined;
-    for (const target of targets) {
-      try {
-        const node = await connectTo(target);
-        const isUsable = targets.length === 1 || (await knowsLeader(node));
-        (isUsable ? fallback : fallback && node)?.close();
-        if (isUsable) return node;
-        fallback ??= node;
-      } catch (error) {
-        if (!mayBeStarting(error) && !isRslError(error, 'RSL_CLIENT_REFUSED')) {
-          fallback?.close();
-          throw error;
-        }
-        errors.push(error as RslError);
-      }
-    }
-    if (fallback !== undefined) return fallback;
-    if (!errors.some(mayBeStarting) || performance.now() + pollIntervalMs >= deadlineMs) {
-      const code = errors.some(mayBeStarting) ? 'RSL_UNREACHABLE' : 'RSL_CLIENT_REFUSED';
-      throw new RslError(code, errors.map(({ message }) => message).join('; '));
+    let isUsed = false;
+    try {
+      return await withConnection(await chooseTarget(targets), (node) => {
+        isUsed = true;
+        return use(node);
+      });
+    } catch (error) {
+      const isTimeUp = performance.now() + pollIntervalMs >= deadlineMs;
+      if (isUsed || isTimeUp || !mayBeStarting(error)) throw error;
     }
     await sleep(pollIntervalMs);
   }
 }
 
-const knowsLeader = (node: AdminConnection): Promise<boolean> =>
-  node.call('node.status').then(
-    ({ leader }) => leader !== undefined,
-    () => false,
-  );
+/** Prefers a node that knows a leader, because another may be cut off, or not be a member. */
+async function chooseTarget(targets: readonly ConnectAdminOptions[]): Promise<ConnectAdminOptions> {
+  if (targets.length === 1) return targets[0] as ConnectAdminOptions;
+  const errors: Error[] = [];
+  const addressByGroupId = new Map<unknown, string>();
+  let [best, fallback]: (ConnectAdminOptions | undefined)[] = [];
+  for (const target of targets) {
+    try {
+      // The remaining nodes are asked only to compare groups, which is not worth a long wait.
+      const options = best === undefined ? target : { ...target, timeoutMs: 1_000 };
+      const { groupId, leader } = await withConnection(options, (node) => node.call('node.status'));
+      if (groupId) addressByGroupId.set(groupId, target.address);
+      if (leader !== undefined) best ??= target;
+      fallback ??= target;
+    } catch (error) {
+      if (best === undefined) errors.push(requireUnavailable(error));
+    }
+  }
+  if (addressByGroupId.size > 1) {
+    const problem = `${[...addressByGroupId.values()].join(' and ')} are in different groups`;
+    throw new InvalidOptionError('--address', `${problem} of the same name; list only one group`);
+  }
+  return best ?? fallback ?? Promise.reject(noNodeError(errors));
+}
 
-/** Like `withAnyNode`, for an operation that concerns the node itself. */
-export function withOneNode<T>(
+/** Returns the error if another address may do better, and throws it otherwise. */
+function requireUnavailable(error: unknown): Error {
+  if (mayBeStarting(error) || isRslError(error, 'RSL_CLIENT_REFUSED')) return error as Error;
+  throw error;
+}
+
+function noNodeError(errors: readonly Error[]): RslError {
+  const code = errors.some(mayBeStarting) ? 'RSL_UNREACHABLE' : 'RSL_CLIENT_REFUSED';
+  return new RslError(code, [...new Set(errors.map(({ message }) => message))].join('; '));
+}
+
+/**
+ * Like `withAnyNode`, for an operation that concerns the node itself. Unless `flags.node` names it,
+ * the address must be the node's own, because a load balancer leads to a random node.
+ */
+export async function withOneNode<T>(
   flags: RemoteFlags,
-  use: (node: AdminConnection) => Promise<T>,
+  use: (node: AdminConnection, self: number) => Promise<T>,
+  idUsage = '--node ID',
 ): Promise<T> {
-  if (flags.address.length === 1) return withAnyNode(flags, use);
-  const reason = `expected one address, because this command concerns a single node`;
-  return Promise.reject(new InvalidOptionError('--address', reason));
+  const targets = flags.address.map((address) => connectOptionsOf(address, flags));
+  if (flags.node !== undefined) return withMember(flags.node, targets, use);
+  const advice = `this command concerns one node, so name it with ${idUsage}`;
+  if (targets.length > 1) throw new InvalidOptionError('--address', `has several nodes; ${advice}`);
+  const { host, port } = toDialAddress(flags.address[0] as HostPort);
+  return withAnyNode(flags, async (node) => {
+    const { members, self } = await node.call('node.identity');
+    const own = Object.values(members.find(({ id }) => id === self)?.addresses ?? {});
+    const isOwn = (address: string): boolean =>
+      isLoopback(host) ? address.endsWith(`:${port}`) : address === node.address;
+    if (members.length < 2 || own.length === 0 || own.some(isOwn)) return use(node, self);
+    const problem = `${node.address} led to member ${self}, but is not its own address`;
+    throw new InvalidOptionError('--address', `${problem}; ${advice}`);
+  });
+}
+
+/** Calls `use` with member `id`: at one of `targets`, or at the address that they have for it. */
+export async function withMember<T>(
+  id: number,
+  targets: readonly ConnectAdminOptions[],
+  use: (node: AdminConnection, self: number) => Promise<T>,
+): Promise<T> {
+  const queue = [...targets];
+  const errors: Error[] = [new RslError('RSL_UNREACHABLE', `cannot find member ${id}`)];
+  for (const target of queue) {
+    let node: AdminConnection | undefined;
+    let isUsed = false;
+    try {
+      node = await connectTo(target);
+      const { members, self } = await node.call('node.identity');
+      isUsed = self === id;
+      if (isUsed) return await use(node, self);
+      errors.push(new Error(`${target.address} led to member ${self}`));
+      if (queue.length >= targets.length + redialsMax) continue;
+      const address = members.find((member) => member.id === id)?.addresses['client'];
+      if (address !== undefined && queue.every((other) => other.address !== address))
+        queue.push({ ...target, address });
+      queue.push(target);
+    } catch (error) {
+      if (isUsed) throw error;
+      errors.push(requireUnavailable(error));
+    } finally {
+      node?.close();
+    }
+  }
+  throw noNodeError(errors);
 }
 
 /** Whether the error may go away once the node, or its group on a host, has started. */

@@ -1,7 +1,7 @@
 /** `rsl doctor`: checks whether this machine and its settings are fit to run a member. */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { isRslError } from '@rsl/core';
+import { readLocation } from '@rsl/node/internal';
 import { formatTable, toPrintable } from '../common/format.ts';
 import { isHostDirectory, logPathOf, withLogReader } from '../common/offline-log.ts';
 import { printLine } from '../common/output.ts';
@@ -64,10 +64,11 @@ async function checkSettings(settings: DoctorSettings): Promise<readonly Finding
     return findings.length > 0
       ? findings
       : [skipped('the data is unchecked', 'pass --data and --id')];
-  const hasOwnLog = !isHostDirectory(data) && existsSync(log ?? join(data, 'log', 'identity'));
+  const hasOwnLog =
+    !isHostDirectory(data) && (log ? existsSync(log) : readLocation(data) !== undefined);
   try {
     if (hasOwnLog)
-      await withLogReader(logPathOf({ data, log }), async (reader) =>
+      await withLogReader(log ? { kind: 'nvm', path: log } : logPathOf({ data }), async (reader) =>
         reader.checkLogOwner({ group, self: id }),
       );
   } catch (error) {

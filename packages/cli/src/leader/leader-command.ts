@@ -9,6 +9,7 @@ import {
 } from '../common/option-parsers.ts';
 import { printJson } from '../common/output.ts';
 import {
+  nodeCommand,
   type RemoteFlags,
   remoteCommand,
   type TimedFlags,
@@ -63,7 +64,7 @@ export function addLeaderCommands(root: Command): void {
       const options = { timeoutMs: 1_000 * flags.timeout };
       printJson(await withAnyNode(flags, (node) => node.call('leader.transfer', { to }, options)));
     });
-  remoteCommand(leader, 'campaign')
+  nodeCommand(leader, 'campaign')
     .description('Makes this node the leader.')
     .addOption(timeoutOption(10))
     .action(async (flags: TimedFlags) => {
@@ -71,7 +72,7 @@ export function addLeaderCommands(root: Command): void {
       printJson(await withOneNode(flags, (node) => node.call('leader.campaign', {}, options)));
     });
   for (const [usage, description, parse] of electionSettings) {
-    remoteCommand(leader, usage)
+    nodeCommand(leader, usage)
       .description(description)
       .action(async (text: string, flags: RemoteFlags) => {
         const args = parse(text);

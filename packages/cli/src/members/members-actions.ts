@@ -12,7 +12,7 @@ import {
 } from '../common/remote.ts';
 import { formatMembersTable, type MembersReport } from './members-table.ts';
 
-export type ChangeFlags = TimedFlags & { readonly force: boolean };
+export type ChangeFlags = TimedFlags & { readonly force: boolean; readonly observer?: boolean };
 type LaggingMember = MembersReport['changeBlockers'][number];
 
 const forceWarning =
@@ -47,25 +47,31 @@ export async function changeMembers(
 ): Promise<void> {
   const { force, timeout } = flags;
   if (force) printToStderr(forceWarning);
+  const role = flags.observer ? 'observer' : 'voter';
   const change = async (node: AdminConnection) => {
-    const args = { ...changeOf((await node.call('members.list'))?.members ?? []), force };
+    const before = await node.call('members.list');
+    const args = { ...changeOf(before?.members ?? []), force, role } as const;
     const show = createLagReporter();
     const poll = async (): Promise<void> => show(await node.call('members.list', {}, pollOptions));
     const changing = node.call('members.change', args, { timeoutMs: 1_000 * timeout });
-    return withPolling(changing, poll).catch((cause: unknown) => {
+    const result = await withPolling(changing, poll).catch((cause: unknown) => {
       if (!isRslError(cause, 'RSL_OUTCOME_UNKNOWN')) throw cause;
       const advice = 'the change may still be applied, so check `rsl members list`';
       throw new RslError('RSL_CHANGE_UNFINISHED', `${cause.message}; ${advice}`, { cause });
     });
+    return { result, isChanged: result.configuration !== before?.number, remove: args.remove };
   };
-  const result = await withProgress(() => withAnyNode(flags, change));
+  const { isChanged, remove, result } = await withProgress(() => withAnyNode(flags, change));
   printJson(result);
+  const state = remove === undefined ? 'already in effect' : `not a member: ${String(remove)}`;
+  if (!isChanged) printToStderr(`nothing was changed (${state})`);
   if (result.waitingFor.length === 0) return;
-  // Those members may need data from the removed ones.
   const ids = result.waitingFor.join(', ');
+  // Those members may need data from the removed ones.
+  const advice = remove === undefined ? 'wait' : 'keep the removed nodes and their data';
   printToStderr(
     `the change is applied, but some members are still catching up (${ids}); ` +
-      'keep the removed nodes and their data until `rsl members list` shows no member catching up',
+      `${advice} until \`rsl members list\` shows no member catching up`,
   );
   process.exitCode = 3; // Tells scripts that the change is applied, but not yet complete.
 }

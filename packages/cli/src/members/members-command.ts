@@ -24,6 +24,8 @@ export function addMembersCommands(root: Command): void {
       .description(description)
       .option('--force', forceHelp, false)
       .addOption(timeoutOption(60));
+    if (argNames.includes('<members>'))
+      command.option('--observer', 'the new members replicate and serve clients, but do not vote');
     command.action(() => {
       // Reject invalid arguments before contacting a node.
       parse(command.args, /* current */ []);

@@ -68,6 +68,14 @@ test('changing a peer address retains the client address unless a new one is spe
   });
 });
 
+test('adding an RDMA address leaves clients at the TCP address', () => {
+  const [tcp, rdma] = ['10.0.0.1:7401', '10.9.0.1:7401'];
+  const current = [{ id: 1, addresses: { tcp, client: tcp } }];
+  expect(membersSubcommands['address']?.parse(['1', `rdma:${rdma}`], current)).toEqual({
+    move: { 1: { tcp, rdma, client: tcp } },
+  });
+});
+
 test.each([
   'remove 0',
   'remove 1,1',

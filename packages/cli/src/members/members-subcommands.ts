@@ -2,7 +2,7 @@
 import type { PeerAddress } from '@rsl/core';
 import type { MemberAddresses, MembersChange } from '@rsl/node';
 import { InvalidArgumentError } from 'commander';
-import { formatReplicaAddress, parseMemberList, splitMemberList } from './member-list.ts';
+import { parseMemberList, splitMemberList } from './member-list.ts';
 
 interface MembersSubcommand {
   readonly argNames: readonly `<${string}>`[];
@@ -46,7 +46,9 @@ export const membersSubcommands: Readonly<Record<string, MembersSubcommand>> = {
     argNames: ['<id>', '<address>'],
     description: 'Changes the HOST:PORT at which a member is reached, without any restart.',
     parse: ([id = '', address = ''], current) => ({
-      move: byId(parseMemberList(`${id}=${address}`).map((m) => mergeAddresses(m, current))),
+      move: byId(
+        parseMemberList(`${id}=${address}`).map((m) => mergeAddresses(m, current, address)),
+      ),
     }),
   },
   renew: {
@@ -64,13 +66,14 @@ export const membersSubcommands: Readonly<Record<string, MembersSubcommand>> = {
 const byId = (members: readonly PeerAddress[]): MemberAddresses =>
   Object.fromEntries(members.map(({ addresses, id }) => [id, addresses]));
 
-/** Keeps a member's addresses for other transports, and its separate address for clients. */
-function mergeAddresses({ addresses, id }: PeerAddress, members: readonly PeerAddress[]) {
-  const current = members.find((member) => member.id === id)?.addresses ?? {};
-  const isSeparate = (of: typeof addresses): boolean =>
-    of.client !== undefined && !formatReplicaAddress(of).endsWith(of.client);
-  const kept = isSeparate(current) && !isSeparate(addresses) && { client: current.client };
-  return { id, addresses: { ...current, ...addresses, ...kept } } as PeerAddress;
+/** Keeps a member's other addresses. Clients follow only if they share the port that moves. */
+function mergeAddresses(moved: PeerAddress, members: readonly PeerAddress[], text: string) {
+  const current = members.find(({ id }) => id === moved.id)?.addresses ?? {};
+  const { client, rdma, tcp } = current;
+  // A member that has a TCP address serves no clients at its RDMA address.
+  const shared = moved.addresses['tcp'] === undefined ? [tcp ? undefined : rdma] : [tcp, rdma];
+  const isKept = client !== undefined && !text.includes('/') && !shared.includes(client);
+  return { ...moved, addresses: { ...current, ...moved.addresses, ...(isKept && { client }) } };
 }
 
 function parseIds(text: string): readonly number[] {

@@ -4,10 +4,12 @@ import type { SnapshotMeta } from '@rsl/core/protocol';
 import type { AdminConnection } from '@rsl/node';
 import { writeBackup } from '@rsl/node/internal';
 import type { Command } from 'commander';
+import { toPrintable } from '../common/format.ts';
 import { timeoutOption } from '../common/option-parsers.ts';
 import { printJson, printToStderr } from '../common/output.ts';
 import { showProgress, withProgress } from '../common/progress.ts';
 import {
+  nodeCommand,
   pollOptions,
   type RemoteFlags,
   remoteCommand,
@@ -34,32 +36,40 @@ export function addSnapshotCommands(root: Command): void {
   const add = (
     name: string,
     description: string,
-    run: (node: AdminConnection, flags: CopyFlags) => Promise<unknown>,
+    run: (node: AdminConnection, self: number, flags: CopyFlags) => Promise<unknown>,
   ): Command =>
-    remoteCommand(snapshot, name)
+    nodeCommand(snapshot, name)
       .description(description)
       .action(async (flags: CopyFlags) => {
-        await withOneNode(flags, (node) => run(node, flags));
+        await withOneNode(flags, (node, self) => run(node, self, flags));
       });
-  add('save', 'Saves a snapshot and prints its location once it is durable.', async (node) => {
-    const { location, meta } = await track(node, node.call('snapshot.save', {}, untilDone));
-    printJson({ ...summarize(meta), location });
-  });
-  add('fetch', 'Downloads a newer snapshot from another member, if any.', async (node) => {
+  add(
+    'save',
+    'Saves a snapshot and prints its location once it is durable.',
+    async (node, self) => {
+      const { location, meta } = await track(node, node.call('snapshot.save', {}, untilDone));
+      printJson({ self, ...summarize(meta), location });
+    },
+  );
+  add('fetch', 'Downloads a newer snapshot from another member, if any.', async (node, self) => {
     const fetched = await track(node, node.call('snapshot.fetch', {}, untilDone));
     if (fetched === null) printToStderr('no connected member has a newer snapshot');
-    else printJson({ ...summarize(fetched.meta), location: fetched.location });
+    else printJson({ self, ...summarize(fetched.meta), location: fetched.location });
   });
-  add('list', 'Lists the snapshots of the node, newest first.', async (node) => {
-    for (const meta of (await node.call('snapshot.list')).stored) printJson(summarize(meta));
+  add('list', 'Lists the snapshots of the node, newest first.', async (node, self) => {
+    const { failure, isSavingPaused, stored } = await node.call('snapshot.list');
+    for (const meta of stored) printJson(summarize(meta));
+    if (isSavingPaused)
+      printToStderr(`member ${self} has paused saving; see \`rsl snapshot resume\``);
+    if (failure !== undefined) printToStderr(`member ${self}: ${toPrintable(failure)}`);
   });
-  add('pause', 'Pauses automatic snapshots until `resume` or a restart.', (node) =>
-    node.call('snapshot.pause'),
+  add('pause', 'Pauses automatic snapshots until `resume` or a restart.', (node, self) =>
+    node.call('snapshot.pause').then(() => printJson({ self, isSavingPaused: true })),
   );
-  add('resume', 'Resumes automatic snapshots after `pause`.', (node) =>
-    node.call('snapshot.resume'),
+  add('resume', 'Resumes automatic snapshots after `pause`.', (node, self) =>
+    node.call('snapshot.resume').then(() => printJson({ self, isSavingPaused: false })),
   );
-  add('copy', 'Copies the newest snapshot, even without a majority.', async (node, flags) =>
+  add('copy', 'Copies the newest snapshot, even without a majority.', async (node, _, flags) =>
     download(node, await node.call('snapshot.open-stored'), flags),
   ).requiredOption(...toOption);
 }

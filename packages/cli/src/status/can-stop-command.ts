@@ -1,6 +1,7 @@
 /** `rsl can-stop`, which asks whether the group stays writable if a member is stopped. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isRslError, RslError, type StopVerdict } from '@rsl/core';
+import type { StopVerdict } from '@rsl/core';
+import type { AdminConnection } from '@rsl/node';
 import type { Command } from 'commander';
 import { toPrintable } from '../common/format.ts';
 import { parseBoundedInteger, parseReplicaId } from '../common/option-parsers.ts';
@@ -45,12 +46,7 @@ async function waitForVerdict(id: number | undefined, flags: CanStopFlags): Prom
 }
 
 function requestVerdict(id: number | undefined, flags: CanStopFlags): Promise<StopVerdict> {
-  const withNode = id === undefined ? remote.withOneNode : remote.withAnyNode;
-  return withNode(flags, (node) => node.call('group.can-stop', { id }, callOptions)).catch(
-    (cause: unknown) => {
-      // The question changes nothing, so a lost connection only means that there is no answer.
-      if (!isRslError(cause, 'RSL_OUTCOME_UNKNOWN')) throw cause;
-      throw new RslError('RSL_UNREACHABLE', cause.message, { cause });
-    },
-  );
+  const ask = (node: AdminConnection) => node.call('group.can-stop', { id }, callOptions);
+  if (id !== undefined) return remote.withAnyNode(flags, ask);
+  return remote.withOneNode(flags, ask, '`can-stop ID`');
 }

@@ -4,7 +4,7 @@ import { InvalidOptionError, isRslError, RslError, stderrLogger } from '@rsl/cor
 import { type AdminConnection, type ConnectAdminOptions, connectAdmin } from '@rsl/node';
 import type { GroupOverview, MemberAddresses } from '@rsl/node';
 import type { OperationArgs, OperationName } from '@rsl/node/internal';
-import { connectOptionsOf, type RemoteFlags, withConnection } from '../common/remote.ts';
+import { connectOptionsOf, type RemoteFlags, withMember } from '../common/remote.ts';
 import { toFlagError } from '../common/tls-files.ts';
 import { parseMember } from '../members/member-list.ts';
 
@@ -144,7 +144,7 @@ export class RemoteGroup implements DashboardSource {
   /** Uses a connection of its own, so that a move to another member does not interrupt it. */
   #act<Name extends OperationName>(name: Name, args: OperationArgs<Name>) {
     const options = this.#optionsFor(this.#view?.node.address ?? '');
-    return withConnection(options, (node) => node.call(name, args, actionOptions));
+    return withMember(this.id, [options], (node) => node.call(name, args, actionOptions));
   }
 
   /** The certificate of a removed member stays valid, but that member must not get the password. */

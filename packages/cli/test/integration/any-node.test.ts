@@ -1,12 +1,15 @@
 /** `rsl` and `connectAdmin` with a local node, a node without a group, and a group on a host. */
 import fs from 'node:fs';
+import net from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connectAdmin, silentLogger as logger, startHost, startNode } from '@rsl/node';
+import { fileLog } from '@rsl/log-file';
 import getPort from 'get-port';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { exitCodeOf } from '../../src/common/failure.ts';
 import { box as machine } from '../machine.ts';
+import { directories, notes, store } from '../on-disk.ts';
 import { rsl, rslJson } from '../run.ts';
 
 const folder = fs.mkdtempSync(join(tmpdir(), 'rsl-cli-'));
@@ -37,7 +40,7 @@ test('values that JSON lacks survive a call, past an address that is down', asyn
     expect(await rsl('call', 'put', bad, ...flags).catch(exitCodeOf)).toBe(2);
   expect(await rsl('set-aside', ...flags)).toBe('');
   expect(await rslJson('set-aside', 'retry', '7', ...flags)).toEqual({ count: 0 });
-  await expect(rsl('snapshot', 'pause', ...flags)).rejects.toThrow('expected one address');
+  await expect(rsl('snapshot', 'pause', ...flags)).rejects.toThrow('name it with --node ID');
 });
 
 test('a node checks operations, and serves four snapshots at a time', async () => {
@@ -85,7 +88,16 @@ test('a group on a host is created, backed up, replayed, recovered and restored'
   const source = ['--data', dataDir, '--group', 'A/b'];
   const recover = ['recover', ...source, '--to', dataDir, '--new-group', 'recovered', '--yes'];
   await expect(rsl(...recover)).rejects.toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
+  const restore = ['restore', join(folder, 'backup'), '--data', dataDir];
+  await expect(rsl(...restore)).rejects.toThrow('--group');
+  await expect(rsl(...restore, '--group', 'x')).rejects.toHaveProperty(
+    'code',
+    'RSL_STORAGE_LOCKED',
+  );
   await host.close();
+  await expect(rsl(...restore, '--group', 'other')).rejects.toThrow('use another group name');
+  await expect(rsl(...restore.with(1, join(folder, 'none')), '--group', 'x')).rejects.toThrow();
+  expect(fs.readdirSync(join(dataDir, 'groups'))).toHaveLength(2);
 
   await expect(rsl('replay', '--data', dataDir)).rejects.toThrow('A/b, other');
   expect(await rslJson('replay', ...source)).toHaveProperty('slot');
@@ -98,4 +110,102 @@ test('a group on a host is created, backed up, replayed, recovered and restored'
     await rsl('init', ...on(group));
     expect(await rslJson('query', 'get', ...on(group))).toBe(value);
   }
+});
+
+function captureStderr(): () => string {
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  return () => write.mock.calls.map(([text]) => String(text)).join('');
+}
+
+test('a command for one node finds it by ID, and never acts on a random one', async () => {
+  const members = { 1: await freeAddress(), 2: await freeAddress() };
+  const start = async (id: number, listed: Record<number, string>) => {
+    const dataDir = join(folder, `member-${id}`);
+    const node = await startNode({ machine, id, members: listed, dataDir, logger });
+    onTestFinished(() => node.close());
+    return node;
+  };
+  const [, second] = await Promise.all([start(1, members), start(2, members)]);
+  const all = ['--address', Object.values(members).join()];
+  await rsl('init', ...all);
+  const balancer = net.createServer((socket) => {
+    const upstream = net.connect(Number(members[1].split(':')[1]), '127.0.0.1');
+    for (const end of [socket, upstream]) end.on('error', () => {});
+    socket.pipe(upstream).pipe(socket);
+  });
+  const port = await getPort();
+  await new Promise<void>((resolve) => balancer.listen(port, '127.0.0.1', resolve));
+  onTestFinished(() => void balancer.close());
+  const balanced = ['--address', `127.0.0.1:${port}`];
+  const stderr = captureStderr();
+
+  await expect(rsl('can-stop', ...balanced)).rejects.toThrow('is not its own address');
+  await expect(rsl('snapshot', 'pause', ...balanced)).rejects.toThrow('--node ID');
+  const paused = await rslJson('snapshot', 'pause', '--node', '2', ...balanced);
+  expect(paused).toEqual({ self: 2, isSavingPaused: true });
+  expect(second.snapshots.isSavingPaused).toBe(true);
+  await rsl('snapshot', 'list', '--node', '2', ...all);
+  expect(stderr()).toContain('member 2 has paused saving');
+  await expect(rsl('snapshot', 'list', '--node', '9', ...all)).rejects.toThrow('find member 9');
+
+  await rsl('members', 'remove', '9', ...all);
+  expect(stderr()).toContain('nothing was changed (not a member: 9)');
+  const address = await freeAddress();
+  await start(3, { ...members, 3: address });
+  await rsl('members', 'add', `3=${address}`, '--observer', ...all);
+  process.exitCode = 0;
+  await expect.poll(() => second.members.list().at(-1)).toMatchObject({ id: 3, role: 'observer' });
+});
+
+test('addresses of two groups with the same name are refused', async () => {
+  const addresses = [(await startLocal('old')).address, (await startLocal('new')).address];
+  const removal = rsl('members', 'remove', '2', '--address', addresses.join());
+  await expect(removal).rejects.toThrow('different groups');
+});
+
+test('a copy that loses its connection exits with 1, and keeps what it has', async () => {
+  const { address, node } = await startLocal('interrupted');
+  await node.snapshots.saveNow();
+  const open = node.snapshots.open.bind(node.snapshots);
+  node.snapshots.open = async (meta) => {
+    const reader = await open(meta);
+    const read = async (offset: number) => {
+      if (offset === 0) return reader.read(0, 8);
+      await node.close();
+      throw new Error('closed');
+    };
+    return { meta, read, verify: reader.verify.bind(reader), close: () => reader.close() };
+  };
+  const to = join(folder, 'partial');
+  expect(await rsl('snapshot', 'copy', '--to', to, '--address', address).catch(exitCodeOf)).toBe(1);
+  expect(fs.readdirSync(to).join()).toContain('partial');
+});
+
+test('replay reads the log that the node last used, and refuses an outdated copy', async () => {
+  const [data, log] = [join(folder, 'moved'), join(folder, 'fast-disk')];
+  const node = await startNode({ machine, dataDir: data, log: fileLog(log), logger });
+  await node.commands.put('first');
+  fs.cpSync(log, join(data, 'log'), { recursive: true });
+  await node.commands.put('second');
+  const slot = node.status().executedThrough;
+  await node.close();
+  const replayed = (await rslJson('replay', '--data', data)) as { slot: number };
+  expect(replayed.slot).toBeGreaterThanOrEqual(slot);
+  const stale = rsl('replay', '--data', data, '--log', join(data, 'log'));
+  await expect(stale).rejects.toThrow('the node last used');
+  fs.renameSync(log, `${log}-2`);
+  await expect(rsl('replay', '--data', data)).rejects.toThrow('pass its current path');
+  expect(await rslJson('replay', '--data', data, '--log', `${log}-2`)).toEqual(replayed);
+});
+
+test('each replay of a state on disk gets an empty directory, which is then deleted', async () => {
+  const [data, module] = [join(folder, 'on-disk'), join(import.meta.dirname, '../on-disk.ts')];
+  const node = await startNode({ machine: notes, dataDir: data, store: () => store(data), logger });
+  await node.commands.add('hello');
+  await node.close();
+  const replay = () => rslJson('replay', '--data', data, '--machine', module);
+  expect(await replay()).toEqual(await replay());
+  expect(new Set(directories).size).toBe(3);
+  expect(directories.filter((directory) => fs.existsSync(directory))).toEqual([data]);
 });

@@ -79,5 +79,5 @@ export const tooManyFailedSessionsError = (count: number): RslError =>
   new RslError(
     'RSL_TIMER_BACKLOG_FULL',
     `${count} calls of sessionEnded have failed and are set aside, so no session can open; fix ` +
-      'the hook, and retry or drop them with node.setAside',
+      'the hook, and retry or drop them with node.setAside or `rsl set-aside`',
   );

@@ -156,9 +156,11 @@ export const operations = {
     return { self: replica.id, ...replica.status().election };
   }),
 
-  'snapshot.list': reading(({ node: { snapshots } }) => ({
+  'snapshot.list': reading(({ node: { snapshots }, replica }) => ({
     stored: snapshots.list,
     inProgress: snapshots.operations,
+    isSavingPaused: snapshots.isSavingPaused,
+    failure: replica.status().alarms.find(({ kind }) => kind === 'snapshot-failed')?.message,
   })),
   'snapshot.save': changing(({ node }) => node.snapshots.saveNow()),
   'snapshot.fetch': changing(async ({ node }) => (await node.snapshots.fetchNow()) ?? null),

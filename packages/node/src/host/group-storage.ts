@@ -11,7 +11,7 @@
  * The caller must not run two operations on one group at the same time.
  */
 import fs from 'node:fs';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { InvalidOptionError, type Logger, RslError } from '@rsl/core';
 import type { OpenSharedLog } from '@rsl/log-file';
 import { type RestoredBackup, restoreBackup } from '@rsl/snapshot/offline';
@@ -34,6 +34,23 @@ const remove = (path: string): Promise<void> =>
   retryIfOpen(() => fs.promises.rm(path, { recursive: true, force: true }));
 const rename = (from: string, to: string): Promise<void> =>
   retryIfOpen(() => fs.promises.rename(from, to));
+
+/** Creates a group's directory, with the snapshot that `write` stores, entirely or not at all. */
+export async function writeGroupDirectory(
+  directory: string,
+  write: (snapshots: string) => Promise<RestoredBackup>,
+): Promise<RestoredBackup> {
+  const draft = directory + restoring;
+  try {
+    await remove(draft);
+    const restored = await write(join(draft, 'snapshots'));
+    await rename(draft, directory);
+    await syncDirectory(dirname(directory));
+    return { ...restored, location: directory + restored.location.slice(draft.length) };
+  } finally {
+    await remove(draft);
+  }
+}
 
 export class GroupStorage {
   readonly #dataDir: string;
@@ -124,18 +141,9 @@ export class GroupStorage {
       const problem = `this host already has group ${JSON.stringify(group)}`;
       throw new InvalidOptionError('group', `${problem}; delete it first, or use another name`);
     }
-    const directory = this.directoryOf(group);
-    const draft = directory + restoring;
-    return this.#withStorageErrors(async () => {
-      try {
-        const restored = await restoreBackup({ ...options, to: join(draft, 'snapshots') });
-        await rename(draft, directory);
-        await syncDirectory(this.#parent);
-        return { ...restored, location: directory + restored.location.slice(draft.length) };
-      } finally {
-        await remove(draft);
-      }
-    });
+    return this.#withStorageErrors(() =>
+      writeGroupDirectory(this.directoryOf(group), (to) => restoreBackup({ ...options, to })),
+    );
   }
 
   #has(group: string): boolean {

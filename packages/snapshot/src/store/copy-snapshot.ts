@@ -115,7 +115,8 @@ async function copyContent(store: FileSnapshotStore, options: CopySnapshotOption
   } catch (error) {
     // Keep the partial file only after an error of the caller's own `read`, such as a lost
     // connection. After any other error, nothing suggests that the same copy will be repeated.
-    const isResumable = !isRslError(error) && signal?.aborted !== true;
+    const isLost = isRslError(error, 'RSL_UNREACHABLE') || isRslError(error, 'RSL_OUTCOME_UNKNOWN');
+    const isResumable = (isLost || !isRslError(error)) && signal?.aborted !== true;
     await (isResumable ? writer.suspend() : writer.abort()).catch(() => {});
     throw error;
   }

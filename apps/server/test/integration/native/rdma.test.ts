@@ -47,7 +47,8 @@ test('a server with the RDMA transport bootstraps and serves clients', async () 
   const request = (...words: string[]): Promise<string> => callOnce(port, ...words);
   expect(await request('SET', 'key', 'kept')).toBe('OK');
   expect(await request('GET', 'key')).toBe('kept');
-  expect(await request('INFO')).toMatch(/rsl_members_1:role=\w+,address=rdma:127\.0\.0\.1:\d+,/);
+  const listed = await request('RSL.STATUS');
+  expect(listed).toMatch(/"rdma":"127\.0\.0\.1:\d+"/);
 });
 
 test('reports a missing shared key, or member addresses for another transport', async () => {
