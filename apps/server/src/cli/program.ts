@@ -91,9 +91,9 @@ function addReplicaOptions(command: Command): Command {
     .requiredOption('--id <n>', 'ID of this replica (1 to 65535)', parseReplicaId)
     .requiredOption('--client <host:port>', 'listen address for Redis clients', parseHostPort)
     .requiredOption('--data <directory>', 'directory for durable state, created if missing')
-    .option('--listen-rsl <host:port>', 'separate listen address for operators', parseHostPort)
     .option('--group <name>', 'group name, the same on all members', parseGroupName, 'default');
   addSecurityOptions(command.optionsGroup('Security:'));
+  command.option('--listen-rsl <host:port>', 'listen address for operators', parseHostPort);
   addMonitoringOptions(command);
   addClientOptions(command);
   addConsensusOptions(command);

@@ -179,14 +179,14 @@ test('a copy that loses its connection exits with 1, and keeps what it has', asy
   };
   const to = join(folder, 'partial');
   expect(await rsl('snapshot', 'copy', '--to', to, '--address', address).catch(exitCodeOf)).toBe(1);
-  expect(fs.readdirSync(to).join()).toContain('partial');
+  expect(fs.readdirSync(to).join()).toContain('copy-');
 });
 
 test('replay reads the log that the node last used, and refuses an outdated copy', async () => {
   const [data, log] = [join(folder, 'moved'), join(folder, 'fast-disk')];
   const node = await startNode({ machine, dataDir: data, log: fileLog(log), logger });
   await node.commands.put('first');
-  fs.cpSync(log, join(data, 'log'), { recursive: true });
+  fs.cpSync(log, join(data, 'log'), { recursive: true, filter: (path) => !path.includes('lock.') });
   await node.commands.put('second');
   const slot = node.status().executedThrough;
   await node.close();
