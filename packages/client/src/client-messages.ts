@@ -358,17 +358,8 @@ export function readClientFrame(frame: Frame): ClientMessage {
 function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientMessage {
   const next = (): Uint8Array => values.nextBytes(fields);
   switch (kind) {
-    case 'hello': {
-      const version = fields.u16();
-      const purpose = readBoolean(fields.u8()) && { isForAdmin: true as const };
-      const hello = { kind, version, ...purpose, group: textOf(next()) };
-      if (fields.remaining === 0) return hello;
-      const credentials = { username: textOf(next()), password: textOf(next()) };
-      return {
-        ...hello,
-        auth: { ...credentials, ...(fields.remaining > 0 && { ticket: next() }) },
-      };
-    }
+    case 'hello':
+      return readHello(fields, next);
     case 'welcome': {
       const replica = fields.u16();
       const sizes = { commandBytesMax: fields.u32(), multicallBytesMax: fields.u32() };
@@ -418,6 +409,15 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
     default:
       return unreachable(kind);
   }
+}
+
+function readHello(fields: Frame['fields'], next: () => Uint8Array): Hello {
+  const version = fields.u16();
+  const purpose = readBoolean(fields.u8()) && { isForAdmin: true as const };
+  const hello: Hello = { kind: 'hello', version, ...purpose, group: textOf(next()) };
+  if (fields.remaining === 0) return hello;
+  const credentials = { username: textOf(next()), password: textOf(next()) };
+  return { ...hello, auth: { ...credentials, ...(fields.remaining > 0 && { ticket: next() }) } };
 }
 
 const readTicket = (ticket: Uint8Array) => (ticket.length === 0 ? {} : { ticket });

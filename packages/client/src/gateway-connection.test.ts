@@ -483,7 +483,7 @@ test('closes a client whose unread results exceed the budget of all connections'
   for (const { handshake, proposed, receive, state, turn } of clients) {
     handshake();
     state.isWritable = false;
-    receive(commands(1, ...'abcdefghijklmnopqrstu'));
+    receive(commands(1, ...'abcdefghijklmnopqrstu'.split('')));
     // Together, the clients exceed the 32 MiB that the results of one slot may take.
     for (let i = 0; i < 20; i += 1) proposed[0]?.results.result(i, new Uint8Array(1_000_000));
     await turn();

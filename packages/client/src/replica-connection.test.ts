@@ -57,7 +57,7 @@ function createFixture(addresses: readonly string[] = ['a', 'b', 'c'], auth?: Cr
     connectTo: 'leader',
     timings: defaultClientTimings,
     clock,
-    runningMs: clock.nowMs,
+    runningMs: () => clock.nowMs(),
     random: new SeededRandom(1),
     on: {
       up: ({ replica }) => void events.push(`up ${replica}`),

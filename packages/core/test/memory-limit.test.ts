@@ -130,7 +130,7 @@ test('a slot in each of 500 groups does not add up all results 500 times', () =>
   const shared = SharedHeap.of(heapOf(128 * MiB));
   let visits = 0;
   for (let i = 0; i < 500; i += 1) {
-    const table = Object.defineProperty({}, 'bytes', { get: () => 0 * (visits += 1) });
+    const table = Object.defineProperty({}, 'bytes', { get: () => ((visits += 1), 0) });
     shared.sessionTables.add(table as SessionTable);
   }
   for (let i = 0; i < 500; i += 1) shared.limitResults(/* nowMs */ i / 50);

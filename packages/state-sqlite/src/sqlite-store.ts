@@ -277,7 +277,7 @@ function checkVersion(): void {
   const actual = db.prepare('SELECT sqlite_version()').pluck().get();
   db.close();
   if (actual === sqliteVersion) return;
-  const problem = `every replica must run SQLite ${sqliteVersion}, but this one has ${actual}`;
+  const problem = `every replica must run SQLite ${sqliteVersion}, but this is ${String(actual)}`;
   const advice = 'install the version of better-sqlite3 that @rsl/state-sqlite depends on';
   throw new RslError('RSL_UNSUPPORTED_ENVIRONMENT', `${problem}; ${advice}`);
 }

@@ -10,7 +10,11 @@
 import { type IndexKey, indexKeyOf } from '@rsl/bytes';
 import { type Cursor, MalformedError } from '../encoding.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
-import type { Keyspace } from './keyspace.ts';
+
+/** The part of the keyspace that reads values. */
+export interface ValueFinder {
+  find(key: string): { readonly value: unknown } | undefined;
+}
 
 /** What a blocking command waits for. */
 export interface BlockingRequest {
@@ -38,7 +42,7 @@ export interface BlockingRequest {
   /** The arguments with which the command executes once `key` has items. They name no other key. */
   argumentsFor(key: string): readonly string[];
   /** For XREAD: returns the request with each `$` resolved in `keyspace`. May throw CommandError. */
-  resolve?(keyspace: Keyspace): BlockingRequest;
+  resolve?(keyspace: ValueFinder): BlockingRequest;
 }
 
 export interface WaitingCommand {

@@ -30,7 +30,11 @@ export function addCallCommands(root: Command): void {
       .action(async (callName: string, json: string | undefined, flags: CallFlags) => {
         const call = { name: callName, args: json === undefined ? undefined : parseValue(json) };
         const client = connectClient(flags);
-        await use(client.client, call, flags).finally(() => client.close());
+        try {
+          await use(client.client, call, flags);
+        } finally {
+          await client.close();
+        }
       });
   add('call', 'Executes a command once, and prints its result.', async (client, call, flags) =>
     printValue(await client.propose(call, { timeoutMs: 1_000 * flags.timeout }), flags),

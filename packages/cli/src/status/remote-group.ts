@@ -157,7 +157,10 @@ export class RemoteGroup implements DashboardSource {
 /** Converts addresses in the syntax of `rsl members add`, as the dashboard sends them. */
 export function parseMemberAddresses(members: MemberAddresses): MemberAddresses {
   try {
-    const parse = ([id, text]: [string, unknown]) => [id, parseMember(`${id}=${text}`).addresses];
+    const parse = ([id, text]: [string, unknown]) => [
+      id,
+      parseMember(`${id}=${String(text)}`).addresses,
+    ];
     return Object.fromEntries(Object.entries(members).map(parse));
   } catch (error) {
     throw new InvalidOptionError('address', (error as Error).message);

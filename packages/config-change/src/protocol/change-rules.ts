@@ -147,7 +147,7 @@ const haveSameIdAndAddresses = (a: Member, b: Member): boolean =>
   Object.keys({ ...a.addresses, ...b.addresses }).every((k) => a.addresses[k] === b.addresses[k]);
 
 export const isEmptyEdit = ({ cookie, ...lists }: MembersEdit): boolean =>
-  cookie === undefined && Object.values(lists).every((list = []) => list.length === 0);
+  cookie === undefined && Object.values(lists).every((list?: readonly unknown[]) => !list?.length);
 
 type Members = Map<ReplicaId, Member>;
 

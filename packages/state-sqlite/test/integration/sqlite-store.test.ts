@@ -210,8 +210,11 @@ test('the encoding of a snapshot keeps unusual values and large rows', async () 
   await using tested = await testMachine(machine, { store });
   const values = `-0.0, 1.0, 9e999, -9223372036854775808, 1, '', x'', CAST(x'efbbbf00ff' AS TEXT),
     printf('%.*c', 700000, 'x') || 'y', zeroblob(300000)`;
-  const columns = [...'abcdefghij'];
-  await tested.commands.run([`CREATE TABLE t (${columns})`, `INSERT INTO t VALUES (${values})`]);
+  const columns = 'abcdefghij'.split('');
+  await tested.commands.run([
+    `CREATE TABLE t (${columns.join()})`,
+    `INSERT INTO t VALUES (${values})`,
+  ]);
   const cells = columns.map((name) => `typeof(${name}), hex(${name})`);
   const select = `SELECT a, ${cells.join()} FROM t`;
   const before = await tested.queries.all(select);

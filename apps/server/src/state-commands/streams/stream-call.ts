@@ -8,6 +8,7 @@ import type { Args } from '../../args.ts';
 import { type LazyString, nullReplySink, type ReplySink } from '../../resp/reply-sink.ts';
 import { wrongType } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
+import type { ValueFinder } from '../../state/waiter-registry.ts';
 import { memoryModel } from '../../state/memory-model.ts';
 import { Stream } from '../../state/streams/stream.ts';
 import {
@@ -38,7 +39,7 @@ const idReplyBytes = 48;
 const integerReplyBytes = 23;
 
 /** Returns the stream at `key`, or undefined if the key is missing. Throws for another type. */
-export function findStream(keyspace: Keyspace, key: string): Stream | undefined {
+export function findStream(keyspace: ValueFinder, key: string): Stream | undefined {
   const value = keyspace.find(key)?.value;
   if (value === undefined || value instanceof Stream) return value;
   throw new CommandError(wrongType);

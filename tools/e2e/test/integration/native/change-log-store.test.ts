@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { nvmLog } from '@rsl/log-nvm';
 import { connect } from '@rsl/node';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { bank } from '../../../../../packages/node/test/bank.ts';
+import type { bank } from '../../../../../packages/node/test/bank.ts';
 import { patiently, TestGroup } from '../../../../../packages/node/test/test-group.ts';
 
 const ids = [1, 2, 3];
