@@ -1,16 +1,11 @@
 /** A module for `--machine` with a state on disk. */
 import { defineMachine, onDisk } from '@rsl/node';
-import { SqliteStore } from '../../state-sqlite/src/index.ts';
+import { CounterStore } from '../../node/test/counter-store.ts';
 
-export const notes = defineMachine({
-  state: onDisk<SqliteStore>(),
-  migrate: { 2: (db) => db.exec('CREATE TABLE notes (text TEXT)') },
-  commands: { add: (db, text: string) => db.get('INSERT INTO notes VALUES (?) RETURNING 1', text) },
+/** Vitest and Node each load this file, and must find the same source text in its functions. */
+export const storedCounter = defineMachine({
+  state: onDisk<CounterStore>(),
+  commands: { add: (counter) => ++counter.total },
 });
 
-export const directories: string[] = [];
-
-export function store(directory: string): SqliteStore {
-  directories.push(directory);
-  return new SqliteStore(`${directory}/notes.sqlite`);
-}
+export const store = (directory: string) => new CounterStore(`${directory}/counter.json`);

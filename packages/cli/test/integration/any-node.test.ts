@@ -9,7 +9,7 @@ import getPort from 'get-port';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { exitCodeOf } from '../../src/common/failure.ts';
 import { box as machine } from '../machine.ts';
-import { directories, notes, store } from '../on-disk.ts';
+import { store, storedCounter } from '../on-disk.ts';
 import { rsl, rslJson } from '../run.ts';
 
 const folder = fs.mkdtempSync(join(tmpdir(), 'rsl-cli-'));
@@ -201,11 +201,18 @@ test('replay reads the log that the node last used, and refuses an outdated copy
 
 test('each replay of a state on disk gets an empty directory, which is then deleted', async () => {
   const [data, module] = [join(folder, 'on-disk'), join(import.meta.dirname, '../on-disk.ts')];
-  const node = await startNode({ machine: notes, dataDir: data, store: () => store(data), logger });
-  await node.commands.add('hello');
+  const node = await startNode({
+    machine: storedCounter,
+    dataDir: data,
+    store: () => store(data),
+    logger,
+  });
+  await node.commands.add();
   await node.close();
+  const scratch = fs.mkdtempSync(join(folder, 'scratch-'));
+  vi.stubEnv('TMPDIR', scratch);
+  onTestFinished(() => void vi.unstubAllEnvs());
   const replay = () => rslJson('replay', '--data', data, '--machine', module);
   expect(await replay()).toEqual(await replay());
-  expect(new Set(directories).size).toBe(3);
-  expect(directories.filter((directory) => fs.existsSync(directory))).toEqual([data]);
+  expect(fs.readdirSync(scratch)).toEqual([]);
 });
