@@ -58,7 +58,7 @@ test('a flag overrides a variable, which overrides the file; the narrower scope 
 
 test('--config overrides RSL_CONFIG, before or after the command, and may be JSON', async () => {
   const file = '{"address": "a:1", "commands": {"leader": {"timeout": 7}}}';
-  for (const line of [`--config ${path} leader`, `leader show --config ${path}`]) {
+  for (const line of [`--config ${path} leader transfer`, `leader transfer --config ${path}`]) {
     expect(await parse(line, file, { RSL_CONFIG: '/none' })).toMatchObject({ timeout: 7 });
   }
 });
@@ -115,7 +115,7 @@ test('`recover` does not inherit --accept-mismatch-at', async () => {
 
 test("a new user does not get the operator's own password", async () => {
   const flags = await parse('users add a --role admin', 'users-file: /u\npassword-file: /mine');
-  expect(flags).toEqual({ usersFile: '/u', role: 'admin', replace: false });
+  expect(flags).toEqual({ usersFile: '/u', role: 'admin', replace: false, json: false });
 });
 
 test.for([
@@ -130,7 +130,7 @@ test.for([
   ['commands: { stats: {} }', {}, 'unknown command; did you mean status?'],
   ['commands: { backup: { window: 1 } }', {}, 'commands.backup.window in FILE: unknown key'],
   ['commands: SECRET', {}, 'commands in FILE: expected a mapping'],
-  ['id: SECRET', {}, 'FILE: invalid YAML or JSON (DUPLICATE_KEY in line 5)'],
+  ['id: SECRET', {}, 'FILE: invalid YAML or JSON (DUPLICATE_KEY in line 6)'],
   ['group: *SECRET', {}, 'FILE: invalid YAML or JSON'],
   ['', { RSL_CONFIG: '/none' }, '(--config is set by RSL_CONFIG)'],
   ['', { RSL_CONFIG: '' }, "'--id <n>' not specified; pass it, set RSL_ID"],
@@ -167,5 +167,6 @@ test('no variable names two flags', () => {
 
 test('refuses a config file or a secret that is too large', async () => {
   expect(await parse('start', host + '#'.repeat(2 ** 16))).toMatch(/^2 .*--config: .*64 KiB/);
-  expect(await parse('status --password-file /dev/zero', host)).toMatch(/^2 .*16 MiB/);
+  const flags = (await parse('status --password-file /dev/zero', host)) as RemoteFlags;
+  expect(() => connectOptionsOf(flags.address[0] as HostPort, flags)).toThrow('16 MiB');
 });
