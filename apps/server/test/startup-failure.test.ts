@@ -1,7 +1,6 @@
 /** A replica failure that happens while the server is still starting. */
 import { RslError } from '@rsl/core';
 import { expect, test, vi } from 'vitest';
-import { LogSink } from '../src/cli/log-sink.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { createProgram } from '../src/cli/program.ts';
 import { startServer } from '../src/cli/start.ts';
@@ -13,16 +12,17 @@ vi.mock('@rsl/core', async (load) => {
   return { ...(await load<object>()), startReplica };
 });
 
-/** Emits `stopped` once, in the turn after `fail`, to the listeners registered by then. */
+/** Emits its failure once, in the turn after `fail`, to the listeners registered by then. */
 class FailingReplica extends FakeReplica {
   fail(error: RslError): void {
-    setImmediate(() => this.emit('stopped', { error }));
+    setImmediate(() => {
+      if (this.listenerCount('error') > 0) this.emit('error', error);
+      this.emit('stopped', { error });
+    });
   }
 }
 
-test('the process exits if the replica stops before clients are served', async () => {
-  const exit = vi.spyOn(process, 'exit').mockReturnValue(undefined as never);
-  const writeStderr = vi.spyOn(LogSink.prototype, 'write').mockReturnValue();
+test('the start fails if the replica stops before clients are served', async () => {
   startReplica.mockImplementation(async () => {
     const replica = new FailingReplica(new KeyValueMachine(1_000));
     replica.fail(new RslError('RSL_STORAGE_FAILED', 'the disk is gone'));
@@ -30,11 +30,10 @@ test('the process exits if the replica stops before clients are served', async (
   });
   const args = ['--listen', '127.0.0.1:0', '--data', '/nowhere', '--log-level', 'silent'];
   // Resolving `localhost` delays listening until after the replica has stopped.
-  await createProgram({
+  args.push('--listen-rsl', 'localhost:0');
+  const starting = createProgram({
     start: startServer,
     join: async () => {},
   }).parseAsync(['start', '--id', '1', '--client', 'localhost:0', ...args], { from: 'user' });
-  await vi.waitFor(() => expect(exit).toHaveBeenCalledWith(1), 20_000);
-  expect(String(writeStderr.mock.calls[0]?.[0])).toContain('RSL_STORAGE_FAILED');
-  vi.restoreAllMocks();
+  await expect(starting).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
 });
