@@ -3,7 +3,6 @@ import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_pro
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import type { ReplicaStatus } from '@rsl/core';
 import { freePortRange } from './ports.ts';
 
 const main = fileURLToPath(new URL('./main.mjs', import.meta.url));
@@ -61,8 +60,8 @@ export function redisCli(port: number, ...args: string[]): string {
 }
 
 export function leaderPort(): number {
-  const { leader } = JSON.parse(redisCli(clientPorts[0], 'rsl.status')) as ReplicaStatus;
-  return clientPorts[(leader ?? 1) - 1] as number;
+  const [, leader = 1] = /^rsl_leader:(\d+)/m.exec(redisCli(clientPorts[0], 'info', 'rsl')) ?? [];
+  return clientPorts[Number(leader) - 1] as number;
 }
 
 /** Returns the requests per second of each test, by name. Throws if any test fails. */

@@ -76,7 +76,7 @@ async function agreeOnLeader() {
   if (statuses.includes(undefined)) return false;
   // A replica that was removed in an earlier run never learns who leads.
   const [newest] = statuses.toSorted((a, b) => b.configuration - a.configuration);
-  if (newest.configuration === 0) return createGroupOnce();
+  if (newest.configuration === 0) return createGroupOnce(newest.group);
   if (!existsSync(createdFile)) writeFileSync(createdFile, 'The group has been created.\n');
   const voters = newest.members.filter(({ role }) => role === 'voter');
   const absent = voters.filter(({ id }) => id > settings.replicas);
@@ -93,8 +93,8 @@ async function agreeOnLeader() {
 }
 
 /** Runs `rsl-server init`, unless the data directory has had a group before. Returns false. */
-async function createGroupOnce() {
-  const args = [main, 'init', '--address', `127.0.0.1:${replicas[0].peerPort}`];
+async function createGroupOnce(group) {
+  const args = [main, 'init', '--group', group, '--address', `127.0.0.1:${replicas[0].peerPort}`];
   const failure = existsSync(createdFile)
     ? `The replicas have lost their data. To start again, delete ${settings.displayedData}.`
     : await promisify(execFile)(process.execPath, args).then(
@@ -127,8 +127,7 @@ function reportProgress(describe) {
 }
 
 function printSummary(status, url) {
-  const { leader } = status;
-  const keys = status.server.keys;
+  const { keys, leader } = status;
   console.log(
     `The cluster is ready${keys > 0 ? `, with ${pluralize(keys, 'key')} from the last run` : ''}.`,
   );
@@ -274,7 +273,7 @@ function pluralize(number, noun) {
   return `${number} ${noun}${number === 1 ? '' : 's'}`;
 }
 
-/** Returns the reply to RSL.STATUS, or undefined if the replica does not reply. */
+/** Returns what INFO says about a replica, or undefined if the replica does not reply. */
 function fetchStatus(port) {
   return new Promise((settle) => {
     let reply = '';
@@ -285,10 +284,9 @@ function fetchStatus(port) {
         console.log('The demo has no credentials. To use TLS or users, run rsl-server directly.');
         void stop(1);
       }
-      const status = parseJson(reply.slice(reply.indexOf('\n') + 1));
-      settle(status.server === undefined ? undefined : status);
+      settle(parseInfo(reply));
     };
-    socket.on('connect', () => socket.end('RSL.STATUS\r\n'));
+    socket.on('connect', () => socket.end('INFO rsl keyspace\r\n'));
     socket.on('data', (bytes) => {
       reply += bytes;
     });
@@ -296,6 +294,21 @@ function fetchStatus(port) {
     socket.on('error', end);
     socket.on('timeout', end);
   });
+}
+
+function parseInfo(reply) {
+  // The keyspace is the last section, so a reply without it is incomplete.
+  if (!reply.includes('# Keyspace')) return undefined;
+  const field = (name) => new RegExp(`^rsl_${name}:(.*)`, 'm').exec(reply)[1];
+  const members = [...reply.matchAll(/^rsl_member_(\d+):.*?,role=([\w-]+)/gm)];
+  return {
+    group: field('group'),
+    self: Number(field('id')),
+    leader: Number(field('leader')) || undefined,
+    configuration: Number(field('configuration')),
+    members: members.map(([, id, role]) => ({ id: Number(id), role })),
+    keys: Number(/^db0:keys=(\d+)/m.exec(reply)?.[1] ?? 0),
+  };
 }
 
 function parseJson(text) {

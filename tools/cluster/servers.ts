@@ -155,11 +155,17 @@ export class ServerProcess {
     const node = await connectAdmin({
       address: this.address,
       tls: this.options.certificates?.admin,
+      ...options,
     });
     return node
       .call(name, args, options ?? { timeoutMs: hangTimeoutMs })
       .finally(() => node.close()) as never;
   };
+
+  /** Waits for a server that is busy, or behind a slow link. */
+  status(): Promise<ReplicaStatus> {
+    return this.call('node.status', {}, { timeoutMs: hangTimeoutMs });
+  }
 
   /** This server's entry in a `--members` list. */
   get memberSpec(): string {
@@ -187,9 +193,24 @@ export class ServerProcess {
   }
 }
 
-export async function fetchStatus(client: Redis): Promise<ReplicaStatus> {
-  return JSON.parse(String(await client.call('RSL.STATUS'))) as ReplicaStatus;
+/** Parses the reply to `INFO rsl`. */
+export function parseInfo(reply: unknown) {
+  const field = (name: string): string => {
+    const value = new RegExp(`^rsl_${name}:(.*)`, 'm').exec(String(reply))?.[1];
+    if (value !== undefined) return value;
+    throw new Error(`the reply to INFO has no rsl_${name}: ${JSON.stringify(reply)}`);
+  };
+  return {
+    leader: Number(field('leader')) || undefined,
+    state: field('state'),
+    executedThrough: Number(field('executed_through')),
+    health: field('health'),
+    logMode: field('log_mode'),
+  };
 }
+
+/** Uses the client's connection, so it is cheaper to poll than `ServerProcess.status`. */
+export const fetchInfo = async (client: Redis) => parseInfo(await client.call('INFO', 'rsl'));
 
 export const portsPerServer = 3;
 
@@ -259,7 +280,7 @@ export async function waitForLeader(
 ): Promise<number> {
   let leader = 0;
   const agree = async (): Promise<boolean> => {
-    const statuses = await Promise.all(clients.map((client) => fetchStatus(client)));
+    const statuses = await Promise.all(clients.map((client) => fetchInfo(client)));
     leader = statuses[0]?.leader ?? 0;
     return leader !== 0 && statuses.every((status) => status.leader === leader);
   };

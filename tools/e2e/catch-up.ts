@@ -15,7 +15,7 @@ import {
   portsPerServer,
   createGroup,
   createServers,
-  fetchStatus,
+  fetchInfo,
 } from '../cluster/servers.ts';
 import { parseIntegerOption } from './suite.ts';
 
@@ -68,7 +68,7 @@ try {
   await write(commands);
   const pausedMs = performance.now() - pausedAtMs;
 
-  const lastMissedSlot = (await fetchStatus(leaderClient)).executedThrough;
+  const lastMissedSlot = (await fetchInfo(leaderClient)).executedThrough;
   follower.signal('SIGCONT');
   const resumedAtMs = performance.now();
   let isWriting = true;
@@ -81,13 +81,13 @@ try {
   })();
   const followerClient = clients[follower.id - 1] ?? leaderClient;
   await pWaitFor(async () => {
-    return (await fetchStatus(followerClient)).executedThrough >= lastMissedSlot;
+    return (await fetchInfo(followerClient)).executedThrough >= lastMissedSlot;
   }, waitOptions('the follower to execute the commands that it missed'));
   const caughtUpMs = performance.now() - resumedAtMs;
   await pWaitFor(async () => {
     const [leaderStatus, followerStatus] = await Promise.all([
-      fetchStatus(leaderClient),
-      fetchStatus(followerClient),
+      fetchInfo(leaderClient),
+      fetchInfo(followerClient),
     ]);
     return followerStatus.executedThrough + 200 >= leaderStatus.executedThrough;
   }, waitOptions('the follower to come within 200 slots of the leader'));

@@ -18,7 +18,7 @@ import {
   type ServerProcess,
   createGroup,
   createServers,
-  fetchStatus,
+  fetchInfo,
 } from '../cluster/servers.ts';
 import {
   checkSpeedOption,
@@ -126,8 +126,8 @@ async function runRound(round: number, kind: FaultKind): Promise<void> {
   revertFault(victim, kind);
   const hasCaughtUp = async (): Promise<boolean> => {
     const [victimStatus, peerStatus] = await Promise.all([
-      fetchStatus((loads[victim] as WriteLoad).client),
-      fetchStatus((survivorLoads[0] as WriteLoad).client),
+      fetchInfo((loads[victim] as WriteLoad).client),
+      fetchInfo((survivorLoads[0] as WriteLoad).client),
     ]);
     return (
       victimStatus.leader === peerStatus.leader &&

@@ -15,9 +15,9 @@ import { freePortRange } from '../cluster/ports.ts';
 import {
   createGroup,
   createServers,
-  fetchStatus,
   median,
   portsPerServer,
+  type ServerProcess,
   waitForLeader,
 } from '../cluster/servers.ts';
 import {
@@ -111,5 +111,6 @@ async function findEmptyLeader(): Promise<Redis> {
 }
 
 async function fetchBallot(client: Redis): Promise<string> {
-  return JSON.stringify((await fetchStatus(client)).ballot);
+  const server = servers[clients.indexOf(client)] as ServerProcess;
+  return JSON.stringify((await server.status()).ballot);
 }

@@ -18,7 +18,7 @@ import { freePortRange } from '../cluster/ports.ts';
 import {
   createGroup,
   createServers,
-  fetchStatus,
+  fetchInfo,
   median,
   portsPerServer,
   type ServerProcess,
@@ -124,7 +124,7 @@ async function restart(victim: ServerProcess, signal: keyof typeof pausesMs): Pr
   load.longestMs = 0;
   await victim.stop(signal);
   // On a busy machine, this tells a slow handover from one that did not happen.
-  const { leader = victim.id } = await fetchStatus(survivors[0] as Redis);
+  const { leader = victim.id } = await fetchInfo(survivors[0] as Redis);
   if (signal === 'SIGTERM' && leader === victim.id) console.log(`${victim.id} did not hand over`);
   await waitForCommands();
   const untilStartMs = Math.round(load.longestMs);
@@ -154,8 +154,8 @@ async function waitUntilSafeToStop(server: ServerProcess): Promise<void> {
 
 async function waitForCatchUp(restarted: Redis, peer: Redis): Promise<void> {
   const hasCaughtUp = async (): Promise<boolean> => {
-    const { executedThrough } = await fetchStatus(peer);
-    const status = await fetchStatus(restarted);
+    const { executedThrough } = await fetchInfo(peer);
+    const status = await fetchInfo(restarted);
     return status.leader !== undefined && status.executedThrough + 100 >= executedThrough;
   };
   await pWaitFor(() => hasCaughtUp().catch(() => false), waitOptions('a restarted server'));

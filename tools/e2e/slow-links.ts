@@ -18,7 +18,7 @@ import { freePortRange } from '../cluster/ports.ts';
 import {
   createGroup,
   createServers,
-  fetchStatus,
+  fetchInfo,
   portsPerServer,
   type ServerProcess,
   waitForLeader,
@@ -96,17 +96,17 @@ async function writeLarge(group: Group, through: Member, count: number): Promise
 }
 
 async function waitForFollower({ connect, follower, leader }: Group): Promise<void> {
-  const { executedThrough } = await fetchStatus(await connect(leader));
+  const { executedThrough } = await fetchInfo(await connect(leader));
   const client = await connect(follower);
   const hasCaughtUp = async (): Promise<boolean> =>
-    (await fetchStatus(client)).executedThrough >= executedThrough;
+    (await fetchInfo(client)).executedThrough >= executedThrough;
   await pWaitFor(() => hasCaughtUp().catch(() => false), waitOptions('the follower', 200));
 }
 
 /** Runs `work` alongside small writes and linearizable reads. Returns true if all went well. */
 async function measure(name: string, group: Group, work: () => Promise<unknown>): Promise<boolean> {
   const client = await group.connect(group.leader);
-  const before = await fetchStatus(client);
+  const before = await group.leader.server.status();
   const errors: string[] = [];
   const onError = (error: Error): void => void errors.push(error.message);
   let isWorking = true;
@@ -126,7 +126,7 @@ async function measure(name: string, group: Group, work: () => Promise<unknown>)
   const tookMs = Math.round(performance.now() - startMs);
   isWorking = false;
   const [slowestWriteMs, slowestReadMs] = await Promise.all(small);
-  const elections = (await fetchStatus(client)).ballot.round - before.ballot.round;
+  const elections = (await group.leader.server.status()).ballot.round - before.ballot.round;
   console.log(JSON.stringify({ name, tookMs, slowestWriteMs, slowestReadMs, elections, errors }));
   return elections === 0 && errors.length === 0;
 }

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
-import type { ReplicaStatus } from '@rsl/core';
 import pWaitFor from 'p-wait-for';
 import { RedisClient } from '../../apps/server/test/redis-client.ts';
 import { RespError, type RespValue } from '../../apps/server/test/resp-reader.ts';
@@ -98,9 +97,6 @@ async function call(client: RedisClient, words: readonly string[]): Promise<Resp
 const textOf = async (client: RedisClient, ...words: readonly string[]): Promise<string> =>
   (await call(client, words)) as string;
 
-export const statusOf = async (client: RedisClient): Promise<ReplicaStatus> =>
-  JSON.parse(await textOf(client, 'RSL.STATUS')) as ReplicaStatus;
-
 /** Sends the commands of one phase, and leaves a blocked client and a subscriber connected. */
 async function sendCommands(port: number, client: RedisClient, phase: Phase): Promise<void> {
   for (const command of [...writes, ...transaction]) await call(client, wordsOf(command, phase));
@@ -129,7 +125,8 @@ export async function writeServerFixture(folder: string, scratch: string, kind: 
     const client = await RedisClient.connect(port);
     await sendCommands(port, client, 'snapshot');
     await runCli('backup', '--to', join(folder, 'backup'), '--address', first);
-    await pWaitFor(async () => (await statusOf(client)).firstSlot > 1);
+    const server = servers[0] as ServerProcess;
+    await pWaitFor(async () => (await server.call('node.status')).firstSlot > 1);
     await runCli('members', 'remove', '2', '--address', first);
     await sendCommands(port, client, 'log');
     const sha = await textOf(client, 'SCRIPT', 'LOAD', script);

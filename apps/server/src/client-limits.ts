@@ -12,14 +12,12 @@ export const defaultClientLimits = {
    * arrive while the process is short of file descriptors.
    */
   connectionsMax: 4_096,
-  /**
-   * A surplus connection is refused unless it sends an admin or `RSL.*` command within this time.
-   */
+  /** A surplus connection is refused unless it sends an admin command within this time. */
   surplusMsMax: 250,
   /** The maximum number of surplus connections that have not yet sent such a command. */
   surplusConnectionsMax: 32,
   /**
-   * The maximum number of surplus connections that stay open because they sent an admin or `RSL.*`
+   * The maximum number of surplus connections that stay open because they sent an admin
    * command. At the limit, a new connection evicts an old one.
    */
   operatorConnectionsMax: 8,

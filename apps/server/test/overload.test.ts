@@ -58,7 +58,7 @@ test('an operator gets into a full server, but cannot use the data', async () =>
   });
   await (await tested.client()).call('PING');
   const operator = await tested.client();
-  expect(await operator.call('RSL.STATUS')).toContain('"group"');
+  expect(await operator.call('CLIENT', 'LIST')).toContain('id=1 ');
   const [first] = [await tested.client(), await tested.client()];
   expect(await first.reply()).toEqual(full);
   expect(await operator.call('CLIENT', 'LIST')).toContain('id=1 ');

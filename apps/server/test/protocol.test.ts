@@ -312,12 +312,7 @@ test('answers the introspection commands that clients and benchmarks send', asyn
   );
   expect(await client.call('CLIENT', 'ID')).toBe(1);
   expect(await client.call('SELECT', 1)).toEqual(respError('ERR DB index is out of range'));
-  const status = await client.call('RSL.STATUS');
-  expect(typeof status === 'string' && JSON.parse(status)).toMatchObject({
-    group: 'fake',
-    state: 'leader',
-    server: { keys: 0 },
-  });
+  expect(await client.call('INFO', 'rsl')).toMatch(/rsl_group:fake\r.*rsl_state:leader\r/s);
 });
 
 test('QUIT closes the connection after all earlier commands are answered', async () => {

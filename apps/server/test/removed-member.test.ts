@@ -38,7 +38,7 @@ test('a non-member learns nothing, and cannot log in', async () => {
   const { connectAs, passwordChecks } = await start(1, [1, 2]);
   const client = await connectAs(3);
   const refused = { text: expect.stringMatching(/^NOPERM/) };
-  const attempts = [logIn, ['HELLO', 3, ...logIn], ['RSL.STATUS']];
+  const attempts = [logIn, ['HELLO', 3, ...logIn], ['INFO']];
   expect(await client.pipeline(...attempts)).toEqual([refused, refused, refused]);
   expect(passwordChecks).not.toHaveBeenCalled();
 });

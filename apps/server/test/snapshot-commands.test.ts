@@ -24,9 +24,8 @@ const savedSnapshotOf = (slot: number): SavedSnapshot => ({
   location: `/data/${slot}`,
 });
 
-/** Has a 1,000-byte snapshot for each of slots 1 to 6. The test decides when a save ends. */
+/** The test decides when a save ends. */
 class FakeSnapshots {
-  readonly list = [6, 5, 4, 3, 2, 1].map(metaOf);
   operations: Snapshots['operations'] = [];
   /** Settles the most recent save. */
   #waiter: { resolve: (saved: SavedSnapshot) => void; reject: (error: Error) => void } | undefined;
@@ -88,22 +87,14 @@ test('a failed save is reported in its reply and in INFO', async () => {
   fake.failSave(error);
   expect(textOf(await saving)).toBe('RSL_STORAGE_FULL disk full');
   expect(textOf(await client.call('INFO', 'persistence'))).toContain('rdb_last_bgsave_status:err');
-  expect(admin.status).toMatchObject({ lastError: 'disk full' });
 });
 
-test('the status has the progress of a copy and a load until they finish', async () => {
-  const { admin, fake } = await startServer();
-  const meta = metaOf(9);
-  fake.operations = [
-    { kind: 'copying', slot: 9, bytes: 400, bytesTotal: 1_000 },
-    { kind: 'loading', slot: 8, bytes: 100, bytesTotal: 1_000 },
-  ];
-  expect(admin.status.inProgress).toEqual(fake.operations);
-  fake.operations = [];
-  admin.onProgress({ kind: 'copied', meta });
-  admin.onProgress({ kind: 'loaded', meta: metaOf(8) });
-  expect(admin.status.inProgress).toEqual([]);
-  expect(admin.status.counters).toMatchObject({ copied: 1, loaded: 1 });
+test('INFO reports a save in progress, but not a copy', async () => {
+  const { client, fake } = await startServer();
+  fake.operations = [{ kind: 'copying', slot: 9, bytes: 400, bytesTotal: 1_000 }];
+  expect(await client.call('INFO', 'persistence')).toContain('rdb_bgsave_in_progress:0');
+  fake.operations = [{ kind: 'saving', slot: 9, bytes: 400, bytesTotal: 1_000 }];
+  expect(await client.call('INFO', 'persistence')).toContain('rdb_bgsave_in_progress:1');
 });
 
 test('rejects invalid arguments', async () => {

@@ -98,16 +98,11 @@ test('a server refuses a snapshot that was saved in a later version', async () =
   );
 });
 
-test('INFO and RSL.STATUS show the versions and the alarms', async () => {
+test('INFO shows the versions and the alarms', async () => {
   expect(await client.call('INFO', 'rsl')).toContain('rsl_alarms:0\r\n');
   server.replica.alarms = [{ kind: 'clock-skew', member: 2, message: 'correct that clock' }];
   const info = await client.call('INFO', 'rsl');
   expect(info).toContain('rsl_server_application_version:1\r\nrsl_group_application_version:1');
   expect(info).toContain('connected=1,application_version=1');
   expect(info).toContain('rsl_alarm_0:kind=clock-skew,member=2,message=correct that clock\r\n');
-  expect(JSON.parse((await client.call('RSL.STATUS')) as string)).toMatchObject({
-    alarms: server.replica.alarms,
-    settings: { applicationVersion: 1 },
-    server: { applicationVersion: 1 },
-  });
 });

@@ -3,11 +3,15 @@
  * Redis with Sentinel. "Leader" also means Redis's primary. Hosts are identified by their index.
  */
 import { join } from 'node:path';
-import type { ReplicaStatus } from '@rsl/core';
 import type { RedisOptions } from 'ioredis';
 import { connectAndSend, type Endpoint } from '../../cluster/connection.ts';
 import type { Host } from '../../cluster/hosts.ts';
-import { createGroup, createServers, type ServerProcess } from '../../cluster/servers.ts';
+import {
+  createGroup,
+  createServers,
+  parseInfo,
+  type ServerProcess,
+} from '../../cluster/servers.ts';
 import { durableSettings, RedisProcess } from './redis-process.ts';
 
 export interface DeploymentOptions {
@@ -53,22 +57,22 @@ export class RslDeployment implements Deployment {
   }
 
   async leaderSeenBy(i: number): Promise<number | undefined> {
-    const leader = (await this.#fetchStatus(i))?.leader;
+    const leader = (await this.#fetchInfo(i))?.leader;
     return leader ? leader - 1 : undefined;
   }
 
   async isHealthy(): Promise<boolean> {
-    const statuses = await Promise.all(this.servers.map((_, i) => this.#fetchStatus(i)));
-    return statuses.every((status) => status?.health.kind === 'healthy');
+    const statuses = await Promise.all(this.servers.map((_, i) => this.#fetchInfo(i)));
+    return statuses.every((status) => status?.health === 'healthy');
   }
 
   async close(): Promise<void> {
     await Promise.all(this.servers.map((server) => server.kill()));
   }
 
-  #fetchStatus(i: number): Promise<ReplicaStatus | undefined> {
-    return connectAndSend(this.sentinels[i] as Endpoint, ['RSL.STATUS'], 5_000)
-      .then((reply) => JSON.parse(reply as string) as ReplicaStatus)
+  #fetchInfo(i: number) {
+    return connectAndSend(this.sentinels[i] as Endpoint, ['INFO', 'rsl'], 5_000)
+      .then(parseInfo)
       .catch(() => undefined);
   }
 }

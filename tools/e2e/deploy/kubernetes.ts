@@ -5,6 +5,7 @@ import net from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { ReplicaStatus } from '@rsl/core';
+import { connectAdmin } from '@rsl/node';
 import pWaitFor from 'p-wait-for';
 import { connectAndSend, type Endpoint, ErrorReply, type Reply } from '../../cluster/connection.ts';
 import { hangTimeoutMs, waitOptions } from '../../cluster/deadline.ts';
@@ -203,12 +204,15 @@ export class KubernetesChecks {
     return state ?? assert.fail(`There is no pod rsl-${id}.`);
   }
 
-  /** The server's certificate must be valid for `servername`. */
-  #endpoint(host: string, servername: string): Endpoint {
+  #adminCredentials() {
     const read = (file: string): string =>
       readFileSync(join(this.#directory, 'certs', file), 'utf8');
-    const credentials = { cert: read('client-admin.crt'), key: read('client-admin.key') };
-    const tls = { ...credentials, ca: read('ca.crt'), servername };
+    return { cert: read('client-admin.crt'), key: read('client-admin.key'), ca: read('ca.crt') };
+  }
+
+  /** The server's certificate must be valid for `servername`. */
+  #endpoint(host: string, servername: string): Endpoint {
+    const tls = { ...this.#adminCredentials(), servername };
     return { host, port: 6401, tls };
   }
 
@@ -218,9 +222,12 @@ export class KubernetesChecks {
   }
 
   async #status(id: number): Promise<ReplicaStatus> {
-    const reply = await this.#call(id, 'RSL.STATUS');
-    assert(typeof reply === 'string', JSON.stringify(reply));
-    return JSON.parse(reply);
+    const node = await connectAdmin({
+      address: `${this.#pod(id).address}:7401`,
+      tls: this.#adminCredentials(),
+      timeoutMs: hangTimeoutMs,
+    });
+    return node.call('node.status', {}, { timeoutMs: hangTimeoutMs }).finally(() => node.close());
   }
 }
 

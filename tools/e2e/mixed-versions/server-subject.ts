@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import type { Redis } from 'ioredis';
 import { connect } from '../../cluster/connection.ts';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
-import { fetchStatus } from '../../cluster/servers.ts';
 import type { Member } from './member.ts';
 import { createRedisWriter, expectedRedisState, readRedisState } from './redis-workload.ts';
 import { type Revision, workingTree } from './revision.ts';
@@ -32,7 +31,7 @@ export function createServerSubject(earlier: Revision): Subject {
       createRedisWriter(name, await connect(server.endpoint, hangTimeoutMs), id),
     expectedState: expectedRedisState,
     readState: (member, writer) => withRedis(member, (redis) => readRedisState(redis, writer)),
-    status: (member) => withRedis(member, fetchStatus),
+    status: (member) => member.server.status(),
     createGroup: (member) => cli(member, 'init', ...timeout),
     waitUntilCanStop: (member) => cli(member, 'can-stop', '--wait', seconds),
     transferLeadership: (via, to) => cli(via, 'leader', 'transfer', `${to.id}`, ...timeout),

@@ -10,7 +10,7 @@ import type { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
 import { localHosts } from '../../cluster/hosts.ts';
-import { ServerProcess, createGroup, createServers, fetchStatus } from '../../cluster/servers.ts';
+import { ServerProcess, createGroup, createServers, fetchInfo } from '../../cluster/servers.ts';
 import { type FileSystem, isFileSystem, mountNvdimm } from './mount.ts';
 
 const { values } = parseArgs({
@@ -58,9 +58,7 @@ async function main(fileSystem: FileSystem): Promise<void> {
     process.exit(128);
   }
 
-  const modes = await Promise.all(
-    clients.map(async (client) => (await fetchStatus(client)).log.mode),
-  );
+  const modes = await Promise.all(clients.map(async (client) => (await fetchInfo(client)).logMode));
   print(`logs ${JSON.stringify([...new Set(modes)])}`);
   if (values.acknowledged !== undefined) await checkAcknowledgedKeys(clients, values.acknowledged);
   if (values.last) process.exit(0);
@@ -102,7 +100,7 @@ function waitUntilReady(clients: readonly Redis[]): Promise<boolean> {
 
 /** A replica that lost data rejoins as a non-voter, so all replicas must still be voters. */
 async function areVotersWithLeader(clients: readonly Redis[]): Promise<boolean> {
-  const statuses = await Promise.all(clients.map((client) => fetchStatus(client)));
+  const statuses = await Promise.all(clients.map((client) => fetchInfo(client)));
   const leader = statuses[0]?.leader ?? 0;
   return (
     leader !== 0 &&

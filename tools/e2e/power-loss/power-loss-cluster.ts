@@ -36,6 +36,10 @@ export class PowerLossCluster implements ClusterUnderTest {
     }));
   }
 
+  get admins(): readonly ServerProcess[] {
+    return this.#servers;
+  }
+
   get unexpectedExits(): readonly string[] {
     return this.#servers.flatMap(({ unexpectedExits }) => unexpectedExits);
   }

@@ -63,6 +63,10 @@ export class FakeCluster implements ClusterUnderTest {
     this.#bug = bug;
   }
 
+  get admins(): ClusterUnderTest['admins'] {
+    return this.endpoints.map((_, i) => ({ call: async (name) => this.#answer(name, i) as never }));
+  }
+
   async start(): Promise<void> {}
 
   heal(): Promise<void> {
@@ -92,8 +96,6 @@ export class FakeCluster implements ClusterUnderTest {
   }
 
   #reply([command = '', key = '', value]: readonly string[], replica: number): string {
-    if (command === 'RSL.STATUS') return this.#status(replica);
-    if (command === 'SAVE') return '+OK\r\n';
     const input = { command, key, ...(value === undefined ? {} : { value }) } as RedisInput;
     const state = this.#state.get(key) ?? null;
     const isBuggy = ++this.#commandCount % bugInterval === 0;
@@ -121,19 +123,12 @@ export class FakeCluster implements ClusterUnderTest {
     return applyCommand(state, input).output;
   }
 
-  #status(replica: number): string {
+  #answer(operation: string, replica: number): object {
     const hasDiverged = replica === 2 && this.#bug === 'has a different snapshot on one replica';
-    const server = { snapshots: { retained: [{ slot: 1, digest: hasDiverged ? 'b' : 'a' }] } };
+    if (operation === 'snapshot.save')
+      return { meta: { slot: 1, digest: hasDiverged ? 'b' : 'a' } };
     const alarms = this.#bug === 'raises an alarm' ? 1 : 0;
-    return encode(
-      JSON.stringify({
-        self: 1,
-        pendingCommands: 0,
-        executedThrough: 1,
-        counters: { alarms },
-        server,
-      }),
-    );
+    return { self: 1, pendingCommands: 0, executedThrough: 1, counters: { alarms } };
   }
 }
 

@@ -1,7 +1,6 @@
 /** The checks after the faults: every replica accepts writes, and all have the same state. */
 import { crc32 } from 'node:zlib';
 import type { ReplicaStatus } from '@rsl/core';
-import type { SnapshotMeta } from '@rsl/core/protocol';
 import pWaitFor from 'p-wait-for';
 import {
   connectAndSend,
@@ -68,21 +67,15 @@ export async function assertEqualStates(
  * Saves a snapshot on each replica, which covers all replicated state including session results.
  * Returns false if their slots differ. Throws if snapshots of the same slot have different bytes.
  */
-async function areSnapshotsEqual({ endpoints }: ClusterUnderTest): Promise<boolean> {
-  const snapshots = await Promise.all(endpoints.map(saveSnapshot));
+async function areSnapshotsEqual({ admins }: ClusterUnderTest): Promise<boolean> {
+  const saved = await Promise.all(admins.map((admin) => admin.call('snapshot.save')));
+  const snapshots = saved.map(({ meta }) => meta);
   const slots = new Set(snapshots.map(({ slot }) => slot));
   if (slots.size > 1) return false;
   const digests = snapshots.map(({ digest }) => digest);
   if (new Set(digests).size === 1) return true;
   const digestList = digests.join(', ');
   throw new TortureFailure('safety', `snapshots of slot ${[...slots][0]} differ: ${digestList}`);
-}
-
-async function saveSnapshot(endpoint: Endpoint): Promise<SnapshotMeta> {
-  await sendOrThrow(endpoint, ['SAVE'], hangTimeoutMs);
-  const reply = await sendOrThrow(endpoint, ['RSL.STATUS'], hangTimeoutMs);
-  if (typeof reply !== 'string') throw new Error('expected a string reply to RSL.STATUS');
-  return JSON.parse(reply).server.snapshots.retained[0] as SnapshotMeta;
 }
 
 const keysPerRequest = 500;
@@ -103,8 +96,8 @@ export async function fetchValues(
 }
 
 /** Returns the last executed slot if all replicas are idle at that slot, or else undefined. */
-async function fetchIdleSlot({ endpoints }: ClusterUnderTest): Promise<number | undefined> {
-  const statuses = await Promise.all(endpoints.map(fetchStatus));
+async function fetchIdleSlot({ admins }: ClusterUnderTest): Promise<number | undefined> {
+  const statuses = await Promise.all(admins.map((admin) => admin.call('node.status')));
   for (const status of statuses) assertNoAlarm(status);
   const [first] = statuses;
   const areIdle = statuses.every(
@@ -120,12 +113,6 @@ function assertNoAlarm({ self, counters, reason }: ReplicaStatus): void {
   if (reason !== undefined) {
     throw new TortureFailure('contract', `replica ${self} has stopped: ${reason.message}`);
   }
-}
-
-async function fetchStatus(endpoint: Endpoint): Promise<ReplicaStatus> {
-  const reply = await sendOrThrow(endpoint, ['RSL.STATUS'], hangTimeoutMs);
-  if (typeof reply !== 'string') throw new Error('expected a string reply to RSL.STATUS');
-  return JSON.parse(reply) as ReplicaStatus;
 }
 
 /** Returns a checksum of all keys and their values, or undefined if a read failed. */

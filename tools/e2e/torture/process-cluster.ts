@@ -60,6 +60,10 @@ export class ProcessCluster implements ClusterUnderTest, FaultInjector {
     );
   }
 
+  get admins(): readonly ServerProcess[] {
+    return this.#servers;
+  }
+
   get unexpectedExits(): readonly string[] {
     return this.#servers.flatMap(({ unexpectedExits }) => unexpectedExits);
   }

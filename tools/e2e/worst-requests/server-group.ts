@@ -12,7 +12,6 @@ import { freePortRange } from '../../cluster/ports.ts';
 import {
   createGroup,
   createServers,
-  fetchStatus,
   portsPerServer,
   type ServerProcess,
   waitForLeader,
@@ -67,7 +66,7 @@ export class ServerGroup implements Group {
   }
 
   async fetchBallot(): Promise<string> {
-    const statuses = await Promise.all(this.#clients.map((client) => fetchStatus(client)));
+    const statuses = await Promise.all(this.#servers.map((server) => server.status()));
     return JSON.stringify(statuses.map(({ ballot }) => ballot));
   }
 

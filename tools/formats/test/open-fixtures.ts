@@ -11,7 +11,7 @@ import { extractArchive } from '../archive.ts';
 import type { Contents, LogKind, ValuesNode } from '../node-fixtures.ts';
 import { logOption, patiently, sendInSession, sumPerPhase, user } from '../node-fixtures.ts';
 import { fixtureFile, type Phase, phases } from '../releases.ts';
-import { type Check, startArgs, statusOf, wordsOf } from '../server-fixtures.ts';
+import { type Check, startArgs, wordsOf } from '../server-fixtures.ts';
 import {
   describeValue,
   distantTimeMs,
@@ -150,7 +150,7 @@ export async function checkServerFixture(release: string, kind: LogKind): Promis
   const [data, address] = [join(folder, 'data'), await freeAddress()];
   const { client, server } = await startServer(data, address, kind);
   for (const phase of phases) await checkKeys(client, folder, phase);
-  const status = await statusOf(client);
+  const status = await server.call('node.status');
   expect(status.firstSlot).toBeGreaterThan(1);
   expect(status.members).toMatchObject([{ id: 1, role: 'voter' }]);
 

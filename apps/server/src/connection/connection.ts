@@ -459,8 +459,7 @@ export class Connection implements ClientContext {
       matchesArity(command, args.count + 1) && requiredRoleOf(command, args) === 'admin';
     // Allow AUTH, HELLO and INFO without treating the client as an operator, because client
     // libraries send these commands when they connect.
-    if (!needsAdminRole && !name.startsWith('rsl.'))
-      return ['auth', 'hello', 'info'].includes(name);
+    if (!needsAdminRole) return ['auth', 'hello', 'info'].includes(name);
     this.#limiter.countAsOperator();
     return true;
   }

@@ -1,12 +1,11 @@
-/** The commands that report server state: INFO, ROLE, RSL.STATUS and the like. */
+/** The commands that report server state: INFO and ROLE. */
 import { topicKinds } from '../state/pubsub/subscription-counts.ts';
 import type { Alarm, ReplicaStatus } from '@rsl/core';
 import type { ReplySink } from '../resp/reply-sink.ts';
-import type { SnapshotStatus } from '../snapshots/snapshot-tracker.ts';
+import type { SnapshotTracker } from '../snapshots/snapshot-tracker.ts';
 import { reportedMaxMemoryOf } from '../state/memory-limits.ts';
 import { serverVersion } from '../version.ts';
 import type { ConnectionCommand, ServerContext } from './command-types.ts';
-import { jsonReply } from './json-reply.ts';
 
 type InfoFields = Readonly<Record<string, string | number>>;
 
@@ -45,31 +44,6 @@ export const infoCommands: readonly ConnectionCommand[] = [
     summary: 'Returns the role `master` and the last executed slot.',
     differenceFromRedis: 'Every server accepts writes, and calls itself a master with no replicas.',
     run: ({ server }, _, reply) => writeRole(server.replica.status(), reply),
-  },
-  {
-    ...commonSpec,
-    kind: 'connection',
-    name: 'rsl.status',
-    arity: 1,
-    role: 'read-only',
-    summary: 'Returns the status of the replica and the server as JSON.',
-    run({ server }, _, reply) {
-      const status = server.replica.status();
-      const { counters, address, machine, refusals, snapshots, tls } = server;
-      const keys = machine.keyspace.size;
-      const serverStatus = {
-        address,
-        applicationVersion: machine.version,
-        keys,
-        usedMemory: machine.keyspace.totalBytes,
-        maxMemory: reportedMaxMemoryOf(status.settings),
-        ...counters,
-        snapshots: snapshots?.status,
-        tls: tls?.tlsStatus(),
-        refusals: refusals.counts,
-      };
-      jsonReply({ ...status, server: serverStatus })(reply);
-    },
   },
 ];
 
@@ -112,7 +86,7 @@ const sections: Readonly<
     // Always 0, so that clients do not wait. A replica that is starting queues their commands.
     loading: 0,
     rdb_bgsave_in_progress: 0,
-    ...(snapshots === undefined ? {} : persistenceInfoFields(snapshots.status, startedAtMs)),
+    ...(snapshots === undefined ? {} : persistenceInfoFields(snapshots, startedAtMs)),
     aof_enabled: 1,
     aof_rewrite_in_progress: 0,
     aof_current_size: status.log.bytesUsed,
@@ -215,12 +189,11 @@ function alarmInfoFields(alarms: readonly Alarm[]): InfoFields {
   return { rsl_alarms: alarms.length, ...Object.fromEntries(lines) };
 }
 
-function persistenceInfoFields(state: SnapshotStatus, startedAtMs: number): InfoFields {
-  const { lastError, lastSave, inProgress } = state;
+function persistenceInfoFields(snapshots: SnapshotTracker, startedAtMs: number): InfoFields {
   return {
-    rdb_bgsave_in_progress: inProgress.some(({ kind }) => kind === 'saving') ? 1 : 0,
-    rdb_last_save_time: Math.floor((lastSave?.atMs ?? startedAtMs) / 1_000),
-    rdb_last_bgsave_status: lastError === null ? 'ok' : 'err',
+    rdb_bgsave_in_progress: snapshots.isSaving ? 1 : 0,
+    rdb_last_save_time: Math.floor((snapshots.lastSaveMs || startedAtMs) / 1_000),
+    rdb_last_bgsave_status: snapshots.hasFailed ? 'err' : 'ok',
   };
 }
 

@@ -124,10 +124,7 @@ test('replays a stopped replica to a chosen slot without modifying its files', a
   const slots: number[] = [];
   for (let n = 1; n <= 50; n++) {
     await client.call('SET', `key-${n}`, 'x');
-    const status = JSON.parse((await client.call('RSL.STATUS')) as string) as {
-      executedThrough: number;
-    };
-    slots.push(status.executedThrough);
+    slots.push(Number(await client.call('RSL.SLOT')));
   }
   client.close();
   const data = join(folder, 'one', '1');

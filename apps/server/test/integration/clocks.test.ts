@@ -1,7 +1,6 @@
 /** Key expiry in a group of server processes whose wall clocks are a year ahead for a while. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ReplicaStatus } from '@rsl/core';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { RespValue } from '../resp-reader.ts';
 import { ServerGroup } from '../server-group.ts';
@@ -41,8 +40,7 @@ async function call(id: number, ...words: (string | number)[]): Promise<RespValu
   return client.call(...words).finally(() => client.close());
 }
 
-const statusOf = async (id: number): Promise<ReplicaStatus> =>
-  JSON.parse((await call(id, 'RSL.STATUS')) as string);
+const statusOf = (id: number) => group.server(id).call('node.status');
 const alarmsOf = async (id: number): Promise<string[]> =>
   (await statusOf(id)).alarms.map(({ kind }) => kind);
 

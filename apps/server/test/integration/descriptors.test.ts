@@ -29,7 +29,7 @@ test('turns surplus clients away, and keeps writing, saving and serving an opera
 
   expect(await writer.call('SET', 'a', 2)).toBe('OK');
   expect(await writer.call('SAVE')).toBe('OK');
-  expect(await (await RedisClient.connect(port)).call('RSL.STATUS')).toContain('"leader"');
+  expect(await (await RedisClient.connect(port)).call('CLIENT', 'LIST')).toContain('id=');
 
   for (const client of idle) client.close();
   await expect.poll(() => writer.call('INFO', 'clients')).toMatch(/connected_clients:[12]\r/);

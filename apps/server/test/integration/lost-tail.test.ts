@@ -4,11 +4,6 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ServerGroup } from '../server-group.ts';
 
-interface Status {
-  readonly leader?: number;
-  readonly ballot: { readonly round: number };
-}
-
 const ids = [1, 2, 3];
 
 test('keeps an acknowledged write that is zeroed in one of its two logs', async () => {
@@ -18,7 +13,7 @@ test('keeps an acknowledged write that is zeroed in one of its two logs', async 
     const client = await group.connect(id);
     return client.call(...words).finally(() => client.close());
   };
-  const statusOf = async (id: number) => JSON.parse(String(await call(id, 'RSL.STATUS'))) as Status;
+  const statusOf = (id: number) => group.server(id).call('node.status');
   const until = <T>(check: () => Promise<T>) => vi.waitUntil(check, { timeout: 60_000 });
   await group.bootstrap(...ids);
   const a = await until(async () => (await statusOf(1)).leader);

@@ -2,17 +2,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ReplicaStatus } from '@rsl/core';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { SnapshotStatus } from '../../src/snapshots/snapshot-tracker.ts';
 import { freePort } from '../free-port.ts';
 import { RedisClient } from '../redis-client.ts';
 import { ServerProcess } from '../server-process.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
-
-type Status = ReplicaStatus & { readonly server: { readonly snapshots: SnapshotStatus } };
 
 const frequentSnapshots = ['--snapshot-every-slots', '50', '--retain-slots', '10'];
 
@@ -55,9 +51,14 @@ async function connect(server: ServerProcess): Promise<RedisClient> {
   return RedisClient.connect(await server.clientPort());
 }
 
-async function fetchStatus(client: RedisClient): Promise<Status> {
-  return JSON.parse((await client.call('RSL.STATUS')) as string) as Status;
+async function fetchStatus(server: ServerProcess) {
+  return { ...(await server.call('node.status')), snapshots: await server.call('snapshot.list') };
 }
+
+type Status = Awaited<ReturnType<typeof fetchStatus>>;
+
+const countLoads = ({ lines }: ServerProcess): number =>
+  lines.filter(({ msg }) => msg === 'snapshot loaded').length;
 
 /** Writes sequentially, so that each command takes a separate slot. */
 async function write(client: RedisClient, from: number, count: number): Promise<void> {
@@ -67,10 +68,10 @@ async function write(client: RedisClient, from: number, count: number): Promise<
 }
 
 const waitForStatus = (
-  client: RedisClient,
+  server: ServerProcess,
   condition: (status: Status) => boolean,
 ): Promise<Status> =>
-  vi.waitUntil(() => fetchStatus(client).then((status) => condition(status) && status), {
+  vi.waitUntil(() => fetchStatus(server).then((status) => condition(status) && status), {
     timeout: 60_000,
   });
 
@@ -88,15 +89,14 @@ test('the log stays short under load, and a restart loads a snapshot', async () 
   let logSlotsMax = 0;
   for (let n = 0; n < 1_000; n += 100) {
     await write(client, n, 100);
-    const { firstSlot, executedThrough } = await fetchStatus(client);
+    const { firstSlot, executedThrough } = await fetchStatus(first);
     logSlotsMax = Math.max(logSlotsMax, executedThrough - firstSlot);
   }
   // The log reaches back to the older of two retained snapshots, and a third may be in progress.
   expect(logSlotsMax).toBeLessThan(400);
   // A third snapshot exists briefly, until the oldest is deleted.
-  await waitForStatus(client, ({ firstSlot, server }) => {
-    const { retained, inProgress } = server.snapshots;
-    return firstSlot > 800 && retained.length === 2 && inProgress.length === 0;
+  await waitForStatus(first, ({ firstSlot, snapshots: { stored, inProgress } }) => {
+    return firstSlot > 800 && stored.length === 2 && inProgress.length === 0;
   });
   client.close();
   await stop(first, 'SIGKILL');
@@ -106,7 +106,7 @@ test('the log stays short under load, and a restart loads a snapshot', async () 
   expect(await second.waitForEvent('snapshot-loading')).toMatchObject({ slot: expect.any(Number) });
   expect(await restartedClient.call('GET', 'key-39')).toBe('999');
   expect(await restartedClient.call('DBSIZE')).toBe(60);
-  expect((await fetchStatus(restartedClient)).server.snapshots.counters.loaded).toBe(1);
+  await expect.poll(() => countLoads(second)).toBe(1);
   restartedClient.close();
 });
 
@@ -153,13 +153,13 @@ test('pausing stops automatic snapshots but not manual ones', async () => {
   const clientArgs = ['--address', await server.address()];
   expect((await runCli('snapshot', 'pause', ...clientArgs)).code).toBe(0);
   await write(client, 0, 200);
-  const paused = await fetchStatus(client);
-  expect(paused.server.snapshots).toMatchObject({ retained: [], isSavingPaused: true });
+  const paused = await fetchStatus(server);
+  expect(paused.snapshots).toMatchObject({ stored: [], isSavingPaused: true });
   expect(await client.call('SAVE')).toBe('OK');
-  expect((await fetchStatus(client)).server.snapshots.retained).toHaveLength(1);
+  expect((await fetchStatus(server)).snapshots.stored).toHaveLength(1);
   expect((await runCli('snapshot', 'resume', ...clientArgs)).code).toBe(0);
   await write(client, 0, 100);
-  await waitForStatus(client, ({ server: { snapshots } }) => snapshots.retained.length > 1);
+  await waitForStatus(server, ({ snapshots }) => snapshots.stored.length > 1);
   client.close();
 });
 
@@ -170,24 +170,20 @@ test('a replica that is behind the compacted log catches up from a snapshot', as
   const clients = await Promise.all(servers.map(connect));
   const [client1, client2, client3] = clients as [RedisClient, RedisClient, RedisClient];
   await write(client3, 0, 20);
-  const { executedThrough } = await fetchStatus(client3);
+  const { executedThrough } = await fetchStatus(servers[2] as ServerProcess);
   client3.close();
   await stop(servers[2] as ServerProcess);
 
   await write(client1, 0, 600);
-  for (const client of [client1, client2]) {
-    await waitForStatus(client, ({ firstSlot }) => firstSlot > executedThrough + 1);
-    client.close();
-  }
+  for (const server of servers.slice(0, 2))
+    await waitForStatus(server, ({ firstSlot }) => firstSlot > executedThrough + 1);
+  for (const client of [client1, client2]) client.close();
   // A leader also serves slots from memory. After a restart it has only those in its log.
   for (const server of servers.slice(0, 2)) await stop(server);
   for (const id of [1, 2]) start(id, ...frequentSnapshots);
   const restarted = start(3, ...frequentSnapshots);
   const restartedClient = await connect(restarted);
-  await waitForStatus(restartedClient, ({ server }) => {
-    const { copied, loaded } = server.snapshots.counters;
-    return copied > 0 && loaded > 0;
-  });
+  await vi.waitUntil(() => countLoads(restarted) > 0, { timeout: 60_000 });
   expect(await restarted.waitForEvent('snapshot-copied')).toMatchObject({
     slot: expect.any(Number),
   });

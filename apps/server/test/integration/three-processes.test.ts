@@ -12,7 +12,7 @@ test('three servers keep their data when the leader is killed and restarted', as
     return client.call(...words).finally(() => client.close());
   };
   const leaderSeenBy = async (id: number): Promise<number | undefined> =>
-    (JSON.parse(String(await call(id, 'RSL.STATUS'))) as { leader?: number }).leader;
+    (await group.server(id).call('node.status')).leader;
   const waitForNewLeader = (oldLeader: number, id: number): Promise<number> =>
     vi.waitUntil(() => leaderSeenBy(id).then((leader) => leader !== oldLeader && leader), {
       timeout: 60_000,

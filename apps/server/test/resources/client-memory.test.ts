@@ -70,7 +70,7 @@ test('a connection for which there is no memory is refused, but an operator gets
   for (let i = 0; i < 12 && reply === 'PONG'; i++)
     reply = textOf(await (await server.client()).call('PING'));
   expect(reply).toMatch(/^ERR max number of clients reached: .*clientBytesMax = 100000/);
-  expect(await (await server.client()).call('RSL.STATUS')).toContain('"group"');
+  expect(await (await server.client()).call('CLIENT', 'LIST')).toContain('id=1 ');
 });
 
 test('a closed connection is charged until its write ends, and its reads end at once', async () => {
@@ -172,5 +172,4 @@ test('reports a maxmemory of 0 until the group has a limit', async () => {
   const client = await server.client();
   expect(await client.call('CONFIG', 'GET', 'maxmemory')).toEqual(['maxmemory', '0']);
   expect(await client.call('INFO', 'memory')).toContain('maxmemory:0\r');
-  expect(await client.call('RSL.STATUS')).toMatch(/"maxMemory": ?0,/);
 });

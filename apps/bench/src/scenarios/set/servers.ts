@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import type { ReplicaStatus } from '@rsl/core';
 import { findFreeAddresses, findFreePorts } from '../../free-ports.ts';
 import { waitFor } from '../../wait-for.ts';
 
@@ -108,8 +107,8 @@ export async function redisCli(port: number, ...args: string[]): Promise<string>
 /** Waits until the replicas agree on a leader, and returns its port. */
 export function waitForLeaderPort(ports: readonly number[]): Promise<number> {
   return waitFor('the replicas to agree on a leader', async () => {
-    const replies = await Promise.all(ports.map((port) => redisCli(port, 'rsl.status')));
-    const leaders = new Set(replies.map((reply) => (JSON.parse(reply) as ReplicaStatus).leader));
+    const replies = await Promise.all(ports.map((port) => redisCli(port, 'info', 'rsl')));
+    const leaders = new Set(replies.map((reply) => Number(/^rsl_leader:(\d+)/m.exec(reply)?.[1])));
     return leaders.size === 1 && ports.find((_, i) => leaders.has(i + 1));
   });
 }

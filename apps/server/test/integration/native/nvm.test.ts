@@ -2,7 +2,6 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import type { ReplicaStatus } from '@rsl/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { hasLog } from '../../../src/cli/log-store.ts';
 import { freePort } from '../../free-port.ts';
@@ -35,7 +34,7 @@ test('a server with a persistent-memory log retains its data after SIGKILL', asy
 
   const first = await start().createGroup();
   expect(await request(first, 'SET', 'key', 'kept')).toBe('OK');
-  const status = JSON.parse(await request(first, 'RSL.STATUS')) as ReplicaStatus;
+  const status = await first.call('node.status');
   expect(status.log.mode).toMatch(/^nvm, /);
   expect(status.log.bytesFree).toBeLessThan(32 * MiB);
   // The log is in the given file, not under --data.

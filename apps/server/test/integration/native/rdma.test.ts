@@ -47,7 +47,7 @@ test('a server with the RDMA transport bootstraps and serves clients', async () 
   const request = (...words: string[]): Promise<string> => callOnce(port, ...words);
   expect(await request('SET', 'key', 'kept')).toBe('OK');
   expect(await request('GET', 'key')).toBe('kept');
-  const listed = await request('RSL.STATUS');
+  const listed = JSON.stringify(await server.call('node.status'));
   expect(listed).toMatch(/"rdma":"127\.0\.0\.1:\d+"/);
 });
 
@@ -78,7 +78,7 @@ test('a server with both transports can be given an RDMA address to migrate from
   const request = (...words: string[]): Promise<string> => callOnce(port, ...words);
   expect(await request('SET', 'key', 'kept')).toBe('OK');
   await rsl('members', 'address', '1', `rdma:${address}`, '--address', await server.address());
-  expect(JSON.parse(await request('RSL.STATUS'))).toMatchObject({
+  expect(await server.call('node.status')).toMatchObject({
     members: [{ addresses: { rdma: address, tcp: expect.stringMatching(/^127\.0\.0\.1:\d+$/) } }],
   });
   const withoutRdmaAddress = await startWithScheme(
