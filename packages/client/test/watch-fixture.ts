@@ -3,7 +3,7 @@ import { ApplicationError, type Replica, silentLogger } from '@rsl/core';
 import { defineMachine, machineCodec, type MachineInstance, type Watches } from '@rsl/machine';
 import { MemoryClientNetwork } from '@rsl/testing';
 import { onTestFinished } from 'vitest';
-import { clock, Cluster, type ClusterOptions, until } from '../../core/test/cluster.ts';
+import { clock, Cluster, type ClusterOptions, until, wait } from '../../core/test/cluster.ts';
 import type { ClientOptions } from '../src/client-options.ts';
 import { machineCalls } from '../src/machine-client.ts';
 import { budgetOf } from '../src/memory-budget.ts';
@@ -90,6 +90,14 @@ export class WatchedGroup {
     const client = this.cluster.client({ codec: machineCodec(), ...options } as never);
     this.#clients.push(client);
     return { client, ...machineCalls<typeof counters>(client as never) };
+  }
+
+  /** A client that starts on a follower would move to the leader, which restarts its watches. */
+  async connectToLeader() {
+    const connection = this.connect();
+    await connection.queries.sum([]);
+    await wait(100);
+    return connection;
   }
 
   isolate({ id }: Replica): void {

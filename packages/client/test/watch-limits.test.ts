@@ -7,7 +7,7 @@ import { Consumer, limitMemory, WatchedGroup } from './watch-fixture.ts';
 test('new watches leave room for the results of running ones to grow', async () => {
   limitMemory(1_000_000);
   const group = await new WatchedGroup().start();
-  const { watch } = group.connect();
+  const { watch } = await group.connectToLeader();
   const running = new Consumer(watch.padding('a'));
   await running.reach('');
   const flood = Array.from({ length: 500 }, (_, i) => new Consumer(watch.get(String(i))));
@@ -68,7 +68,7 @@ test('a watcher without room for a shared result does not end the others', async
   limitMemory(2_000_000);
   const group = await new WatchedGroup().start();
   const leader = await group.cluster.leader();
-  const { watch } = group.connect();
+  const { watch } = await group.connectToLeader();
   const first = new Consumer(watch.padding('a'));
   await first.reach('');
   const second = new Consumer(group.watchOn(leader).padding('a'));
@@ -93,10 +93,11 @@ test("one client's slow queries do not hold up those of another", async () => {
 test.each(['local', 'remote'])('a %s watch fails if its new result is held up', async (place) => {
   const group = await new WatchedGroup().start();
   const leader = await group.cluster.leader();
-  const watch = place === 'local' ? group.watchOn(leader) : group.connect().watch;
+  const watch = place === 'local' ? group.watchOn(leader) : (await group.connectToLeader()).watch;
+  const other = await group.connectToLeader();
   const late = new Consumer(watch.get('a', { timeoutMs: 2_000 }));
   const patient = new Consumer(watch.get('a', { timeoutMs: 20_000 }));
-  const unchanged = new Consumer(group.connect().watch.get('b', { timeoutMs: 2_000 }));
+  const unchanged = new Consumer(other.watch.get('b', { timeoutMs: 2_000 }));
   await Promise.all([late, patient, unchanged].map((consumer) => consumer.reach(0)));
   shareOf(clock).background.pauseUntil(clock.nowMs() + 6_000);
   await group.commandsOn(leader).set(['a', 1]);

@@ -81,6 +81,7 @@ describe.each(['a follower', 'a client'])('a watch on %s', (place) => {
     const { commands, watch } = await setUp(place);
     const [a, b] = [new Consumer(watch.get('a')), new Consumer(watch.get('b'))];
     await Promise.all([a.reach(0), b.reach(0)]);
+    await wait(100); // A client moves to the leader, which evaluates its watches again.
     evaluations.length = 0;
     await commands.set(['c', 1]);
     await new Consumer(watch.get('a')).reach(0);

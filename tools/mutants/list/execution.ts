@@ -49,8 +49,8 @@ export const executionMutants: readonly Mutant[] = [
   {
     name: 'P9: executes a batch of a lower ballot after one of a higher ballot',
     file: 'packages/core/src/application/state-machine-runner.ts',
-    find: 'if (compareBallots(reader.ballot, this.highestBatchBallot) < 0) {',
-    replace: 'if (compareBallots(reader.ballot, this.highestBatchBallot) < -Infinity) {',
+    find: 'if (order < 0) {',
+    replace: 'if (order < -Infinity) {',
     killer: 'packages/core/src/application/state-machine-runner.test.ts',
   },
   {

@@ -33,8 +33,8 @@ export const healthMutants: readonly Mutant[] = [
   {
     name: 'H3: takes a pause of the process for a hung disk',
     file: 'packages/core/src/engine/health/write-monitor.ts',
-    find: 'Math.min(nowMs - previousTickMs, timings.tickMs + tickGapMsMax)',
-    replace: 'nowMs - previousTickMs',
+    find: 'new RunningClock(deps.timings.tickMs + tickGapMsMax)',
+    replace: 'new RunningClock(Infinity)',
     killer: 'packages/core/src/engine/health/write-monitor.test.ts',
   },
   {

@@ -108,8 +108,8 @@ test('each package follows its dependencies, and accepts all of their minor vers
 
 test.each(listPackages(root))('$directory shares core, and refuses npm publish', (one) => {
   // A library shares the application's copy of core, as a peer. @rsl/node also depends on core,
-  // because Yarn does not install peers.
-  const bringsCore = one.directory.startsWith('apps/') || one.directory === 'packages/node';
+  // because Yarn does not install peers. A program, such as the rsl command, brings its own.
+  const bringsCore = /^(apps\/|packages\/(cli|node)$)/.test(one.directory);
   expect('@rsl/core' in { ...one.manifest.dependencies }).toBe(bringsCore);
   expect(one.manifest.scripts?.['prepublishOnly']).toContain('refuse-publish.mjs');
 });

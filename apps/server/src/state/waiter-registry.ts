@@ -41,7 +41,7 @@ export interface BlockingRequest {
   errorFor?(value: unknown): string | undefined;
   /** The arguments with which the command executes once `key` has items. They name no other key. */
   argumentsFor(key: string): readonly string[];
-  /** For XREAD: returns the request with each `$` resolved in `keyspace`. May throw CommandError. */
+  /** For XREAD: returns the request with each `$` resolved. May throw CommandError. */
   resolve?(keyspace: ValueFinder): BlockingRequest;
 }
 

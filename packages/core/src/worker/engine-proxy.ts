@@ -263,6 +263,7 @@ export class EngineProxy implements Engine {
   }
 
   #sendConditionIfDue(atMs: number): void {
+    if (this.#stopped !== undefined) return;
     const [{ condition }, sent] = [this.#options.application, this.#sentCondition];
     if (atMs - sent.atMs < conditionIntervalMs && isDeepStrictEqual(condition, sent.condition))
       return;

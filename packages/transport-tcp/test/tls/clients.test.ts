@@ -58,6 +58,14 @@ describe.each(modes)('a shared port, %s,', (mode) => {
     ]);
   });
 
+  test('reports a member as such and without a role, so that it can be restricted', async () => {
+    const { accepted, address } = await serve(member, mode);
+    await dialClient(address, { tls: member });
+    expect(accepted.map(({ identity }) => identity)).toEqual([
+      { name: 'member 1', role: undefined, memberIds: [1] },
+    ]);
+  });
+
   test('runs the authorize hook again after a reload, and closes whom it refuses', async () => {
     let isAllowed = true;
     const { address, endpoint } = await serve({ ...member, authorize: () => isAllowed }, mode);
@@ -75,7 +83,7 @@ describe('refuses a client, with an error on both sides, that has', async () => 
     ['no certificate', { ca }, /presented no certificate/, /certificate is required/],
     ['the wrong CA', foreign, /"CN=app" is neither signed/, /neither signed/],
     ["another group's", await clientTls({ group: 'x' }), /of group "x", instead/, /belongs to/],
-    ["a member's", member, /identifies member 1/, /belongs to another/],
+    ["a foreign member's", await memberTls(1, { group: 'x' }), /member 1/, /belongs to another/],
     ['no TLS', undefined, /it uses plaintext/, /accepts only TLS/],
   ])('%s', async (_, tls, logged, message) => {
     const { accepted, address, lines } = await serve(member);

@@ -94,8 +94,9 @@ function findMatches(a: string, b: string): Match[] {
 
 /**
  * Returns one row of bits for each prefix of `a`. Bit `j` of row `i` is 1 if `b[j]` is redundant:
- * appending it to the first `j` bytes of `b` does not lengthen their LCS with the first `i` bytes of
- * `a`. See Crochemore et al., "A fast and practical bit-vector algorithm for the LCS problem", 2001.
+ * appending it to the first `j` bytes of `b` does not lengthen their LCS with the first `i` bytes
+ * of `a`. See Crochemore et al., "A fast and practical bit-vector algorithm for the LCS problem",
+ * 2001.
  */
 function computeTable(a: string, b: string, rowWords: number): Int32Array {
   const table = new Int32Array((a.length + 1) * rowWords).fill(-1, 0, rowWords);
