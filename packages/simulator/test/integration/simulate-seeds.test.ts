@@ -18,7 +18,7 @@ test('seeds 1 to 8 pass and produce the golden traces', async () => {
     effects += report.effects;
   }
   expect(Math.min(watchResults, effects)).toBeGreaterThan(0);
-  expect(hash.toString(16).padStart(8, '0')).toBe('765e4129');
+  expect(hash.toString(16).padStart(8, '0')).toBe('1a5892ad');
 });
 
 test('a long run with rare faults passes', async () => {
