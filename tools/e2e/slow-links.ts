@@ -105,7 +105,6 @@ async function waitForFollower({ connect, follower, leader }: Group): Promise<vo
 
 /** Runs `work` alongside small writes and linearizable reads. Returns true if all went well. */
 async function measure(name: string, group: Group, work: () => Promise<unknown>): Promise<boolean> {
-  const client = await group.connect(group.leader);
   const before = await group.leader.server.status();
   const errors: string[] = [];
   const onError = (error: Error): void => void errors.push(error.message);
