@@ -149,7 +149,9 @@ test('rejects a backup for a replica whose group did not start from it', async (
   group = await createGroup('new').bootstrap();
   await put('x=1');
   await group.stop(3);
-  await expect(restore(3, backup)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
+  await group.layer(2).saveNow();
+  await group.stop(2);
+  await expect(restore(2, backup)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
   const elsewhere = path.join(directory, 'elsewhere');
   await restoreBackup({ backup, to: elsewhere, group: 'tested' });
   const other = new Group({ snapshots: snapshotOptions, store: () => fileSnapshots(elsewhere) });
