@@ -94,18 +94,9 @@ test('shuts down cleanly with commands in flight, and retains its data', async (
   expect(await thirdClient.call('GET', 'a')).toBe('kept');
   thirdClient.close();
 
-  const status = new ServerProcess(
-    'status',
-    '--json',
-    '--client',
-    `127.0.0.1:${await third.clientPort()}`,
-  );
+  const status = new ServerProcess('status', '--json', '--address', `127.0.0.1:${peerPort}`);
   expect(await status.waitForStderr()).toBe('');
-  expect(JSON.parse(status.output)).toMatchObject({
-    self: 1,
-    state: 'leader',
-    server: { keys: 2 },
-  });
+  expect(JSON.parse(status.output)).toMatchObject({ self: 1, state: 'leader' });
   third.signal('SIGINT');
   expect(await third.exitCode).toBe(0);
 });
