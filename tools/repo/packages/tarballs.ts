@@ -57,9 +57,11 @@ export function packTarballs(
   const files = readdirSync(destination);
   return new Map(
     names.map((name) => {
-      const file = files.find((fileName) => fileName.startsWith(`rsl-${name}-`));
+      const [packageName, prefix] =
+        name === 'cli' ? ['rsl', 'rsl'] : [`@rsl/${name}`, `rsl-${name}`];
+      const file = files.find((fileName) => new RegExp(`^${prefix}-\\d`).test(fileName));
       if (file === undefined) throw new Error(`pnpm pack produced no tarball for ${name}`);
-      return [`@rsl/${name}`, join(destination, file)];
+      return [packageName, join(destination, file)];
     }),
   );
 }
