@@ -9,7 +9,15 @@ import { once } from 'node:events';
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import getPort from 'get-port';
-import { withTempDir, packages, packTarballs, root, run, StepTimer } from './tarballs.ts';
+import {
+  npmNameOf,
+  withTempDir,
+  packages,
+  packTarballs,
+  root,
+  run,
+  StepTimer,
+} from './tarballs.ts';
 
 const isLarge = process.argv.includes('--large');
 const requestedNames = process.argv.slice(2).filter((arg) => arg !== '--large');
@@ -71,10 +79,10 @@ function install(cwd: string, tarballs: ReadonlyMap<string, string>): void {
 /** Compiles an import of every entry point, with `skipLibCheck` off and without the DOM's types. */
 function checkTypes(cwd: string): void {
   const entryPoints = packages.flatMap((name) => {
-    const text = readFileSync(join(cwd, 'node_modules/@rsl', name, 'package.json'), 'utf8');
+    const text = readFileSync(join(cwd, 'node_modules', npmNameOf(name), 'package.json'), 'utf8');
     return Object.keys((JSON.parse(text) as { exports: object }).exports)
       .filter((path) => path !== './package.json')
-      .map((path) => `@rsl/${name}${path.slice(1)}`);
+      .map((path) => `${npmNameOf(name)}${path.slice(1)}`);
   });
   const lines = entryPoints.map((path, i) => `export * as entry${i} from '${path}';\n`);
   writeFileSync(join(cwd, 'entry-points.ts'), lines.join(''));

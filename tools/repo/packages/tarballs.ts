@@ -25,6 +25,9 @@ export const packages = [
   'transport-tcp',
 ];
 
+/** The name on npm of the package in the folder `name`. */
+export const npmNameOf = (name: string): string => (name === 'cli' ? 'rsl' : `@rsl/${name}`);
+
 /** The packages whose installation never compiles anything. Compiling SQLite takes minutes. */
 export const prebuiltPackages = packages.filter((name) => name !== 'state-sqlite');
 
@@ -57,11 +60,10 @@ export function packTarballs(
   const files = readdirSync(destination);
   return new Map(
     names.map((name) => {
-      const [packageName, prefix] =
-        name === 'cli' ? ['rsl', 'rsl'] : [`@rsl/${name}`, `rsl-${name}`];
+      const prefix = npmNameOf(name).replace('@rsl/', 'rsl-');
       const file = files.find((fileName) => new RegExp(`^${prefix}-\\d`).test(fileName));
       if (file === undefined) throw new Error(`pnpm pack produced no tarball for ${name}`);
-      return [packageName, join(destination, file)];
+      return [npmNameOf(name), join(destination, file)];
     }),
   );
 }
