@@ -25,7 +25,7 @@ import { DecidedThroughWriter } from './learning/decided-through-writer.ts';
 import { DecisionSubscription } from './learning/decision-notices.ts';
 import { LogCatchUp } from './learning/log-catch-up.ts';
 import { ElectionHold } from './links/election-hold.ts';
-import { electionTimeoutOf } from './links/timeouts.ts';
+import { electionTimeoutOf, voteTimeoutOf } from './links/timeouts.ts';
 import { isVoter, type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
 import type { Heartbeat, LearnReply, Message, Nack, Phase1a, TimeoutNow } from './messages.ts';
 import { Outbox } from './outbox.ts';
@@ -322,7 +322,8 @@ export class MultiPaxos implements Protocol {
   }
 
   #onLeaderTick(nowMs: number): void {
-    const contactTimeoutMs = 1.5 * electionTimeoutOf(this.#settings);
+    // A replica whose log writes on its own thread answers nothing during a slow write.
+    const contactTimeoutMs = 1.5 * voteTimeoutOf(this.#settings);
     const hasContact =
       this.proposer.hasQuorum(contactTimeoutMs, nowMs) || this.#executionGrace.isActive(nowMs);
     if (!hasContact && !this.#electionHold.hasQuorumCountingCongested(nowMs)) {
