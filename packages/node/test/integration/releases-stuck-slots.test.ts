@@ -76,7 +76,7 @@ test.each([
     expect(await ended).toMatchObject({ stdout: 'stuck' });
   }
 
-  const slot = Number(fs.readFileSync(marker, 'utf8'));
+  const slot = Number.parseInt(fs.readFileSync(marker, 'utf8'), 10);
   const { stderr, stdout } = await run({ skip: [slot] });
   expect(stderr).toContain(`every member with skip: [${slot}]`);
   const setAside = place === 'timer' || place === 'sessionEnded' ? 1 : 0;
