@@ -188,7 +188,8 @@ function stackFramesOf({ message, stack = '' }: Error): string[] {
 function describeReplica(replica: ReportedReplica): object {
   const { reason: _reason, ...status } = replica.status();
   const { counters: _counters, ...metrics } = replica.metrics();
-  return { status, metrics, limits: replica.limits };
+  const { message: _message, ...health } = status.health; // The message quotes `reason`.
+  return { status: { ...status, health }, metrics, limits: replica.limits };
 }
 
 /** A JSON replacer that omits application-defined status fields, however deeply they are nested. */
