@@ -33,13 +33,20 @@ export interface AdminTarget {
 /** What the dashboard's actions call. An `AdminTarget` has all of it. */
 export interface ActionTarget {
   readonly replica: Pick<AdminTarget['replica'], 'id' | 'transferLeadership'>;
-  readonly snapshots?: { saveNow(): Promise<{ meta: { readonly slot: number } }> } | undefined;
+  readonly snapshots?:
+    | {
+        /** Saves a snapshot. */
+        saveNow(): Promise<{ meta: { readonly slot: number } }>;
+      }
+    | undefined;
   readonly members?:
     | {
+        /** As in `RslNode.members`. */
         add(
           members: MemberAddresses,
           options?: Pick<AddOptions, 'role'>,
         ): Promise<MembersChangeResult>;
+        /** As in `RslNode.members`. */
         remove(id: number): Promise<MembersChangeResult>;
       }
     | undefined;
@@ -47,6 +54,7 @@ export interface ActionTarget {
 
 /** The remote group that `dashboardHandler` shows. The page displays an `RslError`'s message. */
 export interface DashboardSource extends ActionTarget {
+  /** Asks a member about the whole group. */
   overview(): Promise<GroupOverview>;
   /** The user whose credentials the source uses. */
   user(): AdminUser;
