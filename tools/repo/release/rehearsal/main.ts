@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { prebuiltPackages, root, withTempDir } from '../../packages/tarballs.ts';
+import { npmNameOf, prebuiltPackages, root, withTempDir } from '../../packages/tarballs.ts';
 import { release } from '../release.ts';
 import { listPackages, readManifest } from '../workspace.ts';
 import { checkScripts, checkServer, checkSourceMaps, checkTwoCores } from './installed.ts';
@@ -52,7 +52,7 @@ async function rehearse(folder: string): Promise<void> {
   await Promise.all([apps[0].sh('npx tsx stock.test.ts'), apps[1].sh('npx tsc')]);
   await checkSourceMaps(apps[0]);
   step('run the example scripts, and rebuild an addon');
-  const libraries = prebuiltPackages.map((name) => `@rsl/${name}`).join(' ');
+  const libraries = prebuiltPackages.map(npmNameOf).join(' ');
   await inBoth((app) => app.sh(`${app.manager} add ${libraries}`));
   await inBoth(checkScripts);
 
