@@ -281,7 +281,8 @@ const resultsFullError = (memoryBytesMax: number): RslError =>
   new OverloadedError(
     'memoryBytesMax',
     'the results of the calls that ran together with this one are too large ' +
-      `(memoryBytesMax = ${memoryBytesMax}), so it has had no effect; send it again`,
+      `(memoryBytesMax = ${memoryBytesMax}) or have over a million items, ` +
+      'so it has had no effect; send it again',
   );
 
 export const lostResultError = (reason: string, options?: ErrorOptions): Error =>

@@ -14,7 +14,7 @@ export interface TimeoutSources {
 /** A timeout is this many times the usual delay. A write may wait for another, and both vary. */
 const delayFactor = 4;
 
-/** How long a leader and its followers may go without contact. Heartbeats need no disk. */
+/** How long a follower may go without contact with its leader. Heartbeats need no disk. */
 export const electionTimeoutOf = ({ links, timings }: TimeoutSources): number =>
   Math.max(
     timings.electionTimeoutMsMin,
