@@ -1,11 +1,12 @@
 /** Real replicas of many groups that share a TCP transport through a runtime. */
 import { openRuntime, type Replica, type Runtime, startReplica } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
-import type { LogStore } from '@rsl/core/protocol';
+import type { Endpoint, LogStore } from '@rsl/core/protocol';
 import { DigestMachine, MemoryDisk, memoryLog } from '@rsl/testing';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, onTestFinished, test } from 'vitest';
 import { type TcpTransport, tcp } from '../src/index.ts';
-import { until } from './peer-helpers.ts';
+import { createPortContext } from './context.ts';
+import { storeOf, until } from './peer-helpers.ts';
 
 const opened: Runtime[] = [];
 
@@ -90,4 +91,25 @@ test('groups share links between runtimes, and survive the restart of one runtim
     () => groups.every((group) => new Set(executedBy(group)).size === 1),
     'all replicas of each group have executed the same slots',
   );
+});
+
+test('groups that share a link see the same connection in their `peer` events', async () => {
+  const transports = await Promise.all(
+    [1, 2].map(() => tcp('127.0.0.1:0').open(createPortContext())),
+  );
+  for (const transport of transports) onTestFinished(() => transport.close());
+  const members = transports.map(({ address }, i) => ({ id: i + 1, addresses: { tcp: address } }));
+  const seen: (object | undefined)[] = [];
+  for (const group of ['one', 'two']) {
+    for (const [i, transport] of transports.entries()) {
+      const local = { group, id: i + 1, store: storeOf(i + 1), instance: 1 };
+      const peer = (): void => void (local.id === 1 && seen.push(endpoint.connectionOf?.(2)));
+      const endpoint: Endpoint = transport.open(local, { frame() {}, drain() {}, peer });
+      // Only one side dials, so that there is never a second link.
+      endpoint.setPeers(local.id === 1 ? members.slice(1) : [{ id: 1, addresses: {} }]);
+    }
+  }
+  await until(() => seen.length === 2, 'both groups are connected');
+  expect(seen[0]).toBeDefined();
+  expect(seen[1]).toBe(seen[0]);
 });

@@ -248,7 +248,7 @@ export class Bootstrapper {
     this.#attempt = undefined;
   }
 
-  onTick(nowMs: number, intervalMs: number): BootstrapAction | undefined {
+  onTick(nowMs: number, intervalMs: number, slowdown = 1): BootstrapAction | undefined {
     const { peers, rollbackDetector, send } = this.#deps;
     const attempt = this.#attempt;
     // Stop sending `discover` once no `bootstrap` call is pending, the replica has a configuration,
@@ -256,7 +256,8 @@ export class Bootstrapper {
     if (attempt === undefined && this.#membership !== undefined && rollbackDetector.isCheckComplete)
       return undefined;
     if (attempt !== undefined) this.#rejectExpiredCalls(attempt, nowMs);
-    if (nowMs - this.#lastDiscoverMs < intervalMs) return undefined;
+    // A pending call has a deadline, so it keeps the full rate.
+    if (nowMs - this.#lastDiscoverMs < intervalMs * (attempt ? 1 : slowdown)) return undefined;
     this.#lastDiscoverMs = nowMs;
     for (const { id } of peers.all) send(id, { kind: 'discover' });
     if (this.#attempt !== undefined) this.#advance(this.#attempt);

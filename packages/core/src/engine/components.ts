@@ -64,7 +64,7 @@ function createIo(options: LocalEngineOptions) {
   const peers = new PeerTable(self, tracker);
   const outbound = new Outbound({ self, lifecycle, inbox, peers });
   const send = outbound.sendEngineMessage;
-  const links = new LinkMonitor({ clock, logger, timings, send });
+  const links = new LinkMonitor({ clock, logger, timings, timer, send });
   const quiescence = new Quiescence({
     self,
     clock,
@@ -136,7 +136,7 @@ function createMembership(options: LocalEngineOptions, io: Io) {
 /** Creates the components that watch the members' states, clocks and disks. */
 function createMonitors(options: LocalEngineOptions, io: Io, rollbackDetector: RollbackDetector) {
   const { application, clock, limits, log, logger, recovered, self, support, userData } = options;
-  const { appends, disk, inbox, links, peers, quiescence, send } = io;
+  const { appends, disk, inbox, links, peers, quiescence, send, timer } = io;
   const divergenceRecord = new DivergenceRecord(io.persist, recovered.recordedDivergence);
   const memberMonitor = new MemberMonitor({
     self,
@@ -146,6 +146,7 @@ function createMonitors(options: LocalEngineOptions, io: Io, rollbackDetector: R
     election: options.election,
     limits,
     timings: options.timings,
+    timer,
     links,
     clock,
     logger,

@@ -265,7 +265,8 @@ export class LocalEngine implements Engine, TransportEvents {
 
   peer(peer: PeerIdentity, up: boolean): void {
     if (this.#lifecycle.isStopped) return;
-    this.#components.links.onConnection(peer.id, up);
+    const { links, peers } = this.#components;
+    links.onConnection(peer.id, up, peers.endpoint?.connectionOf?.(peer.id));
     const mustFlush = this.#components.admission.onConnection(peer, up);
     this.#reportPeerChanges();
     // Defer the flush, so that the peer list does not change inside the transport's own event.
@@ -392,7 +393,8 @@ export class LocalEngine implements Engine, TransportEvents {
   #tick(): void {
     const { admission, appends, bootstrapper, election, links, logSpace } = this.#components;
     const { memberMonitor, peers, quiescence, readGate, rollbackDetector } = this.#components;
-    const { delays, health, writes } = this.#components;
+    const { delays, health, timer, writes } = this.#components;
+    const { discoveryIntervalMs } = this.#options.timings;
     this.#inbox.isTickDue = false;
     const nowMs = this.#clock.nowMs();
     this.#options.metrics.onTurnStart(nowMs);
@@ -405,7 +407,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const alarms = admission.onTick(nowMs, this.protocol);
     if (alarms !== undefined) memberMonitor.setAlarms('admission', alarms);
     this.#flushAdmission();
-    this.#performBootstrap(bootstrapper.onTick(nowMs, this.#options.timings.discoveryIntervalMs));
+    this.#performBootstrap(bootstrapper.onTick(nowMs, discoveryIntervalMs, timer.slowdown));
     this.#onRollbackCheck(rollbackDetector.recheckIfDue(nowMs));
     rollbackDetector.onTick(nowMs);
     memberMonitor.onTick(nowMs);

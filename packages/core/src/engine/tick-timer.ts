@@ -9,9 +9,13 @@ import type { Inbox } from './inbox.ts';
  * Without a limit, 500 replicas would fill the loop with ticks, and each step of their real work
  * would wait for a tick of every replica.
  */
-const ticksPerMsMax = 5;
+const ticksPerMsMax = 2;
 /** Ticks are slowed to at most this period. A longer gap would count as a pause of the process. */
 const slowedTickMsMax = 250;
+/** This many ticking replicas poll their peers at the full rate. More replicas share that rate. */
+const fullRateReplicasMax = 50;
+/** Keeps the status interval at 4 s or less, because a reading of a peer's clock can last 5 s. */
+const slowdownMax = 8;
 const tickingByClock = new WeakMap<Clock, { count: number }>();
 
 type TickTimings = Pick<Timings, 'electionTimeoutMsMin' | 'tickMs'>;
@@ -45,6 +49,19 @@ export class TickTimer {
     // Heartbeats are sent on ticks, so several ticks must fit in an election timeout.
     const periodMsMax = Math.min(slowedTickMsMax, Math.floor(electionTimeoutMsMin / 6));
     return Math.max(tickMs, Math.min(sharedMs, periodMsMax));
+  }
+
+  /** While the ticks are slowed, an idle replica skips every other one, and so its heartbeat. */
+  get sleepMsMin(): number {
+    const { tickMs } = this;
+    return tickMs > this.#timings.tickMs
+      ? Math.min(2 * tickMs, this.#timings.electionTimeoutMsMin / 4)
+      : 0;
+  }
+
+  /** The factor by which to lengthen the intervals of polls and their retries. Normally 1. */
+  get slowdown(): number {
+    return Math.min(slowdownMax, Math.ceil(this.#ticking.count / fullRateReplicasMax) || 1);
   }
 
   start(periodMs = this.tickMs): void {

@@ -134,14 +134,11 @@ function startBusyReplicas(count: number, electionTimeoutMsMin = 2_000) {
   return { timers, countTicksPerSecond };
 }
 
-test.each([125, 300, 500, 1_000])(
-  '%i busy replicas share 5,000 ticks per second',
-  async (count) => {
-    const ticks = await startBusyReplicas(count).countTicksPerSecond();
-    expect(ticks).toBeLessThanOrEqual(5_000);
-    expect(ticks).toBeGreaterThanOrEqual(4_000);
-  },
-);
+test.each([50, 100, 300, 500])('%i busy replicas share 2,000 ticks per second', async (count) => {
+  const ticks = await startBusyReplicas(count).countTicksPerSecond();
+  expect(ticks).toBeLessThanOrEqual(2_000);
+  expect(ticks).toBeGreaterThanOrEqual(1_600);
+});
 
 test.each([
   [2_000, 250],

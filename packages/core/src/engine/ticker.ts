@@ -49,7 +49,7 @@ export class Ticker {
   }
 
   #sleepMsAt(nowMs: number): number {
-    const { batcher, lifecycle, statusIntervalMs } = this.#deps;
+    const { batcher, lifecycle, statusIntervalMs, timer } = this.#deps;
     const { idleDeadlineMs = nowMs, role } = lifecycle.protocol?.view ?? {};
     // Sessions expire and state machine timers fire only when a batch executes, so an idle leader
     // must wake up to propose an empty batch.
@@ -57,7 +57,8 @@ export class Ticker {
     const batchDueInMs = isLeader ? batcher.emptyBatchDueInMs : undefined;
     // Limit the sleep, so that a status request is at most a quarter of `statusIntervalMs` late.
     const sleepMsMax = Math.min(idleTickMsMax, statusIntervalMs / 4);
-    const dueInMs = Math.min(idleDeadlineMs - nowMs, batchDueInMs ?? Infinity, sleepMsMax);
+    const sleepMs = Math.max(timer.sleepMsMin, Math.min(idleDeadlineMs - nowMs, sleepMsMax));
+    const dueInMs = Math.min(sleepMs, batchDueInMs ?? Infinity);
     // Add 1 ms, because a timer can fire up to 1 ms early.
     return Math.ceil(dueInMs) + 1;
   }

@@ -110,6 +110,12 @@ export interface Endpoint {
    */
   partialFrameBytes?(from: ReplicaId): number;
   /**
+   * Returns an opaque object that stands for the connection to a peer, or undefined if the peer is
+   * down. Valid from the `peer` event on. Groups get the same object only if they share the
+   * connection, and then test it together. A transport may omit this method.
+   */
+  connectionOf?(peer: ReplicaId): object | undefined;
+  /**
    * Says why a peer is down, in a lower-case phrase such as `connection refused`, for error
    * messages and the replica's status. Returns undefined if the peer is up or no attempt to connect
    * has failed. A transport that cannot tell may omit this method.

@@ -101,7 +101,11 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
   }
 
   partialFrameBytes(from: ReplicaId): number {
-    return this.#peers.get(from)?.partialFrameBytes ?? 0;
+    return this.#peers.get(from)?.bulkLane?.partialFrameBytes ?? 0;
+  }
+
+  connectionOf(peer: ReplicaId): object | undefined {
+    return this.#peers.get(peer)?.bulkLane;
   }
 
   lastError(id: ReplicaId): string | undefined {

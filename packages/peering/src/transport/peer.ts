@@ -172,8 +172,9 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     return this.#channel?.queuedBytes ?? 0;
   }
 
-  get partialFrameBytes(): number {
-    return this.#channel?.phase === 'up' ? this.#channel.link.bulkLane.partialFrameBytes : 0;
+  /** Undefined unless the channel is up. */
+  get bulkLane(): ChannelLink['bulkLane'] | undefined {
+    return this.#channel?.phase === 'up' ? this.#channel.link.bulkLane : undefined;
   }
 
   /** Handles a join that the caller has already validated with `checkJoin`. */

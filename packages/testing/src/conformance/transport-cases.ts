@@ -405,6 +405,14 @@ const groupCases: readonly TransportCase[] = [
       assert.deepEqual(framesReceivedBy(two).map(textOf), [`in ${one.local.group}`]);
     }
   }),
+  defineCase('never reports one connection for peers in different processes', async (fixture) => {
+    const [one, two] = await fixture.connectPair();
+    const three = await fixture.openPeer({ id: 3 });
+    connectAll(one, two, three);
+    await waitUntilConnected(one, three);
+    const [toTwo, toThree] = [2, 3].map((id) => one.endpoint.connectionOf?.(id));
+    assert.ok(toTwo === undefined || toTwo !== toThree);
+  }),
   defineCase('opening a group twice throws RSL_INVALID_OPTION', async (fixture) => {
     const transport = await fixture.openTransport();
     const first = await fixture.openPeer({ id: 1 }, { runsOn: transport });

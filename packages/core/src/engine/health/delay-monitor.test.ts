@@ -26,7 +26,7 @@ function setUp(peers: (Peer | undefined)[], ownWriteMs = 0) {
     if (peer === undefined) return undefined;
     const { lateMembers, roundTripMs = 0, unansweredSinceMs, writeMs = 0 } = peer;
     const reply = { evidence: { writeMs, lateMembers } } as Contact['reply'];
-    return { roundTripMs, unansweredSinceMs, reply };
+    return { roundTripMs, intervalMs: 500, unansweredSinceMs, reply };
   };
   const application = { heapBytes: 0 };
   const view = { role: 'follower' };

@@ -323,11 +323,12 @@ export class HealthMonitor {
 
   /** A replica's evidence, unless it is too old. Its ages count back from `atMs` or later. */
   #reportOf(id: ReplicaId, sinceMs: number | undefined) {
-    const { clock, memberMonitor, self, timings } = this.#deps;
+    const { clock, memberMonitor, self } = this.#deps;
     const nowMs = clock.nowMs();
     if (id === self) return { evidence: this.ownEvidence(), atMs: nowMs };
-    const { evidence, requestId } = memberMonitor.contactWith(id)?.reply ?? {};
-    const oldestMs = sinceMs ?? nowMs - timings.statusIntervalMs - this.#overdueMs;
+    const { intervalMs = 0, reply } = memberMonitor.contactWith(id) ?? {};
+    const { evidence, requestId } = reply ?? {};
+    const oldestMs = sinceMs ?? nowMs - intervalMs - this.#overdueMs;
     if (evidence === undefined || requestId === undefined || requestId.sentAtMs < oldestMs)
       return undefined;
     return { evidence, atMs: requestId.sentAtMs };

@@ -17,10 +17,23 @@ import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { Endpoint } from '../../ports/transport.ts';
 import type { SendEngineMessage } from '../forwarding.ts';
+import type { TickTimer } from '../tick-timer.ts';
 
 const warningIntervalMs = 60_000;
 /** A link counts as the bottleneck if its bulk lane lags this far behind its votes lane. */
 const slowLagMs = 250;
+/** If a delivery probe is not echoed within this time, another group may send one. */
+const sharedProbeRetryMs = 100;
+
+/**
+ * When any group last sent a delivery probe on a connection, and last received an echo. One probe
+ * serves all groups. Hundreds of probes would fill the bulk lane, and values would wait for them.
+ */
+interface Delivery {
+  probedAtMs: number;
+  echoedAtMs: number;
+}
+const deliveryByConnection = new WeakMap<object, Delivery>();
 
 /** The probes of one direction of a link's bulk lane. */
 class LaneProbes {
@@ -41,11 +54,8 @@ class LaneProbes {
 class Link {
   readonly outbound: LaneProbes;
   readonly inbound: LaneProbes;
-  readonly delivery = {
-    probedAtMs: -Infinity,
-    echoedAtMs: -Infinity,
-    timestampToEchoMs: undefined as number | undefined,
-  };
+  readonly delivery = { probedAtMs: -Infinity, timestampToEchoMs: undefined as number | undefined };
+  readonly shared: Delivery;
   /** `onTick` turns this flag into `heardAtMs`, to avoid reading the clock for each message. */
   wasHeardSinceTick = false;
   heardAtMs = -Infinity;
@@ -60,7 +70,10 @@ class Link {
   congestedAtMs = -Infinity;
   reportedProgressAtMs = -Infinity;
 
-  constructor(nowMs: number) {
+  constructor(nowMs: number, connection: object = {}) {
+    const unproven = { probedAtMs: -Infinity, echoedAtMs: -Infinity };
+    this.shared = deliveryByConnection.get(connection) ?? unproven;
+    deliveryByConnection.set(connection, this.shared);
     this.outbound = new LaneProbes(nowMs);
     this.inbound = new LaneProbes(nowMs);
   }
@@ -70,6 +83,7 @@ interface LinkMonitorDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly timings: Pick<Timings, 'electionTimeoutMsMin' | 'heartbeatMs' | 'probeIntervalMs'>;
+  readonly timer: Pick<TickTimer, 'slowdown'>;
   readonly send: SendEngineMessage;
 }
 
@@ -87,8 +101,9 @@ export class LinkMonitor implements LinkView {
     this.#deps = deps;
   }
 
-  onConnection(peer: ReplicaId, isUp: boolean): void {
-    if (isUp) this.#links.set(peer, new Link(this.#deps.clock.nowMs()));
+  /** `connection` is the result of `Endpoint.connectionOf`. */
+  onConnection(peer: ReplicaId, isUp: boolean, connection?: object): void {
+    if (isUp) this.#links.set(peer, new Link(this.#deps.clock.nowMs(), connection));
     else this.#links.delete(peer);
   }
 
@@ -106,8 +121,9 @@ export class LinkMonitor implements LinkView {
     if (link === undefined) return false;
     const lane = link[direction];
     if (lane.clearedAtMs > sentAtMs) return false;
-    const sinceProbeMs = this.#deps.clock.nowMs() - lane.probedAtMs;
-    if (lane.probedAtMs <= sentAtMs || sinceProbeMs >= this.#deps.timings.heartbeatMs)
+    const { clock, timer, timings } = this.#deps;
+    const sinceProbeMs = clock.nowMs() - lane.probedAtMs;
+    if (lane.probedAtMs <= sentAtMs || sinceProbeMs >= timer.slowdown * timings.heartbeatMs)
       lane.isProbeDue = this.#hasMessagesDue = true;
     // Keep waiting for an outbound message, since a resend would only queue behind it. Give up on
     // an inbound message if the peer is silent, so that another peer can be asked.
@@ -133,9 +149,9 @@ export class LinkMonitor implements LinkView {
   deliveryAges(): [peer: ReplicaId, ageMs: number][] {
     const nowMs = this.#deps.clock.nowMs();
     const ages: [ReplicaId, number][] = [];
-    for (const [peer, { congestedAtMs, delivery }] of this.#links) {
+    for (const [peer, { congestedAtMs, shared }] of this.#links) {
       // A probe waits behind a large value, whose progress is as good a proof.
-      const confirmedAtMs = Math.max(delivery.echoedAtMs, congestedAtMs);
+      const confirmedAtMs = Math.max(shared.echoedAtMs, congestedAtMs);
       if (confirmedAtMs > -Infinity) ages.push([peer, nowMs - confirmedAtMs]);
     }
     return ages;
@@ -165,7 +181,7 @@ export class LinkMonitor implements LinkView {
   }
 
   #onEcho(link: Link, { route, sentAtMs }: LinkProbe, nowMs: number): void {
-    if (route === 'delivery') return void (link.delivery.echoedAtMs = nowMs);
+    if (route === 'delivery') return void (link.shared.echoedAtMs = nowMs);
     if (route === 'votes') {
       link.echoedProbeSentAtMs = sentAtMs;
       link.roundTripMs = nowMs - sentAtMs;
@@ -188,14 +204,17 @@ export class LinkMonitor implements LinkView {
     this.#areDeliveryProbesRequested = false;
   }
 
-  #probeDeliveryIfDue(peer: ReplicaId, { delivery }: Link, nowMs: number): void {
+  #probeDeliveryIfDue(peer: ReplicaId, { delivery, shared }: Link, nowMs: number): void {
     const { send, timings } = this.#deps;
-    const { echoedAtMs, probedAtMs } = delivery;
+    const [{ probedAtMs }, { echoedAtMs }] = [delivery, shared];
+    const sharedWaitMs =
+      echoedAtMs >= shared.probedAtMs ? timings.probeIntervalMs : sharedProbeRetryMs;
+    if (!this.#areDeliveryProbesRequested && nowMs - shared.probedAtMs < sharedWaitMs) return;
     const isUrgent = this.#areDeliveryProbesRequested || echoedAtMs === -Infinity;
     // A peer that has just connected may not accept probes yet, so repeat an urgent one soon.
     const urgentIntervalMs = echoedAtMs >= probedAtMs ? 0 : timings.probeIntervalMs / 4;
     if (nowMs - probedAtMs < (isUrgent ? urgentIntervalMs : timings.probeIntervalMs)) return;
-    delivery.probedAtMs = nowMs;
+    delivery.probedAtMs = shared.probedAtMs = nowMs;
     send(peer, { kind: 'link-probe', route: 'delivery', sentAtMs: Math.floor(nowMs) });
   }
 

@@ -46,6 +46,7 @@ import { electionStatusOf } from '../leadership/election-report.ts';
 import type { Quiescence } from '../quiescence.ts';
 import type { RollbackDetector } from '../rollback-detector.ts';
 import type { DiskSpaceMonitor } from '../space/disk-space-monitor.ts';
+import type { TickTimer } from '../tick-timer.ts';
 import { AlarmList } from './alarm-list.ts';
 import { Compatibility, type PeerStatus } from './compatibility.ts';
 import { type Divergence, DivergenceDetector } from './divergence-detector.ts';
@@ -62,6 +63,7 @@ interface MemberMonitorDeps extends TimeoutSources {
   readonly election: Pick<ElectionState, 'policy'>;
   readonly limits: Limits;
   readonly timings: Timings;
+  readonly timer: Pick<TickTimer, 'slowdown'>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly log: Pick<LogStore, 'info'>;
@@ -84,10 +86,12 @@ interface Poll {
   /** Whether the peer has requested a status since it connected. */
   hasPeerAsked: boolean;
   readonly roundTrip: RecentDelay;
+  /** The longest wait between two requests, as of the last reply. */
+  intervalMs: number;
 }
 
 /** What a peer has replied on its current connection, and how promptly. */
-export interface Contact extends Pick<Poll, 'unansweredSinceMs'> {
+export interface Contact extends Pick<Poll, 'intervalMs' | 'unansweredSinceMs'> {
   readonly reply: StatusReply;
   readonly roundTripMs: number;
 }
@@ -255,8 +259,8 @@ export class MemberMonitor implements GroupView {
   contactWith(id: ReplicaId): Contact | undefined {
     const [poll, status] = [this.#polls.get(id), this.#statuses.get(id)];
     if (poll === undefined || status?.isCurrent !== true) return undefined;
-    const { roundTrip, unansweredSinceMs } = poll;
-    return { reply: status.reply, roundTripMs: roundTrip.ms, unansweredSinceMs };
+    const { intervalMs, roundTrip, unansweredSinceMs } = poll;
+    return { reply: status.reply, roundTripMs: roundTrip.ms, intervalMs, unansweredSinceMs };
   }
 
   peerReports(): PeerReport[] {
@@ -338,6 +342,7 @@ export class MemberMonitor implements GroupView {
         unansweredSinceMs: undefined,
         hasPeerAsked: false,
         roundTrip: new RecentDelay(),
+        intervalMs: Infinity,
       };
       this.#polls.set(id, poll);
       this.#request(id, poll);
@@ -352,16 +357,18 @@ export class MemberMonitor implements GroupView {
       throw new RslError('RSL_INCOMPATIBLE', this.#joinProblem.problem);
     }
     const wallMs = readWallMs(this.#deps.clock);
+    const slowdown = this.hasUnresolvedDifference ? 1 : this.#deps.timer.slowdown;
     for (const [id, poll] of this.#polls) {
       const isUpToDate = this.hasStatusOf(id) && !this.#needsReading(id, nowMs, wallMs);
       const isUrgent = this.hasReportedFullLog(id);
       const intervalMs =
         isUpToDate && !isUrgent ? statusIntervalMs : Math.min(heartbeatMs, statusIntervalMs);
-      if (nowMs - poll.requestedAtMs >= intervalMs) this.#request(id, poll);
+      if (nowMs - poll.requestedAtMs >= Math.min(slowdown * intervalMs, poll.intervalMs))
+        this.#request(id, poll);
     }
     const hadSkewed = this.#skewedMembers.length > 0;
     // Wait for missing clock readings, as after an idle period, before updating the clock alarms.
-    const isClockCheckDue = nowMs - this.#clocksCheckedAtMs >= statusIntervalMs;
+    const isClockCheckDue = nowMs - this.#clocksCheckedAtMs >= slowdown * statusIntervalMs;
     if (isClockCheckDue && !this.#isAwaitingReadings(nowMs, wallMs)) {
       this.#clocksCheckedAtMs = nowMs;
       this.#alarmsBySource.set('clocks', this.#checkClocks());
@@ -454,6 +461,7 @@ export class MemberMonitor implements GroupView {
     // restarted with different capabilities.
     if (reply.requestId.sentAtMs < poll.connectedAtMs) return;
     poll.unansweredSinceMs = undefined;
+    poll.intervalMs = this.#deps.timer.slowdown * this.#deps.timings.statusIntervalMs;
     const receivedAtMs = this.#deps.clock.nowMs();
     // After a pause of either process, the replies that piled up arrive together. Count only the
     // last of them, or one pause would look like a lasting delay.
