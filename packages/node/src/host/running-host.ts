@@ -1,5 +1,6 @@
 /** Implements the public `RslHost` interface, and orders the calls that concern one group. */
 import { EventEmitter, once } from 'node:events';
+import timers from 'node:timers/promises';
 import { type CloseOptions, type Factory, type ReplicaId, RslError } from '@rsl/core';
 import { checkGroup, checkOptionNames } from '@rsl/core/internal';
 import type { LogStore } from '@rsl/core/protocol';
@@ -38,6 +39,8 @@ export class RunningHost extends EventEmitter<HostEvents> implements RslHost {
   readonly #nodes = new Map<string, RunningNode>();
   /** For each group with unfinished calls, a promise that resolves when the last one has ended. */
   readonly #lastCalls = new Map<string, Promise<void>>();
+  /** Resolves when the latest call of `startNode` may begin. */
+  #lastStart = Promise.resolve();
   #closing: Promise<void> | undefined;
 
   constructor(parts: HostParts) {
@@ -56,6 +59,7 @@ export class RunningHost extends EventEmitter<HostEvents> implements RslHost {
     const nodeOptions = { ...combineOptions(settings, options), log };
     const { group } = options;
     return this.#runInOrder(group, async () => {
+      await this.#waitForTurnToStart();
       const previous = this.#nodes.get(group);
       if (previous !== undefined && isRunning(previous)) {
         const problem = `group ${JSON.stringify(group)} is already running on this host`;
@@ -73,6 +77,18 @@ export class RunningHost extends EventEmitter<HostEvents> implements RslHost {
       await closeNode(node);
       throw closedError();
     });
+  }
+
+  /**
+   * Lets one node start in each pass of the event loop. Nodes that start together advance in step,
+   * so all stay awake until the last has caught up, and their heartbeats then cost more than their
+   * work. This way, the busier the process, the slower its nodes start.
+   */
+  #waitForTurnToStart(): Promise<void> {
+    this.#lastStart = this.#lastStart.then(() =>
+      this.#closing === undefined ? timers.setImmediate() : Promise.reject(closedError()),
+    );
+    return this.#lastStart;
   }
 
   #watch(group: string, node: RunningNode): void {
