@@ -3,7 +3,7 @@
  * log (WAL) into the main file. SQLite cannot do that while a save reads, so the WAL grows, and the
  * next commit would otherwise copy all of it at once.
  */
-import { statSync } from 'node:fs';
+import { statfsSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { Worker } from 'node:worker_threads';
 import type Database from 'better-sqlite3';
@@ -34,6 +34,16 @@ export class Checkpointer {
     return this.#thread;
   }
 
+  /** True if the disk may lack the room to copy the WAL, should the WAL grow any further. */
+  get isWalTooLarge(): boolean {
+    const walBytes = this.#walBytes;
+    return walBytes > inlineBytesMax && walBytes > freeBytesOf(this.#db.name);
+  }
+
+  get #walBytes(): number {
+    return statSync(`${this.#db.name}-wal`, { throwIfNoEntry: false })?.size ?? 0;
+  }
+
   onSaveStart(): void {
     this.#pauses += 1;
     this.#db.exec('PRAGMA wal_autocheckpoint = 0');
@@ -41,10 +51,8 @@ export class Checkpointer {
 
   onSaveEnd(): void {
     if (this.#pauses > 1 || !this.#db.open) return this.#resume();
-    const file = this.#db.name;
-    const walBytes = statSync(`${file}-wal`, { throwIfNoEntry: false })?.size ?? 0;
-    if (walBytes <= inlineBytesMax) return this.#resume();
-    this.#thread = checkpointOnThread(file)
+    if (this.#walBytes <= inlineBytesMax) return this.#resume();
+    this.#thread = checkpointOnThread(this.#db.name)
       // A failed checkpoint loses nothing, and the connection's next commit repeats it.
       .catch(() => {})
       .then(() => this.#resume());
@@ -54,6 +62,16 @@ export class Checkpointer {
     this.#pauses -= 1;
     if (this.#pauses > 0 || !this.#db.open) return;
     this.#db.exec(`PRAGMA wal_autocheckpoint = ${checkpointPages}`);
+  }
+}
+
+/** Returns Infinity if the file system does not report its space. */
+function freeBytesOf(file: string): number {
+  try {
+    const { bavail, blocks, bsize } = statfsSync(file);
+    return blocks > 0 ? bavail * bsize : Infinity;
+  } catch {
+    return Infinity;
   }
 }
 

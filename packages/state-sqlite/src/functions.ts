@@ -12,6 +12,12 @@ export const refusedFunctions: ReadonlyMap<string, string> = new Map([
   ...forAll('current_date current_time current_timestamp', clockReason),
   ...forAll('last_insert_rowid', 'a restart resets it; use a RETURNING clause instead'),
   ...forAll('changes total_changes', 'a restart resets it; use the result of run() instead'),
+  // Functions such as sqrt, mod and floor remain, because IEEE 754 defines their results exactly.
+  ...forAll(
+    'exp ln log log2 log10 pow power sin cos tan asin acos atan atan2 sinh cosh tanh asinh acosh ' +
+      'atanh',
+    "its last digit depends on the system's math library; compute the value in the caller",
+  ),
   ...forAll(
     'load_extension fts3_tokenizer fts5_source_id sqlite_version sqlite_source_id sqlite_offset ' +
       'sqlite_compileoption_get sqlite_compileoption_used rtreecheck',

@@ -59,6 +59,8 @@ export class SqliteStore implements Store {
   #position = emptyPosition;
   /** Once this is set, every call throws it, so a handler cannot hide a fault by catching it. */
   #fault: Error | undefined;
+  /** The saves that have begun, and have neither ended nor been canceled. */
+  readonly #saves = new Set<Generator<unknown>>();
 
   /** Keeps handlers from ending the transaction, which would stop every replica. */
   readonly facade: SqlDatabase = Object.freeze({
@@ -204,10 +206,30 @@ export class SqliteStore implements Store {
     this.#write('COMMIT');
     this.#write('BEGIN');
     this.#position = position;
+    // The check belongs here, because a save that has stalled asks for no more items.
+    if (this.#saves.size === 0 || !this.#connected().checkpointer.isWalTooLarge) return;
+    for (const items of this.#saves) items.return(undefined);
+    this.#saves.clear();
   }
 
-  /** Yields the committed schema and rows. If it finds the file damaged, the node stops. */
+  /**
+   * Yields the committed schema and rows. If it finds the file damaged, the node stops. Throws
+   * RSL_STORAGE_FULL if the writes during the save take more space than remains free on the disk.
+   */
   *save(): Generator<unknown> {
+    const items = this.#readItems();
+    this.#saves.add(items);
+    try {
+      yield* items;
+      if (this.#saves.has(items)) return;
+    } finally {
+      this.#saves.delete(items);
+    }
+    const problem = `the save was canceled, because ${this.#file}-wal outgrew the free space`;
+    throw new RslError('RSL_STORAGE_FULL', `${problem}; free or add space, or write less`);
+  }
+
+  *#readItems(): Generator<unknown> {
     const { checkpointer } = this.#connected();
     checkpointer.onSaveStart();
     let view: Database.Database | undefined;

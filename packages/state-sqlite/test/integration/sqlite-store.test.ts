@@ -1,5 +1,6 @@
 /** The statements that a store accepts and refuses, and what it saves. */
-import { statSync } from 'node:fs';
+import fs, { statSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { testMachine } from '@rsl/machine';
 import { SqliteStore } from '@rsl/state-sqlite';
@@ -37,6 +38,19 @@ test('SQL that could differ between replicas fails, and has no effect', () => {
       .concat('* FROM dbstat', "* FROM 'dbstat'", '* FROM \ufeffdbstat', '* FROM pragma_page_count')
       .concat('* FROM sqlite_schema', 'rootpage FROM sqlite_master', '* FROM [_rsl_position]')
       .map((rest) => `SELECT ${rest}`),
+    'exp ln log log2 log10 sin cos tan asin acos atan sinh cosh tanh asinh acosh atanh'
+      .split(' ')
+      .map((name) => `SELECT ${name}(id) FROM t`),
+    ['log', 'pow', 'POWER', '"atan2"'].map((name) => `UPDATE t SET a = ${name}(2, id)`),
+    ['AS (sin(a))', 'DEFAULT (exp(1))', 'CHECK (ln(a))'].flatMap((clause) => [
+      `CREATE TABLE x (a, b ${clause})`,
+      `ALTER TABLE t ADD b ${clause}`,
+    ]),
+    'ALTER TABLE t ADD CONSTRAINT k CHECK (cos(id) < 2)',
+    'CREATE INDEX x ON t (pow(id, 2))',
+    'CREATE INDEX x ON t (id) WHERE tan(id)',
+    'CREATE TRIGGER x AFTER DELETE ON t BEGIN SELECT log(old.id); END',
+    'CREATE TABLE x AS SELECT 1 FROM t JOIN changes ON sin(id)',
     'CREATE TEMP TABLE x (a)',
     'CREATE TABLE IF NOT EXISTS "TEMP".x (a)',
     'CREATE VIRTUAL TABLE temp.x USING fts5(a)',
@@ -80,6 +94,12 @@ test('SQL that could differ between replicas fails, and has no effect', () => {
     store.command();
     expect(store.save(), sql).toEqual(before);
   }
+});
+
+test('exact math functions run, and a table may be named like a refused one', () => {
+  const { db } = createStore(`CREATE TABLE log (exp PRIMARY KEY, power REFERENCES log (exp));
+    CREATE INDEX sin ON log (power); INSERT INTO log (exp) VALUES (sqrt(16) + mod(7, 4))`);
+  expect(db.all('SELECT floor(exp) AS a FROM log')).toEqual([{ a: 7 }]);
 });
 
 test('a handler gets only the methods that run SQL', async () => {
@@ -231,4 +251,27 @@ test('a save sees no later commit, and the file catches up on another thread', a
   expect([first, ...items]).toEqual(before);
   expect(statSync(store.file).size).toBeLessThan(9e6);
   await expect.poll(() => statSync(store.file).size).toBeGreaterThan(9e6);
+});
+
+test('stalled saves fail once the WAL outgrows the free space, and the WAL shrinks', async () => {
+  const store = createStore();
+  const space = Object.assign(fs.statfsSync(store.file), { bsize: 1, bavail: 12e6 });
+  const statfs = vi.spyOn(fs, 'statfsSync').mockReturnValue(space);
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    statfs.mockRestore();
+    syncBuiltinESMExports();
+  });
+  const saves = [store.db.save(), store.db.save()];
+  // Stop each save at a row, where its statement is still running.
+  for (const items of saves) while (!Array.isArray(items.next().value));
+  for (let i = 0; i < 2; i += 1) store.command('INSERT INTO changes (a) VALUES (zeroblob(7e6))');
+  const walBytesAfterWrite = (): number => {
+    store.command('UPDATE t SET a = a || 1');
+    return statSync(`${store.file}-wal`).size;
+  };
+  await expect.poll(walBytesAfterWrite, { timeout: 60_000 }).toBeLessThan(9e6);
+  for (const items of saves)
+    expect(() => items.next()).toThrow(expect.objectContaining({ code: 'RSL_STORAGE_FULL' }));
+  expect(store.save()[0]).toMatchObject({ kind: 'header' });
 });

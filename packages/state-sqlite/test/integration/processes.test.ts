@@ -1,0 +1,65 @@
+/** Runs the store in processes of its own, on the production build. */
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { TestApp } from '../../../node/test/test-app.ts';
+
+const machine = `import { writeSync } from 'node:fs';
+  import { defineMachine, onDisk } from '@rsl/node';
+  export const machine = defineMachine({
+    module: import.meta.url,
+    state: onDisk(),
+    migrate: { 2: (db) => db.exec('CREATE TABLE t (id INTEGER PRIMARY KEY)') },
+    commands: {
+      add: (db) => db.get('INSERT INTO t VALUES (NULL) RETURNING id').id,
+      hang(db) {
+        db.run('INSERT INTO t VALUES (NULL)');
+        writeSync(1, 'stuck');
+        db.get('WITH RECURSIVE r AS (SELECT 1 UNION ALL SELECT 1 FROM r) SELECT count(*) FROM r');
+      },
+    },
+  });`;
+
+const main = `import { startNode } from '@rsl/node';
+  import { SqliteStore } from '@rsl/state-sqlite';
+  import { machine } from './machine.js';
+  const [dataDir, command, ...slots] = process.argv.slice(2);
+  const store = () => new SqliteStore(dataDir + '/state.sqlite');
+  const log = { segmentBytes: 256 * 1024 };
+  const node = await startNode({ machine, dataDir, store, log, skip: slots.map(Number) });
+  console.log(await node.commands[command](undefined, { timeoutMs: 60_000 }));
+  await node.close();`;
+
+async function createAppWithRow(): Promise<TestApp> {
+  const app = new TestApp();
+  app.link('node_modules/@rsl/state-sqlite', join(import.meta.dirname, '../..'));
+  app.write({ 'machine.js': machine, 'main.js': main });
+  await app.exec('main.js', 'data', 'add');
+  return app;
+}
+
+test('`rsl recover --store sqlite` needs no module', async () => {
+  const app = await createAppWithRow();
+  const rsl = join(import.meta.dirname, '../../../cli/dist/production/main.js');
+  await app.exec(rsl, 'recover', '--data=data', '--to=new', '--yes', '--store=sqlite');
+  expect(await app.exec('main.js', 'new', 'add')).toMatchObject({ stdout: '2\n' });
+});
+
+test('the slot of an endless statement is named, and can be skipped', async () => {
+  const app = await createAppWithRow();
+  const readMarker = () => readFileSync(join(app.dataDir, 'executing-slot'), 'utf8');
+  const stuck = app.exec('main.js', 'data', 'hang');
+  const ended = stuck.catch((error: unknown) => error);
+  try {
+    await Promise.race([once(stuck.child.stdout as never, 'data'), ended]);
+    await expect.poll(readMarker, { timeout: 60_000 }).toMatch(/^(\d+) \1\n$/);
+  } finally {
+    stuck.child.kill('SIGKILL');
+    await ended;
+  }
+  const slot = Number.parseInt(readMarker(), 10);
+  const { stderr, stdout } = await app.exec('main.js', 'data', 'add', `${slot}`);
+  expect(stderr).toContain(`every member with skip: [${slot}]`);
+  expect(stdout).toBe('2\n');
+});
