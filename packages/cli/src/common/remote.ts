@@ -120,8 +120,13 @@ export async function withAnyNode<T>(
   }
 }
 
-/** Prefers a node that knows a leader, because another may be cut off, or not be a member. */
-async function chooseTarget(targets: readonly ConnectAdminOptions[]): Promise<ConnectAdminOptions> {
+/**
+ * Prefers a node that knows a leader, because another may be cut off, or not be a member. After
+ * such a node has answered, only the members that it lists get the password.
+ */
+export async function chooseTarget(
+  targets: readonly ConnectAdminOptions[],
+): Promise<ConnectAdminOptions> {
   if (targets.length === 1) return targets[0] as ConnectAdminOptions;
   const errors: Error[] = [];
   const addressByGroupId = new Map<unknown, string>();
@@ -129,10 +134,11 @@ async function chooseTarget(targets: readonly ConnectAdminOptions[]): Promise<Co
   for (const target of targets) {
     try {
       // The remaining nodes are asked only to compare groups, which is not worth a long wait.
-      const options = best === undefined ? target : { ...target, timeoutMs: 1_000 };
-      const { groupId, leader } = await withConnection(options, (node) => node.call('node.status'));
-      if (groupId) addressByGroupId.set(groupId, target.address);
-      if (leader !== undefined) best ??= target;
+      const options = best ? { ...best, address: target.address, timeoutMs: 1_000 } : target;
+      const status = await withConnection(options, (node) => node.call('node.status'));
+      if (status.groupId) addressByGroupId.set(status.groupId, target.address);
+      const ids: number[] = [status.self, ...status.members.map(({ id }) => id)];
+      if (status.leader !== undefined) best ??= { ...target, memberIds: target.auth ? ids : [] };
       fallback ??= target;
     } catch (error) {
       if (best === undefined) errors.push(requireUnavailable(error));
@@ -188,36 +194,37 @@ export async function withMember<T>(
   use: (node: AdminConnection, self: number) => Promise<T>,
 ): Promise<T> {
   const queue = [...targets];
+  const isFull = (): boolean => queue.length >= targets.length + redialsMax;
   const errors: Error[] = [new RslError('RSL_UNREACHABLE', `cannot find member ${id}`)];
+  let known: { memberIds: number[] } | undefined; // Keeps the password from a removed member.
   for (const target of queue) {
     let node: AdminConnection | undefined;
     let isUsed = false;
     try {
-      node = await connectTo(target);
+      node = await connectTo({ ...target, ...known });
       const { members, self } = await node.call('node.identity');
       isUsed = self === id;
       if (isUsed) return await use(node, self);
       errors.push(new Error(`${target.address} led to member ${self}`));
-      if (queue.length >= targets.length + redialsMax) continue;
       const address = members.find((member) => member.id === id)?.addresses['client'];
-      if (address !== undefined && queue.every((other) => other.address !== address))
+      if (address !== undefined) known = { memberIds: members.map((member) => member.id) };
+      if (address !== undefined && !isFull() && queue.every((other) => other.address !== address))
         queue.push({ ...target, address });
-      queue.push(target);
     } catch (error) {
       if (isUsed) throw error;
       errors.push(requireUnavailable(error));
+      if (known === undefined || mayBeStarting(error)) continue;
     } finally {
       node?.close();
     }
+    if (!isFull()) queue.push(target);
   }
   throw noNodeError(errors);
 }
 
 /** Whether the error may go away once the node, or its group on a host, has started. */
-export function mayBeStarting(error: unknown): boolean {
-  if (isRslError(error, 'RSL_CLOSED') || isRslError(error, 'RSL_OVERLOADED')) return true;
-  return isRslError(error, 'RSL_UNREACHABLE');
-}
+export const mayBeStarting = (error: unknown): boolean =>
+  isRslError(error) && ['RSL_CLOSED', 'RSL_OVERLOADED', 'RSL_UNREACHABLE'].includes(error.code);
 
 /** Calls `poll` periodically until `work` settles. An error of `poll` only ends the polling. */
 export async function withPolling<T>(work: Promise<T>, poll: () => Promise<void>): Promise<T> {

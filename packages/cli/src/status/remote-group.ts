@@ -4,7 +4,7 @@ import { InvalidOptionError, isRslError, RslError, stderrLogger } from '@rsl/cor
 import { type AdminConnection, type ConnectAdminOptions, connectAdmin } from '@rsl/node';
 import type { GroupOverview, MemberAddresses } from '@rsl/node';
 import type { OperationArgs, OperationName } from '@rsl/node/internal';
-import { connectOptionsOf, type RemoteFlags, withMember } from '../common/remote.ts';
+import { chooseTarget, connectOptionsOf, type RemoteFlags, withMember } from '../common/remote.ts';
 import { toFlagError } from '../common/tls-files.ts';
 import { parseMember } from '../members/member-list.ts';
 
@@ -31,7 +31,7 @@ export class RemoteGroup implements DashboardSource {
   readonly logger = stderrLogger;
   readonly #given: readonly ConnectAdminOptions[];
   /** The members' IDs and addresses, as of `configuration`. */
-  #known = { configuration: 0, ids: [] as number[], addresses: [] as string[] };
+  #known = { configuration: 0, ids: [] as readonly number[], addresses: [] as string[] };
   #view: View | undefined;
   /** A better view that a search has found. The next overview adopts it. */
   #found: View | undefined;
@@ -75,6 +75,9 @@ export class RemoteGroup implements DashboardSource {
   }
 
   async #load(): Promise<GroupOverview> {
+    // A search sends the password to all addresses at once, so first learn who may get it.
+    if (this.#view === undefined && this.#given[0]?.auth && this.#given[0].tls)
+      this.#known.ids = (await chooseTarget(this.#given)).memberIds ?? [];
     if (this.#found !== undefined) this.#adopt(this.#found);
     const overview =
       (this.#view && (await this.#ask(this.#view.node).catch(() => undefined))) ??

@@ -1,4 +1,6 @@
 /** Runs `status`, `can-stop` and `dashboard` against nodes that have no code for them. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { createAuthority, issueMemberCertificate } from '@rsl/certificates';
 import { connectAdmin, type GroupOverview, hashPassword } from '@rsl/node';
 import { parseAddress } from '@rsl/transport-tcp';
@@ -72,4 +74,72 @@ test('a node whose certificate is not that of a known member gets no password', 
   await expect(connectAdmin({ ...options, memberIds: [1] })).rejects.toMatchObject({
     code: 'RSL_AUTH_FAILED',
   });
+});
+
+/** Starts members 1 and 2, and node 3, which is not a member but has a valid certificate. */
+async function startWithOutsider() {
+  const group = await TestGroup.create(3);
+  const authority = await createAuthority();
+  const write = (name: string, contents: string): string => {
+    writeFileSync(join(group.folder, name), contents, { mode: 0o600 });
+    return join(group.folder, name);
+  };
+  const issue = (id: number) => issueMemberCertificate(authority, { group: 'default', id });
+  for (const id of [1, 2, 3]) {
+    const tls = { ...(await issue(id)), requiresClientCertificate: false };
+    // Node 3 has another password, so that it logs each login.
+    const users = `root admin ${await hashPassword(id === 3 ? 'other' : 'sesame', { cost: 10 })}`;
+    await group.start(id, id === 3 ? [3] : [1, 2], { tls, users });
+  }
+  await group.node(1).createGroup();
+  await group.balanceOn(1);
+  const [tlsCa, passwordFile] = [write('ca', authority.cert), write('password', 'sesame')];
+  const { cert, key } = await issue(2);
+  return {
+    group,
+    login: { tlsCa, user: 'root', passwordFile },
+    password: [`--tls-ca=${tlsCa}`, '--user=root', `--password-file=${passwordFile}`],
+    member: [
+      `--tls-ca=${tlsCa}`,
+      `--tls-cert=${write('crt', cert)}`,
+      `--tls-key=${write('key', key)}`,
+    ],
+  };
+}
+
+const refusedLogins = ({ warnings }: TestGroup): string[] =>
+  warnings.filter((text) => /^3: .*(login|authenticat)/.test(text));
+
+test('no subcommand logs in at an outsider once a member has answered', async () => {
+  const { group, login, password } = await startWithOutsider();
+  const addresses = [1, 3, 2].map((id) => group.address(id));
+  const flags = [`--address=${addresses.join()}`, ...password];
+  await rsl('status', ...flags);
+  expect(await rslJson('members', 'list', ...flags)).toMatchObject({ members: { length: 2 } });
+  expect(await rslJson('snapshot', 'pause', '--node=2', ...flags)).toMatchObject({ self: 2 });
+  const address = addresses.flatMap((each) => parseAddress(each) ?? []);
+  const { close } = await serveDashboard({ address, group: 'default', json: false, ...login });
+  onTestFinished(close);
+  expect(refusedLogins(group)).toEqual([]);
+
+  const first = rsl('members', 'list', `--address=${group.address(3)}`, ...password);
+  await expect(first).rejects.toMatchObject({ code: 'RSL_AUTH_FAILED' });
+  await expect.poll(() => refusedLogins(group)).toHaveLength(1);
+});
+
+test("a member's certificate can read the status, but cannot use the machine", async () => {
+  const { group, member, password } = await startWithOutsider();
+  const flags = [`--address=${group.address(1)}`, ...member];
+  expect(await rslJson('members', 'list', ...flags)).toMatchObject({ members: { length: 2 } });
+  for (const call of [
+    ['call', 'open'],
+    ['query', 'balance'],
+    ['watch', 'balance'],
+  ])
+    for (const login of [[], password])
+      await expect(rsl(...call, '"alice"', ...flags, ...login)).rejects.toMatchObject({
+        code: 'RSL_PERMISSION_DENIED',
+        message: expect.stringContaining('identifies member 2, not a client'),
+      });
+  expect(await group.balanceOn(1)).toBeUndefined();
 });
