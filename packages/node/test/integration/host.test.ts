@@ -1,6 +1,7 @@
 /** Hosts with real files and TCP: their nodes, clients, options and directories. */
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { createAuthority, issueClientCertificate, issueMemberCertificate } from '@rsl/certificates';
 import { expect, test, vi } from 'vitest';
 import {
@@ -238,4 +239,26 @@ test("a backup is refused anywhere in the host's directory", async () => {
     await expect(backup).rejects.toMatchObject({ option: 'directory' });
   }
   expect(hosts.host(1).listGroups()).toEqual(['bank', 'other']);
+});
+
+test('closing a host rejects the starts that are waiting, which leave no directory', async () => {
+  const hosts = await TestHosts.start(1);
+  const groups = Array.from({ length: 30 }, (_, i) => `group-${10 + i}`);
+  const early = await hosts.startNode(1, 'early');
+  // Vitest fails the run if any other rejection is unhandled.
+  const starts = Promise.allSettled(groups.map((group) => hosts.startNode(1, group)));
+  for (let pass = 0; pass < 3; pass += 1) await setImmediate();
+  await hosts.host(1).close();
+
+  const states = (await starts).map((start) =>
+    start.status === 'fulfilled' ? start.value.status().state : start.reason.code,
+  );
+  for (const state of states) expect(state).toBeOneOf(['stopped', 'RSL_CLOSED']);
+  expect(states.at(-1)).toBe('RSL_CLOSED');
+  expect(early.status().state).toBe('stopped');
+  // At most one start has begun in each pass, and one more had already got its turn.
+  const directories = fs.readdirSync(join(hosts.places.dataDir(1), 'groups'));
+  expect(['early', ...groups.slice(0, 4)]).toEqual(expect.arrayContaining(directories));
+  await hosts.startHost(1);
+  for (const group of [groups[0], groups[29]]) await hosts.startNode(1, group as string);
 });
