@@ -6,6 +6,7 @@ import fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { InvalidOptionError, type Logger, type Replica, RslError } from '@rsl/core';
 import { checkInteger, checkOptionNames } from '@rsl/core/internal';
+import { messageOf } from '@rsl/core/protocol';
 import { removeFileSync } from '@rsl/platform';
 import { describeValue, isRecord } from './addresses.ts';
 import type { NodeOptions, ReportOptions } from './api.ts';
@@ -149,6 +150,11 @@ function checkReportOptions(reports: ReportOptions | false): ReportOptions {
   return reports;
 }
 
+const isSafeKind = (error: unknown): boolean =>
+  error instanceof RslError
+    ? safeMessageCodes.has(error.code)
+    : error instanceof Error && 'syscall' in error;
+
 /**
  * Describes an error and its causes, omitting messages that may contain application data. If an
  * error's message is omitted, the messages of all its causes are omitted too.
@@ -157,8 +163,9 @@ function describeError(error: unknown, mayIncludeMessage = true, causesLeft = ca
   if (!(error instanceof Error)) return { type: typeof error };
   const { cause, message, name } = error;
   const isRslError = error instanceof RslError;
-  const isSafe =
-    mayIncludeMessage && (isRslError ? safeMessageCodes.has(error.code) : 'syscall' in error);
+  // The fault of a user's store has a safe code, but its message quotes the store's exception.
+  const quotesCause = cause !== undefined && message.includes(messageOf(cause));
+  const isSafe = mayIncludeMessage && isSafeKind(error) && (!quotesCause || isSafeKind(cause));
   const { code, slot } = error as { readonly code?: unknown; readonly slot?: unknown };
   return {
     name: /^\w{0,60}(Error|Violation)$/.test(name) ? name : undefined,

@@ -10,6 +10,7 @@ import { patiently, TestGroup } from '../test-group.ts';
 const secret = ['hunter', '2-secret'].join('');
 
 const store = storeWith({
+  isStoreFault: () => false,
   commit(this: { total: number }) {
     if (this.total === 0) return;
     const cause = Object.assign(new Error(secret), { syscall: secret, code: secret, name: secret });
@@ -59,6 +60,21 @@ test('a failed node writes a report, omitting secrets, before event listeners ru
     status: { state: 'stopped', counters: { appends: expect.any(Number) } },
     process: { nodejsVersion: process.version, javascriptHeap: { usedMemory: expect.any(Number) } },
   });
+});
+
+test("a report omits the message of a store's fault", async () => {
+  const group = await TestGroup.create();
+  const failing = storeWith({
+    isStoreFault: () => true,
+    release(this: { total: number }) {
+      if (this.total > 0) throw new Error(secret);
+    },
+  });
+  await fail({ ...optionsOf(group), store: failing });
+  const directory = join(group.dataDir(1), 'reports');
+  const text = readFileSync(join(directory, readdirSync(directory)[0] as string), 'utf8');
+  expect(JSON.parse(text)).toMatchObject({ error: { code: 'RSL_STORAGE_FAILED' } });
+  expect(text).not.toContain(secret);
 });
 
 test('a node that fails at every start retains only the newest reports', async () => {
