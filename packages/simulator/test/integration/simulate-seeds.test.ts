@@ -4,8 +4,10 @@ import { type FaultProfile, Simulation } from '@rsl/simulator';
 import { expect, test } from 'vitest';
 
 const shortRun = { durationMs: 10_000, faultPhaseMs: 4_000 };
+/** Each test needs over a minute of CPU time. One that times out runs on and breaks the next. */
+const slow = { timeout: 600_000 };
 
-test('seeds 1 to 8 pass and produce the golden traces', async () => {
+test('seeds 1 to 8 pass and produce the golden traces', slow, async () => {
   // The hash is the same on every machine and in every build, since contracts must not affect
   // behaviour. If a change to a node or the simulator alters it, update it in the same commit.
   let hash = 0;
@@ -21,7 +23,7 @@ test('seeds 1 to 8 pass and produce the golden traces', async () => {
   expect(hash.toString(16).padStart(8, '0')).toBe('1a5892ad');
 });
 
-test('a long run with rare faults passes', async () => {
+test('a long run with rare faults passes', slow, async () => {
   const faults = { crash: 3, isolate: 3 } satisfies Partial<FaultProfile>;
   const soakMsMax = 200_000;
   const options = { seed: 2, faults, soakMsMax, replicas: 3, safetyOnly: false, durationMs: 1 };
