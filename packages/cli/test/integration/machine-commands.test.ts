@@ -9,7 +9,7 @@ import { patiently, TestGroup } from '../../../node/test/test-group.ts';
 import { box } from '../machine.ts';
 import { rsl, rslJson } from '../run.ts';
 
-const patience = { timeout: patiently.timeoutMs };
+const pollOptions = { timeout: patiently.timeoutMs };
 const pathOf = (path: string): string => join(import.meta.dirname, path);
 
 test('watches only move forward, and miss no last result, as their nodes change', async () => {
@@ -42,7 +42,7 @@ test('watches only move forward, and miss no last result, as their nodes change'
     };
     await Promise.all([change.finally(() => (isDone = true)), depositing()]);
     const last = Number(await deposit());
-    await expect.poll(() => [printed().at(-1), yielded.at(-1)], patience).toEqual([last, last]);
+    await expect.poll(() => [printed().at(-1), yielded.at(-1)], pollOptions).toEqual([last, last]);
   };
 
   for (const id of ids) {
@@ -79,7 +79,7 @@ test('timers that were set aside are listed, retried and dropped', async () => {
   const list = async () =>
     (await rsl('set-aside', '--json', at)).match(/.+/g)?.map((line) => JSON.parse(line)) ?? [];
   const [first, second] = [await node.commands.schedule(1n), await node.commands.schedule(2n)];
-  await expect.poll(list, patience).toMatchObject([
+  await expect.poll(list, pollOptions).toMatchObject([
     { id: first, name: 'fire', args: { $bigint: '1' }, message: expect.stringContaining('broken') },
     { id: second, args: { $bigint: '2' } },
   ]);
@@ -88,7 +88,7 @@ test('timers that were set aside are listed, retried and dropped', async () => {
   await node.commands.fix();
   expect(await rslJson('set-aside', 'drop', `${first},999`, at)).toEqual({ count: 1 });
   expect(await rslJson('set-aside', 'retry', `${first},${second}`, at)).toEqual({ count: 1 });
-  await expect.poll(() => node.queries.fired(), patience).toEqual([2n]);
+  await expect.poll(() => node.queries.fired(), pollOptions).toEqual([2n]);
   expect(await list()).toEqual([]);
 });
 
@@ -108,7 +108,7 @@ test('an effect that a deploy has set aside is listed and dropped', async () => 
 
   await app.startMachine((await app.deploy(machineSource('1'))).machine, { listen });
   const at = `--address=${listen}`;
-  await expect.poll(() => rsl('set-aside', at), patience).toContain("kind: 'effect'");
+  await expect.poll(() => rsl('set-aside', at), pollOptions).toContain("kind: 'effect'");
   const item = (await rslJson('set-aside', at)) as { id: number };
   expect(item).toMatchObject({ name: 'mail', args: { $set: ['ann'] } });
   expect(await rslJson('set-aside', 'drop', `${item.id}`, at)).toEqual({ count: 1 });
