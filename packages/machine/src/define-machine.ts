@@ -25,11 +25,11 @@ import type {
   QueryHandlers,
   Schema,
   WatchCalls,
-} from './definition.ts';
-import { nameBytesMax } from './handler-table.ts';
-import type { Invocation } from './machine-codec.ts';
-import { type ReleaseCopies, withoutCopies } from './release-copies.ts';
-import { RunningMachine } from './running-machine.ts';
+} from './definition/definition.ts';
+import { nameBytesMax } from './definition/handler-table.ts';
+import type { Invocation } from './codec/machine-codec.ts';
+import { type ReleaseCopies, withoutCopies } from './releases/release-copies.ts';
+import { RunningMachine } from './execution/running-machine.ts';
 import type { ChangeFeed } from './state/read-sets.ts';
 import type { EffectReplica, EffectRunner, RunEffectsOptions } from './work/effect-runner.ts';
 import { effect, type EffectHandlers, type Effects } from './work/effect.ts';

@@ -28,8 +28,8 @@ export type {
   Schema,
   Watch,
   WatchCalls,
-} from './definition.ts';
-export type { Invocation } from './machine-codec.ts';
+} from './definition/definition.ts';
+export type { Invocation } from './codec/machine-codec.ts';
 export type {
   TestEffect,
   TestMachine,
@@ -41,7 +41,7 @@ export { testMachine } from './testing/test-machine.ts';
 export type { ChangeFeed, ReadSet } from './state/read-sets.ts';
 export { copyOf } from './state/view.ts';
 export { type FrozenMap, SnapshotMap } from './snapshot-map/snapshot-map.ts';
-export { machineCodec } from './machine-codec.ts';
+export { machineCodec } from './codec/machine-codec.ts';
 export type { EffectReplica, EffectRunner, RunEffectsOptions } from './work/effect-runner.ts';
 export {
   type Effect,

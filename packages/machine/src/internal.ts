@@ -1,14 +1,14 @@
 /** Helpers for the other `@rsl` packages. Applications must not import them. */
-export { callNameOf } from './call-format.ts';
-export { callsByName, createCallProxy } from './calls.ts';
+export { callNameOf } from './codec/call-format.ts';
+export { callsByName, createCallProxy } from './definition/calls.ts';
 export {
   createGuards,
   NondeterminismError,
   runNotingClocks,
   runWithoutClocks,
-} from './determinism.ts';
-export { pushException, pushDecodeError } from './command-errors.ts';
-export { MachineCodec, resultKinds } from './machine-codec.ts';
+} from './execution/determinism.ts';
+export { pushException, pushDecodeError } from './execution/command-errors.ts';
+export { MachineCodec, resultKinds } from './codec/machine-codec.ts';
 export { CallCoalescer } from './multicalls/call-coalescer.ts';
 export { propertyPath } from './values/contents.ts';
 export { StateLoader } from './values/state-codec.ts';
@@ -24,5 +24,5 @@ export {
   withCopies,
 } from './define-machine.ts';
 export type { MachineSource } from './define-machine.ts';
-export type { AnyDefinition } from './definition.ts';
-export { type LoadedRelease, type ReleaseCopies, versionOf } from './release-copies.ts';
+export type { AnyDefinition } from './definition/definition.ts';
+export { type LoadedRelease, type ReleaseCopies, versionOf } from './releases/release-copies.ts';

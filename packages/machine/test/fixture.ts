@@ -6,7 +6,7 @@ import { type Client, type ClientOptions, machineCalls } from '@rsl/client';
 import { MemoryClientNetwork } from '@rsl/testing';
 import { expect, onTestFinished } from 'vitest';
 import { Cluster, type ClusterOptions, until } from '../../core/test/cluster.ts';
-import type { MachineReleases } from '../src/machine-releases.ts';
+import type { MachineReleases } from '../src/releases/machine-releases.ts';
 
 /** Returns the last of `releases`, with a copy of each. A release's index is its ID. */
 export function withReleases<M extends Machine>(...releases: [...Machine[], M]): M {

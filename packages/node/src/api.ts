@@ -41,8 +41,8 @@ import type {
   TlsOptions,
 } from '@rsl/transport-tcp';
 import type { MemberAddresses } from './addresses.ts';
-import type { Backup } from './backup.ts';
-import type { Members } from './members.ts';
+import type { Backup } from './storage/backup.ts';
+import type { Members } from './membership/members.ts';
 
 /** What a node runs: the result of `defineMachine`, or a byte-level state machine. */
 export type NodeMachine = Machine | StateMachine;

@@ -19,8 +19,8 @@ import {
   tcpConnector,
 } from '@rsl/transport-tcp';
 import { describeValue, isRecord, parseHostPort } from './addresses.ts';
-import { combineTlsControls } from './network.ts';
-import { defaultGroup, hasMethod, withOptionPrefix } from './options.ts';
+import { combineTlsControls } from './startup/network.ts';
+import { defaultGroup, hasMethod, withOptionPrefix } from './startup/options.ts';
 
 /** Options for `connect`. Only `addresses` is required. */
 export interface ConnectOptions<M extends Machine = Machine>

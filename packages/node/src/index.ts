@@ -134,7 +134,7 @@ export {
   connectAdmin,
 } from './administration/connect-admin.ts';
 export type * from './api.ts';
-export type { Backup } from './backup.ts';
+export type { Backup } from './storage/backup.ts';
 export { type ConnectOptions, connect, type RslClient } from './connect.ts';
 export type * from './host/api.ts';
 export { startHost } from './host/start-host.ts';
@@ -144,14 +144,14 @@ export {
   type NewNode,
   restoreBackup,
   rewriteSnapshot,
-} from './initial-state.ts';
+} from './storage/initial-state.ts';
 export type {
   AddOptions,
   Members,
   MembersChange,
   MembersChangeResult,
   NodeMember,
-} from './members.ts';
+} from './membership/members.ts';
 export type * from './monitor/overview.ts';
 export { withReleases } from './releases/release-copies.ts';
-export { startNode } from './start-node.ts';
+export { startNode } from './startup/start-node.ts';

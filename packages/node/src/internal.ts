@@ -6,9 +6,9 @@ export type {
 } from './administration/connect-admin.ts';
 export type { MembersState } from './administration/members-state.ts';
 export { fromTaggedJson, toTaggedJson } from './administration/tagged-json.ts';
-export { writeBackup } from './backup.ts';
+export { writeBackup } from './storage/backup.ts';
 export { groupDirectoryOf, markRecovered, writeGroupDirectory } from './host/group-storage.ts';
-export { readLocation } from './log-location.ts';
+export { readLocation } from './storage/log-location.ts';
 export { loadStoredMachine } from './releases/release-copies.ts';
 export { type GroupMonitor, groupMonitorOf } from './monitor/group-monitor.ts';
 export { replicaStates } from './monitor/member-report.ts';

@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { fileSnapshots } from '@rsl/snapshot';
 import { expect, test } from 'vitest';
 import { type ConnectOptions, connect } from '../src/index.ts';
-import { ownEngineOptions } from '../src/options.ts';
+import { ownEngineOptions } from '../src/startup/options.ts';
 import { mailer } from './mailer.ts';
 import { type BankOptions, TestGroup } from './test-group.ts';
 

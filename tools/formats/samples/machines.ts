@@ -6,10 +6,10 @@ import { addWaiterHeader, headerFlags } from '../../../apps/server/src/bundle/wa
 import { snapshotEntryKinds } from '../../../apps/server/src/state/save.ts';
 import { stateCommandById } from '../../../apps/server/src/state-commands/state-commands.ts';
 import { bundleOf, Database } from '../../../apps/server/test/database.ts';
-import { MachineCodec, resultKinds } from '../../../packages/machine/src/machine-codec.ts';
+import { MachineCodec, resultKinds } from '../../../packages/machine/src/codec/machine-codec.ts';
 import * as multicalls from '../../../packages/machine/src/multicalls/multicall-format.ts';
 import { ValueListWriter } from '../../../packages/machine/src/multicalls/value-lists.ts';
-import { refusalName } from '../../../packages/machine/src/refusals.ts';
+import { refusalName } from '../../../packages/machine/src/codec/refusals.ts';
 import { packTokens, tags } from '../../../packages/machine/src/values/tokens.ts';
 import {
   encodeReport,

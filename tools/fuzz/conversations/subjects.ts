@@ -5,7 +5,7 @@ import { connect, connectAdmin, silentLogger } from '@rsl/node';
 import { type Command, textCodec } from '@rsl/server/codec';
 import { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
-import { MachineCodec } from '../../../packages/machine/src/machine-codec.ts';
+import { MachineCodec } from '../../../packages/machine/src/codec/machine-codec.ts';
 import { multicallHeader } from '../../../packages/machine/src/multicalls/multicall-format.ts';
 import { ValueListWriter } from '../../../packages/machine/src/multicalls/value-lists.ts';
 import { packTokens } from '../../../packages/machine/src/values/tokens.ts';

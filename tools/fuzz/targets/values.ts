@@ -6,7 +6,7 @@ import {
   type Invocation,
   MachineCodec,
   resultKinds,
-} from '../../../packages/machine/src/machine-codec.ts';
+} from '../../../packages/machine/src/codec/machine-codec.ts';
 import { ValueListWriter } from '../../../packages/machine/src/multicalls/value-lists.ts';
 import { packTokens } from '../../../packages/machine/src/values/tokens.ts';
 import { describeValue, load, save } from '../../../packages/machine/test/values/fixture.ts';
@@ -147,8 +147,8 @@ export const target: FuzzTarget = {
     .map((name) => `packages/machine/src/values/${name}.ts`)
     .concat(
       'packages/machine/src/multicalls/value-lists.ts',
-      'packages/machine/src/machine-codec.ts',
-      'packages/machine/src/remote-validator.ts',
+      'packages/machine/src/codec/machine-codec.ts',
+      'packages/machine/src/codec/remote-validator.ts',
     ),
   isRefusal,
   ...oneOf(calls, multicalls, results, errors, states, remoteMulticalls),

@@ -14,13 +14,13 @@ export const watchAndEffectMutants: readonly Mutant[] = [
     file: 'packages/machine/src/work/effect-runner.ts',
     find: "replica.barrier('linearizable')",
     replace: "replica.barrier('local')",
-    killer: 'packages/machine/test/effects.test.ts',
+    killer: 'packages/machine/test/work/effects.test.ts',
   },
   {
     name: 'P13: completes an effect before its function has resolved',
     file: 'packages/machine/src/work/effect-runner.ts',
     find: 'await run();',
     replace: 'run().catch(() => {});',
-    killer: 'packages/machine/test/effects.test.ts',
+    killer: 'packages/machine/test/work/effects.test.ts',
   },
 ];

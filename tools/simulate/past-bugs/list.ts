@@ -16,7 +16,7 @@ export interface PastBug {
 const bootstrapper = 'packages/core/src/engine/bootstrapper.ts';
 const connection = 'packages/peering/src/connection/connection.ts';
 const snapshotStore = 'packages/snapshot/src/store/file-snapshot-store.ts';
-const startNode = 'packages/node/src/start-node.ts';
+const startNode = 'packages/node/src/startup/start-node.ts';
 
 /** Leaves only received bytes and a shrinking send backlog as signs that a peer is alive. */
 const ignoreFramesInTransit: readonly SourceEdit[] = [

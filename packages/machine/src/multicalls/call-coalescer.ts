@@ -8,10 +8,10 @@
 import { tracingChannel } from 'node:diagnostics_channel';
 import { isRslError, RslError } from '@rsl/core';
 import type { MulticallTarget } from '@rsl/core/internal';
-import type { ActiveRelease } from '../active-release.ts';
-import type { Invocation } from '../definition.ts';
-import { type MachineCodec, ValidatedCall } from '../machine-codec.ts';
-import { validateArgument } from '../schemas.ts';
+import type { ActiveRelease } from '../releases/active-release.ts';
+import type { Invocation } from '../definition/definition.ts';
+import { type MachineCodec, ValidatedCall } from '../codec/machine-codec.ts';
+import { validateArgument } from '../codec/schemas.ts';
 import { packTokens } from '../values/tokens.ts';
 import { kindOf, multicallHeader } from './multicall-format.ts';
 import { PendingMulticall } from './pending-multicall.ts';

@@ -3,8 +3,8 @@
  * values (see value-lists.ts) whose header is the position of the first call.
  */
 import type { BatchResults, RslError, Slot } from '@rsl/core';
-import { type MachineCodec, resultKinds } from '../machine-codec.ts';
-import type { ResultMeter } from '../result-meter.ts';
+import { type MachineCodec, resultKinds } from '../codec/machine-codec.ts';
+import type { ResultMeter } from '../execution/result-meter.ts';
 import { packTokens, packTokensIntoScratch } from '../values/tokens.ts';
 import { ValueListWriter } from './value-lists.ts';
 

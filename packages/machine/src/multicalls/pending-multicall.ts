@@ -1,7 +1,7 @@
 /** Holds the promises of the calls in one multicall, and settles each with its own outcome. */
 import { errorCodes, RslError, type RslErrorCode } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
-import { lostResultError, type MachineCodec } from '../machine-codec.ts';
+import { lostResultError, type MachineCodec } from '../codec/machine-codec.ts';
 import { callOutcomes } from './multicall-results.ts';
 import type { LabeledValues } from './value-lists.ts';
 

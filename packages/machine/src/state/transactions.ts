@@ -2,7 +2,7 @@
 import { QueryFailedError, RslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import type { Store } from '../storage/store.ts';
-import { checkSynchronous } from '../synchronous.ts';
+import { checkSynchronous } from '../definition/synchronous.ts';
 
 export interface Transactions {
   /** Starts a transaction, and returns the state for its handler. */

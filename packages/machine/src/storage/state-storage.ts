@@ -13,7 +13,7 @@ import {
 import { cellBuilder } from '../state/cell-builder.ts';
 import { SaveSource } from '../state/save-source.ts';
 import type { Tracker } from '../state/tracker.ts';
-import { checkSynchronous, discardIfPromise } from '../synchronous.ts';
+import { checkSynchronous, discardIfPromise } from '../definition/synchronous.ts';
 import { isObject } from '../values/contents.ts';
 import {
   foreignSnapshotError,

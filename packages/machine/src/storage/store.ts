@@ -1,7 +1,7 @@
 /** The interface of a state on disk, which each node supplies. See docs/guide/large-state.md. */
 import { types } from 'node:util';
 import { InvalidOptionError, type StoredPosition } from '@rsl/core';
-import type { NotPromise } from '../synchronous.ts';
+import type { NotPromise } from '../definition/synchronous.ts';
 import type { WorkStore } from '../work/work-item.ts';
 
 /**

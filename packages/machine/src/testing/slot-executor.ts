@@ -6,7 +6,7 @@ import { InvalidOptionError, RslError, type SessionId, type Slot } from '@rsl/co
 import { defaultMemoryBytesMax } from '@rsl/core/internal';
 import { messageOf } from '@rsl/core/protocol';
 import type { Machine } from '../define-machine.ts';
-import { RunningMachine } from '../running-machine.ts';
+import { RunningMachine } from '../execution/running-machine.ts';
 import type { WorkItem } from '../work/work-item.ts';
 import type { TestMachineOptions } from './api.ts';
 

@@ -8,9 +8,9 @@ import {
 } from '@rsl/core';
 import { checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import { abortedError, commandTooLargeError } from '@rsl/core/protocol';
-import { callsByName } from '../calls.ts';
+import { callsByName } from '../definition/calls.ts';
 import type { Machine, State } from '../define-machine.ts';
-import type { Invocation, QueryCallOptions } from '../definition.ts';
+import type { Invocation, QueryCallOptions } from '../definition/definition.ts';
 import { checkEffectHandlers } from '../work/effect-runner.ts';
 import type { EffectHandlers } from '../work/effect.ts';
 import { createSetAside, type SetAside, type SetAsideReplica } from '../work/set-aside.ts';

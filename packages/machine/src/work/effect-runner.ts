@@ -11,7 +11,7 @@
 import { type Clock, InvalidOptionError, type Logger, type Replica, RslError } from '@rsl/core';
 import { checkOptionNames, resolveLogger, systemClock } from '@rsl/core/internal';
 import { ExceptionLogLimit } from '@rsl/core/protocol';
-import type { Invocation } from '../definition.ts';
+import type { Invocation } from '../definition/definition.ts';
 import type { Effect, EffectContext, Effects } from './effect.ts';
 import { type Job, JobQueue } from './job-queue.ts';
 import type { PendingWork } from './pending-work.ts';

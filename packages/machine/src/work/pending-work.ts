@@ -4,7 +4,7 @@
  * slots, and snapshots contain them. See docs/decisions/0069-pending-work.md.
  */
 import type { Backlogs, SessionId } from '@rsl/core';
-import type { AnyDefinition } from '../definition.ts';
+import type { AnyDefinition } from '../definition/definition.ts';
 import {
   addedTimersMaxOf,
   hasReached,

@@ -4,8 +4,8 @@
  */
 import { types } from 'node:util';
 import { InvalidOptionError, RslError } from '@rsl/core';
-import type { ContextServices } from '../context.ts';
-import type { AnyDefinition } from '../definition.ts';
+import type { ContextServices } from '../execution/context.ts';
+import type { AnyDefinition } from '../definition/definition.ts';
 import { mix, mixPrimitive } from '../state/checksum.ts';
 import {
   addedTimersMaxOf,

@@ -4,10 +4,10 @@
  */
 import { type Batch, RslError, type SessionId, type SlotContext } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
-import { errorCodeOf, isStoreFault } from '../command-errors.ts';
-import type { Invocation } from '../definition.ts';
+import { errorCodeOf, isStoreFault } from '../execution/command-errors.ts';
+import type { Invocation } from '../definition/definition.ts';
 import { mixPrimitive } from '../state/checksum.ts';
-import type { TransactionRunner } from '../transaction-runner.ts';
+import type { TransactionRunner } from '../execution/transaction-runner.ts';
 import type { PendingWork } from './pending-work.ts';
 import { payloadOf, type WorkFields, type WorkItem } from './work-item.ts';
 

@@ -5,7 +5,7 @@
  * - A *follow-up* is nil, followed by the tokens of a call that an effect's function has made.
  */
 import type { Replica } from '@rsl/core';
-import type { Invocation } from '../definition.ts';
+import type { Invocation } from '../definition/definition.ts';
 import { firstTokenAt, packTokens } from '../values/tokens.ts';
 
 /** Applying an update twice does no harm, so a report whose outcome is unknown is sent again. */

@@ -3,7 +3,7 @@ import { AdminChannel } from '@rsl/client/internal';
 import { checkGroup, checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import { frameError } from '@rsl/core/protocol';
 import { type ConnectOptions, resolveConnector } from '../connect.ts';
-import { defaultGroup } from '../options.ts';
+import { defaultGroup } from '../startup/options.ts';
 import type { operations } from './operations.ts';
 
 /** The name of an operation, such as `members.list`. */

@@ -1,7 +1,7 @@
 /** The snapshots that clients are copying. An open snapshot stays readable if it is deleted. */
 import { InvalidOptionError, type Logger, OverloadedError } from '@rsl/core';
 import type { SnapshotMeta, SnapshotReader } from '@rsl/core/protocol';
-import { readBytes } from '../backup.ts';
+import { readBytes } from '../storage/backup.ts';
 
 const readersMax = 4;
 /** A stalled client must not keep the disk space of a deleted snapshot for long. */

@@ -13,7 +13,7 @@ import type {
   ReportOptions,
   RslNode,
 } from '../api.ts';
-import type { BackupSource, NewNode } from '../initial-state.ts';
+import type { BackupSource, NewNode } from '../storage/initial-state.ts';
 
 /**
  * Options for `startHost`. They mean the same as for `startNode`, and apply to all groups. Most

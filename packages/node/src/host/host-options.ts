@@ -13,7 +13,7 @@ import type { Users } from '@rsl/client';
 import type { FileSnapshotsOptions } from '@rsl/snapshot';
 import { describeValue, haveSameAddresses, isRecord, parseMembers } from '../addresses.ts';
 import type { NodeOptions } from '../api.ts';
-import { checkNodeOptions, hasMethod, nodeOptionNames } from '../options.ts';
+import { checkNodeOptions, hasMethod, nodeOptionNames } from '../startup/options.ts';
 import type { HostedNodeOptions, HostOptions } from './api.ts';
 import { groupDirectoryOf } from './group-storage.ts';
 

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { type Logger, RslError } from '@rsl/core';
 import { encodeCheckedJson, parseCheckedJson } from '@rsl/core/internal';
 import { removeFileSync, syncDirectorySync } from '@rsl/platform';
-import { createDirectory, replaceFile } from '../replace-file.ts';
+import { createDirectory, replaceFile } from '../storage/replace-file.ts';
 import { type Copy, releaseIdOf } from './copy.ts';
 
 const formatVersion = 1;

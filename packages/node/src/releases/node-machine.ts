@@ -4,7 +4,7 @@ import type { Machine } from '@rsl/machine';
 import { moduleOf, withCopies } from '@rsl/machine/internal';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
 import type { NodeMachine, NodeOptions } from '../api.ts';
-import { hasMethod } from '../options.ts';
+import { hasMethod } from '../startup/options.ts';
 import { openCopies } from './release-copies.ts';
 import { watchSlots } from './slot-watchdog.ts';
 

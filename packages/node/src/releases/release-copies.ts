@@ -16,7 +16,7 @@ import {
   machineOf,
   withCopies,
 } from '@rsl/machine/internal';
-import { hasMethod } from '../options.ts';
+import { hasMethod } from '../startup/options.ts';
 import { CopyFiles } from './copy-files.ts';
 import { type Copy, releaseIdOf } from './copy.ts';
 import { prepareCopy } from './load-copy.ts';

@@ -1,0 +1,179 @@
+/**
+ * Validates a remote client's commands before they enter the log. A command is encoded again only
+ * if a schema has changed an argument, or if a call was removed from a multicall.
+ */
+import { type CallGate, isRslError, RslError } from '@rsl/core';
+import { commandUnreadableError } from '@rsl/core/protocol';
+import type { ActiveRelease } from '../releases/active-release.ts';
+import { handlerOfCall, readCall, unpackCall } from './call-format.ts';
+import { checkArgument, type Handler } from '../definition/handler-table.ts';
+import {
+  type CoalescedCalls,
+  multicallHeader,
+  readMulticall,
+  refusedLabel,
+} from '../multicalls/multicall-format.ts';
+import { ValueListWriter } from '../multicalls/value-lists.ts';
+import { encodeRefusal, isDeferred } from './refusals.ts';
+import { applySchemaWithinLimits } from './schemas.ts';
+import { ValidatedCommands } from './validated-commands.ts';
+import { argumentTokensMax, tooManyTokensProblem } from '../values/argument-limits.ts';
+import { packTokens } from '../values/tokens.ts';
+import { tokensOf } from '../values/value-codec.ts';
+
+type SimilarCalls = CoalescedCalls[number];
+
+export class RemoteValidator {
+  readonly validated = new ValidatedCommands();
+  readonly #active: ActiveRelease;
+  /** The handlers of the calls in the last multicall that `validateMulticall` has returned. */
+  #last: { readonly bytes: Uint8Array; readonly handlers: Handler[] } | undefined;
+
+  constructor(active: ActiveRelease) {
+    this.#active = active;
+  }
+
+  /** Returns the bytes to propose for a single call. */
+  validateCall(bytes: Uint8Array): Uint8Array {
+    try {
+      return this.#validateCall(bytes);
+    } catch (error) {
+      if (isDeferred(error, this.#active)) return encodeRefusal(error);
+      throw error;
+    }
+  }
+
+  #validateCall(bytes: Uint8Array): Uint8Array {
+    const [handler, tokens, call] = decodeOrRefuse(() => {
+      const found = handlerOfCall(this.#active.commands, bytes);
+      const unpacked = unpackCall(bytes, 0, bytes.length);
+      return [found, unpacked, readCall(unpacked)] as const;
+    });
+    const args = this.#validateArgument(handler, call.args, tokens);
+    if (handler.schema === undefined) {
+      this.validated.add(bytes, tokens.length, returning(call));
+      return bytes;
+    }
+    const validTokens = tokensOf(handler.name, args, 'args');
+    if (!areSameTokens(validTokens, tokens)) return packTokens(validTokens);
+    // The schema may still refer to the objects that it has seen, so build new ones.
+    this.validated.add(bytes, tokens.length, readCall.bind(undefined, validTokens));
+    return bytes;
+  }
+
+  /**
+   * Returns the bytes to propose for a multicall, whose number of calls `countCalls` could read.
+   * Reports each refused call to `gate`, and throws if no call is left.
+   */
+  validateMulticall(bytes: Uint8Array, gate: CallGate): Uint8Array {
+    const tokens = decodeOrRefuse(() => unpackCall(bytes, 0, bytes.length));
+    const calls = decodeOrRefuse(() => readMulticall(tokens));
+    const handlers: Handler[] = [];
+    let result = bytes;
+    if (calls.every((similar) => this.#passesUnchanged(similar, gate))) {
+      for (const { label } of calls) handlers.push(this.#active.commands.get(label as string));
+      this.validated.add(bytes, tokens.length, returning(calls));
+    } else {
+      const validTokens = this.#rewrite(calls, gate, handlers);
+      if (!areSameTokens(validTokens, tokens)) result = packTokens(validTokens);
+      else this.validated.add(bytes, tokens.length, readMulticall.bind(undefined, validTokens));
+    }
+    this.#last = { bytes: result, handlers };
+    return result;
+  }
+
+  /** Returns the handlers that a multicall's calls need. Throws if that is unknown. */
+  handlersOf(multicall: Uint8Array): readonly Handler[] {
+    if (this.#last?.bytes === multicall) return this.#last.handlers;
+    const calls = readMulticall(unpackCall(multicall, 0, multicall.length));
+    return calls.flatMap(({ label }) =>
+      label === refusedLabel ? [] : this.#active.commands.get(label),
+    );
+  }
+
+  /** True if `#rewrite` would accept these calls as they are. */
+  #passesUnchanged({ isUndecodable, label, values }: SimilarCalls, gate: CallGate): boolean {
+    const handler = label === refusedLabel ? undefined : this.#active.commands.find(label);
+    if (handler === undefined || isUndecodable) return false;
+    if (handler.schema !== undefined || handler.isInternal) return false;
+    // `checkArgument` looks only at objects. The values have the same shape, so one stands for all.
+    if (handler.ignoresArgument && typeof values[0] === 'object') return false;
+    return gate.refusalOf(handler.role, handler.freesMemory) === undefined;
+  }
+
+  /** Validates each call. Returns the tokens to propose, and fills `handlers`. */
+  #rewrite(calls: CoalescedCalls, gate: CallGate, handlers: Handler[]): unknown[] {
+    const writer = new ValueListWriter(multicallHeader, /* bytesMax */ Infinity);
+    let firstError: RslError | undefined;
+    let hasDeferred = false;
+    for (const similar of calls) {
+      for (const args of similar.values) {
+        try {
+          const handler = this.#addCall(similar, args, gate, writer);
+          if (handler !== handlers.at(-1)) handlers.push(handler);
+        } catch (cause) {
+          const error = cause instanceof RslError ? cause : commandUnreadableError(cause);
+          firstError ??= error;
+          hasDeferred ||= isDeferred(error, this.#active);
+          gate.onRefused(writer.count, error);
+          writer.add([refusedLabel, error.code]);
+        }
+        // Schemas can add tokens, and execution would refuse the multicall as unreadable.
+        if (writer.tokens.length > argumentTokensMax)
+          throw new RslError('RSL_COMMAND_TOO_LARGE', `the multicall${tooManyTokensProblem}`);
+      }
+    }
+    if (firstError !== undefined && handlers.length === 0 && !hasDeferred) throw firstError;
+    return writer.end();
+  }
+
+  /** Adds one of the `similar` calls to `writer`, or throws its refusal. */
+  #addCall(similar: SimilarCalls, args: unknown, gate: CallGate, writer: ValueListWriter): Handler {
+    const { entry, isUndecodable, label } = similar;
+    if (label === refusedLabel) throw new Error('the call has no name');
+    const handler = this.#active.commands.get(label);
+    const refusal = gate.refusalOf(handler.role, handler.freesMemory);
+    if (refusal !== undefined) throw refusal;
+    if (isUndecodable) throw commandUnreadableError(args);
+    const validArgs = this.#validateArgument(handler, args, entry);
+    if (!writer.tryAddToRun(label, validArgs)) writer.add(tokensOf(label, validArgs, 'args'));
+    return handler;
+  }
+
+  /** Returns the schema's output, if any. `tokens` are those of the call, or of a similar one. */
+  #validateArgument(handler: Handler, args: unknown, tokens: readonly unknown[]): unknown {
+    if (handler.isInternal) {
+      const message = `the command ${handler.name} is internal, so no client may call it`;
+      throw new RslError('RSL_PERMISSION_DENIED', message);
+    }
+    checkArgument(handler, args);
+    if (handler.schema === undefined) return args;
+    return applySchemaWithinLimits(handler, args, tokens);
+  }
+}
+
+/** A closure in a method would also refer to the validator. */
+function returning<T>(value: T): () => T {
+  return () => value;
+}
+
+function decodeOrRefuse<T>(decode: () => T): T {
+  try {
+    return decode();
+  } catch (cause) {
+    throw isRslError(cause, 'RSL_VERSION_NOT_ACTIVE') ? cause : commandUnreadableError(cause);
+  }
+}
+
+function areSameTokens(a: readonly unknown[], b: readonly unknown[]): boolean {
+  if (a.length !== b.length) return false;
+  for (let i = 0; i < a.length; i += 1) {
+    const x = a[i];
+    const y = b[i];
+    // Unlike `===`, `Object.is` tells 0 from a -0 that a client has sent without its tag.
+    if (Object.is(x, y)) continue;
+    if (!(x instanceof Uint8Array && y instanceof Uint8Array && Buffer.compare(x, y) === 0))
+      return false;
+  }
+  return true;
+}

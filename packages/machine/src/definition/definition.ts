@@ -1,0 +1,246 @@
+/** The types for `defineMachine`: a state machine's definition, and the calls derived from it. */
+import type { CallOptions, ProposeOptions, ReadLevel, Role, SessionId, Slot } from '@rsl/core';
+import type { OnDisk } from '../storage/store.ts';
+import type { NotPromise } from './synchronous.ts';
+import type { EffectRecorders, Effects } from '../work/effect.ts';
+import type { PendingWorkEditor } from '../work/work-item.ts';
+import type { Timer, Timers } from '../work/timer.ts';
+
+/**
+ * Describes the executing slot to `sessionEnded` or a migration, in the same way on every replica.
+ * `E` and `T` map the names of the machine's effects and timers to their payloads and arguments.
+ */
+export interface MachineContext<E = unknown, T = unknown> {
+  /** Replicated time: the leader's clock when it proposed the slot. `new Date()` is the same. */
+  readonly now: Date;
+  /** `now` in Unix milliseconds. It never decreases, unless `replica.resetTime()` is called. */
+  readonly timeMs: number;
+  /** The same as `Math.random` in a handler. It is predictable, so never use it for secrets. */
+  readonly random: () => number;
+  /** The position in the log. One slot can hold many commands. */
+  readonly slot: Slot;
+  /** One function for each of `effects`. If the command then throws, its effects are discarded. */
+  readonly effects: EffectRecorders<E>;
+  /** Schedules the commands in `timers`. If the command then throws, that is undone too. */
+  readonly timers: Timers<T>;
+  /** Makes every replica save a snapshot of the state at the end of this slot. */
+  readonly requestSnapshot: () => void;
+}
+
+/** The third argument of a command's handler. */
+export interface CommandContext<E = unknown, T = unknown> extends MachineContext<E, T> {
+  /** The command's index within its slot. `(slot, offset)` orders all commands. */
+  readonly offset: number;
+  /** The session that sent the command. Remote clients always have one, and timers never. */
+  readonly session: SessionId | undefined;
+}
+
+/** The second argument of a migration. */
+export interface MigrationContext<E = unknown, T = unknown> extends MachineContext<E, T> {
+  readonly pendingWork: PendingWorkEditor;
+}
+
+/** A validator from any library that implements https://standardschema.dev, such as zod. */
+export interface Schema<Input = unknown, Output = unknown> {
+  readonly '~standard': {
+    /** Must return its result synchronously. */
+    readonly validate: (value: unknown) => SchemaResult<Output> | Promise<SchemaResult<Output>>;
+    readonly types?: { readonly input: Input; readonly output: Output } | undefined;
+  };
+}
+
+/** What a `Schema` returns: the valid value, or what is wrong with the input. */
+export type SchemaResult<Output> =
+  | { readonly value: Output; readonly issues?: undefined }
+  | {
+      readonly issues: readonly {
+        readonly message: string;
+        readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+      }[];
+    };
+
+/** The command handlers for state `S` and schemas `V`. `args` is the validated argument. */
+export type CommandHandlers<S, V, E = unknown, T = unknown> = {
+  /** If a command has no schema, annotate the type of `args` in its handler. */
+  readonly [name: string]: (state: S, args: never, context: CommandContext<E, T>) => unknown;
+} & {
+  readonly [K in keyof V]: (
+    state: S,
+    args: V[K] extends Schema<unknown, infer Output> ? Output : never,
+    context: CommandContext<E, T>,
+  ) => unknown;
+} & {
+  readonly [K in keyof T]: (state: S, args: T[K], context: CommandContext<E, T>) => unknown;
+};
+
+/** The handlers of queries. */
+export type QueryHandlers<S> = Readonly<Record<string, (state: S, args: never) => unknown>>;
+
+/** Turns a handler that returns a promise into a type error. */
+export type Synchronous<H> = {
+  readonly [K in keyof H]: H[K] extends (...args: never) => infer R
+    ? 0 extends 1 & R // True only if `R` is `any`.
+      ? unknown
+      : [Extract<R, PromiseLike<unknown>>] extends [never]
+        ? unknown
+        : 'a handler must be synchronous, so it cannot be async or return a promise'
+    : unknown;
+};
+
+/**
+ * The argument of `defineMachine`. Every function in it must be synchronous and deterministic: it
+ * may depend only on its arguments.
+ *
+ * `S` is the type of the state. `C`, `Q` and `V` are the types of `commands`, `queries` and
+ * `schemas`. `E` holds the payload types of `effects`, and `T` the argument types of `timers`.
+ */
+export interface MachineDefinition<S, C, Q, V, E = unknown, T = unknown> {
+  /**
+   * `import.meta.url`, or the path of the file that calls `defineMachine`. Each node keeps a copy
+   * of that module, so that you can edit it and deploy; see docs/guide/upgrades.md. The module must
+   * not start a node. Without `module`, the machine is only for tests.
+   */
+  readonly module?: string;
+  /**
+   * Creates the state of a new group. Every call must return the same data, which the library
+   * copies. A new top-level field is added to an existing group when it switches to this code.
+   * For a state on disk, pass `onDisk<MyStore>()` instead.
+   */
+  readonly state: (() => S) | OnDisk<S>;
+  /**
+   * Validators for the arguments of commands, by command name. A replica runs the validator before
+   * the command enters the log, and rejects an invalid command with RSL_INVALID_ARGUMENT.
+   */
+  readonly schemas?: V;
+  /**
+   * The functions that change the state: `(state, args, context) => result`. Throw an
+   * ApplicationError to give the caller an error. Each call is a transaction: if it throws, its
+   * changes, effects and timers are undone.
+   */
+  readonly commands: C & Synchronous<C>;
+  /** The functions that read the state: `(state, args) => result`. They cannot change it. */
+  readonly queries?: Q & Synchronous<Q>;
+  /**
+   * The side effects that commands and hooks can record, as in `{ sendEmail: effect<Email>() }`.
+   */
+  readonly effects?: Effects<E>;
+  /** The commands that handlers can schedule, as in `{ release: timer<string>() }`. */
+  readonly timers?: { readonly [K in keyof T]: Timer<T[K]> };
+  /**
+   * The role that a remote client needs for a command or query, as in `{ reset: 'admin' }`. By
+   * default a command needs `read-write`, and a query `read-only`. No client may call a command
+   * that is `internal`, such as one that is meant for a timer. Local calls are not checked.
+   */
+  readonly roles?: {
+    readonly [K in NoInfer<keyof C | (string extends keyof Q ? never : keyof Q)>]?:
+      | Role
+      | 'internal';
+  };
+  /**
+   * The commands that free memory, as in `['remove', 'clear']`. While a member is running out of
+   * heap, a `startNode` group refuses all other commands with RSL_HEAP_FULL.
+   */
+  readonly freesMemory?: readonly NoInfer<keyof C & string>[];
+  /**
+   * Changes existing data in place, when the group switches to this code. Number the migrations 2,
+   * 3 and so on; the group runs those that it has not run yet, as one transaction. If one throws,
+   * the group keeps its previous release. A new group runs them only if its state is on disk.
+   */
+  readonly migrate?: Readonly<
+    Record<number, (state: S, context: MigrationContext<NoInfer<E>, NoInfer<T>>) => NotPromise>
+  >;
+  /**
+   * Runs when a session is closed or expires, so that state tied to it can be deleted. A call that
+   * throws is undone and set aside, as a timer is.
+   */
+  readonly sessionEnded?: (
+    state: S,
+    session: SessionId,
+    context: MachineContext<NoInfer<E>, NoInfer<T>>,
+  ) => NotPromise;
+}
+
+/** A definition whose types have been erased, as the library uses it. */
+export type AnyDefinition = MachineDefinition<
+  unknown,
+  Readonly<Record<string, (state: unknown, args: unknown, context: CommandContext) => unknown>>,
+  Readonly<Record<string, (state: unknown, args: unknown) => unknown>>,
+  Readonly<Record<string, Schema>>,
+  Record<string, unknown>,
+  Record<string, unknown>
+>;
+
+/** A call of a command or query: its name and its argument. */
+export interface Invocation {
+  readonly name: string;
+  readonly args?: unknown;
+}
+
+/** Options for a query. */
+export interface QueryCallOptions extends CallOptions {
+  /** Defaults to `linearizable`. */
+  readonly consistency?: ReadLevel;
+}
+
+/**
+ * A function `(args, options?)` that calls a handler. `args` is optional if it may be undefined.
+ */
+export type Call<Args, Result, Options> = [Args] extends [never]
+  ? (args?: undefined, options?: Options) => Promise<Result>
+  : undefined extends Args
+    ? (args?: Args, options?: Options) => Promise<Result>
+    : (args: Args, options?: Options) => Promise<Result>;
+
+/** The type of a handler's argument; `never` if it takes none. */
+export type ArgumentOf<H> = H extends (state: never, ...rest: infer P) => unknown
+  ? P extends readonly []
+    ? never
+    : P[0]
+  : never;
+
+/** The type of a handler's result. */
+export type ResultOf<H> = H extends (...args: never) => infer R ? R : never;
+
+/** The functions that call the command handlers `C`, whose schemas are `V`. */
+export type CommandCalls<C, V> = {
+  readonly [K in keyof C]: Call<
+    K extends keyof V ? (V[K] extends Schema<infer Input> ? Input : never) : ArgumentOf<C[K]>,
+    ResultOf<C[K]>,
+    ProposeOptions
+  >;
+};
+
+/**
+ * The results of a watched query: first the current one, and then each one that differs from the
+ * last. It skips results while its consumer is busy, and never yields an older state after a newer
+ * one. It starts with the first call of `next`, and ends on `return`, as when a `for await` loop is
+ * left, or when its node or client is closed. It fails with:
+ *
+ * - the errors of the query, including an ApplicationError.
+ * - RSL_ABORTED if `signal` aborts.
+ * - RSL_NOT_LEADER or RSL_UNREACHABLE if, for `timeoutMs` plus one second, no quorum has confirmed
+ *   that the last result is current. A client tries other nodes during that time.
+ * - RSL_DIVERGED, on a node, if that is why the result could not be confirmed.
+ * - RSL_QUERY_ABANDONED if two nodes go away before they answer it, or after a restore.
+ * - RSL_OVERLOADED if the node has no memory left for it, and RSL_CLOSED if its node fails.
+ */
+export interface Watch<Result> extends AsyncIterableIterator<Result> {
+  /** Waits for a result that differs from the last one. */
+  next(): Promise<IteratorResult<Result, undefined>>;
+  /** Ends the watch at once, even while `next` is waiting. */
+  return(): Promise<IteratorResult<Result, undefined>>;
+}
+
+/** A function `(args, options?)` that watches, for each of the query functions `Q`. */
+export type WatchCalls<Q> = {
+  readonly [K in keyof Q]: Q[K] extends (...args: infer A extends unknown[]) => Promise<infer R>
+    ? undefined extends A[0]
+      ? (args?: A[0], options?: CallOptions) => Watch<R>
+      : (args: A[0], options?: CallOptions) => Watch<R>
+    : never;
+};
+
+/** The functions that call the query handlers `Q`. */
+export type QueryCalls<Q> = {
+  readonly [K in keyof Q]: Call<ArgumentOf<Q[K]>, ResultOf<Q[K]>, QueryCallOptions>;
+};

@@ -1,0 +1,116 @@
+/**
+ * Turns the failure of a command into its result, and records the failure so that replicas can
+ * compare it. The simulator's state machine uses the same functions. Also describes failed timers.
+ */
+import { types } from 'node:util';
+import {
+  ApplicationError,
+  type BatchResults,
+  CommandExceptionError,
+  RslError,
+  type Slot,
+  type SlotContext,
+  StateMachineFailedError,
+} from '@rsl/core';
+import { commandUnreadableError } from '@rsl/core/protocol';
+import { type MachineCodec, resultKinds } from '../codec/machine-codec.ts';
+import { errorOfRefusal } from '../codec/refusals.ts';
+import { StoreFaultError } from '../state/transactions.ts';
+import { UnsupportedValueError } from '../state/view.ts';
+import { backlogFullError } from '../work/limits.ts';
+
+type ResultEncoder = Pick<MachineCodec, 'encodeResult'>;
+
+/** Fails a command that could not be decoded. `exception` is what the decoder threw. */
+export function pushDecodeError(
+  exception: unknown,
+  codec: ResultEncoder,
+  results: BatchResults,
+): void {
+  const error = commandUnreadableError(exception);
+  results.recordError(error.code, error);
+  results.push(codec.encodeResult(resultKinds.unreadable, /* unused */ 0), error);
+}
+
+/** Fails a call that the release does not accept. `refusal` is a `Refusal`. */
+export function pushRefusal(refusal: unknown, codec: ResultEncoder, results: BatchResults): void {
+  const error = errorOfRefusal(refusal);
+  results.recordError(error.code);
+  results.push(codec.encodeResult(resultKinds.refused, refusal), error);
+}
+
+/** Fails a command that was undone, because the backlog of `effect`, or else of timers, is full. */
+export function pushBacklogFull(
+  effect: string | null,
+  codec: ResultEncoder,
+  results: BatchResults,
+): void {
+  const error = backlogFullError(effect);
+  results.recordError(error.code);
+  results.push(codec.encodeResult(resultKinds.backlogFull, effect), error);
+}
+
+/** Fails a command that has had no effect, because the results of its slot are too large. */
+export function pushResultsFull(
+  { memoryBytesMax }: SlotContext,
+  codec: ResultEncoder,
+  results: BatchResults,
+): void {
+  results.recordError('RSL_OVERLOADED');
+  // Pass no error. A client would resend the command under its number, which is now used.
+  results.push(codec.encodeResult(resultKinds.resultsFull, memoryBytesMax));
+}
+
+/** Fails a command whose handler threw something other than an ApplicationError. */
+export function pushException(
+  exception: unknown,
+  command: string,
+  slot: Slot,
+  codec: ResultEncoder,
+  results: BatchResults,
+): void {
+  // `instanceof` alone would throw for a revoked proxy.
+  if (types.isNativeError(exception) && exception instanceof UnsupportedValueError) {
+    results.recordError(exception.code, exception);
+    return results.push(codec.encodeResult(resultKinds.unsupportedValue, exception.message));
+  }
+  // Leave out the exception's message, which varies with the Node version and the bundler. Both the
+  // result and the recorded error must be the same on all replicas: sessions cache results in the
+  // replicated state, and replicas compare their errors.
+  const error = new CommandExceptionError(command, slot, { cause: exception });
+  results.recordError(errorNameOf(exception) ?? error.code, error);
+  results.push(codec.encodeResult(resultKinds.exception, { command, slot }), error);
+}
+
+/** Turns an exception into the error that stops the replica. `source` names what `run` does. */
+export function stopOnException(source: string, slot: Slot, run: () => void): void {
+  try {
+    run();
+  } catch (exception) {
+    if (isStoreFault(exception)) throw exception;
+    throw new StateMachineFailedError(slot, exception, source);
+  }
+}
+
+export const isStoreFault = (exception: unknown): boolean =>
+  types.isNativeError(exception) && exception instanceof StoreFaultError;
+
+/** Names the error of work that is set aside, in the same way on all replicas. Never throws. */
+export function errorCodeOf(exception: unknown): string {
+  try {
+    if (exception instanceof RslError || exception instanceof ApplicationError)
+      return String(exception.code);
+  } catch {
+    // A revoked proxy, or a getter.
+  }
+  return errorNameOf(exception) ?? 'Error';
+}
+
+/** Returns an Error's name, or undefined for other values and if reading the name throws. */
+function errorNameOf(exception: unknown): string | undefined {
+  try {
+    return exception instanceof Error ? String(exception.name) : undefined;
+  } catch {
+    return undefined;
+  }
+}

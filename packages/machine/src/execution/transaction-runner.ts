@@ -1,0 +1,69 @@
+/**
+ * Joins a handler's changes to the state and to the pending work in one transaction, and sums up
+ * the transactions of each slot in a checksum.
+ */
+import type { SlotContext } from '@rsl/core';
+import { leaveHandler } from './determinism.ts';
+import { mix, mixPrimitive } from '../state/checksum.ts';
+import type { Transactions } from '../state/transactions.ts';
+import type { Origin, StagedWork } from '../work/staged-work.ts';
+
+export class TransactionRunner {
+  readonly #state: Transactions;
+  readonly staged: StagedWork;
+  readonly #onThrown: (exception: unknown) => void;
+  #checksum = 0;
+
+  constructor(state: Transactions, staged: StagedWork, onThrown: (exception: unknown) => void) {
+    this.#onThrown = onThrown;
+    this.#state = state;
+    this.staged = staged;
+  }
+
+  /** Returns the state for the handler. */
+  begin(origin: Origin, { timeMs }: SlotContext): object {
+    const state = this.#state.begin();
+    this.staged.begin(origin, timeMs);
+    return state;
+  }
+
+  /** `summary` is a primitive that stands for the result. If this throws, roll back. */
+  commit(summary: unknown): void {
+    leaveHandler();
+    this.staged.throwIfRefused();
+    this.addToChecksum(this.staged.commit(mixPrimitive(this.#state.commit(), summary)));
+  }
+
+  /** Throws StoreFaultError if `exception` is a fault of the store. */
+  rollBack(exception: unknown): void {
+    leaveHandler();
+    this.#onThrown(exception);
+    this.staged.discard();
+    this.#state.rollBack(exception);
+  }
+
+  /** Runs a transaction that has no caller. If `run` throws, it is undone, and this throws too. */
+  run(origin: Origin, slot: SlotContext, run: (state: object) => void): void {
+    const state = this.begin(origin, slot);
+    try {
+      run(state);
+      this.commit(undefined);
+    } catch (exception) {
+      this.rollBack(exception);
+      this.staged.throwIfRefused();
+      throw exception;
+    }
+  }
+
+  addToChecksum(checksum: number): void {
+    this.#checksum = mix(this.#checksum, checksum);
+  }
+
+  /** Returns the slot's checksum. */
+  endSlot(): number {
+    const checksum = this.#checksum;
+    this.#checksum = 0;
+    this.#state.endSlot();
+    return checksum;
+  }
+}

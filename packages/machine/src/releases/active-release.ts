@@ -1,0 +1,58 @@
+/** The release whose code checks a replica's calls, answers its queries and executes its slots. */
+import { type ReleaseId, RslError } from '@rsl/core';
+import type { AnyDefinition } from '../definition/definition.ts';
+import { HandlerTable } from '../definition/handler-table.ts';
+import type { LoadedRelease, ReleaseCopies } from './release-copies.ts';
+
+export class ActiveRelease {
+  readonly copies: ReleaseCopies;
+  readonly own: LoadedRelease;
+  /** The replica's own release while the group has none. */
+  code: LoadedRelease;
+  commands: HandlerTable;
+  queries: HandlerTable;
+  /** False while the group has no release. No code of the application may then run in a slot. */
+  isChosen = true;
+  /** False until a local call has had a result. The replica may be switches behind until then. */
+  hasCaughtUp = false;
+
+  constructor(copies: ReleaseCopies) {
+    this.copies = copies;
+    this.code = this.own = this.load(copies.own);
+    this.commands = new HandlerTable(this.definition, 'command');
+    this.queries = new HandlerTable(this.definition, 'query');
+  }
+
+  get definition(): AnyDefinition {
+    return this.code.definition;
+  }
+
+  /** True while the replica runs other code than its own. */
+  get isOutdated(): boolean {
+    return this.code !== this.own;
+  }
+
+  /** True if a switch is likely enough that calls must be kept as they were made. */
+  get awaitsSwitch(): boolean {
+    return this.isOutdated || !this.isChosen || (!this.hasCaughtUp && this.copies.ids.length > 1);
+  }
+
+  /** Throws RSL_RELEASE_MISSING or RSL_INCOMPATIBLE. */
+  load(id: ReleaseId): LoadedRelease {
+    const release = this.copies.load(id);
+    if (release !== undefined) return release;
+    const advice = this.own.isCopy
+      ? 'start it once with that release, or replace the member'
+      : 'a machine without `module` cannot change once its group has data. Undo the change, or ' +
+        'delete the data';
+    const problem = `the data needs release ${id}, of which this member has no copy`;
+    throw new RslError('RSL_RELEASE_MISSING', `${problem}; ${advice}; see docs/guide/upgrades.md`);
+  }
+
+  use(code: LoadedRelease): void {
+    if (code === this.code) return;
+    this.code = code;
+    this.commands = new HandlerTable(code.definition, 'command');
+    this.queries = new HandlerTable(code.definition, 'query');
+  }
+}

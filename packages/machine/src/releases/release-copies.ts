@@ -1,0 +1,44 @@
+/**
+ * The code that an instance of a machine can run. A *release* is one version of that code, and a
+ * *copy* holds a release's module with the project's files that it imports.
+ */
+import { createHash } from 'node:crypto';
+import type { ReleaseId } from '@rsl/core';
+import type { AnyDefinition } from '../definition/definition.ts';
+
+export interface LoadedRelease {
+  readonly definition: AnyDefinition;
+  /** True if the code has guarded clocks of its own, so that the globals need no patches. */
+  readonly isCopy: boolean;
+  /** Makes the stack of an error point to the source files. Never throws. */
+  mapStack?(error: unknown): void;
+}
+
+export interface ReleaseCopies {
+  /** The release that the node was started with. */
+  readonly own: ReleaseId;
+  /** The releases that `load` can return, including `own`. */
+  readonly ids: readonly ReleaseId[];
+  /** Returns undefined without such a copy. Throws RSL_INCOMPATIBLE if the copy cannot load. */
+  load(id: ReleaseId): LoadedRelease | undefined;
+  /** See `Releases.store`. */
+  store(): Promise<void>;
+  /** Is called with each slot before it executes, and with 0 after it. */
+  onExecuting?(slot: number): void;
+}
+
+/** For a machine that runs as it was defined. The source text of its functions stands for it. */
+export function withoutCopies(definition: AnyDefinition): ReleaseCopies {
+  const { commands, effects = {}, migrate, sessionEnded, state } = definition;
+  const limits = Object.entries(effects).map(([name, { backlogMax }]) => [name, backlogMax]);
+  const text = JSON.stringify([state, commands, migrate, sessionEnded, limits], (_, value) =>
+    typeof value === 'function' ? Function.prototype.toString.call(value) : value,
+  );
+  const own = createHash('sha256').update(text).digest('hex').slice(0, 16);
+  const release = { definition, isCopy: false };
+  return { own, ids: [own], load: (id) => (id === own ? release : undefined), async store() {} };
+}
+
+/** A release's data has the version of its last migration. */
+export const versionOf = ({ migrate = {} }: AnyDefinition): number =>
+  Math.max(1, ...Object.keys(migrate).map(Number));
