@@ -344,13 +344,6 @@ importers:
       uplot:
         specifier: 'catalog:'
         version: 1.6.32
-    devDependencies:
-      '@rsl/addon':
-        specifier: workspace:*
-        version: link:../../packages/addon
-      '@rsl/certificates':
-        specifier: workspace:*
-        version: link:../../packages/certificates
 
   apps/server:
     dependencies:

@@ -111,16 +111,12 @@ function typecheck(args) {
 }
 
 function bench(args) {
-  // The comparison builds other systems from sources in this repository, so it is not published.
-  if (args[0] === 'peers') return [buildCode, onBuild('tools/compare/main.ts', ...args.slice(1))];
-  if (args[0] === 'chart') return [buildCode, onBuild('tools/compare/chart.ts')];
-  // The message benchmark needs the test fakes of transport-rdma, which are not published either.
+  // The message benchmark needs the test fakes of transport-rdma, which are not published.
   if (args[0] === 'messages') {
     const program = 'packages/transport-rdma/test/message-cost/messages.ts';
     return [buildCode, onBuild(program, ...args.slice(1))];
   }
-  const cRaft = args[0] === 'efficiency' ? ['--c-raft', 'tools/compare/craft/run.sh'] : [];
-  return [buildCode, node('apps/bench/dist/production/main.js', ...args, ...cRaft)];
+  return [buildCode, node('apps/bench/dist/production/main.js', ...args)];
 }
 
 function stryker(args) {

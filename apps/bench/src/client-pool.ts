@@ -4,7 +4,6 @@ import { ChildRpc } from './child.ts';
 import { LatencyHistogram } from './load/latency-histogram.ts';
 import { sum } from './math.ts';
 import type { ClientFunctions } from './processes/client.ts';
-import type { ClientTrace } from './tracing/spans.ts';
 import type { Measurement, Workload } from './workload.ts';
 
 export class ClientPool {
@@ -13,8 +12,7 @@ export class ClientPool {
 
   constructor(workload: Workload) {
     this.#workload = workload;
-    const length = workload.isLoadInLeader ? 0 : workload.clients;
-    this.#children = Array.from({ length }, () => new ChildRpc('client'));
+    this.#children = Array.from({ length: workload.clients }, () => new ChildRpc('client'));
   }
 
   async start(addresses: readonly string[]): Promise<void> {
@@ -32,23 +30,6 @@ export class ClientPool {
 
   async measurement(): Promise<Measurement> {
     return mergeMeasurements(await this.#callAll((child) => child.rpc.measurement()));
-  }
-
-  /** Returns commands per second since the previous call. Much cheaper than `measurement`. */
-  async sampleThroughput(): Promise<number> {
-    return sum(await this.#callAll((child) => child.rpc.sampleThroughput()));
-  }
-
-  async startTracing(): Promise<void> {
-    await this.#callAll((child) => child.rpc.startTracing());
-  }
-
-  async stopTracing(): Promise<ClientTrace> {
-    const traces = await this.#callAll((child) => child.rpc.stopTracing());
-    return {
-      commands: traces.flatMap(({ commands }) => commands),
-      gcPauses: traces.flatMap(({ gcPauses }) => gcPauses),
-    };
   }
 
   async beginProfile(): Promise<void> {

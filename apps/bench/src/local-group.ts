@@ -10,14 +10,10 @@ import type { CoresUsed } from './cpu-usage.ts';
 import { findFreePorts } from './free-ports.ts';
 import type { BenchReplicaStatus } from './processes/bench-replica.ts';
 import type { ReplicaFunctions } from './processes/replica.ts';
-import type { GroupTrace } from './tracing/explain.ts';
-import { throughputSampleMs } from './tracing/overhead.ts';
 import { waitFor } from './wait-for.ts';
 import type { Measurement, Workload } from './workload.ts';
 
 const convergenceTimeoutMs = 30_000;
-/** The number of slots that each replica must trace. The first and last may be incomplete. */
-const tracedSlotsMin = 5;
 
 export interface GroupMeasurement extends Measurement, CoresUsed {
   /** The resident memory of each replica process at the end of the run, leader first. */
@@ -31,11 +27,6 @@ export class LocalGroup {
   /** One process per replica, in order of replica ID, or a single process that runs them all. */
   readonly #processes: readonly ChildRpc<ReplicaFunctions>[];
   readonly #clients: ClientPool;
-  /**
-   * Set if the leader's process generates the load instead of `#clients`. Holds that process's RPC
-   * functions and the index of the leader among the replicas.
-   */
-  #leaderLoad: (Pick<ChildRpc<ReplicaFunctions>, 'rpc'> & { readonly index: number }) | undefined;
 
   constructor(workload: Workload) {
     this.#workload = workload;
@@ -65,32 +56,21 @@ export class LocalGroup {
     }));
     await this.#processes[0]?.rpc.bootstrap(members);
     await this.#clients.start(clientAddresses);
-    if (workload.isLoadInLeader) await this.#startLoadInLeader();
-  }
-
-  async #startLoadInLeader(): Promise<void> {
-    const index = await this.#findLeaderIndex();
-    const { rpc } = this.#processes[index % this.#processes.length] as ChildRpc<ReplicaFunctions>;
-    this.#leaderLoad = { index, rpc };
-    await rpc.startLoad(index + 1, this.#workload);
   }
 
   /** Pauses or resumes the load. The processes keep running, so their code stays JIT-optimized. */
   async setPaused(isPaused: boolean): Promise<void> {
     await this.#clients.setPaused(isPaused);
-    await this.#leaderLoad?.rpc.controlLoad(isPaused ? 'pause' : 'resume');
   }
 
   async measure(): Promise<GroupMeasurement> {
     await this.#callAll((child) => child.rpc.resetStats());
-    await (this.#leaderLoad?.rpc.controlLoad('resetStats') ?? this.#clients.resetStats());
+    await this.#clients.resetStats();
     await sleep(this.#workload.measureMs);
-    const measurement = await (this.#leaderLoad?.rpc.measureLoad() ?? this.#clients.measurement());
+    const measurement = await this.#clients.measurement();
     const cores = await this.#callAll((child) => child.rpc.coresUsed());
     const memory = await this.#callAll((child) => child.rpc.residentMiB());
     const leaderIndex = await this.#findLeaderIndex();
-    if (this.#leaderLoad !== undefined && this.#leaderLoad.index !== leaderIndex)
-      throw new Error('the replica with the load lost its leadership; repeat on an idle machine');
     const leader = (await this.#fetchMetrics())[leaderIndex];
     const leaderFirst = (values: readonly number[]): number[] => [
       ...values.slice(leaderIndex, leaderIndex + 1),
@@ -100,38 +80,9 @@ export class LocalGroup {
       ...measurement,
       leader,
       replicaCores: leaderFirst(cores),
-      clientCores: this.#leaderLoad === undefined ? measurement.cores : undefined,
+      clientCores: measurement.cores,
       memoryMiB: leaderFirst(memory),
     };
-  }
-
-  async trace(): Promise<GroupTrace> {
-    await this.#startTracing();
-    await this.#callAll((child) => child.rpc.resetStats());
-    await sleep(this.#workload.measureMs);
-    // A replica whose disk stalls for the whole run would otherwise be missing from the trace.
-    const metrics = await waitFor('every replica to log and execute commands', async () => {
-      const all = await this.#fetchMetrics();
-      const counts = all.flatMap(({ appendUs, executeUs }) => [appendUs.count, executeUs.count]);
-      return Math.min(...counts) >= tracedSlotsMin && all;
-    });
-    const [clients, traces] = await this.#stopTracing();
-    const leaderIndex = await this.#findLeaderIndex();
-    const replicas = traces.flat().map((trace, i) => {
-      const isLeader = i === leaderIndex;
-      return { ...trace, id: i + 1, isLeader, metrics: metrics[i] as ReplicaMetrics };
-    });
-    return { replicas, clients };
-  }
-
-  /** Returns commands per second over one short sample, with or without tracing. */
-  async sampleThroughput(isTraced: boolean): Promise<number> {
-    if (isTraced) await this.#startTracing();
-    await this.#clients.sampleThroughput(); // Starts a new sampling interval.
-    await sleep(throughputSampleMs);
-    const perSecond = await this.#clients.sampleThroughput();
-    if (isTraced) await this.#stopTracing();
-    return perSecond;
   }
 
   /** Profiles each process during an extra run, whose results are discarded. */
@@ -157,7 +108,6 @@ export class LocalGroup {
   /** Stops the load and checks that all replicas reach the same state. */
   async finish(): Promise<void> {
     await this.#clients.kill();
-    await this.#leaderLoad?.rpc.controlLoad('pause');
     try {
       let states: string[] = [];
       const haveConverged = async (): Promise<boolean> => {
@@ -175,20 +125,6 @@ export class LocalGroup {
 
   async kill(): Promise<void> {
     await Promise.all([this.#clients.kill(), this.#callAll((child) => child.kill())]);
-  }
-
-  async #startTracing(): Promise<void> {
-    await Promise.all([
-      this.#clients.startTracing(),
-      this.#callAll((child) => child.rpc.startTracing()),
-    ]);
-  }
-
-  #stopTracing() {
-    return Promise.all([
-      this.#clients.stopTracing(),
-      this.#callAll((child) => child.rpc.stopTracing()),
-    ]);
   }
 
   async #fetchStatuses(): Promise<BenchReplicaStatus[]> {

@@ -3,11 +3,9 @@
 import { writeFileSync } from 'node:fs';
 import { childCommand } from './child.ts';
 import { runChild } from './child-roles.ts';
-import type { CompareOptions } from './compare.ts';
-import { printBreakdown, printComparison, printSummary, printTypedSummary } from './print.ts';
-import type { ExplainOutputOptions, OutputOptions } from './program.ts';
+import { printSummary, printTypedSummary } from './print.ts';
+import type { OutputOptions } from './program.ts';
 import type { RunOptions } from './run.ts';
-import { buildSpans } from './tracing/spans.ts';
 import { exitCodeOf, type Verdict, workloadVerdict } from './verdict.ts';
 
 /** These errors cause exit code 2: an option is invalid, or a device or port is unavailable. */
@@ -17,14 +15,7 @@ const [command, role, setupJson] = process.argv.slice(2);
 if (command === childCommand) await runChild(role, setupJson);
 else {
   const { createProgram } = await import('./program.ts');
-  const program = createProgram({
-    run: runBenchmark,
-    runTyped,
-    runTls,
-    explain,
-    compare: runComparison,
-    runScenario,
-  });
+  const program = createProgram({ run: runBenchmark, runTyped, runScenario });
   await program.parseAsync().catch(reportError);
 }
 
@@ -59,35 +50,6 @@ async function runTyped(options: RunOptions, isJson: boolean): Promise<void> {
   printTypedSummary(summary);
   if (isJson) console.log(JSON.stringify(summary));
   process.exitCode = exitCodeOf(summary);
-}
-
-async function runTls(options: RunOptions, isJson: boolean, ratioMin: number): Promise<void> {
-  const { compareTls, printTlsComparison } = await import('./compare-tls.ts');
-  const comparison = await compareTls(options);
-  printTlsComparison(comparison);
-  if (isJson) console.log(JSON.stringify(comparison));
-  const { errors, throughputRatio } = comparison;
-  process.exitCode = exitCodeOf({ isCorrect: errors === 0, isFast: throughputRatio >= ratioMin });
-}
-
-async function explain(options: RunOptions, output: ExplainOutputOptions): Promise<void> {
-  const { traceWorkload } = await import('./run.ts');
-  const { computeBreakdown, formatChromeTrace } = await import('./tracing/explain.ts');
-  const { overhead, trace } = await traceWorkload(options, output.overheadSamplePairs);
-  const breakdown = computeBreakdown(trace, overhead);
-  printBreakdown(breakdown);
-  if (output.traceFile !== undefined) {
-    writeFileSync(output.traceFile, formatChromeTrace(buildSpans(trace.replicas, trace.clients)));
-  }
-  if (output.json) console.log(JSON.stringify(breakdown));
-}
-
-async function runComparison(options: CompareOptions, isJson: boolean): Promise<void> {
-  const { compare } = await import('./compare.ts');
-  const comparison = await compare(options);
-  printComparison(comparison);
-  if (isJson) console.log(JSON.stringify(comparison));
-  if (comparison.errors > 0) process.exitCode = 1;
 }
 
 async function runScenario(run: () => Promise<Verdict>): Promise<void> {

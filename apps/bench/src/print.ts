@@ -1,9 +1,7 @@
 /** Prints benchmark results as human-readable tables. */
 import type { Distribution, ReplicaMetrics } from '@rsl/core';
-import type { Comparison } from './compare.ts';
 import type { Spread, Spreads } from './math.ts';
 import type { CostStats, WorkloadSummary } from './summary.ts';
-import type { LatencyBreakdown } from './tracing/explain.ts';
 import { type TypedSummary, typedLoadNames, typedLoads } from './typed/summary.ts';
 
 export function printSummary(summary: WorkloadSummary): void {
@@ -68,27 +66,4 @@ export function printTypedSummary({ errors, firstError, loads, ratios }: TypedSu
   const rate = formatSpread(loads.remoteWrites.commandsPerSecond);
   console.log(`${rate} remote writes/s; ${errors} errors`);
   if (firstError !== undefined) console.log(`first error: ${firstError}`);
-}
-
-export function printBreakdown({ overhead, gauges, longestStage, stages }: LatencyBreakdown): void {
-  console.table(stages);
-  console.table(gauges);
-  if (longestStage === undefined) console.log('no command was fully traced; increase --seconds');
-  else console.log(`longest stage: ${longestStage.name} (${longestStage.percent}% of latency)`);
-  if (overhead === undefined) return;
-  const { marginPercent, pairs, percent } = overhead;
-  const samples = `${pairs} samples each with and without tracing`;
-  console.log(`tracing overhead: ${percent} ± ${marginPercent}% of throughput (${samples})`);
-}
-
-export function printComparison(comparison: Comparison): void {
-  const { errors, p50Ratio, program, rounds, throughputRatio } = comparison;
-  const rows = rounds.flatMap(({ ours, theirs }, i) => [
-    [`${i + 1} rsl`, ours],
-    [`${i + 1} other`, theirs],
-  ]);
-  console.table(Object.fromEntries(rows) as object);
-  console.log(`other program: ${program.join(' ')}`);
-  console.log(`rsl relative to the other program: throughput ${throughputRatio}, p50 ${p50Ratio}`);
-  if (errors > 0) console.log(`${errors} commands failed`);
 }

@@ -3,7 +3,6 @@ import { isIPv4 } from 'node:net';
 import { sessionLimits } from '@rsl/core';
 import { defaultClientLimits } from '@rsl/client';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import type { CompareOptions } from './compare.ts';
 import { choiceOption, decimalParser, integerParser } from './option-parsers.ts';
 import type { RunOptions } from './run.ts';
 import { addScenarios, type RunScenario } from './scenarios/subcommands.ts';
@@ -31,16 +30,14 @@ interface Flags {
   readonly rdmaAddress?: string;
   readonly group?: readonly string[];
   readonly groupName: string;
-  readonly loadInLeader?: true;
   readonly clients: number;
   readonly sessions?: number;
   readonly warmUp: number;
   readonly seconds: number;
-  readonly runs?: number;
+  readonly runs: number;
   readonly directory?: string;
   readonly profile?: string;
   readonly json?: true;
-  readonly tls?: true;
   readonly curve?: readonly number[];
   readonly html?: string;
   readonly ratioMin?: number;
@@ -57,24 +54,14 @@ export interface OutputOptions {
   readonly ratioMin: number;
 }
 
-export interface ExplainOutputOptions {
-  readonly json: boolean;
-  readonly traceFile: string | undefined;
-  /** How many pairs of samples (one traced, one not) to take to measure the cost of tracing. */
-  readonly overheadSamplePairs: number | undefined;
-}
-
 export interface CliActions {
   run(this: void, options: RunOptions, output: OutputOptions): Promise<void>;
   runTyped(this: void, options: RunOptions, json: boolean): Promise<void>;
-  runTls(this: void, options: RunOptions, json: boolean, ratioMin: number): Promise<void>;
-  explain(this: void, options: RunOptions, output: ExplainOutputOptions): Promise<void>;
-  compare(this: void, options: CompareOptions, json: boolean): Promise<void>;
   readonly runScenario: RunScenario;
 }
 
 export function createProgram(actions: CliActions): Command {
-  const { compare, explain, run, runScenario, runTls, runTyped } = actions;
+  const { run, runScenario, runTyped } = actions;
   const bench = new Command('rsl-bench')
     .description('Measures the throughput and latency of a replicated group against a baseline.')
     .enablePositionalOptions();
@@ -87,7 +74,6 @@ export function createProgram(actions: CliActions): Command {
     .option('--profile <path>', 'after the runs, write CPU profiles to this directory')
     .addOption(new Option('--preset <name>', 'predefined workload').choices(Object.keys(presets)))
     .option('--ratio-min <n>', 'exit with code 3 if throughput / baseline < n', parseRatio)
-    .addOption(tlsOption())
     .option('--html <file>', 'write a report with charts')
     .option('--curve <numbers>', 'extra --in-flight values to plot, such as 1,64,1024', parseCurve)
     .action((parsed: Flags, command: Command) => {
@@ -99,52 +85,11 @@ export function createProgram(actions: CliActions): Command {
       const flags: Flags = { ...parsed, ...preset };
       const { curve = [], html, json = false, ratioMin = 0 } = flags;
       if (curve.length > 0 && html === undefined) command.error('error: --curve requires --html');
-      if (flags.tls) return runTls(toRunOptions(flags, command), json, ratioMin);
       return run(toRunOptions(flags, command), { curve, html, json, ratioMin });
     });
-  addWorkloadOptions(bench.command('explain'))
-    .description('Breaks down the latency of a command by stage.')
-    .option('--trace <file>', 'write trace events for chrome://tracing')
-    .option(
-      '--overhead <pairs>',
-      'measure the cost of tracing with this many pairs of traced and untraced samples',
-      integerParser(2, 10_000),
-    )
-    .action((flags: Flags & { trace?: string; overhead?: number }, command: Command) => {
-      const reject = (flag: string) => command.error(`error: explain does not support ${flag}`);
-      if (flags.group !== undefined) reject('--group');
-      if (flags.isolation === 'thread') reject('--isolation thread');
-      if (flags.loadInLeader) reject('--load-in-leader');
-      if (flags.reads !== undefined) reject('--reads');
-      // At a fixed rate, tracing cannot change throughput, so its overhead cannot be measured.
-      if (flags.overhead !== undefined && flags.rate !== undefined) {
-        reject('--overhead with --rate');
-      }
-      const { overhead: overheadSamplePairs, json = false, trace: traceFile } = flags;
-      return explain(toRunOptions(flags, command), { overheadSamplePairs, json, traceFile });
-    });
-  addCompareCommand(bench, compare);
   addScenarios(bench, runScenario);
   return bench;
 }
-
-function addCompareCommand(bench: Command, compare: CliActions['compare']): void {
-  addWorkloadOptions(bench.command('compare'))
-    .description('Measures a group and another benchmark program in turn, and compares them.')
-    .argument('<program...>', 'command that prints a JSON line with ops_per_s, p50_us and p99_us')
-    .option('--rounds <n>', 'how many times to measure each', integerParser(1, 101), 3)
-    .passThroughOptions()
-    .action((program: string[], flags: Flags & { rounds: number }, command: Command) => {
-      const { directory, workload } = toRunOptions(flags, command);
-      return compare({ directory, program, rounds: flags.rounds, workload }, flags.json === true);
-    });
-}
-
-const tlsOption = (): Option =>
-  new Option(
-    '--tls',
-    'measure TLS against plaintext as the baseline, in alternating runs',
-  ).conflicts(['group', 'html', 'profile']);
 
 /** The workloads that `--preset` can select. An explicit `--in-flight` overrides the preset. */
 const presets = {
@@ -175,12 +120,6 @@ function addWorkloadOptions(command: Command): Command {
         .conflicts(localOnlyOptions),
     )
     .option('--group-name <name>', 'name of the group that --group connects to', 'default')
-    .addOption(
-      new Option(
-        '--load-in-leader',
-        "propose from the leader's process instead of from clients",
-      ).conflicts(['group', 'reads', 'clients', 'sessions']),
-    )
     .option('--clients <n>', 'number of client processes', integerParser(1, 64), 1)
     .option('--sessions <n>', 'sessions (connections) per client process', integerParser(1, 256))
     .option('--warm-up <seconds>', 'duration of the warm-up', integerParser(0, 3_600), 10)
@@ -205,7 +144,7 @@ const localOnlyOptions = [
 
 function toRunOptions(flags: Flags, command: Command): RunOptions {
   const { directory, inFlight, isolation, log, payload: payloadBytes, rate, reads } = flags;
-  const { clients, runs = 1 } = flags;
+  const { clients, runs } = flags;
   const externalGroup = externalGroupOf(flags, runs);
   const replicas = externalGroup?.addresses.length ?? Number(flags.replicas);
   // For reads that any replica can serve, open at least one session per replica.
@@ -223,7 +162,6 @@ function toRunOptions(flags: Flags, command: Command): RunOptions {
     host: flags.rdmaAddress ?? '127.0.0.1',
     perSecond: rate,
     ...(flags.api === 'typed' && flags.load !== undefined && { typedLoad: flags.load }),
-    ...(flags.loadInLeader && { isLoadInLeader: true }),
     clients,
     sessions: flags.sessions ?? Math.max(sessionsMin, sessionsNeededFor(inFlight / clients)),
     warmUpMs: 1_000 * flags.warmUp,
@@ -279,7 +217,6 @@ function externalGroupOf(flags: Flags, runs: number): ExternalGroupOptions | und
 
 function checkTransport(flags: Flags): string | undefined {
   const { isolation, processes, rdmaAddress, replicas, transport } = flags;
-  if (flags.tls && transport !== 'tcp') return '--tls requires --transport tcp';
   if ((transport === 'rdma') !== (rdmaAddress !== undefined)) {
     return '--transport rdma and --rdma-address must be used together';
   }

@@ -7,8 +7,6 @@ import { measureBaseline } from './baseline/baseline.ts';
 import { ExternalGroup } from './external-group.ts';
 import { type GroupMeasurement, LocalGroup } from './local-group.ts';
 import { type CurvePoint, computeStats, summarizeRuns, type WorkloadSummary } from './summary.ts';
-import type { GroupTrace } from './tracing/explain.ts';
-import { measureOverhead, type TracingOverhead } from './tracing/overhead.ts';
 import { sessionsNeededFor, type Workload } from './workload.ts';
 
 export interface RunOptions {
@@ -49,32 +47,6 @@ async function checkGroupStarts(workload: Workload, tempDir: string): Promise<vo
   }
 }
 
-/**
- * Traces one run. If `overheadSamplePairs` is set, also measures the cost of tracing from that
- * many pairs of throughput samples, one traced and one untraced.
- */
-export function traceWorkload(
-  { directory, workload }: RunOptions,
-  overheadSamplePairs: number | undefined,
-): Promise<{ readonly trace: GroupTrace; readonly overhead: TracingOverhead | undefined }> {
-  return withTempDir(directory, async (tempDir) => {
-    const group = new LocalGroup({ ...workload, isTraced: true });
-    try {
-      await group.start(tempDir);
-      await sleep(workload.warmUpMs);
-      const trace = await group.trace();
-      const sample = (isTraced: boolean): Promise<number> => group.sampleThroughput(isTraced);
-      const overhead = overheadSamplePairs
-        ? await measureOverhead(overheadSamplePairs, sample)
-        : undefined;
-      await group.finish();
-      return { trace, overhead };
-    } finally {
-      await group.kill();
-    }
-  });
-}
-
 /** Measures the workload once for each of `inFlightValues`. */
 export async function measureLoadCurve(
   workload: Workload,
@@ -92,7 +64,7 @@ export async function measureLoadCurve(
 }
 
 /** Measures a single run, without a baseline. */
-export async function measureOnce(
+async function measureOnce(
   workload: Workload,
   directory: string | undefined,
 ): Promise<GroupMeasurement> {

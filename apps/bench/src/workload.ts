@@ -1,6 +1,5 @@
 /** Types shared by all benchmark processes: a workload and the result of measuring it. */
 import { sessionLimits } from '@rsl/core';
-import type { Credentials } from '@rsl/certificates';
 
 /** With `at-least`, any replica may reply, but not with older data than the client last read. */
 export const readLevels = ['linearizable', 'at-least', 'local'] as const;
@@ -37,21 +36,12 @@ export interface Workload {
   readonly inFlight: number;
   /** If set, clients send this many commands per second (open-loop load) and ignore `inFlight`. */
   readonly perSecond: number | undefined;
-  /** If true, the leader's own process proposes the commands, without a client or a session. */
-  readonly isLoadInLeader?: boolean;
   /** The number of client processes. */
   readonly clients: number;
   /** Sessions per client process. Each session has a separate connection. */
   readonly sessions: number;
-  /**
-   * If true, records trace events in each replica's log, transport and state machine. Requires
-   * `isolation: 'inline'`.
-   */
-  readonly isTraced?: boolean;
   /** A running group to test. If set, the fields that configure local replicas are ignored. */
   readonly server?: ExternalGroupOptions;
-  /** If set, replicas and clients use TLS. `members` is in order of replica ID. */
-  readonly tls?: { readonly members: readonly Credentials[]; readonly client: Credentials };
   readonly warmUpMs: number;
   readonly measureMs: number;
 }

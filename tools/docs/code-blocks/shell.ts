@@ -66,8 +66,7 @@ function checkArguments(command: Command, [word, ...rest]: readonly string[]): v
   if (word !== '…' && command.registeredArguments.length === 0) {
     throw new Error(`"${command.name()}" has no command or argument "${word}"`);
   }
-  // The remaining arguments of `rsl-bench compare` belong to the other program.
-  if (command.name() !== 'compare') checkArguments(command, rest);
+  checkArguments(command, rest);
 }
 
 function checkScript(page: string, [script = '', ...words]: readonly string[]): void {

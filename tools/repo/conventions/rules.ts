@@ -86,8 +86,6 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'packages/transport-rdma': ['@rsl/addon', '@rsl/core', '@rsl/peering'],
   'packages/transport-tcp': ['@rsl/core', '@rsl/peering'],
   'apps/bench': [
-    '@rsl/addon',
-    '@rsl/certificates',
     '@rsl/client',
     '@rsl/config-change',
     '@rsl/core',

@@ -44,11 +44,6 @@ export class KeyValueCommands implements CommandSource {
     return { from, commands };
   }
 
-  /** External replicas cannot be traced. */
-  traceIdAt(): undefined {
-    return undefined;
-  }
-
   isExpectedResult(index: number, result: Uint8Array, start = 0, end = result.length): boolean {
     return this.#expectedResults[index]?.compare(result, start, end) === 0;
   }

@@ -5,16 +5,13 @@
 import { performance } from 'node:perf_hooks';
 import type { ResultListener } from '@rsl/core';
 import { coresUsedSince, sampleCpu } from '../cpu-usage.ts';
-import { sum } from '../math.ts';
-import { nowMs } from '../tracing/clock.ts';
-import type { SampledCommand } from '../tracing/spans.ts';
 import type { Measurement } from '../workload.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
 import type { RandomCommands } from './random-commands.ts';
 
 export type SendCommands = (commands: readonly Uint8Array[], results: ResultListener) => void;
 
-export type CommandSource = Pick<RandomCommands, 'traceIdAt' | 'isExpectedResult' | 'nextBatch'>;
+export type CommandSource = Pick<RandomCommands, 'isExpectedResult' | 'nextBatch'>;
 
 /** The results of all clients in this process since the last `reset`. */
 export class LoadStats {
@@ -24,9 +21,6 @@ export class LoadStats {
   #completedPer100Ms: number[] = [];
   #errors = 0;
   #firstError: string | undefined;
-  #lastSample = { completed: 0, atMs: this.#resetAtMs };
-  /** The timings of the commands that were sampled for tracing. Undefined if tracing is off. */
-  sampledCommands: SampledCommand[] | undefined;
 
   reset(): void {
     this.#latencies = new LatencyHistogram();
@@ -35,15 +29,6 @@ export class LoadStats {
     this.#firstError = undefined;
     this.#cpuAtStart = sampleCpu();
     this.#resetAtMs = performance.now();
-    this.#lastSample = { completed: 0, atMs: this.#resetAtMs };
-  }
-
-  /** Returns commands per second since the previous call or the last `reset`. */
-  sampleThroughput(): number {
-    const previous = this.#lastSample;
-    const completed = sum(this.#completedPer100Ms);
-    this.#lastSample = { completed, atMs: performance.now() };
-    return (1_000 * (completed - previous.completed)) / (this.#lastSample.atMs - previous.atMs);
   }
 
   /**
@@ -57,15 +42,6 @@ export class LoadStats {
     while (this.#completedPer100Ms.length <= bucket) this.#completedPer100Ms.push(0);
     this.#completedPer100Ms[bucket] = (this.#completedPer100Ms[bucket] ?? 0) + 1;
     return atMs;
-  }
-
-  /** Records a command's timing for tracing. `commandId` is undefined if it was not sampled. */
-  recordSampledCommand(commandId: number | undefined, startMs: number): void {
-    if (commandId === undefined || this.sampledCommands === undefined) return;
-    // Convert from `performance.now()` to `nowMs()`, the clock that all processes share.
-    const completedMs = nowMs();
-    const sentMs = completedMs - (performance.now() - startMs);
-    this.sampledCommands.push({ commandId, sentMs, completedMs });
   }
 
   recordError(reason: string, count = 1): void {
@@ -137,7 +113,6 @@ export class LoadGenerator {
     const isClosedLoop = mode === 'closed-loop';
     const { commands, from: firstIndex } = this.#commands.nextBatch(countMax);
     this.#inFlight += commands.length;
-    const isTraced = this.#stats.sampledCommands !== undefined;
     const onCompleted = (): void => {
       this.#inFlight -= 1;
       if (this.#inFlight === 0) this.#onDrained?.();
@@ -149,8 +124,6 @@ export class LoadGenerator {
     };
     // Handles the result of command `i`, which is the range [start, end) of `bytes`.
     const resultRange = (i: number, bytes: Uint8Array, start: number, end: number): void => {
-      if (isTraced)
-        this.#stats.recordSampledCommand(this.#commands.traceIdAt(firstIndex + i), startMs);
       const isExpected = this.#commands.isExpectedResult(firstIndex + i, bytes, start, end);
       if (isExpected) this.#stats.recordSuccess(startMs);
       else this.#stats.recordError('a result did not match its command');

@@ -3,7 +3,6 @@
  * cycles through its own list.
  */
 import { expectedResultOf } from '../checksum-state-machine.ts';
-import { isSampled } from '../tracing/tracer.ts';
 
 /** The limits on one list, in commands and in bytes. */
 const commandsPerSessionMax = 16_384;
@@ -14,10 +13,9 @@ const commandsPerProcessMax = 65_536;
 export class RandomCommands {
   readonly #commands: Uint8Array[];
   readonly #expectedResults: Uint32Array;
-  readonly #sampledIdsByIndex: ReadonlyMap<number, number>;
   #next = 0;
 
-  constructor(payloadBytes: number, { samplingInterval = 1_024, seed = 1, sessions = 1 } = {}) {
+  constructor(payloadBytes: number, { seed = 1, sessions = 1 } = {}) {
     const sessionShare = Math.ceil(commandsPerProcessMax / sessions);
     const count = Math.min(
       commandsPerSessionMax,
@@ -38,9 +36,6 @@ export class RandomCommands {
       return new Uint8Array(bytes);
     });
     this.#expectedResults = ids.map(expectedResultOf);
-    this.#sampledIdsByIndex = new Map(
-      [...ids.entries()].filter(([, id]) => isSampled(id, samplingInterval)),
-    );
   }
 
   /** Returns the next commands and the index of the first. Stops at the end of the list. */
@@ -49,11 +44,6 @@ export class RandomCommands {
     const commands = this.#commands.slice(from, from + countMax);
     this.#next = (from + commands.length) % this.#commands.length;
     return { from, commands };
-  }
-
-  /** Returns the command's ID if it is sampled for tracing. */
-  traceIdAt(index: number): number | undefined {
-    return this.#sampledIdsByIndex.get(index);
   }
 
   isExpectedResult(index: number, result: Uint8Array, start = 0, end = result.length): boolean {

@@ -17,8 +17,6 @@ import { fileSnapshots, snapshots } from '@rsl/snapshot';
 import { rdma } from '@rsl/transport-rdma';
 import { tcp, tcpListener } from '@rsl/transport-tcp';
 import { ChecksumStateMachine } from '../checksum-state-machine.ts';
-import { traceLog, traceStateMachine, traceTransport } from '../tracing/trace-wrappers.ts';
-import { samplingIntervalFor, Tracer } from '../tracing/tracer.ts';
 import { defaultGroupName, type Workload } from '../workload.ts';
 
 export interface BenchReplicaOptions {
@@ -41,11 +39,9 @@ export interface BenchReplicaStatus {
 export interface BenchReplica {
   readonly id: number;
   readonly clientAddress: string;
-  readonly tracer: Tracer;
   bootstrap(members: readonly PeerAddress[]): Promise<unknown>;
   status(): BenchReplicaStatus;
   readonly metrics: Replica['metrics'];
-  readonly proposeMany: Replica['proposeMany'];
 }
 
 const MiB = 1024 * 1024;
@@ -58,19 +54,14 @@ const network = new MemoryNetwork();
 
 export async function startBenchReplica(options: BenchReplicaOptions): Promise<BenchReplica> {
   const { folder, id, workload } = options;
-  const { inFlight, isolation, isTraced = false } = workload;
   const machine = new ChecksumStateMachine();
-  const tracer = new Tracer();
-  const samplingInterval = samplingIntervalFor(inFlight);
-  const log = createLog(workload, join(folder, 'log'));
-  const transport = createTransport(options);
   const replica = await startReplica({
     group: defaultGroupName,
     self: id,
-    isolation,
-    stateMachine: isTraced ? traceStateMachine(machine, tracer, samplingInterval) : machine,
-    log: isTraced ? traceLog(log, tracer) : log,
-    transport: isTraced ? traceTransport(transport, tracer) : transport,
+    isolation: workload.isolation,
+    stateMachine: machine,
+    log: createLog(workload, join(folder, 'log')),
+    transport: createTransport(options),
     // The state is only 12 bytes. Snapshots are enabled just to keep the log bounded.
     layers: [
       snapshots({
@@ -83,19 +74,17 @@ export async function startBenchReplica(options: BenchReplicaOptions): Promise<B
     ],
     logger: { ...silentLogger, error: (...args) => console.error(`replica ${id}`, ...args) },
   });
-  const listen = tcpListener('127.0.0.1:0', { tls: workload.tls?.members[id - 1] });
+  const listen = tcpListener('127.0.0.1:0');
   const { address } = await serveClients(replica, { listen, stateMachine: machine });
   return {
     id,
     clientAddress: address,
-    tracer,
     bootstrap: (members) => replica.bootstrap(members),
     status() {
       const { commandCount, checksum } = machine;
       return { isLeader: replica.status().state === 'leader', commandCount, checksum };
     },
     metrics: (metricsOptions) => replica.metrics(metricsOptions),
-    proposeMany: (...args) => replica.proposeMany(...args),
   };
 }
 
@@ -107,8 +96,8 @@ function createLog({ assumesPmem, store }: Workload, path: string): Factory<LogS
 }
 
 function createTransport(options: BenchReplicaOptions): Factory<Transport, ProcessContext> {
-  const { id, listen, sharedKey, workload } = options;
+  const { listen, sharedKey, workload } = options;
   if (workload.transport === 'rdma') return rdma({ listen, sharedKey });
   if (workload.transport === 'memory') return memoryTransport(network, listen);
-  return tcp({ listen, tls: workload.tls?.members[id - 1] });
+  return tcp(listen);
 }

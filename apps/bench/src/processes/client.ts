@@ -6,9 +6,6 @@ import type { KeyValueCommands } from '../load/key-value-commands.ts';
 import { LoadGenerator, LoadStats, type SendCommands } from '../load/load-generator.ts';
 import { RandomCommands } from '../load/random-commands.ts';
 import { sum } from '../math.ts';
-import { GcPauseRecorder } from '../tracing/gc-pause-recorder.ts';
-import type { ClientTrace } from '../tracing/spans.ts';
-import { samplingIntervalFor } from '../tracing/tracer.ts';
 import { waitFor } from '../wait-for.ts';
 import { defaultGroupName, type Measurement, evenShareOf, type Workload } from '../workload.ts';
 import { profilerFunctions } from './profiler.ts';
@@ -23,7 +20,6 @@ export interface ClientProcessOptions {
 const timeoutMs = 30_000;
 const setupTimeoutMs = 10_000;
 const stats = new LoadStats();
-const gcRecorder = new GcPauseRecorder();
 let clients: readonly Client[] = [];
 let generators: readonly LoadGenerator[] = [];
 /** The keys that each client uses. Empty unless the load goes to a running `rsl-server` group. */
@@ -64,17 +60,6 @@ export const clientFunctions = {
     return sum(mismatches);
   },
 
-  startTracing: async (): Promise<void> => {
-    stats.sampledCommands = [];
-    gcRecorder.start();
-  },
-  stopTracing: async (): Promise<ClientTrace> => {
-    const { sampledCommands = [] } = stats;
-    stats.sampledCommands = undefined;
-    return { commands: sampledCommands, gcPauses: gcRecorder.stop() };
-  },
-  sampleThroughput: async (): Promise<number> => stats.sampleThroughput(),
-
   resetStats: async (): Promise<void> => stats.reset(),
   /**
    * Returns the run's statistics. Waits for at least one result, so that there is a latency to
@@ -93,12 +78,10 @@ export const clientFunctions = {
  * Starts this process's share of the load, divided equally among `senders`. `index` is the
  * zero-based index of this client process.
  */
-export function startLoad(senders: readonly SendCommands[], workload: Workload, index = 0): void {
+function startLoad(senders: readonly SendCommands[], workload: Workload, index: number): void {
   const { inFlight, payloadBytes, perSecond, sessions } = workload;
   generators = senders.map((send, i) => {
-    // Each session needs a different seed, because tracing identifies commands by their content.
-    const seed = 1 + index * senders.length + i;
-    const options = { samplingInterval: samplingIntervalFor(inFlight), seed, sessions };
+    const options = { seed: 1 + index * senders.length + i, sessions };
     return new LoadGenerator(send, keySets[i] ?? new RandomCommands(payloadBytes, options), stats);
   });
   const share = evenShareOf(perSecond ?? inFlight, index, workload.clients);
@@ -127,7 +110,7 @@ function connectSessions(addresses: readonly string[], workload: Workload): read
       group: server?.name ?? defaultGroupName,
       addresses: usesAnyReplica ? [addresses[i % addresses.length] as string] : addresses,
       connectTo: usesAnyReplica ? 'any' : 'leader',
-      connector: tcpConnector({ tls: workload.tls?.client }),
+      connector: tcpConnector(),
     }),
   );
 }

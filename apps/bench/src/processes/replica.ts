@@ -1,17 +1,12 @@
 /** A child process that runs one replica, or the whole group if the replicas share a process. */
 import type { PeerAddress } from '@rsl/core';
 import { coresUsedSince, sampleCpu } from '../cpu-usage.ts';
-import type { Workload } from '../workload.ts';
 import { type BenchReplica, type BenchReplicaOptions, startBenchReplica } from './bench-replica.ts';
-import type { ClientFunctions } from './client.ts';
 import { profilerFunctions } from './profiler.ts';
 
 const MiB = 1024 * 1024;
 const replicas: BenchReplica[] = [];
 let cpuAtStart = sampleCpu();
-
-const importClientFunctions = async (): Promise<ClientFunctions> =>
-  (await import('./client.ts')).clientFunctions;
 
 /** The functions that the parent process calls by RPC. Array results are sorted by replica ID. */
 export const replicaFunctions = {
@@ -30,24 +25,10 @@ export const replicaFunctions = {
     await replicas[0]?.bootstrap(members);
   },
 
-  /** Runs the workload's clients in this process. They propose directly to the replica `id`. */
-  startLoad: async (id: number, workload: Workload): Promise<void> => {
-    const { proposeMany } = replicas.find((replica) => replica.id === id) as BenchReplica;
-    (await import('./client.ts')).startLoad([proposeMany], workload);
-  },
-  controlLoad: async (action: 'pause' | 'resetStats' | 'resume'): Promise<void> =>
-    (await importClientFunctions())[action](),
-  measureLoad: async () => (await importClientFunctions()).measurement(),
-
   resetStats: async (): Promise<void> => {
     cpuAtStart = sampleCpu();
     for (const replica of replicas) replica.metrics({ reset: true });
   },
-
-  startTracing: async (): Promise<void> => {
-    for (const { tracer } of replicas) tracer.start();
-  },
-  stopTracing: async () => replicas.map(({ tracer }) => tracer.stop()),
 
   statuses: async () => replicas.map((replica) => replica.status()),
   metrics: async () => replicas.map((replica) => replica.metrics()),

@@ -76,7 +76,7 @@ async function start(group: Group, id: number): Promise<void> {
   const replica = await startReplica({
     group: 'restarted',
     self: id,
-    stateMachine: new LargeStateMachine({ valueBytes, valueStoreKind: 'strings' }),
+    stateMachine: new LargeStateMachine(valueBytes),
     log: fileLog(directoryOf(group, id, 'log'), { segmentBytes: MiB / 4 }),
     transport: memoryTransport(group.network, `memory:${id}`),
     // No replica lags for long here, so a small `retainBytes` is enough.

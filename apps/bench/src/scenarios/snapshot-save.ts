@@ -13,12 +13,10 @@ import { mean, roundTo, sum } from '../math.ts';
 import type { Verdict } from '../verdict.ts';
 import { ReplicaProcess, waitForCatchUp, waitForLeader } from './shared/replica-process.ts';
 import type { LoadOptions, PhaseStats } from './shared/types.ts';
-import type { ValueStoreKind } from './shared/value-stores.ts';
 
 interface Options {
   readonly small?: boolean;
   readonly cached?: boolean;
-  readonly values: ValueStoreKind;
   readonly stateMib?: number;
   readonly saveMibPerSecond: number;
   readonly quietSeconds?: number;
@@ -34,7 +32,6 @@ function settingsOf({ small = false, ...options }: Options) {
   const stateMiB = options.stateMib ?? (small ? 32 : 1_024);
   return {
     stateMiB,
-    valueStoreKind: options.values,
     direct: options.cached !== true,
     saveMiBPerSecond: options.saveMibPerSecond,
     keys: (stateMiB * MiB) / valueBytes,
@@ -61,7 +58,7 @@ interface Save {
 }
 
 async function startReplicas(folder: string, settings: Settings): Promise<ReplicaProcess[]> {
-  const { direct, valueStoreKind } = settings;
+  const { direct } = settings;
   const saveBytesPerSecondMax = settings.saveMiBPerSecond * MiB;
   // Save only on request, and retain a single snapshot to limit disk usage.
   const snapshots = withInternalOptions({
@@ -82,7 +79,6 @@ async function startReplicas(folder: string, settings: Settings): Promise<Replic
         listen,
         routes: {},
         valueBytes,
-        valueStoreKind,
         log: { direct },
         store: { direct, deleteBytesPerSecondMax },
         snapshots: { ...snapshots, saveBytesPerSecondMax },
@@ -155,7 +151,7 @@ interface Results {
 
 function report(
   { perSecondMax, perSecond, phases, saves, p99OverallMs, p99WithDeletionMs }: Results,
-  { dipMax, direct, valueStoreKind, p99RatioMax, saveMiBPerSecond, stateMiB }: Settings,
+  { dipMax, direct, p99RatioMax, saveMiBPerSecond, stateMiB }: Settings,
 ): Verdict {
   console.table(phases);
   console.table(saves);
@@ -173,7 +169,7 @@ function report(
   const p99Ratio = roundTo(p99Ms.saving / p99Ms.quiet, 3);
   const errors = sum(entries.map(([, phase]) => phase.errors));
   const verdict = { isCorrect: errors === 0, isFast: dip <= dipMax && p99Ratio <= p99RatioMax };
-  const setup = { stateMiB, valueStoreKind, direct, saveMiBPerSecond, perSecondMax, perSecond };
+  const setup = { stateMiB, direct, saveMiBPerSecond, perSecondMax, perSecond };
   const latency = { p99Ms, p99Ratio, p99RatioMax, p99OverallMs, p99WithDeletionMs };
   const results = { phases, saves, dip, dipMax, ...latency, errors };
   console.log(JSON.stringify({ ...setup, ...results, ...verdict }));

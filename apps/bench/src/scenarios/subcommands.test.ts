@@ -17,7 +17,6 @@ const names = [
   'efficiency',
   'groups',
   'instructions',
-  'nvm',
   'pipelining',
   'restart',
   'scaling',
@@ -26,7 +25,6 @@ const names = [
   'snapshot-transfer',
   'tracking',
   'system-calls',
-  'targets',
   'watches',
 ];
 
@@ -41,10 +39,8 @@ test.each([
   ['block --seconds 601', /an integer from 1 to 600/],
   ['snapshot-save --quiet-seconds 0.5', /a number from 1 to/],
   ['scaling --state-mb 10,0', /an integer from 1/],
-  ['snapshot-transfer --values maps', /pages, strings/],
   ['groups --backend disk', /memory, shared/],
   ['allocations --in-flight many', /an integer from 1/],
-  ['targets fastest', /peak, in-flight-1024/],
   ['scaling disks', /state, replicas/],
 ])('%s is rejected before anything runs', async (line, message) => {
   const { parse, runScenario } = createCommandLine();

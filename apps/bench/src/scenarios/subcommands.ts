@@ -2,7 +2,6 @@
 import { Argument, type Command, Option } from 'commander';
 import { choiceOption, decimalParser, integerParser } from '../option-parsers.ts';
 import type { Verdict } from '../verdict.ts';
-import { standardWorkloads } from './targets/targets.ts';
 
 /** Runs a scenario and ends the process with its exit code. */
 export type RunScenario = (scenario: () => Promise<Verdict>) => Promise<void>;
@@ -16,7 +15,6 @@ interface Scenario {
 }
 
 const loaders = {
-  targets: () => import('./targets/main.ts'),
   efficiency: () => import('./efficiency/main.ts'),
   'system-calls': () => import('./efficiency/system-calls.ts'),
   scaling: () => import('./scaling/main.ts'),
@@ -24,7 +22,6 @@ const loaders = {
   allocations: () => import('./allocations.ts'),
   instructions: () => import('./instructions/main.ts'),
   pipelining: () => import('./pipelining.ts'),
-  nvm: () => import('./nvm/main.ts'),
   restart: () => import('./restart.ts'),
   'snapshot-save': () => import('./snapshot-save.ts'),
   'snapshot-transfer': () => import('./snapshot-transfer/main.ts'),
@@ -42,11 +39,6 @@ const smallOption = [
 ] as const;
 const parseSeconds = decimalParser(0.1, 3_600);
 const parseMebibytes = integerParser(1, 1_048_576);
-const valuesOption = () =>
-  choiceOption('--values <kind>', 'store values in buffers (pages) or in strings', [
-    'pages',
-    'strings',
-  ]);
 
 export function addScenarios(bench: Command, runScenario: RunScenario): void {
   const add: AddScenario = (name, description) => {
@@ -62,14 +54,10 @@ export function addScenarios(bench: Command, runScenario: RunScenario): void {
 }
 
 function addThroughputScenarios(add: AddScenario): void {
-  add('targets', 'Checks the standard workloads against their targets.')
-    .addArgument(new Argument('[names...]', 'default: all').choices(Object.keys(standardWorkloads)))
-    .option(...smallOption);
-  const measurements = ['system-calls', 'c-raft', 'baseline', 'sessions', 'redis', 'cpu'];
+  const measurements = ['system-calls', 'baseline', 'sessions', 'redis', 'cpu'];
   add('efficiency', 'Checks the targets for latency, CPU use and serving many clients.')
     .addArgument(new Argument('[names...]', 'default: all').choices(measurements))
     .option('--rounds <n>', 'how often to repeat each measurement', integerParser(1, 101), 5)
-    .option('--c-raft <script>', "the script that measures Canonical's C raft library")
     .option(...smallOption);
   add('tracking', 'Compares handlers on a tracked state and on ordinary objects.').option(
     ...smallOption,
@@ -106,8 +94,6 @@ function addThroughputScenarios(add: AddScenario): void {
   );
   const pipelining = add('pipelining', 'Measures throughput with 1 to 64 slots in flight.');
   pipelining.option('--seconds <n>', 'duration of each measurement', parseSeconds, 3);
-  const nvm = add('nvm', 'Measures the commit latency of the NVM log.');
-  nvm.option('--without-groups', 'measure only the logs, without replicas');
 }
 
 function addSnapshotScenarios(add: AddScenario): void {
@@ -115,7 +101,6 @@ function addSnapshotScenarios(add: AddScenario): void {
   add('snapshot-save', 'Measures how saving a snapshot affects commands.')
     .option(...smallOption)
     .option('--cached', 'write logs and snapshots through the page cache')
-    .addOption(valuesOption())
     .option(
       '--state-mib <n>',
       'size of the state (default: 1024, or 32 with --small)',
@@ -130,7 +115,6 @@ function addSnapshotScenarios(add: AddScenario): void {
     );
   add('snapshot-transfer', 'Measures how fast a replica catches up from a snapshot.')
     .option(...smallOption)
-    .addOption(valuesOption())
     .option(
       '--state-mib <n>',
       'size of the state (default: 1024, or 48 with --small)',

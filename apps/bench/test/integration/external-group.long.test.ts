@@ -48,8 +48,6 @@ test.each(['--in-flight 64', '--reads linearizable', '--reads at-least', '--rate
 test('rejects options that apply only to a local group', async () => {
   await expect(measure('--store', 'memory')).rejects.toThrow(/--group .* cannot be used with/);
   await expect(measure('--ratio-min', '0.1')).rejects.toThrow(/--group .* cannot be used with/);
-  const explain = runBenchForJson('explain', '--group', server.address);
-  await expect(explain).rejects.toThrow(/explain does not support --group/);
 }, 60_000);
 
 test('fails with a hint if the group name is wrong', async () => {

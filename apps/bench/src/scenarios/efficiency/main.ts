@@ -2,13 +2,13 @@
 import { median } from '../../math.ts';
 import { describeMachine } from '../../summary.ts';
 import type { Verdict } from '../../verdict.ts';
-import { selectByName } from '../shared/run-workload.ts';
 import { type Figure, measurements, type Settings } from './measurements.ts';
 
 export async function run(settings: Settings, names: string[]): Promise<Verdict> {
   const figures: Figure[] = [];
   let isCorrect = true;
-  for (const [name, measure] of selectByName(measurements, names)) {
+  for (const [name, measure] of Object.entries(measurements)) {
+    if (names.length > 0 && !names.includes(name)) continue;
     console.log(`Measuring ${name}...`);
     try {
       figures.push(...(await measure(settings)));

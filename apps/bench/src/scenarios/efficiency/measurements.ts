@@ -5,7 +5,6 @@
 import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { measureBaseline } from '../../baseline/baseline.ts';
-import { measureExternalProgram } from '../../compare.ts';
 import { LocalGroup } from '../../local-group.ts';
 import { sum } from '../../math.ts';
 import { withTempDir } from '../../run.ts';
@@ -18,8 +17,6 @@ export interface Settings {
   readonly rounds: number;
   /** Runs a short version of each measurement, without a warm-up. */
   readonly small?: boolean;
-  /** The path of the script that benchmarks the C `raft` library. */
-  readonly cRaft?: string;
 }
 
 /**
@@ -79,25 +76,6 @@ async function measureSystemCalls({ rounds }: Settings): Promise<Figure[]> {
   return [{ name, samples: counts.map(({ total }) => [total]) }];
 }
 
-async function compareWithCRaft(settings: Settings): Promise<Figure[]> {
-  const { cRaft, rounds } = settings;
-  if (cRaft === undefined)
-    throw new Error("pass --c-raft with the repository's tools/compare/craft/run.sh");
-  const compare = (inFlight: number, metric: 'commandsPerSecond' | 'p50Us') =>
-    withGroup(workloadOf(settings, { inFlight, isLoadInLeader: true }), (measure) =>
-      repeat(rounds, async () => {
-        const theirs = await measureExternalProgram([cRaft, '--inflight', String(inFlight)]);
-        return [(await measure())[metric], theirs[metric]] as const;
-      }),
-    );
-  const latencies = await compare(1, 'p50Us');
-  const rates = await compare(1_000, 'commandsPerSecond');
-  return [
-    { name: 'p50 (µs), one in flight, vs. C raft', samples: latencies, max: 1.7 },
-    { name: 'commands/s, 1,000 in flight, vs. C raft', samples: rates, min: 1.8 },
-  ];
-}
-
 /** The baseline replicates raw bytes with the same durability, but without consensus. */
 async function compareWithBaseline(settings: Settings): Promise<Figure[]> {
   const workload = workloadOf(settings, {});
@@ -150,7 +128,6 @@ async function measureSteadyLoad(settings: Settings): Promise<Figure[]> {
 
 export const measurements = {
   'system-calls': measureSystemCalls,
-  'c-raft': compareWithCRaft,
   baseline: compareWithBaseline,
   sessions: compareSessions,
   redis: compareWithRedis,

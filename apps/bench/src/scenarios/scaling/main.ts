@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { drawBarChart } from '../../report/bar-chart.ts';
 import { describeMachine } from '../../summary.ts';
 import type { Verdict } from '../../verdict.ts';
-import { selectByName } from '../shared/run-workload.ts';
 import type { DimensionResult, Settings } from './dimension.ts';
 import { compareConnections, compareLogs, compareReplicas } from './loads.ts';
 import { compareStates } from './state.ts';
@@ -21,7 +20,8 @@ export async function run(settings: Settings, names: string[]): Promise<Verdict>
   const results: Record<string, readonly object[]> = {};
   const problems: string[] = [];
   let isFast = true;
-  for (const [name, measure] of selectByName(dimensions, names)) {
+  for (const [name, measure] of Object.entries(dimensions)) {
+    if (names.length > 0 && !names.includes(name)) continue;
     console.log(`Measuring ${name}...`);
     const result = await measure(settings);
     results[name] = result.rows;

@@ -1,11 +1,6 @@
 /** A state machine that maps integer keys to fixed-size values, for the snapshot scenarios. */
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
-import {
-  type ValueStore,
-  type ValueStoreKind,
-  type ValueWriter,
-  valueStores,
-} from './value-stores.ts';
+import { PagedStore, type ValueWriter } from './paged-store.ts';
 
 const opcodes = { fill: 1, patch: 2 } as const;
 const keyBytes = 4;
@@ -33,13 +28,11 @@ export function encodePatch(key: number, bytes: number): Uint8Array {
 
 export class LargeStateMachine implements StateMachine {
   readonly #valueBytes: number;
-  readonly #valueStoreKind: ValueStoreKind;
-  #store: ValueStore;
+  #store: PagedStore;
 
-  constructor(options: { readonly valueStoreKind: ValueStoreKind; readonly valueBytes: number }) {
-    this.#valueBytes = options.valueBytes;
-    this.#valueStoreKind = options.valueStoreKind;
-    this.#store = new valueStores[options.valueStoreKind](options.valueBytes);
+  constructor(valueBytes: number) {
+    this.#valueBytes = valueBytes;
+    this.#store = new PagedStore(valueBytes);
   }
 
   get count(): number {
@@ -63,7 +56,7 @@ export class LargeStateMachine implements StateMachine {
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    this.#store = new valueStores[this.#valueStoreKind](this.#valueBytes);
+    this.#store = new PagedStore(this.#valueBytes);
     const entryBytes = keyBytes + this.#valueBytes;
     const loadEntry = (bytes: Buffer, pos: number): void => {
       this.#store.patch(bytes.readUInt32LE(pos), bytes.subarray(pos + keyBytes, pos + entryBytes));

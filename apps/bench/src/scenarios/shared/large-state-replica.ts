@@ -32,7 +32,7 @@ export class LargeStateReplica {
 
   constructor(options: LargeStateReplicaOptions) {
     this.#options = options;
-    this.#machine = new LargeStateMachine(options);
+    this.#machine = new LargeStateMachine(options.valueBytes);
     const store = fileSnapshots(join(options.folder, 'snapshots'), options.store);
     this.#snapshots = snapshots({ ...options.snapshots, store });
   }

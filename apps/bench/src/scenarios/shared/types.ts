@@ -2,7 +2,6 @@
 import type { PrimaryLimits, PeerAddress } from '@rsl/core';
 import type { FileLogOptions } from '@rsl/log-file';
 import type { FileSnapshotsOptions, SnapshotsOptions } from '@rsl/snapshot';
-import type { ValueStoreKind } from './value-stores.ts';
 
 export interface LargeStateReplicaOptions {
   readonly id: number;
@@ -12,7 +11,6 @@ export interface LargeStateReplicaOptions {
   /** Maps a peer's ID to a proxy address to dial instead of the peer's own. */
   readonly routes: Readonly<Record<number, string>>;
   readonly valueBytes: number;
-  readonly valueStoreKind: ValueStoreKind;
   readonly limits?: Partial<PrimaryLimits>;
   readonly log?: FileLogOptions;
   readonly store?: FileSnapshotsOptions;

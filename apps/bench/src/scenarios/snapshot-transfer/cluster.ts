@@ -4,7 +4,6 @@ import { withInternalOptions } from '@rsl/core/internal';
 import { findFreeAddresses } from '../../free-ports.ts';
 import { ReplicaProcess } from '../shared/replica-process.ts';
 import type { LargeStateReplicaOptions } from '../shared/types.ts';
-import type { ValueStoreKind } from '../shared/value-stores.ts';
 import { CountingProxy } from './proxy.ts';
 
 export const followerId = 3;
@@ -26,14 +25,12 @@ interface ProxyPair {
 
 export class ProxiedCluster {
   readonly #folder: string;
-  readonly #valueStoreKind: ValueStoreKind;
   readonly #pairs = new Map<number, ProxyPair>();
   readonly #replicas = new Map<number, ReplicaProcess>();
   #addresses: readonly string[] = [];
 
-  constructor(folder: string, valueStoreKind: ValueStoreKind) {
+  constructor(folder: string) {
     this.#folder = folder;
-    this.#valueStoreKind = valueStoreKind;
   }
 
   async open(): Promise<void> {
@@ -96,7 +93,6 @@ export class ProxiedCluster {
       listen: this.#addressOf(id),
       routes,
       valueBytes,
-      valueStoreKind: this.#valueStoreKind,
       limits: { cacheBytesMax },
       // The log is truncated as far as possible, so that the follower needs the snapshot.
       snapshots: withInternalOptions({

@@ -14,12 +14,10 @@ import type { Verdict } from '../../verdict.ts';
 import { waitFor } from '../../wait-for.ts';
 import { type ReplicaProcess, waitForCatchUp, waitForLeader } from '../shared/replica-process.ts';
 import type { LoadOptions, SaveResult } from '../shared/types.ts';
-import type { ValueStoreKind } from '../shared/value-stores.ts';
 import { followerId, ProxiedCluster, sourceIds, valueBytes } from './cluster.ts';
 
 interface Options {
   readonly small?: boolean;
-  readonly values: ValueStoreKind;
   readonly stateMib?: number;
   readonly perSecond: number; // The load during the transfer, in commands per second.
 }
@@ -59,7 +57,7 @@ export async function run(options: Options): Promise<Verdict> {
 export const childFunctions = {
   async run(options: Options): Promise<Verdict> {
     const folder = mkdtempSync(join(tmpdir(), 'rsl-snapshot-transfer-'));
-    const cluster = new ProxiedCluster(folder, options.values);
+    const cluster = new ProxiedCluster(folder);
     try {
       await cluster.open();
       return await measure(cluster, options);
@@ -190,7 +188,7 @@ async function runCatchUp(cluster: ProxiedCluster, workload: LoadOptions, snapsh
 }
 
 async function measure(cluster: ProxiedCluster, options: Options): Promise<Verdict> {
-  const { perSecond, small = false, values: valueStoreKind } = options;
+  const { perSecond, small = false } = options;
   const stateMiB = options.stateMib ?? (small ? 48 : 1_024);
   const workload = { perSecond, commandBytes, keys: (stateMiB * MiB) / valueBytes };
   const { disk, link } = await measureBandwidth(cluster, stateMiB, small ? 1_000 : 2_000);
@@ -204,7 +202,6 @@ async function measure(cluster: ProxiedCluster, options: Options): Promise<Verdi
   const verdict = { isCorrect: isMemoryBounded, isFast: result.seconds <= secondsMax };
   const report = {
     stateMiB,
-    valueStoreKind,
     snapshotMiB: Math.round(snapshotBytes / MiB),
     linkMiBPerSecond: Math.round(link / MiB),
     diskMiBPerSecond: Math.round(disk / MiB),

@@ -11,7 +11,7 @@ import { ChildRpc } from '../../child.ts';
 import { findFreeAddresses } from '../../free-ports.ts';
 import { startFixedRate } from '../../load/fixed-rate.ts';
 import { withTempDir } from '../../run.ts';
-import { clockOffsetMs, nowMs } from '../../tracing/clock.ts';
+import { clockOffsetMs, nowMs } from './clock.ts';
 import type { Verdict } from '../../verdict.ts';
 import { waitFor } from '../../wait-for.ts';
 import {

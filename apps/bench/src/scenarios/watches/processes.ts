@@ -2,7 +2,7 @@
 import { connect, type RslClient, startNode, type Watch } from '@rsl/node';
 import { coresUsedSince, sampleCpu } from '../../cpu-usage.ts';
 import { profilerFunctions } from '../../processes/profiler.ts';
-import { nowMs } from '../../tracing/clock.ts';
+import { nowMs } from './clock.ts';
 import { machine } from './counters.ts';
 import { type Receipts, type Schedule, summarizeDeliveries } from './deliveries.ts';
 

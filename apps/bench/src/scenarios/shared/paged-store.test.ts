@@ -1,6 +1,6 @@
 /** Checks that frozen views are isolated. Otherwise saves would look unrealistically cheap. */
 import { expect, test } from 'vitest';
-import { type ValueWriter, valueStores } from './value-stores.ts';
+import { PagedStore, type ValueWriter } from './paged-store.ts';
 
 const readView = (view: Iterable<[number, ValueWriter]>): Record<number, string> =>
   Object.fromEntries(
@@ -11,8 +11,8 @@ const readView = (view: Iterable<[number, ValueWriter]>): Record<number, string>
     }),
   );
 
-test.each(Object.entries(valueStores))('a frozen view of %s ignores later writes', (_, Store) => {
-  const store = new Store(2);
+test('a frozen view ignores later writes', () => {
+  const store = new PagedStore(2);
   const patch = (key: number, text: string): void => store.patch(key, Buffer.from(text));
   patch(1, 'ab');
   patch(2, 'cd');

@@ -4,5 +4,3 @@
 export const clockOffsetMs = Number(process.hrtime.bigint()) / 1e6 - performance.now();
 
 export const nowMs = (): number => performance.now() + clockOffsetMs;
-
-export type Interval = readonly [fromMs: number, toMs: number];

@@ -1,61 +1,16 @@
-/** Two in-memory layouts for many fixed-size values. Both produce the same snapshot. */
-import { SnapshotMap } from '@rsl/machine';
-
-/** Copies one value, as it was when `freeze` was called, into a buffer. */
-export type ValueWriter = (into: Buffer, at: number) => void;
-
-export interface ValueStore {
-  readonly size: number;
-  /** Overwrites the start of a value. A new value is padded with zeros. */
-  patch(key: number, bytes: Buffer): void;
-  /** Returns a point-in-time view. Iterate it once, and call each `write` before advancing. */
-  freeze(): Iterable<[key: number, write: ValueWriter]>;
-}
-
-/** Stores each value as a string, on the garbage-collected heap. */
-class StringStore implements ValueStore {
-  readonly #map = new SnapshotMap<number, string>();
-  readonly #scratch: Buffer;
-
-  constructor(valueBytes: number) {
-    this.#scratch = Buffer.alloc(valueBytes);
-  }
-
-  get size(): number {
-    return this.#map.size;
-  }
-
-  patch(key: number, bytes: Buffer): void {
-    const value =
-      bytes.length === this.#scratch.length ? bytes : this.#mergeWithExisting(key, bytes);
-    this.#map.set(key, value.toString('latin1'));
-  }
-
-  freeze(): Iterable<[number, ValueWriter]> {
-    return this.#writersFor(this.#map.freeze());
-  }
-
-  *#writersFor(frozen: Iterable<[number, string]>): Generator<[number, ValueWriter]> {
-    for (const [key, value] of frozen) yield [key, (into, at) => into.write(value, at, 'latin1')];
-  }
-
-  #mergeWithExisting(key: number, bytes: Buffer): Buffer {
-    const existing = this.#map.get(key);
-    if (existing === undefined) this.#scratch.fill(0);
-    else this.#scratch.write(existing, 'latin1');
-    this.#scratch.set(bytes);
-    return this.#scratch;
-  }
-}
-
-const cellsPerPage = 65_536;
-
 /**
  * Stores each value in a fixed-size cell of a large buffer (a page), which the GC does not scan.
  * Cells are copy-on-write: if a view from `freeze` may still read a cell, a write moves the value
  * to a new cell.
  */
-class PagedStore implements ValueStore {
+import { SnapshotMap } from '@rsl/machine';
+
+/** Copies one value, as it was when `freeze` was called, into a buffer. */
+export type ValueWriter = (into: Buffer, at: number) => void;
+
+const cellsPerPage = 65_536;
+
+export class PagedStore {
   readonly #valueBytes: number;
   readonly #map = new SnapshotMap<number, number>();
   readonly #pages: Buffer[] = [];
@@ -75,6 +30,7 @@ class PagedStore implements ValueStore {
     return this.#map.size;
   }
 
+  /** Overwrites the start of a value. A new value is padded with zeros. */
   patch(key: number, bytes: Buffer): void {
     const existing = this.#map.get(key);
     const isInPlace =
@@ -83,6 +39,7 @@ class PagedStore implements ValueStore {
     this.#pageOf(cell).set(bytes, this.#startOf(cell));
   }
 
+  /** Returns a point-in-time view. Iterate it once, and call each writer before advancing. */
   freeze(): Iterable<[number, ValueWriter]> {
     this.#viewCount += 1;
     for (const page of this.#unsharedFlags) page.fill(0);
@@ -142,6 +99,3 @@ class PagedStore implements ValueStore {
     return (cell % cellsPerPage) * this.#valueBytes;
   }
 }
-
-export const valueStores = { pages: PagedStore, strings: StringStore } as const;
-export type ValueStoreKind = keyof typeof valueStores;
