@@ -23,7 +23,7 @@ import { type Inbound, ProtocolDetector, type Refusal, type Router } from './pro
 import { readBytes } from './read-bytes.ts';
 import type { Security } from './security-options.ts';
 import { TlsHandshakes } from './tls/handshakes.ts';
-import { findPlaintextPortRefusal, findTlsPortRefusal } from './tls/screening.ts';
+import { screenPlaintextPort, screenTlsPort } from './tls/screening.ts';
 
 const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveDelayMs };
 
@@ -181,13 +181,13 @@ export class SocketListener {
         : route(protocol, inbound);
     this.#detector = new ProtocolDetector(context, unidentifiedMax, (protocol, inbound) => {
       if (tls === undefined)
-        return findPlaintextPortRefusal(protocol, inbound) ?? routeOrRefuse(protocol, inbound);
+        return screenPlaintextPort(protocol, inbound) ?? routeOrRefuse(protocol, inbound);
       const group = port.clientGroup();
       const { security: session } = inbound.stream;
       const isEncrypted = session?.isEncrypted ?? true;
       const client = { group, identity: session?.clientIdentityIn(group), isEncrypted };
       return (
-        findTlsPortRefusal(tls, protocol, inbound, group) ??
+        screenTlsPort(tls, protocol, inbound, group) ??
         routeOrRefuse(protocol, { ...inbound, client })
       );
     });

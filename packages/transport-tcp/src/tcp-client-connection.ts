@@ -165,7 +165,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
 
   /** Ends an attempt to connect if its current phase has lasted `timeoutMs`. */
   checkDialTimeout(timeoutMs: number): void {
-    if (this.#connection?.hasDialStalled(timeoutMs) !== true) return;
+    if (this.#connection?.pollDialStall(timeoutMs) !== true) return;
     this.#owner.context.counters.increment('handshakesTimedOut');
     this.#failDial(describeDialTimeout(this.#connection.dialPhase, timeoutMs));
   }

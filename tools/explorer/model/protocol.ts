@@ -67,7 +67,7 @@ export function createProtocol(
     isNewStore: host.restarts === 0,
     randomInt: nextInt,
     links: () => zeroDelayLinks,
-    unfitnessOf: () => undefined,
+    pollUnfitness: () => undefined,
     runtimeDifferenceTo: () => undefined,
   });
   return createChain(membership, restored);

@@ -33,7 +33,7 @@ export interface ChangeCoordinatorContext extends CompatibilityContext {
   /** Starts to transfer leadership to one of `among`. */
   transferLeadership(among: readonly ReplicaId[], nowMs: number): void;
   readonly timeouts: ChangeTimeouts;
-  readonly unfitnessOf: LayerContext['unfitnessOf'];
+  readonly pollUnfitness: LayerContext['pollUnfitness'];
 }
 
 const progressIntervalMs = 250;
@@ -239,9 +239,9 @@ export class ChangeCoordinator {
     const { membership: current, dispatchedThrough: decidedThrough, freeSlots } = view;
     const { capabilitiesOf, peers, self } = this.#context;
     // Look at each replica's evidence at most once per evaluation.
-    const known = new Map<ReplicaId, ReturnType<ChangeContext['unfitnessOf']>>();
-    const unfitnessOf: ChangeContext['unfitnessOf'] = (id) => {
-      if (!known.has(id)) known.set(id, this.#context.unfitnessOf(id));
+    const known = new Map<ReplicaId, ReturnType<ChangeContext['pollUnfitness']>>();
+    const pollUnfitness: ChangeContext['pollUnfitness'] = (id) => {
+      if (!known.has(id)) known.set(id, this.#context.pollUnfitness(id));
       return known.get(id);
     };
     const lagTracker = this.#lagTracker;
@@ -252,7 +252,7 @@ export class ChangeCoordinator {
       peers,
       lagTracker,
       capabilitiesOf,
-      unfitnessOf,
+      pollUnfitness,
       nowMs,
       freeSlots,
     };

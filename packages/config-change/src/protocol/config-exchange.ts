@@ -102,7 +102,7 @@ export class ConfigExchange {
 
   constructor(context: ConfigExchangeContext) {
     const { layerContext, membership, outbox, renewsLostStores, timeouts } = context;
-    const { capabilitiesOf, groupSettings, limits, self, store, unfitnessOf } = layerContext;
+    const { capabilitiesOf, groupSettings, limits, self, store, pollUnfitness } = layerContext;
     this.#context = context;
     this.#peers = new PeerTracker(timeouts);
     this.#membership = membership;
@@ -128,7 +128,7 @@ export class ConfigExchange {
       transferLeadership: (among, nowMs) =>
         context.stepProtocol({ kind: 'transfer', to: undefined, among }, nowMs),
       timeouts,
-      unfitnessOf,
+      pollUnfitness,
     });
   }
 
@@ -174,7 +174,7 @@ export class ConfigExchange {
 
   /** Handles a frame from an earlier or later configuration. */
   onConfigurationMismatch(from: ReplicaId, configuration: number, nowMs: number): void {
-    if (this.#peers.shouldReplyToMismatch(from, nowMs))
+    if (this.#peers.tryClaimMismatchReply(from, nowMs))
       this.#reconcileConfiguration(from, configuration);
   }
 
@@ -325,7 +325,7 @@ export class ConfigExchange {
 
   onTick(nowMs: number): void {
     const view = this.#context.view();
-    const { self, unfitnessOf } = this.#context.layerContext;
+    const { self, pollUnfitness } = this.#context.layerContext;
     const { waitingFor, isQuorumCaughtUp } = this.#announcer;
     // This replica counts as caught up only once its writes are durable. To wait for that, it sends
     // itself a `status`, which is delivered after those writes.
@@ -342,7 +342,7 @@ export class ConfigExchange {
     this.#admitJoiners(view, nowMs);
     const isDown = (id: ReplicaId): boolean =>
       id !== self &&
-      (!this.#peers.isConnectedOrUp(id, nowMs) || unfitnessOf(id)?.kind === 'disk-stalled');
+      (!this.#peers.isConnectedOrUp(id, nowMs) || pollUnfitness(id)?.kind === 'disk-stalled');
     this.#pending.finishCalls(this.#membership, waitingFor, isDown, nowMs);
     this.#retireIfUnneeded(waitingFor, nowMs);
     if (nowMs - this.#reportedAtMs >= statusIntervalMs) this.#reportStatus(view, waitingFor, nowMs);

@@ -32,7 +32,7 @@ export interface ChangeContext {
   readonly decidedThrough: Slot;
   readonly peers: PeerTracker;
   readonly lagTracker: LagTracker;
-  readonly unfitnessOf: LayerContext['unfitnessOf'];
+  readonly pollUnfitness: LayerContext['pollUnfitness'];
   readonly capabilitiesOf: LayerContext['capabilitiesOf'];
   readonly nowMs: number;
   /** How many more slots the leader may propose in now. Zero while a stop is in flight. */
@@ -176,7 +176,7 @@ export class MembershipChange {
       return 'was removed at another address; stop that node, or delete its data if it has moved';
     if (this.#targetStore(id) === undefined && store && memberOf(context.current, id, store))
       return 'has not lost its data, and so needs no renewal';
-    const unfitness = context.unfitnessOf(id);
+    const unfitness = context.pollUnfitness(id);
     const isExcused =
       unfitness?.kind === 'log-full' &&
       this.#isVoterNow(id, context) &&
@@ -191,7 +191,7 @@ export class MembershipChange {
   #mayRelieveFullLogs(context: ChangeContext): boolean {
     const shortfallOf = (membership: Membership): number => {
       const { size, voters } = new Quorum(membership);
-      return size - voters.filter((id) => context.unfitnessOf(id)?.kind !== 'log-full').length;
+      return size - voters.filter((id) => context.pollUnfitness(id)?.kind !== 'log-full').length;
     };
     const shortfall = shortfallOf(context.current);
     return shortfall > 0 && shortfallOf(this.target) <= shortfall;

@@ -12,7 +12,7 @@ export interface PeerState {
   lastContactMs: number;
   /** True from a disconnect until the next report, because the store ID may change meanwhile. */
   isStale: boolean;
-  /** When `shouldReplyToMismatch` last returned true for this peer. */
+  /** When `tryClaimMismatchReply` last returned true for this peer. */
   lastMismatchReplyMs: number;
 }
 
@@ -98,7 +98,7 @@ export class PeerTracker {
   }
 
   /** Whether to respond to a frame from another configuration. Rate-limited for each peer. */
-  shouldReplyToMismatch(id: ReplicaId, nowMs: number): boolean {
+  tryClaimMismatchReply(id: ReplicaId, nowMs: number): boolean {
     const peer = this.recordContact(id, nowMs);
     if (nowMs - peer.lastMismatchReplyMs < mismatchReplyIntervalMs) return false;
     peer.lastMismatchReplyMs = nowMs;

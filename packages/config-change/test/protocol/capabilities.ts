@@ -13,10 +13,10 @@ const { membersMax } = defaultLimits;
 const capabilities = { supported, membersMax, layers: ['config-change'] };
 
 export const allCompatible: CompatibilityContext &
-  Pick<LayerContext, 'logUsage' | 'runtimeDifferenceTo' | 'unfitnessOf'> = {
+  Pick<LayerContext, 'logUsage' | 'runtimeDifferenceTo' | 'pollUnfitness'> = {
   capabilitiesOf: () => capabilities,
   groupSettings: () => supported,
-  unfitnessOf: () => undefined,
+  pollUnfitness: () => undefined,
   runtimeDifferenceTo: () => undefined,
   logUsage: () => ({ bytesUsed: 0, bytesFree: Number.MAX_SAFE_INTEGER }),
 };

@@ -86,7 +86,7 @@ export class ResultDispatcher implements BatchResults {
     this.#lastSummarized = -1;
     if (this.#errors.size > 0) this.#clearErrors();
     this.#hasLocalCommands = false;
-    if (live) this.#findLocalCommands();
+    if (live) this.#markLocalCommands();
     this.#plan.timer?.begin(live, this.#hasLocalCommands);
   }
 
@@ -221,7 +221,7 @@ export class ResultDispatcher implements BatchResults {
     header.origin === this.#self && header.runId === this.#runId;
 
   /** Fills `#sequences`. */
-  #findLocalCommands(): void {
+  #markLocalCommands(): void {
     const { count, subBatches } = this.#reader;
     const { isLocalSubBatch } = this;
     this.#hasLocalCommands = subBatches.some(isLocalSubBatch);

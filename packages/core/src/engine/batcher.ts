@@ -207,7 +207,7 @@ export class Batcher {
     const { ballot } = view;
     const { execution, group } = this.#options;
     const timestampMs = group.timestampMs();
-    if (timestampMs === undefined || this.#isAwaitingMembers()) return undefined;
+    if (timestampMs === undefined || this.#pollMemberWait()) return undefined;
     // Commands wait until a lower memory limit has executed. To propose it ahead of them is not
     // enough, because the next leader may find their slot but not that of the limit.
     const { memoryBytesMax } = group.targetSettings(execution.settings);
@@ -251,7 +251,7 @@ export class Batcher {
    * True while a new group delays its first batch until all members have reported their versions
    * and limits. The delay lets even the first command run with the settings that they support.
    */
-  #isAwaitingMembers(): boolean {
+  #pollMemberWait(): boolean {
     const { clock, execution, group } = this.#options;
     if (!group.hasUnknownLimits || !sameBallot(this.#lastBallot, zeroBallot)) return false;
     if (!sameBallot(execution.highestBatchBallot, zeroBallot)) return false;

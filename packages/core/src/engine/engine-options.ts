@@ -20,7 +20,7 @@ export type ProtocolServices = Pick<
   | 'links'
   | 'logUsage'
   | 'runtimeDifferenceTo'
-  | 'unfitnessOf'
+  | 'pollUnfitness'
 > & { readonly gate: ExecutionGate };
 
 export interface LocalEngineOptions

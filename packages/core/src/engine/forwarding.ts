@@ -79,7 +79,7 @@ export class Forwarder {
   /** Resends overdue frames, then sends new ones, as far as the room and the send window allow. */
   sendFrames(leader: LeaderView, nowMs: number): void {
     this.setBallot(leader.ballot);
-    if (this.#sentCount > 0 && this.#isOverdue(leader.id, nowMs)) {
+    if (this.#sentCount > 0 && this.#pollResendTimer(leader.id, nowMs)) {
       this.#resendCount += 1;
       this.#window.onResend(nowMs);
       this.#sentCount = this.#sentBytes = 0;
@@ -128,9 +128,9 @@ export class Forwarder {
     return forward;
   }
 
-  #isOverdue(leader: ReplicaId, nowMs: number): boolean {
+  #pollResendTimer(leader: ReplicaId, nowMs: number): boolean {
     const timeoutMs = this.#window.resendTimeoutMs(resendDelayMsMin, this.#resendCount);
-    return this.#resendTimer.hasExpired(leader, timeoutMs, nowMs);
+    return this.#resendTimer.pollExpiry(leader, timeoutMs, nowMs);
   }
 
   /**

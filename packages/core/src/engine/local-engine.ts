@@ -77,7 +77,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#makeProtocol = options.createProtocolFactory({
       capabilitiesOf: (id) =>
         id === self || memberMonitor.hasStatusOf(id) ? memberMonitor.capabilitiesOf(id) : undefined,
-      unfitnessOf: (id) => health.unfitnessOf(id),
+      pollUnfitness: (id) => health.pollUnfitness(id),
       runtimeDifferenceTo: (members) => memberMonitor.runtimeDifferenceTo(members),
       links: () => links,
       gate: memberMonitor.releases,

@@ -58,7 +58,7 @@ export class Executor {
 
   /** Returns whether the next slot may be dispatched. */
   tryAdmit(slot: Slot, value: Value): boolean {
-    if (this.gate?.admits(slot, value) === false) this.#refusedSlot = slot;
+    if (this.gate?.tryAdmit(slot, value) === false) this.#refusedSlot = slot;
     return !this.isRefused;
   }
 

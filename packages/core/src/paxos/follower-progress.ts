@@ -143,7 +143,7 @@ export class FollowerProgress implements FollowerView {
     // will send the 2b when its disk write completes.
     if (this.executedThrough > this.acceptedThrough) return false;
     const timeoutMs = this.#window.resendTimeoutMs(this.#resendMsMin, this.#resendCount);
-    if (!this.#resendTimer.hasExpired(this.id, timeoutMs, nowMs)) return false;
+    if (!this.#resendTimer.pollExpiry(this.id, timeoutMs, nowMs)) return false;
     ensures(() => this.hasReplied, 'progress-3: nothing is resent before the first reply (L6)');
     this.#window.onResend(nowMs);
     this.nextSlot = this.acceptedThrough + 1;

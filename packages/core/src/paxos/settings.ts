@@ -19,7 +19,7 @@ export interface UserData {
 /** Keeps a replica from executing what its state machine cannot. The replica still votes. */
 export interface ExecutionGate {
   /** If this returns false, no slot is dispatched until a snapshot covers `slot`. */
-  admits(slot: Slot, value: Value): boolean;
+  tryAdmit(slot: Slot, value: Value): boolean;
   readonly mayLead: boolean;
 }
 

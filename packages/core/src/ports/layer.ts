@@ -76,7 +76,7 @@ export interface LayerContext {
    * undefined if there is. Lagging, and not being a voter yet, are no reasons. If evidence is
    * missing, the call asks the peers for it, so call this on ticks and only while it matters.
    */
-  readonly unfitnessOf: (id: ReplicaId) => Unfitness | undefined;
+  readonly pollUnfitness: (id: ReplicaId) => Unfitness | undefined;
   /**
    * Returns a sentence that names this replica's JavaScript runtime and processor, and those of the
    * `members` that last reported different ones. Returns undefined if there is no such member.

@@ -77,7 +77,7 @@ test('a release stays missing until a snapshot covers the switch to it', () => {
   // The protocol may reach the switch before the engine has handled the install that precedes it.
   const deps = { self: 1, support: withReleases('a'), application: { onReleaseMissing() {} } };
   const monitor = new ReleaseMonitor(deps as never, { setAlarms() {} } as never);
-  expect(monitor.admits(8, batchWithSwitch(0, 1, 'b'))).toBe(false);
+  expect(monitor.tryAdmit(8, batchWithSwitch(0, 1, 'b'))).toBe(false);
   monitor.onSnapshotInstalled(7);
   expect(monitor.missing).toBe('b');
   monitor.onSnapshotInstalled(8);

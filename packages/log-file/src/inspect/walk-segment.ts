@@ -130,7 +130,7 @@ class SegmentWalker {
   async #findProblem(reader: SegmentReader, scan: WriteGroupScan): Promise<string | undefined> {
     const nextHeader = this.#nextHeader;
     if (nextHeader === undefined) {
-      const synced = await reader.findSyncedExtent(scan.end, scan.nextGroupNumber);
+      const synced = await reader.loadSyncedExtent(scan.end, scan.nextGroupNumber);
       if (synced.end <= scan.end) return undefined;
       const proof = `the write group at byte ${synced.proofOffset} shows that it was synced`;
       return `${scan.problem}, but ${proof}`;

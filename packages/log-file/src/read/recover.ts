@@ -250,7 +250,7 @@ async function checkTailIsTorn(
   scan: WriteGroupScan,
   reader: SegmentReader,
 ): Promise<void> {
-  const synced = await reader.findSyncedExtent(scan.end, scan.nextGroupNumber);
+  const synced = await reader.loadSyncedExtent(scan.end, scan.nextGroupNumber);
   if (synced.end > scan.end) {
     const proof = `the write group at byte ${synced.proofOffset} shows that it was synced`;
     throw new CorruptionError(segment.file, scan.offset, `${scan.problem}, but ${proof}`);

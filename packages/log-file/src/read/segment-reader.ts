@@ -56,7 +56,7 @@ export class SegmentReader {
   /** The range of the file that is in `#memory`. */
   #from = 0;
   #to = 0;
-  /** The result of `findSyncedExtent`. It is cached because synced data stays synced. */
+  /** The result of `loadSyncedExtent`. It is cached because synced data stays synced. */
   #synced: SyncedExtent | undefined;
 
   private constructor(file: FileHandle, segment: Segment) {
@@ -77,7 +77,7 @@ export class SegmentReader {
    *
    * If a synced write group has a corrupt slot value, the scan continues. If the group is not known
    * to be synced, the scan ends, because the write may be torn. `knownSyncedEnd` is the offset up
-   * to which the segment was synced, and defaults to the result of `findSyncedExtent`.
+   * to which the segment was synced, and defaults to the result of `loadSyncedExtent`.
    */
   async scan(
     start: number,
@@ -107,12 +107,12 @@ export class SegmentReader {
       if (!this.#isLoaded(end, header.length)) await this.#load(end, header.length);
       const damage = findDamage(this.#memory, end - this.#from, header);
       if (damage !== undefined) {
-        const syncedEnd = knownSyncedEnd ?? (await this.findSyncedExtent(end, number)).end;
+        const syncedEnd = knownSyncedEnd ?? (await this.loadSyncedExtent(end, number)).end;
         const isMetadataCorrupt = damage.corruptRecords === undefined;
         const mayBeTorn = syncedEnd <= end;
         if (isMetadataCorrupt || mayBeTorn)
           return stop(damage.problem, end + damage.offset, end + header.length);
-        // Load the write group again if `findSyncedExtent` has reused the buffer.
+        // Load the write group again if `loadSyncedExtent` has reused the buffer.
         if (!this.#isLoaded(end, header.length)) await this.#load(end, header.length);
       }
       const at = end - this.#from;
@@ -130,9 +130,10 @@ export class SegmentReader {
   /**
    * Finds how far the segment was synced, by reading `syncedOffset` in the headers from offset
    * `from` on. Ignores write groups numbered below `numberMin`. The mere presence of later data
-   * proves nothing, because blocks may reach the disk in any order.
+   * proves nothing, because blocks may reach the disk in any order. The first call overwrites the
+   * read buffer, and later calls return its result.
    */
-  async findSyncedExtent(from: number, numberMin: number): Promise<SyncedExtent> {
+  async loadSyncedExtent(from: number, numberMin: number): Promise<SyncedExtent> {
     this.#synced ??= await this.#readSyncedExtent(from, numberMin);
     return this.#synced;
   }

@@ -246,7 +246,7 @@ export class Compactor {
     const collected = this.#copies;
     this.#copies = [];
     this.#copyBytes = 0;
-    const copies = collected.filter((copy) => this.#mayCopy(copy));
+    const copies = collected.filter((copy) => this.#admitCopy(copy));
     if (copies.length === 0) return;
     copies.sort((a, b) => a.owner.id - b.owner.id || a.record.slot - b.record.slot);
     const isRelocated = true;
@@ -267,7 +267,7 @@ export class Compactor {
     );
   }
 
-  #mayCopy({ owner, record: { slot }, from, outcomesKey }: RecordCopy): boolean {
+  #admitCopy({ owner, record: { slot }, from, outcomesKey }: RecordCopy): boolean {
     if (outcomesKey !== undefined && !owner.isDeleted) return owner.outcomes.has(outcomesKey);
     if (owner.hasPendingValue(slot) || owner.isChangingStoreId || owner.isDeleted) {
       this.#hasSkippedRecord = true;

@@ -139,7 +139,7 @@ async function findLastRun(
         collectInto(run, snapshotSlot),
         end,
       );
-      const syncedEnd = end ?? (await reader.findSyncedExtent(scan.end, scan.nextGroupNumber)).end;
+      const syncedEnd = end ?? (await reader.loadSyncedExtent(scan.end, scan.nextGroupNumber)).end;
       const hasRoomForCarryOver = first.isCarryOver || first.offset >= carryOverEnd;
       const isIntactToEnd = scan.end > first.offset && scan.end >= syncedEnd;
       if (hasRoomForCarryOver && isIntactToEnd) return run;

@@ -125,7 +125,7 @@ async function surveySegment(
       survey.visit(segment, memory, at, header);
     };
     let scan = await reader.scan(blockBytes, segment.header.firstWriteGroupNumber, visit, end);
-    const syncedEnd = end ?? (await reader.findSyncedExtent(scan.end, scan.nextGroupNumber)).end;
+    const syncedEnd = end ?? (await reader.loadSyncedExtent(scan.end, scan.nextGroupNumber)).end;
     if (scan.end >= syncedEnd) return true;
     if (survey.hole !== undefined || last.header === undefined) return false;
     // Exactly one write group may be missing.

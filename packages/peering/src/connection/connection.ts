@@ -103,7 +103,7 @@ export class Connection<Hello = Handshake> {
   /** True if data has arrived since the previous tick, and its last frame is still incomplete. */
   #isMidFrame = false;
   #wroteAtMs: number;
-  /** The latest phase that `hasDialStalled` has seen, and when it began. */
+  /** The latest phase that `pollDialStall` has seen, and when it began. */
   #dialStep: { readonly phase: DialPhase; readonly sinceMs: number };
   /** The ping and the pong to send with the next write. A pong repeats the number of its ping. */
   #pendingPing: number | undefined;
@@ -234,7 +234,7 @@ export class Connection<Hello = Handshake> {
    * True once the dial has spent `timeoutMs` in one phase. Each phase takes about one round trip,
    * so a distant peer gets more time in total than a dead one. Call on every tick.
    */
-  hasDialStalled(timeoutMs: number): boolean {
+  pollDialStall(timeoutMs: number): boolean {
     const [phase, { nowMs }] = [this.dialPhase, this.#context.time];
     if (phase !== this.#dialStep.phase) this.#dialStep = { phase, sinceMs: nowMs };
     return nowMs - this.#dialStep.sinceMs >= timeoutMs;

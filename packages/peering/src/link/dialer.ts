@@ -122,7 +122,7 @@ export class Dialer implements ConnectionOwner {
   tick(): void {
     const connection = this.#attempt?.connection;
     const { handshakeTimeoutMs } = this.#owner.linkDeps.context.settings;
-    if (connection?.hasDialStalled(handshakeTimeoutMs) === true)
+    if (connection?.pollDialStall(handshakeTimeoutMs) === true)
       this.#failAttempt(describeDialTimeout(connection.dialPhase, handshakeTimeoutMs).description);
     this.#dialIfDue();
   }

@@ -48,11 +48,11 @@ export class SnapshotDownload {
   }
 
   /** True if `timeoutMs` passed without progress, and the current source is missing or stalled. */
-  isStuck(timeoutMs: number, nowMs: number): boolean {
+  pollStuck(timeoutMs: number, nowMs: number): boolean {
     const window = this.#window;
     if (window === undefined || this.#isCommitting) return false;
     if (nowMs - this.#lastProgressAtMs < timeoutMs) return false;
-    return this.#source === undefined || (window.hasPendingRequests && this.#isStalled(nowMs));
+    return this.#source === undefined || (window.hasPendingRequests && this.#pollStall(nowMs));
   }
 
   /** True while the store verifies and commits the complete file. */
@@ -65,13 +65,13 @@ export class SnapshotDownload {
     return this.#window?.hasReceivedNothing === true;
   }
 
-  /** Restarts the timeout of `isStuck`. Called when an isolated replica regains contact. */
+  /** Restarts the timeout of `pollStuck`. Called when an isolated replica regains contact. */
   resetTimeout(nowMs: number): void {
     this.#lastProgressAtMs = nowMs;
   }
 
-  #isStalled(nowMs: number): boolean {
-    return this.#stallTimer.hasExpired(this.#source, this.#options.stallMs, nowMs);
+  #pollStall(nowMs: number): boolean {
+    return this.#stallTimer.pollExpiry(this.#source, this.#options.stallMs, nowMs);
   }
 
   get unwrittenBytes(): number {
@@ -123,7 +123,7 @@ export class SnapshotDownload {
   onTick(nowMs: number, out: SnapshotOutbox): void {
     const source = this.#source;
     const isWaiting = source !== undefined && this.#window?.hasPendingRequests === true;
-    if (isWaiting && this.#isStalled(nowMs)) {
+    if (isWaiting && this.#pollStall(nowMs)) {
       this.#sources.recordFailure(source);
       this.#source = undefined;
     }

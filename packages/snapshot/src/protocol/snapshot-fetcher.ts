@@ -207,7 +207,7 @@ export class SnapshotFetcher {
   }
 
   onTick(nowMs: number, out: SnapshotOutbox): void {
-    if (this.#pinned !== undefined && this.#hasCaughtUp(nowMs)) this.#unpin(out);
+    if (this.#pinned !== undefined && this.#pollCatchUp(nowMs)) this.#unpin(out);
     const state = this.#state;
     if (state.kind === 'idle' || state.kind === 'installing') return;
     if (this.#target.isObsolete) return this.#cancel(nowMs, out);
@@ -218,7 +218,7 @@ export class SnapshotFetcher {
     state.copy.onTick(nowMs, out);
   }
 
-  #hasCaughtUp(nowMs: number): boolean {
+  #pollCatchUp(nowMs: number): boolean {
     const slot = this.#context.knownThrough();
     if (slot === undefined || this.#target.goal?.purpose === 'install') return false;
     if (nowMs >= this.#catchUpTarget.untilMs)
@@ -252,7 +252,7 @@ export class SnapshotFetcher {
    */
   #trySwitchSnapshot(copy: SnapshotDownload, nowMs: number, out: SnapshotOutbox): boolean {
     const timeoutMs = copy.isEmpty ? 0 : this.#options.noSourceMs;
-    if (!copy.isStuck(timeoutMs, nowMs)) return false;
+    if (!copy.pollStuck(timeoutMs, nowMs)) return false;
     const { digest } = copy.meta;
     const offer = this.#sources.bestOffer(
       (meta) => meta.digest !== digest && this.#target.isSatisfiedBy(meta),

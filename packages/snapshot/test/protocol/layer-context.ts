@@ -16,7 +16,7 @@ export const createLayerContext = (
   randomInt,
   links: () => zeroDelayLinks,
   logUsage: () => ({ bytesUsed: 0, bytesFree: Number.MAX_SAFE_INTEGER }),
-  unfitnessOf: () => undefined,
+  pollUnfitness: () => undefined,
   runtimeDifferenceTo: () => undefined,
   capabilitiesOf: () => undefined,
   groupSettings: () => ({

@@ -106,7 +106,7 @@ test('does not count time spent waiting for a slow store against the source', ()
   fixture.out.drain();
   fixture.advance(60_000);
   expect(fixture.drainGets()).toEqual([]);
-  expect(fixture.download.isStuck(10_000, fixture.nowMs)).toBe(false);
+  expect(fixture.download.pollStuck(10_000, fixture.nowMs)).toBe(false);
   fixture.download.onWritten(300, fixture.nowMs, fixture.out);
   expect(fixture.drainGets()).toEqual([
     [1, 300],
@@ -119,13 +119,13 @@ test('reports no live source after the timeout if the source is stalled or missi
   const fixture = new Fixture(1);
   fixture.advance(9_999);
   fixture.advance(0);
-  expect(fixture.download.isStuck(10_000, 9_999)).toBe(false);
+  expect(fixture.download.pollStuck(10_000, 9_999)).toBe(false);
   // The requests were just resent, so the source does not count as stalled yet.
-  expect(fixture.download.isStuck(10_000, 10_000)).toBe(false);
-  expect(fixture.download.isStuck(10_000, 12_000)).toBe(true);
+  expect(fixture.download.pollStuck(10_000, 10_000)).toBe(false);
+  expect(fixture.download.pollStuck(10_000, 12_000)).toBe(true);
   fixture.sources.removePeer(1);
   fixture.download.onSourceLost(1, 10_000, fixture.out);
-  expect(fixture.download.isStuck(10_000, 10_000)).toBe(true);
+  expect(fixture.download.pollStuck(10_000, 10_000)).toBe(true);
 });
 
 test('commits an empty snapshot without requesting a chunk', () => {

@@ -21,10 +21,7 @@ const line = (text: string): Uint8Array => Buffer.from(`${text}\r\n`);
  * Refuses a TLS handshake on a port without TLS. The refusal is a line of text, from which the
  * other end's OpenSSL can detect that the port uses plaintext.
  */
-export function findPlaintextPortRefusal(
-  protocol: Protocol,
-  inbound: Inbound,
-): Refusal | undefined {
+export function screenPlaintextPort(protocol: Protocol, inbound: Inbound): Refusal | undefined {
   if (protocol !== 'unknown') return undefined;
   // A TLS record starts with its type and major version. If only one byte has arrived,
   // decide by the type alone.
@@ -38,7 +35,7 @@ export function findPlaintextPortRefusal(
  * Checks a connection to a port with TLS, and returns a refusal if it is not allowed. `clientGroup`
  * is the group whose clients the port serves, or '' if it serves none or many.
  */
-export function findTlsPortRefusal(
+export function screenTlsPort(
   tls: TlsContext,
   protocol: Protocol,
   inbound: Inbound,

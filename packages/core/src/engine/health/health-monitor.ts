@@ -118,8 +118,8 @@ export class HealthMonitor {
     return result;
   }
 
-  /** See `LayerContext.unfitnessOf`. */
-  unfitnessOf(id: ReplicaId): Unfitness | undefined {
+  /** See `LayerContext.pollUnfitness`. */
+  pollUnfitness(id: ReplicaId): Unfitness | undefined {
     const { clock, memberMonitor, timings } = this.#deps;
     const unfitness = this.#findUnfitness(id);
     const nowMs = clock.nowMs();

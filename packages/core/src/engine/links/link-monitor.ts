@@ -5,7 +5,7 @@
  * This replica sends a probe, and the peer echoes it. To test the outbound direction, the probe
  * travels on the bulk lane. To test the inbound direction, the echo travels on the bulk lane. Once
  * the echo is back, everything sent earlier on that lane has arrived or is lost. These probes are
- * sent only in response to calls of `isInTransit`. In addition, a padded *delivery probe* regularly
+ * sent only in response to calls of `pollTransit`. In addition, a padded *delivery probe* regularly
  * shows that the link carries full-size packets.
  */
 import type { LinkMessage, LinkProbe, ProbeRoute } from '../../codec/engine-codec.ts';
@@ -116,7 +116,7 @@ export class LinkMonitor implements LinkView {
     if (bytes >= link.partialBytes) link.partialBytes = 0;
   }
 
-  isInTransit(peer: ReplicaId, direction: LinkDirection, sentAtMs: number): boolean {
+  pollTransit(peer: ReplicaId, direction: LinkDirection, sentAtMs: number): boolean {
     const link = this.#links.get(peer);
     if (link === undefined) return false;
     const lane = link[direction];

@@ -101,10 +101,10 @@ export class Compatibility {
   }
 
   /** Given a member's status reply, returns why this replica is incompatible, or undefined. */
-  findIncompatibility(reply: StatusReply, membership: Membership): string | undefined {
+  checkReply(reply: StatusReply, membership: Membership): string | undefined {
     return (
       versionProblemOf(reply.settings, this.#applicationVersion) ??
-      this.#findMissingLayerProblem(membership)
+      this.#checkLayersOnce(membership)
     );
   }
 
@@ -115,7 +115,7 @@ export class Compatibility {
    * The check runs only once per start, so that a rolling restart can add a layer. When replicas 1
    * and 2 have restarted with the layer, replica 3 must keep running without it until its turn.
    */
-  #findMissingLayerProblem(membership: Membership): string | undefined {
+  #checkLayersOnce(membership: Membership): string | undefined {
     const quorum = new Quorum(membership);
     const voters = quorum.voters.filter((id) => id !== this.#self);
     const replies = voters.flatMap((id) => this.#statuses.get(id)?.reply ?? []);

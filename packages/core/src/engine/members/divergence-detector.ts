@@ -89,7 +89,7 @@ export class DivergenceDetector {
     differing.sort((a, b) => a.difference.slot - b.difference.slot || a.id - b.id);
     const others = differing.map(({ id }) => id);
     const notOutvoted = differing.filter(
-      ({ difference }) => !this.#isPeerOutvoted(difference, quorum),
+      ({ difference }) => !this.#tryOutvotePeer(difference, quorum),
     );
     for (const { difference, history } of notOutvoted) {
       // This replica is wrong if a quorum has the same checksums as the differing member.
@@ -101,7 +101,7 @@ export class DivergenceDetector {
     if (notOutvoted[0] !== undefined)
       this.#unresolved = { difference: notOutvoted[0].difference, others };
     const unresolved = this.#unresolved;
-    if (unresolved !== undefined && !this.#isPeerOutvoted(unresolved.difference, quorum)) {
+    if (unresolved !== undefined && !this.#tryOutvotePeer(unresolved.difference, quorum)) {
       return divergenceOf('unknown', unresolved.difference, unresolved.others);
     }
     return differing[0] && divergenceOf('other-replica', differing[0].difference, others);
@@ -118,7 +118,7 @@ export class DivergenceDetector {
   }
 
   /** Like `quorumAgreesOnRange`, but remembers a true result in `difference`. */
-  #isPeerOutvoted(difference: Difference, quorum: Quorum): boolean {
+  #tryOutvotePeer(difference: Difference, quorum: Quorum): boolean {
     difference.isPeerOutvoted ||= this.quorumAgreesOnRange(difference, quorum);
     return difference.isPeerOutvoted;
   }

@@ -475,7 +475,7 @@ export class MemberMonitor implements GroupView {
     if (reply.isLogFull) this.#membersWithFullLog.add(from);
     else this.#membersWithFullLog.delete(from);
     this.#quorumClock.record(from, reply.requestId, reply.wallMs);
-    const problem = this.#compatibility.findIncompatibility(reply, this.#membership);
+    const problem = this.#compatibility.checkReply(reply, this.#membership);
     if (problem !== undefined) {
       if (this.#hasMemberId(this.#deps.self)) throw new RslError('RSL_INCOMPATIBLE', problem);
       this.#joinProblem ??= { problem, foundAtMs: this.#deps.clock.nowMs() };

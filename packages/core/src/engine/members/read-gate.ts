@@ -34,17 +34,17 @@ export class ReadGate {
   }
 
   onReadReady(read: ReadId): void {
-    if (this.#isOpen()) this.#application.onReadReady(read);
+    if (this.#tryOpen()) this.#application.onReadReady(read);
     else this.#held.push(read);
   }
 
   /** Passes the held reads to the application, unless they must wait longer. */
   release(): void {
-    if (this.#held.length === 0 || !this.#isOpen()) return;
+    if (this.#held.length === 0 || !this.#tryOpen()) return;
     for (const read of this.#held.splice(0)) this.#application.onReadReady(read);
   }
 
-  #isOpen(): boolean {
+  #tryOpen(): boolean {
     if (!this.#hasCompared) {
       const { checksums, executedThrough } = this.#application.progress;
       this.#firstReadSlot ??= executedThrough;

@@ -92,7 +92,7 @@ export class ReleaseMonitor implements ExecutionGate {
   }
 
   /** Even a switch that turns out to fail is refused, because only its code can tell. */
-  admits(slot: Slot, value: Value): boolean {
+  tryAdmit(slot: Slot, value: Value): boolean {
     const id = this.#deps.support.releases && releaseSwitchedToBy(value);
     if (!this.#lacks(id)) return true;
     this.#refused = { slot, id };

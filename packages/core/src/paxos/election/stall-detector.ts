@@ -44,7 +44,7 @@ export class StallDetector {
    * True if the oldest undecided slot has timed out. Called on each tick of the leader. `canWrite`
    * is false if the leader's disk is full or unresponsive.
    */
-  isStalled(canWrite: boolean, nowMs: number): boolean {
+  pollStall(canWrite: boolean, nowMs: number): boolean {
     if (nowMs >= this.#resetAtMs) this.#backoffFactor = 1;
     const { ballot, oldestUndecided } = this.#proposer;
     if (oldestUndecided === undefined) {

@@ -50,7 +50,7 @@ export class Succession {
   /** Called on each tick of the leader. Returns true if the leader must step down immediately. */
   onTick(isDiskFull: boolean, nowMs: number, out: Outbox): boolean {
     const { learner, willingness } = this.#roles;
-    if (this.#isStalled(isDiskFull, nowMs)) {
+    if (this.#pollStall(isDiskFull, nowMs)) {
       this.#abandonTerm(nowMs, out);
       return true;
     }
@@ -63,11 +63,11 @@ export class Succession {
     return false;
   }
 
-  #isStalled(isDiskFull: boolean, nowMs: number): boolean {
+  #pollStall(isDiskFull: boolean, nowMs: number): boolean {
     const logStalledMs = this.#roles.proposer.localLogStalledMs(nowMs);
     const isLogResponsive = logStalledMs < stallTimeoutOf(this.#settings) / 2;
     const canWrite = !isDiskFull && isLogResponsive;
-    return this.#stallDetector.isStalled(canWrite, nowMs);
+    return this.#stallDetector.pollStall(canWrite, nowMs);
   }
 
   /**

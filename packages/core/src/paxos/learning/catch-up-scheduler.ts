@@ -54,14 +54,14 @@ export class CatchUpScheduler {
     this.#missingSlot = slot;
     const pending = this.#pending;
     if (pending !== undefined) {
-      if (!this.#replyTimer.hasExpired(pending.to, this.#retryMs, nowMs)) return undefined;
+      if (!this.#replyTimer.pollExpiry(pending.to, this.#retryMs, nowMs)) return undefined;
       this.#preferred = undefined;
     }
     // Any pending request has timed out by now, and is normally retried immediately. But if a
     // different slot is now missing, give the leader time to send that slot's 2a.
     const graceApplies =
       pending === undefined || (leader !== undefined && pending.fromSlot !== slot);
-    if (graceApplies && graceMs > 0 && !this.#graceTimer.hasExpired(leader, graceMs, nowMs))
+    if (graceApplies && graceMs > 0 && !this.#graceTimer.pollExpiry(leader, graceMs, nowMs))
       return undefined;
     const next = this.#choose(sources);
     this.#asked.add(next);

@@ -65,7 +65,7 @@ export class ElectionHold {
       leader !== undefined &&
       nowMs - this.#leaderContactMs < congestionTimeoutsMax * electionTimeoutMsMin &&
       this.#links.isCongested(leader);
-    if (isLeaderDelayed || this.#isPromiseInTransit(nowMs))
+    if (isLeaderDelayed || this.#pollPromiseTransit(nowMs))
       this.#election.hold(halfTimeoutMs, nowMs);
   }
 
@@ -87,20 +87,20 @@ export class ElectionHold {
     return this.#quorum.isMetBy(new Set(this.#quorum.voters.filter(isInContact)));
   }
 
-  #isPromiseInTransit(nowMs: number): boolean {
+  #pollPromiseTransit(nowMs: number): boolean {
     const candidate = this.#candidate;
     if (candidate === undefined) return false;
     const [links, sentAtMs] = [this.#links, this.#phase1AtMs];
-    // `links.isInTransit` stays true forever on a connection that drops everything. After
+    // `links.pollTransit` stays true forever on a connection that drops everything. After
     // `waitMsMax`, also require `isCongested`, which means that data is slow but still moving.
     const waitMsMax = congestionTimeoutsMax * this.#settings.timings.electionTimeoutMsMin;
-    const isInTransit = (peer: ReplicaId, direction: LinkDirection): boolean =>
-      links.isInTransit(peer, direction, sentAtMs) &&
+    const pollTransit = (peer: ReplicaId, direction: LinkDirection): boolean =>
+      links.pollTransit(peer, direction, sentAtMs) &&
       (nowMs - sentAtMs < waitMsMax || links.isCongested(peer));
     if (candidate !== this.#settings.self)
-      return isInTransit(candidate, 'outbound') && !links.isSilent(candidate);
-    // Use `filter`, not `some`: each `isInTransit` call also starts probing that peer's link.
+      return pollTransit(candidate, 'outbound') && !links.isSilent(candidate);
+    // Use `filter`, not `some`: each `pollTransit` call also starts probing that peer's link.
     const awaited = this.#proposer.awaitedPromisers;
-    return awaited.filter((id) => isInTransit(id, 'inbound')).length > 0;
+    return awaited.filter((id) => pollTransit(id, 'inbound')).length > 0;
   }
 }

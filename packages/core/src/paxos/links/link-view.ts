@@ -29,7 +29,7 @@ export interface LinkView {
    *
    * As a side effect, the replica pings the peer, so call this method only for a late message.
    */
-  isInTransit(peer: ReplicaId, direction: LinkDirection, sentAtMs: number): boolean;
+  pollTransit(peer: ReplicaId, direction: LinkDirection, sentAtMs: number): boolean;
   /** True if the peer has shown no sign of life for about an election timeout. */
   isSilent(peer: ReplicaId): boolean;
   /** True if a large message is slowly but steadily crossing the link, in either direction. */
@@ -39,7 +39,7 @@ export interface LinkView {
 /** A `LinkView` that assumes instant delivery, so every late message counts as lost. */
 export const zeroDelayLinks: LinkView = {
   delays: { roundTripMs: 0, voteMs: 0, pauseMs: 0 },
-  isInTransit: () => false,
+  pollTransit: () => false,
   isSilent: () => false,
   isCongested: () => false,
 };

@@ -33,12 +33,12 @@ export class TransferTimer {
    * True if the timeout has expired. Call it on every tick while waiting. Without a `peer`, the
    * timer never pauses.
    */
-  hasExpired(peer: ReplicaId | undefined, timeoutMs: number, nowMs: number): boolean {
+  pollExpiry(peer: ReplicaId | undefined, timeoutMs: number, nowMs: number): boolean {
     const pastHalfMs = nowMs - this.#startMs - timeoutMs / 2;
     if (pastHalfMs < 0) return false;
-    if (peer === undefined || !this.#links.isInTransit(peer, this.#direction, this.#sentAtMs))
+    if (peer === undefined || !this.#links.pollTransit(peer, this.#direction, this.#sentAtMs))
       return nowMs - this.#startMs >= timeoutMs;
-    // The first call of `isInTransit` may only have started a probe of the link. Pause from the
+    // The first call of `pollTransit` may only have started a probe of the link. Pause from the
     // second call on, by moving the start time forward.
     if (this.#wasInTransit) {
       this.#startMs += pastHalfMs;
