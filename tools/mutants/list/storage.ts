@@ -55,17 +55,17 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'S2a: never detects a store rollback',
-    file: 'packages/core/src/engine/rollback-detector.ts',
+    file: 'packages/core/src/engine/startup/rollback-detector.ts',
     find: 'lastSeen !== undefined && !isSameStart && isLater(lastSeen, atStartup);',
     replace: 'false;',
-    killer: 'packages/core/src/engine/rollback-detector.test.ts',
+    killer: 'packages/core/src/engine/startup/rollback-detector.test.ts',
   },
   {
     name: 'S2a: passes the rollback check before a quorum has confirmed',
-    file: 'packages/core/src/engine/rollback-detector.ts',
+    file: 'packages/core/src/engine/startup/rollback-detector.ts',
     find: 'return hasQuorum ? this.#passCheck() : undefined;',
     replace: 'return this.#passCheck();',
-    killer: 'packages/core/src/engine/rollback-detector.test.ts',
+    killer: 'packages/core/src/engine/startup/rollback-detector.test.ts',
   },
   {
     name: 'S2a: does not detect copied files',
@@ -186,14 +186,14 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'S10: lets a program call bootstrap at every start',
-    file: 'packages/core/src/engine/bootstrapper.ts',
+    file: 'packages/core/src/engine/startup/bootstrapper.ts',
     find: 'if (this.#hasRestarted) {',
     replace: 'if (false) {',
     killer: 'packages/core/test/engine/bootstrapper.test.ts',
   },
   {
     name: 'S10: bootstraps with a quorum instead of all members',
-    file: 'packages/core/src/engine/bootstrapper.ts',
+    file: 'packages/core/src/engine/startup/bootstrapper.ts',
     find: 'if (missing.length === 0) this.#enterConfiguration(membership);',
     replace:
       'if (2 * missing.length < membership.members.length) this.#enterConfiguration(membership);',
@@ -201,14 +201,14 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'S10: accepts two different bootstrap memberships',
-    file: 'packages/core/src/engine/bootstrapper.ts',
+    file: 'packages/core/src/engine/startup/bootstrapper.ts',
     find: 'if (current !== undefined && current.group !== membership.group) {',
     replace: 'if (current === undefined && membership.members.length === 0) {',
     killer: 'packages/core/test/engine/bootstrapper.test.ts',
   },
   {
     name: 'S10: accepts a bootstrap membership with another initial state',
-    file: 'packages/core/src/engine/bootstrapper.ts',
+    file: 'packages/core/src/engine/startup/bootstrapper.ts',
     find:
       'if (current === undefined && ' +
       '!sameInitialState(membership.initialState, this.#initialState)) {',

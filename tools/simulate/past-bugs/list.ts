@@ -13,7 +13,7 @@ export interface PastBug {
   readonly edits: readonly SourceEdit[];
 }
 
-const bootstrapper = 'packages/core/src/engine/bootstrapper.ts';
+const bootstrapper = 'packages/core/src/engine/startup/bootstrapper.ts';
 const connection = 'packages/peering/src/connection/connection.ts';
 const snapshotStore = 'packages/snapshot/src/store/file-snapshot-store.ts';
 const startNode = 'packages/node/src/startup/start-node.ts';

@@ -25,7 +25,7 @@ import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LayerResponse } from '../ports/layer.ts';
 import type { Endpoint, PeerIdentity, TransportEvents } from '../ports/transport.ts';
-import type { BootstrapAction, Bootstrapper } from './bootstrapper.ts';
+import type { BootstrapAction, Bootstrapper } from './startup/bootstrapper.ts';
 import { createComponents, type EngineComponents } from './components.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 import type { WriteMonitor } from './health/write-monitor.ts';
@@ -36,7 +36,7 @@ import { performLeadershipEffect } from './leadership/leadership-effects.ts';
 import { describeConnections } from './members/connection-report.ts';
 import { checkMemberCount } from './members/member-count.ts';
 import { carriesValues } from './outbound.ts';
-import type { CheckOutcome } from './rollback-detector.ts';
+import type { CheckOutcome } from './startup/rollback-detector.ts';
 
 /** The calls that must not wake an idle group, because they are made periodically. */
 const nonWakingCalls: ReadonlySet<keyof EngineCalls> = new Set([

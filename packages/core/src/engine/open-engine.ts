@@ -17,10 +17,10 @@ import type { PeerAddress, Transport } from '../ports/transport.ts';
 import type { Application } from '../boundary.ts';
 import type { ProtocolServices } from './engine-options.ts';
 import { LocalEngine } from './local-engine.ts';
-import { checkLostVotes } from './lost-votes.ts';
+import { checkLostVotes } from './startup/lost-votes.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import { type RecoveredState, recoverLog, advanceToSnapshot } from './recovery.ts';
-import { planSkips, type SkipPlan } from './skipped-slots.ts';
+import { planSkips, type SkipPlan } from './startup/skipped-slots.ts';
 
 export interface EngineFactories {
   readonly log: Factory<LogStore>;

@@ -6,7 +6,7 @@ import {
   type BootstrapAction,
   type BootstrapMessage,
   Bootstrapper,
-} from '../../src/engine/bootstrapper.ts';
+} from '../../src/engine/startup/bootstrapper.ts';
 import type { LogRecord } from '../../src/paxos/log-record.ts';
 import type { InitialState, Membership } from '../../src/paxos/membership.ts';
 import { group, member, storeOf } from '../paxos/fixture.ts';

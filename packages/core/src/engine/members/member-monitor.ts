@@ -44,13 +44,13 @@ import type { Inbox } from '../inbox.ts';
 import type { ElectionState } from '../leadership/election-control.ts';
 import { electionStatusOf } from '../leadership/election-report.ts';
 import type { Quiescence } from '../quiescence.ts';
-import type { RollbackDetector } from '../rollback-detector.ts';
+import type { RollbackDetector } from '../startup/rollback-detector.ts';
 import type { DiskSpaceMonitor } from '../space/disk-space-monitor.ts';
 import type { TickTimer } from '../tick-timer.ts';
-import { AlarmList } from './alarm-list.ts';
+import { AlarmList } from '../health/alarm-list.ts';
 import { Compatibility, type PeerStatus } from './compatibility.ts';
-import { type Divergence, DivergenceDetector } from './divergence-detector.ts';
-import type { DivergenceRecord } from './divergence-record.ts';
+import { type Divergence, DivergenceDetector } from '../divergence/divergence-detector.ts';
+import type { DivergenceRecord } from '../divergence/divergence-record.ts';
 import { QuorumClock, readWallMs } from './quorum-clock.ts';
 import { ReleaseMonitor } from './release-monitor.ts';
 

@@ -1,10 +1,10 @@
 /** Checks whether a group's only voter has *lost votes*: votes that are unreadable in its log. */
-import { CorruptionError } from '../errors/errors.ts';
-import { compareBallots } from '../paxos/ballot.ts';
-import { isVoter, type Membership, type StoreId, votersOf } from '../paxos/membership.ts';
-import type { RestoredState } from '../paxos/protocol.ts';
-import type { Slot } from '../paxos/slot.ts';
-import type { OpenContext } from '../ports/factory.ts';
+import { CorruptionError } from '../../errors/errors.ts';
+import { compareBallots } from '../../paxos/ballot.ts';
+import { isVoter, type Membership, type StoreId, votersOf } from '../../paxos/membership.ts';
+import type { RestoredState } from '../../paxos/protocol.ts';
+import type { Slot } from '../../paxos/slot.ts';
+import type { OpenContext } from '../../ports/factory.ts';
 
 /**
  * Reports RSL_LOG_CORRUPT if this replica is the only voter and has a lost vote, which prevents it

@@ -1,9 +1,9 @@
 /** Tests rollback detection between simulated replicas. */
 import { expect, test } from 'vitest';
-import type { EngineMessage } from '../codec/engine-codec.ts';
-import type { StoreVersion } from '../paxos/log-record.ts';
-import { group, member, storeOf } from '../../test/paxos/fixture.ts';
-import type { LogInfo } from '../ports/log-store.ts';
+import type { EngineMessage } from '../../codec/engine-codec.ts';
+import type { StoreVersion } from '../../paxos/log-record.ts';
+import { group, member, storeOf } from '../../../test/paxos/fixture.ts';
+import type { LogInfo } from '../../ports/log-store.ts';
 import { type CheckOutcome, RollbackDetector } from './rollback-detector.ts';
 
 const intervalMs = 500;

@@ -1,9 +1,9 @@
 /** Tests which slots a replica skips after its log was truncated or has lost its tail. */
 import { expect, test } from 'vitest';
-import { defaultLimits } from '../limits.ts';
-import { zeroBallot } from '../paxos/ballot.ts';
-import { silentLogger } from '../system/silent-logger.ts';
-import type { RecoveredState } from './recovery.ts';
+import { defaultLimits } from '../../limits.ts';
+import { zeroBallot } from '../../paxos/ballot.ts';
+import { silentLogger } from '../../system/silent-logger.ts';
+import type { RecoveredState } from '../recovery.ts';
 import { planSkips } from './skipped-slots.ts';
 
 test('keeps skipping a slot in the lost tail, and forgets one far beyond it (P7)', () => {

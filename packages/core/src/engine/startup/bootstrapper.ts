@@ -13,25 +13,25 @@ import type {
   ReconfigurationCompleteMessage,
   DiscoverRequest,
   NotAdmittedMessage,
-} from '../codec/engine-codec.ts';
-import { groupIdOf, isInitialMembership } from '../codec/membership-codec.ts';
-import { InvalidOptionError, RslError } from '../errors/errors.ts';
-import type { LogRecord } from '../paxos/log-record.ts';
+} from '../../codec/engine-codec.ts';
+import { groupIdOf, isInitialMembership } from '../../codec/membership-codec.ts';
+import { InvalidOptionError, RslError } from '../../errors/errors.ts';
+import type { LogRecord } from '../../paxos/log-record.ts';
 import {
   type InitialState,
   type Member,
   type Membership,
   memberOf,
   sameInitialState,
-} from '../paxos/membership.ts';
-import type { Identity } from '../paxos/protocol.ts';
-import { Quorum } from '../paxos/quorum.ts';
-import type { LogStore } from '../ports/log-store.ts';
-import type { PeerAddress, PeerIdentity } from '../ports/transport.ts';
-import type { Admission } from './admission/admission.ts';
-import type { PeerTable } from './admission/peer-table.ts';
-import type { SendEngineMessage } from './forwarding.ts';
-import { listConnections } from './members/connection-report.ts';
+} from '../../paxos/membership.ts';
+import type { Identity } from '../../paxos/protocol.ts';
+import { Quorum } from '../../paxos/quorum.ts';
+import type { LogStore } from '../../ports/log-store.ts';
+import type { PeerAddress, PeerIdentity } from '../../ports/transport.ts';
+import type { Admission } from '../admission/admission.ts';
+import type { PeerTable } from '../admission/peer-table.ts';
+import type { SendEngineMessage } from '../forwarding.ts';
+import { listConnections } from '../members/connection-report.ts';
 import type { RollbackDetector } from './rollback-detector.ts';
 
 interface BootstrapperDeps {

@@ -9,7 +9,7 @@
 import type { Application, ExecutionProgress } from '../../boundary.ts';
 import type { ReadId } from '../../paxos/input.ts';
 import type { Slot } from '../../paxos/slot.ts';
-import type { MemberMonitor } from './member-monitor.ts';
+import type { MemberMonitor } from '../members/member-monitor.ts';
 
 interface Reads extends Pick<Application, 'onReadReady'> {
   readonly progress: Pick<ExecutionProgress, 'checksums' | 'executedThrough'>;

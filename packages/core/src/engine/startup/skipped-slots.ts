@@ -3,12 +3,12 @@
  * these slots. The `skip` option adds to that list, and `unskip` removes from it. See
  * docs/decisions/0017-skipped-slots.md.
  */
-import { InvalidOptionError } from '../errors/errors.ts';
-import { type SkipOptions, skippedSlotsMax } from '../options/options.ts';
-import type { Slot } from '../paxos/slot.ts';
-import type { OpenContext } from '../ports/factory.ts';
-import type { LogStore } from '../ports/log-store.ts';
-import type { RecoveredState } from './recovery.ts';
+import { InvalidOptionError } from '../../errors/errors.ts';
+import { type SkipOptions, skippedSlotsMax } from '../../options/options.ts';
+import type { Slot } from '../../paxos/slot.ts';
+import type { OpenContext } from '../../ports/factory.ts';
+import type { LogStore } from '../../ports/log-store.ts';
+import type { RecoveredState } from '../recovery.ts';
 
 export interface SkipPlan {
   /** The slots to skip, in ascending order. */

@@ -10,22 +10,22 @@
  * members have seen a later version, the rollback goes undetected until one of them reconnects.
  */
 import { ensures } from '@rsl/contracts';
-import type { StoreVersionReply, StoreVersionMessage } from '../codec/engine-codec.ts';
-import type { StoreVersion } from '../paxos/log-record.ts';
+import type { StoreVersionReply, StoreVersionMessage } from '../../codec/engine-codec.ts';
+import type { StoreVersion } from '../../paxos/log-record.ts';
 import {
   isVoter,
   type Membership,
   memberOf,
   type ReplicaId,
   type StoreId,
-} from '../paxos/membership.ts';
-import { Quorum } from '../paxos/quorum.ts';
-import type { LogStore } from '../ports/log-store.ts';
-import type { PeerIdentity } from '../ports/transport.ts';
-import type { PeerTable } from './admission/peer-table.ts';
-import type { SendEngineMessage } from './forwarding.ts';
-import type { Persist } from './space/append-queue.ts';
-import type { DiskSpaceMonitor } from './space/disk-space-monitor.ts';
+} from '../../paxos/membership.ts';
+import { Quorum } from '../../paxos/quorum.ts';
+import type { LogStore } from '../../ports/log-store.ts';
+import type { PeerIdentity } from '../../ports/transport.ts';
+import type { PeerTable } from '../admission/peer-table.ts';
+import type { SendEngineMessage } from '../forwarding.ts';
+import type { Persist } from '../space/append-queue.ts';
+import type { DiskSpaceMonitor } from '../space/disk-space-monitor.ts';
 
 interface RollbackDetectorDeps {
   readonly self: PeerIdentity;
