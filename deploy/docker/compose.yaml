@@ -1,6 +1,6 @@
 # Three members on one machine, with Prometheus and Grafana, for development and evaluation:
 #   docker compose -f deploy/docker/compose.yaml up --build --detach
-#   docker compose -f deploy/docker/compose.yaml exec rsl-1 rsl-server init   # the first time only
+#   docker compose -f deploy/docker/compose.yaml exec rsl-1 rsl-server create-group   # the first time only
 # Before you restart a member, run `rsl-server can-stop --wait 60` in it in the same way.
 # There is no TLS and no authentication, so the ports are published only on the loopback address.
 name: rsl

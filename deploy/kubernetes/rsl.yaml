@@ -1,6 +1,6 @@
 # A group of three members with TLS, for Kubernetes 1.31 or later on at least three nodes.
 # First set the image and create the Secret rsl-tls. The pods become ready once you have created the
-# group with `rsl-server init`; see docs/guide/deployment.md.
+# group with `rsl-server create-group`; see docs/guide/deployment.md.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,6 +1,6 @@
 # The settings of one member. Install as /etc/rsl/server.yaml.
 # Each key is an option of `rsl-server`. Only `id` differs between the members.
-# Create the group once with `rsl-server init`; see docs/guide/deployment.md.
+# Create the group once with `rsl-server create-group`; see docs/guide/deployment.md.
 id: 1
 members: 1=db1:7401,2=db2:7401,3=db3:7401
 data: /var/lib/rsl

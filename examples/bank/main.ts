@@ -33,7 +33,11 @@ async function start(program: string, args: readonly string[]): Promise<string> 
 }
 
 const startServer = (id: number, isNewGroup: boolean): Promise<string> =>
-  start('server.js', [...(isNewGroup && id === 1 ? ['--init'] : []), `${id}`, ...addresses]);
+  start('server.js', [
+    ...(isNewGroup && id === 1 ? ['--create-group'] : []),
+    `${id}`,
+    ...addresses,
+  ]);
 const runClient = (): Promise<string> => start('client.js', addresses);
 const expected = (id: number, balance: number, alice: number | string): string =>
   `server-${id} has ${balance}, alice has ${alice}`;

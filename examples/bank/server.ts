@@ -1,4 +1,4 @@
-/** The program of every machine: `node server.js [--init] [--certs DIRECTORY] ID ADDRESS...`. */
+/** Every machine runs `node server.js [--create-group] [--certs DIRECTORY] ID ADDRESS...`. */
 import { once } from 'node:events';
 import { parseArgs } from 'node:util';
 import { startNode } from '@rsl/node';
@@ -6,7 +6,7 @@ import { bank } from './bank.ts';
 import { readTls } from './tls.ts';
 
 const { values, positionals } = parseArgs({
-  options: { certs: { type: 'string' }, init: { type: 'boolean' } },
+  options: { certs: { type: 'string' }, 'create-group': { type: 'boolean' } },
   allowPositionals: true,
 });
 const [id = '', first = '', second = '', third = '', fourth] = positionals;
@@ -22,7 +22,7 @@ await using node = await startNode({
   timings: { electionTimeoutMsMin: 1_000 },
 });
 node.once('leading', ({ signal }) => runCronJobs(signal));
-if (values.init) await node.createGroup(); // Only once in the life of the group.
+if (values['create-group']) await node.createGroup(); // Only once for each group.
 
 // Only a member can add a server. Adding one that the group already has does nothing.
 if (fourth && node.id === 1) {

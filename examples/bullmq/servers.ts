@@ -13,7 +13,7 @@ export async function startServers(folder: string) {
   while (addresses.length < 3) addresses.push(`${host}:${await getPort()}`);
   const start = (id: number) => startServer(id, join(folder, `${id}`), addresses);
   const servers = await Promise.all([start(1), start(2), start(3)]);
-  await servers[0].command('init');
+  await servers[0].command('create-group');
   return servers;
 }
 

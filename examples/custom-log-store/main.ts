@@ -24,7 +24,7 @@ async function start(directory: string) {
 /** Runs in the child process. Creates the group, and reports every acknowledged command. */
 async function writeUntilKilled(directory: string): Promise<never> {
   const { commands, replica } = await start(directory);
-  await replica.bootstrap([{ id: 1, addresses: { memory: 'replica-1' } }]);
+  await replica.createGroup([{ id: 1, addresses: { memory: 'replica-1' } }]);
   for (;;) process.send?.(await commands.append('remember me'));
 }
 

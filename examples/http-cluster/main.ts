@@ -34,7 +34,7 @@ async function startServer(id: number, members: MemberAddresses, ...action: stri
 
 const members = { 1: await freeAddress(), 2: await freeAddress(), 3: await freeAddress() };
 const [first, second, third] = await Promise.all([
-  startServer(1, members, 'init'),
+  startServer(1, members, 'create-group'),
   startServer(2, members),
   startServer(3, members),
 ]);

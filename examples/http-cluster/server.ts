@@ -15,7 +15,7 @@ const node = await startNode({
   // The defaults suit production. These values truncate the log after only a few commands.
   snapshots: { everySlots: 20, retainSlots: 0 },
 });
-if (action === 'init') await node.createGroup(); // Only once in the life of the group.
+if (action === 'create-group') await node.createGroup(); // Only once for each group.
 
 async function route(request: IncomingMessage): Promise<unknown> {
   const [, resource, key = ''] = (request.url ?? '').split('/');

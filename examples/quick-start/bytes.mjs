@@ -26,7 +26,7 @@ const replica = await startReplica({
   log: memoryLog(),
   transport: memoryTransport(new MemoryNetwork(), 'replica-1'),
 });
-await replica.bootstrap([{ id: 1, addresses: { memory: 'replica-1' } }]);
+await replica.createGroup([{ id: 1, addresses: { memory: 'replica-1' } }]);
 
 const result = await replica.propose(Uint8Array.of(5));
 assert.equal(new TextDecoder().decode(result), '5');

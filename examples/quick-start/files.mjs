@@ -24,7 +24,7 @@ const replica = await startReplica({
   transport,
   layers: [snapshots({ store: fileSnapshots(`${folder}/snapshots`) }), configChange()],
 });
-await replica.bootstrap([{ id: 1, addresses: { tcp: address, client: address } }]);
+await replica.createGroup([{ id: 1, addresses: { tcp: address, client: address } }]);
 const server = await serveClients(replica, { listen: clients, stateMachine });
 
 const connector = tcpConnector();

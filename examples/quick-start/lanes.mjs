@@ -20,7 +20,7 @@ const replica = await startReplica({
   log: memoryLog(),
   transport: probe.ok ? lanes({ votes, bulk }) : bulk,
 });
-await replica.bootstrap([{ id: 1, addresses }]);
+await replica.createGroup([{ id: 1, addresses }]);
 await stateMachine.commands(replica).add({ item: 'apple', count: 5 });
 assert.equal(await stateMachine.queries(replica).count('apple'), 5);
 await replica.close();

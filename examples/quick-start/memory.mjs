@@ -20,7 +20,7 @@ async function start({ id, addresses }) {
 }
 
 const [first, second, third] = await Promise.all(members.map(start));
-await first.replica.bootstrap(members);
+await first.replica.createGroup(members);
 
 // Any replica accepts commands and forwards them to the leader.
 await first.commands.add({ item: 'apple', count: 5 });

@@ -10,4 +10,4 @@ const node = await startNode({
   dataDir: `data/${id}`,
 });
 node.on('leading', () => console.log(`node ${id} is the leader`));
-if (process.argv[3] === 'init') await node.createGroup(); // Only once in the life of the group.
+if (process.argv[3] === 'create-group') await node.createGroup(); // Only once for each group.

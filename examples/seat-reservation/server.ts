@@ -1,4 +1,4 @@
-/** One of three servers: `node dist/server.js ID [init]`. The README lists the settings. */
+/** One of three servers: `node dist/server.js ID [create-group]`. The README lists the settings. */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
@@ -69,5 +69,5 @@ node.once('stopped', ({ error }) => {
   server.close().closeAllConnections();
   if (error !== undefined) throw error;
 });
-if (process.argv[3] === 'init') await node.createGroup(); // Only once in the life of the group.
+if (process.argv[3] === 'create-group') await node.createGroup(); // Only once for each group.
 console.log(`open http://127.0.0.1:${PORT}`);

@@ -56,7 +56,7 @@ export class DeployedGroup {
   /** Starts the members, creates their group, and waits until each of them is ready. */
   async start(): Promise<void> {
     const children = memberIds.map((id) => this.#spawn(id));
-    await this.#init();
+    await this.#createGroup();
     const areReady = async (): Promise<boolean> => {
       if (!children.every(isRunning)) throw new Error(`A server has exited:\n${this.output}`);
       const replies = await Promise.allSettled(memberIds.map((id) => this.get(id, '/readyz')));
@@ -108,14 +108,14 @@ export class DeployedGroup {
     return { ca, cert: read(`client-${client}.crt`), key: read(`client-${client}.key`) };
   }
 
-  /** Runs `rsl-server init` as the guide does. */
-  async #init(): Promise<void> {
+  /** Runs `rsl-server create-group` as the guide does. */
+  async #createGroup(): Promise<void> {
     const args = this.localizeAddresses(
       '--address db1:7401 --tls-ca certs/ca.crt ' +
         '--tls-cert certs/client-admin.crt --tls-key certs/client-admin.key',
     ).split(' ');
     const options = { cwd: this.directory, env: {} };
-    await promisify(execFile)(process.execPath, [program, 'init', ...args], options);
+    await promisify(execFile)(process.execPath, [program, 'create-group', ...args], options);
   }
 
   #localize(id: number, text: string): string {

@@ -92,9 +92,16 @@ async function agreeOnLeader() {
   return leaders.size === 1 && !leaders.has(undefined) && pWaitFor.resolveWith(members[0]);
 }
 
-/** Runs `rsl-server init`, unless the data directory has had a group before. Returns false. */
+/** Runs `rsl-server create-group`, unless the data directory has had a group. Returns false. */
 async function createGroupOnce(group) {
-  const args = [main, 'init', '--group', group, '--address', `127.0.0.1:${replicas[0].peerPort}`];
+  const args = [
+    main,
+    'create-group',
+    '--group',
+    group,
+    '--address',
+    `127.0.0.1:${replicas[0].peerPort}`,
+  ];
   const failure = existsSync(createdFile)
     ? `The replicas have lost their data. To start again, delete ${settings.displayedData}.`
     : await promisify(execFile)(process.execPath, args).then(

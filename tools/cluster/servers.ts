@@ -261,7 +261,7 @@ export function createServers(options: ClusterOptions): ServerProcess[] {
   );
 }
 
-/** Creates the group of newly started servers, as `rsl-server init` does. */
+/** Creates the group of newly started servers, as `rsl-server create-group` does. */
 export async function createGroup(servers: readonly ServerProcess[]): Promise<void> {
   const [first] = servers as [ServerProcess];
   const client = first.createClient();

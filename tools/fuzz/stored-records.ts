@@ -34,7 +34,7 @@ export const outcomes: LogRecord = { kind: 'outcomes', slot: 2, bytes: Uint8Arra
 export const metadataRecords: readonly LogRecord[] = [
   { kind: 'promise', ballot },
   { kind: 'configuration', membership },
-  { kind: 'bootstrap', membership },
+  { kind: 'creation', membership },
   { kind: 'decided-through', slot: 1 },
   { kind: 'start', count: 2, nonce: 2 ** 40 },
   { kind: 'store-versions', storeVersions: [{ store, count: 1, nonce: 2, position: 3 }] },

@@ -54,7 +54,7 @@ export class LocalGroup {
       id: i + 1,
       addresses: { [workload.transport]: address, client: clientAddresses[i] ?? '' },
     }));
-    await this.#processes[0]?.rpc.bootstrap(members);
+    await this.#processes[0]?.rpc.createGroup(members);
     await this.#clients.start(clientAddresses);
   }
 

@@ -36,7 +36,7 @@ export class Cluster {
     }));
     const cluster = new Cluster(folder, members);
     await cluster.startAll();
-    await cluster.node(1).replica.bootstrap(members);
+    await cluster.node(1).replica.createGroup(members);
     return cluster;
   }
 

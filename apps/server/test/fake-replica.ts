@@ -203,8 +203,8 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
     throw new RslError('RSL_CLOSED', 'the fake replica does not retain executed commands');
   }
 
-  async bootstrap(): Promise<'bootstrapped' | 'already-bootstrapped'> {
-    return 'already-bootstrapped';
+  async createGroup(): Promise<'created' | 'already-exists'> {
+    return 'already-exists';
   }
 
   setMetadata(): void {}

@@ -73,10 +73,10 @@ export class ServerGroup {
     return { exitCode: await command.exitCode, output: command.output, stderr };
   }
 
-  /** Starts the servers, and bootstraps the group through the first one. */
-  async bootstrap(...ids: readonly number[]): Promise<void> {
+  /** Starts the servers, and creates the group through the first one. */
+  async createGroup(...ids: readonly number[]): Promise<void> {
     for (const id of ids) this.start(id, '--members', this.formatMembers(...ids));
-    const result = await this.runCli(ids[0] ?? 1, 'init');
+    const result = await this.runCli(ids[0] ?? 1, 'create-group');
     expect(result).toMatchObject({ exitCode: 0, stderr: '' });
   }
 

@@ -92,7 +92,7 @@ export class ServerProcess {
     return node.call(name, args, { timeoutMs: 60_000 }).finally(() => node.close()) as never;
   };
 
-  /** Creates the group of this server's `--members`, as `rsl-server init` does. */
+  /** Creates the group of this server's `--members`, as `rsl-server create-group` does. */
   async createGroup(): Promise<this> {
     await this.call('group.create');
     return this;

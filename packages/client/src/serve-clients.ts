@@ -87,7 +87,7 @@ const optionNames: OptionNames<ServeClientsOptions> = {
 
 /**
  * Serves client sessions, commands and queries through the public API of a local replica, until
- * that replica stops. Set each member's `addresses.client` in `bootstrap`, so that clients can be
+ * that replica stops. Set each member's `addresses.client` in `createGroup`, so that clients can be
  * redirected to the leader. Rejects with RSL_INVALID_OPTION or the listener's error.
  */
 export async function serveClients<C, R>(
@@ -258,7 +258,7 @@ function conditionOf(status: ReplicaStatus): string {
   const { leader, members, self } = status;
   if (isNotAdmitted(status)) return 'is not a member, and is refused by the group';
   if (status.release?.missing !== undefined) return `lacks release ${status.release.missing}`;
-  if (members.length === 0) return 'is not bootstrapped and has not joined a group';
+  if (members.length === 0) return 'has no group yet';
   if (leader === undefined) return noLeaderCondition;
   return leader === self ? leaderCondition : `follows replica ${leader}`;
 }

@@ -69,7 +69,7 @@ interface GroupOptions {
 async function startGroup(options: GroupOptions = { users: usersFile() }) {
   const { machine = () => counter.create(), replicas = 1, tls, users } = options;
   const network = new MemoryClientNetwork();
-  const cluster = await new Cluster({ machine, replicas }).bootstrap();
+  const cluster = await new Cluster({ machine, replicas }).createGroup();
   await cluster.replica(1).barrier('linearizable');
   await wait(50);
   const lines: Record<string, unknown>[] = [];

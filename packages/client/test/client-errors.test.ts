@@ -43,7 +43,7 @@ test('lists every address and its error if no replica was reached', async () => 
 
 test('fails calls without waiting if every address serves another group', async () => {
   const { cluster, connect } = createGroup();
-  await cluster.bootstrap();
+  await cluster.createGroup();
   const client = connect({ group: 'another' });
   for (let attempt = 0; attempt < 3; attempt += 1) {
     const startMs = clock.nowMs();
@@ -66,18 +66,18 @@ test('keeps trying if only some addresses serve another group', async () => {
   }
 });
 
-test('says that the replica is not bootstrapped', async () => {
+test('says that the replica has no group yet', async () => {
   const { cluster, connect } = createGroup();
   await cluster.start(1);
   for (const error of await errorsOf(connect(), 3_000)) {
     expect(error).toHaveProperty('code', 'RSL_NOT_LEADER');
-    expect(error.message).toContain('client:1: reached replica 1, which is not bootstrapped');
+    expect(error.message).toContain('client:1: reached replica 1, which has no group yet');
   }
 });
 
 test('says that the replica knows no leader', async () => {
   const { cluster, connect } = createGroup();
-  await cluster.bootstrap();
+  await cluster.createGroup();
   const leader = await cluster.leader();
   for (const id of cluster.ids) if (id !== leader.id) await cluster.stop(id);
   await until('the leader to step down', () => leader.status().leader === undefined);

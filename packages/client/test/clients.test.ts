@@ -31,7 +31,7 @@ afterEach(async () => {
 
 async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   network = new MemoryClientNetwork();
-  cluster = await new Cluster({ clientNetwork: network, ...options }).bootstrap();
+  cluster = await new Cluster({ clientNetwork: network, ...options }).createGroup();
   return cluster;
 }
 
@@ -350,7 +350,7 @@ test('refuses another group that has taken over the name and the addresses', asy
   await client.propose(bytesOf('a'));
   await cluster.close();
   const machine = (): CountingMachine => new CountingMachine();
-  cluster = await new Cluster({ clientNetwork: network, machine }).bootstrap();
+  cluster = await new Cluster({ clientNetwork: network, machine }).createGroup();
   await expect(client.query(bytesOf('a'))).rejects.toMatchObject({
     code: 'RSL_CLIENT_REFUSED',
     message: expect.stringContaining('the same name and other data'),

@@ -63,7 +63,7 @@ type AnyCalls = Record<'depsit' | 'totl', () => Promise<unknown>>;
 async function startBank(options: ClusterOptions = {}) {
   const network = new MemoryClientNetwork();
   const machine = () => bank.create();
-  const cluster = await new Cluster({ clientNetwork: network, machine, ...options }).bootstrap();
+  const cluster = await new Cluster({ clientNetwork: network, machine, ...options }).createGroup();
   const clients: { close(): Promise<void> }[] = [];
   onTestFinished(async () => {
     await Promise.all(clients.map((client) => client.close()));

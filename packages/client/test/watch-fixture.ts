@@ -71,7 +71,7 @@ export class WatchedGroup {
   }
 
   async start(): Promise<this> {
-    await this.cluster.bootstrap();
+    await this.cluster.createGroup();
     return this;
   }
 

@@ -50,7 +50,7 @@ interface DeferredCall {
 
 const defaultTimeoutMs = 60_000;
 /** How long a `change` call waits for the replica to join a group, if it has none yet. */
-const bootstrapWaitMs = 2_000;
+const creationWaitMs = 2_000;
 const pollIntervalMs = 50;
 
 export class ChangeService implements ApplicationLayer {
@@ -112,7 +112,7 @@ export class ChangeService implements ApplicationLayer {
   #defer(requestId: ChangeRequestId, timeoutMs: number, submit: (timeoutMs: number) => void): void {
     const { clock } = this.#context;
     const hasGroup = this.#replica?.group !== undefined;
-    const waitMs = hasGroup ? timeoutMs : Math.min(timeoutMs, bootstrapWaitMs);
+    const waitMs = hasGroup ? timeoutMs : Math.min(timeoutMs, creationWaitMs);
     const startMs = clock.nowMs();
     const elapsedMs = (): number => Math.floor(clock.nowMs() - startMs);
     const stopTimer = clock.everyMs(pollIntervalMs, () => {
@@ -203,7 +203,7 @@ export class ChangeService implements ApplicationLayer {
 }
 
 function noGroupError(): IllegalChangeError {
-  const reason = 'this replica is not in a group yet; bootstrap it, or have a member add it';
+  const reason = 'this replica is not in a group yet; create the group, or have a member add it';
   // The rule is that a change must be based on the newest configuration. This replica has none.
   return new IllegalChangeError('follows-the-newest', reason);
 }

@@ -5,7 +5,7 @@ import { Group, memberAt } from './group.ts';
 const ids = [1, 2, 3];
 
 async function createGroup(): Promise<Group> {
-  const group = await new Group().bootstrap(ids);
+  const group = await new Group().createGroup(ids);
   onTestFinished(() => group.close());
   await group.proposeCommands(1, 3);
   return group;

@@ -26,7 +26,7 @@ test('an uninvited replica cannot read or write until it is added to the group',
   const logger: Logger = { ...silentLogger, warn };
   group = new Group();
   group.overrides.set(2, { logger });
-  await group.bootstrap(three);
+  await group.createGroup(three);
   await group.proposeCommands(1, 3);
   const digest = group.digest(1);
   // It knows one member, which must admit it whether or not that member leads.
@@ -45,7 +45,7 @@ test('an uninvited replica cannot read or write until it is added to the group',
 });
 
 test('a joiner cannot write or change members, and cannot read if its change fails', async () => {
-  group = await new Group().bootstrap(three);
+  group = await new Group().createGroup(three);
   await group.proposeCommands(1, 3);
   const joiner = await group.start(4, three);
   // Replica 5 never starts.
@@ -66,7 +66,7 @@ test('a joiner cannot write or change members, and cannot read if its change fai
 });
 
 test('a joiner stays admitted while the leader changes', async () => {
-  group = await new Group().bootstrap(three);
+  group = await new Group().createGroup(three);
   await group.proposeCommands(1, 3);
   const leader = await group.leader(three);
   const [caller, other] = three.filter((id) => id !== leader) as [number, number];
@@ -84,7 +84,7 @@ test('a joiner stays admitted while the leader changes', async () => {
 });
 
 test('a removed member that returns learns of its removal, and of no later slot', async () => {
-  group = await new Group().bootstrap(three);
+  group = await new Group().createGroup(three);
   await group.proposeCommands(1, 3);
   await group.stop(3);
   const { membership } = await group.layer(1).change({ remove: [3] }, { timeoutMs });
@@ -99,7 +99,7 @@ test('a removed member that returns learns of its removal, and of no later slot'
 });
 
 test('a removed member that keeps running is admitted only for lingerMs', async () => {
-  group = await new Group().bootstrap([1, 2]);
+  group = await new Group().createGroup([1, 2]);
   group.overrides.set(3, { layers: [configChange(withInternalOptions({ lingerMs: 3_600_000 }))] });
   await group.start(3, [1, 2]);
   await group.layer(1).change({ add: [memberAt(3)] }, { timeoutMs });
@@ -112,11 +112,11 @@ test('a removed member that keeps running is admitted only for lingerMs', async 
 });
 
 test('a new replica neither joins a group that it does not list, nor creates another', async () => {
-  group = await new Group().bootstrap(three);
+  group = await new Group().createGroup(three);
   await Promise.all([group.start(4, [5]), group.start(5, [4])]);
   const adding = group.layer(1).change({ add: [memberAt(4)] });
   await untilAlarm(4, 'unknown-members');
-  const creating = group.replica(4).bootstrap([4, 5].map(memberAt), { timeoutMs: 2_000 });
+  const creating = group.replica(4).createGroup([4, 5].map(memberAt), { timeoutMs: 2_000 });
   await expect(creating).rejects.toThrow('claim that the group exists');
   expect(statusOf(4).configuration).toBe(0);
   await group.stop(4);
@@ -125,7 +125,7 @@ test('a new replica neither joins a group that it does not list, nor creates ano
 });
 
 test('a member whose peers were all replaced needs the new members in its list', async () => {
-  group = await new Group().bootstrap(three);
+  group = await new Group().createGroup(three);
   await group.stop(3);
   await Promise.all([4, 5].map((id) => group.start(id, three)));
   await group.layer(1).change({ remove: [1, 2], add: [4, 5].map(memberAt) }, { timeoutMs: 3_000 });
@@ -142,7 +142,7 @@ test('a member whose peers were all replaced needs the new members in its list',
 });
 
 test('a member that missed changes finds the group through a removed member', async () => {
-  group = await new Group().bootstrap(three);
+  group = await new Group().createGroup(three);
   await group.stop(3);
   await Promise.all([4, 5].map((id) => group.start(id, three)));
   await group.layer(1).change({ remove: [1, 2], add: [4, 5].map(memberAt) }, { timeoutMs: 3_000 });
@@ -155,7 +155,7 @@ test('a member that missed changes finds the group through a removed member', as
 });
 
 test('a member that missed the end of a change learns it from the joiners', async () => {
-  group = await new Group().bootstrap(three);
+  group = await new Group().createGroup(three);
   const leader = await group.leader(three);
   const [other, lagging] = three.filter((id) => id !== leader) as [number, number];
   await Promise.all([4, 5].map((id) => group.start(id, three)));
@@ -174,7 +174,7 @@ test('a member that missed the end of a change learns it from the joiners', asyn
 });
 
 test('a quiescent group with a large configuration serves wiped and removed members', async () => {
-  group = await new Group({ timings: { quiesceAfterMs: 500 } }).bootstrap([1, 2, 3, 4]);
+  group = await new Group({ timings: { quiesceAfterMs: 500 } }).createGroup([1, 2, 3, 4]);
   await group.stop(4);
   await group.layer(1).change({ remove: [4], cookie: 'x'.repeat(8_192) }, { timeoutMs });
   await group.proposeCommands(1, 3);

@@ -15,10 +15,10 @@ const noLayers = { layers: [] };
 const atVersion2 = () => ({ stateMachine: Object.assign(new DigestMachine(), { version: 2 }) });
 const withRelease = (own: string): Overrides => ({ stateMachine: withReleases(own) });
 
-function bootstrap(overrides: Record<number, Overrides> = {}): Promise<Group> {
+function createGroup(overrides: Record<number, Overrides> = {}): Promise<Group> {
   group = new Group();
   for (const [id, options] of Object.entries(overrides)) group.overrides.set(Number(id), options);
-  return group.bootstrap([1, 2, 3]);
+  return group.createGroup([1, 2, 3]);
 }
 
 async function restart(id: number, options: Overrides = {}): Promise<void> {
@@ -47,12 +47,12 @@ async function expectAdditionRefused(problem: string): Promise<void> {
 }
 
 test('refuses to add a replica that lacks the layer', async () => {
-  await bootstrap({ 4: noLayers });
+  await createGroup({ 4: noLayers });
   await expectAdditionRefused('replica 4 lacks the config-change layer');
 });
 
 test.each([3, 4])('refuses a change that exceeds the membersMax of replica %i', async (id) => {
-  await bootstrap({ [id]: { limits: { membersMax: 3 } } });
+  await createGroup({ [id]: { limits: { membersMax: 3 } } });
   // A leader checks its own limit under another rule, so replica 3 must not lead.
   await group.stop(3);
   await group.leader([1, 2]);
@@ -62,7 +62,7 @@ test.each([3, 4])('refuses a change that exceeds the membersMax of replica %i', 
 });
 
 test('refuses to add a replica that is too old, and adds it after an upgrade', async () => {
-  await bootstrap({ 1: atVersion2(), 2: atVersion2(), 3: atVersion2() });
+  await createGroup({ 1: atVersion2(), 2: atVersion2(), 3: atVersion2() });
   const hasVersion2 = (id: number) => group.replica(id).status().settings.applicationVersion === 2;
   await group.proposeCommands(1, 1);
   await until('the group runs version 2', () => [1, 2, 3].every(hasVersion2));
@@ -73,7 +73,7 @@ test('refuses to add a replica that is too old, and adds it after an upgrade', a
 });
 
 test("refuses a change after which no voter would have the group's release", async () => {
-  await bootstrap({ 1: withRelease('a'), 2: withRelease('a'), 3: withRelease('a') });
+  await createGroup({ 1: withRelease('a'), 2: withRelease('a'), 3: withRelease('a') });
   await group.proposeCommands(1, 1);
   group.overrides.set(4, withRelease('b'));
   await group.start(4);
@@ -91,7 +91,7 @@ test("refuses a change after which no voter would have the group's release", asy
 });
 
 test("a replica without the group's release can join only as an observer", async () => {
-  await bootstrap({ 1: withRelease('a'), 2: withRelease('a'), 3: withRelease('a') });
+  await createGroup({ 1: withRelease('a'), 2: withRelease('a'), 3: withRelease('a') });
   await group.proposeCommands(1, 1);
   group.overrides.set(4, withRelease('b'));
   await group.start(4);
@@ -108,7 +108,7 @@ test("a replica without the group's release can join only as an observer", async
 });
 
 test('a member that restarts without the layer stops, and can then be removed', async () => {
-  await bootstrap();
+  await createGroup();
   await restart(3, noLayers);
   await expectIncompatible(3, 'config-change layer');
   const { membership } = await group.layer(1).change({ remove: [3] }, { timeoutMs });
@@ -116,7 +116,7 @@ test('a member that restarts without the layer stops, and can then be removed', 
 });
 
 test('a replica without the layer stops when it joins', async () => {
-  await bootstrap({ 4: noLayers });
+  await createGroup({ 4: noLayers });
   // The replica judges only once every voter has answered it. Keep it silent until all of them know
   // of the change, or the leader could refuse the change before the last one admits the replica.
   const admittedAtMs = clock.nowMs() + 300;
@@ -127,7 +127,7 @@ test('a replica without the layer stops when it joins', async () => {
 });
 
 test('a rolling restart adds the layer, and changes are refused until it is done', async () => {
-  await bootstrap({ 1: noLayers, 2: noLayers, 3: noLayers });
+  await createGroup({ 1: noLayers, 2: noLayers, 3: noLayers });
   for (const id of [1, 2]) {
     await restart(id);
     await group.leader([1, 2, 3]);
@@ -147,7 +147,7 @@ test('a rolling restart adds the layer, and changes are refused until it is done
 });
 
 test('a member without the layer stops when it finds that it missed a change', async () => {
-  await bootstrap();
+  await createGroup();
   await group.stop(3);
   await group.layer(1).change({ cookie: 'changed' }, { timeoutMs: 3_000 });
   // With replica 2 down, replica 3 cannot tell from the members' layers that it needs this one.
@@ -160,7 +160,7 @@ test('a member without the layer stops when it finds that it missed a change', a
 test('a replica whose membersMax is below the size of its group says so', async () => {
   const limits = { membersMax: 2 };
   const problem = 'has 3 members, but membersMax is 2';
-  await bootstrap({ 4: { limits } });
+  await createGroup({ 4: { limits } });
   await group.start(4, [1]);
   await expect(
     group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs: 1_000 }),
@@ -173,7 +173,7 @@ test('a replica whose membersMax is below the size of its group says so', async 
 });
 
 test('a member that was down while the group outgrew its membersMax says so', async () => {
-  await bootstrap({ 3: { limits: { membersMax: 3 } } });
+  await createGroup({ 3: { limits: { membersMax: 3 } } });
   await group.stop(3);
   await group.start(4);
   await group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs: 3_000 });

@@ -31,7 +31,7 @@ async function createGroup(options?: GroupOptions): Promise<[number, number, num
     group.disks.set(id, disk);
     group.overrides.set(id, { log: memoryLog({ disk, scheduleWrite }) });
   }
-  await group.bootstrap([1, 2, 3]);
+  await group.createGroup([1, 2, 3]);
   const leader = await group.leader([1, 2, 3]);
   await group.proposeCommands(leader, 3);
   await wait(600); // Until the members have exchanged checksums, their status replies are large.

@@ -82,9 +82,9 @@ export class Group {
     return replica;
   }
 
-  async bootstrap(ids: readonly number[]): Promise<this> {
+  async createGroup(ids: readonly number[]): Promise<this> {
     await Promise.all(ids.map((id) => this.start(id)));
-    await this.replica(ids[0] as number).bootstrap(ids.map(memberAt));
+    await this.replica(ids[0] as number).createGroup(ids.map(memberAt));
     await this.leader(ids);
     return this;
   }

@@ -24,7 +24,7 @@ test('the next leader may pause just after the stop, while a new member is impat
     };
     group.overrides.set(id, { heap: heapOf(1_000), log: memoryLog({ scheduleWrite }) });
   }
-  await group.bootstrap([1, 2, 3]);
+  await group.createGroup([1, 2, 3]);
   pausedId = await group.leader([1, 2, 3]);
   await group.start(4);
   const leaders: number[] = [];

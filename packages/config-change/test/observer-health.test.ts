@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { Group, memberAt, until } from './group.ts';
 
 test('an observer can be stopped, and does not stand in for a voter', async () => {
-  const group = await new Group().bootstrap([1, 2]);
+  const group = await new Group().createGroup([1, 2]);
   onTestFinished(() => group.close());
   const observer = await group.start(3);
   await group.layer(1).change({ add: [{ ...memberAt(3), role: 'observer' }] });
@@ -18,7 +18,7 @@ test('an observer can be stopped, and does not stand in for a voter', async () =
 });
 
 test('an observer that does not keep up degrades the verdict', async () => {
-  const group = await new Group().bootstrap([1, 2]);
+  const group = await new Group().createGroup([1, 2]);
   onTestFinished(() => group.close());
   await group.start(3);
   await group.layer(1).change({ add: [{ ...memberAt(3), role: 'observer' }] });

@@ -41,7 +41,7 @@ async function startSlowly(id: number): Promise<void> {
 }
 
 test('a replica that became a voter without knowing it votes after a slow restart', async () => {
-  group = await new Group().bootstrap([1, 2, 3]);
+  group = await new Group().createGroup([1, 2, 3]);
   await group.proposeCommands(1, 3);
   await group.start(4, [1, 2, 3]);
   void group

@@ -152,10 +152,10 @@ export interface EngineCalls {
   transferBeforeClose(): Promise<TransferOutcome>;
   /** Executes and records the last decided slots. Takes at most two heartbeat intervals. */
   prepareToClose(): Promise<void>;
-  bootstrap(
+  createGroup(
     members: readonly PeerAddress[],
     timeoutMs: number,
-  ): Promise<'bootstrapped' | 'already-bootstrapped'>;
+  ): Promise<'created' | 'already-exists'>;
   /** Sets the user-defined values that future 1a, heartbeat and 2b messages carry. */
   setUserData(values: Partial<UserData>): Promise<void>;
   setMetadata(metadata: Uint8Array | undefined): Promise<void>;

@@ -21,7 +21,7 @@ test('without a leader, commands and reads time out with RSL_NOT_LEADER', async 
 });
 
 test('a timeout after a command was proposed reports an unknown outcome', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   const leader = await cluster.leader();
   await leader.barrier('linearizable'); // Commands wait for the first slot, which sets the limits.
   for (const id of cluster.ids) if (id !== leader.id) await cluster.stop(id);
@@ -43,7 +43,7 @@ test('an AbortSignal rejects unsent commands and reads with RSL_ABORTED', async 
 });
 
 test('a call that would overflow the queue is rejected whole, and a smaller one fits', async () => {
-  cluster = await new Cluster({ limits: { pendingCommandsMax: 4 } }).bootstrap();
+  cluster = await new Cluster({ limits: { pendingCommandsMax: 4 } }).createGroup();
   const replica = cluster.replica(1);
   const fiveCommands = Array.from({ length: 5 }, (_, i) => `command ${i}`);
   await expect(proposeAll(replica, fiveCommands)).rejects.toMatchObject({ code: 'RSL_OVERLOADED' });
@@ -55,7 +55,7 @@ test.each(['pendingCommandsMax', 'pendingReadsMax'])(
   async (limit) => {
     const lines: object[] = [];
     const logger: Logger = { ...silentLogger, warn: (fields) => void lines.push(fields) };
-    cluster = await new Cluster({ limits: { [limit]: 1 }, logger }).bootstrap();
+    cluster = await new Cluster({ limits: { [limit]: 1 }, logger }).createGroup();
     const replica = await cluster.follower();
     const call = (): Promise<unknown> =>
       limit === 'pendingReadsMax' ? replica.barrier('linearizable') : replica.propose(bytesOf('a'));
@@ -66,14 +66,14 @@ test.each(['pendingCommandsMax', 'pendingReadsMax'])(
 );
 
 test('a command larger than commandBytesMax is rejected', async () => {
-  cluster = await new Cluster({ limits: { commandBytesMax: 8 } }).bootstrap();
+  cluster = await new Cluster({ limits: { commandBytesMax: 8 } }).createGroup();
   const call = cluster.replica(1).propose(bytesOf('nine byte'));
   await expect(call).rejects.toMatchObject({ code: 'RSL_COMMAND_TOO_LARGE' });
   expect(textOf(await cluster.replica(1).propose(bytesOf('eight by')))).toMatch(/^\d+\.0$/);
 });
 
 test('a command of the maximum size succeeds on every replica', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   const large = new Uint8Array(1024 * 1024).fill(65);
   for (const id of cluster.ids) expect(await cluster.replica(id).propose(large)).toBeDefined();
 });
@@ -120,7 +120,7 @@ test.each([
     };
     return instance;
   };
-  cluster = await new Cluster({ machine, logger }).bootstrap();
+  cluster = await new Cluster({ machine, logger }).createGroup();
   const healthy = cluster.replica(2) as unknown as Replica<Invocation, number>;
   let isStopped = false;
   cluster.replica(1).on('stopped', () => void (isStopped = true));
@@ -133,14 +133,14 @@ test.each([
 
 test('a state machine that returns too few results stops its replica', async () => {
   const machine = () => ({ execute() {}, save: () => [], async load() {} });
-  cluster = await new Cluster({ replicas: 1, machine }).bootstrap();
+  cluster = await new Cluster({ replicas: 1, machine }).createGroup();
   const call = cluster.replica(1).propose(bytesOf('a'));
   await expect(call).rejects.toMatchObject({ code: 'RSL_OUTCOME_UNKNOWN' });
   expect(cluster.replica(1).status().reason?.code).toBe('RSL_STATE_MACHINE_FAILED');
 });
 
 test('a failed write stops the replica, and the others continue (S4)', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   const leader = await cluster.leader();
   const disk = cluster.disks.get(leader.id);
   if (disk !== undefined) {

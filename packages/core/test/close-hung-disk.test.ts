@@ -29,7 +29,7 @@ test.each([
     replicas: 1,
     layers: () => (isSaving ? [savingLayer] : []),
     timings: { diskStallMsMax: 4_000 },
-  }).bootstrap();
+  }).createGroup();
   onTestFinished(async () => {
     clusterMode.useWorker = false;
     await cluster.close();

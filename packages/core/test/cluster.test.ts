@@ -1,4 +1,4 @@
-/** End-to-end tests of replication, failover, catch-up and bootstrap. */
+/** End-to-end tests of replication, failover, catch-up and group creation. */
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, Cluster, peerAddressOf, proposeAll, textOf, until } from './cluster.ts';
 
@@ -9,7 +9,7 @@ afterEach(async () => {
 });
 
 test('every replica accepts commands, and all reach the same state', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   const results = new Set<string>();
   for (const id of [1, 2, 3]) {
     results.add(textOf(await cluster.replica(id).propose(bytesOf(`command ${id}`))));
@@ -20,7 +20,7 @@ test('every replica accepts commands, and all reach the same state', async () =>
 });
 
 test('the commands of one proposeMany execute in order across batches', async () => {
-  cluster = await new Cluster({ limits: { batchCommandsMax: 7 } }).bootstrap();
+  cluster = await new Cluster({ limits: { batchCommandsMax: 7 } }).createGroup();
   const follower = await cluster.follower();
   const commands = Array.from({ length: 100 }, (_, i) => `command ${i}`);
   const positions = (await proposeAll(follower, commands)).map((text) =>
@@ -31,7 +31,7 @@ test('the commands of one proposeMany execute in order across batches', async ()
 });
 
 test('the group survives the loss of its leader, which catches up after a restart', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   const leader = await cluster.leader();
   await proposeAll(leader, ['a', 'b', 'c']);
   await cluster.stop(leader.id);
@@ -46,7 +46,7 @@ test('the group survives the loss of its leader, which catches up after a restar
 test('commands pending on a follower survive a leader change', async () => {
   // The follower resends a command only after the first batch of the next leader has executed,
   // which proves that the earlier attempt never will.
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   const leader = await cluster.leader();
   const follower = await cluster.follower();
   const pending = Promise.all(
@@ -60,7 +60,7 @@ test('commands pending on a follower survive a leader change', async () => {
 test('a restarted follower catches up from the logs of its peers', async () => {
   cluster = await new Cluster({
     limits: { cacheBytesMax: 4_096, replyValueBytesMax: 2_048 },
-  }).bootstrap();
+  }).createGroup();
   const follower = await cluster.follower();
   await cluster.stop(follower.id);
   const leader = await cluster.leader();
@@ -75,14 +75,14 @@ test('a restarted follower catches up from the logs of its peers', async () => {
 });
 
 test('the group recovers after all of its replicas restart', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   await proposeAll(cluster.replica(1), ['a', 'b', 'c']);
   for (const id of cluster.ids) await cluster.replica(id).barrier('linearizable');
   const digest = cluster.digest(1);
   await Promise.all(cluster.ids.map((id) => cluster.stop(id)));
   await Promise.all(cluster.ids.map((id) => cluster.start(id)));
   await cluster.leader();
-  await expect(cluster.replica(2).bootstrap(cluster.members)).rejects.toThrow('only once');
+  await expect(cluster.replica(2).createGroup(cluster.members)).rejects.toThrow('only once');
   await cluster.replica(2).barrier('linearizable');
   expect(cluster.replicas.size).toBe(3);
   expect(cluster.digest(2)).not.toBe(0);
@@ -90,13 +90,13 @@ test('the group recovers after all of its replicas restart', async () => {
 });
 
 test('a single-replica group serves commands and reads', async () => {
-  cluster = await new Cluster({ replicas: 1 }).bootstrap();
+  cluster = await new Cluster({ replicas: 1 }).createGroup();
   expect(await proposeAll(cluster.replica(1), ['a', 'b'])).toHaveLength(2);
   expect(await cluster.replica(1).barrier('linearizable')).toBeGreaterThan(0);
 });
 
 test('a member that lost its store replicates but does not vote (S2)', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   const follower = await cluster.follower();
   await proposeAll(await cluster.leader(), ['a', 'b']);
   await cluster.stop(follower.id);
@@ -114,26 +114,26 @@ test('a member that lost its store replicates but does not vote (S2)', async () 
   expect(nonVoter.status().state).toBe('non-voter');
 });
 
-test('a group is bootstrapped only once, and only when all members are up (S10)', async () => {
+test('a group is created only once, and only when all members are up (S10)', async () => {
   cluster = new Cluster();
   await cluster.start(1);
   await cluster.start(2);
-  const early = cluster.replica(1).bootstrap(cluster.members, { timeoutMs: 300 });
-  await expect(early).rejects.toMatchObject({ code: 'RSL_BOOTSTRAP_INCOMPLETE' });
+  const early = cluster.replica(1).createGroup(cluster.members, { timeoutMs: 300 });
+  await expect(early).rejects.toMatchObject({ code: 'RSL_CREATION_INCOMPLETE' });
   expect(cluster.replica(1).status().state).toBe('waiting');
   await cluster.start(3);
-  expect(await cluster.replica(1).bootstrap(cluster.members)).toBe('bootstrapped');
+  expect(await cluster.replica(1).createGroup(cluster.members)).toBe('created');
   await cluster.leader();
-  expect(await cluster.replica(3).bootstrap(cluster.members)).toBe('already-bootstrapped');
-  const conflicting = cluster.replica(2).bootstrap([peerAddressOf(1), peerAddressOf(2)]);
-  await expect(conflicting).rejects.toMatchObject({ code: 'RSL_ALREADY_BOOTSTRAPPED' });
+  expect(await cluster.replica(3).createGroup(cluster.members)).toBe('already-exists');
+  const conflicting = cluster.replica(2).createGroup([peerAddressOf(1), peerAddressOf(2)]);
+  await expect(conflicting).rejects.toMatchObject({ code: 'RSL_GROUP_EXISTS' });
 });
 
-test('concurrent bootstraps with overlapping members cannot both succeed (S10)', async () => {
+test('concurrent creations with overlapping members cannot both succeed (S10)', async () => {
   cluster = new Cluster({ replicas: 4 });
   await Promise.all(cluster.ids.map((id) => cluster.start(id)));
-  const first = cluster.replica(1).bootstrap([1, 2, 3].map(peerAddressOf), { timeoutMs: 3_000 });
-  const second = cluster.replica(4).bootstrap([2, 3, 4].map(peerAddressOf), { timeoutMs: 3_000 });
+  const first = cluster.replica(1).createGroup([1, 2, 3].map(peerAddressOf), { timeoutMs: 3_000 });
+  const second = cluster.replica(4).createGroup([2, 3, 4].map(peerAddressOf), { timeoutMs: 3_000 });
   const outcomes = await Promise.allSettled([first, second]);
   expect(outcomes.filter(({ status }) => status === 'fulfilled').length).toBeLessThanOrEqual(1);
 });
@@ -142,7 +142,7 @@ test('elects a leader even if a 1b is larger than the send queue', async () => {
   const KiB = 1_024;
   const commandBytesMax = 16 * KiB;
   const limits = { commandBytesMax, batchBytesMax: 16 * KiB, replyValueBytesMax: 16 * KiB };
-  cluster = await new Cluster({ limits }).bootstrap();
+  cluster = await new Cluster({ limits }).createGroup();
   const leader = await cluster.leader();
   const follower = await cluster.follower();
   const recordCount = (): number => cluster.disks.get(follower.id)?.records.length ?? 0;

@@ -157,9 +157,9 @@ export class Cluster {
     });
   }
 
-  async bootstrap(): Promise<this> {
+  async createGroup(): Promise<this> {
     await Promise.all(this.ids.map((id) => this.start(id)));
-    await this.replica(1).bootstrap(this.members);
+    await this.replica(1).createGroup(this.members);
     await this.leader();
     return this;
   }

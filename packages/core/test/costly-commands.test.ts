@@ -30,7 +30,7 @@ async function start(limits = {}) {
     save: () => [],
     load: async () => {},
   });
-  const group = (cluster = await new Cluster({ limits, machine }).bootstrap());
+  const group = (cluster = await new Cluster({ limits, machine }).createGroup());
   const [leader, follower] = [await group.leader(), await group.follower()];
   const maxOf = (key: 'commands' | 'costly') => Math.max(...slots.map((slot) => slot[key]));
   return { follower, group, leader, maxOf, slots, slowIds };

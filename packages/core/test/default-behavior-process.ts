@@ -24,7 +24,7 @@ const replica = await startReplica({
 await serveClients(replica, { listen: new MemoryClientNetwork().listener('clients') });
 if (scenario === 'handled') replica.on('error', ({ code }) => console.log(code));
 const leading = once(replica, 'leading');
-await replica.bootstrap([{ id: 1, addresses: { memory: 'nowhere' } }]);
+await replica.createGroup([{ id: 1, addresses: { memory: 'nowhere' } }]);
 await leading;
 for (let i = 0; scenario === 'closed-stderr' && i < 4; i += 1) {
   stderrLogger.warn({}, 'first');

@@ -23,7 +23,7 @@ test.each([false, true])('publishes the life of a replica (worker: %s)', async (
   const leadership = record('rsl:leadership');
   const memberships = record('rsl:membership');
   const stops = record('rsl:stop');
-  const replica = (await new Cluster({ replicas: 1 }).bootstrap()).replica(1);
+  const replica = (await new Cluster({ replicas: 1 }).createGroup()).replica(1);
   const command = Object.assign(bytesOf('a'), { name: 'deposit' });
   const result = await replica.propose(command);
   const slot = await replica.barrier('linearizable');
@@ -49,7 +49,7 @@ test('publishes an alarm when the first side raises it and when the last side en
 
 test('traces the calls of a client once, in the client', async () => {
   clusterMode.useWorker = false;
-  const cluster = await new Cluster({ clientNetwork: new MemoryClientNetwork() }).bootstrap();
+  const cluster = await new Cluster({ clientNetwork: new MemoryClientNetwork() }).createGroup();
   onTestFinished(() => cluster.close());
   const commands = record('tracing:rsl:command:asyncEnd');
   const reads = record('tracing:rsl:read:asyncEnd');
@@ -68,11 +68,11 @@ test.each([false, true])(
   async (useWorker) => {
     clusterMode.useWorker = useWorker;
     const messages = record('rsl:alarm');
-    const cluster = await new Cluster({ replicas: 2 }).bootstrap();
+    const cluster = await new Cluster({ replicas: 2 }).createGroup();
     onTestFinished(() => cluster.close());
     await Promise.all([cluster.stop(1), cluster.stop(2)]);
     cluster.disks.delete(1);
-    await (await cluster.start(1, /* peers */ [])).bootstrap([peerAddressOf(1)]);
+    await (await cluster.start(1, /* peers */ [])).createGroup([peerAddressOf(1)]);
     await cluster.start(2);
     await until('the alarm', () => messages.length === 1);
     // To the group that replica 1 has created, replica 2 is a stranger, which cannot raise alarms.
@@ -87,9 +87,9 @@ test.each([false, true])(
 test('two groups with the same name and member IDs raise an alarm on both sides', async () => {
   // Each replica takes the other for a member with a new disk, so neither sends a refusal.
   clusterMode.useWorker = false;
-  const other = await new Cluster({ replicas: 2 }).bootstrap();
+  const other = await new Cluster({ replicas: 2 }).createGroup();
   await other.close();
-  const cluster = await new Cluster({ replicas: 2 }).bootstrap();
+  const cluster = await new Cluster({ replicas: 2 }).createGroup();
   onTestFinished(() => cluster.close());
   await cluster.stop(2);
   cluster.disks.set(2, other.disks.get(2) ?? expect.unreachable());

@@ -1,4 +1,4 @@
-/** Tests `Symbol.asyncDispose`, which `await using` calls, and aborting `bootstrap`. */
+/** Tests `Symbol.asyncDispose`, which `await using` calls, and aborting `createGroup`. */
 import { openRuntime, startReplica } from '@rsl/core';
 import {
   DigestMachine,
@@ -17,7 +17,7 @@ function createCluster(replicas: number): Cluster {
 }
 
 test('disposing of a session ends it, and leaves its replica running', async () => {
-  const replica = (await createCluster(1).bootstrap()).replica(1);
+  const replica = (await createCluster(1).createGroup()).replica(1);
   const session = await replica.openSession();
   await session[Symbol.asyncDispose]();
   expect(session.ended.aborted).toBe(true);
@@ -28,7 +28,7 @@ test('disposing of a session ends it, and leaves its replica running', async () 
 });
 
 test('disposing of a client or of its server closes the connection', async () => {
-  const cluster = await createCluster(1).bootstrap();
+  const cluster = await createCluster(1).createGroup();
   const server = cluster.servers.get(1);
   const [first, second] = [cluster.client(), cluster.client()];
   onTestFinished(() => second.close());
@@ -51,15 +51,15 @@ test('disposing of a runtime stops its replicas', async () => {
   await expect(startReplica(options)).rejects.toMatchObject({ code: 'RSL_CLOSED' });
 });
 
-test('an aborted bootstrap may still create the group, unless it had not begun', async () => {
+test('an aborted createGroup may still create the group, unless it had not begun', async () => {
   const cluster = createCluster(2);
   const replica = await cluster.start(1);
   const alone = cluster.members.slice(0, 1);
-  await expect(replica.bootstrap(alone, { signal: AbortSignal.abort() })).rejects.toMatchObject({
+  await expect(replica.createGroup(alone, { signal: AbortSignal.abort() })).rejects.toMatchObject({
     code: 'RSL_ABORTED',
   });
   const controller = new AbortController();
-  const outcome = replica.bootstrap(cluster.members, { signal: controller.signal });
+  const outcome = replica.createGroup(cluster.members, { signal: controller.signal });
   controller.abort('enough');
   await expect(outcome).rejects.toMatchObject({ code: 'RSL_OUTCOME_UNKNOWN', cause: 'enough' });
   await cluster.start(2);

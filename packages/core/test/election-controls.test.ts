@@ -10,7 +10,7 @@ afterEach(() => cluster.close());
 async function start(options: ClusterOptions = {}): Promise<void> {
   cluster = new Cluster(options);
   await Promise.all(cluster.ids.map((id) => cluster.start(id)));
-  await cluster.replica(1).bootstrap(cluster.members);
+  await cluster.replica(1).createGroup(cluster.members);
   terms = [];
   for (const replica of cluster.replicas.values())
     replica.on('leading', () => terms.push(replica.id));

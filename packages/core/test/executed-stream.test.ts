@@ -35,7 +35,7 @@ const errorCodeOf = (promise: Promise<unknown>): Promise<string> =>
 const firstItemOf = (stream: AsyncIterable<ExecutedSlot>) => stream[Symbol.asyncIterator]().next();
 
 test('every replica streams the same slots, once each and in order', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   const names = Array.from({ length: 200 }, (_, i) => `command ${i}`);
   const live = read(cluster.replica(2).executed({ from: 1 }), names.length);
   for (const name of names) await cluster.replica(1 + (name.length % 3)).propose(bytesOf(name));
@@ -49,7 +49,7 @@ test('every replica streams the same slots, once each and in order', async () =>
 });
 
 test('a consumer can resume at the next slot on another replica', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   const names = Array.from({ length: 60 }, (_, i) => `command ${i}`);
   const done = proposeAll(cluster.replica(1), names);
   const texts: string[] = [];
@@ -64,7 +64,7 @@ test('a consumer can resume at the next slot on another replica', async () => {
 });
 
 test('streams a resent session command once, and omits session control commands', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   const replica = cluster.replica(1);
   const session = await replica.relay.open(5_000);
   const send = (firstSequence: number, ...texts: string[]): Promise<void> =>
@@ -87,7 +87,7 @@ test('streams a resent session command once, and omits session control commands'
 });
 
 test('streams a skipped slot without its commands', async () => {
-  cluster = await new Cluster({ replicas: 1 }).bootstrap();
+  cluster = await new Cluster({ replicas: 1 }).createGroup();
   const slot = Number(textOf(await cluster.replica(1).propose(bytesOf('poison'))).split('.')[0]);
   await cluster.stop(1);
   cluster.skip = [slot];
@@ -99,7 +99,7 @@ test('streams a skipped slot without its commands', async () => {
 });
 
 test('each slot carries the replicated time, which never decreases', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   await proposeAll(cluster.replica(1), ['a', 'b', 'c']);
   const times: number[] = [];
   for await (const { commands, timeMs } of cluster.replica(1).executed({ from: 1 })) {
@@ -111,7 +111,7 @@ test('each slot carries the replicated time, which never decreases', async () =>
 });
 
 test('a stream that falls behind fails with the oldest slot that is still retained', async () => {
-  cluster = await new Cluster({ limits: { streamBytesMax: 4_096 } }).bootstrap();
+  cluster = await new Cluster({ limits: { streamBytesMax: 4_096 } }).createGroup();
   const replica = cluster.replica(1);
   const stream = replica.executed({ from: 1 })[Symbol.asyncIterator]();
   expect((await stream.next()).value).toMatchObject({ slot: 1 });
@@ -133,7 +133,7 @@ test('a stream that falls behind fails with the oldest slot that is still retain
 });
 
 test('a slow consumer does not block the replica', async () => {
-  cluster = await new Cluster({ limits: { streamBytesMax: 4_096 } }).bootstrap();
+  cluster = await new Cluster({ limits: { streamBytesMax: 4_096 } }).createGroup();
   const replica = cluster.replica(1);
   const slow = replica.executed({ from: 1 })[Symbol.asyncIterator]();
   await slow.next();
@@ -147,7 +147,7 @@ test('a slow consumer does not block the replica', async () => {
 
 test('a stream yields to the event loop while it reads a backlog', async () => {
   // Delivering all retained slots in microtasks would keep the replica from voting.
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   const replica = cluster.replica(1);
   const command = new Uint8Array(100_000);
   await Promise.all(Array.from({ length: 20 }, () => replica.propose(command)));
@@ -168,7 +168,7 @@ test('a stream yields to the event loop while it reads a backlog', async () => {
 });
 
 test('a waiting stream fails on an abort, and ends when the replica closes', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   const replica = cluster.replica(1);
   const controller = new AbortController();
   const [aborted, closed] = [
@@ -209,7 +209,7 @@ async function startSingleReplica<C, R>(
   const [group, self, log] = ['alone', 1, memoryLog({ disk })];
   const replica = await startReplica<C, R>({ group, self, stateMachine, log, transport, clock });
   if (replica.status().configuration === 0)
-    await replica.bootstrap([{ id: 1, addresses: { memory: 'memory:1' } }]);
+    await replica.createGroup([{ id: 1, addresses: { memory: 'memory:1' } }]);
   return replica;
 }
 

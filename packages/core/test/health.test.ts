@@ -7,7 +7,7 @@ let cluster: Cluster;
 afterEach(() => cluster.close());
 
 async function start(options: ClusterOptions = {}) {
-  cluster = await new Cluster(options).bootstrap();
+  cluster = await new Cluster(options).createGroup();
   const leader = await cluster.leader();
   const [first, second] = cluster.ids.filter((id) => id !== leader.id) as [number, number];
   await until('good health', () => leader.status().health.kind === 'healthy');

@@ -62,7 +62,7 @@ async function startGroup() {
     clientNetwork: new MemoryClientNetwork(),
   });
   onTestFinished(() => cluster.close());
-  await cluster.bootstrap();
+  await cluster.createGroup();
   const leader = cluster.replica(1);
   await leader.campaign();
   const untilAlarms = (...members: number[]) =>

@@ -17,7 +17,7 @@ async function startCluster(): Promise<void> {
     applications.set(id, application);
     return [createGossipLayer(application)];
   };
-  cluster = await new Cluster({ layers }).bootstrap();
+  cluster = await new Cluster({ layers }).createGroup();
 }
 
 const layerOf = (id: number): GossipApplicationLayer =>

@@ -38,7 +38,7 @@ async function startRecordedCluster(): Promise<Map<number, Recording>> {
   cluster = new Cluster();
   const recordings = new Map<number, Recording>();
   for (const id of cluster.ids) recordings.set(id, recordEvents(await cluster.start(id)));
-  await cluster.replica(1).bootstrap(cluster.members);
+  await cluster.replica(1).createGroup(cluster.members);
   return recordings;
 }
 

@@ -10,7 +10,7 @@ afterEach(async () => {
 
 /** Commits two commands, stops the replica, and loses the records from its last vote on. */
 async function loseTail({ keepsVote }: { readonly keepsVote: boolean }): Promise<void> {
-  cluster = await new Cluster({ replicas: 1 }).bootstrap();
+  cluster = await new Cluster({ replicas: 1 }).createGroup();
   await proposeAll(cluster.replica(1), ['a']);
   await proposeAll(cluster.replica(1), ['b']);
   await cluster.stop(1);

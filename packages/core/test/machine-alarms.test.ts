@@ -7,7 +7,7 @@ import { bytesOf, Cluster, clusterMode, type ClusterOptions, until } from './clu
 async function startCluster(options: ClusterOptions): Promise<Cluster> {
   const cluster = new Cluster({ replicas: 1, ...options });
   onTestFinished(() => cluster.close());
-  return cluster.bootstrap();
+  return cluster.createGroup();
 }
 
 /** The command `kind:message` replaces the alarms with that one, and `clear` with none. */

@@ -38,7 +38,7 @@ test('an ApplicationError fails and undoes its command, and the replicas continu
       },
     },
   });
-  cluster = await new Cluster({ machine: () => account.create() }).bootstrap();
+  cluster = await new Cluster({ machine: () => account.create() }).createGroup();
   const withdraw = (id: number, args: number) => replicaOf(id).propose({ name: 'withdraw', args });
   expect(await withdraw(1, 4)).toBe(6);
   const error = await withdraw(2, 9).catch((thrown: unknown) => thrown);
@@ -91,7 +91,7 @@ test('a command gets its slot and its offset, in which failed commands count', a
       },
     },
   });
-  cluster = await new Cluster({ replicas: 1, machine: () => machine.create() }).bootstrap();
+  cluster = await new Cluster({ replicas: 1, machine: () => machine.create() }).createGroup();
   const call = (name: string) =>
     replicaOf(1)
       .propose({ name })
@@ -108,7 +108,7 @@ test('calls execute and endSlot for every slot, even an empty one', async () => 
     calls.push(`execute ${slot}: ${commands.length}`),
   );
   machine.endSlot = ({ slot }) => void calls.push(`end ${slot}`);
-  cluster = await new Cluster({ replicas: 1, machine: () => machine }).bootstrap();
+  cluster = await new Cluster({ replicas: 1, machine: () => machine }).createGroup();
   await cluster.replica(1).propose(Uint8Array.of(1));
   const slot = replicaOf(1).executedThrough;
   // The slot that opens a session has no commands for the machine.
@@ -148,7 +148,7 @@ test.each(['inline', 'thread'])(
     cluster = await new Cluster({
       replicas: 1,
       machine: () => machine.create({ store }),
-    }).bootstrap();
+    }).createGroup();
     await replicaOf(1).propose({ name: 'succeed' });
     const slot = replicaOf(1).executedThrough;
     await expect(replicaOf(1).propose({ name: 'write' })).rejects.toMatchObject({
@@ -205,7 +205,7 @@ test('a persistent machine reports its slot in open, so nothing executes twice',
   cluster = await new Cluster({
     replicas: 1,
     machine: () => machine.create({ store }),
-  }).bootstrap();
+  }).createGroup();
   const append = (args: string) => replicaOf(1).propose({ name: 'append', args });
   await append('a');
   await append('b');

@@ -46,7 +46,7 @@ test.each([false, true])(
     const group = (cluster = new Cluster({ machine, heap: (id) => heapOf(id * 64 * MiB) }));
     await Promise.all(group.ids.map((id) => group.start(id)));
     const first = group.ids.map((id) => proposeAll(group.replica(id), ['a']));
-    await group.replica(1).bootstrap(group.members);
+    await group.replica(1).createGroup(group.members);
     expect((await Promise.all(first)).flat().map(Number)).toEqual([32 * MiB, 32 * MiB, 32 * MiB]);
     const offers = (await group.leader()).status().members.map((m) => m.memoryBytesMax);
     expect(offers).toEqual([2 ** 32, 32 * MiB, 48 * MiB]);
@@ -56,7 +56,7 @@ test.each([false, true])(
 test('the limit falls at once, and rises only while all members are connected', async () => {
   const offers = [0, 8 * MiB, 4 * MiB, 8 * MiB];
   const group = (cluster = new Cluster({ machine: (id) => createMachine(offers[id]) }));
-  await group.bootstrap();
+  await group.createGroup();
   const untilLimit = (bytes: number) =>
     until('the limit', () => group.replica(1).status().settings.memoryBytesMax === bytes);
   const restart = async (id: number, bytes: number) => {
@@ -76,7 +76,7 @@ test('the limit falls at once, and rises only while all members are connected', 
 
 test("a slot's large results beyond the limit are lost, but its small ones are not", async () => {
   const group = (cluster = new Cluster({ replicas: 1, machine: () => createMachine(MiB) }));
-  await group.bootstrap();
+  await group.createGroup();
   const results = await proposeAll(group.replica(1), [...Array<string>(10).fill('large'), 'a']);
   const expected = [...Array<string>(8).fill(''), 'RSL_RESULT_GONE', 'RSL_RESULT_GONE', `${MiB}`];
   expect(results.map((text) => text.trim())).toEqual(expected);
@@ -90,7 +90,7 @@ test("a slot's exceptions beyond the limit lose their causes, and still fail", a
   }
   const machine = () => ({ ...createMachine(MiB), execute: fail });
   const group = (cluster = new Cluster({ replicas: 1, machine }));
-  await group.bootstrap();
+  await group.createGroup();
   const errors: Error[] = [];
   const commands = Array.from({ length: 10 }, () => Buffer.of(1));
   group.replica(1).proposeMany(commands, { result() {}, error: (_, e) => void errors.push(e) });
@@ -111,7 +111,7 @@ test('groups that share a heap share its room for sessions', () => {
 test('groups that share a heap share its room for results', async () => {
   const heap = heapOf(128 * MiB);
   const group = (cluster = new Cluster({ replicas: 1, heap: () => heap }));
-  await group.bootstrap();
+  await group.createGroup();
   const tables = Array.from({ length: 10 }, () => new SessionTable());
   const modestSessions = tables.map((table) => {
     SharedHeap.of(heap).sessionTables.add(table);

@@ -23,7 +23,7 @@ const countsOf = (metrics: ReplicaMetrics): Record<string, number> =>
   Object.fromEntries(names.map((name) => [name, (metrics[name] as Distribution).count]));
 
 test('reports latencies and batch sizes, and clears them on reset', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   const leader = await cluster.leader();
   const follower = await cluster.follower();
   await leader.barrier('linearizable');
@@ -66,7 +66,7 @@ test('logs a warning with the slot when the state machine is slow', async () => 
     new DigestMachine(({ commands }) => {
       if (commands.length > 0) clock.block(60);
     });
-  cluster = await new Cluster({ replicas: 1, machine, logger }).bootstrap();
+  cluster = await new Cluster({ replicas: 1, machine, logger }).createGroup();
   await cluster.replica(1).propose(bytesOf('a'));
   const { executedThrough: slot, counters } = cluster.replica(1).status();
   expect(warnings).toContainEqual(
@@ -77,7 +77,7 @@ test('logs a warning with the slot when the state machine is slow', async () => 
 });
 
 test('measures log reads, both at startup and when a peer catches up', async () => {
-  cluster = await new Cluster({ limits: { cacheBytesMax: 1 } }).bootstrap();
+  cluster = await new Cluster({ limits: { cacheBytesMax: 1 } }).createGroup();
   const [leader, { id }] = [await cluster.leader(), await cluster.follower()];
   const bytesReadBy = (replica: Replica): number => {
     const { count, mean } = replica.metrics().logReadBytes;
@@ -107,7 +107,7 @@ test('measures log reads, both at startup and when a peer catches up', async () 
 test('warns once about commands that are close to their size limit', async () => {
   const warnings: object[] = [];
   const logger: Logger = { ...silentLogger, warn: (fields) => void warnings.push(fields) };
-  cluster = await new Cluster({ logger, limits: { commandBytesMax: 1_000 } }).bootstrap();
+  cluster = await new Cluster({ logger, limits: { commandBytesMax: 1_000 } }).createGroup();
   const leader = await cluster.leader();
   for (const bytes of [799, 800, 1_000]) await leader.propose(new Uint8Array(bytes));
   expect(warnings).toMatchObject([{ large: 'command', bytes: 800, bytesMax: 1_000 }]);

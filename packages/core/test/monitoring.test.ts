@@ -7,7 +7,7 @@ let cluster: Cluster;
 beforeEach(async () => {
   cluster = new Cluster({ timings: { quiesceAfterMs: 5_000 } });
   await Promise.all(cluster.ids.map((id) => cluster.start(id)));
-  await cluster.replica(1).bootstrap(cluster.members);
+  await cluster.replica(1).createGroup(cluster.members);
   await cluster.leader();
 });
 afterEach(() => cluster.close());

@@ -7,11 +7,11 @@ const timings = { quiesceAfterMs: 300 };
 const isAllQuiescent = (cluster: Cluster): boolean =>
   [...cluster.replicas.values()].every((replica) => replica.status().isQuiescent);
 
-/** Bootstraps a cluster and waits until every replica is quiescent. */
+/** Creates a group and waits until every replica is quiescent. */
 async function startQuiescentCluster(
   options: ConstructorParameters<typeof Cluster>[0] = {},
 ): Promise<Cluster> {
-  const cluster = await new Cluster({ timings, ...options }).bootstrap();
+  const cluster = await new Cluster({ timings, ...options }).createGroup();
   await until('quiescence', () => isAllQuiescent(cluster));
   return cluster;
 }
@@ -77,7 +77,7 @@ test('a state machine timer fires while the group is quiescent', async () => {
     Object.assign(new DigestMachine(({ timeMs }) => void batchTimesMs.push(timeMs)), {
       wakeAtMs: () => timer.atMs,
     });
-  const cluster = await new Cluster({ timings, machine }).bootstrap();
+  const cluster = await new Cluster({ timings, machine }).createGroup();
   timer.atMs = clock.wallMs() + 1_500;
   const leader = await cluster.leader();
   await leader.propose(bytesOf('x'));

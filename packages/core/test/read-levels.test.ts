@@ -15,7 +15,7 @@ async function proposeForSlot(text: string, id: number): Promise<number> {
 }
 
 test('atLeast provides read-your-writes on every replica (Q3)', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   for (const [i, id] of cluster.ids.entries()) {
     const slot = await proposeForSlot(`command ${i}`, id);
     for (const otherId of cluster.ids) {
@@ -30,7 +30,7 @@ test('atLeast provides read-your-writes on every replica (Q3)', async () => {
 });
 
 test('atLeast needs no leader or quorum for a slot that is already executed', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   const slot = await proposeForSlot('a', 1);
   const follower = await cluster.follower();
   await follower.barrier({ atLeast: slot });
@@ -41,7 +41,7 @@ test('atLeast needs no leader or quorum for a slot that is already executed', as
 });
 
 test('atLeast waits until a lagging replica has caught up', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   const lagging = await cluster.follower();
   cluster.shouldDeliver = (_, to) => to !== lagging.id;
   const otherId = cluster.ids.find((id) => id !== lagging.id) as number;
@@ -58,7 +58,7 @@ test('atLeast waits until a lagging replica has caught up', async () => {
 });
 
 test('a non-voter serves atLeast reads (S2)', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   const slot = await proposeForSlot('a', 1);
   const id = (await cluster.follower()).id;
   await cluster.stop(id);
@@ -89,7 +89,7 @@ test('atLeast rejects an invalid slot, and any slot after close', async () => {
 });
 
 test('with leases, reads reflect acknowledged commands across a leader change', async () => {
-  cluster = await new Cluster({ lease: { durationMs: 250, drift: 0.001 } }).bootstrap();
+  cluster = await new Cluster({ lease: { durationMs: 250, drift: 0.001 } }).createGroup();
   for (let round = 0; round < 2; round += 1) {
     const running = [...cluster.replicas.keys()];
     for (const id of running) {
@@ -103,7 +103,7 @@ test('with leases, reads reflect acknowledged commands across a leader change', 
 });
 
 test('a follower persists the duration of the lease that it grants (Q2)', async () => {
-  cluster = await new Cluster({ lease: { durationMs: 250, drift: 0.001 } }).bootstrap();
+  cluster = await new Cluster({ lease: { durationMs: 250, drift: 0.001 } }).createGroup();
   const { id } = await cluster.follower();
   await until('the lease record', () => cluster.disks.get(id)?.leaseMs === 250);
 });

@@ -1,4 +1,4 @@
-/** End-to-end regression tests for edge cases in restart, bootstrap and reads. */
+/** End-to-end regression tests for edge cases in restart, group creation and reads. */
 import { getEventListeners } from 'node:events';
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
 import { afterEach, expect, test } from 'vitest';
@@ -39,7 +39,7 @@ class PersistentMachine implements StateMachine {
 test('a state machine that is ahead of the decided-through record repeats nothing', async () => {
   // That record is written only periodically, so a persistent state machine can be ahead of it.
   const machine = new PersistentMachine();
-  cluster = await new Cluster({ replicas: 1, machine: () => machine }).bootstrap();
+  cluster = await new Cluster({ replicas: 1, machine: () => machine }).createGroup();
   const commands = Array.from({ length: 20 }, (_, i) => `command ${i}`);
   for (const command of commands) await cluster.replica(1).propose(bytesOf(command));
   cluster.disks.get(1)?.crash();
@@ -56,7 +56,7 @@ test('a state machine that is ahead of the decided-through record repeats nothin
   }
 });
 
-test('concurrent bootstraps that differ only in addresses create one group (S10)', async () => {
+test('concurrent creations that differ only in addresses create one group (S10)', async () => {
   // If the fingerprint included addresses, the members would drop each other's frames.
   cluster = new Cluster();
   await Promise.all(cluster.ids.map((id) => cluster.start(id)));
@@ -65,10 +65,10 @@ test('concurrent bootstraps that differ only in addresses create one group (S10)
     addresses: { ...m.addresses, other: `elsewhere-${m.id}` },
   }));
   const outcomes = await Promise.all([
-    cluster.replica(1).bootstrap(cluster.members),
-    cluster.replica(3).bootstrap(withExtraAddresses),
+    cluster.replica(1).createGroup(cluster.members),
+    cluster.replica(3).createGroup(withExtraAddresses),
   ]);
-  expect(outcomes).toContain('bootstrapped');
+  expect(outcomes).toContain('created');
   await cluster.leader();
   for (const id of cluster.ids)
     expect(await proposeAll(cluster.replica(id), [`from ${id}`])).toHaveLength(1);
@@ -77,17 +77,17 @@ test('concurrent bootstraps that differ only in addresses create one group (S10)
   }
 });
 
-test('a read issued before bootstrap resolves afterwards', async () => {
+test('a read issued before group creation resolves afterwards', async () => {
   cluster = new Cluster();
   await Promise.all(cluster.ids.map((id) => cluster.start(id)));
   const early = cluster.replica(2).barrier('linearizable', { timeoutMs: 20_000 });
   await new Promise((resolve) => setImmediate(resolve));
-  await cluster.replica(1).bootstrap(cluster.members);
+  await cluster.replica(1).createGroup(cluster.members);
   expect(await early).toBeGreaterThanOrEqual(0);
 });
 
 test('completed calls remove their listeners from the AbortSignal', async () => {
-  cluster = await new Cluster({ replicas: 1 }).bootstrap();
+  cluster = await new Cluster({ replicas: 1 }).createGroup();
   const { signal } = new AbortController();
   for (let i = 0; i < 20; i += 1) {
     await cluster.replica(1).barrier('linearizable', { signal });

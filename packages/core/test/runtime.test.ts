@@ -63,7 +63,7 @@ test('twenty groups on three runtimes fail over when one runtime closes', async 
   }
   const replicaOf = (group: string, id: number): Replica =>
     replicas.get(group)?.[id - 1] ?? expect.unreachable();
-  await Promise.all(groups.map((group) => replicaOf(group, 1).bootstrap(members)));
+  await Promise.all(groups.map((group) => replicaOf(group, 1).createGroup(members)));
   const command = Buffer.from('a command');
   const longTimeout = { timeoutMs: 20_000 };
   await Promise.all(
@@ -97,10 +97,10 @@ test('a replica can close and restart without affecting others on its runtime', 
   const runtime = await openTestRuntime(network, 1);
   const singleMember = members.slice(0, 1);
   const stable = await startOn(runtime, 1, 'stays');
-  await stable.bootstrap(singleMember);
+  await stable.createGroup(singleMember);
   for (let incarnation = 1; incarnation <= 3; incarnation++) {
     const restarted = await startOn(runtime, 1, 'goes');
-    if (incarnation === 1) await restarted.bootstrap(singleMember);
+    if (incarnation === 1) await restarted.createGroup(singleMember);
     await restarted.propose(Buffer.from('x'));
     expect(runtime.groups).toEqual(['stays', 'goes']);
     await restarted.close();
@@ -115,7 +115,7 @@ test('a replica can use its own log instead of the one from the runtime', async 
   const disk = new MemoryDisk();
   const log = memoryLog({ disk });
   const first = await startOn(runtime, 1, 'own', { log });
-  await first.bootstrap(members.slice(0, 1));
+  await first.createGroup(members.slice(0, 1));
   await first.propose(Buffer.from('durable'));
   const { executedThrough } = first.status();
   await first.close();

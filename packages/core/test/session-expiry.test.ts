@@ -17,7 +17,7 @@ const errorWithCode = (code: string): Error => expect.objectContaining({ code })
 test(
   'an idle session lives while its replica runs, then expires identically everywhere',
   async () => {
-    cluster = await new SessionCluster().bootstrap();
+    cluster = await new SessionCluster().createGroup();
     const [leader, a, b] = await cluster.leaderAndFollowers();
     const session = await a.openSession({ ttlMs: 1_000 });
     await session.propose(bytesOf('first'));
@@ -51,7 +51,7 @@ test(
 test(
   'an unused session expires even without writes, and keepAlive then fails',
   async () => {
-    cluster = await new SessionCluster().bootstrap();
+    cluster = await new SessionCluster().createGroup();
     const session = await cluster.replica(1).relay.open(1_000);
     await until('the expiry', () =>
       cluster.ids.every((id) => cluster.machine(id).ended.length === 1),
@@ -69,7 +69,7 @@ test(
 test(
   'a session does not expire while there is no leader',
   async () => {
-    cluster = await new SessionCluster().bootstrap();
+    cluster = await new SessionCluster().createGroup();
     const [leader, a, b] = await cluster.leaderAndFollowers();
     const ttlMs = 1_000;
     const session = await a.relay.open(ttlMs);
@@ -88,7 +88,7 @@ test(
 test(
   'a session does not expire while a full log prevents its use (S5)',
   async () => {
-    cluster = await new SessionCluster().bootstrap();
+    cluster = await new SessionCluster().createGroup();
     const leader = await cluster.leader();
     const ttlMs = 1_000;
     const session = await leader.openSession({ ttlMs });

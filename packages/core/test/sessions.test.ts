@@ -13,7 +13,7 @@ afterEach(async () => {
 const errorWithCode = (code: string): Error => expect.objectContaining({ code }) as Error;
 
 test('a command sent via several replicas executes once, with the same result (P9)', async () => {
-  cluster = await new SessionCluster().bootstrap();
+  cluster = await new SessionCluster().createGroup();
   const [leader, a, b] = await cluster.leaderAndFollowers();
   const session = await a.relay.open(30_000);
   const range = { session, firstSequence: 1, acknowledged: 0 };
@@ -29,7 +29,7 @@ test('a command sent via several replicas executes once, with the same result (P
 });
 
 test('without a session, identical commands both execute', async () => {
-  cluster = await new SessionCluster().bootstrap();
+  cluster = await new SessionCluster().createGroup();
   await cluster.replica(1).propose(bytesOf('pay'));
   await cluster.replica(2).propose(bytesOf('pay'));
   await cluster.waitForCatchUp();
@@ -37,7 +37,7 @@ test('without a session, identical commands both execute', async () => {
 });
 
 test('commands resent after the leader stops do not execute again', async () => {
-  cluster = await new SessionCluster().bootstrap();
+  cluster = await new SessionCluster().createGroup();
   const [leader, a, b] = await cluster.leaderAndFollowers();
   const session = await a.relay.open(30_000);
   const range = { session, firstSequence: 1, acknowledged: 0 };
@@ -55,7 +55,7 @@ test('commands resent after the leader stops do not execute again', async () => 
 });
 
 test('stored results survive a restart of all replicas', async () => {
-  cluster = await new SessionCluster().bootstrap();
+  cluster = await new SessionCluster().createGroup();
   const session = await cluster.replica(1).relay.open(30_000);
   const range = { session, firstSequence: 1, acknowledged: 0 };
   const before = await relayAll(cluster.replica(2), range, ['pay', 'pay more']);
@@ -68,7 +68,7 @@ test('stored results survive a restart of all replicas', async () => {
 });
 
 test('a restart ends the local session object, but resends are still deduplicated', async () => {
-  cluster = await new SessionCluster().bootstrap();
+  cluster = await new SessionCluster().createGroup();
   const session = await cluster.replica(2).openSession({ ttlMs: 30_000 });
   await session.propose(bytesOf('pay'));
   await cluster.stop(2);
@@ -84,7 +84,7 @@ test('a restart ends the local session object, but resends are still deduplicate
 });
 
 test('commands execute once each, in arrival order rather than sequence order', async () => {
-  cluster = await new SessionCluster().bootstrap();
+  cluster = await new SessionCluster().createGroup();
   const [leader, a] = await cluster.leaderAndFollowers();
   const session = await a.relay.open(30_000);
   const range = { session, acknowledged: 0 };
@@ -100,7 +100,7 @@ test('commands execute once each, in arrival order rather than sequence order', 
 });
 
 test('an acknowledged command is not executed again, and its result is gone', async () => {
-  cluster = await new SessionCluster().bootstrap();
+  cluster = await new SessionCluster().createGroup();
   const session = await cluster.replica(1).relay.open(30_000);
   await relayAll(cluster.replica(1), { session, firstSequence: 1, acknowledged: 0 }, ['a', 'b']);
   await cluster.replica(3).relay.keepAlive(session, 1);
@@ -113,7 +113,7 @@ test('an acknowledged command is not executed again, and its result is gone', as
 });
 
 test('a sequence beyond the session window fails with RSL_OVERLOADED', async () => {
-  cluster = await new SessionCluster().bootstrap();
+  cluster = await new SessionCluster().createGroup();
   const session = await cluster.replica(1).relay.open(30_000);
   const range = { session, firstSequence: 4_097, acknowledged: 0 };
   expect(await relayAll(cluster.replica(2), range, ['early'])).toEqual(['RSL_OVERLOADED']);
@@ -124,7 +124,7 @@ test('a sequence beyond the session window fails with RSL_OVERLOADED', async () 
 });
 
 test('a closed session ends at the same slot everywhere and rejects commands', async () => {
-  cluster = await new SessionCluster().bootstrap();
+  cluster = await new SessionCluster().createGroup();
   const session = await cluster.replica(2).openSession();
   await session.propose(bytesOf('a'));
   await session.close();
@@ -145,7 +145,7 @@ test('a closed session ends at the same slot everywhere and rejects commands', a
 });
 
 test('using an unknown session ID does not create a session (P9)', async () => {
-  cluster = await new SessionCluster().bootstrap();
+  cluster = await new SessionCluster().createGroup();
   for (const session of ['1.0', '999.7', '9007199254740991.4294967295']) {
     const range = { session, firstSequence: 1, acknowledged: 0 };
     expect(await relayAll(cluster.replica(1), range, ['a'])).toEqual(['RSL_SESSION_EXPIRED']);
@@ -158,7 +158,7 @@ test('using an unknown session ID does not create a session (P9)', async () => {
 
 test('an aborted command executes at most once', async () => {
   // The next command acknowledges the aborted sequence, although it never had a result.
-  cluster = await new SessionCluster().bootstrap();
+  cluster = await new SessionCluster().createGroup();
   const [, a] = await cluster.leaderAndFollowers();
   const session = await a.openSession();
   const signal = AbortSignal.abort();
@@ -177,7 +177,7 @@ test('an aborted command executes at most once', async () => {
 });
 
 test('modifying a returned result does not affect the stored result', async () => {
-  cluster = await new SessionCluster().bootstrap();
+  cluster = await new SessionCluster().createGroup();
   const [, a, b] = await cluster.leaderAndFollowers();
   const session = await a.openSession();
   const range = { session: session.id, firstSequence: 1, acknowledged: 0 };
@@ -189,7 +189,7 @@ test('modifying a returned result does not affect the stored result', async () =
 });
 
 test('commandBytesMax does not apply to session control commands', async () => {
-  cluster = await new SessionCluster({ limits: { commandBytesMax: 8 } }).bootstrap();
+  cluster = await new SessionCluster({ limits: { commandBytesMax: 8 } }).createGroup();
   const session = await cluster.replica(1).openSession();
   await session.propose(bytesOf('eight by'));
   await cluster.replica(2).relay.keepAlive(session.id, 0);
@@ -198,7 +198,7 @@ test('commandBytesMax does not apply to session control commands', async () => {
 });
 
 test('sequences beyond 2^53 are rejected up front, and no replica stops', async () => {
-  cluster = await new SessionCluster().bootstrap();
+  cluster = await new SessionCluster().createGroup();
   const [leader, a] = await cluster.leaderAndFollowers();
   const session = await a.relay.open(30_000);
   const commands = new Array<Uint8Array>(4_098).fill(bytesOf('x'));

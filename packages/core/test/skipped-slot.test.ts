@@ -23,7 +23,7 @@ const reasonOf = (id: number): string => cluster.replica(id).status().reason?.me
 
 /** Crashes a new group with a poison command, stops every replica, and returns the slot. */
 async function poisonCluster(): Promise<number> {
-  cluster = await new Cluster({ machine: () => new PoisonableMachine() }).bootstrap();
+  cluster = await new Cluster({ machine: () => new PoisonableMachine() }).createGroup();
   await proposeAll(cluster.replica(1), ['a', 'b']);
   const call = cluster.replica(2).propose(bytesOf('poison'));
   const rejection = expect(call).rejects.toMatchObject({ outcome: 'unknown' });
@@ -81,7 +81,7 @@ test('a command that is decided in a skipped slot fails with RSL_SLOT_SKIPPED', 
   cluster = new Cluster({ replicas: 1 });
   // The empty first batch of the leader takes one of these slots, and commands take the rest.
   cluster.skip = [1, 2, 3];
-  await cluster.bootstrap();
+  await cluster.createGroup();
   const outcomes: string[] = [];
   for (let i = 0; outcomes.at(-1) !== 'executed'; i += 1) {
     const call = cluster.replica(1).propose(bytesOf(`command ${i}`));
@@ -125,7 +125,7 @@ describe.each(['inline', 'thread'])('the record of skipped slots, with isolation
   beforeEach(async () => {
     clusterMode.useWorker = mode === 'thread';
     [executed, appliedThrough, failingSlot] = [[], 0, 0];
-    cluster = await new Cluster({ replicas: 1, machine: () => new ListingMachine() }).bootstrap();
+    cluster = await new Cluster({ replicas: 1, machine: () => new ListingMachine() }).createGroup();
     for (const command of 'abcdefgh') await cluster.replica(1).propose(bytesOf(command));
     await cluster.stop(1);
     // The replica writes this record lazily. With it, the slots are replayed during the start.

@@ -25,7 +25,7 @@ test('the leader announces and flushes a decision before it executes a slow slot
     load: async () => {},
   });
   let sentBeforeExecution: string[] = [];
-  const group = (cluster = await new Cluster({ machine }).bootstrap());
+  const group = (cluster = await new Cluster({ machine }).createGroup());
   const leader = await group.leader();
   const { ballot } = leader.status();
   group.shouldDeliver = (from) => events.push(`send from ${from}`) > 0;

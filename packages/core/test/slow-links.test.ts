@@ -13,7 +13,7 @@ let cluster: Cluster;
 afterEach(() => cluster.close());
 
 async function setUp(options: ClusterOptions = {}) {
-  cluster = await new Cluster(options).bootstrap();
+  cluster = await new Cluster(options).createGroup();
   const leader = await cluster.leader();
   await write(leader, 1, 1);
   const links = new SimulatedLinks(clock);

@@ -13,7 +13,7 @@ const propose = async (text: string): Promise<void> => {
 };
 
 test('a rolled-back store stops, then rejoins as a non-voter with a new store ID', async () => {
-  cluster = await new Cluster({ timings: { statusIntervalMs: 10 } }).bootstrap();
+  cluster = await new Cluster({ timings: { statusIntervalMs: 10 } }).createGroup();
   await propose('before');
   const copy = (cluster.disks.get(3) as MemoryDisk).copy();
   const { store } = cluster.replica(3).status();
@@ -43,12 +43,12 @@ test('a rolled-back store stops, then rejoins as a non-voter with a new store ID
   expect(rejoined.status().members.map((m) => m.store)).toContain(store);
 });
 
-test('detects a rollback to a copy from before the bootstrap', async () => {
+test('detects a rollback to a copy from before group creation', async () => {
   // The copy never accepted the membership that includes it. It must fail, not wait forever.
   cluster = new Cluster();
   await Promise.all(cluster.ids.map((id) => cluster.start(id)));
   const copy = (cluster.disks.get(3) as MemoryDisk).copy();
-  await cluster.replica(1).bootstrap(cluster.members);
+  await cluster.replica(1).createGroup(cluster.members);
   await cluster.leader();
   await cluster.stop(3);
   cluster.disks.set(3, copy);
@@ -62,7 +62,7 @@ test('detects a rollback to a copy from before the bootstrap', async () => {
 
 test('copied log files get a new store ID at startup', async () => {
   // The original may still be running, and two replicas with one store ID could vote twice.
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   await propose('before');
   await cluster.stop(3);
   const disk = cluster.disks.get(3) as MemoryDisk;
@@ -74,7 +74,7 @@ test('copied log files get a new store ID at startup', async () => {
 });
 
 test('log files keep their store ID if only the device number has changed', async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   await cluster.stop(3);
   const disk = cluster.disks.get(3) as MemoryDisk;
   const { store } = disk;

@@ -36,7 +36,7 @@ beforeEach(async () => {
   cluster = await new Cluster({
     machine,
     election: (id) => ({ canLead: () => id !== 3 }),
-  }).bootstrap();
+  }).createGroup();
   await execute('x');
   await execute('y');
 });

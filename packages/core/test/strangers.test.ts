@@ -30,7 +30,7 @@ async function attack(id: number) {
   const configured = new Promise<Membership>((resolve) => {
     victim.once('configuration', ({ membership }) => resolve(membership));
   });
-  await cluster.replica(1).bootstrap(cluster.members);
+  await cluster.replica(1).createGroup(cluster.members);
   const membership = await configured;
   await cluster.leader();
   await cluster.stop(3);

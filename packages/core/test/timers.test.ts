@@ -14,7 +14,7 @@ function advance(forMs: number): Promise<void> {
 async function startCluster(options: ClusterOptions): Promise<Cluster> {
   const cluster = new Cluster(options);
   onTestFinished(() => cluster.close());
-  return cluster.bootstrap();
+  return cluster.createGroup();
 }
 
 /**

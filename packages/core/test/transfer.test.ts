@@ -17,7 +17,7 @@ const quickMs = 75;
 const lease = { durationMs: 250, drift: 0.001 };
 
 async function setUp(options?: ClusterOptions) {
-  const cluster = await new Cluster(options).bootstrap();
+  const cluster = await new Cluster(options).createGroup();
   onTestFinished(() => cluster.close());
   const leader = await cluster.leader();
   const followers = [...cluster.replicas.values()].filter((replica) => replica !== leader);

@@ -7,7 +7,7 @@ const cluster = new Cluster({ replicas: 1 });
 let replica: Replica;
 let session: Session;
 beforeAll(async () => {
-  replica = (await cluster.bootstrap()).replica(1);
+  replica = (await cluster.createGroup()).replica(1);
   session = await replica.openSession();
 });
 afterAll(() => cluster.close());
@@ -27,7 +27,12 @@ const cases: [name: string, typo: string, meant: string, call: (options: never) 
   ['propose', 'timeout', 'timeoutMs', (options) => replica.propose(bytesOf('a'), options)],
   ['proposeMany', 'timeout', 'timeoutMs', (options) => replica.proposeMany([], results, options)],
   ['barrier', 'timeout', 'timeoutMs', (options) => replica.barrier('local', options)],
-  ['bootstrap', 'timeout', 'timeoutMs', (options) => replica.bootstrap(cluster.members, options)],
+  [
+    'createGroup',
+    'timeout',
+    'timeoutMs',
+    (options) => replica.createGroup(cluster.members, options),
+  ],
   ['resetTime', 'timeout', 'timeoutMs', (options) => replica.resetTime(options)],
   ['Session.propose', 'timeout', 'timeoutMs', (options) => session.propose(bytesOf('a'), options)],
   ['Session.close', 'timeout', 'timeoutMs', (options) => session.close(options)],

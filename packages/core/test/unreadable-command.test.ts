@@ -15,7 +15,10 @@ test('rejects only the undecodable command of a call, and no replica stops', asy
   const { codec } = doubler.create();
   const double = (args: number): Uint8Array => codec.encodeCommand({ name: 'double', args });
   const clientNetwork = new MemoryClientNetwork();
-  const cluster = await new Cluster({ clientNetwork, machine: () => doubler.create() }).bootstrap();
+  const cluster = await new Cluster({
+    clientNetwork,
+    machine: () => doubler.create(),
+  }).createGroup();
   onTestFinished(() => cluster.close());
   const outcomes: unknown[] = [];
   // The name is intact, but the argument is missing.

@@ -36,7 +36,7 @@ const membership = {
 const appends: readonly (readonly LogRecord[])[] = [
   [
     { kind: 'start', count: 1, nonce: 2 ** 47 + 3 },
-    { kind: 'bootstrap', membership },
+    { kind: 'creation', membership },
     { kind: 'configuration', membership },
   ],
   [{ kind: 'promise', ballot: { configuration: 1, round: 2, proposer: 3 } }, vote(1), vote(2)],

@@ -165,7 +165,7 @@ const membership: Membership = {
 const retainedRecords: readonly LogRecord[] = [
   { kind: 'promise', ballot: { configuration: 1, round: 9, proposer: 3 } },
   { kind: 'configuration', membership },
-  { kind: 'bootstrap', membership },
+  { kind: 'creation', membership },
   { kind: 'start', count: 4, nonce: 5 },
   { kind: 'decided-through', slot: 7 },
 ];

@@ -18,7 +18,7 @@ const kinds: readonly (LogRecord['kind'] | 'identity')[] = [
   'decided',
   'decided-through',
   'configuration',
-  'bootstrap',
+  'creation',
   'start',
   'store-versions',
   'lease',

@@ -139,8 +139,8 @@ export class MachineGroup<S, C, Q> {
     });
   }
 
-  async bootstrap(): Promise<this> {
-    await this.cluster.bootstrap();
+  async createGroup(): Promise<this> {
+    await this.cluster.createGroup();
     const hasRelease = (id: number) => this.replica(id).status().release?.active !== undefined;
     await until('the first release', () => this.cluster.ids.every(hasRelease));
     return this;

@@ -240,19 +240,19 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
    * one of those nodes, and never as part of a normal start: a node cannot tell a lost disk from a
    * new one, so it would create a second group if the other members were out of reach.
    *
-   * Waits until all of the members are up, for 60 s by default, and resolves with `bootstrapped`.
+   * Waits until all of the members are up, for 60 s by default, and resolves with `created`.
    * If the node finds that the group exists, it joins the group and resolves with
-   * `already-bootstrapped`. Either way, a majority has stored the group by then, so the group
+   * `already-exists`. Either way, a majority has stored the group by then, so the group
    * survives the loss of any minority. The exception is a node that a member refuses to admit, as
-   * after the loss of its data: it resolves with `already-bootstrapped` on that one member's word,
+   * after the loss of its data: it resolves with `already-exists` on that one member's word,
    * without having joined. Rejects with:
    *
-   * - RSL_BOOTSTRAP_INCOMPLETE on timeout. The call may be repeated.
-   * - RSL_ALREADY_BOOTSTRAPPED if this node was already in the group when it started, or if a
+   * - RSL_CREATION_INCOMPLETE on timeout. The call may be repeated.
+   * - RSL_GROUP_EXISTS if this node was already in the group when it started, or if a
    *   member has agreed to a different member list. Nothing changes.
    * - RSL_INVALID_OPTION if `members` does not list this node.
    */
-  createGroup(options?: CallOptions): Promise<'bootstrapped' | 'already-bootstrapped'>;
+  createGroup(options?: CallOptions): Promise<'created' | 'already-exists'>;
   /**
    * Writes a backup for `restoreBackup` to `directory`, which is created if needed. It works on any
    * node, and includes every command that any node had acknowledged before the call. Resolves once

@@ -59,7 +59,7 @@ export class DeployedGroup<Name extends string> {
 
   async create(release: Name): Promise<this> {
     for (const id of this.ids) await this.start(id, release);
-    await this.member(1).replica.bootstrap(this.ids.map(addressOf));
+    await this.member(1).replica.createGroup(this.ids.map(addressOf));
     await this.untilActive(release);
     return this;
   }

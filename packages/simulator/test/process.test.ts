@@ -11,7 +11,7 @@ import { ScriptFixture } from './scripts/fixture.ts';
 const closeAfter = (open: () => Promise<unknown>): Promise<void> =>
   withSimulatedSystem(async () => {
     const fixture = new ScriptFixture(1, { limits: {}, timings: {} });
-    await fixture.bootstrap();
+    await fixture.createGroup();
     await fixture.finish('the sockets are open', fixture.process(1).call(open));
     await fixture.finish('the node has closed', fixture.process(1).close());
   });

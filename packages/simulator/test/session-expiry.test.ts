@@ -28,7 +28,7 @@ test.each([
   withSimulatedSystem(async () => {
     const timings = { heartbeatMs: 100, electionTimeoutMsMin: 400, quiesceAfterMs };
     const group = new ScriptFixture(3, { limits: {}, timings });
-    await group.bootstrap();
+    await group.createGroup();
     const opening = group.process(1).call(({ replica }) => replica.relay.open(ttlMs));
     const session = await group.finish('the session opens', opening);
     const leader = () => group.processes.find(({ isLeader }) => isLeader)?.id ?? 0;

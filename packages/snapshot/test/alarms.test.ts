@@ -20,7 +20,7 @@ test('a snapshot above alarmBytes raises an alarm until a smaller one replaces i
   const warn = vi.fn();
   group = new Group({ machine: () => new KeyValueMachine(), snapshots: { alarmBytes: 1_000 } });
   group.overrides.set(1, { logger: { ...silentLogger, warn } });
-  await group.bootstrap();
+  await group.createGroup();
   const save = async (value: string): Promise<void> => {
     await group.replica(1).propose(Buffer.from(`a=${value}`));
     await group.layer(1).saveNow();
@@ -44,7 +44,7 @@ test('an alarm lasts while the store has no room for two more snapshots', async 
   const layer = snapshots({ store: { open } });
   group = new Group();
   group.overrides.set(1, { layers: [layer], timings: { tickMs: 50 } });
-  await group.bootstrap();
+  await group.createGroup();
   await group.proposeCommands(1);
   const { meta } = await layer.saveNow();
   for (const id of [2, 3]) await group.stop(id);
@@ -68,7 +68,7 @@ test('an alarm lasts while saves fail, and a retry ends it even in an idle group
   const layer = snapshots(withInternalOptions({ store: { open }, saveRetryMs: 500 }));
   group = new Group();
   group.overrides.set(1, { layers: [layer] });
-  await group.bootstrap();
+  await group.createGroup();
   await group.proposeCommands(1);
   await expect(layer.saveNow()).rejects.toThrow('a secret');
   expect(group.ids.map(kindsOf)).toEqual([['snapshot-failed'], [], []]);

@@ -26,7 +26,7 @@ const options = {
 async function stopDamagedFollower(
   damageSnapshots: (slots: Map<number, unknown>, id: number) => void,
 ): Promise<number> {
-  group = await new Group({ snapshots: options }).bootstrap();
+  group = await new Group({ snapshots: options }).createGroup();
   await group.proposeCommands(90);
   await group.waitForConvergence();
   await until('all logs are truncated', () =>
@@ -127,7 +127,7 @@ test('if no peer has a snapshot, a replica warns, retries, and never starts empt
 
 test('the others recover a slot from their votes if its only snapshot is lost', async () => {
   const snapshots = { ...options, keep: 1, retainSlots: 0, retainBytes: 0 };
-  group = await new Group({ snapshots }).bootstrap();
+  group = await new Group({ snapshots }).createGroup();
   // Replica 1 answers a 1a first, so every quorum includes it unless it abstains.
   await (await group.leader()).transferLeadership(1);
   await group.proposeCommands(1);
@@ -164,7 +164,7 @@ function advance(durationMs: number): Promise<void> {
 }
 
 test('two waiting replicas abstain together, even if one has missed a ballot', async () => {
-  group = await new Group({ size: 5, snapshots: withOneSnapshot }).bootstrap();
+  group = await new Group({ size: 5, snapshots: withOneSnapshot }).createGroup();
   await (await group.leader()).transferLeadership(1);
   await group.proposeCommands(1);
   await group.waitForConvergence();
@@ -196,7 +196,7 @@ test('two waiting replicas abstain together, even if one has missed a ballot', a
 });
 
 test('two waiting replicas promise together, even if one has seen more ballots', async () => {
-  group = await new Group({ size: 5, snapshots: withOneSnapshot }).bootstrap();
+  group = await new Group({ size: 5, snapshots: withOneSnapshot }).createGroup();
   await (await group.leader()).transferLeadership(5);
   await group.proposeCommands(45);
   await group.waitForConvergence();

@@ -19,13 +19,13 @@ const incompatible = (problem: string) => ({
   message: expect.stringContaining(problem),
 });
 
-function bootstrap(
+function createGroup(
   overrides: Record<number, Overrides> = {},
   options: GroupOptions = {},
 ): Promise<Group> {
   group = new Group({ snapshots, ...options });
   for (const [id, override] of Object.entries(overrides)) group.overrides.set(Number(id), override);
-  return group.bootstrap();
+  return group.createGroup();
 }
 
 async function restart(id: number, options: Overrides = {}): Promise<void> {
@@ -53,13 +53,13 @@ async function reasonOf(id: number): Promise<unknown> {
 }
 
 test('a member that restarts without the layer stops and names it', async () => {
-  await bootstrap();
+  await createGroup();
   await restart(3, noLayers);
   expect(await reasonOf(3)).toEqual(incompatible('snapshots layer'));
 });
 
 test('a member with a truncated log does not start without the layer', async () => {
-  await bootstrap();
+  await createGroup();
   await compact([3]);
   await expect(restart(3, noLayers)).rejects.toMatchObject({
     code: 'RSL_LOG_TRUNCATED',
@@ -68,7 +68,7 @@ test('a member with a truncated log does not start without the layer', async () 
 });
 
 test('a rolling restart adds the layer; a member without it stops once it needs it', async () => {
-  await bootstrap({ 1: noLayers, 2: noLayers, 3: noLayers });
+  await createGroup({ 1: noLayers, 2: noLayers, 3: noLayers });
   for (const id of [1, 2]) {
     await restart(id);
     await group.leader();
@@ -89,7 +89,7 @@ test('a rolling restart adds the layer; a member without it stops once it needs 
 
 test('a snapshot that is too new fails the start, and stays in place', async () => {
   const machine = () => Object.assign(new DigestMachine(), { version: 2 });
-  await bootstrap({}, { machine });
+  await createGroup({}, { machine });
   await compact([3]);
   expect(group.replica(3).status().settings.applicationVersion).toBe(2);
   await expect(restart(3, { stateMachine: new DigestMachine() })).rejects.toMatchObject(
@@ -111,7 +111,7 @@ test.each([[[1, 2]], [[3]]])('a snapshot reaches a peer if %j have smaller frame
   });
   const overrides = Object.fromEntries(ids.map((id) => [id, { limits }]));
   // Without a cache, the leader cannot send the truncated values.
-  await bootstrap(overrides, {
+  await createGroup(overrides, {
     machine: () => new KeyValueMachine(),
     limits: { cacheBytesMax: 1 },
   });
@@ -137,7 +137,7 @@ test('everyMs keeps saving after resetTime has moved time back', async () => {
     defer: (run) => clock.defer(run),
   };
   const override = { clock: shifted };
-  await bootstrap({ 1: override, 2: override, 3: override }, { snapshots: { everyMs: 200 } });
+  await createGroup({ 1: override, 2: override, 3: override }, { snapshots: { everyMs: 200 } });
   await group.proposeCommands(1);
   const { meta } = await group.layer(1).saveNow();
   aheadMs = 0;

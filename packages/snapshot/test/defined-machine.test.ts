@@ -25,7 +25,7 @@ async function stateAt(id: number): Promise<State<typeof machine>> {
 }
 
 test('a replica that restarts from a snapshot continues exactly like the others', async () => {
-  group = await new Group({ machine: create }).bootstrap();
+  group = await new Group({ machine: create }).createGroup();
   await commandsAt(2).draw('before');
   await group.layer(2).saveNow();
   await commandsAt(2).draw('replayed');
@@ -38,7 +38,7 @@ test('a replica that restarts from a snapshot continues exactly like the others'
 });
 
 test('an unsupported value fails its command, so that snapshots go on working', async () => {
-  group = await new Group({ machine: create }).bootstrap();
+  group = await new Group({ machine: create }).createGroup();
   await commandsAt(1).draw('kept');
   await expect(commandsAt(1).storeFunction()).rejects.toThrow(
     'state.values.get("bad").onChange is a function',

@@ -15,7 +15,7 @@ async function startGroup(options: GroupOptions = {}, capacityBytes = 4 * reserv
   const group = new Group({ limits, ...options });
   for (const disk of group.disks.values()) disk.capacityBytes = capacityBytes;
   onTestFinished(() => group.close());
-  return group.bootstrap();
+  return group.createGroup();
 }
 
 const diskOf = (group: Group, id: number): MemoryDisk => group.disks.get(id) as MemoryDisk;
@@ -144,7 +144,7 @@ test('the error says so if nothing truncates the log', async () => {
     group.overrides.set(id, { layers: [] });
     diskOf(group, id).capacityBytes = 2 * reserveBytes;
   }
-  await group.bootstrap();
+  await group.createGroup();
   const message = expect.stringContaining('nothing truncates the log');
   expect(await write(await group.leader(), 100)).toMatchObject({ ...full, message });
 });

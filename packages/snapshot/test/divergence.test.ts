@@ -80,7 +80,7 @@ test('a diverged replica quarantines its snapshots and stops; a restart repairs 
     id === 3 ? new DivergingMachine(divergesAt) : new DigestMachine();
   group = new Group({ snapshots: options, machine });
   const events = collectDivergences();
-  await group.bootstrap();
+  await group.createGroup();
   const diverging = group.replica(3);
   let reason: string | undefined;
   diverging.on('stopped', ({ error }) => (reason = error?.code));
@@ -113,7 +113,7 @@ describe.each([
       vi.spyOn(jsRuntime, 'describe').mockReturnValue(id === 3 ? runtime : 'A');
       await group.start(id);
     }
-    await group.replica(1).bootstrap(group.ids.map(memberAt));
+    await group.replica(1).createGroup(group.ids.map(memberAt));
     for (let i = 0; i < 10; i += 1) await group.replica(1).propose(Uint8Array.of(i));
     await until('replica 3 refuses calls', () => isStopped(3) || alarmsOf(3) === '3');
     const { alarms, reason } = group.replica(3).status();
@@ -142,7 +142,7 @@ describe.each([
 test('replicas that execute the same commands never report a divergence', async () => {
   group = new Group({ snapshots: options });
   const events = collectDivergences();
-  await group.bootstrap();
+  await group.createGroup();
   const session = await group.replica(2).openSession({ timeoutMs: 15_000 });
   for (let i = 0; i < 20; i += 1) await session.propose(new Uint8Array(4).fill(i));
   await group.proposeCommands(60);
@@ -157,7 +157,7 @@ test('with onDiverged set to warn, a diverged replica reports it and continues',
   const machine = (id: number) => (id === 3 ? new DivergingMachine(5) : new DigestMachine());
   group = new Group({ snapshots: { ...options, onDiverged: 'warn' }, machine });
   const events = collectDivergences();
-  await group.bootstrap();
+  await group.createGroup();
   await group.proposeCommands(60);
   await until('the divergence is reported', () =>
     events.some(({ verdict }) => verdict === 'this-replica'),
@@ -181,7 +181,10 @@ test('quarantines the snapshots if the results of commands differ from a quorum'
     }
   }
   const machine = (id: number) => (id === 3 ? new FaultyMachine() : new DigestMachine());
-  group = await new Group({ snapshots: { ...options, compareEverySlots: 0 }, machine }).bootstrap();
+  group = await new Group({
+    snapshots: { ...options, compareEverySlots: 0 },
+    machine,
+  }).createGroup();
   await group.proposeCommands(50);
   expect(group.snapshotDisk(3).snapshots.size).toBeGreaterThan(0);
   isFaulty = true;
@@ -198,7 +201,7 @@ test('quarantines the snapshots if the results of commands differ from a quorum'
 test('without a quorum, both sides reject reads until the third member decides', async () => {
   const machine = (id: number) => (id === 2 ? new DivergingMachine(10) : new DigestMachine());
   const snapshots = { compareEverySlots: 10, digestWaitMs: 500 };
-  group = await new Group({ snapshots, machine }).bootstrap();
+  group = await new Group({ snapshots, machine }).createGroup();
   await group.stop(3);
   await group.leader();
   while (group.replica(1).executedThrough < 10) await group.proposeCommands(1);
@@ -218,7 +221,7 @@ describe('a diverged replica with a complete log and a quarantined snapshot', ()
   async function startGroup(initialFaults: typeof faults): Promise<void> {
     faults = initialFaults;
     const machine = (id: number) => new FailingMachine(faults[id] ?? Infinity);
-    group = await new Group({ snapshots, machine }).bootstrap();
+    group = await new Group({ snapshots, machine }).createGroup();
     await group.proposeCommands(3);
     await group.waitForConvergence();
     for (const id of group.ids) await group.layer(id).saveNow();
@@ -296,7 +299,7 @@ test('the right replica serves reads while the third member is slow to hash', as
   const snapshots = { compareEverySlots: 10, digestWaitMs: 300, queryIntervalMs: 50 };
   group = new Group({ snapshots, machine: (id) => machines[id - 1] as StateMachine });
   const events = collectDivergences();
-  await group.bootstrap();
+  await group.createGroup();
   while (group.replica(1).executedThrough < 10) await group.proposeCommands(1);
   await until('the difference is found', () => events.length > 0);
   await wait(1_000);
@@ -336,7 +339,7 @@ test('members compare by time in the same slots, after an install and a restart'
     }
     await group.waitForConvergence();
   };
-  await group.bootstrap();
+  await group.createGroup();
   await group.stop(3);
   // The first slot after the restart must not be one in which a comparison is due anyway.
   await run(9);

@@ -121,9 +121,9 @@ export class Group {
     return replica;
   }
 
-  async bootstrap(): Promise<this> {
+  async createGroup(): Promise<this> {
     await Promise.all(this.ids.map((id) => this.start(id)));
-    await this.replica(1).bootstrap(this.ids.map(memberAt));
+    await this.replica(1).createGroup(this.ids.map(memberAt));
     await this.leader();
     return this;
   }

@@ -41,7 +41,7 @@ async function crashBeforeTruncation(): Promise<{
   older: SnapshotMeta;
   newerSlot: number;
 }> {
-  group = await new Group({ snapshots: manualSaves }).bootstrap();
+  group = await new Group({ snapshots: manualSaves }).createGroup();
   await group.proposeCommands(10);
   await group.waitForConvergence();
   const { id } = await group.follower();
@@ -92,7 +92,7 @@ test('a replica uses the older snapshot if the one ahead of its log is corrupt',
 });
 
 test('a replica does not truncate at startup if its log continues past the snapshot', async () => {
-  group = await new Group({ snapshots: manualSaves }).bootstrap();
+  group = await new Group({ snapshots: manualSaves }).createGroup();
   await group.proposeCommands(10);
   const { id } = await group.follower();
   await group.layer(id).saveNow();

@@ -54,7 +54,7 @@ test('canStop is false only for the last member that has the release', async () 
   const names = ['a', 'b', 'c'] as const;
   for (const [i, name] of names.entries()) await group.start(i + 1, name);
   const members = group.ids.map((id) => ({ id, addresses: { memory: `m${id}` } }));
-  await group.member(1).replica.bootstrap(members);
+  await group.member(1).replica.createGroup(members);
   const lacking = () => group.ids.filter((id) => group.status(id).release?.missing !== undefined);
   await until('the first switch', () => lacking().length === 2);
   const leader = group.status(1).leader as number;

@@ -28,7 +28,7 @@ afterEach(async () => {
 const startGroup = async (options: GroupOptions = {}): Promise<void> => {
   const snapshots = { everyExecutionMs, ...options.snapshots };
   group = new Group({ machine: () => new SlowMachine(), ...options, snapshots });
-  await group.bootstrap();
+  await group.createGroup();
 };
 
 const newestSlotOf = (id: number): number => group.layer(id).list[0]?.slot ?? 0;

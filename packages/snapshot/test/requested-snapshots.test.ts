@@ -43,7 +43,7 @@ const slotsOf = (id: number): number[] => group?.layer(id).list.map(({ slot }) =
 describe.each(['inline', 'thread'])('with isolation %s', (isolation) => {
   const start = async (options: GroupOptions): Promise<Group> => {
     mode.useWorker = isolation === 'thread';
-    return (group = await new Group(options).bootstrap());
+    return (group = await new Group(options).createGroup());
   };
 
   test('every replica saves exactly the slot in which a handler requests a snapshot', async () => {
@@ -108,7 +108,7 @@ function elapsed(ms: number): () => boolean {
 test('fetchNow fails if the disk is full, no member answers, or the replica closes', async () => {
   const g = (group = await new Group({
     snapshots: { stallMs: 1_000, chunkRetryMs: 200, noSourceMs: 2_000 },
-  }).bootstrap());
+  }).createGroup());
   await g.proposeCommands(3);
   await g.layer(2).saveNow();
   g.snapshotDisk(1).bytesFree = 3;

@@ -12,7 +12,7 @@ afterEach(async () => {
 const frequentSaves = { everySlots: 20, everyBytes: 0, retainSlots: 5, spareSnapshots: 0, keep: 2 };
 
 test('a replica that restarts loads its snapshot and executes the slots after it', async () => {
-  group = await new Group({ snapshots: { ...frequentSaves, retainSlots: 1_000 } }).bootstrap();
+  group = await new Group({ snapshots: { ...frequentSaves, retainSlots: 1_000 } }).createGroup();
   await group.proposeCommands(50);
   await group.waitForConvergence();
   const follower = await group.follower();
@@ -39,7 +39,7 @@ test('a log that ends before the snapshot is truncated, so that it has no gap', 
   // not cover the missing slots, or the replica could not start once the snapshot is corrupt.
   group = await new Group({
     snapshots: { ...frequentSaves, retainSlots: 1_000, keep: 1 },
-  }).bootstrap();
+  }).createGroup();
   const { id } = await group.follower();
   await group.proposeCommands(50);
   await until('a snapshot is saved', () => group.layer(id).list.length > 0);
@@ -63,7 +63,7 @@ test('a log that ends before the snapshot is truncated, so that it has no gap', 
 });
 
 test('the log and the number of snapshots stay bounded under continuous load', async () => {
-  group = await new Group({ snapshots: frequentSaves }).bootstrap();
+  group = await new Group({ snapshots: frequentSaves }).createGroup();
   await group.proposeCommands(300);
   await until('all logs are truncated', () =>
     group.ids.every((id) => {
@@ -77,7 +77,7 @@ test('the log and the number of snapshots stay bounded under continuous load', a
 });
 
 test('a replica fetches a snapshot if every peer has truncated its next slot', async () => {
-  group = await new Group({ snapshots: frequentSaves }).bootstrap();
+  group = await new Group({ snapshots: frequentSaves }).createGroup();
   await group.proposeCommands(10);
   const { id } = await group.follower();
   const through = group.replica(id).executedThrough;
@@ -95,7 +95,7 @@ test('a replica fetches a snapshot if every peer has truncated its next slot', a
 });
 
 test('a replica restarts from a snapshot that it fetched', async () => {
-  group = await new Group({ snapshots: frequentSaves }).bootstrap();
+  group = await new Group({ snapshots: frequentSaves }).createGroup();
   await group.proposeCommands(100);
   const { id } = await group.follower();
   await group.stop(id);
@@ -115,7 +115,7 @@ test('a replica restarts from a snapshot that it fetched', async () => {
 });
 
 test('session commands execute exactly once on a replica that fetches a snapshot', async () => {
-  group = await new Group({ snapshots: frequentSaves }).bootstrap();
+  group = await new Group({ snapshots: frequentSaves }).createGroup();
   const { id } = await group.follower();
   await group.stop(id);
   await group.proposeCommands(150);

@@ -43,7 +43,7 @@ async function propose(replica: Replica, count: number): Promise<void> {
 async function startGroup() {
   loadGate = undefined;
   isCopyBlocked = true;
-  group = await new Group({ limits, snapshots, machine: () => new GatedMachine() }).bootstrap();
+  group = await new Group({ limits, snapshots, machine: () => new GatedMachine() }).createGroup();
   group.shouldDeliver = (_from, _to, lane, frame) =>
     !isCopyBlocked || lane === 'votes' || frame[2] !== snapshotChannel;
   const leader = await group.leader();

@@ -7,7 +7,7 @@ type RecordOf<K extends LogRecord['kind']> = Extract<LogRecord, { kind: K }>;
 export class MetadataRecords {
   #promise: Ballot | undefined;
   #configuration: RecordOf<'configuration'> | undefined;
-  #bootstrap: RecordOf<'bootstrap'> | undefined;
+  #creation: RecordOf<'creation'> | undefined;
   #start: RecordOf<'start'> | undefined;
   #storeVersions: RecordOf<'store-versions'> | undefined;
   #decidedThrough: RecordOf<'decided-through'> | undefined;
@@ -54,8 +54,8 @@ export class MetadataRecords {
       case 'configuration':
         this.#configuration = record;
         break;
-      case 'bootstrap':
-        this.#bootstrap = record;
+      case 'creation':
+        this.#creation = record;
         break;
       case 'start':
         this.#start = record;
@@ -84,7 +84,7 @@ export class MetadataRecords {
     const records: LogRecord[] = [];
     if (this.#promise !== undefined) records.push({ kind: 'promise', ballot: this.#promise });
     if (this.#configuration !== undefined) records.push(this.#configuration);
-    if (this.#bootstrap !== undefined) records.push(this.#bootstrap);
+    if (this.#creation !== undefined) records.push(this.#creation);
     if (this.#start !== undefined) records.push(this.#start);
     if (this.#storeVersions !== undefined) records.push(this.#storeVersions);
     if (this.#decidedThrough !== undefined) records.push(this.#decidedThrough);

@@ -39,7 +39,7 @@ export function valueBytesOf(record: LogRecord): Uint8Array {
     case 'outcomes':
       return record.bytes;
     case 'configuration':
-    case 'bootstrap':
+    case 'creation':
       return membershipToJson(record.membership);
     case 'store-versions':
       return encodeStoreVersions(record.storeVersions);
@@ -135,7 +135,7 @@ export class RecordCodec {
       case 'outcomes':
         return { kind, slot, bytes: new Uint8Array(bytes) };
       case 'configuration':
-      case 'bootstrap': {
+      case 'creation': {
         const membership = membershipFromJson(bytes);
         return membership && { kind, membership };
       }

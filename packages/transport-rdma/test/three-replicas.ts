@@ -81,9 +81,9 @@ export class ThreeReplicas {
     return node.replica;
   }
 
-  async bootstrap(choice?: TransportChoice): Promise<void> {
+  async createGroup(choice?: TransportChoice): Promise<void> {
     await Promise.all(ids.map((id) => this.start(id, choice)));
-    await this.#running[0]?.bootstrap(this.#members);
+    await this.#running[0]?.createGroup(this.#members);
   }
 
   /** Proposes this many commands concurrently on every running replica. */
@@ -151,14 +151,14 @@ export class ThreeReplicas {
   }
 }
 
-/** Bootstraps the group, stops its leader, and restarts it, with commands in each phase. */
+/** Creates the group, stops its leader, and restarts it, with commands in each phase. */
 export async function runFailoverScenario(
   replicas: ThreeReplicas,
   onStep: (step: string) => void = () => {},
 ): Promise<void> {
   try {
-    await replicas.bootstrap();
-    onStep('bootstrapped');
+    await replicas.createGroup();
+    onStep('created');
     await replicas.proposeOnAll(50);
     onStep('executed commands');
     await replicas.waitForConvergence();

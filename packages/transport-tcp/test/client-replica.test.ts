@@ -35,7 +35,7 @@ test('each command executes exactly once although the connection keeps dropping'
   const replica = closeAfterTest(
     await startReplica({ group: 'alone', self: 1, stateMachine, log: memoryLog(), transport }),
   );
-  await replica.bootstrap([{ id: 1, addresses: { tcp: '127.0.0.1:1' } }]);
+  await replica.createGroup([{ id: 1, addresses: { tcp: '127.0.0.1:1' } }]);
   const server = closeAfterTest(
     await serveClients(replica, { listen: tcpListener('127.0.0.1:0') }),
   );

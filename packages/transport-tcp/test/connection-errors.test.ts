@@ -83,10 +83,10 @@ async function start(self: number, transport: TcpEndpoint['transport'] = tcp('12
   return { replica: closeAfterTest(replica), address: opened.address };
 }
 
-test('bootstrap, propose and barrier list what answered at each address', async () => {
+test('createGroup, propose and barrier list what answered at each address', async () => {
   const { replica, address: own } = await start(1);
   const propose = () => replica.propose(Uint8Array.of(1), { timeoutMs: 1 });
-  await expect(propose()).rejects.toThrow(/has no group yet.* replica\.bootstrap/);
+  await expect(propose()).rejects.toThrow(/has no group yet.* createGroup\(\)/);
   const outcomes = [
     [(await openTestPeer(2)).address, 'connected'],
     [closedPort, 'connection refused'],
@@ -101,14 +101,14 @@ test('bootstrap, propose and barrier list what answered at each address', async 
   ] as const;
   const addresses = [own, ...outcomes.map(([address]) => address)];
   const members = addresses.map((address, i) => ({ id: i + 1, addresses: { tcp: address } }));
-  const bootstrap = () => replica.bootstrap(members, { timeoutMs: 1 });
-  await expect(bootstrap()).rejects.toThrow(`replica 1 at ${own}: this replica`);
+  const createGroup = () => replica.createGroup(members, { timeoutMs: 1 });
+  await expect(createGroup()).rejects.toThrow(`replica 1 at ${own}: this replica`);
   await until(
     () => replica.status().peers.every(({ connected, lastError }) => connected || lastError),
     'every address has been tried',
   );
   for (const [call, code] of [
-    [bootstrap, 'RSL_BOOTSTRAP_INCOMPLETE'],
+    [createGroup, 'RSL_CREATION_INCOMPLETE'],
     [propose, 'RSL_NOT_LEADER'],
     [() => replica.barrier('linearizable', { timeoutMs: 1 }), 'RSL_NOT_LEADER'],
   ] as const) {
@@ -123,7 +123,7 @@ test('bootstrap, propose and barrier list what answered at each address', async 
 test('the status and the errors of a running group show a member that has stopped', async () => {
   const nodes = [await start(1), await start(2, tcpEndpoint('127.0.0.1:0').transport)] as const;
   const [{ replica }, second] = nodes;
-  await replica.bootstrap(
+  await replica.createGroup(
     nodes.map(({ address }, i) => ({ id: i + 1, addresses: { tcp: address } })),
   );
   expect(replica.status().members[1]).not.toHaveProperty('lastError');

@@ -66,7 +66,7 @@ test('groups share links between runtimes, and survive the restart of one runtim
     );
   await Promise.all(ids.map(start));
   const initialReplicas = [...processOf(1).replicas.values()];
-  await Promise.all(initialReplicas.map((replica) => replica.bootstrap(members)));
+  await Promise.all(initialReplicas.map((replica) => replica.createGroup(members)));
   await proposeOn(ids);
   // Each pair of processes has one link, whichever side dialed. Both ends count it.
   const links = processes.map(({ runtime }) => runtime.transport.counters()['links'] ?? 0);

@@ -41,7 +41,7 @@ export interface Environment {
 }
 
 export interface Member {
-  readonly replica: Pick<Replica, 'bootstrap' | 'id' | 'status'>;
+  readonly replica: Pick<Replica, 'createGroup' | 'id' | 'status'>;
   readonly commands: Commands<typeof journal>;
   readonly queries: Queries<typeof journal>;
   readonly snapshots: Snapshots;

@@ -55,7 +55,7 @@ class Scenario {
     const group = this.#group;
     const { layers, transport } = group.combination;
     const [first] = await Promise.all(firstMembers.map((id) => group.start(id)));
-    await first?.replica.bootstrap(
+    await first?.replica.createGroup(
       firstMembers.map((id) => group.peerOf(id)),
       patiently,
     );

@@ -58,7 +58,7 @@ export async function checkCompose(image: Image, directory: string): Promise<voi
   const [first] = members;
   assert(first !== undefined && members.length === 3);
   assert.equal(await first.isHealthy(), false);
-  outputOf(await first.exec(['rsl-server', 'init']));
+  outputOf(await first.exec(['rsl-server', 'create-group']));
   for (const { isHealthy, name } of members) await pWaitFor(isHealthy, waitOptions(name, 500));
   assert.equal(await first.call('SET', 'greeting', 'hello'), 'OK');
   for (const { call } of members) assert.equal(await call('GET', 'greeting'), 'hello');

@@ -96,6 +96,8 @@ export async function startSeatServers(
       });
     servers.push(new SeatServer(address, `http://127.0.0.1:${port}`, spawnServer));
   }
-  await Promise.all(servers.map((server, i) => (i === 0 ? server.start('init') : server.start())));
+  await Promise.all(
+    servers.map((server, i) => (i === 0 ? server.start('create-group') : server.start())),
+  );
   return servers;
 }

@@ -48,7 +48,7 @@ try {
   await createGroup(servers);
   await pWaitFor(
     async () => (await operator.fetchMembership()) !== undefined,
-    waitOptions('the group to bootstrap'),
+    waitOptions('the group to be created'),
   );
   killer.start();
   const tookMs: number[] = [];

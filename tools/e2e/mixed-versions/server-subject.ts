@@ -32,7 +32,7 @@ export function createServerSubject(earlier: Revision): Subject {
     expectedState: expectedRedisState,
     readState: (member, writer) => withRedis(member, (redis) => readRedisState(redis, writer)),
     status: (member) => member.server.status(),
-    createGroup: (member) => cli(member, 'init', ...timeout),
+    createGroup: (member) => cli(member, 'create-group', ...timeout),
     waitUntilCanStop: (member) => cli(member, 'can-stop', '--wait', seconds),
     transferLeadership: (via, to) => cli(via, 'leader', 'transfer', `${to.id}`, ...timeout),
     async replace(via, removed, added) {

@@ -55,7 +55,7 @@ try {
   await createGroup(servers);
   await pWaitFor(
     async () => (await operator.fetchMembership())?.number === 1,
-    waitOptions('the group to bootstrap'),
+    waitOptions('the group to be created'),
   );
   await replaceAll();
 } finally {

@@ -54,7 +54,7 @@ const checkTutorial: Check = async (wine, cwd) => {
   const expectApples = async (count: number) =>
     assert.equal(await wine.run(cwd, 'client.ts'), `apples: ${count}\npears: sold-out\n`);
 
-  const leader = await findLeader([start('1'), start('2'), start('3', 'init')]);
+  const leader = await findLeader([start('1'), start('2'), start('3', 'create-group')]);
   await expectApples(2);
   await start('1').waitFor(/RSL_STORAGE_LOCKED/);
   await leader?.kill();
@@ -96,7 +96,7 @@ const checkServer: Check = async (wine, cwd) => {
   const admin = (...args: string[]) => wine.run(cwd, serverMain, ...args);
 
   await Promise.all(ids.map(start));
-  await admin('init', ...address(1));
+  await admin('create-group', ...address(1));
   assert.equal(await send(1, 'SET', 'greeting', 'hello'), 'OK');
   assert.equal(await send(2, 'EVAL', "return redis.call('APPEND', 'greeting', '!')", '0'), 6);
   await wine.killAll();

@@ -50,7 +50,7 @@ const logRecords: ByKind<LogRecord> = {
   'decided-through': recordOf('decided-through'),
   outcomes: encodeOutcomes(3, { last: 9, checksums: [4, 5], jsRuntime: 'Node 20' }, 8),
   configuration: { kind: 'configuration', membership: { ...membership, cookie: 'blue' } },
-  bootstrap: recordOf('bootstrap'),
+  creation: recordOf('creation'),
   start: recordOf('start'),
   'store-versions': recordOf('store-versions'),
   lease: recordOf('lease'),

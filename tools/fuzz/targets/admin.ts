@@ -37,7 +37,7 @@ const replica = {
   ended: new AbortController().signal,
   status: () => ({ members, peers: [], configuration: 0 }),
   ...Object.fromEntries(
-    'bootstrap campaign canStop setCanLead setElectionTimeout setPriority transferLeadership'
+    'createGroup campaign canStop setCanLead setElectionTimeout setPriority transferLeadership'
       .split(' ')
       .concat('withholdVotes')
       .map((name) => [name, resolving(1)]),

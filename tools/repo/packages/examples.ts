@@ -50,7 +50,7 @@ await withTempDir('examples', async (folder) => {
 async function checkService(cwd: string): Promise<void> {
   const PORT = `${await getPort()}`;
   const env = { PORT, MEMBERS: JSON.stringify({ 1: `127.0.0.1:${await getPort()}` }) };
-  const args = ['dist/server.js', '1', 'init'];
+  const args = ['dist/server.js', '1', 'create-group'];
   const server = spawn(process.execPath, args, { cwd, env, stdio: ['ignore', 'pipe', 'inherit'] });
   const exit = once(server, 'exit');
   try {

@@ -34,8 +34,8 @@ export async function checkServersAndClient(
   expectedApples: readonly number[],
 ): Promise<void> {
   for (const apples of expectedApples) {
-    const init = existsSync(join(cwd, 'data')) ? [] : ['init'];
-    const servers = [['1'], ['2'], ['3', ...init]].map((words) =>
+    const create = existsSync(join(cwd, 'data')) ? [] : ['create-group'];
+    const servers = [['1'], ['2'], ['3', ...create]].map((words) =>
       spawn(executable, [...args, 'server.mjs', ...words], {
         cwd,
         stdio: ['ignore', 'pipe', 'inherit'],

@@ -13,7 +13,11 @@ export interface PastBug {
   readonly edits: readonly SourceEdit[];
 }
 
-const bootstrapper = 'packages/core/src/engine/startup/bootstrapper.ts';
+<<<<<<< HEAD
+const groupCreator = 'packages/core/src/engine/startup/group-creator.ts';
+=======
+const groupCreator = 'packages/core/src/engine/group-creator.ts';
+>>>>>>> 100e4767d (Use one name for creating a group: createGroup)
 const connection = 'packages/peering/src/connection/connection.ts';
 const snapshotStore = 'packages/snapshot/src/store/file-snapshot-store.ts';
 const startNode = 'packages/node/src/startup/start-node.ts';
@@ -34,7 +38,7 @@ export const pastBugs: readonly PastBug[] = [
     fixedBy: '5e1f369c',
     edits: [
       {
-        file: bootstrapper,
+        file: groupCreator,
         find: 'if (!this.#isEstablished(membership)) return;',
         replace: '',
       },
@@ -62,7 +66,7 @@ export const pastBugs: readonly PastBug[] = [
           const createGroup = async () => {
             for (let step = 0; step < 20 && needsGroup(); step += 1) await pause(50);
             while (needsGroup()) {
-              await replica.bootstrap(members, { timeoutMs: 5_000 }).catch(() => {});
+              await replica.createGroup(members, { timeoutMs: 5_000 }).catch(() => {});
               await pause(200);
             }
           };
@@ -75,7 +79,7 @@ export const pastBugs: readonly PastBug[] = [
     name: 'creation-omits-peer',
     description: 'A node created a group without its configured peers, which already had one.',
     fixedBy: 'cbec4602',
-    edits: [{ file: bootstrapper, find: '&& omitted.length > 0 &&', replace: '&& false &&' }],
+    edits: [{ file: groupCreator, find: '&& omitted.length > 0 &&', replace: '&& false &&' }],
   },
   {
     name: 'lost-truncation',

@@ -21,8 +21,8 @@ export const replicaFunctions = {
     return replica.clientAddress;
   },
 
-  bootstrap: async (members: readonly PeerAddress[]): Promise<void> => {
-    await replicas[0]?.bootstrap(members);
+  createGroup: async (members: readonly PeerAddress[]): Promise<void> => {
+    await replicas[0]?.createGroup(members);
   },
 
   resetStats: async (): Promise<void> => {

@@ -63,7 +63,7 @@ async function startGroup(): Promise<Client> {
     }),
   );
   const members = ids.map((id) => ({ id, addresses: { memory: `r${id}`, client: `c${id}` } }));
-  await replicas[0]?.bootstrap(members);
+  await replicas[0]?.createGroup(members);
   const addresses = ids.map((id) => `c${id}`);
   return connectClient({ group: 'measured', addresses, connector: clientNetwork.connector() });
 }

@@ -40,7 +40,7 @@ async function measureThroughput(window: number, measureMs: number): Promise<num
     // A new leader emits `recovered` once it has executed all earlier slots.
     for (const replica of replicas) replica.on('recovered', () => resolve(replica));
   });
-  await replicas[0]?.bootstrap(members);
+  await replicas[0]?.createGroup(members);
   const leader = await elected;
   const load = { count: 0, running: true };
   const command = new Uint8Array(16);

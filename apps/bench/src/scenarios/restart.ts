@@ -177,7 +177,7 @@ export async function run({ small }: { readonly small?: boolean }): Promise<Verd
   const rows: Row[] = [];
   try {
     await Promise.all(members.map(({ id }) => start(group, id)));
-    await (group.replicas.get(1) as Replica).bootstrap(members);
+    await (group.replicas.get(1) as Replica).createGroup(members);
     let executed = 0;
     for (const commands of commandTotals) {
       const startMs = performance.now();

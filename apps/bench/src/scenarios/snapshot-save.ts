@@ -89,7 +89,7 @@ async function startReplicas(folder: string, settings: Settings): Promise<Replic
 async function measure(replicas: readonly ReplicaProcess[], settings: Settings): Promise<Verdict> {
   const { keys, peakMeasurementMs } = settings;
   await Promise.all(replicas.map((replica) => replica.rpc.open()));
-  await replicas[0]?.rpc.bootstrap();
+  await replicas[0]?.rpc.createGroup();
   const leader = await waitForLeader(replicas);
   await leader.rpc.fill(0, keys);
   await waitForCatchUp([leader, ...replicas]);

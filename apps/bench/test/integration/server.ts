@@ -23,7 +23,7 @@ export class SingleNodeServer {
       const { event } = JSON.parse(line) as { event?: string };
       if (event === 'leading') return server;
       if (event !== 'ready') continue;
-      execFileSync(process.execPath, [...program, 'init', '--address', server.address]);
+      execFileSync(process.execPath, [...program, 'create-group', '--address', server.address]);
     }
     throw new Error('rsl-server exited before it became the leader');
   }

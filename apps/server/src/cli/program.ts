@@ -55,7 +55,9 @@ export function createProgram(actions: CliActions): Command {
     .version(serverVersion.rsl);
   const start = root
     .command('start')
-    .description('Runs one replica and serves clients. A new group also needs `init`, once.')
+    .description(
+      'Runs one replica and serves clients. A new group also needs `create-group`, once.',
+    )
     .optionsGroup(basicHeading)
     .option('--members <list>', 'initial members: 1=HOST:PORT,2=HOST:PORT,…', parseMemberList)
     .option('--listen <host:port>', 'listen address (default: from --members)', parseHostPort);

@@ -60,7 +60,7 @@ async function restartAll(): Promise<void> {
 }
 
 test("keys expire on time while and after the leader's clock is a year ahead", async () => {
-  await group.bootstrap(...ids);
+  await group.createGroup(...ids);
   expect(await call(1, 'SET', 'month', 'x', 'EX', monthSeconds)).toBe('OK');
   const leader = await vi.waitUntil(async () => (await statusOf(1)).leader, 20_000);
   await setClock(leader, 'ahead');
@@ -77,7 +77,7 @@ test("keys expire on time while and after the leader's clock is a year ahead", a
 
 test('reset-time repairs a group in which all clocks were a year ahead', async () => {
   vi.stubEnv('CLOCK_AHEAD_MS', String(yearMs));
-  await group.bootstrap(...ids);
+  await group.createGroup(...ids);
   vi.stubEnv('CLOCK_AHEAD_MS', '0');
   expect(await call(1, 'SET', 'month', 'x', 'EX', monthSeconds)).toBe('OK');
   expect(await call(1, 'SET', 'expired', 'x', 'PX', 1)).toBe('OK');

@@ -13,7 +13,7 @@ test('a server repairs a zeroed block of its log from a peer', async () => {
     const client = await group.connect(id);
     return client.call(...words).finally(() => client.close());
   };
-  await group.bootstrap(1, 2);
+  await group.createGroup(1, 2);
   for (const key of ['before', 'damaged', 'after', 'last'])
     expect(await call(2, 'SET', key, `value ${key}`)).toBe('OK');
   await group.stop(2);

@@ -16,7 +16,7 @@ test('--direct can be turned on and off between restarts', async () => {
   group = await ServerGroup.create([1], '--snapshot-every-slots', '1');
   const value = 'v'.repeat(300_000);
   const optionsPerStart = [['--direct'], [], ['--direct']];
-  await group.bootstrap(1);
+  await group.createGroup(1);
   for (const [i, options] of optionsPerStart.entries()) {
     await group.stop(1);
     group.start(1, ...options);

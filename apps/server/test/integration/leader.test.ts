@@ -6,7 +6,7 @@ async function startGroup(): Promise<ServerGroup> {
   // A transfer fails if it takes longer than the election timeout, as it may on a busy machine.
   const group = await ServerGroup.create([1, 2, 3], '--election-timeout-ms', '2000');
   onTestFinished(() => group.destroy());
-  await group.bootstrap(1, 2, 3);
+  await group.createGroup(1, 2, 3);
   return group;
 }
 

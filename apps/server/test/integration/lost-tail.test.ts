@@ -15,7 +15,7 @@ test('keeps an acknowledged write that is zeroed in one of its two logs', async 
   };
   const statusOf = (id: number) => group.server(id).call('node.status');
   const until = <T>(check: () => Promise<T>) => vi.waitUntil(check, { timeout: 60_000 });
-  await group.bootstrap(...ids);
+  await group.createGroup(...ids);
   const a = await until(async () => (await statusOf(1)).leader);
   const [b, c] = ids.filter((id) => id !== a) as [number, number];
   await call(c, 'SET', 'key', 'first');

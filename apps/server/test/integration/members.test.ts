@@ -15,12 +15,12 @@ afterEach(async () => {
   await group.destroy();
 });
 
-test('bootstraps once, then replaces a member with a server that joined', async () => {
+test('creates the group once, then replaces a member with a server that joined', async () => {
   group = await ServerGroup.create([1, 2, 3, 4]);
-  await group.bootstrap(1, 2, 3);
-  const repeated = await group.runCli(2, 'init');
+  await group.createGroup(1, 2, 3);
+  const repeated = await group.runCli(2, 'create-group');
   expect(JSON.parse(repeated.output)).toEqual({
-    outcome: 'already-bootstrapped',
+    outcome: 'already-exists',
     members: [1, 2, 3],
   });
 
@@ -59,7 +59,7 @@ test('bootstraps once, then replaces a member with a server that joined', async 
 
 test('reports an illegal, unfinished or malformed change with its own exit code', async () => {
   group = await ServerGroup.create([1, 2]);
-  await group.bootstrap(1);
+  await group.createGroup(1);
   const illegal = await group.runCli(1, 'members', 'promote', '2');
   expect(illegal.exitCode).toBe(1);
   expect(illegal.stderr).toMatch(
@@ -84,7 +84,7 @@ test('reports an illegal, unfinished or malformed change with its own exit code'
 
 test("a replica does not vote with another member's data or a stale copy of its own", async () => {
   group = await ServerGroup.create([1, 2, 3]);
-  await group.bootstrap(1, 2, 3);
+  await group.createGroup(1, 2, 3);
   await group.stop(3);
   const staleCopy = `${group.folder}/old`;
   copyData(group.dataDirectory(3), staleCopy);
@@ -122,7 +122,7 @@ test("a replica does not vote with another member's data or a stale copy of its 
 test('replicas retain their votes after a move to another disk with --moved', async () => {
   // Copied files may be stale, so without --moved all three members would stop voting.
   group = await ServerGroup.create([1, 2, 3]);
-  await group.bootstrap(1, 2, 3);
+  await group.createGroup(1, 2, 3);
   const before = await group.connect(1);
   expect(await before.call('SET', 'a', 'kept')).toBe('OK');
   before.close();
@@ -145,7 +145,7 @@ test('replicas retain their votes after a move to another disk with --moved', as
 
 test('with --renew-lost-stores, a member that lost its disk becomes a voter again', async () => {
   group = await ServerGroup.create([1, 2, 3], '--renew-lost-stores');
-  await group.bootstrap(1, 2, 3);
+  await group.createGroup(1, 2, 3);
   await group.stop(3);
   rmSync(group.dataDirectory(3), { recursive: true });
   group.start(3, '--members', group.formatMembers(1, 2, 3));

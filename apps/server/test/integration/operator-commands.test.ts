@@ -12,7 +12,7 @@ let group: ServerGroup;
 
 beforeAll(async () => {
   group = await ServerGroup.create([1, 2, 3]);
-  await group.bootstrap(1, 2);
+  await group.createGroup(1, 2);
   const client = await group.connect(1);
   await client.call('SET', 'a', 'b');
   client.close();
@@ -57,7 +57,7 @@ test('`can-stop` exits with 3 for a needed voter or a non-member, or else with 0
   });
   const trio = await ServerGroup.create([1, 2, 3]);
   onTestFinished(() => trio.destroy());
-  await trio.bootstrap(1, 2, 3);
+  await trio.createGroup(1, 2, 3);
   expect(await trio.runCli(1, 'can-stop', '3', '--wait', '600')).toMatchObject({ exitCode: 0 });
 });
 

@@ -29,7 +29,7 @@ async function serveAndStop(directory: string, output: string) {
   const exited = new Promise((resolve) => child.once('exit', resolve));
   const redis = new Redis({ port, maxRetriesPerRequest: null }).on('error', () => {});
   onTestFinished(() => redis.disconnect());
-  await rsl('init', '--address', `127.0.0.1:${peerPort}`);
+  await rsl('create-group', '--address', `127.0.0.1:${peerPort}`);
   await redis.set('key', 'value');
   const info = await redis.info('stats');
   redis.disconnect();

@@ -37,7 +37,7 @@ const expectedValues = (to: number): string[] => Array.from({ length: to }, (_, 
 
 test("a new group starts from the survivor's state and can add members", async () => {
   group = await ServerGroup.create([1, 2, 3]);
-  await group.bootstrap(1, 2, 3);
+  await group.createGroup(1, 2, 3);
   const client = await group.connect(1);
   await writeKeys(client, 1, 5);
   // The only quorum left is replicas 1 and 3, so every acknowledged write reaches replica 3.

@@ -73,11 +73,11 @@ async function countKeys({ machine, replica }: RunningReplica): Promise<number> 
   return machine.keyspace.size;
 }
 
-/** Bootstraps a group of three, writes three keys, and stops all members. */
+/** Creates a group of three, writes three keys, and stops all members. */
 async function createOldGroup(): Promise<void> {
   const ids = [1, 2, 3];
   const [first] = await Promise.all(ids.map((id) => start(dataDirectory('old', id), id, ids)));
-  await first?.replica.bootstrap(ids.map(memberAt));
+  await first?.replica.createGroup(ids.map(memberAt));
   for (const key of ['a', 'b', 'c']) await setKey(first as RunningReplica, key);
   const third = running.get(dataDirectory('old', 3)) as RunningReplica;
   await third.replica.barrier('linearizable');
@@ -130,7 +130,7 @@ test('the new group rejects replicas of the old group, even a majority of them',
   const old1 = await start(dataDirectory('old', 1), 1);
   const old2 = await start(dataDirectory('old', 2), 2);
   const recovered = await start(dataDirectory('new', 3), 3, []);
-  expect(await recovered.replica.bootstrap([memberAt(3)])).toBe('bootstrapped');
+  expect(await recovered.replica.createGroup([memberAt(3)])).toBe('created');
   await stop(dataDirectory('new', 3));
   const new3 = await start(dataDirectory('new', 3), 3, [1, 2]);
   await setKey(new3, 'new');
@@ -163,7 +163,7 @@ test('a command resent from a session of the old group gets its original result'
       replica.relay.propose(part, commands, { result, error: (_, error) => reject(error) });
     });
   const old = await start(dataDirectory('old', 3), 3);
-  await old.replica.bootstrap([memberAt(3)]);
+  await old.replica.createGroup([memberAt(3)]);
   const session = await old.replica.relay.open(60_000);
   expect(await increment(old, session)).toBe(1);
   await stop(dataDirectory('old', 3));
@@ -172,6 +172,6 @@ test('a command resent from a session of the old group gets its original result'
     print.mockRestore(),
   );
   const recovered = await start(dataDirectory('new', 3), 3);
-  await recovered.replica.bootstrap([memberAt(3)]);
+  await recovered.replica.createGroup([memberAt(3)]);
   expect(await increment(recovered, session)).toBe(1);
 });

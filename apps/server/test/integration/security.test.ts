@@ -70,8 +70,8 @@ beforeAll(async () => {
   ports = await Promise.all(servers.map((server) => server.clientPort()));
   const readyLines = await Promise.all(servers.map((server) => server.waitForEvent('ready')));
   sessionAddresses = readyLines.map(({ address }) => String(address));
-  const init = await runCli(1, 'init', ...tlsArgs('client-admin'));
-  expect(init).toMatch(/^0 /);
+  const creation = await runCli(1, 'create-group', ...tlsArgs('client-admin'));
+  expect(creation).toMatch(/^0 /);
 });
 
 afterAll(async () => {

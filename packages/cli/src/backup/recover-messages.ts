@@ -51,7 +51,7 @@ export function formatNextSteps(group: string, directory: string): string {
     '',
     `The new group's state is in ${directory}. The old data is now unusable. Next, start a node of`,
     `group ${JSON.stringify(group)} on that directory, with itself as the only member, and run`,
-    `  rsl init --address HOST:PORT --group ${JSON.stringify(group)}`,
+    `  rsl create-group --address HOST:PORT --group ${JSON.stringify(group)}`,
     'Then start the other nodes with empty data directories, and add them with `rsl members add`.',
   ].join('\n');
 }

@@ -56,14 +56,14 @@ function formatSegment(segment: InspectedSegment): string {
 }
 
 function* formatStore(store: InspectedStore): Generator<string> {
-  const { bootstrap, configuration, group, promise, replica, start } = store;
+  const { creation, configuration, group, promise, replica, start } = store;
   yield '';
   yield `group ${JSON.stringify(group)}, replica ${replica}, store ${store.store}`;
   yield `  slots ${store.firstSlot} … ${store.lastSlot}, decided through ${store.decidedThrough}`;
   yield `  stored records: votes ${store.votes}, decided values ${store.decided}`;
   yield `  promise ${promise === undefined ? 'none' : formatBallot(promise)}`;
   if (configuration !== undefined) yield `  configuration ${formatMembership(configuration)}`;
-  if (bootstrap !== undefined) yield `  bootstrap ${formatMembership(bootstrap)}`;
+  if (creation !== undefined) yield `  creation ${formatMembership(creation)}`;
   if (start !== undefined) yield `  start count ${start.count}, nonce ${start.nonce}`;
   for (const { count, position, store: peerStore } of store.storeVersions) {
     yield `  last reported by peer store ${peerStore}: start count ${count}, position ${position}`;

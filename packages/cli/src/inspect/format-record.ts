@@ -15,7 +15,7 @@ export function formatRecord(record: LogRecord): string {
     case 'promise':
       return `promise, ballot ${formatBallot(record.ballot)}`;
     case 'configuration':
-    case 'bootstrap':
+    case 'creation':
       return `${record.kind} ${formatMembership(record.membership)}`;
     // A replica writes this record each time it starts. `count` is the number of starts so far.
     case 'start':

@@ -1,4 +1,4 @@
-/** Implements the `init` and `members` subcommands. */
+/** Implements the `create-group` and `members` subcommands. */
 import { isRslError, type PeerAddress, RslError } from '@rsl/core';
 import type { AdminConnection, MembersChange } from '@rsl/node';
 import { printJson, printLine, printToStderr } from '../common/output.ts';
@@ -19,7 +19,7 @@ const forceWarning =
   '--force: the change is applied even if too few of the new members are running and up to date. ' +
   'The group is unavailable until enough of them catch up, which may never happen.';
 
-export async function init(flags: TimedFlags): Promise<void> {
+export async function createGroup(flags: TimedFlags): Promise<void> {
   const waitMs = 1_000 * flags.timeout;
   const deadlineMs = performance.now() + waitMs;
   const create = (node: AdminConnection): Promise<object> => {
@@ -37,7 +37,8 @@ export async function init(flags: TimedFlags): Promise<void> {
 export async function listMembers(flags: RemoteFlags): Promise<void> {
   const report = await withAnyNode(flags, (node) => node.call('members.list'));
   if (flags.json) printJson(report);
-  else if (report === null) printLine('not in a group yet; see `rsl init` and `rsl members add`');
+  else if (report === null)
+    printLine('not in a group yet; see `rsl create-group` and `rsl members add`');
   else printLine(formatMembersTable(report));
 }
 

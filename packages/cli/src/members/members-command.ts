@@ -1,20 +1,20 @@
-/** Defines the `init` and `members` subcommands. */
+/** Defines the `create-group` and `members` subcommands. */
 import type { Command } from 'commander';
 import { timeoutOption } from '../common/option-parsers.ts';
 import { remoteCommand } from '../common/remote.ts';
-import { type ChangeFlags, changeMembers, init, listMembers } from './members-actions.ts';
+import { type ChangeFlags, changeMembers, createGroup, listMembers } from './members-actions.ts';
 import { membersSubcommands } from './members-subcommands.ts';
 
 const forceHelp = 'do not wait until a quorum of the new members catches up; may stall the group';
 
 export function addMembersCommands(root: Command): void {
-  remoteCommand(root, 'init')
+  remoteCommand(root, 'create-group')
     .description(
       'Creates a group of the members that the node was started with. Run it once, and never to ' +
         'repair a group that exists.',
     )
     .addOption(timeoutOption(60))
-    .action(init);
+    .action(createGroup);
   const members = root.command('members').description('Lists or changes the members of a group.');
   remoteCommand(members, 'list')
     .description('Prints the members, their lag, and any change in progress.')

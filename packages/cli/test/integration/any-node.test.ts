@@ -66,7 +66,7 @@ test('a change exits with 3 if the node goes away during it, or else with 1', as
   const dataDir = join(folder, 'away');
   const node = await startNode({ machine, id: 1, members: { 1: address }, dataDir, logger });
   expect(await rslJson('members', 'list', '--address', address)).toBe(null);
-  await rsl('init', '--address', address);
+  await rsl('create-group', '--address', address);
   node.members.change = () => node.close().then(() => new Promise(() => {}));
   const remove = () => rsl('members', 'remove', '3', '--address', address).catch(exitCodeOf);
   expect([await remove(), await remove()]).toEqual([3, 1]);
@@ -80,7 +80,7 @@ test('a group on a host is created, backed up, replayed, recovered and restored'
   onTestFinished(() => host.close());
   for (const group of ['A/b', 'other']) {
     await host.startNode({ machine, group });
-    await rsl('init', ...on(group));
+    await rsl('create-group', ...on(group));
     await rsl('call', 'put', JSON.stringify(group), ...on(group));
   }
   await rsl('backup', '--to', join(folder, 'backup'), ...on('other'));
@@ -107,7 +107,7 @@ test('a group on a host is created, backed up, replayed, recovered and restored'
   await expect(host.startNode({ machine, group: 'A/b' })).rejects.toThrow('was recovered');
   for (const [group, value] of Object.entries({ recovered: 'A/b', restored: 'other' })) {
     await host.startNode({ machine, group });
-    await rsl('init', ...on(group));
+    await rsl('create-group', ...on(group));
     expect(await rslJson('query', 'get', ...on(group))).toBe(value);
   }
 });
@@ -128,7 +128,7 @@ test('a command for one node finds it by ID, and never acts on a random one', as
   };
   const [, second] = await Promise.all([start(1, members), start(2, members)]);
   const all = ['--address', Object.values(members).join()];
-  await rsl('init', ...all);
+  await rsl('create-group', ...all);
   const balancer = net.createServer((socket) => {
     const upstream = net.connect(Number(members[1].split(':')[1]), '127.0.0.1');
     for (const end of [socket, upstream]) end.on('error', () => {});

@@ -66,7 +66,7 @@ test('create, call, back up, replace a member, lose the majority, and restore', 
 
   await rsl('certs', '--dir', at('certs'));
   await Promise.all([1, 2, 3].map(start));
-  expect(await patiently('init')).toEqual({ outcome: 'bootstrapped', members: [1, 2, 3] });
+  expect(await patiently('create-group')).toEqual({ outcome: 'created', members: [1, 2, 3] });
   await patiently('call', 'add', '{"item":"apple","count":3}');
   expect(await patiently('call', 'take', '"apple"')).toBe(2);
   await expect(patiently('call', 'take', '"pear"')).rejects.toMatchObject({ code: 'sold-out' });
@@ -95,6 +95,6 @@ test('create, call, back up, replace a member, lose the majority, and restore', 
   fs.rmSync(at('data'), { recursive: true });
   for (const id of ['1', '2', '3']) await rsl('restore', at('backup'), '--data', at('data', id));
   await Promise.all([1, 2, 3].map(start));
-  await patiently('init');
+  await patiently('create-group');
   expect(await patiently('query', 'count', '"apple"')).toBe(2);
 });

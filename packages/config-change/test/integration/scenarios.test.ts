@@ -11,7 +11,7 @@ afterEach(async () => {
 const timeoutMs = 10_000;
 
 test('an added replica with no configured peers is contacted, catches up, and votes', async () => {
-  group = await new Group().bootstrap([1, 2, 3]);
+  group = await new Group().createGroup([1, 2, 3]);
   await group.proposeCommands(1, 20);
   await group.start(4);
   const changed = await group.layer(2).change({ add: [memberAt(4)] }, { timeoutMs });
@@ -28,7 +28,7 @@ test('an added replica with no configured peers is contacted, catches up, and vo
 });
 
 test('a removed leader stops itself, and another member takes over', async () => {
-  group = await new Group().bootstrap([1, 2, 3]);
+  group = await new Group().createGroup([1, 2, 3]);
   const leader = await group.leader([1, 2, 3]);
   const remaining = [1, 2, 3].filter((id) => id !== leader);
   await group.layer(leader).change({ remove: [leader] }, { timeoutMs });
@@ -40,7 +40,7 @@ test('a removed leader stops itself, and another member takes over', async () =>
 });
 
 test('a dead member is replaced in one change', async () => {
-  group = await new Group().bootstrap([1, 2, 3]);
+  group = await new Group().createGroup([1, 2, 3]);
   await group.proposeCommands(1, 5);
   await group.stop(3);
   await group.start(4);
@@ -50,7 +50,7 @@ test('a dead member is replaced in one change', async () => {
 });
 
 test('all members are replaced in one change', async () => {
-  group = await new Group().bootstrap([1, 2, 3]);
+  group = await new Group().createGroup([1, 2, 3]);
   await group.proposeCommands(1, 10);
   await Promise.all([4, 5, 6].map((id) => group.start(id)));
   const add = [4, 5, 6].map(memberAt);
@@ -65,7 +65,7 @@ test('all members are replaced in one change', async () => {
 
 test('a replica that was down while all its peers were replaced can be added again', async () => {
   // The members that knew its store's latest version are gone, so it must not wait for them.
-  group = await new Group().bootstrap([1, 2, 3]);
+  group = await new Group().createGroup([1, 2, 3]);
   await group.proposeCommands(1, 5);
   await group.stop(3);
   await Promise.all([4, 5].map((id) => group.start(id)));
@@ -82,7 +82,7 @@ test('a replica that was down while all its peers were replaced can be added aga
 });
 
 test('with renewsLostStores, a member that lost its store rejoins automatically', async () => {
-  group = await new Group({ change: { renewsLostStores: true } }).bootstrap([1, 2, 3]);
+  group = await new Group({ change: { renewsLostStores: true } }).createGroup([1, 2, 3]);
   await group.proposeCommands(1, 5);
   const { store } = group.replica(3).status();
   await group.stop(3);
@@ -99,7 +99,7 @@ test('with renewsLostStores, a member that lost its store rejoins automatically'
 });
 
 test('an illegal change is refused with the name of the rule that it violates', async () => {
-  group = await new Group().bootstrap([1, 2, 3]);
+  group = await new Group().createGroup([1, 2, 3]);
   const violatedRule = async (edit: Parameters<ReturnType<Group['layer']>['change']>[0]) =>
     group
       .layer(2)
@@ -124,7 +124,7 @@ test('an illegal change is refused with the name of the rule that it violates', 
 test('a removed replica can be added again, whether or not it has stopped yet', async () => {
   // Once the replica has retired, the leader does not add it until it has restarted. If it is added
   // before that, it must cancel its shutdown.
-  group = await new Group({ change: { lingerMs: 200 } }).bootstrap([1, 2, 3]);
+  group = await new Group({ change: { lingerMs: 200 } }).createGroup([1, 2, 3]);
   const leader = await group.leader([1, 2, 3]);
   const other = leader === 3 ? 2 : 3;
   await group.layer(leader).change({ remove: [other] }, { timeoutMs });
@@ -146,7 +146,7 @@ test('a removed replica can be added again, whether or not it has stopped yet', 
 });
 
 test('every member reports a joiner that follows an idle group', async () => {
-  group = await new Group().bootstrap([1, 2, 3]);
+  group = await new Group().createGroup([1, 2, 3]);
   await group.proposeCommands(1, 3);
   await group.start(4, [1, 2, 3]);
   // Replica 5 never starts, so the change stays pending.
@@ -161,7 +161,7 @@ test('every member reports a joiner that follows an idle group', async () => {
 });
 
 test('a restarted replica does not receive a refusal cached for its previous run', async () => {
-  group = await new Group().bootstrap([1, 2, 3]);
+  group = await new Group().createGroup([1, 2, 3]);
   const leader = await group.leader([1, 2, 3]);
   const [requester, other] = [1, 2, 3].filter((id) => id !== leader) as [number, number];
   await group.stop(other);
@@ -175,15 +175,15 @@ test('a restarted replica does not receive a refusal cached for its previous run
   expect(changed.membership.cookie).toBe('x');
 });
 
-test('a change can be requested right after a bootstrap or a restart', async () => {
+test('a change can be requested right after group creation or a restart', async () => {
   group = new Group();
-  await (await group.start(1)).bootstrap([memberAt(1)]);
-  const first = await group.layer(1).change({ cookie: 'bootstrapped' }, { timeoutMs });
+  await (await group.start(1)).createGroup([memberAt(1)]);
+  const first = await group.layer(1).change({ cookie: 'created' }, { timeoutMs });
   await group.stop(1);
   await group.start(1);
   const second = await group.layer(1).change({ cookie: 'started' }, { timeoutMs });
   expect([first, second].map(({ membership }) => membership.cookie)).toEqual([
-    'bootstrapped',
+    'created',
     'started',
   ]);
 });
@@ -195,7 +195,7 @@ test('a change fails without a group, on timeout, or when the replica is closed'
   await expect(refused).rejects.toThrow('not in a group yet');
   await group.stop(1);
 
-  await group.bootstrap([1, 2, 3]);
+  await group.createGroup([1, 2, 3]);
   expect(group.replica(1).status().configuration).toBe(1);
   for (const id of [1, 2, 3]) await group.stop(id);
   await group.start(1);
@@ -207,7 +207,7 @@ test('a change fails without a group, on timeout, or when the replica is closed'
 });
 
 test('members move to new addresses without a restart of the other members', async () => {
-  group = await new Group().bootstrap([1, 2, 3]);
+  group = await new Group().createGroup([1, 2, 3]);
   const move = [2, 3].map((id) => ({ id, addresses: { memory: `elsewhere:${id}` } }));
   await group.layer(1).change({ move }, { timeoutMs });
   for (const { addresses, id } of move) {
@@ -224,7 +224,7 @@ test('members move to new addresses without a restart of the other members', asy
 });
 
 test('an observer executes and serves reads, but votes only while it is promoted', async () => {
-  group = await new Group().bootstrap([1, 2]);
+  group = await new Group().createGroup([1, 2]);
   await group.start(3);
   await group.layer(1).change({ add: [{ ...memberAt(3), role: 'observer' }] }, { timeoutMs });
   await group.proposeCommands(1, 5);
@@ -248,7 +248,7 @@ test('an observer executes and serves reads, but votes only while it is promoted
 });
 
 test('every replica reports the members, the cookie, and each peer’s progress', async () => {
-  group = await new Group().bootstrap([1, 2, 3]);
+  group = await new Group().createGroup([1, 2, 3]);
   const events: number[] = [];
   group.replica(2).on('configuration', ({ membership }) => void events.push(membership.number));
   const { membership } = await group.layer(1).change({ cookie: 'blue' }, { timeoutMs });
@@ -276,7 +276,7 @@ test('every replica reports the members, the cookie, and each peer’s progress'
 });
 
 test('every replica reports a pending change until it ends; a second is refused', async () => {
-  group = await new Group().bootstrap([1, 2, 3]);
+  group = await new Group().createGroup([1, 2, 3]);
   const changeAt = (id: number) => group.layer(id).group?.change;
   const lagging = [{ id: 4, behindSlots: undefined }];
   let progress: unknown;
@@ -297,7 +297,7 @@ test('every replica reports a pending change until it ends; a second is refused'
 });
 
 test('a removal rejects while the new voters still need the removed member’s data', async () => {
-  group = await new Group().bootstrap([1, 2, 3]);
+  group = await new Group().createGroup([1, 2, 3]);
   await group.proposeCommands(1, 5);
   const caller = await group.leader([1, 2, 3]);
   const [down, removed] = [1, 2, 3].filter((id) => id !== caller) as [number, number];

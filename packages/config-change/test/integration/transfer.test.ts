@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { Group, memberAt, until } from '../group.ts';
 
 async function setUp() {
-  const group = await new Group().bootstrap([1, 2, 3]);
+  const group = await new Group().createGroup([1, 2, 3]);
   onTestFinished(() => group.close());
   await group.proposeCommands(1, 3);
   const leader = await group.leader([1, 2, 3]);
@@ -35,7 +35,7 @@ test('a leader that is busy with due timers can be removed, and the timers conti
     })();
     group.overrides.set(id, { stateMachine });
   }
-  await group.bootstrap([1, 2, 3]);
+  await group.createGroup([1, 2, 3]);
   const leader = await group.leader([1, 2, 3]);
   await group.layer(leader).change({ remove: [leader] });
   const successor = group.replica(await group.leader([1, 2, 3].filter((id) => id !== leader)));

@@ -242,8 +242,8 @@ export interface ReplicaStatus {
    */
   readonly store: StoreId;
   /**
-   * - `waiting`: has no configuration yet (call `bootstrap`), or is checking with a majority of the
-   *   members that its log has not been replaced by an older copy.
+   * - `waiting`: has no configuration yet (call `createGroup`), or is checking with a majority of
+   *   the members that its log has not been replaced by an older copy.
    * - `non-voter`: replicates without voting, because no voter has this replica's `store`. As an
    *   exception, a voter reports `non-voter` while it fetches a snapshot to replace its lost state.
    *   Such a voter still votes, but cannot lead.
@@ -284,7 +284,7 @@ export interface ReplicaStatus {
   readonly configuration: number;
   readonly members: readonly MemberStatus[];
   /**
-   * The replicas from `peers` or `bootstrap`, which are contacted until a configuration is known.
+   * The replicas from `peers` or `createGroup`, which are contacted until a configuration is known.
    */
   readonly peers: readonly PeerStatus[];
   /** The oldest slot that is still in the log. */
@@ -413,7 +413,7 @@ export interface ReplicaEvents {
   following: [
     event: { readonly leader: ReplicaId | undefined; readonly cookie?: string | undefined },
   ];
-  /** The group was bootstrapped, or this replica learned of a configuration. */
+  /** The group was created, or this replica learned of a configuration. */
   configuration: [event: { readonly membership: Membership }];
   peer: [event: { readonly id: ReplicaId; readonly up: boolean }];
   /**
@@ -593,20 +593,20 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    * group, but waits to learn of it.
    *
    * Waits until all `members` are up and have agreed on the configuration, and resolves with
-   * `bootstrapped` once a quorum has stored it durably. Rejects with RSL_BOOTSTRAP_INCOMPLETE on
+   * `created` once a quorum has stored it durably. Rejects with RSL_CREATION_INCOMPLETE on
    * timeout, after which the call may be repeated, and with RSL_INVALID_OPTION if `members` omits
    * a replica of the `peers` option.
    *
-   * If the group exists, nothing changes. The call rejects with RSL_ALREADY_BOOTSTRAPPED if this
+   * If the group exists, nothing changes. The call rejects with RSL_GROUP_EXISTS if this
    * replica was already in the group when it started, or if the group still has its first
-   * configuration and `members` contradicts it. Otherwise it resolves with `already-bootstrapped`,
+   * configuration and `members` contradicts it. Otherwise it resolves with `already-exists`,
    * which also waits until a quorum has stored the group. The exception is a replica that a member
    * refuses to admit, as after the loss of its data: it resolves on that one member's word.
    */
-  bootstrap(
+  createGroup(
     members: readonly PeerAddress[],
     options?: CallOptions,
-  ): Promise<'bootstrapped' | 'already-bootstrapped'>;
+  ): Promise<'created' | 'already-exists'>;
   /**
    * Sets replicated time back to the time a quorum agrees on. Use it after a majority of clocks
    * ran ahead, and correct the clocks first. The state machine's `timeReset` runs on every replica,

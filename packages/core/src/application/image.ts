@@ -171,7 +171,7 @@ export interface ImageChanges {
 }
 
 /**
- * Converts a snapshot image so that a new group can be bootstrapped from it. The header's
+ * Converts a snapshot image so that a new group can be created from it. The header's
  * `highestBatchBallot` is reset, because a new group's ballots start from zero. So is the release,
  * so that the new group's first slot switches to whichever code it has. The same input always gives
  * the same output. Throws RSL_FRAME_INVALID if the input is not a valid image.

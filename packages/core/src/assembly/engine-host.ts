@@ -87,8 +87,8 @@ export async function openInlineHost(
     writes = engine.writes;
     return {
       layerServices: {
-        setInitialState: (initialState) => engine.bootstrapper.setInitialState(initialState),
-        setMembership: (membership) => engine.bootstrapper.setSnapshotMembership(membership),
+        setInitialState: (initialState) => engine.groupCreator.setInitialState(initialState),
+        setMembership: (membership) => engine.groupCreator.setSnapshotMembership(membership),
         sendToEngine: (channel, response) => engine.handleLayerResponse(channel, response),
         fail: (error) => engine.fail(asRslError(error)),
       },

@@ -236,10 +236,10 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     return streamExecutedSlots(application.progress.executedSlots, options, this.#streamEnds);
   }
 
-  async bootstrap(
+  async createGroup(
     members: readonly PeerAddress[],
     options: CallOptions = {},
-  ): Promise<'bootstrapped' | 'already-bootstrapped'> {
+  ): Promise<'created' | 'already-exists'> {
     checkCallOptions(options);
     const { membersMax } = this.limits;
     checkPeers('members', members, membersMax);
@@ -249,12 +249,12 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     application.throwIfClosed();
     const { signal } = options;
     if (signal?.aborted) throw abortedError(signal.reason);
-    const outcome = engine.call('bootstrap', members, deadlineMs - this.#clock.nowMs());
+    const outcome = engine.call('createGroup', members, deadlineMs - this.#clock.nowMs());
     if (signal === undefined) return outcome;
     return new Promise((resolve, reject) => {
       // An abort rejects the promise, but the attempt continues until its deadline, because the
       // members may already have agreed to create the group.
-      const message = 'bootstrap was aborted, but may still create the group';
+      const message = 'createGroup was aborted, but may still create the group';
       const onAbort = (): void =>
         reject(new RslError('RSL_OUTCOME_UNKNOWN', message, { cause: signal.reason }));
       signal.addEventListener('abort', onAbort, { once: true });

@@ -36,9 +36,9 @@ import { checkOptionNames } from '../options/suggest.ts';
 
 /**
  * Starts a replica: opens its log and transport, replays the decided slots in the log, and rejoins
- * its group. A replica that is not yet in a group waits until `bootstrap` is called on any member.
- * With the `runtime` option, the replica shares a transport with replicas of other groups. Rejects
- * with RSL_INVALID_OPTION or the error from opening a component, leaving nothing open:
+ * its group. A replica that is not yet in a group waits until `createGroup` is called on any
+ * member. With the `runtime` option, the replica shares a transport with replicas of other groups.
+ * Rejects with RSL_INVALID_OPTION or the error from opening a component, leaving nothing open:
  * a state machine with `close` is closed too.
  */
 export async function startReplica<C = Uint8Array, R = Uint8Array>(

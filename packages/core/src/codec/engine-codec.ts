@@ -1,4 +1,4 @@
-/** Encodes the non-Paxos messages: forwarding, idling, probes, bootstrap and rollback checks. */
+/** Encodes the non-Paxos messages: forwarding, idling, probes, group creation, rollback checks. */
 import { unreachable } from '@rsl/contracts';
 import { frameError } from '../errors/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
@@ -79,31 +79,31 @@ export interface DiscoverRequest {
 }
 
 /** Proposes the initial membership. Every member must accept before any of them votes. */
-export interface BootstrapRequest {
-  readonly kind: 'bootstrap-request';
+export interface CreationRequest {
+  readonly kind: 'creation-request';
   readonly membership: Membership;
 }
 
 /** The sender has durably accepted the initial membership of `group`, and will accept no other. */
-export interface BootstrapAccepted {
-  readonly kind: 'bootstrap-accepted';
+export interface CreationAccepted {
+  readonly kind: 'creation-accepted';
   readonly group: string;
 }
 
 /** The sender has already agreed to a different membership, or is not in the proposed one. */
-export interface BootstrapRefused {
-  readonly kind: 'bootstrap-refused';
+export interface CreationRefused {
+  readonly kind: 'creation-refused';
   readonly group: string;
   readonly reason: string;
 }
 
-/** The group is bootstrapped and has this configuration. */
-export interface BootstrappedMessage {
-  readonly kind: 'bootstrapped';
+/** The group has been created, and has this configuration. */
+export interface GroupCreated {
+  readonly kind: 'group-created';
   readonly membership: Membership;
 }
 
-/** Like `bootstrapped`, but adds that the previous configuration's logs are no longer needed. */
+/** Like `group-created`, but adds that the previous configuration's logs are no longer needed. */
 export interface ReconfigurationCompleteMessage {
   readonly kind: 'reconfiguration-complete';
   readonly membership: Membership;
@@ -206,10 +206,10 @@ export type EngineMessage =
   | QuiescenceMessage
   | LinkMessage
   | DiscoverRequest
-  | BootstrapRequest
-  | BootstrapAccepted
-  | BootstrapRefused
-  | BootstrappedMessage
+  | CreationRequest
+  | CreationAccepted
+  | CreationRefused
+  | GroupCreated
   | ReconfigurationCompleteMessage
   | NotAdmittedMessage
   | StoreVersionMessage
@@ -233,15 +233,15 @@ export const engineMessageKinds: Readonly<Record<EngineMessageKind, WireCode>> =
   'link-progress': [channels.requests, 25],
   'report-request': [channels.requests, 26],
   'report-reply': [channels.requests, 27],
-  discover: [channels.bootstrap, 1],
-  'bootstrap-request': [channels.bootstrap, 2],
-  'bootstrap-accepted': [channels.bootstrap, 3],
-  'bootstrap-refused': [channels.bootstrap, 4],
-  bootstrapped: [channels.bootstrap, 5],
-  'store-version': [channels.bootstrap, 6],
-  'store-version-reply': [channels.bootstrap, 7],
-  'reconfiguration-complete': [channels.bootstrap, 8],
-  'not-admitted': [channels.bootstrap, 9],
+  discover: [channels.creation, 1],
+  'creation-request': [channels.creation, 2],
+  'creation-accepted': [channels.creation, 3],
+  'creation-refused': [channels.creation, 4],
+  'group-created': [channels.creation, 5],
+  'store-version': [channels.creation, 6],
+  'store-version-reply': [channels.creation, 7],
+  'reconfiguration-complete': [channels.creation, 8],
+  'not-admitted': [channels.creation, 9],
 };
 
 const groupIdBytes = 8;
@@ -288,13 +288,13 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
     case 'link-progress':
     case 'discover':
       return;
-    case 'bootstrap-request':
+    case 'creation-request':
     case 'reconfiguration-complete':
-    case 'bootstrapped':
+    case 'group-created':
       return out.bytes(encodeMembership(message.membership));
-    case 'bootstrap-accepted':
+    case 'creation-accepted':
       return fields.raw(Buffer.from(message.group, 'hex'));
-    case 'bootstrap-refused':
+    case 'creation-refused':
       fields.raw(Buffer.from(message.group, 'hex'));
       return out.bytes(Buffer.from(message.reason.slice(0, reasonLengthMax)));
     case 'not-admitted':
@@ -363,14 +363,14 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
     case 'link-progress':
     case 'discover':
       return { kind };
-    case 'bootstrap-request':
+    case 'creation-request':
     case 'reconfiguration-complete':
-    case 'bootstrapped':
+    case 'group-created':
       return { kind, membership: decodeMembership(values.nextBytes(fields)) };
-    case 'bootstrap-accepted':
+    case 'creation-accepted':
       return { kind, group: Buffer.from(fields.raw(groupIdBytes)).toString('hex') };
-    case 'bootstrap-refused':
-      return readBootstrapRefused(frame);
+    case 'creation-refused':
+      return readCreationRefused(frame);
     case 'not-admitted': {
       const reason = refusalReasons[fields.u8()];
       if (reason === undefined) throw frameError('unknown reason for a refusal');
@@ -389,12 +389,12 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
   }
 }
 
-function readBootstrapRefused({ fields, values }: Frame): BootstrapRefused {
+function readCreationRefused({ fields, values }: Frame): CreationRefused {
   const group = Buffer.from(fields.raw(groupIdBytes)).toString('hex');
   const reason = Buffer.from(values.nextBytes(fields)).toString('utf8');
   if (reason.length > reasonLengthMax)
     throw frameError(`refusal reason exceeds ${reasonLengthMax} characters`);
-  return { kind: 'bootstrap-refused', group, reason };
+  return { kind: 'creation-refused', group, reason };
 }
 
 function readRoute(fields: ByteReader): ProbeRoute {

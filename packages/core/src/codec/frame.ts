@@ -8,7 +8,7 @@
  *        2      1  channel (message family): see `channels`; 16 and up are for protocol extensions
  *        3      1  message kind, within the channel
  *        4      4  CRC-32 of the head, excluding these four bytes
- *        8      8  group ID; zero before bootstrap
+ *        8      8  group ID; zero until the group is created
  *       16      4  the number of the sender's configuration (its current set of members)
  *       20      4  fingerprint (checksum) of that configuration
  *       24      4  length of the head
@@ -34,7 +34,7 @@ const headLengthOffset = 24;
 const frameLengthOffset = 28;
 
 /** Channel 4 belongs to the protocol of @rsl/client. */
-export const channels = { paxos: 0, learning: 1, requests: 2, bootstrap: 3 } as const;
+export const channels = { paxos: 0, learning: 1, requests: 2, creation: 3 } as const;
 export type Channel = (typeof channels)[keyof typeof channels];
 
 export type WireCode = readonly [channel: number, kind: number];

@@ -64,15 +64,15 @@ const engineMessage: Arbitrary<EngineMessage> = fc.oneof(
     roomBytes: fc.nat(),
   }),
   fc.record({ kind: kind('discover') }),
-  fc.record({ kind: kind('bootstrap-request'), membership }),
+  fc.record({ kind: kind('creation-request'), membership }),
   fc.record({ kind: kind('not-admitted'), reason: fc.constantFrom('not-member', 'not-listed') }),
-  fc.record({ kind: kind('bootstrap-accepted'), group: hex16 }),
+  fc.record({ kind: kind('creation-accepted'), group: hex16 }),
   fc.record({
-    kind: kind('bootstrap-refused'),
+    kind: kind('creation-refused'),
     group: hex16,
     reason: fc.string({ maxLength: 500 }),
   }),
-  fc.record({ kind: kind('bootstrapped'), membership }),
+  fc.record({ kind: kind('group-created'), membership }),
   fc
     .record({ kind: kind('store-version'), wantsReply: fc.boolean(), atStartup: storeVersion })
     .chain((rest) => storeVersion.map((current) => ({ ...current, ...rest }))),

@@ -8,7 +8,11 @@ import { Admission } from './admission/admission.ts';
 import { PeerTable } from './admission/peer-table.ts';
 import { SentRefusals } from './admission/refusals.ts';
 import { Batcher } from './batcher.ts';
-import { Bootstrapper } from './startup/bootstrapper.ts';
+<<<<<<< HEAD
+import { GroupCreator } from './startup/group-creator.ts';
+=======
+import { GroupCreator } from './group-creator.ts';
+>>>>>>> 100e4767d (Use one name for creating a group: createGroup)
 import { CatchUpServer } from './catch-up-server.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 import { ExecutionQueue } from './execution/execution-queue.ts';
@@ -125,12 +129,12 @@ function createMembership(options: LocalEngineOptions, io: Io) {
     recovered.storeVersions,
   );
   const configuredPeers = options.peers;
-  const bootstrapper = new Bootstrapper(
+  const groupCreator = new GroupCreator(
     { groupName: group, self, configuredPeers, log, peers, send, admission, rollbackDetector },
     recovered.membership,
-    recovered.bootstrapMembership,
+    recovered.acceptedMembership,
   );
-  return { admission, rollbackDetector, bootstrapper };
+  return { admission, rollbackDetector, groupCreator };
 }
 
 /** Creates the components that watch the members' states, clocks and disks. */

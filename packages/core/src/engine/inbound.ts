@@ -56,9 +56,9 @@ const unknownKind: RoutedFrame = { to: 'none', reason: 'framesDroppedUnknownKind
 export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingContext): RoutedFrame {
   const { classes, envelope, membership, layers } = context;
   if (classes.has('guest')) return denied;
-  if (frame.channel === channels.bootstrap) return routeEngineMessage(frame, classes);
-  const isBootstrapped = membership.number !== 0;
-  if (!isBootstrapped) return { to: 'none', reason: 'framesDroppedBeforeBootstrap' };
+  if (frame.channel === channels.creation) return routeEngineMessage(frame, classes);
+  const hasGroup = membership.number !== 0;
+  if (!hasGroup) return { to: 'none', reason: 'framesDroppedWithoutGroup' };
   // `otherGroup` raises an alarm, which is cleared when the peer disconnects. Disconnections are
   // tracked only for peers that may read the log, so no other peer may raise that alarm.
   if (frame.group !== envelope.group)

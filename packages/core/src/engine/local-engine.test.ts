@@ -135,7 +135,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     info,
     restored: emptyRestoredState,
     membership,
-    bootstrapMembership: membership,
+    acceptedMembership: membership,
     startCount: 0,
     lastStartNonce: 0,
     storeVersions: [],

@@ -25,7 +25,11 @@ import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LayerResponse } from '../ports/layer.ts';
 import type { Endpoint, PeerIdentity, TransportEvents } from '../ports/transport.ts';
-import type { BootstrapAction, Bootstrapper } from './startup/bootstrapper.ts';
+<<<<<<< HEAD
+import type { CreationAction, GroupCreator } from './startup/group-creator.ts';
+=======
+import type { CreationAction, GroupCreator } from './group-creator.ts';
+>>>>>>> 100e4767d (Use one name for creating a group: createGroup)
 import { createComponents, type EngineComponents } from './components.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 import type { WriteMonitor } from './health/write-monitor.ts';
@@ -70,7 +74,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#application = options.application;
     this.#restored = options.recovered.restored;
     this.#components = createComponents(options);
-    const { bootstrapper, election, inbox, lifecycle, links, logSpace } = this.#components;
+    const { groupCreator, election, inbox, lifecycle, links, logSpace } = this.#components;
     const { health, memberMonitor, send, transferCalls } = this.#components;
     this.#lifecycle = lifecycle;
     this.#inbox = inbox;
@@ -89,7 +93,8 @@ export class LocalEngine implements Engine, TransportEvents {
       cancelTransfer: async (id) => transferCalls.cancel(id),
       transferBeforeClose: () => transferCalls.transferBeforeClose(),
       prepareToClose: () => this.#components.outcomeWriter.prepareToClose(),
-      bootstrap: (members, timeoutMs) => bootstrapper.bootstrap(members, clock.nowMs() + timeoutMs),
+      createGroup: (members, timeoutMs) =>
+        groupCreator.createGroup(members, clock.nowMs() + timeoutMs),
       setElectionPolicy: (policy) => election.setPolicy(policy),
       awaitTakeoverRequest: () => election.awaitTakeoverRequest(),
       setUserData: async (values) => void Object.assign(userData, values),
@@ -115,7 +120,7 @@ export class LocalEngine implements Engine, TransportEvents {
   start(open: (events: TransportEvents) => Endpoint, restored: RestoredState): void {
     this.#restored = restored;
     this.#components.peers.endpoint = open(this);
-    this.#performBootstrap(this.#components.bootstrapper.start());
+    this.#performCreation(this.#components.groupCreator.start());
     this.#components.timer.start();
   }
 
@@ -138,8 +143,8 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   /** Lets a layer set the membership and initial state from a snapshot, before `start` runs. */
-  get bootstrapper(): Pick<Bootstrapper, 'setInitialState' | 'setSnapshotMembership'> {
-    return this.#components.bootstrapper;
+  get groupCreator(): Pick<GroupCreator, 'setInitialState' | 'setSnapshotMembership'> {
+    return this.#components.groupCreator;
   }
 
   /** Call before `start`. `through` is the last slot in the restored state, before log replay. */
@@ -214,7 +219,7 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** Throws RSL_FRAME_INVALID, which the transport handles, if a `forward` message is malformed. */
   #onEngineMessage(from: PeerIdentity, message: EngineMessage): void {
-    const { admission, batcher, bootstrapper, memberMonitor, quiescence } = this.#components;
+    const { admission, batcher, groupCreator, memberMonitor, quiescence } = this.#components;
     const { health, lifecycle, readGate, rollbackDetector } = this.#components;
     admission.onMessage(from, message);
     this.#reportPeerChanges();
@@ -258,7 +263,7 @@ export class LocalEngine implements Engine, TransportEvents {
         });
       default:
         return lifecycle.runOrFail(() =>
-          this.#performBootstrap(bootstrapper.onMessage(from, message)),
+          this.#performCreation(groupCreator.onMessage(from, message)),
         );
     }
   }
@@ -380,18 +385,18 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** True if no API call, input, write or forwarded command is pending. */
   #isIdle(): boolean {
-    const { admission, batcher, bootstrapper, groupCommit, logSpace } = this.#components;
+    const { admission, batcher, groupCreator, groupCommit, logSpace } = this.#components;
     const { health, memberMonitor, rollbackDetector, transferCalls } = this.#components;
     const { executionQueue, outcomeWriter } = this.#components;
     if (!this.#application.isIdle || !batcher.isIdle || !groupCommit.isIdle) return false;
-    if (!memberMonitor.isIdle || !bootstrapper.isIdle || !admission.isIdle) return false;
+    if (!memberMonitor.isIdle || !groupCreator.isIdle || !admission.isIdle) return false;
     if (!transferCalls.isIdle || !rollbackDetector.isCheckComplete || !health.isIdle) return false;
     if (!executionQueue.isEmpty || !outcomeWriter.isIdle) return false;
     return this.#inbox.inputs.length === 0 && logSpace.isHealthy;
   }
 
   #tick(): void {
-    const { admission, appends, bootstrapper, election, links, logSpace } = this.#components;
+    const { admission, appends, groupCreator, election, links, logSpace } = this.#components;
     const { memberMonitor, peers, quiescence, readGate, rollbackDetector } = this.#components;
     const { delays, health, timer, writes } = this.#components;
     const { discoveryIntervalMs } = this.#options.timings;
@@ -407,7 +412,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const alarms = admission.onTick(nowMs, this.protocol);
     if (alarms !== undefined) memberMonitor.setAlarms('admission', alarms);
     this.#flushAdmission();
-    this.#performBootstrap(bootstrapper.onTick(nowMs, discoveryIntervalMs, timer.slowdown));
+    this.#performCreation(groupCreator.onTick(nowMs, discoveryIntervalMs, timer.slowdown));
     this.#onRollbackCheck(rollbackDetector.recheckIfDue(nowMs));
     rollbackDetector.onTick(nowMs);
     memberMonitor.onTick(nowMs);
@@ -468,7 +473,7 @@ export class LocalEngine implements Engine, TransportEvents {
 
   #perform(effect: Effect): void {
     const { application, counters, log, logger, metrics } = this.#options;
-    const { admission, bootstrapper, groupCommit, outbound, outcomeWriter } = this.#components;
+    const { admission, groupCreator, groupCommit, outbound, outcomeWriter } = this.#components;
     switch (effect.kind) {
       case 'persist':
         outcomeWriter.onPersist(effect.records);
@@ -494,7 +499,7 @@ export class LocalEngine implements Engine, TransportEvents {
         return this.#onConfigured(effect.membership);
       case 'reconfiguration-complete':
         admission.onReconfigurationComplete(this.#components.tracker.membership.number);
-        return bootstrapper.onReconfigurationComplete();
+        return groupCreator.onReconfigurationComplete();
       case 'set-extra-peers':
         return admission.setExtraPeers(effect.peers);
       case 'truncate-log':
@@ -554,18 +559,18 @@ export class LocalEngine implements Engine, TransportEvents {
 
   // ---- membership and the rollback check
 
-  #performBootstrap(action: BootstrapAction | undefined): void {
+  #performCreation(action: CreationAction | undefined): void {
     if (action === undefined) return;
     if (action.kind === 'rolled-back') return this.#onRollbackDetected(undefined);
-    if (action.kind === 'resume') return this.#onBootstrapped(action.membership);
+    if (action.kind === 'resume') return this.#onGroupCreated(action.membership);
     this.#components.persist(action, () => {
       // Enter the configuration first, because it determines who may receive messages.
-      if (action.kind === 'configuration') this.#onBootstrapped(action.membership);
-      this.#performBootstrap(this.#components.bootstrapper.onDurable());
+      if (action.kind === 'configuration') this.#onGroupCreated(action.membership);
+      this.#performCreation(this.#components.groupCreator.onDurable());
     });
   }
 
-  #onBootstrapped(membership: Membership): void {
+  #onGroupCreated(membership: Membership): void {
     // The protocol may have started while `membership` was being written to the log. In that case,
     // it enters `membership` by itself, through `#onConfigured`.
     if (this.protocol !== undefined) return;
@@ -576,10 +581,10 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #onConfigured(membership: Membership): void {
-    const { bootstrapper, rollbackDetector } = this.#components;
+    const { groupCreator, rollbackDetector } = this.#components;
     this.#configurationEndSlot = undefined;
     this.#setMembership(membership);
-    bootstrapper.onConfigured(membership);
+    groupCreator.onConfigured(membership);
     const isNewStore = this.#options.recovered.info.created;
     this.#onRollbackCheck(rollbackDetector.onConfigured(membership, isNewStore));
   }
@@ -658,7 +663,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #onStop(): void {
-    const { admission, bootstrapper, peers, rollbackDetector, transferCalls } = this.#components;
+    const { admission, groupCreator, peers, rollbackDetector, transferCalls } = this.#components;
     const cause = this.#lifecycle.failure;
     this.#components.groupCommit.close();
     this.#components.timer.stop();
@@ -673,7 +678,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#application.close(cause);
     const closed = (when: string) =>
       new RslError('RSL_CLOSED', `the replica stopped ${when}`, { cause });
-    bootstrapper.close(closed('before bootstrap completed'));
+    groupCreator.close(closed('before the group was created'));
     transferCalls.close(closed('during a transfer'));
     this.#application.emit('stopped', { error: cause });
   }

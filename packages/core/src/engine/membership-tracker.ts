@@ -1,7 +1,7 @@
 /**
  * Tracks the replica's configuration and the other replicas that it knows of, and sorts peers into
  * classes (see `PeerClass`). A *seed* is a replica that the operator listed in `peers` or in a
- * `bootstrap` call. A *store ID* is the random ID of a replica's log.
+ * `createGroup` call. A *store ID* is the random ID of a replica's log.
  */
 import {
   emptyMembership,

@@ -19,8 +19,10 @@ export interface RecoveredState {
   readonly restored: RestoredState;
   /** The newest configuration in the log, or undefined if the replica never joined one. */
   readonly membership: Membership | undefined;
-  /** The initial membership that the replica accepted during bootstrap. It accepts at most one. */
-  readonly bootstrapMembership: Membership | undefined;
+  /**
+   * The initial membership that the replica accepted during group creation. It accepts at most one.
+   */
+  readonly acceptedMembership: Membership | undefined;
   readonly startCount: number; // How many times a replica has started on this log before.
   readonly lastStartNonce: number; // The random nonce of the previous start, or 0 if none.
   /** How far each peer's log had advanced at its last report. Used to detect a rolled-back log. */
@@ -51,11 +53,11 @@ const lostTailSlotsMax = 1_000_000;
 export async function recoverLog(log: Pick<LogStore, 'recover'>): Promise<RecoveredState> {
   const scan = new RecoveryScan();
   const info = await log.recover((record) => scan.visit(record));
-  // A group that was bootstrapped from a backup has no log for the slots in that backup.
+  // A group that was created from a backup has no log for the slots in that backup.
   const firstSlot = Math.max(info.firstSlot, (scan.membership?.initialState?.slot ?? 0) + 1);
   // Treat truncated slots as decided, even if their `decided-through` record never became durable.
   scan.decideThrough(firstSlot - 1);
-  const { votes, decided, decidedThrough, leaseMs, membership, bootstrapMembership } = scan;
+  const { votes, decided, decidedThrough, leaseMs, membership, acceptedMembership } = scan;
   // A vote with a corrupt value was still cast, so its ballot counts as promised.
   const promised = [...info.damaged.values()].reduce(higherBallot, scan.promised);
   const lostVotes = new Map([...info.damaged].filter(([slot]) => slot >= firstSlot));
@@ -70,7 +72,7 @@ export async function recoverLog(log: Pick<LogStore, 'recover'>): Promise<Recove
     info,
     restored: { promised, votes, decided, lost: lostVotes, leaseMs, ...slots },
     membership,
-    bootstrapMembership,
+    acceptedMembership,
     startCount,
     lastStartNonce,
     storeVersions,
@@ -114,7 +116,7 @@ class RecoveryScan {
   promised: Ballot = zeroBallot;
   decidedThrough: Slot = 0;
   membership: Membership | undefined;
-  bootstrapMembership: Membership | undefined;
+  acceptedMembership: Membership | undefined;
   startCount = 0;
   lastStartNonce = 0;
   storeVersions: readonly StoreVersion[] = [];
@@ -138,8 +140,8 @@ class RecoveryScan {
       case 'configuration':
         this.membership = newerMembership(this.membership, record.membership);
         return;
-      case 'bootstrap':
-        this.bootstrapMembership = record.membership;
+      case 'creation':
+        this.acceptedMembership = record.membership;
         return;
       case 'start':
         if (record.count < this.startCount) return;

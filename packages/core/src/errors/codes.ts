@@ -167,21 +167,21 @@ const descriptions = {
       'the state and its effects were undone, on every replica.',
     action: 'Correct the argument, or fix the handler and deploy it.',
   },
-  RSL_ALREADY_BOOTSTRAPPED: {
+  RSL_GROUP_EXISTS: {
     outcome: 'none',
     meaning:
       'The group was not created, because the replica restarted with an existing group, or ' +
-      "because the group or one member's log was already bootstrapped with different members.",
+      'because the group exists with different members, or one member has agreed to those.',
     action:
       'Create a group only once, not at every start. Compare your member list with ' +
       '`status().members`. Never delete the log of a replica that has a group. If an attempt ' +
       'failed halfway, and all members are running but none has a group, empty all of their ' +
       'data directories, and start over.',
   },
-  RSL_BOOTSTRAP_INCOMPLETE: {
+  RSL_CREATION_INCOMPLETE: {
     outcome: 'none',
-    meaning: 'Bootstrap timed out before it reached every member.',
-    action: 'Start the missing members, then bootstrap again with the same member list.',
+    meaning: 'Group creation timed out before it reached every member.',
+    action: 'Start the missing members, then try again with the same member list.',
   },
   RSL_ILLEGAL_CHANGE: {
     class: 'IllegalChangeError',

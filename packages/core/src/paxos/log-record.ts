@@ -16,7 +16,7 @@ export type LogRecord =
   | OutcomesRecord
   | { readonly kind: 'configuration'; readonly membership: Membership }
   /** The initial membership that this replica agreed to. It will never agree to a different one. */
-  | { readonly kind: 'bootstrap'; readonly membership: Membership }
+  | { readonly kind: 'creation'; readonly membership: Membership }
   /** Written each time a member starts. `count` counts the starts; `nonce` is 48 random bits. */
   | { readonly kind: 'start'; readonly count: number; readonly nonce: number }
   /** The `StoreVersion` that each peer last reported. Supersedes earlier records of this kind. */

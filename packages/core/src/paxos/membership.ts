@@ -49,7 +49,7 @@ export interface Membership {
   readonly initialState?: InitialState;
 }
 
-/** The snapshot that a group is bootstrapped from. All initial members must have the same one. */
+/** The snapshot that a group is created from. All initial members must have the same one. */
 export interface InitialState {
   /** The last slot that the state reflects. The group's log starts at the next slot. */
   readonly slot: Slot;
@@ -65,7 +65,7 @@ export const sameInitialState = (
   b: InitialState | undefined,
 ): boolean => a?.slot === b?.slot && a?.digest === b?.digest;
 
-/** The placeholder group ID that a replica uses until it has been bootstrapped. */
+/** The placeholder group ID that a replica uses until it has a group. */
 export const noGroup: GroupId = '0000000000000000';
 
 /** The membership of a replica that knows no configuration yet and so cannot learn or vote. */

@@ -16,7 +16,7 @@ export interface DecidedLog {
   readonly membership: Membership | undefined;
   /** The group's first configuration, or undefined if this replica did not help create it. */
   readonly firstMembership: Membership | undefined;
-  /** The ID of the group that the replica belongs to or has agreed to bootstrap, if any. */
+  /** The ID of the group that the replica belongs to or has agreed to create, if any. */
   readonly group: GroupId | undefined;
   /** The first slot that has not been truncated. */
   readonly firstSlot: Slot;

@@ -146,11 +146,11 @@ export interface LayerAlarm {
 export interface ApplicationLayerContext {
   /** The replicated state, which the layer can save and load. */
   readonly state: ReplicatedState;
-  /** The group that the log belonged to at startup; undefined if not yet bootstrapped. */
+  /** The group that the log belonged to at startup; undefined if it had no group. */
   readonly group: GroupId | undefined;
-  /** The backup that the group was created from, if any. Undefined before bootstrap. */
+  /** The backup that the group was created from, if any. Undefined without a group. */
   readonly initialState: InitialState | undefined;
-  /** The latest configuration in the log at startup; undefined if not yet bootstrapped. */
+  /** The latest configuration in the log at startup; undefined if it had no group. */
   readonly membership?: Membership | undefined;
   /** Replaces this layer's alarms in the replica's status. Logging them is up to the layer. */
   setAlarms(alarms: readonly LayerAlarm[]): void;

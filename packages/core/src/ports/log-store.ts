@@ -148,7 +148,7 @@ export interface LogStore {
    *
    * - Promises. A vote also counts as a promise of its ballot, even after the vote is discarded.
    * - The `lease` record with the longest duration.
-   * - The newest `configuration`, `bootstrap`, `start`, `store-versions`, `skipped-slots`,
+   * - The newest `configuration`, `creation`, `start`, `store-versions`, `skipped-slots`,
    *   `divergence` and `decided-through` records.
    *
    * The truncation must become durable before or with the next append. Otherwise, after a crash, a

@@ -168,9 +168,9 @@ export class EngineWorker {
       case 'outcomes':
         return this.#application.addOutcomes(request.records);
       case 'set-initial-state':
-        return this.#engine?.bootstrapper.setInitialState(request.initialState);
+        return this.#engine?.groupCreator.setInitialState(request.initialState);
       case 'set-membership':
-        return this.#engine?.bootstrapper.setSnapshotMembership(request.membership);
+        return this.#engine?.groupCreator.setSnapshotMembership(request.membership);
       case 'layer-response':
         return this.#engine?.handleLayerResponse(request.channel, request.response);
       case 'layer-divergence':

@@ -52,7 +52,7 @@ test('the checksums reveal a switch that fails on one replica, even if it writes
 
 test('the end of a session does not overtake the commands that a switch makes stale', async () => {
   let own = 'a';
-  const cluster = await new Cluster({ machine: () => withReleases(own, ['a', 'b']) }).bootstrap();
+  const cluster = await new Cluster({ machine: () => withReleases(own, ['a', 'b']) }).createGroup();
   onTestFinished(() => cluster.close());
   await cluster.replica(1).propose(Uint8Array.of(0));
   own = 'b';

@@ -17,7 +17,7 @@ export function startGroup(
   clusterMode.useWorker = useWorker;
   const cluster = new Cluster({ ...options, machine: (id) => machineOf(id).create() });
   onTestFinished(() => cluster.close());
-  return cluster.bootstrap();
+  return cluster.createGroup();
 }
 
 export const fine: Invocation = { name: 'fine' };

@@ -177,7 +177,7 @@ test('a command whose version is NaN, infinite or a fraction is refused', async 
   const commandVersion = (bytes: Uint8Array, start: number, end: number): number =>
     Number(textOf(bytes.subarray(start, end)));
   const machine = () => Object.assign(new DigestMachine(), { commandVersion });
-  const cluster = await new Cluster({ machine }).bootstrap();
+  const cluster = await new Cluster({ machine }).createGroup();
   onTestFinished(() => cluster.close());
   const propose = (id: number, version: number): Promise<string> =>
     codeOf(cluster.replica(id).propose(bytesOf(String(version))));
@@ -189,7 +189,7 @@ test('a command whose version is NaN, infinite or a fraction is refused', async 
 });
 
 test('a command that is not a Uint8Array is refused before it is queued', async () => {
-  const cluster = await new Cluster({ replicas: 1 }).bootstrap();
+  const cluster = await new Cluster({ replicas: 1 }).createGroup();
   onTestFinished(() => cluster.close());
   for (const command of ['text', 7, null, {}, [1], new Uint16Array(2), new ArrayBuffer(2)])
     expect(await codeOf(cluster.replica(1).propose(command as never))).toBe('RSL_INVALID_OPTION');

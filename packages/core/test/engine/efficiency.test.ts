@@ -14,7 +14,7 @@ async function proposeOneByOne(count: number, replica = leader): Promise<void> {
 }
 
 beforeEach(async () => {
-  cluster = await new Cluster().bootstrap();
+  cluster = await new Cluster().createGroup();
   leader = await cluster.leader();
   follower = await cluster.follower();
   await advance(2_000);

@@ -42,7 +42,7 @@ async function countFrames(cluster: Cluster, silentId?: number): Promise<Record<
 }
 
 test('among 500 replicas, an idle group sends a fraction of its usual messages', async () => {
-  const cluster = await createCluster().bootstrap();
+  const cluster = await createCluster().createGroup();
   const usual = await countFrames(cluster);
   expect(usual['status-request']).toBeGreaterThanOrEqual(6 * 14);
   expect(usual['heartbeat']).toBeGreaterThanOrEqual(2 * 75);
@@ -55,7 +55,7 @@ test('among 500 replicas, an idle group sends a fraction of its usual messages',
 });
 
 test('among 500 replicas, a member that has never replied is not flooded', async () => {
-  const cluster = await createCluster().bootstrap();
+  const cluster = await createCluster().createGroup();
   const { id } = await cluster.follower();
   await cluster.stop(id);
   wakeOtherReplicas();
@@ -72,11 +72,11 @@ test('among 500 replicas, a replica without a group asks for it every 4 s', asyn
   await Promise.all(cluster.ids.map((id) => cluster.start(id)));
   expect((await countFrames(cluster))['discover']).toBeLessThanOrEqual(6 * 2);
   // A call that creates the group does not wait that long.
-  await cluster.replica(1).bootstrap(cluster.members, { timeoutMs: 1_500 });
+  await cluster.replica(1).createGroup(cluster.members, { timeoutMs: 1_500 });
 });
 
 test('a group stays healthy and keeps its leader while polls slow down and resume', async () => {
-  const cluster = await createCluster().bootstrap();
+  const cluster = await createCluster().createGroup();
   const leader = await cluster.leader();
   await leader.propose(bytesOf('x'));
   await wait(2_000);

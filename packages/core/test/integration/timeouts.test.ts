@@ -27,7 +27,7 @@ test.each([
 ])(
   'keeps a leader with a latency of $latencyMs ms and writes of $writeMs ms, and recovers',
   async ({ cause, latencyMs, writeMs }) => {
-    cluster = await new Cluster().bootstrap();
+    cluster = await new Cluster().createGroup();
     cluster.latencyMs = latencyMs;
     cluster.writeMsOf = () => writeMs;
     await wait(6_000);
@@ -49,14 +49,17 @@ test.each([
 );
 
 test('a slow disk that no quorum needs does not slow a failover', async () => {
-  cluster = await new Cluster({ replicas: 5, election: (id) => ({ canLead: id < 5 }) }).bootstrap();
+  cluster = await new Cluster({
+    replicas: 5,
+    election: (id) => ({ canLead: id < 5 }),
+  }).createGroup();
   cluster.writeMsOf = (id) => (id === 5 ? 1_500 : 0);
   await wait(8_000);
   expect(await failOver()).toBeLessThan(1_000);
 });
 
 test('a lease keeps its configured length when the timeouts have grown', async () => {
-  cluster = await new Cluster({ lease: { durationMs: 250, drift: 0.01 } }).bootstrap();
+  cluster = await new Cluster({ lease: { durationMs: 250, drift: 0.01 } }).createGroup();
   cluster.latencyMs = 80;
   await wait(3_000);
   const leader = await cluster.leader();

@@ -58,7 +58,7 @@ async function start(
 
 test('serves commands, reads, sessions, status and metrics', async () => {
   const replica = await start('none');
-  expect(await replica.bootstrap(members)).toBe('bootstrapped');
+  expect(await replica.createGroup(members)).toBe('created');
   expect(await replica.propose(add(2))).toBe(2);
   const session = await replica.openSession();
   expect(await session.propose(add(3))).toBe(5);
@@ -73,7 +73,7 @@ test('serves commands, reads, sessions, status and metrics', async () => {
 
 test('answers checks of its health, and reports none once it has stopped', async () => {
   const replica = await start('none');
-  await replica.bootstrap(members);
+  await replica.createGroup(members);
   await replica.propose(add(1));
   await until('the status shows good health', () => replica.status().health.kind === 'healthy');
   // The kind would depend on the machine's speed, because a check has a deadline.
@@ -86,7 +86,7 @@ test('answers checks of its health, and reports none once it has stopped', async
 
 test('the verdict names a blocked main thread, even in an idle group', async () => {
   const replica = await start('none');
-  await replica.bootstrap(members);
+  await replica.createGroup(members);
   await until('good health', () => replica.status().health.kind === 'healthy');
   const cell = new Int32Array(new SharedArrayBuffer(4));
   const problem = () => replica.status().health.members[0]?.problem;
@@ -98,7 +98,7 @@ test('the verdict names a blocked main thread, even in an idle group', async () 
 test('executes commands that are larger than the shared rings', async () => {
   const limits = withInternalOptions({ undecidedBytesMax: 65_536, stagedBytesMax: 65_536 });
   const replica = await start('none', { limits });
-  await replica.bootstrap(members);
+  await replica.createGroup(members);
   const large = { name: 'addLength', args: 'x'.repeat(600_000) };
   const results = await Promise.all([replica.propose(large), replica.propose(large)]);
   expect(results).toEqual([600_000, 1_200_000]);
@@ -108,7 +108,7 @@ test('a blocked state machine does not stall the engine or lose later commands',
   const block = (ms: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
   const stateMachine = createCounter((n) => block(n === 1 ? 1_500 : 0));
   const replica = await start('none', { stateMachine });
-  await replica.bootstrap(members);
+  await replica.createGroup(members);
   await replica.propose(add(0));
   const { turnDelayUs } = replica.metrics({ reset: true });
   expect(turnDelayUs.count).toBeGreaterThan(0);
@@ -162,7 +162,7 @@ test('a state machine failure stops the replica and its engine', async () => {
   };
   const replica = await start('none', { stateMachine });
   const stopped = new Promise((resolve) => replica.on('stopped', resolve));
-  await replica.bootstrap(members);
+  await replica.createGroup(members);
   await expect(replica.propose(add(1))).rejects.toMatchObject({ outcome: 'unknown' });
   expect(await stopped).toMatchObject({ error: { code: 'RSL_STATE_MACHINE_FAILED' } });
 });

@@ -28,7 +28,7 @@ const extremes: [string, Partial<PrimaryLimits>][] = [
 describe.each(['inline', 'thread'] as const)('with isolation %s', (isolation) => {
   test.each(extremes)('a group works with %s', async (_, limits) => {
     // The leader and one follower have the limits. The other follower has the defaults.
-    const group = await new MixedGroup(isolation).bootstrap([{ limits }, { limits }, {}]);
+    const group = await new MixedGroup(isolation).createGroup([{ limits }, { limits }, {}]);
     await group.proposeOnAll();
     const { commandBytesMax, pendingBytesMax, pendingCommandsMax } = group.replica(1).limits;
     const bytes = Math.min(commandBytesMax, 2 * KiB);
@@ -54,14 +54,14 @@ describe.each(['inline', 'thread'] as const)('with isolation %s', (isolation) =>
 });
 
 test('a call that no queue of this size can take says so', async () => {
-  const group = await new MixedGroup().bootstrap([{ limits: { pendingCommandsMax: 2 } }]);
+  const group = await new MixedGroup().createGroup([{ limits: { pendingCommandsMax: 2 } }]);
   const commands = times(3, () => commandOf(1));
   const propose = () => group.replica(1).proposeMany(commands, { result() {}, error() {} });
   expect(propose).toThrow(/exceed pendingCommandsMax \(3 > 2\); submit fewer at a time/);
 });
 
 test('a leader with the lowest limits takes a command sent before they are known', async () => {
-  const group = await new MixedGroup().bootstrap([{ limits: lowestLimits }, {}, {}]);
+  const group = await new MixedGroup().createGroup([{ limits: lowestLimits }, {}, {}]);
   expect(await group.propose(2, 1, 8 * KiB)).toBe(1);
 });
 
@@ -101,7 +101,7 @@ function lose2b(group: MixedGroup): void {
 test('a leader stops proposing at undecidedBytesMax until slots are decided', async () => {
   const limits = withInternalOptions({ undecidedBytesMax: 30 * KiB, batchBytesMax: KiB });
   const log = new MeasuredLog();
-  const group = await new MixedGroup().bootstrap([{ limits, log }, {}, {}]);
+  const group = await new MixedGroup().createGroup([{ limits, log }, {}, {}]);
   await group.proposeOnAll();
   lose2b(group);
   const outcomes = times(10, () => group.propose(1, 1, 10 * KiB));
@@ -115,7 +115,7 @@ test.each(['inline', 'thread'] as const)(
   'with isolation %s, a group recovers more undecided votes than its new limits allow',
   async (isolation) => {
     const logs = times(3, () => new MeasuredLog());
-    const group = await new MixedGroup(isolation).bootstrap(
+    const group = await new MixedGroup(isolation).createGroup(
       logs.map((log) => ({ log, limits: { batchBytesMax: KiB } })),
     );
     await group.proposeOnAll();
@@ -149,7 +149,7 @@ test('a member with lower limits than the leader drops no 2a while its log is be
     disk: new MemoryDisk(),
     scheduleWrite: (run) => group.clock.schedule(writeMs, run),
   });
-  await group.bootstrap([{}, {}, { log }]);
+  await group.createGroup([{}, {}, { log }]);
   await group.proposeOnAll();
   await group.stop(3);
   for (let i = 0; i < 3; i += 1) expect(await group.propose(1, 1, 70 * KiB)).toBe(1);
@@ -163,7 +163,7 @@ test('a member with lower limits than the leader drops no 2a while its log is be
 });
 
 test('a member with the lowest limits catches up on older, larger values', async () => {
-  const group = await new MixedGroup().bootstrap([{}, {}, {}]);
+  const group = await new MixedGroup().createGroup([{}, {}, {}]);
   await group.proposeOnAll();
   await group.stop(3);
   expect(await group.propose(1, 1, 1_024 * KiB)).toBe(1);
@@ -174,7 +174,7 @@ test('a member with the lowest limits catches up on older, larger values', async
 
 test('a follower that misses one slot executes the large values after it', async () => {
   const limits = { commandBytesMax: 4 * KiB, batchBytesMax: KiB, slotsInFlightMax: 2 };
-  const group = await new MixedGroup().bootstrap([{ limits }, { limits }, { limits }]);
+  const group = await new MixedGroup().createGroup([{ limits }, { limits }, { limits }]);
   await group.proposeOnAll();
   await group.stop(3);
   await group.propose(1);

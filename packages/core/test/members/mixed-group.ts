@@ -134,12 +134,12 @@ export class MixedGroup {
   }
 
   /** Starts the members with the IDs 1, 2, …. By default, member 1 becomes the leader. */
-  async bootstrap(members: readonly MemberOptions[]): Promise<this> {
+  async createGroup(members: readonly MemberOptions[]): Promise<this> {
     for (const [i, options] of members.entries()) {
       const timings = { electionTimeoutMsMin: i === 0 ? 150 : 400, ...options.timings };
       await this.start(i + 1, { ...options, timings });
     }
-    await this.replica(1).bootstrap(
+    await this.replica(1).createGroup(
       members.map((_, i) => ({ id: i + 1, addresses: { memory: `memory:${i + 1}` } })),
     );
     return this;

@@ -20,7 +20,7 @@ describe.each(['inline', 'thread'])('with isolation %s', (isolation) => {
   const start = (): Promise<Cluster> => {
     clusterMode.useWorker = isolation === 'thread';
     cluster = new Cluster();
-    return cluster.bootstrap();
+    return cluster.createGroup();
   };
 
   test('every replica sees the cookie of the current leader, and each change of it', async () => {
@@ -93,7 +93,7 @@ describe.each(['inline', 'thread'])('with isolation %s', (isolation) => {
 });
 
 test('a new vote payload or cookie wakes a quiescent group', async () => {
-  cluster = await new Cluster({ timings: { quiesceAfterMs: 400 } }).bootstrap();
+  cluster = await new Cluster({ timings: { quiesceAfterMs: 400 } }).createGroup();
   const [leader, follower] = [await cluster.leader(), await cluster.follower()];
   await until('quiescence', () => leader.status().isQuiescent);
   follower.setVotePayload(7);

@@ -42,7 +42,7 @@ function proposeMany(target: Pick<Replica, 'proposeMany'>, versions: number[]): 
 
 describe.each(['inline', 'thread'] as const)('with isolation %s', (isolation) => {
   test('the version rises at one slot, once the last voter supports it', async () => {
-    const group = await new MixedGroup(isolation).bootstrap([v1, v1, v1]);
+    const group = await new MixedGroup(isolation).createGroup([v1, v1, v1]);
     for (const id of [1, 2, 3]) {
       expect(await group.proposeOnAll()).toEqual([1, 1, 1]);
       await group.start(id, v2);
@@ -57,7 +57,7 @@ describe.each(['inline', 'thread'] as const)('with isolation %s', (isolation) =>
   });
 
   test('a voter that is down holds the version, since it may return downgraded', async () => {
-    const group = await new MixedGroup(isolation).bootstrap([v2, v1, v2]);
+    const group = await new MixedGroup(isolation).createGroup([v2, v1, v2]);
     await group.proposeOnAll();
     await group.stop(3);
     await group.start(2, v2);
@@ -69,7 +69,7 @@ describe.each(['inline', 'thread'] as const)('with isolation %s', (isolation) =>
 
   test('groupVersionMax holds the version, so that an upgrade can be rolled back', async () => {
     const held = { version: 2, groupVersionMax: 1 };
-    const group = await new MixedGroup(isolation).bootstrap([v2, v2, held]);
+    const group = await new MixedGroup(isolation).createGroup([v2, v2, held]);
     expect(await group.proposeOnAll(2)).toEqual([refused, refused, refused]);
     await group.start(2, v1);
     expect(await group.proposeOnAll()).toEqual([1, 1, 1]);
@@ -85,20 +85,20 @@ describe.each(['inline', 'thread'] as const)('with isolation %s', (isolation) =>
     const [channel, kind] = engineMessageKinds['status-reply'];
     group.delaysOf = (from, _, frame) =>
       from === 3 && frame[2] === channel && frame[3] === kind ? [800] : [0];
-    await group.bootstrap([v2, v2, v2]);
+    await group.createGroup([v2, v2, v2]);
     expect(await group.proposeOnAll(2)).toEqual([2, 2, 2]);
   });
 
   test('a new group runs its first command at its version, even an exclusive one', async () => {
-    const group = await new MixedGroup(isolation).bootstrap([v2]);
+    const group = await new MixedGroup(isolation).createGroup([v2]);
     const result = group.replica(1).propose(commandOf(2), { exclusive: true });
     expect(await outcomeOf(result)).toBe(2);
     // Slot 1 changed the settings.
     expect(group.machine(1).slots.at(-1)?.slot).toBe(2);
   });
 
-  test('a new group starts without a member that fails right after the bootstrap', async () => {
-    const group = await new MixedGroup(isolation).bootstrap([v1, v1, v1]);
+  test('a new group starts without a member that fails right after its creation', async () => {
+    const group = await new MixedGroup(isolation).createGroup([v1, v1, v1]);
     await group.untilAll('admitted', ({ state }) => state !== 'waiting');
     await group.stop(3);
     expect(await group.proposeOnAll()).toEqual([1, 1]);
@@ -109,7 +109,7 @@ describe.each(['inline', 'thread'] as const)('with isolation %s', (isolation) =>
     ['an upgraded follower', 2],
     ['an old member', 3],
   ])('newer and unknown commands are refused alike through %s', async (_, id) => {
-    const group = await new MixedGroup(isolation).bootstrap([v2, v2, v1]);
+    const group = await new MixedGroup(isolation).createGroup([v2, v2, v1]);
     const replica = group.replica(id);
     const [session, client] = [await replica.openSession(), await group.client(id)];
     const versions = [1, 2, 9, 1];
@@ -125,7 +125,7 @@ describe.each(['inline', 'thread'] as const)('with isolation %s', (isolation) =>
   });
 
   test('a replica that is too old for its log does not start', async () => {
-    const group = await new MixedGroup(isolation).bootstrap([v2]);
+    const group = await new MixedGroup(isolation).createGroup([v2]);
     await group.propose(1, 2);
     await group.wait(600);
     await expect(group.start(1, v1)).rejects.toMatchObject(tooOld);
@@ -135,7 +135,7 @@ describe.each(['inline', 'thread'] as const)('with isolation %s', (isolation) =>
   });
 
   test('a snapshot carries the version, and an older replica does not load it', async () => {
-    const group = await new MixedGroup(isolation).bootstrap([v2, v2, v2]);
+    const group = await new MixedGroup(isolation).createGroup([v2, v2, v2]);
     await group.proposeOnAll(2);
     await group.wait(600);
     const image = await group.save(1);
@@ -149,7 +149,7 @@ describe.each(['inline', 'thread'] as const)('with isolation %s', (isolation) =>
   });
 
   test("a replica stops when a peer's status shows that it is too old", async () => {
-    const group = await new MixedGroup(isolation).bootstrap([v2, v2, v1]);
+    const group = await new MixedGroup(isolation).createGroup([v2, v2, v1]);
     await group.proposeOnAll();
     // Member 3 receives only statuses, so its log never shows the new version.
     const [statusChannel] = engineMessageKinds['status-reply'];
@@ -169,7 +169,7 @@ describe.each(['inline', 'thread'] as const)('with isolation %s', (isolation) =>
 test('a quiescent group raises its version without a command, and quiesces again', async () => {
   const timings = { quiesceAfterMs: 400 };
   const members = [v2, v2, v1].map((member) => ({ ...member, timings }));
-  const group = await new MixedGroup().bootstrap(members);
+  const group = await new MixedGroup().createGroup(members);
   await group.untilAll('quiescence', ({ isQuiescent }) => isQuiescent);
   await group.wait(60_000);
   await group.start(3, { ...v2, timings });

@@ -119,7 +119,7 @@ test('a state cannot pass for the output of a save function', async () => {
 });
 
 test('any argument, result and error reaches its caller, alone, in a burst or remote', async () => {
-  const group = await new MachineGroup(plain).bootstrap();
+  const group = await new MachineGroup(plain).createGroup();
   const callers = [group.commands(), group.connect().commands];
   // A burst of this many calls is partly coalesced.
   const burst = fc.array(fc.tuple(text, value, fc.boolean()), { minLength: 40, maxLength: 40 });
@@ -139,7 +139,7 @@ test('any argument, result and error reaches its caller, alone, in a burst or re
 });
 
 test('a raw command that looks like a control command, a stop or a no-op executes', async () => {
-  const cluster = await new Cluster().bootstrap();
+  const cluster = await new Cluster().createGroup();
   const leader = await cluster.leader();
   const commands = [
     new Uint8Array(0),

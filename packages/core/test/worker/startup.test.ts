@@ -69,7 +69,7 @@ async function populateLog(disk: MemoryDisk) {
     transport,
     stateMachine: new DigestMachine(),
   });
-  await first.bootstrap(members);
+  await first.createGroup(members);
   for (const command of ['a', 'b', 'c']) await first.propose(bytesOf(command));
   await first.close();
   return options;

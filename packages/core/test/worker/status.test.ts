@@ -15,7 +15,7 @@ async function startLeader() {
     transport: singleNodeTransport(),
   });
   onTestFinished(() => replica.close());
-  await replica.bootstrap([{ id: 1, addresses: { memory: 'nowhere' } }]);
+  await replica.createGroup([{ id: 1, addresses: { memory: 'nowhere' } }]);
   await until('the replica leads', () => replica.status().state === 'leader');
   return replica;
 }

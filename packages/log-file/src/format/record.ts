@@ -60,7 +60,7 @@ const kinds: readonly FileRecord['kind'][] = [
   'decided',
   'decided-through',
   'configuration',
-  'bootstrap',
+  'creation',
   'start',
   'store-versions',
   'lease',

@@ -71,7 +71,7 @@ describe('openDecidedLog', () => {
     const openInGroup = async (group: string) =>
       openDecidedLog(
         await createClosedLog([
-          { kind: 'bootstrap', membership: first },
+          { kind: 'creation', membership: first },
           { kind: 'configuration', membership: { ...first, group, number: 2, firstSlot: 5 } },
         ]),
       );

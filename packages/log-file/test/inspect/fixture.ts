@@ -96,7 +96,7 @@ export function expectReportMatchesLog(
   const start = last('start');
   expect(inspected?.start).toEqual(start && { count: start.count, nonce: start.nonce });
   expect(inspected?.configuration).toEqual(last('configuration')?.membership);
-  expect(inspected?.bootstrap).toEqual(last('bootstrap')?.membership);
+  expect(inspected?.creation).toEqual(last('creation')?.membership);
   expect(inspected?.storeVersions).toEqual(last('store-versions')?.storeVersions ?? []);
   expect(inspected?.skippedSlots).toEqual(last('skipped-slots')?.slots ?? []);
   const decidedSlots = records.map((r) => (r.kind === 'decided-through' ? r.slot : 0));

@@ -46,7 +46,7 @@ describe('an intact log', () => {
     const { report, records } = await inspectReadOnly(createGoldenLog());
     expect(records.map(({ record }) => record.kind)).toEqual([
       'start',
-      'bootstrap',
+      'creation',
       'configuration',
       'promise',
       'vote',

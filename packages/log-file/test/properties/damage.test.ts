@@ -143,7 +143,7 @@ async function expectOnlyDecisionsForgotten(
   const { damaged, firstSlot } = log.info();
   const appended = model.groups.flat();
   expect(highestRoundOf(records), 'the promise').toBe(highestRoundOf(appended));
-  for (const kind of ['start', 'configuration', 'bootstrap'] as const) {
+  for (const kind of ['start', 'configuration', 'creation'] as const) {
     const newest = (list: readonly LogRecord[]) => list.findLast((r) => r.kind === kind);
     expect(newest(records), `the newest ${kind}`).toEqual(newest(appended));
   }

@@ -18,7 +18,7 @@ type RecordSpec =
   | { readonly kind: 'decided'; readonly ahead: number }
   | { readonly kind: 'promise' }
   | { readonly kind: 'configuration' }
-  | { readonly kind: 'bootstrap' }
+  | { readonly kind: 'creation' }
   | { readonly kind: 'decided-through' };
 
 /** One operation of a history. */
@@ -45,7 +45,7 @@ const record = fc.oneof<Weighted[]>(
   { weight: 1, arbitrary: fc.record({ kind: literal('promise') }) },
   { weight: 1, arbitrary: fc.record({ kind: literal('decided-through') }) },
   { weight: 1, arbitrary: fc.record({ kind: literal('configuration') }) },
-  { weight: 1, arbitrary: fc.record({ kind: literal('bootstrap') }) },
+  { weight: 1, arbitrary: fc.record({ kind: literal('creation') }) },
 );
 const records = fc.array(record, { maxLength: 4 });
 
@@ -160,7 +160,7 @@ export class HistoryRunner {
       };
     }
     if (spec.kind === 'decided-through') return { kind: spec.kind, slot: model.firstSlot + 1 };
-    if (spec.kind === 'configuration' || spec.kind === 'bootstrap') {
+    if (spec.kind === 'configuration' || spec.kind === 'creation') {
       const members = [{ id: 1, store: '1'.repeat(16), role: 'voter', addresses: {} } as const];
       const group = 'a'.repeat(16);
       return {

@@ -107,7 +107,7 @@ export class LogModel {
       formatRecords(list.filter((r) => isSlotRecord(r) && r.slot >= firstSlot));
     expect(formatSlotRecords(records)).toEqual(formatSlotRecords(appended));
     expect(records.filter((r) => isSlotRecord(r) && r.slot < firstSlot)).toEqual([]);
-    for (const kind of ['start', 'configuration', 'bootstrap'] as const) {
+    for (const kind of ['start', 'configuration', 'creation'] as const) {
       const newest = (list: readonly LogRecord[]) => list.findLast((r) => r.kind === kind);
       expect(newest(records), `the newest ${kind}`).toEqual(newest(appended));
     }

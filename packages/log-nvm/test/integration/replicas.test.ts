@@ -64,7 +64,7 @@ describe.each(Object.entries(modes))('%s', (_, options) => {
     for (const round of [1, 2, 3]) {
       const replicas = await cluster.start();
       const [first] = replicas as [Replica<Invocation, unknown>];
-      if (round === 1) await first.bootstrap(members);
+      if (round === 1) await first.createGroup(members);
       for (const replica of replicas)
         expect(await replica.propose(add(round))).toBe((sum += round));
       const proposals = Array.from({ length: 200 }, () => first.propose(add(1)));
@@ -76,7 +76,7 @@ describe.each(Object.entries(modes))('%s', (_, options) => {
   test('a replica repairs a lost value from a peer (S3)', async () => {
     const cluster = new SumCluster(options);
     const before = await cluster.start();
-    await before[0]?.bootstrap(members);
+    await before[0]?.createGroup(members);
     for (let n = 1; n <= 20; n += 1) await before[n % 3]?.propose(add(n));
     await stop(before);
 

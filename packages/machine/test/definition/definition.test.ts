@@ -128,7 +128,7 @@ test('one definition serves the replicas of several groups', async () => {
     commands: { add: (state, n: number) => (state.total += n) },
   });
   const [a, b] = [new MachineGroup(counter), new MachineGroup(counter)];
-  await Promise.all([a.bootstrap(), b.bootstrap()]);
+  await Promise.all([a.createGroup(), b.createGroup()]);
   expect(await Promise.all([a.commands(1).add(1), b.commands(2).add(10)])).toEqual([1, 10]);
   expect(await a.states()).toEqual([{ total: 1 }, { total: 1 }, { total: 1 }]);
   expect(await b.states()).toEqual([{ total: 10 }, { total: 10 }, { total: 10 }]);

@@ -74,7 +74,7 @@ test('an unsupported argument is refused with its path', async () => {
 });
 
 test('an ApplicationError reaches local and remote callers with its data', async () => {
-  const group = await new MachineGroup(store).bootstrap();
+  const group = await new MachineGroup(store).createGroup();
   for (const commands of [group.commands(2), group.connect().commands]) {
     const error: unknown = await commands.fail(new Set([1n])).catch((e: unknown) => e);
     expect(error).toBeInstanceOf(ApplicationError);
@@ -84,7 +84,7 @@ test('an ApplicationError reaches local and remote callers with its data', async
 
 describe('arguments', () => {
   test('changing a binary argument affects neither a late follower nor a replay', async () => {
-    const group = await new MachineGroup(store).bootstrap();
+    const group = await new MachineGroup(store).createGroup();
     const leader = (await group.cluster.leader()).id;
     const late = (await group.cluster.follower()).id;
     await group.cluster.stop(late);
@@ -102,7 +102,7 @@ describe('arguments', () => {
   });
 
   test("the caller's argument and result are not part of the state", async () => {
-    const group = await new MachineGroup(store).bootstrap();
+    const group = await new MachineGroup(store).createGroup();
     const value = { list: [1], bytes: Buffer.from('a') };
     const call = group.commands().put({ key: 'k', value });
     value.list.push(2);
@@ -186,14 +186,14 @@ describe.each(['zod', 'valibot'] as const)('a schema from %s', (library) => {
   });
 
   test('applies transforms and defaults once, for local and remote callers', async () => {
-    const group = await new MachineGroup(machine).bootstrap();
+    const group = await new MachineGroup(machine).createGroup();
     const paid = { id: 'user:a', amounts: [1] };
     expect(await group.commands(2).pay({ id: 'a' })).toEqual({ ...paid, call: 1 });
     expect(await group.connect().commands.pay({ id: 'a' })).toEqual({ ...paid, call: 2 });
   });
 
   test('keeps an invalid command out of the log', async () => {
-    const group = await new MachineGroup(machine).bootstrap();
+    const group = await new MachineGroup(machine).createGroup();
     const from = group.replica(1).executedThrough + 1;
     for (const commands of [group.commands(2), group.connect().commands]) {
       await expect(commands.pay({ id: 'a', amounts: [1, -1] })).rejects.toMatchObject({
@@ -226,7 +226,7 @@ describe('code that lacks a command', () => {
   const older = defineMachine({ state: () => ({ values: new Map() }), commands: { put() {} } });
 
   test('refuses it from a client, with a suggestion', async () => {
-    const group = await new MachineGroup(older).bootstrap();
+    const group = await new MachineGroup(older).createGroup();
     const commands = group.connect().commands as unknown as { putt(): Promise<void> };
     await expect(commands.putt()).rejects.toEqual(
       errorWith('RSL_VERSION_NOT_ACTIVE', 'did you mean put?'),

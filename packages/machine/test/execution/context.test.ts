@@ -25,7 +25,7 @@ const dice = defineMachine({
 const roll = { name: 'roll' };
 
 test('now and random are equal on all replicas and in a replay, and vary by command', async () => {
-  const group = await new MachineGroup(dice).bootstrap();
+  const group = await new MachineGroup(dice).createGroup();
   const startMs = clock.wallMs();
   const calls = Array.from({ length: 30 }, (_, i) => group.commands(1 + (i % 3)).roll());
   expect(new Set((await Promise.all(calls)).flat()).size).toBe(60);
@@ -138,7 +138,7 @@ test('a timer fires in one slot on all replicas, without any command', async () 
         void Object.assign(state, { firedIn: slot, lateMs: timeMs - dueMs }),
     },
   });
-  const group = await new MachineGroup(machine).bootstrap();
+  const group = await new MachineGroup(machine).createGroup();
   await group.commands().set(500);
   await until('the timer to fire', () => group.machine(1).state.firedIn > 0);
   const [first, ...others] = await group.states();
@@ -191,7 +191,7 @@ const newDisk = (): { committed: Disk } => ({ committed: { slot: 0, version: 1, 
 test('what commit stores includes the ended sessions, and nothing runs twice', async () => {
   const disks = [newDisk(), newDisk(), newDisk()];
   const store = (id: number) => new EventStore(disks[id - 1] ?? expect.unreachable());
-  const group = await new MachineGroup(storedLog, { store }).bootstrap();
+  const group = await new MachineGroup(storedLog, { store }).createGroup();
   const session = await group.replica(1).openSession();
   await group.machine(1).commands(session).log('a');
   await session.close();

@@ -47,7 +47,7 @@ type Calls = Record<string, (args?: unknown) => Promise<unknown>>;
 
 /** Returns the errors of a call made alone, in a multicall, in a session, and by a client. */
 async function startCallers(): Promise<(name: string, args?: unknown) => Promise<unknown[]>> {
-  const group = await new MachineGroup(machine).bootstrap();
+  const group = await new MachineGroup(machine).createGroup();
   const session = group.machine(1).commands(await group.replica(1).openSession());
   const callers = [group.commands(), session, group.connect().commands] as unknown as Calls[];
   return async (name, args) => {
@@ -108,7 +108,7 @@ test('the result that a session retains names the command, but not the exception
 });
 
 test('local and remote callers learn which query threw', async () => {
-  const group = await new MachineGroup(machine).bootstrap();
+  const group = await new MachineGroup(machine).createGroup();
   for (const queries of [group.queries(), group.connect().queries]) {
     const error = await errorOf(queries.peek());
     expect(error).toBeInstanceOf(QueryFailedError);

@@ -22,7 +22,7 @@ const list = defineMachine({
 });
 
 test('each consistency level waits for what it promises on a replica that is cut off', async () => {
-  const group = await new MachineGroup(list).bootstrap();
+  const group = await new MachineGroup(list).createGroup();
   const leader = (await group.cluster.leader()).id;
   const stale = (await group.cluster.follower()).id;
   group.cluster.shouldDeliver = (from, to) => from !== stale && to !== stale;
@@ -39,7 +39,7 @@ test('each consistency level waits for what it promises on a replica that is cut
 });
 
 test('a remote client queries at every consistency level', async () => {
-  const { commands, queries } = (await new MachineGroup(list).bootstrap()).connect();
+  const { commands, queries } = (await new MachineGroup(list).createGroup()).connect();
   const slot = await commands.add(7);
   for (const consistency of ['linearizable', 'local', { atLeast: slot }] as const)
     expect(await queries.items(undefined, { consistency })).toEqual([{ n: 7 }]);
@@ -107,7 +107,7 @@ test('a query does not see the changes of a command that has thrown', async () =
 test('a query that tries to change the state does not prevent a restart', async () => {
   const queries = { breakOff };
   const machine = defineMachine({ ...halfway, commands: { add: (s) => (s.n += 1) }, queries });
-  const group = await new MachineGroup(machine, { checks: false }).bootstrap();
+  const group = await new MachineGroup(machine, { checks: false }).createGroup();
   await expect(group.queries(3).breakOff()).rejects.toMatchObject({ code: 'RSL_QUERY_FAILED' });
   await group.commands(3).add();
   await group.restart(3);

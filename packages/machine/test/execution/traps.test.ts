@@ -42,7 +42,7 @@ describe('an ApplicationError', () => {
 
   test('keeps its code if its data cannot reach the caller', async () => {
     // RSL_RESULT_GONE would tell the caller that a refused command had succeeded.
-    const group = await new MachineGroup(machine).bootstrap();
+    const group = await new MachineGroup(machine).createGroup();
     const remote = group.connect();
     const refusal = (text: string) => ({
       name: 'ApplicationError',
@@ -113,7 +113,7 @@ test('an instance that is reused for a restart does not execute the log again', 
   const instance = counter.create();
   const group = new MachineGroup(counter);
   group.releases.set(1, { ...counter, create: () => instance });
-  await (await group.bootstrap()).commands().increment();
+  await (await group.createGroup()).commands().increment();
   await group.cluster.stop(1);
   await expect(group.cluster.start(1)).rejects.toEqual(invalid('uses or has used it'));
   // A wrapper hides the instance from `startReplica`, so the instance checks too.
@@ -141,7 +141,7 @@ test('a byte-level machine serves one replica, but survives a start that fails e
 });
 
 test('the queries of an instance refuse a replica that runs another instance', async () => {
-  const group = await new MachineGroup(counter).bootstrap();
+  const group = await new MachineGroup(counter).createGroup();
   expect(() => counter.create().queries(group.replica(1))).toThrow('runs another instance');
   expect(() => group.machine(2).queries(group.replica(1))).toThrow('runs another instance');
 });
@@ -243,7 +243,7 @@ test('no result or exception of a handler stops the group or raises an alarm', a
     return value;
   };
   const machine = defineMachine({ state: () => ({}), commands: { run }, queries: { run } });
-  const group = await new MachineGroup(machine).bootstrap();
+  const group = await new MachineGroup(machine).createGroup();
   const remote = group.connect();
   for (const i of values.keys()) {
     for (const isThrown of [false, true]) {

@@ -32,7 +32,7 @@ const warmUp = (echo: (value: unknown) => Promise<unknown>) =>
   Promise.all(times(15, (i) => echo(i)));
 
 test.each([1, 2])('a burst on replica %i executes in order, in few commands', async (id) => {
-  const group = await new MachineGroup(recorder).bootstrap();
+  const group = await new MachineGroup(recorder).createGroup();
   const commands = group.commands(id);
   const stream = group.replica(3).executed();
   const earlier = await warmUp(commands.echo);
@@ -59,7 +59,7 @@ test.each([1, 2])('a burst on replica %i executes in order, in few commands', as
 });
 
 test('a burst of similar calls is split into multicalls that every replica accepts', async () => {
-  const group = await new MachineGroup(recorder).bootstrap();
+  const group = await new MachineGroup(recorder).createGroup();
   const commands = group.commands();
   // Each call takes 3 KB, and a multicall holds at most 31 KiB.
   const values = times(singleCallsPerBurst + 100, (n) => ({ n, text: '€'.repeat(1_000) }));
@@ -69,7 +69,7 @@ test('a burst of similar calls is split into multicalls that every replica accep
 });
 
 test('only the burst after a large burst is coalesced from its first call', async () => {
-  const group = await new MachineGroup(recorder).bootstrap();
+  const group = await new MachineGroup(recorder).createGroup();
   const commands = group.commands();
   await warmUp(commands.echo);
   const commandCounts = [];
@@ -87,7 +87,7 @@ test.each([
   ['a different call', 'inner', undefined],
   ['an individual call', 'inner', {}],
 ])('a Proxy argument can make %s while it is read', async (_, inner, options) => {
-  const commands = (await new MachineGroup(recorder).bootstrap()).commands();
+  const commands = (await new MachineGroup(recorder).createGroup()).commands();
   let innerCall: Promise<unknown> | undefined;
   const ownKeys = (): string[] => {
     innerCall ??= commands.echo(inner, options);
@@ -104,14 +104,14 @@ test('a schema runs once for a call that is too large for a multicall', async ()
     schemas: { echo: { '~standard': { version: 1, vendor: 'test', validate } } },
     commands: { echo: (_state, value: unknown) => value },
   });
-  const commands = (await new MachineGroup(machine).bootstrap()).commands();
+  const commands = (await new MachineGroup(machine).createGroup()).commands();
   const values = times(30, (i) => String(i).padEnd(6_000));
   expect(await Promise.all(values.map((value) => commands.echo(value)))).toEqual(values);
   expect(validate).toHaveBeenCalledTimes(values.length);
 });
 
 test('an argument is copied when the call is made', async () => {
-  const commands = (await new MachineGroup(recorder).bootstrap()).commands();
+  const commands = (await new MachineGroup(recorder).createGroup()).commands();
   const reused = { n: 0, bytes: Uint8Array.of(0) };
   const calls = times(50, (n) => {
     reused.n = reused.bytes[0] = n;
@@ -121,14 +121,14 @@ test('an argument is copied when the call is made', async () => {
 });
 
 test('each call has its own offset and random numbers', async () => {
-  const commands = (await new MachineGroup(recorder).bootstrap()).commands();
+  const commands = (await new MachineGroup(recorder).createGroup()).commands();
   const results = await Promise.all(times(100, () => commands.position()));
   expect(new Set(results.map(([slot, offset]) => `${slot}.${offset}`)).size).toBe(100);
   expect(new Set(results.map(([, , random]) => random)).size).toBe(100);
 });
 
 test('an exclusive call in a burst has a slot of its own, in its turn', async () => {
-  const commands = (await new MachineGroup(recorder).bootstrap()).commands();
+  const commands = (await new MachineGroup(recorder).createGroup()).commands();
   const calls = times(100, (i) =>
     commands.position(undefined, i === 50 ? { exclusive: true } : undefined),
   );
@@ -140,7 +140,7 @@ test('an exclusive call in a burst has a slot of its own, in its turn', async ()
 });
 
 test('each call fails alone, with the error that it would get on its own', async () => {
-  const commands = (await new MachineGroup(recorder).bootstrap()).commands(2);
+  const commands = (await new MachineGroup(recorder).createGroup()).commands(2);
   const calls = [
     () => commands.fail('application'),
     () => commands.echo(Uint8Array.of(1)),
@@ -166,7 +166,7 @@ test.each([false, true])(
   async (useWorker) => {
     clusterMode.useWorker = useWorker;
     onTestFinished(() => void (clusterMode.useWorker = false));
-    const group = await new MachineGroup(recorder).bootstrap();
+    const group = await new MachineGroup(recorder).createGroup();
     const { id: leader } = await group.cluster.leader();
     const commands = group.commands((leader % 3) + 1);
     // The multicall is forwarded to a leader that never receives it.
@@ -187,7 +187,7 @@ test("a call that the group's release lacks fails alone", async () => {
     state: () => ({ log: [] as unknown[] }),
     commands: { echo: ({ log }, value: unknown) => (log.push(value), value), clear() {} },
   });
-  const group = await new MachineGroup(withReleases(recorder)).bootstrap();
+  const group = await new MachineGroup(withReleases(recorder)).createGroup();
   await group.restart(3, withReleases(recorder, next));
   const commands = group.commands(3) as unknown as Record<string, (n?: number) => Promise<unknown>>;
   const codeOf = ({ code }: { code: string }): string => code;
@@ -199,7 +199,7 @@ test("a call that the group's release lacks fails alone", async () => {
 
 test('coalesced calls count towards pendingCommandsMax, until they have ended', async () => {
   const limits = { pendingCommandsMax: 50 };
-  const commands = (await new MachineGroup(recorder, { limits }).bootstrap()).commands();
+  const commands = (await new MachineGroup(recorder, { limits }).createGroup()).commands();
   for (let round = 0; round < 2; round += 1) {
     const calls = times(60, (i) => commands.echo(i).catch(({ code }: { code: string }) => code));
     expect(await Promise.all(calls)).toEqual(times(60, (i) => (i < 50 ? i : 'RSL_OVERLOADED')));
@@ -208,7 +208,7 @@ test('coalesced calls count towards pendingCommandsMax, until they have ended', 
 
 test('single calls leave less room for coalesced calls', async () => {
   const limits = { pendingCommandsMax: 50 };
-  const commands = (await new MachineGroup(recorder, { limits }).bootstrap()).commands();
+  const commands = (await new MachineGroup(recorder, { limits }).createGroup()).commands();
   const calls = times(60, (i) =>
     commands.echo(i, i < 20 ? {} : undefined).catch(({ code }: { code: string }) => code),
   );
@@ -217,7 +217,7 @@ test('single calls leave less room for coalesced calls', async () => {
 
 test('a burst fills pendingBytesMax before a call is refused', async () => {
   const limits = { pendingBytesMax: 4_000 };
-  const commands = (await new MachineGroup(recorder, { limits }).bootstrap()).commands();
+  const commands = (await new MachineGroup(recorder, { limits }).createGroup()).commands();
   const calls = times(60, (i) => commands.echo(String(i).padEnd(92)));
   const outcomes = (await Promise.allSettled(calls)).map(({ status }) => status);
   // Each call takes 100 bytes.
@@ -226,7 +226,7 @@ test('a burst fills pendingBytesMax before a call is refused', async () => {
 
 test('a burst of small calls succeeds if another member has a low size limit', async () => {
   const limits = {};
-  const group = await new MachineGroup(recorder, { limits }).bootstrap();
+  const group = await new MachineGroup(recorder, { limits }).createGroup();
   Object.assign(limits, {
     commandBytesMax: 2_048,
     batchBytesMax: 2_048,
@@ -240,7 +240,7 @@ test('a burst of small calls succeeds if another member has a low size limit', a
 
 test('the calls of a queued multicall succeed if the size limit drops below it', async () => {
   const limits = {};
-  const group = await new MachineGroup(recorder, { limits }).bootstrap();
+  const group = await new MachineGroup(recorder, { limits }).createGroup();
   const commands = group.commands();
   await commands.echo(0);
   for (const id of [2, 3]) await group.cluster.stop(id);
@@ -253,7 +253,7 @@ test('the calls of a queued multicall succeed if the size limit drops below it',
 });
 
 test('a command proposed on the replica does not overtake an open multicall', async () => {
-  const group = await new MachineGroup(recorder).bootstrap();
+  const group = await new MachineGroup(recorder).createGroup();
   const commands = group.commands();
   const propose = (args: number) => group.replica(1).propose({ name: 'echo', args });
   await Promise.all(times(40, (i) => (i === 30 ? propose(i) : commands.echo(i))));
@@ -261,7 +261,7 @@ test('a command proposed on the replica does not overtake an open multicall', as
 });
 
 test('closing the replica rejects the calls of an open multicall', async () => {
-  const group = await new MachineGroup(recorder).bootstrap();
+  const group = await new MachineGroup(recorder).createGroup();
   const commands = group.commands();
   const calls = times(30, (i) => commands.echo(i).catch((error: unknown) => error));
   void group.replica(1).close();
@@ -274,7 +274,7 @@ test.each([
   [[true, 1, 2, 'echo', 1, 'x']],
   [[true, 2, 2, 'echo', 1]],
 ])('the malformed multicall %j executes nothing', async (tokens) => {
-  const group = await new MachineGroup(recorder).bootstrap();
+  const group = await new MachineGroup(recorder).createGroup();
   const error = await new Promise((resolve) => {
     const listener = { result: resolve, error: (_: number, e: unknown) => resolve(e) };
     group.replica(1).proposeMany([packTokens(tokens)], listener);
@@ -303,7 +303,7 @@ test.each(['result', 'error'])('a different %s beside a failed call is detected'
         },
       },
     });
-  const group = await new MachineGroup(release(false)).bootstrap();
+  const group = await new MachineGroup(release(false)).createGroup();
   await group.restart(3, release(true));
   const replica = group.replica(3);
   replica.on('error', () => {});

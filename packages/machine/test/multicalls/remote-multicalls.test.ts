@@ -52,7 +52,7 @@ type ClientOptions = Parameters<MachineGroup<unknown, unknown, unknown>['connect
 
 /** Starts a group and a client. A client coalesces calls only once it knows a replica's limits. */
 async function start(groupOptions?: GroupOptions, clientOptions?: ClientOptions) {
-  const group = await new MachineGroup(recorder, groupOptions).bootstrap();
+  const group = await new MachineGroup(recorder, groupOptions).createGroup();
   const { client, commands } = group.connect(clientOptions);
   await commands.noArgument();
   const leader = await group.cluster.leader();
@@ -370,7 +370,7 @@ describe('the replica that validates a command', () => {
       schemas: { add: { '~standard': { version: 1, vendor: 'test', validate } } },
       commands: { add: ({ log }, value: unknown) => log.push(value) },
     });
-    const group = await new MachineGroup(machine).bootstrap();
+    const group = await new MachineGroup(machine).createGroup();
     const { commands } = group.connect();
     await commands.add({ text: 'x'.repeat(300) });
     await Promise.all(times(10, (n) => commands.add({ n, text: 'x'.repeat(300) })));

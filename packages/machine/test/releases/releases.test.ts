@@ -134,7 +134,7 @@ describe('a machine without a module', () => {
     ['RSL_RELEASE_MISSING', 'cannot change once its group has data', renamed],
     ['RSL_REPLAY_MISMATCH', 'the command charge', charging(2)],
   ])('does not start with changed code: %s', async (code, text, changed) => {
-    const group = await new MachineGroup(charging(1)).bootstrap();
+    const group = await new MachineGroup(charging(1)).createGroup();
     await group.commands(3).charge();
     await wait(200); // In simulated time. Lets the replica record the slot's outcome.
     await expect(group.restart(3, changed)).rejects.toEqual(errorWith(code, text));
@@ -145,7 +145,7 @@ test('a new group accepts calls before its first slot', async () => {
   const machine = defineMachine({ state, commands: { add }, queries: { log: ({ log }) => log } });
   const group = new MachineGroup(machine);
   await Promise.all(group.cluster.ids.map((id) => group.cluster.start(id)));
-  await group.replica(1).bootstrap(group.cluster.members);
+  await group.replica(1).createGroup(group.cluster.members);
   const calls = [group.queries(2).log(), group.commands(2).add('a')];
   expect(await Promise.all(calls)).toEqual([expect.any(Array), 'a']);
 });
@@ -169,7 +169,7 @@ test('a leader runs the effects as a migration has left them', async () => {
       },
     },
   });
-  const group = await new MachineGroup(withReleases(old)).bootstrap();
+  const group = await new MachineGroup(withReleases(old)).createGroup();
   for (const text of ['a', 'b']) await group.commands().send(text);
   const attempts: string[] = [];
   const isNew = (text: string): boolean => text.startsWith('new');

@@ -264,7 +264,7 @@ describe('a failure of the store', () => {
   });
 
   test.each(['insert', 'release'] as const)('in %s stops only its own replica', async (failing) => {
-    const group = await new MachineGroup(define(), { store: () => new Database() }).bootstrap();
+    const group = await new MachineGroup(define(), { store: () => new Database() }).createGroup();
     const { id } = await group.cluster.follower();
     const leader = await group.cluster.leader();
     group.machine(id).state.failing = failing;

@@ -21,7 +21,7 @@ async function open(disk = createDisk(), machine = storedMailer) {
 test('a restart executes nothing again, and still runs the pending effects', async () => {
   const disks = [createDisk(), createDisk(), createDisk()];
   const store = (id: number) => new MailStore(disks[id - 1] as Disk);
-  const group = await new MachineGroup(storedMailer, { store }).bootstrap();
+  const group = await new MachineGroup(storedMailer, { store }).createGroup();
   for (const text of ['a', 'b']) await group.commands().send(text);
   await group.states();
   const sent: string[] = [];

@@ -68,7 +68,7 @@ describe('calls', () => {
   });
 
   test('fail as they do in a group', async () => {
-    const group = await new MachineGroup(leases, { checks: true }).bootstrap();
+    const group = await new MachineGroup(leases, { checks: true }).createGroup();
     const real = { commands: group.commands(), queries: group.queries() };
     const errorsOf = async ({ commands, queries }: typeof real) => {
       await commands.take({ key: 'a', ms: 1e9 });

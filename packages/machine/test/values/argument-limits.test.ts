@@ -163,7 +163,7 @@ test('a schema may take a large buffer, but not list its bytes as properties', (
 });
 
 test('a refused argument fails only its own call, and stays out of the log', async () => {
-  const group = await new MachineGroup(definition).bootstrap();
+  const group = await new MachineGroup(definition).createGroup();
   const execute = vi.spyOn(group.machine(2), 'execute');
   for (const { take } of [group.commands(), group.connect().commands]) {
     // So many calls that some are coalesced.

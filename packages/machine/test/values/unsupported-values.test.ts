@@ -50,7 +50,7 @@ const machine = defineMachine({
 });
 
 async function start(caller: string) {
-  const group = await new MachineGroup(machine).bootstrap();
+  const group = await new MachineGroup(machine).createGroup();
   if (caller === 'remote') return { group, ...group.connect() };
   const commands =
     caller === 'local'

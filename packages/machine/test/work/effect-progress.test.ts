@@ -22,7 +22,7 @@ const steps = defineMachine({
 type Step = (left: number, context: EffectContext<Commands<typeof steps>>) => unknown;
 
 async function startGroup() {
-  const group = await new MachineGroup(steps).bootstrap();
+  const group = await new MachineGroup(steps).createGroup();
   const { id } = await group.cluster.leader();
   const run = (step: Step): void => {
     const options = { handlers: { step }, clock, logger: silentLogger };

@@ -170,7 +170,7 @@ interface Attempt extends EffectContext {
 }
 
 async function startGroup(options: EffectOptions, send: (attempt: Attempt) => unknown = () => {}) {
-  const group = await new MachineGroup(mailerWith(options)).bootstrap();
+  const group = await new MachineGroup(mailerWith(options)).createGroup();
   const attempts: Attempt[] = [];
   const runOn = (replica: number) => {
     const handlers = {
@@ -283,7 +283,7 @@ describe('running', () => {
 
   test('a deploy can change a backlog that has refused commands', async () => {
     const [small, large] = [mailerWith({ backlogMax: 1 }), mailerWith({ backlogMax: 2 })];
-    const group = await new MachineGroup(withReleases(small)).bootstrap();
+    const group = await new MachineGroup(withReleases(small)).createGroup();
     await group.commands().send('a');
     await expect(group.commands().send('b')).rejects.toThrow('too many effects');
     for (const id of group.cluster.ids) await group.restart(id, withReleases(small, large));

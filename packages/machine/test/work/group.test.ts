@@ -37,7 +37,7 @@ async function startGroup(send: Send, options: EffectOptions<string> = {}, heap?
   const group = await new MachineGroup(machine, {
     checks: false,
     ...(heap && { heap }),
-  }).bootstrap();
+  }).createGroup();
   const errors: object[] = [];
   const logger: Logger = { ...silentLogger, error: (fields) => void errors.push(fields) };
   const runners = new Map<number, EffectRunner>();

@@ -212,9 +212,9 @@ async function createGroup({ call, listedMembers, node, replica }: OperationCont
   if (configuration === 0) return { outcome: await node.createGroup(call), members: listed };
   const actual = idsOf(members);
   if (configuration > 1 || actual.join() === listed.join())
-    return { outcome: 'already-bootstrapped' as const, members: actual };
+    return { outcome: 'already-exists' as const, members: actual };
   const problem = `the group exists with members ${actual.join(', ')}, not ${listed.join(', ')}`;
-  throw new RslError('RSL_ALREADY_BOOTSTRAPPED', `${problem}; nothing was changed`);
+  throw new RslError('RSL_GROUP_EXISTS', `${problem}; nothing was changed`);
 }
 
 async function changeMembers(

@@ -35,7 +35,7 @@ export interface GroupOverview {
   readonly configuration: number;
   /** Absent for a byte-level machine. */
   readonly release?: ReleaseOverview | undefined;
-  /** The members, by ascending ID. Before bootstrap, the replicas that `self` is waiting for. */
+  /** The members, by ascending ID. Without a group, the replicas that `self` is waiting for. */
   readonly members: readonly MemberOverview[];
   /** The machine's side effects, as far as `self` has executed the log. */
   readonly effects: readonly EffectOverview[];

@@ -126,13 +126,13 @@ export class RunningNode extends NodeEventEmitter {
     this.emitCondition('retired', []);
   }
 
-  async createGroup(options?: CallOptions): ReturnType<Replica['bootstrap']> {
+  async createGroup(options?: CallOptions): ReturnType<Replica['createGroup']> {
     if (!this.#listedMembers.some(({ id }) => id === this.id)) {
       const reason = `does not list this node (ID ${this.id}); create the group on a listed node`;
       throw new InvalidOptionError('members', reason);
     }
     const timeoutMs = options?.timeoutMs ?? createGroupTimeoutMs;
-    return this.replica.bootstrap(this.#listedMembers, { ...options, timeoutMs });
+    return this.replica.createGroup(this.#listedMembers, { ...options, timeoutMs });
   }
 
   backup(directory: string, options?: CallOptions): Promise<Backup> {

@@ -8,7 +8,7 @@ const delayMsMax = 60_000;
 
 const noGroup =
   'waiting for a group, because this node has none yet. If the group exists, the node joins it ' +
-  'by itself. Only if it has never existed, create it with node.createGroup() or `rsl init`';
+  'by itself. Only if it has never existed, call node.createGroup() or run `rsl create-group`';
 
 export function logWhileWaiting(replica: Pick<Replica, 'ended' | 'status'>, logger: Logger): void {
   let timer: NodeJS.Timeout | undefined;

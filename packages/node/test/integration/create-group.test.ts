@@ -20,7 +20,7 @@ test('nodes log what they wait for, and createGroup waits for all of them', asyn
   expect(group.warnings.join()).toContain(`cannot reach 2 at ${group.address(2)}`);
   expect(idsOf(group.node(1))).toEqual([]);
   await group.start(2, three);
-  expect(await created).toBe('bootstrapped');
+  expect(await created).toBe('created');
   await opened;
   for (const id of three) expect(await group.balanceOn(id)).toBe(0n);
 });
@@ -29,13 +29,13 @@ test('a call that timed out can be repeated, also on several nodes at once', asy
   const group = await TestGroup.create();
   const first = await group.start(1, three);
   await expect(first.createGroup({ timeoutMs: 100 })).rejects.toMatchObject({
-    code: 'RSL_BOOTSTRAP_INCOMPLETE',
+    code: 'RSL_CREATION_INCOMPLETE',
     message: expect.stringContaining('members 2, 3 are unreachable'),
   });
   for (const id of [2, 3]) await group.start(id, three);
   const outcomes = await Promise.all(three.map((id) => group.node(id).createGroup()));
-  expect(outcomes).toContain('bootstrapped');
-  expect(await first.createGroup()).toBe('already-bootstrapped');
+  expect(outcomes).toContain('created');
+  expect(await first.createGroup()).toBe('already-exists');
 });
 
 test('a program that creates the group at every start fails at its first restart', async () => {
@@ -43,7 +43,7 @@ test('a program that creates the group at every start fails at its first restart
   await group.startWithAccount([1]);
   await group.stop(1);
   await expect((await group.start(1, [1])).createGroup()).rejects.toMatchObject({
-    code: 'RSL_ALREADY_BOOTSTRAPPED',
+    code: 'RSL_GROUP_EXISTS',
     message: expect.stringContaining('create a group only once'),
   });
   expect(await group.balanceOn(1)).toBe(5n);

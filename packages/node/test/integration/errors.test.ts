@@ -122,7 +122,7 @@ test('the methods of a node and a client report a wrong argument with a code', a
     sessionProposeMany: (value) => session.proposeMany(value, listener),
     query: (value) => remote.client.query(value),
     queryMany: (value) => remote.client.queryMany(value, listener),
-    bootstrap: (value) => node.replica.bootstrap(value),
+    createGroup: (value) => node.replica.createGroup(value),
     remove: (value) => node.members.remove(value),
     open: (value) => node.snapshots.open(value),
     setPriority: (value) => node.setPriority(value),

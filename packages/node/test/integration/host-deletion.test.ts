@@ -26,7 +26,7 @@ test('a new group does not join the old one on a host that missed the deletion',
 
   for (const id of [1, 2]) await expectToStayOut(hosts.node(id, 'bank'));
   await expect(hosts.node(1, 'bank').createGroup()).rejects.toMatchObject({
-    code: 'RSL_ALREADY_BOOTSTRAPPED',
+    code: 'RSL_GROUP_EXISTS',
     message: expect.stringContaining(stillHasGroup),
   });
 
@@ -66,7 +66,7 @@ test("a deleted group's client sends nothing to the new group, even before it ex
   await hosts.host(1).deleteGroup('bank');
   const node = await hosts.startNode(1, 'bank');
   await vi.waitFor(async () => {
-    await expect(client.status({ timeoutMs: 100 })).rejects.toThrow('is not bootstrapped');
+    await expect(client.status({ timeoutMs: 100 })).rejects.toThrow('has no group yet');
   }, eventually);
 
   const opening = client.commands.open('carol', patiently);

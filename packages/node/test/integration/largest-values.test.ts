@@ -73,7 +73,7 @@ test('a new leader adopts more undecided votes than the file log takes in one ap
     undecidedBytesMax: 256 * MiB,
   });
   const [leader, follower] = [await start(1, limits), await start(2, limits)];
-  await leader.bootstrap(members);
+  await leader.createGroup(members);
   await leader.campaign(patiently);
   await leader.propose(Uint8Array.of(1), patiently);
   loses2b = true;

@@ -55,7 +55,7 @@ test.each([2_000, 0])('a group %i ms apart starts, grows and removes its leader'
   const nodes = await Promise.all([1, 2, 3].map(start));
   const [first] = nodes;
   assert(first !== undefined);
-  await first.replica.bootstrap([1, 2, 3].map(memberAt), { timeoutMs: 60_000 });
+  await first.replica.createGroup([1, 2, 3].map(memberAt), { timeoutMs: 60_000 });
   const findLeader = () => nodes.find(({ replica }) => replica.status().state === 'leader');
   await until('a leader', () => findLeader() !== undefined);
   const propose = () => first.replica.propose(Uint8Array.of(1), { timeoutMs: 60_000 });

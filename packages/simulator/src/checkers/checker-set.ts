@@ -135,7 +135,7 @@ export class CheckerSet {
   /**
    * Checks that a voter stays in its configuration until the stop (R2). Leaving early does visible
    * harm only if the replicas that know the stop are then lost, which happens in few seeds. A voter
-   * that has just restarted is exempt, because its bootstrapper may skip ahead. So is one
+   * that has just restarted is exempt, because its `GroupCreator` may skip ahead. So is one
    * that lacks a release.
    */
   #checkVoterReachedStop({ id, log, node }: SimProcess, { firstSlot, number }: Membership): void {

@@ -25,7 +25,7 @@ const stranger: PeerIdentity = { id: 999, store: 'feedfeedfeedfeed' };
 const attackMs = 100;
 /** The size limit for a frame that carries neither values nor part of a snapshot. */
 const controlFrameBytesMax = 64;
-const [bootstrapChannel] = wireCodes.discover;
+const [creationChannel] = wireCodes.discover;
 const firstLayerChannel = 16;
 
 interface Attack {
@@ -128,7 +128,7 @@ export class ForgeryFaults {
     const values = this.#recordedValues();
     const messages: Parameters<typeof encodeMessage>[0][] = [
       { kind: 'discover' },
-      { kind: 'bootstrapped', membership: takeover },
+      { kind: 'group-created', membership: takeover },
       { kind: 'reconfiguration-complete', membership: takeover },
       { kind: 'learn-reply', fromSlot, values, firstSlot: 1, decidedThrough: fromSlot },
       { kind: 'learn-request', fromSlot: Math.max(1, fromSlot - 2), bytesMax: 1_000 },
@@ -175,7 +175,7 @@ function checkFrameToStranger(from: ReplicaId, bytes: Uint8Array): void {
 function checkFrameToRemovedMember(from: ReplicaId, bytes: Uint8Array, latest: Membership): void {
   const frame = readFrame(bytes);
   const problem = `replica ${from} sent frame ${frame.channel}/${frame.kind} to a removed member`;
-  if (frame.channel === bootstrapChannel) return;
+  if (frame.channel === creationChannel) return;
   const message = decodeMessage(frame);
   // A `link-echo` leaks nothing: it only returns a timestamp that the removed member sent.
   if (message?.kind === 'link-echo') return;

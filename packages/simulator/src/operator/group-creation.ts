@@ -9,7 +9,7 @@ import type { SimProcess } from '../nodes/process.ts';
 import type { CallOutcome, OperatorContext } from './operator-context.ts';
 
 /** The errors after which the guide says to call again, and those of a node that stops. */
-const retryableCodes = ['RSL_BOOTSTRAP_INCOMPLETE', 'RSL_CLOSED', 'RSL_STORAGE_FAILED'];
+const retryableCodes = ['RSL_CREATION_INCOMPLETE', 'RSL_CLOSED', 'RSL_STORAGE_FAILED'];
 
 const hasGroup = ({ log }: SimProcess): boolean => log.configuration > 0;
 const toleratedLossesOf = (voters: number): number => Math.floor((voters - 1) / 2);
@@ -60,7 +60,7 @@ export class GroupCreation {
       const { error, value } = await this.#call(caller, random.pick(timeoutsMs));
       if (value !== undefined) return this.#onResolved(caller, value);
       if (error !== undefined) this.#context.count('creationsRepeated');
-      if (error?.code === 'RSL_ALREADY_BOOTSTRAPPED' && !this.isDone) this.#onConflict(error);
+      if (error?.code === 'RSL_GROUP_EXISTS' && !this.isDone) this.#onConflict(error);
       await this.#context.sleep(random.pick([1, 20, 200]));
     }
   }
@@ -72,7 +72,7 @@ export class GroupCreation {
     const { error } = outcome;
     const isDocumented =
       error === undefined ||
-      [...retryableCodes, 'RSL_ALREADY_BOOTSTRAPPED', 'RSL_RETIRED'].includes(error.code) ||
+      [...retryableCodes, 'RSL_GROUP_EXISTS', 'RSL_RETIRED'].includes(error.code) ||
       caller.replica?.ended.aborted !== false;
     check(isDocumented, () => `createGroup on node ${caller.id} failed with ${String(error)}`);
     return outcome;
@@ -118,11 +118,11 @@ export class GroupCreation {
 
   /** Interrupts the creation just after a node has agreed to the group, or has stored it. */
   onPersisted(process: SimProcess, { kind }: LogRecord): void {
-    if (this.isDone || (kind !== 'bootstrap' && kind !== 'configuration')) return;
+    if (this.isDone || (kind !== 'creation' && kind !== 'configuration')) return;
     const { faults } = this.#context;
     const random = this.#random;
     const { crash, isolate, wipe } = faults.faultProfile;
-    const percent = kind === 'bootstrap' ? 10 : 30;
+    const percent = kind === 'creation' ? 10 : 30;
     if (!faults.isFaultPhase) return;
     const victim = random.chance(70) ? process : random.pick(this.#founders);
     const delayMs = random.pick([0, 0.2, 2]);
@@ -191,12 +191,12 @@ export class GroupCreation {
     const timeoutMs = this.#random.pick([30, 300, 3_000]);
     if (this.#random.chance(70)) await this.#call(caller, timeoutMs);
     else {
-      // `replica.bootstrap` takes a list of its own, from which members may be missing.
+      // `replica.createGroup` takes a list of its own, from which members may be missing.
       const members = listed
         .filter((process) => process === caller || this.#random.chance(30))
         .map(({ address, id }) => ({ id, addresses: { tcp: address, client: address } }));
       await context.call(caller, timeoutMs, (node) =>
-        node.replica.bootstrap(members, { timeoutMs }),
+        node.replica.createGroup(members, { timeoutMs }),
       );
     }
     allowLosses();

@@ -108,7 +108,7 @@ export function runWithSuddenDelays(delays: Delays, members = 3, seed = 0): Prom
   return withSimulatedSystem(async () => {
     const group = new DelayedGroup(members, seed);
     group.setDelays(noDelays);
-    await group.bootstrap();
+    await group.createGroup();
     await group.write();
     await group.keepWriting(2_000);
     const { electionCount } = group;
@@ -133,7 +133,7 @@ export function runWithDelaysFromStart(delays: Delays, members = 3, seed = 0): P
   return withSimulatedSystem(async () => {
     const group = new DelayedGroup(members, seed);
     group.setDelays(delays);
-    await group.bootstrap();
+    await group.createGroup();
     await group.expectStableLeader();
   });
 }

@@ -137,7 +137,7 @@ export class ScriptFixture {
     return (this.process(id).stateMachine as TextMachine | undefined)?.texts ?? [];
   }
 
-  async bootstrap(): Promise<void> {
+  async createGroup(): Promise<void> {
     for (const process of this.processes) process.start();
     await this.until('all replicas have started', () => this.processes.every((p) => p.replica));
     await this.finish(

@@ -35,7 +35,7 @@ export function parseFramePattern(kind: string, route: string): FramePattern {
 /** The frames of layers, such as the one for snapshots, have the kind `layer`. */
 export function kindOf(frame: Uint8Array): string {
   const [channel = -1, code] = frame.subarray(2, 4);
-  if (channel === wireCodes.discover[0]) return 'bootstrap';
+  if (channel === wireCodes.discover[0]) return 'creation';
   return kindOfCode.get(`${channel}.${code}`) ?? 'layer';
 }
 

@@ -288,7 +288,7 @@ async function interpret(script: string): Promise<void> {
     limits: pickSettings<Limits>(defaultLimits, settings),
     timings: pickSettings<Timings>(defaultTimings, settings),
   });
-  if (!lines.every((line) => line.startsWith('simulate '))) await fixture.bootstrap();
+  if (!lines.every((line) => line.startsWith('simulate '))) await fixture.createGroup();
   for (const line of lines) {
     const [name = '', ...args] = line.split(/\s+/);
     const action = actions[name] ?? unknownAction;

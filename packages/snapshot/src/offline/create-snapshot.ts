@@ -77,7 +77,7 @@ const commonOptionNames: OptionNames<RestoreTarget & EditedState<unknown>> = {
 
 /**
  * Writes your own data to the snapshot directory of a new replica with an empty log. Replicas that
- * have the same snapshot can then bootstrap a group, which starts with that state. Create the
+ * have the same snapshot can then create a group, which starts with that state. Create the
  * snapshot once, and copy it to each of the other members with `restoreBackup`.
  *
  * `edit` receives the machine's initial state, as a new group would have it.

@@ -38,7 +38,7 @@ const optionNames: OptionNames<RestoreBackupOptions> = {
 
 /**
  * Verifies a backup and writes it to the snapshot directory of a new replica with an empty log.
- * Replicas restored from the same backup can then bootstrap a group, whose log starts after
+ * Replicas restored from the same backup can then create a group, whose log starts after
  * `slot`. The new group keeps the client sessions, the protocol and application versions, and
  * the state machine's clock (replicated time). Ballots start over.
  *

@@ -30,7 +30,7 @@ const skippedSlotCount = 10 ** 12;
 
 /** The initial state that was written for a new replica. */
 export interface RestoredBackup {
-  /** The slot and digest. Bootstrap fails unless they are identical on all initial members. */
+  /** The slot and digest. Group creation requires the same ones on all initial members. */
   readonly initialState: InitialState;
   /** The size of the snapshot's content. */
   readonly bytes: number;

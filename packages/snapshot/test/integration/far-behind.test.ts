@@ -50,7 +50,7 @@ async function createLaggingReplica(
   // A leader can serve truncated slots from its cache, so make the cache small.
   const limits = { cacheBytesMax: 64 * 1024, ...extraLimits };
   const machine = (): KeyValueMachine => new KeyValueMachine();
-  group = await new Group({ machine, limits, snapshots }).bootstrap();
+  group = await new Group({ machine, limits, snapshots }).createGroup();
   const { id } = await group.follower();
   const through = group.replica(id).executedThrough;
   await group.stop(id);

@@ -1,4 +1,4 @@
-/** Tests bootstrapping a new group from a backup, on complete replicas with file stores. */
+/** Tests creating a new group from a backup, on complete replicas with file stores. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -22,7 +22,7 @@ let group: Group;
 const directoryOf = (id: number, subdirectory = 'new'): string =>
   path.join(directory, subdirectory, `${id}`);
 
-const createGroup = (subdirectory: string): Group =>
+const newGroup = (subdirectory: string): Group =>
   new Group({
     snapshots: snapshotOptions,
     machine: () => new KeyValueMachine(),
@@ -51,7 +51,7 @@ const waitForConvergence = (): Promise<void> =>
 
 /** Runs a separate group, closes it, and returns the path of one of its snapshots. */
 async function createBackup(): Promise<string> {
-  group = await createGroup('old').bootstrap();
+  group = await newGroup('old').createGroup();
   for (const pair of ['a=1', 'b=2', 'a=3']) await put(pair);
   const { location } = await group.layer(1).saveNow();
   await group.close();
@@ -73,11 +73,11 @@ afterEach(async () => {
 
 test('all members of a new group start from the backup and continue after its slot', async () => {
   const backup = await createBackup();
-  group = createGroup('new');
+  group = newGroup('new');
   const { initialState } = await restore(1, backup);
   for (const id of [2, 3]) expect(await restore(id, backup)).toMatchObject({ initialState });
   for (const id of group.ids) await group.start(id);
-  expect(await group.replica(1).bootstrap(members())).toBe('bootstrapped');
+  expect(await group.replica(1).createGroup(members())).toBe('created');
   await group.leader();
   expect(entriesOf(2)).toEqual(['a=3', 'b=2']);
   await put('c=4');
@@ -96,11 +96,11 @@ test('all members of a new group start from the backup and continue after its sl
 
 test('a replica restarts from the backup until it has saved its own snapshot', async () => {
   const backup = await createBackup();
-  group = createGroup('new');
+  group = newGroup('new');
   for (const id of group.ids) await restore(id, backup);
   for (const id of group.ids) await group.start(id);
   for (const id of group.ids) group.layer(id).pauseSaving();
-  await group.replica(1).bootstrap(members());
+  await group.replica(1).createGroup(members());
   await group.leader();
   await put('c=4');
   for (const round of ['from the backup', 'from a saved snapshot']) {
@@ -120,10 +120,10 @@ test('a replica restarts from the backup until it has saved its own snapshot', a
 
 test('a replica that loses its snapshot directory fetches the state from a peer', async () => {
   const backup = await createBackup();
-  group = createGroup('new');
+  group = newGroup('new');
   for (const id of group.ids) await restore(id, backup);
   for (const id of group.ids) await group.start(id);
-  await group.replica(1).bootstrap(members());
+  await group.replica(1).createGroup(members());
   await group.leader();
   await put('c=4');
   const { id } = await group.follower();
@@ -134,19 +134,19 @@ test('a replica that loses its snapshot directory fetches the state from a peer'
   expect(entriesOf(id)).toEqual(['a=3', 'b=2', 'c=4']);
 });
 
-test('bootstrap fails if the members have different initial states', async () => {
+test('createGroup fails if the members have different initial states', async () => {
   const backup = await createBackup();
-  group = createGroup('new');
+  group = newGroup('new');
   for (const id of [1, 2]) await restore(id, backup);
   for (const id of group.ids) await group.start(id);
-  const bootstrapping = group.replica(1).bootstrap(members());
-  await expect(bootstrapping).rejects.toMatchObject({ code: 'RSL_ALREADY_BOOTSTRAPPED' });
-  await expect(bootstrapping).rejects.toThrow(/replica 3 has an empty state/);
+  const creating = group.replica(1).createGroup(members());
+  await expect(creating).rejects.toMatchObject({ code: 'RSL_GROUP_EXISTS' });
+  await expect(creating).rejects.toThrow(/replica 3 has an empty state/);
 });
 
 test('rejects a backup for a replica whose group did not start from it', async () => {
   const backup = await createBackup();
-  group = await createGroup('new').bootstrap();
+  group = await newGroup('new').createGroup();
   await put('x=1');
   await group.stop(3);
   await group.layer(2).saveNow();
@@ -166,7 +166,7 @@ test('rejects a backup for a replica whose group did not start from it', async (
 
 test('a replica with a corrupt backup fails every start instead of starting empty', async () => {
   const backup = await createBackup();
-  group = createGroup('new');
+  group = newGroup('new');
   const { location } = await restore(1, backup);
   const bytes = fs.readFileSync(location);
   const offset = bytes.indexOf('a=3');
@@ -180,7 +180,7 @@ test('a replica with a corrupt backup fails every start instead of starting empt
 
 test.each([0, -1])('the same holds if byte %i, in the header or footer, is corrupt', async (at) => {
   const backup = await createBackup();
-  group = createGroup('new');
+  group = newGroup('new');
   const { location } = await restore(1, backup);
   const bytes = fs.readFileSync(location);
   bytes.subarray(at).fill(0xff, 0, 1);
@@ -195,7 +195,7 @@ test('a restored group reuses no slot or fencing token of the old group', async 
       group.replica(id).on('leading', ({ fencingToken }) => tokens.push(fencingToken));
   };
   const [oldTokens, newTokens]: [string[], string[]] = [[], []];
-  group = await createGroup('old').bootstrap();
+  group = await newGroup('old').createGroup();
   await put('a=1');
   const { location: backup } = await group.layer(1).saveNow();
   recordTokens(oldTokens);
@@ -204,11 +204,11 @@ test('a restored group reuses no slot or fencing token of the old group', async 
   const old = (await group.leader()).status();
   await group.close();
 
-  group = createGroup('new');
+  group = newGroup('new');
   for (const id of group.ids) await restore(id, backup);
   for (const id of group.ids) await group.start(id);
   recordTokens(newTokens);
-  await group.replica(1).bootstrap(members());
+  await group.replica(1).createGroup(members());
   await group.until('a leader has a token', () => newTokens.length > 0);
   expect(oldTokens.map((token) => token < (newTokens[0] as string))).toEqual([true, true, true]);
   const leader = await group.leader();

@@ -14,7 +14,7 @@ test.each([false, true])(
   'starts without loading the later slots; worker: %s',
   async (useWorker) => {
     mode.useWorker = useWorker;
-    group = await new Group().bootstrap();
+    group = await new Group().createGroup();
     await group.proposeCommands(3);
     await group.waitForConvergence();
     const { id } = await group.follower();

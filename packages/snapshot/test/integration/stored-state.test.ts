@@ -72,7 +72,7 @@ class StoredGroup extends Group {
 
 /** Returns the storage of a member of another group with the same name. */
 async function foreignFile(kind: StoredMachineKind, commands: number): Promise<StateFile> {
-  const other = await new StoredGroup(kind, { size: 1 }).bootstrap();
+  const other = await new StoredGroup(kind, { size: 1 }).createGroup();
   await other.append('foreign', commands);
   await other.stop(1);
   return other.file(1);
@@ -81,7 +81,7 @@ async function foreignFile(kind: StoredMachineKind, commands: number): Promise<S
 describe.each(storedMachineKinds)('$name', (kind) => {
   describe.each([1, 3])('in a group of %i', (size) => {
     test.each([false, true])('survives restarts; has a snapshot: %s', async (hasSnapshot) => {
-      const group = await new StoredGroup(kind, { size }).bootstrap();
+      const group = await new StoredGroup(kind, { size }).createGroup();
       for (let round = 0; round < 3; round += 1) {
         if (hasSnapshot && round > 0) await group.layer(1).saveNow();
         await group.append(`round ${round}.`, 3);
@@ -92,7 +92,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     });
 
     test('survives restarts without the snapshots layer', async () => {
-      const group = await new StoredGroup(kind, { size, hasLayer: false }).bootstrap();
+      const group = await new StoredGroup(kind, { size, hasLayer: false }).createGroup();
       await group.append('a', 3);
       await group.restart(1);
       await group.append('b', 3);
@@ -104,7 +104,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     describe.each(counts)("replaces another group's state of %i commands", (count) => {
       test.each([false, true])('has a snapshot: %s', async (hasSnapshot) => {
         const foreign = await foreignFile(kind, count);
-        const group = await new StoredGroup(kind, { size }).bootstrap();
+        const group = await new StoredGroup(kind, { size }).createGroup();
         await group.append('a', 3);
         if (hasSnapshot) await group.layer(1).saveNow();
         await group.append('b', 3);
@@ -120,7 +120,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
       for (const id of group.ids) await group.restart(id, foreign.copy());
       const read = group.replica(1).barrier('local');
       const members = group.ids.map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
-      await Promise.allSettled([read, group.replica(1).bootstrap(members)]);
+      await Promise.allSettled([read, group.replica(1).createGroup(members)]);
       await expect(read).rejects.toMatchObject({ cause: wrongState });
       expect(await group.stopReasonOf(1)).toMatchObject(wrongState);
       await expect(group.restart(1)).rejects.toMatchObject(wrongState);
@@ -131,14 +131,14 @@ describe.each(storedMachineKinds)('$name', (kind) => {
   });
 
   test('is left alone if a sole member loses its log, but not its empty snapshot', async () => {
-    const group = await new StoredGroup(kind, { size: 1 }).bootstrap();
+    const group = await new StoredGroup(kind, { size: 1 }).createGroup();
     await group.append('a', 2);
     await group.stop(1);
     group.disks.set(1, new MemoryDisk());
     await group.start(1);
     expect(group.file(1).commands).toEqual(group.acknowledged);
     await Promise.allSettled([
-      group.replica(1).bootstrap([{ id: 1, addresses: { memory: 'memory:1' } }]),
+      group.replica(1).createGroup([{ id: 1, addresses: { memory: 'memory:1' } }]),
     ]);
     expect(await group.stopReasonOf(1)).toMatchObject(wrongState);
     await expect(group.restart(1)).rejects.toMatchObject(wrongState);
@@ -146,13 +146,13 @@ describe.each(storedMachineKinds)('$name', (kind) => {
   });
 
   test('is left alone if all members lose their logs, but not their empty snapshots', async () => {
-    const group = await new StoredGroup(kind).bootstrap();
+    const group = await new StoredGroup(kind).createGroup();
     await group.append('a', 2);
     for (const id of group.ids) await group.stop(id);
     for (const id of group.ids) group.disks.set(id, new MemoryDisk());
     for (const id of [...group.ids, ...group.ids]) await group.restart(id);
     const members = group.ids.map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
-    await Promise.allSettled([group.replica(1).bootstrap(members)]);
+    await Promise.allSettled([group.replica(1).createGroup(members)]);
     // A member stops once it reaches a quorum, so the last one may be left waiting for the others.
     const idsIn = (state: string): number[] =>
       group.ids.filter((id) => group.replica(id).status().state === state);
@@ -167,7 +167,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
   });
 
   test.each(['rolled back', 'damaged'])("is kept if a sole member's log is %s", async (fault) => {
-    const group = await new StoredGroup(kind, { size: 1 }).bootstrap();
+    const group = await new StoredGroup(kind, { size: 1 }).createGroup();
     await group.append('a', 2);
     await group.stop(1);
     const olderLog = group.disks.get(1)?.copy() as MemoryDisk;
@@ -184,7 +184,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
   });
 
   test('catches up from an older copy of its own state', async () => {
-    const group = await new StoredGroup(kind).bootstrap();
+    const group = await new StoredGroup(kind).createGroup();
     await group.append('a', 2);
     const older = group.file(1).copy();
     await group.append('b', 2);
@@ -194,7 +194,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
 
   test.each(['own', 'foreign'])('rejoins with an empty log and its %s state', async (whose) => {
     const foreign = await foreignFile(kind, 2);
-    const group = await new StoredGroup(kind).bootstrap();
+    const group = await new StoredGroup(kind).createGroup();
     await group.append('a', 4);
     await group.wipe(3);
     await group.append('b', 1);
@@ -206,7 +206,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
 
   test('loads the snapshot again after a crash in the middle of a load', async () => {
     const foreign = Object.assign(await foreignFile(kind, 5), { interruptsLoad: true });
-    const group = await new StoredGroup(kind, { size: 1 }).bootstrap();
+    const group = await new StoredGroup(kind, { size: 1 }).createGroup();
     await group.append('a', 3);
     await group.layer(1).saveNow();
     await group.append('b', 3);
@@ -216,7 +216,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
   });
 
   test.each([3, 6])('follows a log that was rolled back and grew by %i slots', async (count) => {
-    const group = await new StoredGroup(kind, { size: 1 }).bootstrap();
+    const group = await new StoredGroup(kind, { size: 1 }).createGroup();
     await group.append('a', 2);
     await group.stop(1);
     const olderLog = group.disks.get(1)?.copy() as MemoryDisk;
@@ -233,7 +233,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
   });
 
   test.each([true, false])('recovers from a lost log tail; has the layer: %s', async (hasLayer) => {
-    const group = await new StoredGroup(kind, { hasLayer }).bootstrap();
+    const group = await new StoredGroup(kind, { hasLayer }).createGroup();
     await group.append('a', 6);
     await group.stop(3);
     group.disks.get(3)?.loseTail(5);
@@ -243,7 +243,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
 
   test.each(['missing', 'corrupt'])('is refused if all snapshots are %s', async (fault) => {
     const foreign = await foreignFile(kind, 2);
-    const group = await new StoredGroup(kind, { size: 1 }).bootstrap();
+    const group = await new StoredGroup(kind, { size: 1 }).createGroup();
     await group.append('a', 3);
     await group.layer(1).saveNow();
     await group.stop(1);
@@ -256,11 +256,11 @@ describe.each(storedMachineKinds)('$name', (kind) => {
   });
 
   test("refuses another group's snapshots", async () => {
-    const other = await new StoredGroup(kind, { size: 1 }).bootstrap();
+    const other = await new StoredGroup(kind, { size: 1 }).createGroup();
     await other.append('foreign', 2);
     await other.layer(1).saveNow();
     await other.stop(1);
-    const group = await new StoredGroup(kind, { size: 1 }).bootstrap();
+    const group = await new StoredGroup(kind, { size: 1 }).createGroup();
     await group.append('a', 3);
     await group.stop(1);
     group.snapshotDisks.set(1, other.snapshotDisk(1));
@@ -272,7 +272,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
   test('needs a snapshot for the sessions of a truncated log', async () => {
     const group = new StoredGroup(kind);
     group.snapshotOverrides = { retainSlots: 0, spareSnapshots: 0 };
-    await group.bootstrap();
+    await group.createGroup();
     const session = await group.replica(1).openSession();
     await group.append('a', 2);
     await group.layer(3).saveNow();
@@ -295,13 +295,13 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     });
 
     test("is refused if it is ahead of a sole member's log", async () => {
-      const group = await new StoredGroup(kind, { size: 1, hasLayer: false }).bootstrap();
+      const group = await new StoredGroup(kind, { size: 1, hasLayer: false }).createGroup();
       await group.append('a', 2);
       await expect(group.restart(1, await foreignFile(kind, 3))).rejects.toMatchObject(wrongState);
     });
 
     test('serves no read while ahead of the group, and stops at its own command', async () => {
-      const group = await new StoredGroup(kind, { hasLayer: false }).bootstrap();
+      const group = await new StoredGroup(kind, { hasLayer: false }).createGroup();
       await group.append('a', 2);
       const { id } = await group.follower();
       await group.restart(id, await foreignFile(kind, 20));
@@ -322,7 +322,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     const files = [await foreignFile(kind, 2), await foreignFile(kind, 15), new StateFile()];
     const group = new StoredGroup(kind);
     group.snapshotOverrides = { retainSlots: random.pick([0, 100]), spareSnapshots: 0 };
-    await group.bootstrap();
+    await group.createGroup();
     for (let round = 0; round < 15; round += 1) {
       await group.append(`round ${round}.`, 1 + random.nextInt(3));
       const id = random.pick(group.ids);
@@ -338,7 +338,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
 
 test("refuses a stored version that differs from the group's version at that slot", async () => {
   const [kind] = storedMachineKinds as [StoredMachineKind];
-  const group = await new StoredGroup(kind, { size: 1 }).bootstrap();
+  const group = await new StoredGroup(kind, { size: 1 }).createGroup();
   await group.append('a', 2);
   await group.stop(1);
   const file = group.file(1);
@@ -350,7 +350,7 @@ test("refuses a stored version that differs from the group's version at that slo
 test.each(storedMachineKinds.filter(({ storesHistory }) => storesHistory))(
   "without the snapshots layer, $name stops when the log reaches a foreign state's slot",
   async (kind) => {
-    const group = await new StoredGroup(kind, { hasLayer: false }).bootstrap();
+    const group = await new StoredGroup(kind, { hasLayer: false }).createGroup();
     await group.append('a', 2);
     const [leader, { id }] = [await group.leader(), await group.follower()];
     await group.restart(id, await foreignFile(kind, 5));

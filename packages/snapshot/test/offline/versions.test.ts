@@ -33,7 +33,7 @@ const tooOld = { code: 'RSL_INCOMPATIBLE', message: expect.stringContaining('ver
 
 /** Returns a snapshot of a group that has executed its first slot. */
 async function save(machine: () => StateMachine = () => new Version2Machine()) {
-  const group = await new Group({ machine }).bootstrap();
+  const group = await new Group({ machine }).createGroup();
   await group.replica(1).openSession();
   const { meta } = await group.layer(1).saveNow();
   const reader = await group.layer(1).open(meta);

@@ -73,7 +73,7 @@ test.each([
   await expect(copying).rejects.toMatchObject({ code: 'RSL_FRAME_INVALID' });
 });
 
-test('rejects a snapshot of a group that was bootstrapped again under the same name', async () => {
+test('rejects a snapshot of a group that was created again under the same name', async () => {
   // The new group has lower slots, so restoring the newest snapshot would restore the old group.
   const directory = createTempDirectory();
   await copyTo(directory, createSource([]));

@@ -159,13 +159,13 @@ export class ScannedLog implements DecidedLog {
 
   get firstMembership() {
     // The replica may have accepted a group that was never created, and then joined another.
-    const { bootstrap } = this.#store;
-    return bootstrap?.group === this.group ? bootstrap : undefined;
+    const { creation } = this.#store;
+    return creation?.group === this.group ? creation : undefined;
   }
 
   /** The group's ID, as recorded in its membership. */
   get group(): string | undefined {
-    return (this.#store.configuration ?? this.#store.bootstrap)?.group;
+    return (this.#store.configuration ?? this.#store.creation)?.group;
   }
 
   get firstSlot(): Slot {

@@ -57,7 +57,7 @@ export interface InspectedStore {
   readonly promise: Ballot | undefined;
   readonly configuration: Membership | undefined;
   /** The membership with which this replica agreed to create the group. */
-  readonly bootstrap: Membership | undefined;
+  readonly creation: Membership | undefined;
   /** How many times the replica has started, and the random nonce of its latest start. */
   readonly start: { readonly count: number; readonly nonce: number } | undefined;
   /**

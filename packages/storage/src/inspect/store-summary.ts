@@ -99,7 +99,7 @@ export class StoreSummary {
       decidedThrough: metadata.decidedThrough,
       promise: metadata.promise,
       configuration: findRecord('configuration')?.membership,
-      bootstrap: findRecord('bootstrap')?.membership,
+      creation: findRecord('creation')?.membership,
       start: start && { count: start.count, nonce: start.nonce },
       storeVersions: findRecord('store-versions')?.storeVersions ?? [],
       leaseMs: metadata.leaseMs,

@@ -146,7 +146,7 @@ export const membershipOf = (number: number): Membership => ({
 
 export const sampleRecords: readonly LogRecord[] = [
   { kind: 'start', count: 1, nonce: 123_456_789_012 },
-  { kind: 'bootstrap', membership: membershipOf(1) },
+  { kind: 'creation', membership: membershipOf(1) },
   { kind: 'configuration', membership: membershipOf(1) },
   { kind: 'promise', ballot: ballotOf(7) },
   voteRecord(1, /* round */ 7),

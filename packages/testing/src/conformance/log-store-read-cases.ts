@@ -101,7 +101,7 @@ export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
     async run(open) {
       const log = await openTestLog(open);
       const metadataRecords: LogRecord[] = [
-        { kind: 'bootstrap', membership: membershipOf(1) },
+        { kind: 'creation', membership: membershipOf(1) },
         { kind: 'configuration', membership: membershipOf(1) },
         { kind: 'configuration', membership: membershipOf(2) },
         { kind: 'start', count: 3, nonce: 77 },
@@ -122,7 +122,7 @@ export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [
-        { kind: 'bootstrap', membership: membershipOf(1) },
+        { kind: 'creation', membership: membershipOf(1) },
         { kind: 'configuration', membership: membershipOf(1) },
         { kind: 'configuration', membership: membershipOf(2) },
         { kind: 'start', count: 1, nonce: 5 },
@@ -146,8 +146,8 @@ export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
         kind: 'configuration',
         membership: membershipOf(2),
       });
-      assert.deepEqual(lastRecordOfKind(records, 'bootstrap'), {
-        kind: 'bootstrap',
+      assert.deepEqual(lastRecordOfKind(records, 'creation'), {
+        kind: 'creation',
         membership: membershipOf(1),
       });
       assert.deepEqual(lastRecordOfKind(records, 'start'), { kind: 'start', count: 2, nonce: 6 });

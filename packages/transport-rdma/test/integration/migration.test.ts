@@ -35,7 +35,7 @@ test('a group migrates from TCP to RDMA and back under load, one member at a tim
   const replicas = new ThreeReplicas('127.0.0.1', 7_320, options);
   const acknowledged: string[] = [];
   try {
-    await replicas.bootstrap('tcp');
+    await replicas.createGroup('tcp');
     for (const transport of ['both', 'rdma', 'both', 'tcp'] as const) {
       for (const id of [1, 2, 3]) {
         const other = (id % 3) + 1;

@@ -33,7 +33,7 @@ test('serves clients, alone and then as a lane, with the same pair of factories'
   for (const factory of [transport, lanes({ votes: tcp('127.0.0.1:0'), bulk: transport })]) {
     const replica = await start(factory);
     const { address } = await serveClients(replica, { listen: clients });
-    await replica.bootstrap([{ id: 1, addresses: { tcp: address, client: address } }]);
+    await replica.createGroup([{ id: 1, addresses: { tcp: address, client: address } }]);
     const connector = tcpConnector();
     const client = connectClient({ group: 'shared', addresses: [address], connector });
     const sizes = [1, 500_000, 10, 500_000];
@@ -75,7 +75,7 @@ test('welcomes a peer while clients wait for a blocked application thread', asyn
 test("calls that time out report each lane's last error", async () => {
   const replica = await start(lanes({ votes: tcp('127.0.0.1:0'), bulk: tcp('127.0.0.1:0') }));
   const members = [1, 2].map((id) => ({ id, addresses: { tcp: `127.0.0.1:${id}` } }));
-  await expect(replica.bootstrap(members, { timeoutMs: 1 })).rejects.toThrow(/replica 2 at/);
+  await expect(replica.createGroup(members, { timeoutMs: 1 })).rejects.toThrow(/replica 2 at/);
   await until(() => replica.status().peers[0]?.lastError?.includes(';') === true, 'both fail');
   const report = /has no group yet.*127.0.0.1:2: votes lane: connection refused.*; bulk lane/s;
   await expect(replica.propose(Uint8Array.of(1), { timeoutMs: 1 })).rejects.toThrow(report);

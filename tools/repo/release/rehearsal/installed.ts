@@ -84,7 +84,7 @@ export async function checkServer(folder: string): Promise<void> {
   const [peer, client, admin] = await Promise.all([address(), address(), address()]);
   const flags = `--id 1 --members 1=${peer} --client ${client} --admin ${admin} --data data`;
   const server = new Server(`npx --yes @rsl/server start ${flags}`, folder);
-  await sh(`npx --yes @rsl/server init --address ${peer}`, folder);
+  await sh(`npx --yes @rsl/server create-group --address ${peer}`, folder);
   const get = (path: string): Promise<Response> => fetch(`http://${admin}${path}`);
   await waitFor(async () => (await get('/readyz').catch(() => undefined))?.ok === true);
   const redis = new Redis(`redis://${client}`);

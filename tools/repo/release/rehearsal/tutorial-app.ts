@@ -39,7 +39,10 @@ export class TutorialApp {
       if (name !== undefined) files.set(name, code);
     }
     // As a file, so that it gets the same ports as the servers.
-    files.set('init.sh', blocksOf('sh').find((code) => code.endsWith('npx rsl init')) ?? 'exit 1');
+    files.set(
+      'create-group.sh',
+      blocksOf('sh').find((code) => code.endsWith('npx rsl create-group')) ?? 'exit 1',
+    );
     await this.write(files);
   }
 
@@ -90,7 +93,7 @@ export class TutorialApp {
         if (text.includes('is the leader')) this.#leader = server;
       };
     }
-    if (!isRestart) await this.sh('sh init.sh');
+    if (!isRestart) await this.sh('sh create-group.sh');
     await waitFor(() => this.#leader !== undefined);
     return servers;
   }

@@ -67,8 +67,8 @@ export class BlockingReplicas {
     this.#groups.set(group, { replica, encodedAdd });
   }
 
-  async bootstrap(group: string, members: readonly PeerAddress[]): Promise<void> {
-    await this.#getLocal(group).replica.bootstrap(members);
+  async createGroup(group: string, members: readonly PeerAddress[]): Promise<void> {
+    await this.#getLocal(group).replica.createGroup(members);
   }
 
   status(group: string): BlockingReplicaStatus {

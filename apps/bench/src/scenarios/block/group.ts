@@ -22,13 +22,13 @@ export class MultiProcessGroup {
     name: string,
     folder: string,
     processes: ProcessesById,
-    bootstrapId: number,
+    creatorId: number,
   ): Promise<MultiProcessGroup> {
     const group = new MultiProcessGroup(name, processes);
     const addresses = await findFreeAddresses(processes.size);
     const members = group.ids.map((id, i) => ({ id, addresses: { tcp: addresses[i] as string } }));
     await Promise.all(group.ids.map((id) => group.rpc(id).open(name, join(folder, name), members)));
-    await group.rpc(bootstrapId).bootstrap(name, members);
+    await group.rpc(creatorId).createGroup(name, members);
     return group;
   }
 

@@ -16,7 +16,7 @@ import type { ProbeStats } from './client.ts';
 import { MultiProcessGroup, type ProcessesById } from './group.ts';
 
 const loadMs = 5_000;
-const bootstrapAttemptsMax = 10;
+const creationAttemptsMax = 10;
 const catchUpTimeoutMs = 300_000;
 /** The minimum commands per second for each group, summed over its two followers. */
 const commandsPerSecondMin = 10;
@@ -38,8 +38,8 @@ async function measure(isolation: BlockingReplicasOptions['isolation'], seconds:
     new ChildRpc<BlockingReplicas>('blocking-replicas', { setup, nodeFlags: [] });
   const processes = new Map([1, 2, 3].map((id) => [id, start({ id, isolation })]));
   try {
-    const bootstrapId = 1;
-    const first = await MultiProcessGroup.create('blocked', folder, processes, bootstrapId);
+    const creatorId = 1;
+    const first = await MultiProcessGroup.create('blocked', folder, processes, creatorId);
     // Peak throughput is measured on the leader, before the second group exists.
     const leader = first.rpc(await first.waitForLeader());
     const commandsPerSecond = await leader.measureThroughput(first.name, loadMs);
@@ -59,7 +59,7 @@ async function measure(isolation: BlockingReplicasOptions['isolation'], seconds:
  * both groups.
  */
 async function startBystander(first: MultiProcessGroup, folder: string, processes: ProcessesById) {
-  for (let attempt = 1; attempt <= bootstrapAttemptsMax; attempt += 1) {
+  for (let attempt = 1; attempt <= creationAttemptsMax; attempt += 1) {
     const leaderId = await first.waitForLeader();
     const directory = join(folder, String(attempt));
     const second = await MultiProcessGroup.create('bystander', directory, processes, leaderId);
@@ -68,7 +68,7 @@ async function startBystander(first: MultiProcessGroup, folder: string, processe
     }
     await second.close();
   }
-  throw new Error(`the two groups had different leaders in ${bootstrapAttemptsMax} attempts`);
+  throw new Error(`the two groups had different leaders in ${creationAttemptsMax} attempts`);
 }
 
 async function blockLeader(

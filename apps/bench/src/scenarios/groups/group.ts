@@ -8,7 +8,7 @@ export interface InProcessGroup {
   leader(): Replica | undefined;
 }
 
-/** Bootstraps a group and executes one command on it. */
+/** Creates a group and executes one command on it. */
 async function startGroup(
   backend: GroupBackend,
   groupName: string,
@@ -21,7 +21,7 @@ async function startGroup(
       return backend.start({ group: groupName, self: id, stateMachine, timings }, members);
     }),
   );
-  await replicas[0]?.bootstrap(members);
+  await replicas[0]?.createGroup(members);
   await replicas[0]?.propose(new Uint8Array(16), { timeoutMs: 60_000 });
   return {
     replicas,

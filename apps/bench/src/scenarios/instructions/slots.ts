@@ -146,7 +146,7 @@ async function startGroup(clock: Clock, { command, createMachine }: Workload) {
       }),
     ),
   );
-  await replicas[0]?.bootstrap(ids.map((id) => ({ id, addresses: { memory: `r${id}` } })));
+  await replicas[0]?.createGroup(ids.map((id) => ({ id, addresses: { memory: `r${id}` } })));
   await replicas[0]?.propose(command);
   const leader = replicas.find((replica) => replica.status().state === 'leader');
   if (leader === undefined) throw new Error('the group executed a command, but has no leader');

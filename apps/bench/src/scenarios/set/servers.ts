@@ -64,8 +64,8 @@ export class ServerProcesses {
         return this.#start(process.execPath, args, '"event":"ready"');
       }),
     );
-    const initArgs = ['init', '--address', peers.join()];
-    await exec(process.execPath, [serverProgramPath(), ...initArgs]);
+    const createArgs = ['create-group', '--address', peers.join()];
+    await exec(process.execPath, [serverProgramPath(), ...createArgs]);
     return ports;
   }
 

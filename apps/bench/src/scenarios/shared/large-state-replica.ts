@@ -74,8 +74,8 @@ export class LargeStateReplica {
     return { isLeader, leader, executedThrough, firstSlot, valueCount: this.#machine.count };
   }
 
-  async bootstrap(): Promise<void> {
-    await this.#startedReplica.bootstrap(this.#options.members);
+  async createGroup(): Promise<void> {
+    await this.#startedReplica.createGroup(this.#options.members);
   }
 
   /**

@@ -92,7 +92,7 @@ async function makeFollowerLag(cluster: ProxiedCluster, load: LoadOptions): Prom
   const sources = sourceIds.map((id) => cluster.replica(id));
   const all = [...sources, cluster.replica(followerId)];
   await Promise.all(all.map((replica) => replica.rpc.open()));
-  await sources[0]?.rpc.bootstrap();
+  await sources[0]?.rpc.createGroup();
   await waitForCatchUp([await waitForLeader(all), cluster.replica(followerId)]);
   const followerSlot = (await cluster.replica(followerId).rpc.status()).executedThrough;
   await cluster.replica(followerId).rpc.close();

@@ -39,7 +39,7 @@ function useFakeVerbs(): void {
   onTestFinished(() => void delete process.env['LD_LIBRARY_PATH']);
 }
 
-test('a server with the RDMA transport bootstraps and serves clients', async () => {
+test('a server with the RDMA transport creates its group and serves clients', async () => {
   useFakeVerbs();
   const server = await start('--transport', 'rdma', '--shared-key-file', 'KEY');
   await server.createGroup();

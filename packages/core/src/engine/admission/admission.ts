@@ -236,7 +236,7 @@ export class Admission {
           return this.#peers.receivedRefusals.onAdmitted(from.id);
         return this.#peers.receivedRefusals.forget(from.id);
       case 'reconfiguration-complete':
-      case 'bootstrapped':
+      case 'group-created':
         return this.#onMembershipReported(from.id, message);
       default:
         return;
@@ -337,7 +337,7 @@ export class Admission {
 
   /**
    * Requests the latest configuration from seeds and from peers that are ahead. If this replica has
-   * no configuration yet, `Bootstrapper` sends the requests instead.
+   * no configuration yet, `GroupCreator` sends the requests instead.
    */
   #askForConfiguration(): void {
     if (this.#tracker.membership.number > 0) {

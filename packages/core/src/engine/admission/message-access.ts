@@ -78,11 +78,11 @@ const accessByKind: Readonly<Record<MessageKind | EngineMessageKind, MessageAcce
 
   // Creating and finding the group.
   discover: { from: readers, to: anyone },
-  bootstrapped: { from: [...sources, 'seed'], to: readers },
+  'group-created': { from: [...sources, 'seed'], to: readers },
   'reconfiguration-complete': { from: [...sources, 'seed'], to: readers },
-  'bootstrap-request': { from: [...readers, 'seed'], to: ['seed'] },
-  'bootstrap-accepted': { from: ['seed'], to: [...readers, 'seed'] },
-  'bootstrap-refused': { from: ['seed'], to: [...readers, 'seed'] },
+  'creation-request': { from: [...readers, 'seed'], to: ['seed'] },
+  'creation-accepted': { from: ['seed'], to: [...readers, 'seed'] },
+  'creation-refused': { from: ['seed'], to: [...readers, 'seed'] },
   'not-admitted': { from: [...sources, 'seed', 'new-store'], to: anyone },
 };
 

@@ -26,7 +26,7 @@ export function describeConnections(status: EngineStatus, self: ReplicaId): stri
   if (members.length > 0) return `${reason}The members are:${listConnections(members, self)}`;
   const problem =
     'This replica has no group yet. If the group has never existed, create it once, with ' +
-    'node.createGroup(), replica.bootstrap() or `rsl init`';
+    'createGroup() or `rsl create-group`';
   if (peers.length === 0) return problem;
   return `${problem}. This replica has tried:${listConnections(peers, self)}`;
 }

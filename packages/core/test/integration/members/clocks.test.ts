@@ -11,7 +11,7 @@ const quiescent = { timings: { quiesceAfterMs: 400 } };
 
 async function startGroup(count = 3, options: MemberOptions = {}, isolation?: Isolation) {
   const group = new MixedGroup(isolation);
-  await group.bootstrap(Array.from({ length: count }, () => options));
+  await group.createGroup(Array.from({ length: count }, () => options));
   await group.proposeOnAll();
   expect(group.leaderId).toBe(1);
   return group;
@@ -63,7 +63,7 @@ describe.each<[string, WallClock]>([
   test.each([1, 2])('on member %i from the start does not move time', async (id) => {
     const group = new MixedGroup();
     group.wallClocks.set(id, wallClock);
-    await group.bootstrap([{}, {}, {}]);
+    await group.createGroup([{}, {}, {}]);
     await expectTrueTime(group, id);
     await untilAlarms(group, `clock-skew ${id}`);
   });
@@ -154,7 +154,7 @@ test('two wrong clocks of five do not move time', async () => {
 test('a new leader waits for the slower peer if the faster one has a wrong clock', async () => {
   const group = new MixedGroup();
   group.wallClocks.set(2, behind);
-  await group.bootstrap([quiescent, quiescent, quiescent]);
+  await group.createGroup([quiescent, quiescent, quiescent]);
   await untilQuiescent(group);
   await group.wait(60_000);
   group.delaysOf = (from) => (from === 3 ? [10] : [0]);
@@ -212,7 +212,7 @@ test('fractional clocks on slow links raise no alarm, and timestamps do not lag'
   const group = new MixedGroup();
   const timings = { tickMs: 100, heartbeatMs: 500, electionTimeoutMsMin: 5_000 };
   group.wallClocks.set(1, (ms) => ms + 0.7).set(2, (ms) => ms - 0.3);
-  await group.bootstrap([1, 2, 3].map(() => ({ timings })));
+  await group.createGroup([1, 2, 3].map(() => ({ timings })));
   await group.untilAll('a leader', ({ leader }) => leader !== undefined);
   group.delaysOf = (from, to) => [from > to ? 1_500 : 10];
   await group.wait(10_000);

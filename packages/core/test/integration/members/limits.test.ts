@@ -32,7 +32,7 @@ async function startGroup(isolation: Isolation, members: MemberOptions[]): Promi
     const bytesMax = group.replicas.get(to)?.limits.commandBytesMax ?? Infinity;
     return frame.length <= 2 * bytesMax + 64 * KiB ? [0] : [];
   };
-  return group.bootstrap(members);
+  return group.createGroup(members);
 }
 
 /** For values from before a limit was lowered, which every member must still handle. */

@@ -35,7 +35,7 @@ test("restores each group's own state after a restart", async () => {
   for (const round of [1, 2, 3]) {
     const replicas = await Promise.all(groups.map((group) => start(group, shared.group())));
     for (const [i, replica] of replicas.entries()) {
-      if (round === 1) await replica.bootstrap([{ id: 1, addresses }]);
+      if (round === 1) await replica.createGroup([{ id: 1, addresses }]);
       expect(await replica.propose(add(i + 1))).toBe(round * (i + 1));
     }
     await Promise.all(replicas.map((replica) => replica.close()));

@@ -1,15 +1,15 @@
 /**
- * Bootstraps a group. One replica collects the random ID of every member's store (its log), and
+ * Creates a group. One replica collects the random ID of every member's store (its log), and
  * proposes an initial membership with these IDs. Each store durably accepts at most one initial
  * membership in its lifetime, and no member votes until all members have accepted. A replica that
  * has no configuration yet requests one from its peers with `discover` messages.
  */
 import { unreachable } from '@rsl/contracts';
 import type {
-  BootstrapAccepted,
-  BootstrapRequest,
-  BootstrappedMessage,
-  BootstrapRefused,
+  CreationAccepted,
+  CreationRequest,
+  GroupCreated,
+  CreationRefused,
   ReconfigurationCompleteMessage,
   DiscoverRequest,
   NotAdmittedMessage,
@@ -34,7 +34,7 @@ import type { SendEngineMessage } from '../forwarding.ts';
 import { listConnections } from '../members/connection-report.ts';
 import type { RollbackDetector } from './rollback-detector.ts';
 
-interface BootstrapperDeps {
+interface GroupCreatorDeps {
   readonly groupName: string;
   readonly self: Identity;
   /** The replica's `peers` option. */
@@ -48,28 +48,28 @@ interface BootstrapperDeps {
 
 /**
  * What the caller must do next:
- * - `bootstrap`: write this log record, and call `onDurable`.
+ * - `creation`: write this log record, and call `onDurable`.
  * - `configuration`: write this log record, enter the configuration, and call `onDurable`.
  * - `resume`: enter the configuration, which is already in the log.
  * - `rolled-back`: stop, because the log has been replaced by an older copy.
  */
-export type BootstrapAction =
-  | Extract<LogRecord, { kind: 'bootstrap' | 'configuration' }>
+export type CreationAction =
+  | Extract<LogRecord, { kind: 'creation' | 'configuration' }>
   | { readonly kind: 'resume'; readonly membership: Membership }
   | { readonly kind: 'rolled-back' };
 
-export type BootstrapMessage =
+export type CreationMessage =
   | DiscoverRequest
-  | BootstrapRequest
-  | BootstrapAccepted
-  | BootstrapRefused
-  | BootstrappedMessage
+  | CreationRequest
+  | CreationAccepted
+  | CreationRefused
+  | GroupCreated
   | NotAdmittedMessage
   | ReconfigurationCompleteMessage;
 
-type Result = 'bootstrapped' | 'already-bootstrapped';
+type Result = 'created' | 'already-exists';
 
-/** A pending `bootstrap` call. */
+/** A pending `createGroup` call. */
 interface Caller {
   readonly deadlineMs: number;
   readonly resolve: (result: Result) => void;
@@ -79,12 +79,12 @@ interface Caller {
 const callersMax = 64;
 
 /**
- * How long `bootstrap` waits before it fails because a peer refused the proposal. The usual reason
- * is that the group exists, in which case a reply to `discover` is about to arrive.
+ * How long `createGroup` waits before it fails because a peer refused the proposal. The usual
+ * reason is that the group exists, in which case a reply to `discover` is about to arrive.
  */
 const conflictWaitMs = 2_000;
 
-/** The state shared by the pending `bootstrap` calls, which all list the same members. */
+/** The state shared by the pending `createGroup` calls, which all list the same members. */
 interface Attempt {
   readonly addresses: readonly PeerAddress[];
   callers: readonly Caller[];
@@ -96,11 +96,11 @@ interface Attempt {
   readonly acceptedBy: Set<number>;
 }
 
-export class Bootstrapper {
-  readonly #deps: BootstrapperDeps;
+export class GroupCreator {
+  readonly #deps: GroupCreatorDeps;
   /** True if the log already had a configuration when the replica started. */
   readonly #hasRestarted: boolean;
-  /** The members that the latest `bootstrap` call listed. */
+  /** The members that the latest `createGroup` call listed. */
   #listedMembers: readonly PeerAddress[] = [];
   #membership: Membership | undefined;
   /** The initial membership that this store has accepted, even if other members have not yet. */
@@ -116,9 +116,9 @@ export class Bootstrapper {
   /** Set while a membership is being written to the log. No other membership is accepted then. */
   #afterWrite: (() => void) | undefined;
   /** The result of the current call. */
-  #action: BootstrapAction | undefined;
+  #action: CreationAction | undefined;
 
-  constructor(deps: BootstrapperDeps, membership?: Membership, acceptedMembership?: Membership) {
+  constructor(deps: GroupCreatorDeps, membership?: Membership, acceptedMembership?: Membership) {
     this.#deps = deps;
     this.#hasRestarted = membership !== undefined;
     this.#membership = membership;
@@ -133,7 +133,7 @@ export class Bootstrapper {
   onConfigured(membership: Membership): void {
     this.#membership = membership;
     this.#areAllCaughtUp = false;
-    if (membership.number > 1) this.#finish('already-bootstrapped');
+    if (membership.number > 1) this.#finish('already-exists');
   }
 
   /** Called once all members have caught up, so that none needs the previous configuration. */
@@ -155,7 +155,7 @@ export class Bootstrapper {
   }
 
   /** Resumes in the newest known configuration, if there is one. */
-  start(): BootstrapAction | undefined {
+  start(): CreationAction | undefined {
     this.#updateSeeds();
     const current = this.#membership;
     const fromSnapshot = this.#snapshotMembership;
@@ -166,7 +166,7 @@ export class Bootstrapper {
   }
 
   /** Continues after the record of the last action has become durable. */
-  onDurable(): BootstrapAction | undefined {
+  onDurable(): CreationAction | undefined {
     const afterWrite = this.#afterWrite;
     this.#afterWrite = undefined;
     afterWrite?.();
@@ -177,7 +177,7 @@ export class Bootstrapper {
     return this.#afterWrite !== undefined;
   }
 
-  #takeAction(): BootstrapAction | undefined {
+  #takeAction(): CreationAction | undefined {
     const action = this.#action;
     this.#action = undefined;
     return action;
@@ -192,7 +192,7 @@ export class Bootstrapper {
   }
 
   /** Creates the group unless it already exists. `deadlineMs` is on the monotonic clock. */
-  bootstrap(addresses: readonly PeerAddress[], deadlineMs: number): Promise<Result> {
+  createGroup(addresses: readonly PeerAddress[], deadlineMs: number): Promise<Result> {
     // A program that calls this at every start would create a second group after losing its disk.
     // Make that program fail at its first restart, while no harm has been done.
     if (this.#hasRestarted) {
@@ -200,13 +200,13 @@ export class Bootstrapper {
         `replica ${this.#deps.self.id} restarted with its group, which must not be created ` +
         'again; create a group only once, because a program that does so at every start would ' +
         'create a second group after losing its disk';
-      return Promise.reject(new RslError('RSL_ALREADY_BOOTSTRAPPED', message));
+      return Promise.reject(new RslError('RSL_GROUP_EXISTS', message));
     }
     const existing = this.#membership;
     if (existing !== undefined) {
       const mismatch = mismatchWith(existing, addresses);
       if (mismatch !== undefined) return Promise.reject(mismatch);
-      if (this.#isEstablished(existing)) return Promise.resolve('already-bootstrapped');
+      if (this.#isEstablished(existing)) return Promise.resolve('already-exists');
     }
     // An omitted peer never sees the proposal, so it could not object if it had a group.
     const omitted = this.#deps.configuredPeers.filter(({ id }) => !includes(addresses, id));
@@ -218,9 +218,9 @@ export class Bootstrapper {
     }
     const attempt = this.#attempt ?? this.#beginAttempt(addresses);
     if (idsOf(attempt.addresses) !== idsOf(addresses) || attempt.callers.length >= callersMax) {
-      const problem = `a bootstrap with members ${idsOf(attempt.addresses)} is already in progress`;
+      const problem = `creating a group of members ${idsOf(attempt.addresses)} is in progress`;
       const message = `${problem} on this replica; wait for it to finish`;
-      return Promise.reject(new RslError('RSL_BOOTSTRAP_INCOMPLETE', message));
+      return Promise.reject(new RslError('RSL_CREATION_INCOMPLETE', message));
     }
     return new Promise((resolve, reject) => {
       attempt.callers = [...attempt.callers, { deadlineMs, resolve, reject }];
@@ -248,11 +248,11 @@ export class Bootstrapper {
     this.#attempt = undefined;
   }
 
-  onTick(nowMs: number, intervalMs: number, slowdown = 1): BootstrapAction | undefined {
+  onTick(nowMs: number, intervalMs: number, slowdown = 1): CreationAction | undefined {
     const { peers, rollbackDetector, send } = this.#deps;
     const attempt = this.#attempt;
-    // Stop sending `discover` once no `bootstrap` call is pending, the replica has a configuration,
-    // and its peers have confirmed that its log was not rolled back.
+    // Stop sending `discover` once no `createGroup` call is pending, the replica has a
+    // configuration, and its peers have confirmed that its log was not rolled back.
     if (attempt === undefined && this.#membership !== undefined && rollbackDetector.isCheckComplete)
       return undefined;
     if (attempt !== undefined) this.#rejectExpiredCalls(attempt, nowMs);
@@ -264,22 +264,22 @@ export class Bootstrapper {
     return this.#takeAction();
   }
 
-  onMessage(from: PeerIdentity, message: BootstrapMessage): BootstrapAction | undefined {
+  onMessage(from: PeerIdentity, message: CreationMessage): CreationAction | undefined {
     this.#dispatch(from, message);
     return this.#takeAction();
   }
 
-  #dispatch(from: PeerIdentity, message: BootstrapMessage): void {
+  #dispatch(from: PeerIdentity, message: CreationMessage): void {
     switch (message.kind) {
       case 'discover':
         return this.#onDiscover(from);
-      case 'bootstrap-request':
+      case 'creation-request':
         return this.#onRequest(from, message);
-      case 'bootstrap-accepted':
+      case 'creation-accepted':
         return this.#onAccepted(from, message);
-      case 'bootstrap-refused':
+      case 'creation-refused':
         return this.#onRefused(from, message);
-      case 'bootstrapped':
+      case 'group-created':
         this.#onConfirmed(from, message.membership);
         return this.#onPeerConfiguration(from, message);
       case 'reconfiguration-complete':
@@ -297,7 +297,7 @@ export class Bootstrapper {
 
   #onDiscover(from: PeerIdentity): void {
     if (this.#membership === undefined) return;
-    this.#deps.send(from.id, { kind: 'bootstrapped', membership: this.#membership });
+    this.#deps.send(from.id, { kind: 'group-created', membership: this.#membership });
     if (!this.#areAllCaughtUp) return;
     this.#deps.send(from.id, { kind: 'reconfiguration-complete', membership: this.#membership });
   }
@@ -307,27 +307,27 @@ export class Bootstrapper {
    * - `not-listed` is ignored, because the peer has no group yet.
    * - `not-initial-member` means that the group is in its first configuration, which excludes this
    *   replica. That is a conflict if the caller listed this replica as an initial member.
-   * - In any other case, `bootstrap` reports that the group already exists.
+   * - In any other case, `createGroup` reports that the group already exists.
    */
   #onNotAdmitted(from: PeerIdentity, { reason }: NotAdmittedMessage): void {
     const attempt = this.#attempt;
     if (attempt === undefined || this.#membership !== undefined || reason === 'not-listed') return;
     const { id } = this.#deps.self;
     if (reason !== 'not-initial-member' || !includes(attempt.addresses, id))
-      return this.#finish('already-bootstrapped');
+      return this.#finish('already-exists');
     attempt.conflict ??= { message: `replica ${from.id} has a group without replica ${id}` };
   }
 
-  #onRequest(from: PeerIdentity, { membership }: BootstrapRequest): void {
+  #onRequest(from: PeerIdentity, { membership }: CreationRequest): void {
     const { group } = membership;
     const reason = this.#refusalReason(membership);
     if (reason !== undefined) {
-      this.#deps.send(from.id, { kind: 'bootstrap-refused', group, reason });
+      this.#deps.send(from.id, { kind: 'creation-refused', group, reason });
     } else if (this.#accepted?.group === group) {
-      this.#deps.send(from.id, { kind: 'bootstrap-accepted', group });
+      this.#deps.send(from.id, { kind: 'creation-accepted', group });
     } else if (!this.#isWriting) {
       this.#accept(membership, () =>
-        this.#deps.send(from.id, { kind: 'bootstrap-accepted', group }),
+        this.#deps.send(from.id, { kind: 'creation-accepted', group }),
       );
     }
   }
@@ -355,7 +355,7 @@ export class Bootstrapper {
   }
 
   #accept(membership: Membership, then: () => void): void {
-    this.#action = { kind: 'bootstrap', membership };
+    this.#action = { kind: 'creation', membership };
     this.#afterWrite = () => {
       this.#accepted = membership;
       this.#updateSeeds();
@@ -363,7 +363,7 @@ export class Bootstrapper {
     };
   }
 
-  #onAccepted(from: PeerIdentity, { group }: BootstrapAccepted): void {
+  #onAccepted(from: PeerIdentity, { group }: CreationAccepted): void {
     const attempt = this.#attempt;
     const { membership } = attempt ?? {};
     if (attempt === undefined || membership?.group !== group) return;
@@ -372,7 +372,7 @@ export class Bootstrapper {
     this.#advance(attempt);
   }
 
-  #onRefused(from: PeerIdentity, { group, reason }: BootstrapRefused): void {
+  #onRefused(from: PeerIdentity, { group, reason }: CreationRefused): void {
     if (this.#attempt?.membership?.group !== group || this.#membership !== undefined) return;
     const message = `member ${from.id} refused: ${reason}; check that member's status`;
     this.#attempt.conflict ??= { message };
@@ -381,7 +381,7 @@ export class Bootstrapper {
   /** Records that a peer has stored a configuration. */
   #onConfirmed({ id, store }: Identity, { group, number }: Membership): void {
     this.#reports.set(id, { store, group });
-    if (number > 1 && group === this.#membership?.group) this.#finish('already-bootstrapped');
+    if (number > 1 && group === this.#membership?.group) this.#finish('already-exists');
     else this.#finishIfEstablished();
   }
 
@@ -407,10 +407,10 @@ export class Bootstrapper {
     if (mismatch !== undefined) return this.#finish(mismatch);
     if (!this.#isEstablished(membership)) return;
     const isOwnProposal = attempt.membership?.group === membership.group && membership.number === 1;
-    this.#finish(isOwnProposal ? 'bootstrapped' : 'already-bootstrapped');
+    this.#finish(isOwnProposal ? 'created' : 'already-exists');
   }
 
-  #onPeerConfiguration(from: PeerIdentity, { membership }: BootstrappedMessage): void {
+  #onPeerConfiguration(from: PeerIdentity, { membership }: GroupCreated): void {
     if (this.#membership !== undefined)
       return this.#skipAheadIfSafe(membership, /* distanceMin */ 2);
     const { id, store } = this.#deps.self;
@@ -489,7 +489,7 @@ export class Bootstrapper {
     }
     attempt.acceptedBy.add(this.#deps.self.id);
     const missing = membership.members.filter((member) => !attempt.acceptedBy.has(member.id));
-    for (const { id } of missing) this.#deps.send(id, { kind: 'bootstrap-request', membership });
+    for (const { id } of missing) this.#deps.send(id, { kind: 'creation-request', membership });
     if (missing.length === 0) this.#enterConfiguration(membership);
   }
 
@@ -524,7 +524,7 @@ export class Bootstrapper {
     this.#afterWrite = () => {
       this.#membership = membership;
       for (const { id } of this.#deps.peers.all)
-        this.#deps.send(id, { kind: 'bootstrapped', membership });
+        this.#deps.send(id, { kind: 'group-created', membership });
       // The refusal that the call met was due to this group.
       if (this.#attempt !== undefined) this.#attempt.conflict = undefined;
       this.#finishIfEstablished();
@@ -544,22 +544,22 @@ export class Bootstrapper {
   }
 
   #errorOf({ addresses, conflict }: Attempt): RslError {
-    if (conflict !== undefined) return new RslError('RSL_ALREADY_BOOTSTRAPPED', conflict.message);
+    if (conflict !== undefined) return new RslError('RSL_GROUP_EXISTS', conflict.message);
     const self = this.#deps.self.id;
     const members = addresses.map((member) => this.#deps.peers.statusOf(member));
     const missing = members.filter(({ connected }) => !connected);
-    let problem = 'not every member responded in time; bootstrap again with the same members';
+    let problem = 'not every member responded in time; try again with the same members';
     if (this.#membership !== undefined) {
-      problem = 'no majority has confirmed the group yet; start the members, then bootstrap again';
+      problem = 'no majority has confirmed the group yet; start the members, then try again';
     } else if (!includes(addresses, self)) {
       const unlisted = `replica ${self} is not among members ${idsOf(addresses)}`;
-      problem = `${unlisted}, and none of them reported a group; bootstrap one of them first`;
+      problem = `${unlisted}, and none of them reported a group; create it on one of them first`;
     } else if (this.#deps.admission.mayGroupAlreadyExist) {
       problem = 'unlisted replicas claim that the group exists; if it does, list them as members';
     } else if (missing.length > 0)
-      problem = `members ${idsOf(missing)} are unreachable; start them, then bootstrap again`;
+      problem = `members ${idsOf(missing)} are unreachable; start them, then try again`;
     const message = `${problem}. The members are:${listConnections(members, self)}`;
-    return new RslError('RSL_BOOTSTRAP_INCOMPLETE', message);
+    return new RslError('RSL_CREATION_INCOMPLETE', message);
   }
 }
 
@@ -573,14 +573,14 @@ const idsOf = (list: readonly { readonly id: number }[]): string =>
     .join(', ');
 
 /**
- * The error for a `bootstrap` call whose list differs from the group's members. The list can be
+ * The error for a `createGroup` call whose list differs from the group's members. The list can be
  * checked only against the first configuration, because later ones may have other members.
  */
 function mismatchWith(existing: Membership, listed: readonly PeerAddress[]): RslError | undefined {
   const [actual, expected] = [idsOf(existing.members), idsOf(listed)];
   if (existing.number > 1 || actual === expected) return undefined;
   const message = `the group exists with members ${actual}, not ${expected}; nothing was changed`;
-  return new RslError('RSL_ALREADY_BOOTSTRAPPED', message);
+  return new RslError('RSL_GROUP_EXISTS', message);
 }
 
 const describeState = (initialState: InitialState | undefined): string =>

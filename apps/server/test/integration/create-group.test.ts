@@ -1,4 +1,4 @@
-/** Tests that `rsl-server init` creates a group, and that nothing else does. */
+/** Tests that `rsl-server create-group` creates a group, and that nothing else does. */
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -31,41 +31,41 @@ test('a wiped server that lists only itself waits until its grown group is back'
 
   for (const id of [2, 3]) group.server(id).signal('SIGSTOP');
   const { msg } = await startFirst().waitForEvent('waiting');
-  expect(msg).toMatch(/^waiting for a group.*`rsl init`/);
+  expect(msg).toMatch(/^waiting for a group.*`rsl create-group`/);
   for (const id of [2, 3]) group.server(id).signal('SIGCONT');
   expect(await call(group, 1, 'SET', 'lock', 'b', 'NX')).toBe(null);
   expect(await call(group, 1, 'GET', 'lock')).toBe('a');
 });
 
-test('init waits for a server that is not listening yet, even behind a proxy', async () => {
+test('create-group waits for a server that is not listening yet, even behind a proxy', async () => {
   const group = await setUp(1);
   const port = await freePort();
   const address = `127.0.0.1:${port}`;
   const proxy = createServer((socket) => socket.destroy()).listen(port, '127.0.0.1');
-  const init = new ServerProcess('init', '--address', address);
+  const creation = new ServerProcess('create-group', '--address', address);
   await once(proxy, 'connection');
   await once(proxy.close(), 'close');
   group.start(1, '--members', `1=${address}`, '--listen', address);
-  expect(await init.waitForStderr()).toBe('');
-  expect(JSON.parse(init.output)).toEqual({ outcome: 'bootstrapped', members: [1] });
+  expect(await creation.waitForStderr()).toBe('');
+  expect(JSON.parse(creation.output)).toEqual({ outcome: 'created', members: [1] });
 });
 
-test('init fails with the reason if no server appears within its timeout', async () => {
+test('create-group fails with the reason if no server appears within its timeout', async () => {
   const address = ['--address', `127.0.0.1:${await freePort()}`];
-  const init = new ServerProcess('init', '--timeout', '1', ...address);
-  expect(await init.waitForStderr()).toContain('ECONNREFUSED');
-  expect(await init.exitCode).toBe(1);
+  const creation = new ServerProcess('create-group', '--timeout', '1', ...address);
+  expect(await creation.waitForStderr()).toContain('ECONNREFUSED');
+  expect(await creation.exitCode).toBe(1);
 });
 
-test('init changes nothing on a server that has restarted with its group', async () => {
+test('create-group changes nothing on a server that has restarted with its group', async () => {
   const group = await setUp(1, 2);
-  await group.bootstrap(1);
+  await group.createGroup(1);
   await group.stop(1);
   group.start(1, '--members', group.formatMembers(1));
-  const repeated = await group.runCli(1, 'init');
-  expect(JSON.parse(repeated.output)).toEqual({ outcome: 'already-bootstrapped', members: [1] });
+  const repeated = await group.runCli(1, 'create-group');
+  expect(JSON.parse(repeated.output)).toEqual({ outcome: 'already-exists', members: [1] });
   await group.stop(1);
   group.start(1, '--members', group.formatMembers(1, 2));
-  const other = await group.runCli(1, 'init');
+  const other = await group.runCli(1, 'create-group');
   expect(other.stderr).toContain('the group exists with members 1, not 1, 2');
 });
