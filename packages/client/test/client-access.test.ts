@@ -20,20 +20,20 @@ import { z } from 'zod';
 import { encodeControl } from '../../core/src/sessions/control.ts';
 import { encodeSubBatch } from '../../core/src/codec/sub-batch.ts';
 import { parseSessionId } from '../../core/src/sessions/session-key.ts';
-import { runScrypt, type ScryptJob } from '../src/access/scrypt-thread.ts';
+import { runScrypt, type ScryptJob } from '../src/gateway/access/scrypt-thread.ts';
 import {
   type ClientMessage,
   encodeClientMessage,
   type RequestBody,
   readClientMessage,
-} from '../src/client-messages.ts';
-import { encodeQueries, readResponse } from '../src/query-batch.ts';
+} from '../src/protocol/client-messages.ts';
+import { encodeQueries, readResponse } from '../src/protocol/query-batch.ts';
 import { decodeSessions, encodeSessions } from '../../core/src/sessions/session-table-codec.ts';
 import { SessionTable } from '../../core/src/sessions/session-table.ts';
 import { bytesOf, Cluster, clock, until } from '../../core/test/cluster.ts';
 
 // The simulated clock would run ahead of a real thread.
-vi.mock('../src/access/scrypt-thread.ts', () => ({
+vi.mock('../src/gateway/access/scrypt-thread.ts', () => ({
   runScrypt: vi.fn(async (job: ScryptJob) =>
     scryptSync(job.password, job.salt, job.keyBytes, { N: 2 }),
   ),

@@ -7,7 +7,7 @@ import {
   leaderCondition,
   readClientMessage,
   type Welcome,
-} from '../src/client-messages.ts';
+} from '../src/protocol/client-messages.ts';
 
 /** The replica's end of one client connection. */
 export class FakeReplica {

@@ -8,15 +8,15 @@ import {
 } from '@rsl/core';
 import { expect, test } from 'vitest';
 import { encodeSubBatch } from '../../core/src/codec/sub-batch.ts';
-import { AccessControl } from '../src/access/access-control.ts';
+import { AccessControl } from '../src/gateway/access/access-control.ts';
 import {
   type ClientMessage,
   encodeClientMessage,
   readClientMessage,
-} from '../src/client-messages.ts';
-import { GatewayConnection } from '../src/gateway-connection.ts';
-import { MemoryBudget } from '../src/memory-budget.ts';
-import { WorkShare } from '../src/work-share.ts';
+} from '../src/protocol/client-messages.ts';
+import { GatewayConnection } from '../src/gateway/connection/gateway-connection.ts';
+import { MemoryBudget } from '../src/gateway/budgets/memory-budget.ts';
+import { WorkShare } from '../src/gateway/budgets/work-share.ts';
 
 const MiB = 1024 * 1024;
 

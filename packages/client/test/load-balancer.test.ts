@@ -1,8 +1,8 @@
 /** Tests a client whose only address is a load balancer, and its move to the leader. */
 import { frameError } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
-import { leaderCondition, noLeaderCondition } from '../src/client-messages.ts';
-import { validateClientOptions } from '../src/client-options.ts';
+import { leaderCondition, noLeaderCondition } from '../src/protocol/client-messages.ts';
+import { validateClientOptions } from '../src/client/client-options.ts';
 import { FakeConnector, type FakeReplica } from './fake-replica.ts';
 import {
   createConnectedFixture,

@@ -8,8 +8,8 @@ import {
   defaultClientLimits,
   defaultClientTimings,
   fixedClientLimits,
-} from '../src/client-options.ts';
-import { RequestDispatcher } from '../src/request-dispatcher.ts';
+} from '../src/client/client-options.ts';
+import { RequestDispatcher } from '../src/client/request-dispatcher.ts';
 
 export const ttlMs = 4_500;
 export const sessionKey = { slot: 5, offset: 2 };

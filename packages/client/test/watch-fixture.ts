@@ -4,10 +4,10 @@ import { defineMachine, machineCodec, type MachineInstance, type Watches } from 
 import { MemoryClientNetwork } from '@rsl/testing';
 import { onTestFinished } from 'vitest';
 import { clock, Cluster, type ClusterOptions, until, wait } from '../../core/test/cluster.ts';
-import type { ClientOptions } from '../src/client-options.ts';
-import { machineCalls } from '../src/machine-client.ts';
-import { budgetOf } from '../src/memory-budget.ts';
-import { localWatches } from '../src/watches/local-watches.ts';
+import type { ClientOptions } from '../src/client/client-options.ts';
+import { machineCalls } from '../src/client/machine-client.ts';
+import { budgetOf } from '../src/gateway/budgets/memory-budget.ts';
+import { localWatches } from '../src/local-watches.ts';
 
 /** Each evaluation of a query, as `<query> <argument>`. */
 export const evaluations: string[] = [];

@@ -1,7 +1,7 @@
 /** Some watches must not be able to stall a replica, exhaust its memory, or end the others. */
 import { expect, test } from 'vitest';
 import { clock, until } from '../../core/test/cluster.ts';
-import { shareOf } from '../src/work-share.ts';
+import { shareOf } from '../src/gateway/budgets/work-share.ts';
 import { Consumer, limitMemory, WatchedGroup } from './watch-fixture.ts';
 
 test('new watches leave room for the results of running ones to grow', async () => {

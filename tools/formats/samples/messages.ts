@@ -2,8 +2,11 @@
  * Messages of every kind, of the two layers and of clients. Their encodings are stored with each
  * release, so add to the end of a list, but never change a message. They also seed the fuzzer.
  */
-import type { ClientMessage, RequestBody } from '../../../packages/client/src/client-messages.ts';
-import { encodeQueries } from '../../../packages/client/src/query-batch.ts';
+import type {
+  ClientMessage,
+  RequestBody,
+} from '../../../packages/client/src/protocol/client-messages.ts';
+import { encodeQueries } from '../../../packages/client/src/protocol/query-batch.ts';
 import type { ConfigMessage } from '../../../packages/config-change/src/messages.ts';
 import {
   membership,

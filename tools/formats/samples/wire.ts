@@ -2,8 +2,8 @@
  * Samples of what processes send. The frames of core are in packages/core/test/fixtures, and the
  * handshakes and envelopes of peers are in the fixtures of @rsl/peering and @rsl/transport-tcp.
  */
-import * as client from '../../../packages/client/src/client-messages.ts';
-import { executeQueryBatch } from '../../../packages/client/src/query-batch.ts';
+import * as client from '../../../packages/client/src/protocol/client-messages.ts';
+import { executeQueryBatch } from '../../../packages/client/src/protocol/query-batch.ts';
 import { changeChannel } from '../../../packages/config-change/src/messages.ts';
 import { changeCodec } from '../../../packages/config-change/src/protocol/change-codec.ts';
 import { mixHash } from '../../../packages/core/src/codec/checksum-history.ts';

@@ -12,7 +12,7 @@ import { replay } from '@rsl/snapshot/offline';
 import { describe, expect, test } from 'vitest';
 import { KeyValueMachine } from '../../../apps/server/src/key-value-machine.ts';
 import { snapshotEntryKinds } from '../../../apps/server/src/state/save.ts';
-import { clientMessageKinds } from '../../../packages/client/src/client-messages.ts';
+import { clientMessageKinds } from '../../../packages/client/src/protocol/client-messages.ts';
 import { binaryTypes } from '../../../packages/machine/src/values/object-types.ts';
 import { tags, unpackTokens } from '../../../packages/machine/src/values/tokens.ts';
 import { directoryNameOf } from '../../../packages/node/src/host/directory-names.ts';

@@ -13,8 +13,8 @@ import {
   encodeClientMessage,
   readClientMessage,
   type RequestBody,
-} from '../../../packages/client/src/client-messages.ts';
-import { encodeQueries } from '../../../packages/client/src/query-batch.ts';
+} from '../../../packages/client/src/protocol/client-messages.ts';
+import { encodeQueries } from '../../../packages/client/src/protocol/query-batch.ts';
 import { encodeSubBatch } from '../../../packages/core/src/codec/sub-batch.ts';
 import { decodeSessionKey } from '../../../packages/core/src/sessions/control.ts';
 import { encodeCommand } from '../../e2e/overload/encode-command.ts';

@@ -16,7 +16,7 @@ import {
   createMemberRoutes,
   type Route,
 } from '../../../packages/admin/src/http/routes.ts';
-import { createUsers } from '../../../packages/client/src/access/users.ts';
+import { createUsers } from '../../../packages/client/src/gateway/access/users.ts';
 import { answerAdminRequest } from '../../../packages/client/src/gateway/admin-requests.ts';
 import { createAdministration } from '../../../packages/node/src/administration/administration.ts';
 import { parseReply } from '../../../packages/node/src/administration/connect-admin.ts';
@@ -180,7 +180,7 @@ export const target: FuzzTarget = {
     ...['actions', 'authentication', 'body', 'forgery', 'router'].map(
       (name) => `packages/admin/src/http/${name}.ts`,
     ),
-    'packages/client/src/access/users-file.ts',
+    'packages/client/src/gateway/access/users-file.ts',
     'packages/client/src/gateway/admin-requests.ts',
     'packages/node/src/administration/administration.ts',
   ],

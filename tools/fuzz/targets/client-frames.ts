@@ -3,9 +3,12 @@ import { deepStrictEqual, ok } from 'node:assert';
 import {
   encodeClientMessage,
   readClientFrame,
-} from '../../../packages/client/src/client-messages.ts';
-import { executeQueryBatch, readResponse } from '../../../packages/client/src/query-batch.ts';
-import { fromWireError, toWireError } from '../../../packages/client/src/wire-error.ts';
+} from '../../../packages/client/src/protocol/client-messages.ts';
+import {
+  executeQueryBatch,
+  readResponse,
+} from '../../../packages/client/src/protocol/query-batch.ts';
+import { fromWireError, toWireError } from '../../../packages/client/src/protocol/wire-error.ts';
 import { DivergedError, OverloadedError, RslError } from '../../../packages/core/src/index.ts';
 import { clientMessages, queries } from '../../formats/samples/messages.ts';
 import { frameDecoder } from '../frames.ts';
@@ -67,7 +70,7 @@ const responses: Decoder = {
 
 export const target: FuzzTarget = {
   files: ['client-messages', 'query-batch', 'wire-error'].map(
-    (name) => `packages/client/src/${name}.ts`,
+    (name) => `packages/client/src/protocol/${name}.ts`,
   ),
   isRefusal: hasCode('RSL_FRAME_INVALID'),
   ...oneOf(frames, queryBatches, responses),

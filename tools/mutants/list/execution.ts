@@ -100,7 +100,7 @@ export const executionMutants: readonly Mutant[] = [
     file: 'packages/core/src/proposals/pending-commands.ts',
     find: "this.requeue(s, 'unknown');",
     replace: "this.requeue(s, 'not-executed');",
-    killer: 'packages/client/src/request-dispatcher.test.ts',
+    killer: 'packages/client/src/client/request-dispatcher.test.ts',
   },
   {
     name: 'P9: does not restore sessions from a snapshot',

@@ -32,10 +32,10 @@ export const readMutants: readonly Mutant[] = [
   },
   {
     name: 'Q1: runs a query without waiting for its read level',
-    file: 'packages/client/src/gateway/connection-queries.ts',
+    file: 'packages/client/src/gateway/connection/connection-queries.ts',
     find: 'replica.barrier(consistency, barrierOptions);',
     replace: "replica.barrier('local', barrierOptions);",
-    killer: 'packages/client/src/gateway-connection.test.ts',
+    killer: 'packages/client/src/gateway/connection/gateway-connection.test.ts',
   },
   {
     name: 'Q2: ignores clock drift in the lease duration',

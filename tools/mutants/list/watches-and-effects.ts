@@ -4,7 +4,7 @@ import type { Mutant } from '../mutant.ts';
 export const watchAndEffectMutants: readonly Mutant[] = [
   {
     name: 'Q5: starts a watch without a linearizable barrier',
-    file: 'packages/client/src/watches/watch-hub.ts',
+    file: 'packages/client/src/gateway/watches/watch-hub.ts',
     find: "replica.barrier('linearizable',",
     replace: "replica.barrier('local',",
     killer: 'packages/client/test/watches.test.ts',

@@ -210,6 +210,11 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
     prometheus: ['api.ts'],
     http: ['api.ts', 'coalesce.ts', 'dashboard-data.ts', 'prometheus', 'readiness.ts'],
   },
+  'packages/client': {
+    protocol: [],
+    client: ['protocol'],
+    gateway: ['protocol'],
+  },
   'packages/log-file': {
     format: [],
     read: ['format'],

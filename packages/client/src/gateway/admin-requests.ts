@@ -1,6 +1,6 @@
 /** Hands a client's `admin` requests, such as those of the `rsl` command, to the node. */
 import { InvalidOptionError, OverloadedError, type Role } from '@rsl/core';
-import { parseJsonObject } from '../client-messages.ts';
+import { parseJsonObject } from '../protocol/client-messages.ts';
 
 /** One operation that an authenticated client has asked for. Its role is not checked yet. */
 export interface AdminRequest {

@@ -1,0 +1,362 @@
+/**
+ * Holds a client's queries until they are answered. Unsent queries with the same consistency level
+ * are sent as one request. For each request, the replica checks that its state is recent enough. A
+ * query never joins a request that was already sent, because that check may predate a write that
+ * the query must see.
+ *
+ * A query can crash or hang the replica that runs it. A query that was in flight when a replica
+ * went away is therefore a *suspect*, and fails if that happens to another replica, or to the same
+ * one after a restart. Suspects are resent a few at a time, so that the others are not in flight
+ * together with the one that is at fault.
+ */
+import { ensures } from '@rsl/contracts';
+import { OverloadedError, type ReadLevel, RslError, type Slot } from '@rsl/core';
+import { abortedError } from '@rsl/core/protocol';
+import { plainViewOf } from '@rsl/bytes';
+import type { ClientRequest, ClientResponse, RequestDenied } from '../protocol/client-messages.ts';
+import { encodeQueries, readResponse } from '../protocol/query-batch.ts';
+import { fromWireError } from '../protocol/wire-error.ts';
+import type { ClientLimits } from './client-options.ts';
+import { isRetryableDenial, remainingMs, tooLargeError } from './pending-requests.ts';
+
+/** A consistency level as a Map key: `{ atLeast: 7 }` is represented as `7`. */
+export type Consistency = Exclude<ReadLevel, object> | Slot;
+
+/** One query. Exactly one of the two methods is called, once, and must not throw. */
+export interface PendingQuery {
+  readonly bytes: Uint8Array;
+  readonly consistency: Consistency;
+  readonly deadlineMs: number;
+  readonly signal: AbortSignal | undefined;
+  /**
+   * Where `PendingQueries` keeps the query: in a set until it is sent, then in a batch. Undefined
+   * once the query has ended. Only `PendingQueries` writes this field.
+   */
+  container: Set<PendingQuery> | SentBatch | undefined;
+  onResult(bytes: Uint8Array, start: number, end: number): void;
+  onError(error: RslError): void;
+}
+
+export interface SentBatch {
+  readonly number: number;
+  /** The queries in request order, including any that have since ended. */
+  readonly queries: readonly PendingQuery[];
+  pendingCount: number;
+}
+
+/** The suspects are resent in about this many requests, so up to this many are each sent alone. */
+export const suspectRequestsMax = 64;
+
+/** A replica can restart unnoticed, so a suspect also fails after this many losses of one run. */
+export const lossesMax = 4;
+
+type QueriesByLevel = Map<Consistency, Set<PendingQuery>>;
+
+export class PendingQueries {
+  readonly #limits: ClientLimits;
+  readonly #nextRequestNumber: () => number;
+  readonly #unsent: QueriesByLevel = new Map();
+  readonly #suspects = new Map<PendingQuery, { readonly run: number; losses: number }>();
+  readonly #unsentSuspects: QueriesByLevel = new Map();
+  #suspectsPerRequest = 1;
+  /** The number of the last request with suspects. */
+  #suspectRequest = 0;
+  readonly #sent = new Map<number, SentBatch>();
+  /** The queries grouped by signal, so that each signal needs only one listener. */
+  readonly #bySignal = new Map<AbortSignal, Set<PendingQuery>>();
+  #pendingBytes = 0;
+  #nextDeadlineMs = Infinity;
+  count = 0;
+  /** The highest slot reported in any response. */
+  seenThrough: Slot = 0;
+
+  constructor(limits: ClientLimits, nextRequestNumber: () => number) {
+    this.#limits = limits;
+    this.#nextRequestNumber = nextRequestNumber;
+  }
+
+  /** True if a query is in flight, or is a suspect that waits for the replica to find a leader. */
+  get awaitsReplica(): boolean {
+    return this.#sent.size > 0 || this.#suspects.size > 0;
+  }
+
+  /** Throws RSL_OVERLOADED unless `count` more queries with a total size of `bytes` fit. */
+  checkSpace(count: number, bytes: number): void {
+    const { pendingBytesMax, pendingCommandsMax } = this.#limits;
+    if (this.count + count > pendingCommandsMax)
+      throw overloadedError('pendingCommandsMax', pendingCommandsMax);
+    // Always accept a lone query. Otherwise a query larger than `pendingBytesMax` could never run.
+    if (this.#pendingBytes + bytes > pendingBytesMax && this.count + count > 1)
+      throw overloadedError('pendingBytesMax', pendingBytesMax);
+  }
+
+  /** Queues a query to be sent. Call `checkSpace` first. */
+  add(query: PendingQuery): void {
+    const { signal } = query;
+    if (signal !== undefined) {
+      const queriesWithSignal = this.#bySignal.get(signal);
+      if (queriesWithSignal === undefined) signal.addEventListener('abort', this.#onAbort);
+      this.#bySignal.set(signal, (queriesWithSignal ?? new Set<PendingQuery>()).add(query));
+    }
+    this.count += 1;
+    this.#pendingBytes += query.bytes.length;
+    if (query.deadlineMs < this.#nextDeadlineMs) this.#nextDeadlineMs = query.deadlineMs;
+    this.#enqueue(query);
+  }
+
+  readonly #onAbort = ({ target }: Event): void => {
+    const signal = target as AbortSignal;
+    const error = abortedError(signal.reason);
+    for (const query of this.#bySignal.get(signal) ?? []) this.#fail(query, error);
+  };
+
+  /** Sends the unsent queries until `send` returns false. `hasLeader` describes the replica. */
+  sendQueued(nowMs: number, send: (request: ClientRequest) => boolean, hasLeader = true): void {
+    if (this.#unsentSuspects.size > 0) this.#sendSuspects(nowMs, send, hasLeader);
+    for (const [level, unsent] of this.#unsent) {
+      while (unsent.size > 0)
+        if (!this.#sendRequest(level, unsent, this.#limits.frameCommandsMax, nowMs, send)) return;
+    }
+  }
+
+  /** Keeps one request with suspects in flight. Levels that may have to wait for a slot go last. */
+  #sendSuspects(
+    nowMs: number,
+    send: (request: ClientRequest) => boolean,
+    hasLeader: boolean,
+  ): void {
+    if (this.#sent.has(this.#suspectRequest)) return;
+    // Without a leader, a linearizable query could not run, but would be blamed for another crash.
+    const level = (['local', 'linearizable', ...this.#unsentSuspects.keys()] as const).find(
+      (one) => this.#unsentSuspects.has(one) && (hasLeader || one !== 'linearizable'),
+    );
+    if (level === undefined) return;
+    const unsent = this.#unsentSuspects.get(level) as Set<PendingQuery>;
+    this.#sendRequest(level, unsent, this.#suspectsPerRequest, nowMs, (request) => {
+      this.#suspectRequest = request.number;
+      return send(request);
+    });
+  }
+
+  /** Sends the first queries of `unsent` in one request. Returns false if `send` does. */
+  #sendRequest(
+    level: Consistency,
+    unsent: ReadonlySet<PendingQuery>,
+    countMax: number,
+    nowMs: number,
+    send: (request: ClientRequest) => boolean,
+  ): boolean {
+    const queries = firstQueries(unsent, countMax, this.#limits.frameCommandBytesMax);
+    const request = requestFor(queries, level, this.#nextRequestNumber(), nowMs);
+    try {
+      if (!send(request)) return false;
+      this.#markSent(request.number, queries);
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error;
+      // The request is too large for the connection. Halve it, or fail its only query.
+      if (queries.length > 1)
+        return this.#sendRequest(level, unsent, queries.length >> 1, nowMs, send);
+      for (const query of queries) this.#fail(query, tooLargeError('query', error));
+    }
+    return true;
+  }
+
+  /** Makes suspects of the queries in flight, or fails them. `run` identifies a replica's run. */
+  onReplicaGone(reason: string, run: number): void {
+    const inFlight = [...this.#sent.values()].flatMap((batch) =>
+      batch.queries.filter(({ container }) => container === batch),
+    );
+    const repeated: PendingQuery[] = [];
+    for (const query of inFlight) {
+      this.#detach(query);
+      const suspect = this.#suspects.get(query) ?? { run, losses: 0 };
+      suspect.losses += 1;
+      if (suspect.run !== run || suspect.losses >= lossesMax) repeated.push(query);
+      this.#suspects.set(query, suspect);
+      this.#enqueue(query);
+    }
+    this.#suspectsPerRequest = Math.ceil(this.#suspects.size / suspectRequestsMax);
+    if (repeated.length === 0) return;
+    const error = abandonedError(reason);
+    for (const query of repeated) this.#fail(query, error);
+  }
+
+  /** Marks every query as unsent, so that it is resent after a reconnect. */
+  requeueAll(): void {
+    for (const batch of this.#sent.values()) this.#requeue(batch, /* from */ 0);
+  }
+
+  /**
+   * Settles the answered queries and requeues the unanswered ones. Ignores a response that matches
+   * no sent batch. Throws RSL_FRAME_INVALID if the response is malformed.
+   */
+  onResponse({ bytes, number, slot }: ClientResponse): void {
+    const batch = this.#sent.get(number);
+    if (batch === undefined) return;
+    const { count, failures, offsets } = readResponse(bytes, batch.queries.length);
+    this.seenThrough = Math.max(this.seenThrough, slot);
+    this.#requeue(batch, count);
+    const view = plainViewOf(bytes);
+    for (let i = 0; i < count; i += 1) {
+      const query = batch.queries[i] as PendingQuery;
+      const failure = failures.size === 0 ? undefined : failures.get(i);
+      if (failure !== undefined) this.#fail(query, failure);
+      else if (this.#end(query))
+        query.onResult(view, offsets[i] as number, offsets[i + 1] as number);
+    }
+  }
+
+  /**
+   * Requeues or fails the queries of a denied request. Returns true if they were requeued, in which
+   * case the caller should back off.
+   */
+  onDenied({ error, number }: RequestDenied): boolean {
+    const batch = this.#sent.get(number);
+    if (batch === undefined) return false;
+    if (isRetryableDenial(error)) {
+      this.#requeue(batch, /* from */ 0);
+      return true;
+    }
+    const failure = fromWireError(error);
+    for (const query of batch.queries) this.#fail(query, failure);
+    return false;
+  }
+
+  /** Fails overdue queries with the error that `errorFor` returns for their consistency level. */
+  expire(nowMs: number, errorFor: (consistency: Consistency) => RslError): void {
+    if (nowMs < this.#nextDeadlineMs) return;
+    this.#nextDeadlineMs = Infinity;
+    for (const query of this.#all()) {
+      if (query.deadlineMs <= nowMs) this.#fail(query, errorFor(query.consistency));
+      else this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, query.deadlineMs);
+    }
+  }
+
+  failAll(error: RslError): void {
+    for (const query of this.#all()) this.#fail(query, error);
+  }
+
+  /** Returns a copy of the pending queries, which is safe to iterate while callbacks run. */
+  #all(): PendingQuery[] {
+    const sent = [...this.#sent.values()].flatMap(({ queries }) => queries);
+    const unsent = [...this.#unsentSuspects.values(), ...this.#unsent.values()].flatMap(
+      (queries) => [...queries],
+    );
+    return [...sent, ...unsent].filter(({ container }) => container !== undefined);
+  }
+
+  #queueOf(query: PendingQuery): QueriesByLevel {
+    return this.#suspects.size > 0 && this.#suspects.has(query)
+      ? this.#unsentSuspects
+      : this.#unsent;
+  }
+
+  #enqueue(query: PendingQuery): void {
+    const queue = this.#queueOf(query);
+    let unsent = queue.get(query.consistency);
+    if (unsent === undefined) {
+      unsent = new Set();
+      queue.set(query.consistency, unsent);
+    }
+    query.container = unsent.add(query);
+  }
+
+  #markSent(number: number, queries: readonly PendingQuery[]): void {
+    const batch = { number, queries, pendingCount: queries.length };
+    this.#sent.set(number, batch);
+    for (const query of queries) {
+      this.#detach(query);
+      query.container = batch;
+    }
+  }
+
+  /** Marks the pending queries of `batch`, starting at index `from`, as unsent. */
+  #requeue(batch: SentBatch, from: number): void {
+    for (const query of batch.queries.slice(from)) {
+      if (query.container !== batch) continue;
+      this.#detach(query);
+      this.#enqueue(query);
+    }
+  }
+
+  #detach(query: PendingQuery): void {
+    const { container } = query;
+    query.container = undefined;
+    if (container instanceof Set) {
+      container.delete(query);
+      if (container.size === 0) this.#queueOf(query).delete(query.consistency);
+    } else if (container !== undefined) {
+      container.pendingCount -= 1;
+      if (container.pendingCount === 0) this.#sent.delete(container.number);
+    }
+  }
+
+  #fail(query: PendingQuery, error: RslError): void {
+    if (this.#end(query)) query.onError(error);
+  }
+
+  /** Removes the query. Returns false if it has already ended. */
+  #end(query: PendingQuery): boolean {
+    if (query.container === undefined) return false;
+    this.#detach(query);
+    if (this.#suspects.size > 0) this.#suspects.delete(query);
+    this.count -= 1;
+    this.#pendingBytes -= query.bytes.length;
+    if (query.signal !== undefined) this.#forgetSignal(query, query.signal);
+    ensures(
+      () => this.#unsent.size + this.#sent.size + this.#bySignal.size === 0,
+      'queries-1: no batch or signal is retained when no query is pending',
+      () => this.count === 0,
+    );
+    return true;
+  }
+
+  #forgetSignal(query: PendingQuery, signal: AbortSignal): void {
+    const queriesWithSignal = this.#bySignal.get(signal);
+    queriesWithSignal?.delete(query);
+    if (queriesWithSignal?.size !== 0) return;
+    this.#bySignal.delete(signal);
+    signal.removeEventListener('abort', this.#onAbort);
+  }
+}
+
+/** Returns as many queries as fit within both limits, but at least one. */
+function firstQueries(
+  unsent: ReadonlySet<PendingQuery>,
+  countMax: number,
+  bytesMax: number,
+): PendingQuery[] {
+  const queries: PendingQuery[] = [];
+  let bytes = 0;
+  for (const query of unsent) {
+    bytes += query.bytes.length;
+    if (queries.length === countMax || (queries.length > 0 && bytes > bytesMax)) break;
+    queries.push(query);
+  }
+  return queries;
+}
+
+function requestFor(
+  queries: readonly PendingQuery[],
+  level: Consistency,
+  number: number,
+  nowMs: number,
+): ClientRequest {
+  // Send the furthest deadline to the replica. The client enforces the nearer ones itself.
+  const deadlineMs = queries.reduce((latest, query) => Math.max(latest, query.deadlineMs), 0);
+  const consistency = typeof level === 'number' ? { atLeast: level } : level;
+  const body = { what: 'queries', consistency } as const;
+  const bytes = encodeQueries(queries.map((query) => query.bytes));
+  return { kind: 'request', number, timeoutMs: remainingMs(deadlineMs, nowMs), body, bytes };
+}
+
+export const abandonedError = (reason: string): RslError =>
+  new RslError(
+    'RSL_QUERY_ABANDONED',
+    `the connection was lost repeatedly while this query was in flight (last: ${reason}), so the ` +
+      'query is not sent again. The network may be at fault; before you retry, check in the ' +
+      "replicas' logs that the query did not make them crash or hang",
+  );
+
+const overloadedError = (limit: string, max: number): RslError =>
+  new OverloadedError(limit, `too many pending queries (${limit} = ${max}); retry with backoff`);

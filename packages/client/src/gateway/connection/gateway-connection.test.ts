@@ -1,0 +1,689 @@
+/** Tests GatewayConnection against a fake replica and a scripted client. */
+import { expect, onTestFinished, test, vi } from 'vitest';
+import {
+  type CallOptions,
+  OverloadedError,
+  type PackedCommands,
+  type ReadLevel,
+  type Replica,
+  type ResultListener,
+  RslError,
+  type SessionCommandRange,
+  silentLogger,
+} from '@rsl/core';
+import { SimulatedClock } from '@rsl/testing';
+import {
+  checkSubBatch,
+  encodeSubBatch,
+  iterateCommands,
+} from '../../../../core/src/codec/sub-batch.ts';
+import {
+  encodeClientMessage,
+  type ClientMessage,
+  readClientMessage,
+} from '../../protocol/client-messages.ts';
+import { encodeQueries, readResponse } from '../../protocol/query-batch.ts';
+import { AccessControl } from '../access/access-control.ts';
+import { createUsers, type Users } from '../access/users.ts';
+import { MemoryBudget } from '../budgets/memory-budget.ts';
+import { WorkShare } from '../budgets/work-share.ts';
+import { connectionBytes, GatewayConnection } from './gateway-connection.ts';
+
+const hint = { kind: 'leader', address: 'there', condition: 'is up' } as const;
+
+const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
+const text = (result: Uint8Array): string => new TextDecoder().decode(result);
+
+const textsOf = ({ bytes: items, offsets }: PackedCommands): string[] =>
+  [...offsets.subarray(1)].map((end, i) => text(items.subarray(offsets[i], end)));
+
+interface Proposed {
+  readonly range: SessionCommandRange;
+  readonly commands: readonly string[];
+  readonly results: ResultListener;
+}
+
+/** What the connections of a listener share. Time passes only when a test advances `time`. */
+function createShared(budget = new MemoryBudget(2 ** 28)) {
+  const deferred: (() => void)[] = [];
+  const time = { nowMs: 0 };
+  const defer = (run: () => void): void => void deferred.push(run);
+  const share = new WorkShare({
+    nowMs: () => time.nowMs,
+    defer,
+    // A pause ends after one pass of the event loop.
+    everyMs: (_, endPause) => (defer(endPause), () => {}),
+  });
+  return { budget, share, deferred, time };
+}
+
+function createFixture(commandsMax = 100, users?: Users, shared = createShared()) {
+  const proposed: Proposed[] = [];
+  const calls: string[] = [];
+  const sent: ClientMessage[] = [];
+  const flow: string[] = [];
+  const { budget, deferred, share, time } = shared;
+  const state = {
+    /** The time that a query takes, and that it takes to validate a command. */
+    callMs: 0,
+    isWritable: true,
+    frameBytesMax: Infinity,
+    proposeError: undefined as Error | undefined,
+    closeCount: 0,
+    queryCount: 0,
+  };
+  const replica = {
+    limits: {
+      commandBytesMax: 99,
+      pendingBytesMax: 98,
+      pendingCommandsMax: 97,
+    },
+    id: 3,
+    status: () => ({ group: 'tested', self: 3 }),
+    // Later than the barrier's slot: more slots execute before the query runs.
+    executedThrough: 14,
+    barrier: async (level: ReadLevel, { signal }: CallOptions) => {
+      calls.push(`barrier ${typeof level === 'string' ? level : level.atLeast}`);
+      signal?.addEventListener('abort', () => calls.push('aborted'));
+      return 12;
+    },
+    relay: {
+      expectedUsOf: () => 0,
+      countCalls: (items: Uint8Array, start: number, end: number) =>
+        text(items.subarray(start, end)) === '256 calls' ? 256 : undefined,
+      open: async (ttlMs: number) => {
+        calls.push(`open ${ttlMs}`);
+        return '5.2';
+      },
+      keepAlive: async (session: string, acknowledged: number) => {
+        calls.push(`use ${session} ${acknowledged}`);
+      },
+      close: async () => {
+        throw new RslError('RSL_SESSION_EXPIRED', 'ended');
+      },
+      propose: (range: SessionCommandRange, commands: PackedCommands, results: ResultListener) => {
+        if (state.proposeError !== undefined) throw state.proposeError;
+        time.nowMs += state.callMs * (commands.offsets.length - 1);
+        proposed.push({ range, commands: textsOf(commands), results });
+      },
+    },
+  };
+  const gateway = new GatewayConnection({
+    replica: replica as unknown as Replica,
+    group: 'tested',
+    connection: {
+      remote: 'a client',
+      queuedBytes: 0,
+      send: (parts) => {
+        const frame = Uint8Array.from(Buffer.concat(parts));
+        if (frame.length > state.frameBytesMax) throw new RangeError(`${frame.length} bytes`);
+        if (!state.isWritable) return false;
+        sent.push(readClientMessage(frame));
+        return true;
+      },
+      pause: () => void flow.push('pause'),
+      resume: () => void flow.push('resume'),
+      close: () => void flow.push('close'),
+    },
+    query: (query) => {
+      state.queryCount += 1;
+      time.nowMs += state.callMs;
+      if (query.length === 0) throw new Error('empty query');
+      return bytes(`about ${text(query)}`);
+    },
+    leaderHint: () => hint,
+    commandsMax,
+    budget,
+    share,
+    access: new AccessControl(users, silentLogger, { nowMs: () => 0 }),
+    onClosed: () => void (state.closeCount += 1),
+  });
+  const receive = (message: ClientMessage): void =>
+    gateway.frame(Uint8Array.from(Buffer.concat(encodeClientMessage(message))));
+  const handshake = (): void => receive({ kind: 'hello', version: 1, group: 'tested' });
+  const turn = async (): Promise<void> => {
+    for (let i = 0; i < 10; i += 1) await Promise.resolve();
+    for (const run of deferred.splice(0)) run();
+  };
+  return { calls, flow, gateway, handshake, sent, proposed, receive, replica, state, turn };
+}
+
+const commands = (firstSequence: number, ...items: string[]): ClientMessage => {
+  const session = { slot: 5, offset: 2, firstSequence, acknowledged: firstSequence - 1 };
+  const header = { origin: 0, runId: 0, firstSequence, session };
+  return { kind: 'commands', timeoutMs: 50, subBatch: encodeSubBatch(header, items.map(bytes)) };
+};
+
+const queryRequest = (number: number, ...queries: string[]): ClientMessage => ({
+  kind: 'request',
+  number,
+  timeoutMs: 50,
+  body: { what: 'queries', consistency: 'local' },
+  bytes: encodeQueries(queries.map(bytes)),
+});
+
+/** Formats each results frame as `firstSequence: results`. */
+const results = (sent: readonly ClientMessage[]): string[] =>
+  sent.flatMap((message) => {
+    if (message.kind !== 'results') return [];
+    const header = checkSubBatch(message.subBatch);
+    const items = [...iterateCommands(message.subBatch, header)].map(text).join();
+    return [`${header.session?.firstSequence}: ${items}`];
+  });
+
+/** Formats a response to queries as their results or error codes. */
+function answers(message: ClientMessage | undefined): string {
+  if (message?.kind !== 'response') return `${message?.kind}`;
+  const { count, failures, offsets } = readResponse(message.bytes, 99);
+  const resultAt = (i: number): string => text(message.bytes.subarray(offsets[i], offsets[i + 1]));
+  return Array.from({ length: count }, (_, i) => failures.get(i)?.code ?? resultAt(i)).join();
+}
+
+test("welcomes a client of the same group and sends the leader's address", () => {
+  const { handshake, sent } = createFixture();
+  handshake();
+  expect(sent).toEqual([
+    {
+      kind: 'welcome',
+      multicallBytesMax: 0,
+      replica: 3,
+      leader: 'there',
+      condition: 'is up',
+      commandBytesMax: 99,
+      pendingBytesMax: 98,
+      pendingCommandsMax: 97,
+    },
+  ]);
+});
+
+test('announces that it closes a connection, so that the client suspects no crash', () => {
+  const { flow, gateway, handshake, sent } = createFixture();
+  handshake();
+  gateway.end();
+  expect(sent.at(-1)).toMatchObject({ kind: 'leader', condition: 'is closing the connection' });
+  expect(flow).toEqual(['close']);
+});
+
+test('welcomes a client that also supports a later protocol version', () => {
+  const { flow, sent, receive } = createFixture();
+  receive({ kind: 'hello', version: 2, group: 'tested' });
+  expect(sent).toMatchObject([{ kind: 'welcome' }]);
+  expect(flow).toEqual([]);
+});
+
+test('refuses a client of another group, or of an earlier protocol version', () => {
+  for (const other of [{ group: 'other' }, { version: 0 }]) {
+    const { flow, sent, receive, state } = createFixture();
+    receive({ kind: 'hello', version: 1, group: 'tested', ...other });
+    expect(sent).toMatchObject([{ kind: 'refused' }]);
+    expect([flow, state.closeCount]).toEqual([['close'], 1]);
+  }
+});
+
+test('aborts pending reads when the client disconnects', async () => {
+  // Their timeout may be days away, and a replica limits the number of pending reads.
+  const warned = vi.fn();
+  process.on('warning', warned);
+  const shared = createShared();
+  const { calls, gateway, handshake, receive } = createFixture(1_000, undefined, shared);
+  handshake();
+  const body = { what: 'queries', consistency: 'linearizable' } as const;
+  for (let number = 0; number < 200; number += 1) {
+    receive({ kind: 'request', number, timeoutMs: 2 ** 31 - 1, body, bytes: bytes('x') });
+  }
+  expect(calls).toEqual(new Array(200).fill('barrier linearizable'));
+  gateway.closed();
+  for (const run of shared.deferred.splice(0)) run();
+  expect(calls.slice(200)).toEqual(new Array(200).fill('aborted'));
+  // By default, Node warns of a leak above ten listeners.
+  await new Promise(setImmediate);
+  process.off('warning', warned);
+  expect(warned).not.toBeCalled();
+});
+
+test('rejects commands before the handshake', () => {
+  const { proposed, receive } = createFixture();
+  expect(() => receive(commands(1, 'x'))).toThrow('must send hello first');
+  expect(proposed).toEqual([]);
+});
+
+test('proposes commands in their session and packs the results into one frame', async () => {
+  const { handshake, sent, proposed, receive, turn } = createFixture();
+  handshake();
+  receive(commands(7, 'x', 'y', 'z'));
+  expect(proposed).toMatchObject([
+    { range: { session: '5.2', firstSequence: 7, acknowledged: 6 }, commands: ['x', 'y', 'z'] },
+  ]);
+  const [first] = proposed;
+  first?.results.result(0, bytes('1'));
+  first?.results.result(1, bytes('2'));
+  expect(results(sent)).toEqual([]);
+  await turn();
+  expect(results(sent)).toEqual(['7: 1,2']);
+  first?.results.error(2, new RslError('RSL_SESSION_EXPIRED', 'ended'));
+  expect(sent.at(-1)).toMatchObject({
+    kind: 'failed',
+    sequence: 9,
+    error: { code: 'RSL_SESSION_EXPIRED', outcome: 'unknown' },
+  });
+});
+
+test('fails each command separately if the replica rejects the call', () => {
+  const { handshake, sent, receive, state } = createFixture();
+  handshake();
+  state.proposeError = new OverloadedError('pendingCommandsMax', 'full');
+  receive(commands(1, 'x', 'y'));
+  expect(sent.slice(1)).toMatchObject([
+    { kind: 'failed', sequence: 1, error: { code: 'RSL_OVERLOADED' } },
+    { kind: 'failed', sequence: 2, error: { code: 'RSL_OVERLOADED' } },
+  ]);
+});
+
+test('answers each kind of request with a response or an error', async () => {
+  const { calls, handshake, sent, receive, turn } = createFixture();
+  handshake();
+  const request = (number: number, query: object, payload = ''): void =>
+    receive({
+      kind: 'request',
+      number,
+      timeoutMs: 50,
+      body: query as never,
+      bytes: encodeQueries([bytes(payload)]),
+    });
+  request(1, { what: 'queries', consistency: 'linearizable' }, 'x');
+  request(2, { what: 'queries', consistency: 'local' });
+  request(4, { what: 'open', ttlMs: 4_000 });
+  request(5, { what: 'use', session: '5.2', acknowledged: 9 });
+  request(6, { what: 'close', session: '5.2' });
+  request(7, { what: 'queries', consistency: { atLeast: 9 } }, 'at a slot');
+  await turn();
+  const levels = ['barrier linearizable', 'barrier local', 'barrier 9'];
+  expect(calls.toSorted()).toEqual([...levels, 'open 4000', 'use 5.2 9'].toSorted());
+  const responses = new Map(
+    sent.flatMap((m) => {
+      if (m.kind === 'response' && m.slot > 0) return [[m.number, `${m.slot} ${answers(m)}`]];
+      if (m.kind === 'response') return [[m.number, `${m.slot} ${m.bytes.length}`]];
+      return m.kind === 'denied' ? [[m.number, m.error.code]] : [];
+    }) as [number, string][],
+  );
+  expect(Object.fromEntries(responses)).toEqual({
+    1: '14 about x',
+    2: '14 RSL_QUERY_FAILED',
+    4: '0 12',
+    5: '0 0',
+    6: 'RSL_SESSION_EXPIRED',
+    7: '14 about at a slot',
+  });
+});
+
+test('pauses the connection at commandsMax and resumes below it', async () => {
+  const { flow, handshake, proposed, receive, turn } = createFixture(2);
+  handshake();
+  receive(commands(1, 'x', 'y'));
+  expect(flow).toEqual(['pause']);
+  proposed[0]?.results.result(0, bytes('1'));
+  await turn();
+  expect(flow).toEqual(['pause', 'resume']);
+});
+
+test('holds the multicalls that have already arrived while it is at commandsMax', async () => {
+  const { handshake, proposed, receive, turn } = createFixture(500);
+  handshake();
+  receive(commands(1, '256 calls', '256 calls', '256 calls'));
+  receive(commands(4, '256 calls', 'x'));
+  const sequences = (): number[] => proposed.map(({ range }) => range.firstSequence);
+  expect(sequences()).toEqual([1, 2]);
+  proposed[0]?.results.result(0, bytes('1'));
+  for (let i = 0; i < 4; i += 1) await turn();
+  expect(sequences()).toEqual([1, 2, 3]);
+  for (const i of [1, 2]) proposed[i]?.results.error(0, new RslError('RSL_CLOSED', 'no'));
+  for (let i = 0; i < 4; i += 1) await turn();
+  expect(sequences()).toEqual([1, 2, 3, 4, 5]);
+});
+
+test('pauses a client that stops reading and loses no error or result', async () => {
+  const { flow, gateway, handshake, sent, proposed, receive, state, turn } = createFixture();
+  handshake();
+  receive(commands(1, 'x', 'y'));
+  state.isWritable = false;
+  proposed[0]?.results.error(0, new RslError('RSL_CLOSED', 'no'));
+  proposed[0]?.results.result(1, bytes('2'));
+  await turn();
+  expect([sent.length, flow]).toEqual([1, ['pause']]);
+  state.isWritable = true;
+  gateway.drain();
+  expect(sent[1]).toMatchObject({ kind: 'failed', sequence: 1 });
+  expect(results(sent)).toEqual(['2: 2']);
+  expect(flow).toEqual(['pause', 'resume']);
+});
+
+test('pauses a client while its results are backed up', async () => {
+  const { flow, gateway, handshake, sent, proposed, receive, state, turn } = createFixture();
+  handshake();
+  receive(commands(1, 'x'));
+  state.isWritable = false;
+  proposed[0]?.results.result(0, bytes('1'));
+  await turn();
+  expect(flow).toEqual(['pause']);
+  state.isWritable = true;
+  gateway.drain();
+  expect(results(sent)).toEqual(['1: 1']);
+  expect(flow).toEqual(['pause', 'resume']);
+});
+
+test('splits oversized result frames and sends an oversized result in pieces', async () => {
+  const { handshake, sent, proposed, receive, state, turn } = createFixture();
+  handshake();
+  state.frameBytesMax = 350;
+  receive(commands(1, 'a', 'b', 'c', 'd', 'e'));
+  for (const [i, length] of [100, 100, 100, 400, 100].entries()) {
+    proposed[0]?.results.result(i, bytes(String(i).repeat(length)));
+  }
+  await turn();
+  const received = sent.flatMap((message) => {
+    if (message.kind === 'piece') return Buffer.from(message.bytes).toString();
+    return message.kind === 'results'
+      ? results([message])
+          .join()
+          .replace(/^\d+: /, '')
+      : [];
+  });
+  expect(received.join('').replaceAll(',', '')).toBe(
+    [100, 100, 100, 400, 100].map((length, i) => String(i).repeat(length)).join(''),
+  );
+  expect(sent.map(({ kind }) => kind)).toContain('piece');
+});
+
+test('shortens or denies an oversized response, whether it is sent at once or queued', async () => {
+  const { gateway, handshake, sent, receive, state, turn } = createFixture();
+  handshake();
+  state.frameBytesMax = 400;
+  const request = (...queries: string[]): void => receive(queryRequest(1, ...queries));
+  request('a', 'x'.repeat(400));
+  await turn();
+  state.isWritable = false;
+  gateway.sendLeaderHint(hint);
+  request('x'.repeat(400), 'a');
+  await turn();
+  state.isWritable = true;
+  gateway.drain();
+  await turn();
+  state.frameBytesMax = 200;
+  request('x'.repeat(400));
+  await turn();
+  expect(sent.slice(1).map(answers)).toEqual(['about a', 'leader', 'RSL_QUERY_FAILED', 'denied']);
+});
+
+// The client chooses its frame limit, and nothing would catch an error in these places.
+test('closes a client whose frame limit is too small for the refusal of its password', async () => {
+  const { flow, receive, state, turn } = createFixture(100, createUsers(''));
+  state.frameBytesMax = 1;
+  receive({ kind: 'hello', version: 1, group: 'tested', auth: { username: '?', password: 'x' } });
+  await turn();
+  expect([flow, state.closeCount]).toEqual([['close'], 1]);
+});
+
+type Fixture = ReturnType<typeof createFixture>;
+
+test.each<[string, (fixture: Fixture) => void]>([
+  ['a leader hint', ({ gateway }) => gateway.sendLeaderHint(hint)],
+  [
+    'an error',
+    ({ proposed }) => proposed[0]?.results.error(0, new RslError('RSL_SESSION_EXPIRED', 'ended')),
+  ],
+  ['a result', ({ proposed }) => proposed[0]?.results.result(0, bytes('1'))],
+])('closes a client whose frame limit is too small for %s', async (_, send) => {
+  const fixture = createFixture();
+  const { flow, handshake, receive, state, turn } = fixture;
+  handshake();
+  receive(commands(1, 'x'));
+  state.frameBytesMax = 1;
+  send(fixture);
+  await turn();
+  expect([flow, state.closeCount]).toEqual([['close'], 1]);
+});
+
+test('sends nothing after the connection has closed', async () => {
+  const { gateway, handshake, sent, proposed, receive, state, turn } = createFixture();
+  handshake();
+  receive(commands(1, 'x'));
+  gateway.closed();
+  proposed[0]?.results.result(0, bytes('1'));
+  gateway.sendLeaderHint(hint);
+  await turn();
+  expect([sent.length, state.closeCount]).toEqual([1, 1]);
+});
+
+test('rejects replica-only messages and commands without a session', () => {
+  const { handshake, receive } = createFixture();
+  handshake();
+  expect(() => receive(hint)).toThrow('leader message from a client');
+  const plain = encodeSubBatch({ origin: 0, runId: 0, firstSequence: 1 }, [bytes('x')]);
+  expect(() => receive({ kind: 'commands', timeoutMs: 1, subBatch: plain })).toThrow(
+    'sub-batch of session commands',
+  );
+});
+
+test('delays further queries until the client has read earlier responses', async () => {
+  const { gateway, handshake, receive, sent, state, turn } = createFixture();
+  handshake();
+  state.isWritable = false;
+  for (let i = 1; i <= 5; i += 1) receive(queryRequest(i, `q${i}`));
+  await turn();
+  expect(state.queryCount).toBe(1);
+  state.isWritable = true;
+  gateway.drain();
+  for (let i = 0; i < 5; i += 1) await turn();
+  expect(sent.slice(1).map(answers)).toEqual([1, 2, 3, 4, 5].map((i) => `about q${i}`));
+});
+
+test('closes a client whose unread results exceed the budget of all connections', async () => {
+  const shared = createShared(new MemoryBudget(80_000));
+  const clients = [createFixture(100, undefined, shared), createFixture(100, undefined, shared)];
+  for (const { handshake, proposed, receive, state, turn } of clients) {
+    handshake();
+    state.isWritable = false;
+    receive(commands(1, ...'abcdefghijklmnopqrstu'.split('')));
+    // Together, the clients exceed the 32 MiB that the results of one slot may take.
+    for (let i = 0; i < 20; i += 1) proposed[0]?.results.result(i, new Uint8Array(1_000_000));
+    await turn();
+  }
+  expect(clients.map(({ state }) => state.closeCount)).toEqual([1, 0]);
+  expect(shared.share.busyCount).toBe(1);
+  // A closed connection executes no later input.
+  clients[0]?.receive(commands(22, 'v'));
+  expect(clients[0]?.proposed).toHaveLength(1);
+});
+
+test('pauses sooner when many connections are busy', () => {
+  const shared = createShared();
+  shared.share.busyCount = 399;
+  const { flow, handshake, receive } = createFixture(100, undefined, shared);
+  handshake();
+  receive(commands(1, 'a', 'b'));
+  expect(flow).toEqual(['pause']);
+});
+
+/** Lets all promises settle, but runs nothing that was deferred. */
+const settle = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve));
+
+test('answers only the first queries of a batch that takes long', async () => {
+  const { handshake, receive, sent, state } = createFixture();
+  handshake();
+  state.callMs = 3;
+  receive(queryRequest(1, ...Array<string>(1_000).fill('x')));
+  await settle();
+  const response = sent.at(-1) as Extract<ClientMessage, { kind: 'response' }>;
+  expect(readResponse(response.bytes, 1_000).count).toBe(4);
+});
+
+test('expensive commands and queries take turns, with pauses between them', async () => {
+  const shared = createShared();
+  const [writer, reader] = [
+    createFixture(100, undefined, shared),
+    createFixture(100, undefined, shared),
+  ];
+  for (const { handshake, state } of [writer, reader]) {
+    handshake();
+    state.callMs = 10;
+  }
+  const texts = ['a', 'b', 'c', 'd', 'e', 'f'].map((letter) => letter.repeat(20_000));
+  writer.receive(commands(1, ...texts));
+  writer.receive(commands(7, 'last'));
+  reader.receive(queryRequest(1, 'x'));
+  reader.receive(queryRequest(2, 'x'));
+  expect(writer.flow).toEqual(['pause']);
+  let commandsBeforeAnswers = 0;
+  while (shared.deferred.length > 0) {
+    const startMs = shared.time.nowMs;
+    for (const run of shared.deferred.splice(0)) run();
+    await settle();
+    expect(shared.time.nowMs - startMs).toBeLessThanOrEqual(20);
+    if (reader.state.queryCount < 2) commandsBeforeAnswers = writer.proposed.length;
+  }
+  expect(
+    writer.proposed.map(({ commands: part, range }) => [range.firstSequence, ...part]),
+  ).toEqual([...texts, 'last'].map((command, i) => [i + 1, command]));
+  expect(reader.state.queryCount).toBe(2);
+  expect(commandsBeforeAnswers).toBeLessThan(texts.length);
+  expect([writer.flow.at(-1), reader.flow.at(-1)]).toEqual(['resume', 'resume']);
+});
+
+test('a connection that closes before its turn does not hold up the others', async () => {
+  const shared = createShared();
+  const fixtures = [1, 2, 3].map(() => createFixture(100, undefined, shared));
+  for (const { handshake, receive, state } of fixtures) {
+    handshake();
+    state.callMs = 10;
+    receive(commands(1, 'a'));
+  }
+  fixtures[1]?.gateway.closed();
+  while (shared.deferred.length > 0) {
+    for (const run of shared.deferred.splice(0)) run();
+    await settle();
+  }
+  expect(fixtures.map(({ proposed }) => proposed.length)).toEqual([1, 0, 1]);
+});
+
+test('refuses a frame with more commands than a session may have in flight', () => {
+  const { handshake, receive } = createFixture();
+  handshake();
+  expect(() => receive(commands(1, ...Array<string>(4_097).fill('')))).toThrow(/4097 commands/);
+});
+
+test('a connection with many waiting queries delays another by one turn at most', async () => {
+  const shared = createShared();
+  const [greedy, other] = [
+    createFixture(999, undefined, shared),
+    createFixture(999, undefined, shared),
+  ];
+  for (const { handshake } of [greedy, other]) handshake();
+  greedy.state.callMs = other.state.callMs = 10;
+  for (let number = 1; number <= 100; number += 1) greedy.receive(queryRequest(number, 'x'));
+  await settle();
+  other.receive(commands(1, 'a'));
+  while (other.proposed.length === 0 && shared.deferred.length > 0) {
+    for (const run of shared.deferred.splice(0)) run();
+    await settle();
+  }
+  expect([other.proposed.length, greedy.state.queryCount]).toEqual([1, 2]);
+});
+
+test('without authentication, a long query pauses only its own connection', async () => {
+  const clock = new SimulatedClock();
+  const shared = { ...createShared(), share: new WorkShare(clock) };
+  const [costly, other] = [
+    createFixture(9, undefined, shared),
+    createFixture(9, undefined, shared),
+  ];
+  for (const { handshake } of [costly, other]) handshake();
+  Object.defineProperty(costly.state, 'callMs', { get: () => (clock.block(200), 0) });
+  for (const number of [1, 2]) costly.receive(queryRequest(number, 'x'));
+  await settle();
+  other.receive(commands(1, 'a'));
+  await new Promise<void>((resolve) => {
+    const cancel = clock.everyMs(50, () => (cancel(), resolve()));
+  });
+  expect([costly.state.queryCount, other.proposed.length]).toEqual([1, 1]);
+});
+
+test('validates at most 256 commands at once, and lets none overtake a refused part', async () => {
+  const { handshake, proposed, receive, sent, state, turn } = createFixture(9_999);
+  handshake();
+  receive(commands(1, ...Array<string>(600).fill('')));
+  expect(proposed.map(({ commands: part }) => part.length)).toEqual([256, 256, 88]);
+  // There is room again after the first refusal.
+  const overloaded = new OverloadedError('pendingCommandsMax', 'full');
+  const get = () => (sent.at(-1)?.kind === 'failed' ? undefined : overloaded);
+  Object.defineProperty(state, 'proposeError', { get });
+  receive(commands(601, ...Array<string>(600).fill('')));
+  expect(proposed).toHaveLength(3);
+  await turn();
+  expect(sent.filter(({ kind }) => kind === 'failed')).toHaveLength(600);
+});
+
+test('pending commands stay charged after their connection closes, until they end', async () => {
+  const shared = createShared();
+  const { gateway, handshake, proposed, receive, turn } = createFixture(100, undefined, shared);
+  handshake();
+  receive(commands(1, 'a'.repeat(50_000), 'b'));
+  gateway.closed();
+  await turn();
+  proposed[0]?.results.result(0, bytes('1'));
+  expect(shared.budget.bytes).toBeGreaterThan(connectionBytes + 50_000);
+  proposed[1]?.results.error(0, new RslError('RSL_CLOSED', 'no'));
+  expect(shared.budget.bytes).toBe(0);
+});
+
+test("one user's queries cannot use up a replica's pending reads", () => {
+  const shared = createShared(new MemoryBudget(2 ** 32));
+  const { calls, handshake, receive, sent } = createFixture(99_999, undefined, shared);
+  handshake();
+  for (let number = 0; sent.length === 1; number += 1) receive(queryRequest(number, 'x'));
+  expect(sent[1]).toMatchObject({ kind: 'denied', error: { fields: { limit: 'clientBytesMax' } } });
+  expect(calls.length).toBeLessThan(65_536 / 4);
+});
+
+test('a query that can never fit the budget fails with an error that is not retried', () => {
+  const shared = createShared(new MemoryBudget(1_000_000));
+  const { handshake, receive, sent } = createFixture(9, undefined, shared);
+  handshake();
+  receive(queryRequest(1, 'x'.repeat(500_000)));
+  const error = { code: 'RSL_COMMAND_TOO_LARGE', message: expect.stringContaining('= 1000000') };
+  expect(sent[1]).toMatchObject({ kind: 'denied', error });
+});
+
+test('refuses a login for which there is no memory, and names the limit', () => {
+  const { flow, handshake, sent } = createFixture(
+    100,
+    undefined,
+    createShared(new MemoryBudget(1)),
+  );
+  handshake();
+  expect(sent).toMatchObject([{ kind: 'denied', error: { fields: { limit: 'clientBytesMax' } } }]);
+  expect(flow).toEqual(['close']);
+});
+
+test('accepts a command that is larger than the budget, and its close locks out no query', () => {
+  const shared = createShared(new MemoryBudget(1_000_000));
+  const [large, other] = [createFixture(9, undefined, shared), createFixture(9, undefined, shared)];
+  large.replica.limits.commandBytesMax = 2_000_000;
+  for (const { handshake } of [large, other]) handshake();
+  large.receive(commands(1, 'a'.repeat(1_500_000)));
+  large.gateway.received();
+  expect([large.proposed.length, large.state.closeCount]).toEqual([1, 0]);
+  large.gateway.closed();
+  other.receive(queryRequest(1, 'x'));
+  expect(other.sent.map(({ kind }) => kind)).toEqual(['welcome']);
+});
+
+test('logs an invalid frame that had to wait for its turn', async () => {
+  const shared = createShared();
+  const logRefusal = vi.spyOn(AccessControl.prototype, 'logRefusal');
+  onTestFinished(() => logRefusal.mockRestore());
+  const { receive, state, turn } = createFixture(100, undefined, shared);
+  shared.share.requests.pauseUntil(0);
+  receive(commands(1, 'before the hello'));
+  for (let i = 0; i < 3; i += 1) await turn();
+  expect([logRefusal.mock.calls[0]?.[0], state.closeCount]).toEqual(['frame-failed', 1]);
+});

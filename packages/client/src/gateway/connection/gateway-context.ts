@@ -1,0 +1,36 @@
+/** What the replica's end of a client connection needs from the server that accepted it. */
+import type { Replica, Role } from '@rsl/core';
+import type { ClientConnection } from '@rsl/core/protocol';
+import type { LeaderHint } from '../../protocol/client-messages.ts';
+import type { AccessControl } from '../access/access-control.ts';
+import type { Administer } from '../admin-requests.ts';
+import type { MemoryBudget } from '../budgets/memory-budget.ts';
+import type { WorkShare } from '../budgets/work-share.ts';
+import type { WatchHub } from '../watches/watch-hub.ts';
+
+export type Query = (query: Uint8Array) => Uint8Array;
+
+export interface GatewayContext {
+  readonly replica: Pick<
+    Replica,
+    'barrier' | 'executedThrough' | 'id' | 'limits' | 'relay' | 'status'
+  >;
+  /** The name of the replica's group. */
+  readonly group: string;
+  readonly connection: ClientConnection;
+  /** Runs a query on the state machine. Undefined if the state machine does not support queries. */
+  readonly query: Query | undefined;
+  /** Returns the role that a client needs for a query. */
+  readonly queryRole?: ((query: Uint8Array) => Role | undefined) | undefined;
+  readonly hub?: WatchHub | undefined;
+  readonly administer?: Administer | undefined;
+  readonly access: AccessControl;
+  readonly leaderHint: () => LeaderHint;
+  /** Reading from the client pauses while this many commands and requests are pending. */
+  readonly commandsMax: number;
+  /** Divides memory among the connections. */
+  readonly budget: MemoryBudget;
+  /** Divides time, and the capacity for pending commands, among the connections. */
+  readonly share: WorkShare;
+  readonly onClosed: () => void;
+}

@@ -1,0 +1,286 @@
+/**
+ * The replica's end of one client's watches. Each `watch` message from the client allows one
+ * `changes` message with results in reply. Results that change in the meantime replace each other,
+ * so neither a slow client nor a slow network makes them pile up.
+ */
+import { SeededMap } from '@rsl/bytes';
+import { QueryFailedError, type Slot } from '@rsl/core';
+import { decodeSubBatch } from '@rsl/core/internal';
+import { type ClientConnection, frameError } from '@rsl/core/protocol';
+import {
+  encodeClientMessage,
+  type WatchChange,
+  type WatchRequest,
+} from '../../protocol/client-messages.ts';
+import { asQueryError, encodeFailure, isResponseFull } from '../../protocol/query-batch.ts';
+import type { WorkShare } from '../budgets/work-share.ts';
+import type { SharedResult, WatchOwner } from './watch-entry.ts';
+import type { WatchHub } from './watch-hub.ts';
+
+export interface ConnectionWatchesOptions {
+  /** Undefined if the state machine does not support queries. */
+  readonly hub: WatchHub | undefined;
+  readonly owner: WatchOwner;
+  readonly share: Pick<WorkShare, 'background' | 'requests'>;
+  readonly connection: Pick<ClientConnection, 'queuedBytes' | 'send' | 'uncopiedBytesMin'>;
+  /** Throws unless the client may run this query. */
+  readonly checkRole: (query: Uint8Array) => void;
+  readonly executedThrough: () => Slot;
+  /** Called after each attempt to send, which may have changed the connection's memory. */
+  readonly onFlushed: () => void;
+  readonly close: () => void;
+}
+
+/** The heap of a failed watch, and of its error apart from the bytes. Most share their errors. */
+const failedWatchBytes = 80;
+const errorOverheadBytes = 256;
+const ageMsMax = 2 ** 32 - 1;
+
+export class ConnectionWatches {
+  readonly #options: ConnectionWatchesOptions;
+  /** The function that cancels each watch, by ID. */
+  readonly #cancels = new SeededMap<number, () => void>();
+  /** Oldest first. The result that the client has instead was current at `sentCurrentAtMs`. */
+  readonly #unsent = new SeededMap<number, { result: SharedResult; sentCurrentAtMs: number }>();
+  /** The last value of `WatchHub.currentAtMs`, and the time that the client was last sent. */
+  #hubCurrentAtMs = -Infinity;
+  #currentAtMs = -Infinity;
+  /** The encoded errors of the watches that have ended, until they are sent. */
+  readonly #failures = new SeededMap<number, WatchChange['value']>();
+  /** Kept only for the current piece of work, because the error itself is not charged. */
+  #lastFailure: { readonly error: unknown; readonly value: WatchChange['value'] } | undefined;
+  /** The memory of all errors since `#failures` was last empty. */
+  #errorBytes = 0;
+  /** The results that the send queue refers to, instead of holding copies. */
+  #uncopied: SharedResult[] = [];
+  #maySend = false;
+  #isConfirmed = false;
+  /** True if a watch was added since the last confirmation. */
+  #hasNewWatch = false;
+  #isFlushScheduled = false;
+  #isAwaitingTurn = false;
+
+  constructor(options: ConnectionWatchesOptions) {
+    this.#options = options;
+    options.hub?.confirmationListeners.add(this.#onConfirmed);
+  }
+
+  /** The memory of the unsent errors. Running watches are reservations, which the hub makes. */
+  get failureBytes(): number {
+    return failedWatchBytes * this.#failures.size + this.#errorBytes;
+  }
+
+  /** Returns the queued bytes of the connection, with only its part of each shared result. */
+  measureQueuedBytes(): number {
+    const { queuedBytes } = this.#options.connection;
+    let [resultBytes, ownBytes] = [0, 0];
+    for (const { bytes, senderCount } of this.#uncopied) {
+      resultBytes += bytes.length;
+      ownBytes += Math.ceil(bytes.length / senderCount);
+    }
+    if (queuedBytes >= resultBytes) return queuedBytes - resultBytes + ownBytes;
+    this.#forgetUncopied();
+    return queuedBytes;
+  }
+
+  #forgetUncopied(): void {
+    for (const result of this.#uncopied.splice(0)) result.senderCount -= 1;
+  }
+
+  /** Yields after each watch. Throws RSL_FRAME_INVALID if the request is malformed. */
+  *onRequest({ added, bytes, removed }: WatchRequest): Generator<undefined, void, void> {
+    for (const id of removed) {
+      this.#remove(id);
+      yield;
+    }
+    if (added.length > 0) {
+      const { header, offsets } = decodeSubBatch(bytes);
+      if (header.count !== added.length) throw frameError('expected one query for each new watch');
+      for (const [i, id] of added.entries()) {
+        this.#add(id, bytes.subarray(offsets[i], offsets[i + 1]));
+        yield;
+      }
+    }
+    this.#maySend = true;
+    this.scheduleFlush();
+  }
+
+  #add(id: number, query: Uint8Array): void {
+    if (this.#cancels.has(id) || this.#failures.has(id))
+      throw frameError(`the watch ${id} already exists`);
+    this.#hasNewWatch = true;
+    const { checkRole, hub, owner } = this.#options;
+    const subscriber = {
+      onResult: this.#onResult.bind(this, id),
+      onError: this.#onError.bind(this, id),
+    };
+    try {
+      if (hub === undefined) throw new QueryFailedError('this replica does not support queries');
+      checkRole(query);
+      this.#cancels.set(id, hub.subscribe(query, subscriber, owner));
+    } catch (error) {
+      this.#onError(id, error);
+    }
+  }
+
+  #onResult(id: number, result: SharedResult): void {
+    const sentCurrentAtMs = this.#unsent.get(id)?.sentCurrentAtMs ?? this.#hubCurrentAtMs;
+    this.#unsent.set(id, { result, sentCurrentAtMs });
+    this.scheduleFlush();
+  }
+
+  /** Keeps only the encoded error, because its cause can be anything. */
+  #onError(id: number, error: unknown): void {
+    this.#remove(id);
+    if (this.#lastFailure === undefined || this.#lastFailure.error !== error) {
+      const bytes = new Uint8Array(encodeFailure(asQueryError(error)));
+      if (this.#lastFailure === undefined) queueMicrotask(() => (this.#lastFailure = undefined));
+      this.#lastFailure = { error, value: { bytes } };
+      this.#errorBytes += errorOverheadBytes + bytes.length;
+    }
+    this.#failures.set(id, this.#lastFailure.value);
+    this.scheduleFlush();
+  }
+
+  #remove(id: number): void {
+    this.#cancels.get(id)?.();
+    this.#cancels.delete(id);
+    this.#unsent.delete(id);
+    if (!this.#failures.delete(id) || this.#failures.size > 0) return;
+    this.#lastFailure = undefined;
+    this.#errorBytes = 0;
+  }
+
+  readonly #onConfirmed = (isExtra = false): void => {
+    // If every new watch caused a message to every client, a failover would take quadratic time.
+    if (this.#cancels.size === 0 || (isExtra && !this.#hasNewWatch)) return;
+    this.#hasNewWatch = false;
+    this.#isConfirmed = true;
+    if (this.#isAwaitingTurn) void this.#confirmAhead();
+    else this.scheduleFlush();
+  };
+
+  /**
+   * Sends a confirmation while the results still wait behind those of other clients. Otherwise
+   * clients would leave a busy replica, and then ask the next one for all their results again. The
+   * message's `ageMs` does not advance past those results, so a watch that lags still times out.
+   */
+  async #confirmAhead(): Promise<void> {
+    const { connection, owner, share } = this.#options;
+    const lane = share.requests;
+    if (lane.mustWait) await lane.turn(owner.user);
+    const startMs = lane.clock.nowMs();
+    try {
+      if (this.#maySend && this.#isConfirmed)
+        connection.send(this.#encode([], this.#currentAtMsAfter([])));
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error; // The flush closes such a connection.
+    }
+    lane.charge(startMs, owner.user);
+  }
+
+  /** Returns when the client's results were all current, once it has received `changes`. */
+  #currentAtMsAfter(changes: readonly WatchChange[]): number {
+    const { hub, owner } = this.#options;
+    this.#hubCurrentAtMs = hub?.currentAtMs(owner) ?? -Infinity;
+    // A message takes the failures first, and then the oldest results.
+    let resultCount = changes.length - this.#failures.size;
+    if (resultCount < 0) return this.#currentAtMs;
+    for (const [, { sentCurrentAtMs }] of this.#unsent)
+      if (resultCount-- === 0) return sentCurrentAtMs;
+    return this.#hubCurrentAtMs;
+  }
+
+  #encode(changes: readonly WatchChange[], currentAtMs: number): readonly Uint8Array[] {
+    const { executedThrough, share } = this.#options;
+    const ageMs = Math.min(Math.ceil(share.requests.clock.nowMs() - currentAtMs), ageMsMax);
+    const header = { slot: executedThrough(), isConfirmed: this.#isConfirmed, ageMs };
+    return encodeClientMessage({ kind: 'changes', ...header, changes });
+  }
+
+  get #hasMessage(): boolean {
+    return this.#maySend && (this.#isConfirmed || this.#unsent.size + this.#failures.size > 0);
+  }
+
+  scheduleFlush(): void {
+    if (this.#isFlushScheduled || !this.#hasMessage) return;
+    this.#isFlushScheduled = true;
+    this.#options.share.background.clock.defer(() => void this.#flushInTurn());
+  }
+
+  async #flushInTurn(): Promise<void> {
+    const { onFlushed, owner, share } = this.#options;
+    const lane = share.background;
+    this.#isAwaitingTurn = lane.mustWait;
+    if (this.#isAwaitingTurn) await lane.turn(owner.user);
+    this.#isAwaitingTurn = false;
+    const startMs = lane.clock.nowMs();
+    if (this.#hasMessage) this.#flush(Infinity);
+    this.#isFlushScheduled = false;
+    onFlushed();
+    lane.charge(startMs, owner.user);
+  }
+
+  /** Sends the oldest changes that fit in one message, unless the send queue is full. */
+  #flush(countMax: number): void {
+    const { connection } = this.#options;
+    const changes = this.#firstChanges(countMax);
+    const currentAtMs = this.#currentAtMsAfter(changes);
+    try {
+      if (!connection.send(this.#encode(changes, currentAtMs))) return;
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error;
+      return this.#onTooLarge(changes, error);
+    }
+    this.#maySend = this.#isConfirmed = false;
+    this.#currentAtMs = currentAtMs;
+    this.#forgetUncopied();
+    for (const { id, isFailure, value } of changes) {
+      if (isFailure) this.#remove(id);
+      else this.#unsent.delete(id);
+      if (isFailure || value.bytes.length < (connection.uncopiedBytesMin ?? Infinity)) continue;
+      (value as SharedResult).senderCount += 1;
+      this.#uncopied.push(value as SharedResult);
+    }
+  }
+
+  #firstChanges(countMax: number): WatchChange[] {
+    const changes: WatchChange[] = [];
+    let bytes = 0;
+    for (const outcomes of [this.#failures, this.#unsent]) {
+      for (const [id, outcome] of outcomes) {
+        const value = 'result' in outcome ? outcome.result : outcome;
+        if (changes.length >= countMax || isResponseFull(changes.length, bytes)) break;
+        changes.push({ id, isFailure: outcomes === this.#failures, value });
+        bytes += value.bytes.length;
+      }
+    }
+    return changes;
+  }
+
+  /** Halves the message, or fails its only watch. Any client can ask for a low frame limit. */
+  #onTooLarge(changes: readonly WatchChange[], cause: RangeError): void {
+    if (changes.length > 1) return this.#flush(changes.length >> 1);
+    const [change] = changes;
+    if (change === undefined || change.isFailure) return this.#options.close();
+    const reason = `the watched result is too large: ${cause.message}`;
+    this.#onError(change.id, new QueryFailedError(reason, { cause }));
+    this.#flush(1);
+  }
+
+  /** Stops sending. The returned steps end the watches, one in each step. */
+  close(): Iterable<undefined> {
+    this.#options.hub?.confirmationListeners.delete(this.#onConfirmed);
+    this.#maySend = false;
+    this.#forgetUncopied();
+    this.#failures.clear();
+    return this.#removeAll();
+  }
+
+  *#removeAll(): Iterable<undefined> {
+    for (const id of this.#cancels.keys()) {
+      this.#remove(id);
+      yield;
+    }
+  }
+}

@@ -1,0 +1,126 @@
+/**
+ * One distinct watched query, with its result and its subscriptions. Its memory is charged once, to
+ * the account of its first subscription. When that subscription ends, another one takes over.
+ */
+import { copyBytes, crc32 } from '@rsl/bytes';
+import type { Slot } from '@rsl/core';
+import type { Value } from '@rsl/core/protocol';
+import type { ReadSet } from '@rsl/machine';
+import type { MemoryAccount } from '../budgets/memory-budget.ts';
+
+/** An encoded result. All subscribers get the same object, and must not change its bytes. */
+export interface SharedResult extends Value {
+  /** The number of connections that count a part of `bytes` among their buffers. */
+  senderCount: number;
+}
+
+/** Neither method may throw. */
+export interface HubSubscriber {
+  onResult(result: SharedResult): void;
+  /** Ends the subscription. */
+  onError(error: unknown): void;
+}
+
+/** A connection, or the application in this process. */
+export interface WatchOwner {
+  readonly account: MemoryAccount;
+  readonly user: unknown;
+}
+
+export interface Subscription {
+  readonly subscriber: HubSubscriber;
+  readonly owner: WatchOwner;
+  readonly entry: WatchEntry;
+  /** The number of the first confirmation that began after the subscription did. */
+  readonly confirmation: number;
+  /** The position in `entry.subscriptions`, or -1 once the subscription has ended. */
+  index: number;
+  /** True once a result or an error that the hub finds is recent enough for the subscriber. */
+  isStarted: boolean;
+}
+
+/** The heap that each takes, with the tables that refer to it. See client-memory.test.ts. */
+const subscriptionBytes = 1_024;
+const entryOverheadBytes = 1_408;
+
+export class WatchEntry {
+  readonly query: Uint8Array;
+  readonly key: unknown;
+  /** What the last evaluation read. */
+  readonly reads: ReadSet;
+  result: SharedResult | undefined;
+  /** The slot of the last evaluation. Undefined if there is none, or it has failed. */
+  slot: Slot | undefined;
+  /** The last time at which the result that the subscribers have is known to have been current. */
+  currentAtMs = -Infinity;
+  /** All subscriptions, including those that have no result yet. */
+  readonly subscriptions: Subscription[] = [];
+  /** The subscriptions whose first result is due. */
+  starting: Set<Subscription> | undefined;
+  /** True once more than one user has subscribed. */
+  isShared = false;
+  /** The queue in which the entry waits for its evaluation, if any. */
+  queue: Set<WatchEntry> | undefined;
+  #bytes: number;
+  #heapBytes: number;
+
+  constructor(query: Uint8Array, key: unknown, reads: ReadSet) {
+    this.query = new Uint8Array(query);
+    this.key = key;
+    this.reads = reads;
+    this.#heapBytes = this.#fixedHeapBytes;
+    this.#bytes = this.#heapBytes + query.length;
+  }
+
+  get #fixedHeapBytes(): number {
+    return entryOverheadBytes + (typeof this.key === 'string' ? this.key.length : 0);
+  }
+
+  /** The subscription that pays for the entry. Undefined once the last one has ended. */
+  get payer(): Subscription | undefined {
+    return this.subscriptions[0];
+  }
+
+  /** Throws RSL_OVERLOADED. */
+  subscribe(subscriber: HubSubscriber, owner: WatchOwner, confirmation: number): Subscription {
+    const { payer, subscriptions } = this;
+    if (payer !== undefined) owner.account.reserve(subscriptionBytes);
+    else
+      owner.account.reserve(subscriptionBytes + this.#bytes, subscriptionBytes + this.#heapBytes);
+    this.isShared ||= payer !== undefined && payer.owner.user !== owner.user;
+    const index = subscriptions.length;
+    const subscription = { subscriber, owner, entry: this, confirmation, index, isStarted: false };
+    subscriptions.push(subscription);
+    return subscription;
+  }
+
+  unsubscribe(subscription: Subscription): void {
+    const { index, owner } = subscription;
+    const last = this.subscriptions.pop() as Subscription;
+    if (last !== subscription) (this.subscriptions[index] = last).index = index;
+    subscription.index = -1;
+    this.starting?.delete(subscription);
+    owner.account.release(subscriptionBytes);
+    if (index > 0) return;
+    owner.account.release(this.#bytes, this.#heapBytes);
+    this.payer?.owner.account.takeOver(this.#bytes, this.#heapBytes);
+  }
+
+  /**
+   * Charges the payer for `result` and the current reads, and keeps a copy of `result` if it
+   * differs. Throws RSL_OVERLOADED, and then has no effect.
+   */
+  setResult(result: Uint8Array): void {
+    const { account } = (this.payer as Subscription).owner;
+    const heapBytes = this.#fixedHeapBytes + this.reads.bytes;
+    const bytes = heapBytes + this.query.length + result.length;
+    if (this.result === undefined)
+      account.reserve(bytes - this.#bytes, heapBytes - this.#heapBytes);
+    else account.reserveMore(bytes - this.#bytes, heapBytes - this.#heapBytes);
+    this.#bytes = bytes;
+    this.#heapBytes = heapBytes;
+    if (this.result !== undefined && Buffer.compare(result, this.result.bytes) === 0) return;
+    const copy = copyBytes(result, 0, result.length);
+    this.result = { bytes: copy, checksum: crc32(copy), senderCount: 0 };
+  }
+}

@@ -1,0 +1,397 @@
+/**
+ * Keeps the results of all watched queries on one replica current, for local and remote watchers.
+ * Equal queries share one *entry*, which is evaluated again after a slot has written something that
+ * it read. The hub reads the state only after a read barrier, like any query. See
+ * docs/decisions/0068-watches.md.
+ */
+import { type Clock, type Logger, type Replica, RslError, type StateMachine } from '@rsl/core';
+import { systemClock } from '@rsl/core/internal';
+import type { ChangeFeed, ReadSet } from '@rsl/machine';
+import { runNotingClocks } from '@rsl/machine/internal';
+import { indexKeyOf } from '@rsl/bytes';
+import { confirmIntervalMs } from '../../protocol/client-messages.ts';
+import { asQueryError, checkQueryResult } from '../../protocol/query-batch.ts';
+import { FairQueue, turnMs } from '../budgets/fair-queue.ts';
+import { shareOf, type WorkLane } from '../budgets/work-share.ts';
+import { type QueryMachine, withExceptionLog } from '../query-machine.ts';
+import {
+  type HubSubscriber,
+  type SharedResult,
+  type Subscription,
+  WatchEntry,
+  type WatchOwner,
+} from './watch-entry.ts';
+
+export type HubReplica = Pick<Replica, 'barrier' | 'ended' | 'executedThrough' | 'limits'>;
+
+export interface WatchContext {
+  readonly clock?: Clock | undefined;
+  readonly logger: Logger;
+}
+
+interface WatchHubOptions {
+  readonly replica: HubReplica;
+  readonly query: NonNullable<StateMachine['query']>;
+  /** Tracks what each query reads. Without it, every slot may change every result. */
+  readonly changes: ChangeFeed | undefined;
+  readonly clock: Clock;
+}
+
+/** Work that yields wherever other work may run. Slots may execute at each of those points. */
+type Steps = Generator<undefined, void, void>;
+type QueueOwner = Pick<WatchOwner, 'user'>;
+
+/** The subscriptions of one owner, and when the results that they have been passed were current. */
+interface OwnerState {
+  readonly subscriptions: Set<Subscription>;
+  currentAtMs: number;
+  /** The value of `#confirmedAtMs` from which `currentAtMs` was computed. */
+  checkedAtMs: number;
+}
+
+const barrierTimeoutMs = 10_000;
+/** The number of subscribers that are notified in one step. */
+const notificationsPerStep = 256;
+const untrackedReads: ReadSet = {
+  record: (query) => query(),
+  isPolled: true,
+  isStale: false,
+  bytes: 0,
+  clear() {},
+};
+/** Stands for the owner of entries that several users watch, so that none of them delays those. */
+const severalUsers: QueueOwner = { user: Symbol('several users') };
+
+const hubs = new WeakMap<HubReplica, WatchHub>();
+
+/** Returns the one hub of a replica, or undefined if its state machine has no queries. */
+export function watchHubOf(
+  replica: HubReplica,
+  machine: QueryMachine | undefined,
+  { clock = systemClock, logger }: WatchContext,
+): WatchHub | undefined {
+  if (machine?.query === undefined) return undefined;
+  const query = withExceptionLog(machine.query.bind(machine), logger, clock);
+  const hub =
+    hubs.get(replica) ?? new WatchHub({ replica, query, changes: machine.changes, clock });
+  hubs.set(replica, hub);
+  return hub;
+}
+
+export class WatchHub {
+  readonly #options: WatchHubOptions;
+  readonly #lane: WorkLane;
+  readonly #entries = new Map<unknown, WatchEntry>();
+  /** The entries that wait for an evaluation, by owner. Each owner here is also in `#owners`. */
+  readonly #due = new Map<QueueOwner, Set<WatchEntry>>();
+  readonly #owners = new FairQueue<QueueOwner>();
+  /** Entries that any slot may change, in the order of their last evaluation. */
+  readonly #polled = new Set<WatchEntry>();
+  /** Subscriptions that wait for a confirmation, so that they start up to date. Oldest first. */
+  readonly #unconfirmed = new Set<Subscription>();
+  /** The numbers of the last confirmation that began, that succeeded, and that is needed. */
+  readonly #confirmations = { begun: 0, succeeded: 0, needed: 0 };
+  readonly #ownerStates = new WeakMap<WatchOwner, OwnerState>();
+  /** When the last successful confirmation began. The state has all that was decided by then. */
+  #confirmedAtMs = -Infinity;
+  /** The entry whose subscribers may not all have its result yet. */
+  #refreshing: WatchEntry | undefined;
+  /** The work in progress. It stays here while the state cannot be read. */
+  #steps: Steps | undefined;
+  /** Defined while there are entries. */
+  #stopConfirming: (() => void) | undefined;
+  #isConfirming = false;
+  #isAwaitingSlot = false;
+  #isWorking = false;
+  /** True from each periodic request for a confirmation until one succeeds. */
+  #isConfirmationDue = false;
+  /**
+   * Called whenever a quorum has confirmed that this replica's state is current. `isExtra` means
+   * that the confirmation was needed only to start new watches.
+   */
+  readonly confirmationListeners = new Set<(isExtra?: boolean) => void>();
+  /** Why the last confirmation failed, if it did. */
+  lastError: RslError | undefined;
+
+  constructor(options: WatchHubOptions) {
+    this.#options = options;
+    this.#lane = shareOf(options.clock).background;
+  }
+
+  /**
+   * Passes `subscriber` a linearizable result, and then the changed ones, never synchronously.
+   * Returns a function that cancels. Throws RSL_OVERLOADED.
+   */
+  subscribe(query: Uint8Array, subscriber: HubSubscriber, owner: WatchOwner): () => void {
+    const { clock } = this.#options;
+    const text = Buffer.from(query.buffer, query.byteOffset, query.length).toString('latin1');
+    const key = indexKeyOf(text);
+    const entry = this.#entries.get(key) ?? this.#createEntry(query, key);
+    const needed = this.#confirmations.begun + 1;
+    const subscription = entry.subscribe(subscriber, owner, needed);
+    this.#entries.set(key, entry);
+    this.#unconfirmed.add(subscription);
+    this.#stateOf(owner).subscriptions.add(subscription);
+    this.#stopConfirming ??= clock.everyMs(confirmIntervalMs, () => {
+      this.#isConfirmationDue = true;
+      void this.#confirm();
+    });
+    if (this.#confirmations.needed < needed) clock.defer(() => void this.#confirm());
+    this.#confirmations.needed = needed;
+    return this.#cancel.bind(this, subscription);
+  }
+
+  /**
+   * Returns the last time at which all results that `owner` has been passed are known to have been
+   * current. A result that waits for its evaluation holds this back, but only for its own watchers.
+   */
+  currentAtMs(owner: WatchOwner): number {
+    const state = this.#stateOf(owner);
+    // New watches can cause many confirmations. Do not visit all subscriptions after each.
+    if (this.#confirmedAtMs <= state.checkedAtMs + confirmIntervalMs / 4) return state.currentAtMs;
+    let atMs = (state.checkedAtMs = this.#confirmedAtMs);
+    for (const { entry, isStarted } of state.subscriptions) {
+      if (!isStarted) continue;
+      if (entry !== this.#refreshing && !this.#isStale(entry))
+        entry.currentAtMs = this.#confirmedAtMs;
+      atMs = Math.min(atMs, entry.currentAtMs);
+    }
+    return (state.currentAtMs = Math.max(state.currentAtMs, atMs));
+  }
+
+  #stateOf(owner: WatchOwner): OwnerState {
+    let state = this.#ownerStates.get(owner);
+    if (state === undefined) {
+      state = { subscriptions: new Set(), currentAtMs: -Infinity, checkedAtMs: -Infinity };
+      this.#ownerStates.set(owner, state);
+    }
+    return state;
+  }
+
+  #isStale({ reads, slot }: WatchEntry): boolean {
+    if (slot === undefined) return true;
+    return reads.isPolled ? slot !== this.#options.replica.executedThrough : reads.isStale;
+  }
+
+  #createEntry(query: Uint8Array, key: unknown): WatchEntry {
+    const reads = this.#options.changes?.createReadSet(() => this.#markDue(entry));
+    const entry: WatchEntry = new WatchEntry(query, key, reads ?? untrackedReads);
+    return entry;
+  }
+
+  #cancel(subscription: Subscription): void {
+    if (subscription.index < 0) return;
+    const { entry } = subscription;
+    entry.unsubscribe(subscription);
+    this.#stateOf(subscription.owner).subscriptions.delete(subscription);
+    this.#unconfirmed.delete(subscription);
+    if (entry.payer !== undefined) return;
+    this.#entries.delete(entry.key);
+    this.#suspend(entry);
+    entry.queue?.delete(entry);
+    if (this.#entries.size > 0) return;
+    this.#stopConfirming?.();
+    this.#stopConfirming = undefined;
+    this.#confirmations.needed = 0;
+  }
+
+  /** Stops evaluating `entry` until another subscription to it is confirmed. */
+  #suspend(entry: WatchEntry): void {
+    entry.reads.clear();
+    entry.slot = undefined;
+    this.#polled.delete(entry);
+  }
+
+  #markDue(entry: WatchEntry): void {
+    const owner = entry.isShared ? severalUsers : (entry.payer as Subscription).owner;
+    let queue = this.#due.get(owner);
+    if (queue === undefined) {
+      this.#due.set(owner, (queue = new Set()));
+      this.#owners.push(owner.user, owner);
+    }
+    if (entry.queue !== queue) entry.queue?.delete(entry);
+    entry.queue = queue.add(entry);
+  }
+
+  /** Runs one linearizable barrier at a time. After a failure, the next tick tries again. */
+  async #confirm(): Promise<void> {
+    if (this.#isConfirming || this.#entries.size === 0) return;
+    this.#isConfirming = true;
+    const confirmations = this.#confirmations;
+    confirmations.begun += 1;
+    const startMs = this.#options.clock.nowMs();
+    try {
+      await this.#options.replica.barrier('linearizable', { timeoutMs: barrierTimeoutMs });
+    } catch (error) {
+      this.lastError = asQueryError(error);
+      return;
+    } finally {
+      this.#isConfirming = false;
+    }
+    this.lastError = undefined;
+    this.#confirmedAtMs = startMs;
+    confirmations.succeeded = confirmations.begun;
+    const isExtra = !this.#isConfirmationDue;
+    this.#isConfirmationDue = false;
+    for (const listener of this.confirmationListeners) listener(isExtra);
+    this.#scheduleWork();
+    if (confirmations.needed > confirmations.begun) void this.#confirm();
+  }
+
+  /** Waiting in a barrier also makes a follower execute each slot as soon as it is decided. */
+  #awaitNextSlot(): void {
+    if (this.#isAwaitingSlot || this.#entries.size === 0) return;
+    const { replica } = this.#options;
+    // The barrier counts as a pending read. If it were the only one allowed, it would block every
+    // query and confirmation. Results are then evaluated only after each confirmation.
+    if (replica.limits.pendingReadsMax === 1) return;
+    this.#isAwaitingSlot = true;
+    const level = { atLeast: replica.executedThrough + 1 };
+    const resume = (): void => {
+      this.#isAwaitingSlot = false;
+      this.#scheduleWork();
+    };
+    replica.barrier(level, { timeoutMs: barrierTimeoutMs }).then(resume, (error: unknown) => {
+      // After any other error, wait for the next confirmation. The error would recur at once.
+      if (error instanceof RslError && error.code === 'RSL_SLOT_NOT_REACHED') resume();
+      else this.#isAwaitingSlot = false;
+    });
+  }
+
+  #scheduleWork(): void {
+    if (this.#isWorking || this.#entries.size === 0) return;
+    this.#isWorking = true;
+    this.#options.clock.defer(() => void this.#work());
+  }
+
+  async #work(): Promise<void> {
+    const { changes, replica } = this.#options;
+    const lane = this.#lane;
+    let turn = lane.mustWait ? lane.turn(this) : undefined;
+    do {
+      await turn;
+      try {
+        // This waits while a snapshot loads, and throws if the replica has diverged or stopped.
+        await replica.barrier('local', { timeoutMs: barrierTimeoutMs });
+      } catch {
+        break; // Confirmations fail for the same reason, and the next one to succeed resumes.
+      }
+      const startMs = lane.clock.nowMs();
+      const steps = (this.#steps ??= this.#evaluateAll());
+      const run = (): boolean => {
+        while (!lane.shouldYield(startMs)) if (steps.next().done === true) return true;
+        return false;
+      };
+      // A read set intercepts the global clocks, which takes longer than a small query. Intercept
+      // them once for all evaluations, after a first step has shown that there is work.
+      const isDone =
+        steps.next().done === true || (changes ? runNotingClocks(run, () => {}) : run());
+      if (isDone) this.#steps = undefined;
+      turn = isDone ? undefined : lane.turn(this);
+      lane.charge(startMs, this);
+      this.#awaitNextSlot();
+    } while (turn !== undefined);
+    this.#isWorking = false;
+  }
+
+  /** Users take turns, and so do the connections of a user. Ends once nothing is due. */
+  *#evaluateAll(): Steps {
+    const { clock } = this.#options;
+    for (;;) {
+      yield* this.#markAllDue();
+      const startMs = clock.nowMs();
+      const owner = this.#owners.shift(startMs);
+      if (owner === undefined) return;
+      const queue = this.#due.get(owner) as Set<WatchEntry>;
+      for (const entry of queue) {
+        queue.delete(entry);
+        entry.queue = undefined;
+        const confirmedAtMs = this.#confirmedAtMs;
+        this.#refreshing = entry;
+        yield* this.#refresh(entry);
+        this.#refreshing = undefined;
+        entry.currentAtMs = confirmedAtMs;
+        yield;
+        if (clock.nowMs() - startMs >= turnMs) break;
+      }
+      if (queue.size > 0) this.#owners.push(owner.user, owner);
+      else this.#due.delete(owner);
+    }
+  }
+
+  /** If this yields at all, it leaves an owner in the queue, so that it is called again. */
+  *#markAllDue(): Steps {
+    const { changes, replica } = this.#options;
+    for (const subscription of this.#unconfirmed) {
+      if (subscription.confirmation > this.#confirmations.succeeded) break;
+      this.#unconfirmed.delete(subscription);
+      (subscription.entry.starting ??= new Set()).add(subscription);
+      this.#markDue(subscription.entry);
+      yield;
+    }
+    for (const entry of this.#polled) {
+      if (entry.slot === replica.executedThrough) break;
+      this.#polled.delete(entry);
+      this.#markDue(entry);
+      yield;
+    }
+    if (changes !== undefined) yield* changes.notifyChanged();
+  }
+
+  /** Brings an entry up to date, and notifies its subscribers. */
+  *#refresh(entry: WatchEntry): Steps {
+    const { query, replica } = this.#options;
+    const { reads, result: oldResult, starting = [] } = entry;
+    const slot = replica.executedThrough;
+    entry.starting = undefined;
+    for (const subscription of starting) subscription.isStarted = true;
+    if (this.#isStale(entry)) {
+      let result: Uint8Array;
+      try {
+        result = checkQueryResult(reads.record(() => query(entry.query)));
+      } catch (thrown) {
+        this.#suspend(entry);
+        const error = asQueryError(thrown);
+        return yield* this.#notify(entry.subscriptions, (one) => this.#fail(one, error));
+      }
+      entry.slot = slot;
+      this.#polled.delete(entry);
+      if (reads.isPolled) this.#polled.add(entry);
+      if (!this.#trySetResult(entry, result)) {
+        // The query may reuse its buffer during the next step.
+        const copy = new Uint8Array(result);
+        do yield;
+        while (entry.payer !== undefined && !this.#trySetResult(entry, copy));
+      }
+    }
+    const result = entry.result as SharedResult;
+    const notified = result === oldResult ? starting : entry.subscriptions;
+    yield* this.#notify(notified, ({ subscriber }) => subscriber.onResult(result));
+  }
+
+  /** Ends the payer's subscription if it has no room, so that the next one can try. */
+  #trySetResult(entry: WatchEntry, result: Uint8Array): boolean {
+    try {
+      entry.setResult(result);
+      return true;
+    } catch (error) {
+      this.#fail(entry.payer as Subscription, error);
+      return false;
+    }
+  }
+
+  /** Skips the unconfirmed subscriptions, since the state may be too old for them. */
+  *#notify(subscriptions: Iterable<Subscription>, notify: (one: Subscription) => void): Steps {
+    let count = 0;
+    for (const subscription of Array.from(subscriptions)) {
+      if (subscription.isStarted && subscription.index >= 0) notify(subscription);
+      count += 1;
+      if (count % notificationsPerStep === 0) yield;
+    }
+  }
+
+  #fail(subscription: Subscription, error: unknown): void {
+    this.#cancel(subscription);
+    subscription.subscriber.onError(error);
+  }
+}
