@@ -185,50 +185,30 @@ export const storageMutants: readonly Mutant[] = [
     killer: 'packages/core/test/engine/inbound.test.ts',
   },
   {
-<<<<<<< HEAD
     name: 'S10: lets a program call createGroup at every start',
     file: 'packages/core/src/engine/startup/group-creator.ts',
-=======
-    name: 'S10: lets a program call createGroup at every start',
-    file: 'packages/core/src/engine/group-creator.ts',
->>>>>>> 100e4767d (Use one name for creating a group: createGroup)
     find: 'if (this.#hasRestarted) {',
     replace: 'if (false) {',
     killer: 'packages/core/test/engine/group-creator.test.ts',
   },
   {
-<<<<<<< HEAD
     name: 'S10: creates a group with a quorum instead of all members',
     file: 'packages/core/src/engine/startup/group-creator.ts',
-=======
-    name: 'S10: creates a group with a quorum instead of all members',
-    file: 'packages/core/src/engine/group-creator.ts',
->>>>>>> 100e4767d (Use one name for creating a group: createGroup)
     find: 'if (missing.length === 0) this.#enterConfiguration(membership);',
     replace:
       'if (2 * missing.length < membership.members.length) this.#enterConfiguration(membership);',
     killer: 'packages/core/test/engine/group-creator.test.ts',
   },
   {
-<<<<<<< HEAD
     name: 'S10: accepts two different first memberships',
     file: 'packages/core/src/engine/startup/group-creator.ts',
-=======
-    name: 'S10: accepts two different first memberships',
-    file: 'packages/core/src/engine/group-creator.ts',
->>>>>>> 100e4767d (Use one name for creating a group: createGroup)
     find: 'if (current !== undefined && current.group !== membership.group) {',
     replace: 'if (current === undefined && membership.members.length === 0) {',
     killer: 'packages/core/test/engine/group-creator.test.ts',
   },
   {
-<<<<<<< HEAD
     name: 'S10: accepts a first membership with another initial state',
     file: 'packages/core/src/engine/startup/group-creator.ts',
-=======
-    name: 'S10: accepts a first membership with another initial state',
-    file: 'packages/core/src/engine/group-creator.ts',
->>>>>>> 100e4767d (Use one name for creating a group: createGroup)
     find:
       'if (current === undefined && ' +
       '!sameInitialState(membership.initialState, this.#initialState)) {',

@@ -13,11 +13,7 @@ export interface PastBug {
   readonly edits: readonly SourceEdit[];
 }
 
-<<<<<<< HEAD
 const groupCreator = 'packages/core/src/engine/startup/group-creator.ts';
-=======
-const groupCreator = 'packages/core/src/engine/group-creator.ts';
->>>>>>> 100e4767d (Use one name for creating a group: createGroup)
 const connection = 'packages/peering/src/connection/connection.ts';
 const snapshotStore = 'packages/snapshot/src/store/file-snapshot-store.ts';
 const startNode = 'packages/node/src/startup/start-node.ts';

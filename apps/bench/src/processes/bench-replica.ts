@@ -39,12 +39,7 @@ export interface BenchReplicaStatus {
 export interface BenchReplica {
   readonly id: number;
   readonly clientAddress: string;
-<<<<<<< HEAD
   createGroup(members: readonly PeerAddress[]): Promise<unknown>;
-=======
-  readonly tracer: Tracer;
-  createGroup(members: readonly PeerAddress[]): Promise<unknown>;
->>>>>>> 100e4767d (Use one name for creating a group: createGroup)
   status(): BenchReplicaStatus;
   readonly metrics: Replica['metrics'];
 }
@@ -84,12 +79,7 @@ export async function startBenchReplica(options: BenchReplicaOptions): Promise<B
   return {
     id,
     clientAddress: address,
-<<<<<<< HEAD
     createGroup: (members) => replica.createGroup(members),
-=======
-    tracer,
-    createGroup: (members) => replica.createGroup(members),
->>>>>>> 100e4767d (Use one name for creating a group: createGroup)
     status() {
       const { commandCount, checksum } = machine;
       return { isLeader: replica.status().state === 'leader', commandCount, checksum };

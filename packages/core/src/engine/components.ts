@@ -8,11 +8,7 @@ import { Admission } from './admission/admission.ts';
 import { PeerTable } from './admission/peer-table.ts';
 import { SentRefusals } from './admission/refusals.ts';
 import { Batcher } from './batcher.ts';
-<<<<<<< HEAD
 import { GroupCreator } from './startup/group-creator.ts';
-=======
-import { GroupCreator } from './group-creator.ts';
->>>>>>> 100e4767d (Use one name for creating a group: createGroup)
 import { CatchUpServer } from './catch-up-server.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 import { ExecutionQueue } from './execution/execution-queue.ts';

@@ -25,11 +25,7 @@ import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LayerResponse } from '../ports/layer.ts';
 import type { Endpoint, PeerIdentity, TransportEvents } from '../ports/transport.ts';
-<<<<<<< HEAD
 import type { CreationAction, GroupCreator } from './startup/group-creator.ts';
-=======
-import type { CreationAction, GroupCreator } from './group-creator.ts';
->>>>>>> 100e4767d (Use one name for creating a group: createGroup)
 import { createComponents, type EngineComponents } from './components.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 import type { WriteMonitor } from './health/write-monitor.ts';

@@ -3,17 +3,10 @@ import { expect, test } from 'vitest';
 import type { EngineMessage } from '../../src/codec/engine-codec.ts';
 import { groupIdOf } from '../../src/codec/membership-codec.ts';
 import {
-<<<<<<< HEAD:packages/core/test/engine/group-creator.test.ts
   type CreationAction,
   type CreationMessage,
   GroupCreator,
 } from '../../src/engine/startup/group-creator.ts';
-=======
-  type CreationAction,
-  type CreationMessage,
-  GroupCreator,
-} from '../../src/engine/group-creator.ts';
->>>>>>> 100e4767d (Use one name for creating a group: createGroup):packages/core/test/engine/group-creator.test.ts
 import type { LogRecord } from '../../src/paxos/log-record.ts';
 import type { InitialState, Membership } from '../../src/paxos/membership.ts';
 import { group, member, storeOf } from '../paxos/fixture.ts';
