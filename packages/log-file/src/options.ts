@@ -12,14 +12,13 @@ export interface FileLogOptions {
   /**
    * How appends are written:
    * - `thread`, the default, uses a dedicated writer thread.
-   * - `inline` blocks the calling thread until the data is on disk.
    * - `none` writes on the calling thread, but syncs only on close.
    *
    * With `none`, data survives a process crash, but a machine crash can lose acknowledged writes:
    * the log then fails to open with `RSL_LOG_UNSYNCED`. If a majority of the machines crash
    * together, acknowledged commands are lost.
    */
-  readonly sync?: 'thread' | 'inline' | 'none';
+  readonly sync?: 'thread' | 'none';
   /**
    * Bypasses the page cache with `O_DIRECT`; appends are still synced. This avoids stalls under
    * page cache pressure, but large writes may be slower, and reads go to disk. If direct I/O is
@@ -80,10 +79,8 @@ const ranges = {
 } as const;
 
 function checkNonNumericOptions(options: ResolvedOptions): void {
-  if (!['thread', 'inline', 'none'].includes(options.sync)) {
-    const expected = 'thread, inline or none';
-    throw new InvalidOptionError('sync', `expected ${expected}, got ${String(options.sync)}`);
-  }
+  if (!['thread', 'none'].includes(options.sync))
+    throw new InvalidOptionError('sync', `expected thread or none, got ${String(options.sync)}`);
   for (const name of ['direct', 'moved'] as const) {
     if (typeof options[name] === 'boolean') continue;
     throw new InvalidOptionError(name, `expected a boolean, got ${String(options[name])}`);

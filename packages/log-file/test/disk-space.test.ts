@@ -16,6 +16,7 @@ import {
   range,
   formatRecords,
   smallOptions,
+  writers,
   createTempDirectory,
   createManualTimers,
   vote,
@@ -334,10 +335,10 @@ describe('bytesFree', () => {
 });
 
 describe('a small file system', () => {
-  for (const sync of ['inline', 'thread'] as const) {
-    test(`fills up, and accepts appends again once space is freed: ${sync}`, async ({ skip }) => {
+  for (const writer of ['inline', 'thread'] as const) {
+    test(`fills up, and accepts appends again once space is freed: ${writer}`, async ({ skip }) => {
       const mountPoint = mountTmpfs('size=600k') ?? skip(mountSkipReason);
-      const largeOptions = { ...options, sync, segmentBytes: 128 * KiB };
+      const largeOptions = { ...options, ...writers[writer], segmentBytes: 128 * KiB };
       const { log } = await openAndRecover(mountPoint, largeOptions);
       const slot = await fill(log, 1);
       expect(slot).toBeGreaterThan(20);
@@ -362,7 +363,7 @@ describe('a small file system', () => {
     const mountPoint = mountTmpfs('size=16m') ?? skip(mountSkipReason);
     const context = { ...contextWithClock(() => 0) };
     context.limits = { ...context.limits, logReserveBytes: 64 * KiB };
-    const log = await openFileLog(mountPoint, { sync: 'inline' }, undefined, context);
+    const log = await openFileLog(mountPoint, {}, undefined, context);
     // A spare can count as used while it is being preallocated, so wait for the only one.
     await eventually(() => log.info().bytesUsed === 2 * MiB);
     const volume = String(fs.statSync(mountPoint).dev);
@@ -377,7 +378,7 @@ describe('a small file system', () => {
 
   test('deletes spares to make room for a large append', async ({ skip }) => {
     const mountPoint = mountTmpfs('size=16m') ?? skip(mountSkipReason);
-    const { log } = await openAndRecover(mountPoint, { sync: 'inline' });
+    const { log } = await openAndRecover(mountPoint, {});
     log.leaveSpaceForSnapshots(String(fs.statSync(mountPoint).dev), 2 * MiB);
     // This append is larger than a segment, and fits only if spares are deleted.
     await eventually(() => log.info().bytesUsed >= 12 * MiB);
@@ -405,7 +406,7 @@ describe('a small file system', () => {
     const mountPoint = mountTmpfs('size=16m') ?? skip(mountSkipReason);
     const context = { ...contextWithClock(() => 0) };
     context.limits = { ...context.limits, logReserveBytes: 64 * KiB };
-    const log = await openFileLog(mountPoint, { sync: 'inline' }, undefined, context);
+    const log = await openFileLog(mountPoint, {}, undefined, context);
     await eventually(() => log.info().bytesUsed === 2 * MiB);
     const volume = String(fs.statSync(mountPoint).dev);
     log.leaveSpaceForSnapshots(volume, 12 * MiB);
@@ -422,7 +423,7 @@ describe('a small file system', () => {
     const open = (logReserveBytes: number) => {
       const context = contextWithClock(() => nowMs);
       const limits = { ...context.limits, logReserveBytes };
-      return openFileLog(mountPoint, { sync: 'inline' }, undefined, { ...context, limits });
+      return openFileLog(mountPoint, {}, undefined, { ...context, limits });
     };
     const first = await open(64 * KiB);
     await eventually(() => first.info().bytesUsed === 2 * MiB);

@@ -38,15 +38,21 @@ export const KiB = 1024;
 export const MiB = 1024 * KiB;
 
 export const smallOptions: FileLogOptions = withInternalOptions({
-  sync: 'inline',
   segmentBytes: 64 * KiB,
   writeBytesMax: 64 * KiB,
 });
 
+/** A thread is slow to start, so a log writes on the calling thread unless it sets `sync`. */
+export const filesFor = ({ sync }: FileLogOptions): FileSystem | undefined =>
+  sync === undefined ? createFileSystem('durable') : undefined;
+
+/** The options with which `openFileLog` uses each kind of writer. */
+export const writers = { inline: {}, thread: { sync: 'thread' } } as const;
+
 export function openFileLog(
   directory: string,
   options: Partial<ResolvedOptions> = smallOptions,
-  files?: FileSystem,
+  files = filesFor(options),
   context: OpenContext = createContext(),
   writer?: Writer,
 ): Promise<FileLogStore> {

@@ -1,8 +1,7 @@
 /** Runs only the lease cases of the conformance suite, as a quick check for lease mutants. */
 import { logStoreCases } from '@rsl/testing';
 import { expect, test } from 'vitest';
-import { fileLog } from '../src/index.ts';
-import { createContext, smallOptions, createTempDirectory } from './fixture.ts';
+import { createTempDirectory, openFileLog } from './fixture.ts';
 
 const cases = logStoreCases.filter(({ name }) => name.includes('lease'));
 
@@ -13,6 +12,6 @@ test('the conformance suite has lease cases', () => {
 for (const { name, run } of cases) {
   test(name, () => {
     const directory = createTempDirectory();
-    return run(() => fileLog(directory, smallOptions).open(createContext()));
+    return run(() => openFileLog(directory));
   });
 }

@@ -8,7 +8,7 @@ import { endMarkerFiles, readEndMarkers } from '../src/format/end-marker.ts';
 import { inspectLog, openSurvivorLog } from '../src/inspect/index.ts';
 import { CrashFileSystem } from './crash-file-system.ts';
 import { append, createManualTimers, createTempDirectory, eventually, KiB } from './fixture.ts';
-import { openAndRecover, openFileLog, range, smallOptions, vote } from './fixture.ts';
+import { openAndRecover, openFileLog, range, smallOptions, writers, vote } from './fixture.ts';
 import { createSharedLog, openGroup } from './shared/fixture.ts';
 
 const ballot = { configuration: 1, round: 3, proposer: 2 };
@@ -195,10 +195,11 @@ test('inspection reports a lost tail, and disaster recovery uses the rest of the
 });
 
 describe('the end marker', () => {
-  test.each(['inline', 'thread'] as const)('catches up when a log is idle (%s)', async (sync) => {
+  test.each(['inline', 'thread'] as const)('catches up when a log is idle (%s)', async (kind) => {
     const directory = createTempDirectory();
     const { context, fireTimers, ticks } = createManualTimers();
-    const log = await openFileLog(directory, { ...smallOptions, sync }, undefined, context);
+    const options = { ...smallOptions, ...writers[kind] };
+    const log = await openFileLog(directory, options, undefined, context);
     await append(log, [vote(1, 3)]);
     const positions = () => readEndMarkers(directory).map((marker) => marker?.position);
     expect(positions()).toEqual([0, 0]);

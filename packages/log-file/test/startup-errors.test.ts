@@ -58,7 +58,7 @@ test('a new log syncs the directories above it, even if they already exist', asy
   const directory = path.join(parent, 'data', 'log');
   fs.mkdirSync(directory, { recursive: true }); // As a start that was killed leaves it.
   const open = vi.spyOn(fs, 'openSync');
-  await (await openFileLog(directory, { sync: 'inline' })).close();
+  await (await openFileLog(directory, {})).close();
   const opened = open.mock.calls.map(([file]) => file);
   expect(opened).toEqual(expect.arrayContaining([parent, path.join(parent, 'data')]));
 });

@@ -12,17 +12,17 @@ const program = fileURLToPath(new URL('./flushing-process.ts', import.meta.url))
 const preload = new URL('./record-flushes.mjs', import.meta.url).href;
 
 test.each([
-  ['darwin', 'node', 'thread', 'file, F_FULLFSYNC, writer thread'],
-  ['win32', 'node', 'thread', 'file, FlushFileBuffers, writer thread'],
-  ['darwin', 'host', 'thread', 'shared file, F_FULLFSYNC, writer thread'],
-  ['freebsd', 'node', 'inline', 'file, fdatasync, calling thread'],
-])('on %s, a %s with sync: %s flushes before each acknowledgement', async (...parameters) => {
-  const [platform, kind, sync, mode] = parameters;
+  ['darwin', 'node', 'file, F_FULLFSYNC, writer thread'],
+  ['win32', 'node', 'file, FlushFileBuffers, writer thread'],
+  ['darwin', 'host', 'shared file, F_FULLFSYNC, writer thread'],
+  ['freebsd', 'node', 'file, fdatasync, writer thread'],
+])('on %s, a %s flushes before each acknowledgement', async (...parameters) => {
+  const [platform, kind, mode] = parameters;
   const folder = mkdtempSync(join(tmpdir(), 'rsl-flushes-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   // Under the name win32, Node takes the temporary directory from TEMP.
   const env = { ...process.env, PLATFORM: platform, TEMP: tmpdir(), TRACE: join(folder, 'trace') };
-  const args = [program, kind, sync, join(folder, 'data'), String(await freePort())];
+  const args = [program, kind, join(folder, 'data'), String(await freePort())];
   const flags = [...process.execArgv, '--import', preload];
   const { stdout } = await promisify(execFile)(process.execPath, [...flags, ...args], { env });
 

@@ -1,17 +1,17 @@
 /**
  * Executes commands in a group of one, and adds each acknowledgement to the file TRACE. Prints the
- * log's mode. Usage: `flushing-process.ts node|host thread|inline DIRECTORY PORT`.
+ * log's mode. Usage: `flushing-process.ts node|host DIRECTORY PORT`.
  */
 import { appendFileSync } from 'node:fs';
 import { defineMachine, startHost, startNode } from '../src/index.ts';
 
-const [kind, sync, dataDir, port] = process.argv.slice(2) as [string, 'thread', string, string];
+const [kind, dataDir, port] = process.argv.slice(2) as [string, string, string];
 const machine = defineMachine({
   state: () => ({}),
   commands: { note: (_state, _text: string) => {} },
 });
 // The commands fill several segments.
-const log = { sync, segmentBytes: 64 * 1024 };
+const log = { segmentBytes: 64 * 1024 };
 const options = { id: 1, members: { 1: `127.0.0.1:${port}` }, dataDir, log };
 const host = kind === 'host' ? await startHost(options) : undefined;
 const node = await (host?.startNode({ group: 'a', machine }) ?? startNode({ ...options, machine }));

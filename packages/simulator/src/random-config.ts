@@ -97,7 +97,6 @@ export function randomStorageOptions(
     bytesPerSecondMax: random.pick([0, 0, 64 * KiB]),
   });
   const log = {
-    sync: random.pick(['thread', 'thread', 'thread', 'inline'] as const),
     direct: random.chance(10),
     segmentBytes: random.pick([64, 64, 256, 256, 2_048]) * KiB,
   };

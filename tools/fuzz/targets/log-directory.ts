@@ -94,7 +94,7 @@ function writeDirectory(directory: string, parts: Buffer[], isCutShort: boolean)
 
 function open(directory: string, flagBits: number): Promise<LogStore> {
   const sizes = { segmentBytes, writeBytesMax: segmentBytes };
-  const options = resolveOptions(directory, withInternalOptions({ sync: 'inline', ...sizes }));
+  const options = resolveOptions(directory, withInternalOptions(sizes));
   const findSnapshotSlot = async () => (flagBits & flags.hasSnapshot ? 2 : 0);
   const context = logs.createContext({ random: logs.seededRandom(1), findSnapshotSlot });
   const overrides = { files: createFileSystem('none') };

@@ -73,10 +73,7 @@ async function appendRecords(
   await log.close();
 }
 
-const smallSegments = {
-  sync: 'inline',
-  segmentBytes: 64 * 1024,
-} as const;
+const smallSegments = { segmentBytes: 64 * 1024 };
 const texts = ['one', 'two\n', 'three'];
 const values = texts.map((text) => Buffer.from(text));
 

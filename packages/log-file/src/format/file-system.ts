@@ -65,10 +65,8 @@ export function createFileSystem(durability: Durability): FileSystem {
 }
 
 /** Describes how a log writes, for its status: for example `O_DSYNC, writer thread`. */
-export const describeSync = (sync: 'thread' | 'inline' | 'none'): string =>
-  sync === 'none'
-    ? 'not synced'
-    : `${flushMethod()}, ${sync === 'thread' ? 'writer' : 'calling'} thread`;
+export const describeSync = (sync: 'thread' | 'none'): string =>
+  sync === 'none' ? 'not synced' : `${flushMethod()}, writer thread`;
 
 /** Writes all of `bytes`, continuing after a short write. */
 export function writeFully(fd: number, bytes: Uint8Array, position: number): void {

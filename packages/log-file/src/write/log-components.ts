@@ -39,10 +39,7 @@ import { prepareUnsyncedFlag, syncAndClearUnsyncedFlag } from './unsynced-flag.t
 import { InlineWriter, ThreadWriter, type IoProgress, type Writer } from './writer.ts';
 
 export interface TestOverrides {
-  /**
-   * Replaces the file system. Requires `sync: 'inline'`, because the writer thread cannot use this
-   * object.
-   */
+  /** Replaces the file system. No other thread can use it, so the calling thread then writes. */
   readonly files?: FileSystem | undefined;
   /** Defaults to the writer that the `sync` option selects. */
   readonly writer?: Writer | undefined;
@@ -53,6 +50,7 @@ interface LockedDirectory extends TestOverrides {
   readonly options: ResolvedOptions;
   readonly files: FileSystem;
   readonly lock: DirectoryLock;
+  readonly usesThread: boolean;
 }
 
 export interface LogSetup<S extends SegmentCatalog> extends LockedDirectory {
@@ -103,8 +101,9 @@ export async function lockAndOpen<T>(
   const lock = await lockDirectory(directory).catch((error: unknown) => {
     throw toStorageError(directory, error);
   });
+  const usesThread = options.sync === 'thread' && overrides.files === undefined;
   try {
-    return await open({ directory, options, files, lock, writer: overrides.writer });
+    return await open({ directory, options, files, lock, usesThread, writer: overrides.writer });
   } catch (error) {
     await lock.release();
     throw toStorageError(directory, error);
@@ -246,9 +245,9 @@ function resolveCopyStatus(
 const createWriter = <S extends SegmentCatalog>({
   context,
   files,
-  options,
+  usesThread,
 }: LogSetup<S>): Writer =>
-  options.sync === 'thread'
+  usesThread
     ? new ThreadWriter('durable')
     : new InlineWriter(files, (run) => context.clock.defer(run));
 
@@ -270,7 +269,6 @@ function createComponents<S extends SegmentCatalog>(
     onPolled: () => appender.retryBackgroundWork(),
     onFileMissing: (cause) => appender.fail(fileMissingError(appender.activeFile.file, cause)),
   });
-  const usesThread = options.sync === 'thread';
   const descriptorWaiter = new DescriptorWaiter(directory, clock, logger);
   const writer = descriptorWaiter.wrap(setup.writer);
   const isDirect = usesDirectIo(setup, state.current.file);
@@ -290,7 +288,7 @@ function createComponents<S extends SegmentCatalog>(
   const pool: SegmentPool = new SegmentPool(poolOptions, writer);
   const onFailed = (error: RslError) => appender.fail(error);
   const endMarker = new EndMarkerWriter(
-    { directory, catalog: state, files, clock, logger, isAsync: usesThread, onFailed },
+    { directory, catalog: state, files, clock, logger, isAsync: setup.usesThread, onFailed },
     markers,
   );
   const onProgress = (hasRotated: boolean) => {

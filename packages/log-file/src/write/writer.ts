@@ -30,6 +30,7 @@ export interface Writer {
   close(): Promise<void>;
 }
 
+/** Writes on the calling thread. For `sync: 'none'`, whose writes do not wait for the disk. */
 export class InlineWriter implements Writer {
   readonly #files: FileSystem;
   readonly #defer: (run: () => void) => void;

@@ -1,13 +1,12 @@
 /** Runs the LogStore conformance suite with writes on the calling thread. */
 import { failingLogStoreCases, fullDiskLogCases, logStoreCases } from '@rsl/testing';
 import { describe, test } from 'vitest';
-import { fileLog } from '../../src/index.ts';
 import type { FileLogOptions } from '../../src/options.ts';
-import { createContext, KiB, openFileLog, smallOptions, createTempDirectory } from '../fixture.ts';
+import { KiB, openFileLog, smallOptions, createTempDirectory } from '../fixture.ts';
 import { createFileSystem } from '../../src/format/file-system.ts';
 
 const variants: Record<string, FileLogOptions> = {
-  'inline writes': { sync: 'inline', segmentBytes: 4096 * KiB },
+  'inline writes': { segmentBytes: 4096 * KiB },
   'inline writes, small segments': smallOptions,
   'unsynced writes': { sync: 'none', segmentBytes: 1024 * KiB },
 };
@@ -17,7 +16,7 @@ for (const [variant, options] of Object.entries(variants)) {
     for (const { name, run } of logStoreCases) {
       test(name, () => {
         const directory = createTempDirectory();
-        return run(() => fileLog(directory, options).open(createContext()));
+        return run(() => openFileLog(directory, options));
       });
     }
   });

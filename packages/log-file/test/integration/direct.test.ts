@@ -16,9 +16,11 @@ import {
   KiB,
   MiB,
   openAndRecover,
+  openFileLog,
   range,
   formatRecords,
   vote,
+  writers,
 } from '../fixture.ts';
 import { openGroup, createSharedLog } from '../shared/fixture.ts';
 
@@ -66,24 +68,25 @@ function readSegmentFlags(directory: string): { isDirect: boolean; isSynced: boo
   return { isDirect: has(directFlag()), isSynced: has(fs.constants.O_DSYNC) };
 }
 
-describe.each(['thread', 'inline'] as const)('direct I/O with sync: %s', (sync) => {
+describe.each(['thread', 'inline'] as const)('direct I/O with the %s writer', (kind) => {
+  const writer = writers[kind];
   beforeEach(needsDirectWrites);
 
   // Starting a thread for each case is slow, and the thread writes from the same buffers.
-  for (const { name, run } of sync === 'inline' ? logStoreCases : []) {
+  for (const { name, run } of kind === 'inline' ? logStoreCases : []) {
     test(name, () => {
       const directory = createDirectoryOnDisk();
-      return run(() => fileLog(directory, { ...direct, sync }).open(createContext()));
+      return run(() => openFileLog(directory, direct));
     });
   }
 
   test('stores values larger than a write and larger than a segment', async () => {
     const directory = createDirectoryOnDisk();
-    const { log } = await openAndRecover(directory, { ...direct, sync });
+    const { log } = await openAndRecover(directory, { ...direct, ...writer });
     const votes = [vote(1, 1, 100 * KiB + 1), vote(2, 1, MiB + 1), vote(3)];
     for (const record of votes) await append(log, [record]);
     await log.close();
-    const reopened = await openAndRecover(directory, { ...direct, sync: 'inline' });
+    const reopened = await openAndRecover(directory, direct);
     expect(formatRecords(reopened.records)).toEqual(formatRecords(votes));
     await reopened.log.close();
   });
@@ -93,7 +96,7 @@ describe.each(['thread', 'inline'] as const)('direct I/O with sync: %s', (sync) 
     'opens every segment with O_DSYNC (S1); direct: %s',
     async (isDirect) => {
       const directory = createDirectoryOnDisk();
-      const { log } = await openAndRecover(directory, { ...direct, sync, direct: isDirect });
+      const { log } = await openAndRecover(directory, { ...direct, ...writer, direct: isDirect });
       for (const slot of range(1, 4)) {
         expect(readSegmentFlags(directory)).toEqual({ isDirect, isSynced: true });
         await append(log, [vote(slot, 1, 200 * KiB)]);
@@ -104,7 +107,11 @@ describe.each(['thread', 'inline'] as const)('direct I/O with sync: %s', (sync) 
 
   test('reads new writes even after read-ahead has cached their blocks', async () => {
     const directory = createDirectoryOnDisk();
-    const { log } = await openAndRecover(directory, { ...direct, sync, segmentBytes: 2 * MiB });
+    const { log } = await openAndRecover(directory, {
+      ...direct,
+      ...writer,
+      segmentBytes: 2 * MiB,
+    });
     const votes = range(1, 300).map((slot) => vote(slot, 1, 100 + 53 * slot));
     await append(log, votes.slice(0, 1));
     for (let slot = 1; slot < votes.length; slot += 1) {
@@ -113,7 +120,7 @@ describe.each(['thread', 'inline'] as const)('direct I/O with sync: %s', (sync) 
       expect(read.map((stored) => stored.value.bytes.length)).toEqual([100 + 53 * slot]);
     }
     await log.close();
-    const reopened = await openAndRecover(directory, { ...direct, sync: 'inline', direct: false });
+    const reopened = await openAndRecover(directory, { ...direct, direct: false });
     expect(formatRecords(reopened.records)).toEqual(formatRecords(votes));
     await reopened.log.close();
   });
@@ -124,10 +131,7 @@ describe('direct I/O in a shared log', () => {
 
   for (const { name, run } of logStoreCases) {
     test(name, () => {
-      const shared = createSharedLog(
-        createDirectoryOnDisk(),
-        withInternalOptions({ ...direct, sync: 'inline' }),
-      );
+      const shared = createSharedLog(createDirectoryOnDisk(), direct);
       return run(() => openGroup(shared, 'test'));
     });
   }
@@ -137,8 +141,7 @@ test('preallocates segments with direct I/O', async (context) => {
   needsDirectWrites(context);
   const real = createFileSystem('durable');
   const open = vi.fn<FileSystem['open']>(real.open);
-  const options = { ...direct, sync: 'inline' } as const;
-  const { log } = await openAndRecover(createDirectoryOnDisk(), options, { ...real, open });
+  const { log } = await openAndRecover(createDirectoryOnDisk(), direct, { ...real, open });
   open.mockClear();
   for (const slot of range(1, 3)) await append(log, [vote(slot, 1, 200 * KiB)]);
   const created = open.mock.calls.filter(([, mode]) => mode === 'create');

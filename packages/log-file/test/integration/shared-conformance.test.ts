@@ -14,7 +14,7 @@ import {
 
 const variants: Record<string, FileLogOptions> = {
   'writer thread': { sync: 'thread', segmentBytes: 4 * MiB },
-  'inline writes': { sync: 'inline', segmentBytes: MiB },
+  'inline writes': { segmentBytes: MiB },
   'inline writes, small segments': { ...smallOptions, segmentBytes: 256 * KiB },
 };
 

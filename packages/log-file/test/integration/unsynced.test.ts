@@ -61,7 +61,7 @@ describe('an unsynced log', () => {
     expect(await inspectLog(directory)).toMatchObject({ mayHaveLostWrites: false });
     simulateReboot(directory);
     expect(await inspectLog(directory)).toMatchObject({ mayHaveLostWrites: true, damage: [] });
-    for (const sync of ['none', 'inline', 'thread'] as const) {
+    for (const sync of ['none', 'thread'] as const) {
       const opening = openFileLog(directory, { ...smallOptions, sync });
       await expect(opening).rejects.toMatchObject({ code: 'RSL_LOG_UNSYNCED' });
     }

@@ -1,6 +1,5 @@
 /** Helpers that open shared logs and generate background traffic from other replica groups. */
 import type { LogRecord, LogStore, OpenContext } from '@rsl/core/protocol';
-import type { FileSystem } from '../../src/format/file-system.ts';
 import type { FileLogOptions } from '../../src/options.ts';
 import {
   resolveSharedOptions,
@@ -10,6 +9,7 @@ import {
 import {
   createContext,
   decidedRecord,
+  filesFor,
   KiB,
   recoverRecords,
   smallOptions,
@@ -19,7 +19,7 @@ import {
 export const createSharedLog = (
   directory: string,
   options: FileLogOptions = smallOptions,
-  files?: FileSystem,
+  files = filesFor(options),
 ): SharedFileLog =>
   createSharedFileLog(directory, resolveSharedOptions(directory, options), { files });
 

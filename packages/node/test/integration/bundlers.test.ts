@@ -41,7 +41,7 @@ async function runBundled(format: 'cjs' | 'esm', code: string, name = 'main'): P
 describe.each(['cjs', 'esm'] as const)('in a bundle of format %s', (format) => {
   test('a client calls a node that uses no worker thread', async () => {
     const code = `
-      const log = fileLog('log', { sync: 'inline' });
+      const log = fileLog('log', { sync: 'none' });
       const node = await startNode({ ...options, log, isolation: 'inline' });
       await node.createGroup();
       const client = connect({ addresses: [address] });

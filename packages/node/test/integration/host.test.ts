@@ -114,7 +114,7 @@ test('a node that fails stops alone, even without a listener', async () => {
 
 test('a failure of the shared log closes the host with an error', async () => {
   const hosts = await TestHosts.start(1, async () => ({
-    log: { segmentBytes: 256 * 1024, sync: 'inline' },
+    log: { segmentBytes: 256 * 1024 },
   }));
   const node = await hosts.createGroup('bank', 5n);
   const failure = new Promise((resolve) => hosts.host(1).once('error', resolve));

@@ -16,14 +16,6 @@ const linkBytesPerMsMin = 64;
 const pollMs = 250;
 /** More than one packet, so that a link which loses large packets cannot carry the command. */
 const commandBytes = 2_000;
-/**
- * With `sync: 'inline'`, writes block the node's thread, often several in a row. With slower
- * writes, each new leader can block for longer than the election timeout, and then steps down.
- */
-const inlineWriteMsMax = 100;
-
-const writesInline = ({ limits, options }: SimProcess): boolean =>
-  options.node.log?.(limits).sync === 'inline';
 /** The chance that a kind takes part in the phase, for each intensity. */
 const percentByLevel = [0, 40, 70, 100] as const;
 
@@ -54,8 +46,7 @@ export class GrayFailures {
     if (faultProfile.wipe > 0 && random.chance(30)) faults.dataLoss.wipe(victim());
     for (const kind of chosen) this.#inject(kind, victim);
     const asked = random.chance(50) ? victim() : undefined;
-    const mayAsk = asked !== undefined && !this.#isFrozen(asked);
-    const stoppable = await (mayAsk ? this.#ask(asked) : this.#watchStatuses());
+    const stoppable = await (asked ? this.#ask(asked) : this.#watchStatuses());
     if (stoppable !== undefined) {
       // With slow writes and tiny batches, the clients alone can make every command time out.
       for (const client of clients) client.isPaused = true;
@@ -68,11 +59,6 @@ export class GrayFailures {
     if (stoppable !== undefined) stoppable.isDisabled = false;
     for (const client of clients) Object.assign(client, { isPaused: false, loadDivisor: 1 });
     return true;
-  }
-
-  /** With `sync: 'inline'`, a hung disk blocks the node's own thread, so it answers nothing. */
-  #isFrozen(process: SimProcess): boolean {
-    return this.#hung.has(process) && writesInline(process);
   }
 
   #inject(kind: FaultKind, pickVictim: () => SimProcess): void {
@@ -98,10 +84,7 @@ export class GrayFailures {
     } else if (kind === 'slowWrites') {
       const writeMs = 100 + random.nextInt(random.pick([500, 2_900]));
       this.#voteMs += writeMs;
-      for (const process of affected) {
-        const writeMsMax = writesInline(process) ? inlineWriteMsMax : Infinity;
-        faults.disk.setWriteMs(process, Math.min(writeMs, writeMsMax));
-      }
+      for (const process of affected) faults.disk.setWriteMs(process, writeMs);
     } else if (kind === 'hungDisk') {
       for (const process of random.chance(80) ? [victim] : [victim, pickVictim()]) {
         this.#hung.add(process);
@@ -198,9 +181,7 @@ export class GrayFailures {
   async #checkHungNodesExit(): Promise<void> {
     const { environment } = this.#group;
     const { diskStallMsMax, probeIntervalMs } = environment.plan.timings;
-    const replicas = [...this.#hung]
-      .filter((process) => !this.#isFrozen(process))
-      .flatMap(({ replica }) => replica ?? []);
+    const replicas = [...this.#hung].flatMap(({ replica }) => replica ?? []);
     if (replicas.length === 0) return;
     for (const process of this.#hung)
       void process.call((n) => n.replica.checkHealth()).catch(rethrowUnlessRslError);

@@ -12,7 +12,7 @@ const patiently = { timeoutMs: 60_000 };
 const freeAddress = async (): Promise<string> => `127.0.0.1:${await getPort()}`;
 const fileOf = (dataDir: string): string => join(dataDir, 'state.sqlite');
 /** Starts no thread, which would take long to load the sources. */
-const log = { sync: 'inline' } as const;
+const log = { sync: 'none' } as const;
 const marker = 'a row to damage';
 const setUp = ['CREATE TABLE t (a)', `INSERT INTO t VALUES ('${marker}')`];
 
