@@ -1,18 +1,16 @@
 /** Surplus, stalled and flooding clients cost bounded memory, descriptors and time. */
 import { once } from 'node:events';
 import { connect, Socket } from 'node:net';
-import { type Replica, RslError, silentLogger } from '@rsl/core';
+import { RslError, silentLogger } from '@rsl/core';
 import { MemoryBudget, WorkShare } from '@rsl/client/internal';
 import { descriptorBudget } from '@rsl/transport-tcp';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { defaultClientLimits } from '../src/client-limits.ts';
 import { OutputBuffer } from '../src/connection/output-buffer.ts';
-import { Waiters } from '../src/blocking/waiters.ts';
 import { Pipeline } from '../src/connection/pipeline.ts';
 import { RetryQueue } from '../src/connection/retry-queue.ts';
-import { TimeRefresher } from '../src/connection/time-refresher.ts';
-import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { Slab } from '../src/resp/slab.ts';
+import type { ServerContext } from '../src/server-commands/command-types.ts';
 import { encodeRequest } from './redis-client.ts';
 import { respError } from './resp-reader.ts';
 import { ServerUnderTest, type TestLimits } from './server-under-test.ts';
@@ -207,17 +205,9 @@ test('clients that do not read take no share of the pending commands', () => {
   const share = new WorkShare();
   const output = { isFull: true } as OutputBuffer;
   const callbacks = { onProgress() {}, onRepliesLost() {}, checkMemory() {}, user: () => '' };
-  const [replica, machine] = [{} as Replica, new KeyValueMachine(Infinity)];
-  const timeRefresher = new TimeRefresher(replica, 1);
-  const waiters = new Waiters(replica, machine, 1, share.background);
-  const server = { limits: defaultClientLimits, machine, replica, timeRefresher, waiters };
-  const pipeline = new Pipeline(
-    { ...server, workShare: share },
-    output,
-    new RetryQueue(),
-    callbacks,
-  );
-  pipeline.enqueueSlotQuery(2);
+  const server = { limits: defaultClientLimits, workShare: share } as ServerContext;
+  const pipeline = new Pipeline(server, output, new RetryQueue(), callbacks);
+  pipeline.enqueueSlotQuery();
   expect(share.busyCount).toBe(1);
   pipeline.advance();
   expect(share.busyCount).toBe(0);

@@ -91,13 +91,12 @@ export type CommandRun =
       readonly command: BlockingCall;
     }
   /** RSL.SLOT, which returns the last executed slot. */
-  | { readonly kind: 'slot'; readonly receivedAtMs: number; readonly respVersion: RespVersion }
+  | { readonly kind: 'slot'; readonly receivedAtMs: number }
   | {
       readonly kind: 'watch';
       readonly receivedAtMs: number;
       readonly keys: readonly string[];
       readonly watches: WatchedKeys;
-      readonly respVersion: RespVersion;
       readonly bytes: number;
     }
   /** An EXEC with watched keys or `complete`. `transaction` holds the commands since MULTI. */
@@ -147,6 +146,16 @@ export function hasRoomFor(
   if (bundle.commandCount + 1 + length / 2 > bundleLimits.commandsMax) return false;
   return bundle.length + length <= Math.min(bundleBytesMax, (pendingBytesMax * fraction) / 2);
 }
+
+/**
+ * Returns true if a command that needs the application version `needed` may join `bundle`.
+ *
+ * Suppose that `groupVersion` is 2. Commands of versions 1 and 2 can share a bundle. A command of
+ * version 3 is proposed too, in case the group has just upgraded. But it shares a bundle only with
+ * other commands of version 3, because a group at version 2 refuses that whole bundle.
+ */
+export const isVersionCompatible = (bundle: BundleWriter, needed: number, groupVersion: number) =>
+  Math.max(groupVersion, needed) === Math.max(groupVersion, bundle.applicationVersion);
 
 export function createWriteRun(bundle: BundleWriter, receivedAtMs: number): WriteRun {
   return { kind: 'write', receivedAtMs, bundle, progress: new WriteProgress(bundle) };

@@ -46,6 +46,15 @@ const serverFullMessage = 'ERR max number of clients reached';
 /** Reading the clock takes a good part of the time to parse a short command. */
 const commandsPerClockCheck = 8;
 
+/** While `ending`, the connection accepts no more commands, and closes after the last reply. */
+type Lifecycle = 'open' | 'ending' | 'closed';
+
+/**
+ * Whether commands are being parsed, or what parsing waits for. The outcome of a password check or
+ * of a change of subscriptions determines which commands the client may send next.
+ */
+type InputState = 'ready' | 'parsing' | 'awaiting-turn' | 'logging-in' | 'changing-subscriptions';
+
 export class Connection implements ClientContext {
   readonly id: number;
   readonly address: string;
@@ -71,20 +80,10 @@ export class Connection implements ClientContext {
   readonly #sentScripts: SentScripts;
   /** Set if the server has no room for the connection, which may then run only a few commands. */
   #surplusError: string | undefined;
-  #isWaitingForTurn = false;
-  #isCheckingPassword = false;
-  /**
-   * True while a subscribe or unsubscribe command runs. Parsing pauses meanwhile, because the
-   * outcome determines which commands the client may send next.
-   */
-  #isChangingSubscriptions = false;
   /** What a guest has sent so far. Undefined unless the client is a guest. */
   #guestUsage: { bytes: number; commands: number } | undefined;
-  #isPumping = false;
-  #inputHasEnded = false;
-  /** No more commands are accepted. The connection closes after the last reply. */
-  #isEnding = false;
-  #isClosed = false;
+  #lifecycle: Lifecycle = 'open';
+  #input: InputState = 'ready';
   readonly #memory: ClientMemory;
   #lingerTimer: NodeJS.Timeout | undefined;
   /** The client's progress in reading or sending, as of the previous `closeIfStalled` call. */
@@ -139,23 +138,21 @@ export class Connection implements ClientContext {
     this.#sentScripts = new SentScripts(server.machine, this.#memory, shared.scriptSources, this);
     this.#transaction = new Transaction(server.limits, this.#memory, this.#sentScripts);
     socket.on('data', (chunk) => {
-      if (this.#isEnding) return;
+      if (this.#lifecycle !== 'open') return;
       if (this.#guestUsage !== undefined) this.#guestUsage.bytes += chunk.length;
       this.#parser.push(chunk);
       this.#pump();
     });
-    socket.on('end', () => {
-      this.#inputHasEnded = true;
-      this.#pump();
-    });
+    socket.on('end', () => this.#pump());
   }
 
-  get #hasCapacity(): boolean {
-    if (this.#isChangingSubscriptions || this.#isWaitingForTurn) return false;
+  get #canParse(): boolean {
+    if (this.#lifecycle !== 'open') return false;
+    if (this.#input !== 'ready' && this.#input !== 'parsing') return false;
     // A connection that uses more than its share of memory must finish its current work first.
     const hasWork = this.#pipeline.isRunning || this.#output.isWaitingForDrain;
     if (hasWork && this.#memory.account.isOverShare()) return false;
-    return this.#pipeline.hasCapacity && !this.#output.isFull && !this.#isCheckingPassword;
+    return this.#pipeline.hasCapacity && !this.#output.isFull;
   }
 
   get principal(): Principal {
@@ -194,7 +191,7 @@ export class Connection implements ClientContext {
   }
 
   dropSubscriber(reason: string): void {
-    if (this.#isClosed) return;
+    if (this.#lifecycle === 'closed') return;
     this.server.refusals.add('subscriber-dropped', { remote: this.address, reason });
     this.#destroy();
   }
@@ -214,13 +211,17 @@ export class Connection implements ClientContext {
   }
 
   closeAfterReplies(): void {
-    this.#isEnding = true;
+    this.#stopAccepting();
     this.#pump();
+  }
+
+  #stopAccepting(): void {
+    if (this.#lifecycle === 'open') this.#lifecycle = 'ending';
   }
 
   /** Tells a surplus client, after its pending replies, that there is no room for it. */
   refuse(): void {
-    if (this.#isEnding || this.#isClosed) return;
+    if (this.#lifecycle !== 'open') return;
     this.#limiter.onRefused();
     this.#replyError(this.#surplusError ?? serverFullMessage);
     this.closeAfterReplies();
@@ -228,8 +229,8 @@ export class Connection implements ClientContext {
 
   /** Drops all buffers, and the commands that have not started. Idempotent. */
   onSocketClosed(): void {
-    if (this.#isClosed) return;
-    this.#isClosed = this.#isEnding = true;
+    if (this.#lifecycle === 'closed') return;
+    this.#lifecycle = 'closed';
     clearInterval(this.#lingerTimer);
     const unsubscribing = this.server.broker.removeGradually(this.subscriber);
     this.#access.logOut();
@@ -249,7 +250,7 @@ export class Connection implements ClientContext {
    */
   closeIfStalled(): void {
     const unsentBytes = this.#output.pendingBytes;
-    const expectsInput = this.#parser.hasPartialCommand || this.#isEnding;
+    const expectsInput = this.#parser.hasPartialCommand || this.#lifecycle !== 'open';
     const isWaitingForClient = unsentBytes > 0 || (expectsInput && this.#pipeline.isIdle);
     const progress = unsentBytes > 0 ? this.#output.progress : this.#socket.bytesRead;
     const isStalled = isWaitingForClient && progress === this.#lastProgress;
@@ -260,51 +261,50 @@ export class Connection implements ClientContext {
 
   /** Parses commands while there is capacity, advances the pipeline, and applies backpressure. */
   #pump(hasTurn = false): void {
-    if (this.#isPumping || this.#socket.destroyed) return;
+    if (this.#input === 'parsing' || this.#socket.destroyed) return;
     const lane = this.server.workShare.requests;
-    const canParse = this.#hasCapacity && !this.#isEnding;
+    const canParse = this.#canParse;
     if (canParse && !hasTurn && lane.mustWait && this.#parser.bufferedBytes > 0)
       void this.#pumpInTurn();
     else if (canParse || hasTurn) this.#parse(hasTurn);
     this.#pipeline.advance();
     this.#checkBlocked();
-    if (this.#isEnding) this.#discardInput();
+    if (this.#lifecycle !== 'open') this.#discardInput();
     this.#memory.update();
-    if (this.#isClosed) return;
-    if (this.#isEnding) this.#endIfIdle();
-    // Keep reading while a command is blocked, because a paused socket would not report a
-    // disconnect.
-    else if (this.#hasCapacity || this.blocked !== undefined) this.#socket.resume();
+    if (this.#lifecycle === 'closed') return;
+    if (this.#lifecycle === 'ending') return this.#endIfIdle();
+    // Keep reading while a command is blocked, because a paused socket reports no disconnect.
+    if (this.#canParse || this.blocked !== undefined) this.#socket.resume();
     else this.#socket.pause();
   }
 
   async #pumpInTurn(): Promise<void> {
-    this.#isWaitingForTurn = true;
+    this.#input = 'awaiting-turn';
     await this.server.workShare.requests.turn(this.party);
-    this.#isWaitingForTurn = false;
+    this.#input = 'ready';
     this.#pump(/* hasTurn */ true);
   }
 
   #parse(hasTurn: boolean): void {
     const lane = this.server.workShare.requests;
     const startMs = lane.clock.nowMs();
-    this.#isPumping = true;
+    this.#input = 'parsing';
     try {
-      for (let count = 1; this.#hasCapacity && !this.#isEnding; count++) {
+      for (let count = 1; this.#canParse; count++) {
         if (this.#parseNext()) this.#checkGuestUsage(/* exemptBytes */ this.#parser.bufferedBytes);
-        else if (this.#inputHasEnded) this.#isEnding = true;
+        else if (this.#socket.readableEnded) this.#stopAccepting();
         else break;
         const shouldYield = count % commandsPerClockCheck === 0 && lane.shouldYield(startMs);
-        if (shouldYield) void this.#pumpInTurn();
+        if (shouldYield && this.#input === 'parsing') void this.#pumpInTurn();
       }
       // The unparsed bytes, if any, are now an incomplete command, so they are no longer exempt.
-      if (this.#hasCapacity) this.#checkGuestUsage(/* exemptBytes */ 0);
+      if (this.#canParse) this.#checkGuestUsage(/* exemptBytes */ 0);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       if (this.#guestUsage === undefined) this.#closeWithError(error.message);
       else this.#closeGuest(error.message);
     } finally {
-      this.#isPumping = false;
+      if (this.#input === 'parsing') this.#input = 'ready';
       if (hasTurn) lane.charge(startMs, this.party);
       else lane.chargeOutOfTurn(startMs, this.party);
     }
@@ -335,14 +335,14 @@ export class Connection implements ClientContext {
     const { blocked } = this;
     if (blocked === undefined) return;
     const bytesMax = this.server.limits.blockedInputBytesMax;
-    const isClosing = this.#isEnding || this.#inputHasEnded;
+    const isClosing = this.#lifecycle !== 'open' || this.#socket.readableEnded;
     if (!isClosing && this.#parser.bufferedBytes <= bytesMax) return;
     const cause = isClosing
       ? 'the connection is closing'
       : `more than ${bytesMax} bytes of commands are waiting behind this one`;
-    this.#isEnding = true;
+    this.#stopAccepting();
     const message = `UNBLOCKED ${cause}; nothing was popped, so reconnect and retry`;
-    blocked.unblock(this.#inputHasEnded ? noReply : new CommandError(message));
+    blocked.unblock(this.#socket.readableEnded ? noReply : new CommandError(message));
   }
 
   /**
@@ -367,7 +367,7 @@ export class Connection implements ClientContext {
    */
   #checkGuestUsage(exemptBytes: number): void {
     const usage = this.#guestUsage;
-    if (usage === undefined || this.#isEnding || this.#isCheckingPassword) return;
+    if (usage === undefined || this.#lifecycle !== 'open' || this.#input === 'logging-in') return;
     const { guestBytesMax, guestCommandsMax } = this.server.limits;
     if (usage.bytes - exemptBytes <= guestBytesMax && usage.commands < guestCommandsMax) return;
     throw new ProtocolError(
@@ -392,14 +392,14 @@ export class Connection implements ClientContext {
   #evict(reason: string): void {
     this.server.refusals.add('buffers-full', { remote: this.address, reason });
     const { blocked } = this;
-    const isBusy = this.#isPumping || this.#isEnding || this.#isCheckingPassword;
-    const hasCommands = blocked === undefined && !this.#pipeline.isIdle;
-    if (isBusy || hasCommands || this.#output.pendingBytes > 0) return this.#destroy();
+    const isBusy = this.#input === 'parsing' || this.#input === 'logging-in';
+    const hasCommands = isBusy || (blocked === undefined && !this.#pipeline.isIdle);
+    const owesReplies = hasCommands || this.#output.pendingBytes > 0;
+    if (owesReplies || this.#lifecycle !== 'open') return this.#destroy();
     const message = `RSL_OVERLOADED ${reason}; reconnect and retry with backoff`;
     if (blocked === undefined) this.#closeWithError(message);
     else blocked.unblock(new CommandError(message));
-    this.#isEnding = true;
-    this.#pump();
+    this.closeAfterReplies();
   }
 
   #discardInput(): void {
@@ -411,7 +411,7 @@ export class Connection implements ClientContext {
   #closeWithError(text: string): void {
     this.server.counters.closedByServer++;
     this.#replyError(text);
-    this.#isEnding = true;
+    this.#stopAccepting();
   }
 
   /** Drops the unanswered commands. Sends the finished replies, or the client would resend more. */
@@ -426,7 +426,7 @@ export class Connection implements ClientContext {
   }
 
   #destroy(event?: 'reply-too-large' | 'stalled'): void {
-    if (this.#isClosed) return;
+    if (this.#lifecycle === 'closed') return;
     if (event !== undefined) this.server.refusals.add(event, { remote: this.address });
     this.server.counters.closedByServer++;
     this.#socket.destroy();
@@ -438,9 +438,9 @@ export class Connection implements ClientContext {
     this.#socket.resume();
     // If the client has closed its sending side, let it keep reading its replies until
     // `closeIfStalled` times it out.
-    if (!this.#inputHasEnded)
+    if (!this.#socket.readableEnded)
       this.#lingerTimer ??= startLingering(this.#socket, this.#output, this.server.limits.lingerMs);
-    if (!this.#pipeline.isIdle || this.#isCheckingPassword) return;
+    if (!this.#pipeline.isIdle || this.#input === 'logging-in') return;
     this.#output.flush();
     this.#socket.end();
   }
@@ -503,7 +503,7 @@ export class Connection implements ClientContext {
       case 'subscription':
         return this.#changeSubscriptions(command);
       case 'slot': // RSL.SLOT
-        return this.#pipeline.enqueueSlotQuery(this.respVersion);
+        return this.#pipeline.enqueueSlotQuery();
       case 'multi':
         this.#transaction.open(this.respVersion);
         return this.#reply((reply) => reply.simple('OK'));
@@ -572,7 +572,7 @@ export class Connection implements ClientContext {
       this.#transaction.failWatches();
       return this.#replyError(formatErrorReply(error));
     }
-    this.#pipeline.enqueueWatch(keys, this.#transaction.watches, this.respVersion);
+    this.#pipeline.enqueueWatch(keys, this.#transaction.watches);
   }
 
   #logIn(command: LoginCommand): void {
@@ -583,12 +583,12 @@ export class Connection implements ClientContext {
       return this.#replyError(formatErrorReply(error));
     }
     if (login.credentials === undefined) return this.#reply(login.complete);
-    this.#isCheckingPassword = true;
+    this.#input = 'logging-in';
     this.#limiter.markLoggingIn();
     const resume = (finish: () => void): void => {
-      if (this.#isClosed) return;
+      if (this.#lifecycle === 'closed') return;
       finish();
-      this.#isCheckingPassword = false;
+      this.#input = 'ready';
       this.#pump();
     };
     this.#access.checkPassword(login.credentials).then(
@@ -610,11 +610,11 @@ export class Connection implements ClientContext {
     const names = this.#parser.args.texts(0);
     const bytes = names.reduce((sum, name) => sum + name.length + stringOverheadBytes, 0);
     const reserve = (addedBytes: number): void => this.#memory.reserve('connection', addedBytes);
-    this.#isChangingSubscriptions = true;
+    this.#input = 'changing-subscriptions';
     const change = async (): Promise<() => void> => {
       await this.server.broker
         .change(this.subscriber, command, names, reserve)
-        .finally(() => (this.#isChangingSubscriptions = false));
+        .finally(() => (this.#input = 'ready'));
       return () => {}; // The broker has pushed the confirmations, and there is no other reply.
     };
     this.#pipeline.enqueueAsync(change, this.respVersion, bytes);

@@ -3,10 +3,10 @@
  * grouped into *runs*: consecutive writes form one run, as do consecutive reads, and any other
  * command is a run by itself. A *bundle* is the buffer that holds a run's encoded writes or reads.
  */
+import { unreachable } from '@rsl/contracts';
 import {
   OverloadedError,
   type ReadLevel,
-  type Replica,
   type ResultListener,
   type RslError,
   isRslError,
@@ -14,11 +14,9 @@ import {
 import type { WorkLane, WorkShare } from '@rsl/client/internal';
 import { type Args, stringOverheadBytes } from '../args.ts';
 import type { BlockingCall } from '../blocking/blocked-command.ts';
-import type { Waiters } from '../blocking/waiters.ts';
 import { type BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import type { ClientLimits } from '../client-limits.ts';
 import { Cursor } from '../encoding.ts';
-import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import type { DeferredReply, ServerContext } from '../server-commands/command-types.ts';
 import type { StateCommand } from '../state-commands/command.ts';
@@ -30,6 +28,7 @@ import {
   createReadRun,
   createWriteRun,
   hasRoomFor,
+  isVersionCompatible,
   memoryBytesOf,
   type ReadRun,
   replyCountOf,
@@ -40,7 +39,6 @@ import { isLocalFailure } from './discovering-hosts.ts';
 import { formatErrorReply, limitReply } from './error-reply.ts';
 import type { OutputBuffer } from './output-buffer.ts';
 import type { Retrier, RetryQueue } from './retry-queue.ts';
-import type { TimeRefresher } from './time-refresher.ts';
 
 export interface PipelineCallbacks {
   /** Called when a run finishes or pauses, which may change `hasCapacity` and `memoryBytes`. */
@@ -59,6 +57,19 @@ export interface PipelineCallbacks {
 export const noReply = Symbol('noReply');
 
 /**
+ * What the pipeline is doing. A *call* is a write or an async command in progress. It cannot be
+ * withdrawn, so it keeps even a closed pipeline alive.
+ */
+type State =
+  | 'between-runs'
+  | 'output-full' // The next run waits until the client has read its replies.
+  | 'running'
+  | 'reads-paused' // The rest of the current run waits until the client has read its replies.
+  | 'in-call'
+  | 'closed-in-call'
+  | 'closed';
+
+/**
  * The maximum number of queued runs. Each run needs a round trip, and its timeout includes its time
  * in the queue. In a long queue, runs would time out even while the server makes progress.
  */
@@ -67,11 +78,8 @@ const queuedRunsMax = 8;
 const cursor = new Cursor();
 
 export class Pipeline implements ResultListener, Retrier {
-  readonly #replica: Replica;
-  readonly #machine: KeyValueMachine;
+  readonly #server: ServerContext;
   readonly #limits: ClientLimits;
-  readonly #timeRefresher: TimeRefresher;
-  readonly #waiters: Waiters;
   readonly #output: OutputBuffer;
   /** Gives the `fraction` of the limits on pending work that this connection may use. */
   readonly #workShare: WorkShare;
@@ -79,19 +87,17 @@ export class Pipeline implements ResultListener, Retrier {
   readonly #retries: RetryQueue;
   readonly #callbacks: PipelineCallbacks;
   readonly #runs: CommandRun[] = [];
+  #state: State = 'between-runs';
+  /** Defined in the states `running`, `reads-paused` and `in-call`. */
   #currentRun: CommandRun | undefined;
+  /** Keeps `advance` from recursing when a run finishes synchronously. */
   #isAdvancing = false;
-  #isClosed = false;
   /**
    * Stops waiting for a read barrier or a transaction when the client disconnects. The transaction
    * may still execute, but its replies then need not be computed.
    */
   readonly #abortController = new AbortController();
-  /** True during a write or an async command, either of which keeps a closed pipeline alive. */
-  #isInCall = false;
   #onCallEnded: (() => void) | undefined;
-  /** A read run that is paused until the output buffer drains. */
-  #pausedRun: ReadRun | undefined;
   #pendingCommands = 0;
   #pendingBytes = 0;
   /** The number of runs in `#runs`, excluding runs of kind `reply`. */
@@ -102,9 +108,7 @@ export class Pipeline implements ResultListener, Retrier {
    * row, because only 8 runs are queued at a time.
    */
   #timeoutError: unknown;
-  /** True while waiting for the client to read its replies. Timeouts exclude this time. */
-  #isWaitingForClient = false;
-  /** No run times out until `timeoutMs` after this time. */
+  /** No run times out until `timeoutMs` after this time, so waits for the client do not count. */
   #resumedAtMs = 0;
   /** Whether this connection is included in `#workShare.busyCount`. */
   #isBusy = false;
@@ -117,19 +121,13 @@ export class Pipeline implements ResultListener, Retrier {
   #execBytes = 0;
 
   constructor(
-    server: Pick<
-      ServerContext,
-      'limits' | 'machine' | 'replica' | 'timeRefresher' | 'waiters' | 'workShare'
-    >,
+    server: ServerContext,
     output: OutputBuffer,
     retries: RetryQueue,
     callbacks: PipelineCallbacks,
   ) {
-    this.#replica = server.replica;
-    this.#machine = server.machine;
+    this.#server = server;
     this.#limits = server.limits;
-    this.#timeRefresher = server.timeRefresher;
-    this.#waiters = server.waiters;
     this.#output = output;
     this.#workShare = server.workShare;
     this.#lane = server.workShare.requests;
@@ -139,6 +137,14 @@ export class Pipeline implements ResultListener, Retrier {
 
   get isIdle(): boolean {
     return this.#currentRun === undefined && this.#runs.length === 0;
+  }
+
+  get #isClosed(): boolean {
+    return this.#state === 'closed' || this.#state === 'closed-in-call';
+  }
+
+  get #isWaitingForClient(): boolean {
+    return this.#state === 'output-full' || this.#state === 'reads-paused';
   }
 
   get isRunning(): boolean {
@@ -163,9 +169,8 @@ export class Pipeline implements ResultListener, Retrier {
 
   /** The memory of the command that the replica would keep even after a close. */
   get inCallBytes(): number {
-    return this.#isInCall && this.#currentRun
-      ? memoryBytesOf(this.#currentRun) + this.#execBytes
-      : 0;
+    const run = this.#currentRun;
+    return this.#state === 'in-call' && run ? memoryBytesOf(run) + this.#execBytes : 0;
   }
 
   get largeExecBytes(): number {
@@ -201,7 +206,9 @@ export class Pipeline implements ResultListener, Retrier {
       command.kind === 'write' || joinsWrites
         ? this.#writeBundleFor(respVersion, length, command.version)
         : this.#readBundleFor(level, respVersion, length);
-    this.#addCommand(bundle, command.id, args);
+    const capacityBefore = bundle.capacity;
+    bundle.add(command.id, args);
+    this.#countCommand(bundle.capacity - capacityBefore);
   }
 
   enqueueBlocking(command: BlockingCall): void {
@@ -225,14 +232,13 @@ export class Pipeline implements ResultListener, Retrier {
   }
 
   /** Queues RSL.SLOT, which waits for all earlier commands and returns the last executed slot. */
-  enqueueSlotQuery(respVersion: RespVersion): void {
-    this.#addRun({ kind: 'slot', receivedAtMs: performance.now(), respVersion });
+  enqueueSlotQuery(): void {
+    this.#addRun({ kind: 'slot', receivedAtMs: performance.now() });
   }
 
-  enqueueWatch(keys: readonly string[], watches: WatchedKeys, respVersion: RespVersion): void {
-    const receivedAtMs = performance.now();
+  enqueueWatch(keys: readonly string[], watches: WatchedKeys): void {
     const bytes = keys.reduce((sum, key) => sum + stringOverheadBytes + key.length, 0);
-    this.#addRun({ kind: 'watch', receivedAtMs, keys, watches, respVersion, bytes });
+    this.#addRun({ kind: 'watch', receivedAtMs: performance.now(), keys, watches, bytes });
   }
 
   /** `level` applies if the transaction has only reads and watches no key. */
@@ -252,9 +258,7 @@ export class Pipeline implements ResultListener, Retrier {
         : this.#readBundleFor(level, respVersion, length);
       const capacityBefore = bundle.capacity;
       bundle.addExec(watches.versions, transaction);
-      this.#pendingBytes += bundle.capacity - capacityBefore;
-      this.#pendingCommands++;
-      return;
+      return this.#countCommand(bundle.capacity - capacityBefore);
     }
     // Count the transaction twice, because `#exec` copies it into a new bundle.
     const bytes = watches.memoryBytes + 2 * transaction.capacity;
@@ -267,13 +271,16 @@ export class Pipeline implements ResultListener, Retrier {
   advance(): void {
     if (this.#isAdvancing) return;
     this.#isAdvancing = true;
-    while (this.#currentRun === undefined && !this.#isClosed) {
-      this.#isWaitingForClient ||= this.#output.isFull;
-      if (this.#output.isFull) break;
+    while (this.#state === 'between-runs' || this.#state === 'output-full') {
+      if (this.#output.isFull) {
+        this.#state = 'output-full';
+        break;
+      }
+      this.#stopWaitingForClient();
       const next = this.#runs.shift();
       if (next === undefined) break;
       if (next.kind !== 'reply') this.#queuedRuns--;
-      this.#currentRun = next;
+      this.#setCurrentRun(next);
       if (!this.#tryPause(next)) this.#startRun(next);
     }
     this.#isAdvancing = false;
@@ -291,23 +298,28 @@ export class Pipeline implements ResultListener, Retrier {
   }
 
   onOutputDrained(): void {
-    if (this.#isWaitingForClient) this.#resumedAtMs = performance.now();
-    this.#isWaitingForClient = false;
-    const run = this.#pausedRun;
-    this.#pausedRun = undefined;
-    // Resume through `#whenReadable`, which fails if the replica has since diverged or stopped.
-    if (run !== undefined)
-      this.#whenReadable('local', performance.now(), () => this.#executeReads(run));
+    this.#stopWaitingForClient();
     this.advance();
   }
 
+  #stopWaitingForClient(): void {
+    if (!this.#isWaitingForClient) return;
+    const run = this.#currentRun;
+    this.#resumedAtMs = performance.now();
+    this.#setCurrentRun(run);
+    if (run?.kind === 'read') this.#resumeReads(run);
+  }
+
+  #setCurrentRun(run: CommandRun | undefined): void {
+    this.#currentRun = run;
+    this.#state = run === undefined ? 'between-runs' : 'running';
+  }
+
   close(): void {
-    this.#isClosed = true;
+    if (!this.#isClosed) this.#state = this.#state === 'in-call' ? 'closed-in-call' : 'closed';
     this.#currentRun = undefined;
-    this.#queuedRuns = 0;
     this.#runs.length = 0;
-    this.#pausedRun = undefined;
-    this.#pendingBytes = this.#pendingCommands = this.#execBytes = 0;
+    this.#queuedRuns = this.#pendingBytes = this.#pendingCommands = this.#execBytes = 0;
     this.#updateBusy();
     this.#retries.leave(this);
     this.#abortController.abort(noReply); // Without a reason, `abort` would create an error.
@@ -316,11 +328,17 @@ export class Pipeline implements ResultListener, Retrier {
 
   /** Resolves once nothing else keeps the closed pipeline, and so its connection, alive. */
   async whenReleased(): Promise<void> {
-    if (this.#isInCall) await new Promise<void>((resolve) => (this.#onCallEnded = resolve));
+    if (this.#state !== 'closed-in-call') return;
+    await new Promise<void>((resolve) => (this.#onCallEnded = resolve));
+  }
+
+  #beginCall(): void {
+    this.#state = this.#isClosed ? 'closed-in-call' : 'in-call';
   }
 
   #endCall(): void {
-    this.#isInCall = false;
+    if (this.#state === 'in-call') this.#state = 'running';
+    else if (this.#state === 'closed-in-call') this.#state = 'closed';
     this.#onCallEnded?.();
   }
 
@@ -357,7 +375,7 @@ export class Pipeline implements ResultListener, Retrier {
     this.#output.appendCopy(bytes, start, acceptedEnd);
     if (isComplete) return this.#finishRun();
     // Queue the rest, so that it waits if the client is not reading its replies.
-    this.#currentRun = undefined;
+    this.#setCurrentRun(undefined);
     this.#runs.unshift(run);
     this.#queuedRuns++;
     this.advance();
@@ -370,7 +388,7 @@ export class Pipeline implements ResultListener, Retrier {
       return !this.#isClosed;
     };
     if (!hold(result.length)) return;
-    this.#isInCall = true;
+    this.#beginCall();
     void complete(result, hold).then((reply) => {
       this.#endCall();
       if (!this.#isClosed) this.#reply(reply, 0, reply.length);
@@ -391,7 +409,7 @@ export class Pipeline implements ResultListener, Retrier {
     if (this.#currentRun?.kind === 'write') this.#propose(this.#currentRun);
   }
 
-  /** Called when the blocking command starts to wait for an item. */
+  /** Called when the current run starts to wait for the client or, if it blocks, for an item. */
   onWaiting(): void {
     this.#updateBusy();
     this.#callbacks.onProgress();
@@ -399,7 +417,7 @@ export class Pipeline implements ResultListener, Retrier {
 
   error(_index: number, error: unknown): void {
     this.#endCall();
-    if (!this.#isClosed) this.#failRun(error);
+    this.#failRun(error);
   }
 
   /** Returns the last queued run's bundle if the write fits in it, or else queues a new run. */
@@ -409,25 +427,13 @@ export class Pipeline implements ResultListener, Retrier {
     applicationVersion: number,
   ): BundleWriter {
     const last = this.#runs.at(-1);
+    const { groupVersion } = this.#server.machine.keyspace;
     const canJoin =
-      last?.kind === 'write' && this.#isVersionCompatible(last.bundle, applicationVersion);
+      last?.kind === 'write' && isVersionCompatible(last.bundle, applicationVersion, groupVersion);
     if (canJoin && this.#fits(last.bundle, respVersion, length)) return last.bundle;
     const bundle = createBundle(respVersion, length);
     this.#addRun(createWriteRun(bundle, performance.now()));
     return bundle;
-  }
-
-  /**
-   * Returns true if a command that needs `applicationVersion` may join `bundle`.
-   *
-   * Suppose that `groupVersion` is 2. Commands of versions 1 and 2 can share a bundle. A command of
-   * version 3 is proposed too, in case the group has just upgraded. But it shares a bundle only
-   * with other commands of version 3, because a group at version 2 refuses that whole bundle.
-   */
-  #isVersionCompatible(bundle: BundleWriter, applicationVersion: number): boolean {
-    const { groupVersion } = this.#machine.keyspace;
-    const needed = Math.max(groupVersion, applicationVersion);
-    return needed === Math.max(groupVersion, bundle.applicationVersion);
   }
 
   #readBundleFor(level: ReadLevel, respVersion: RespVersion, length: number): BundleWriter {
@@ -439,10 +445,8 @@ export class Pipeline implements ResultListener, Retrier {
     return bundle;
   }
 
-  #addCommand(bundle: BundleWriter, commandId: number, args: Args): void {
-    const capacityBefore = bundle.capacity;
-    bundle.add(commandId, args);
-    this.#pendingBytes += bundle.capacity - capacityBefore;
+  #countCommand(addedBytes: number): void {
+    this.#pendingBytes += addedBytes;
     this.#pendingCommands++;
   }
 
@@ -463,8 +467,9 @@ export class Pipeline implements ResultListener, Retrier {
   /** Returns true if the run will start later, after a blocked client of another server. */
   #tryPause(run: CommandRun): boolean {
     const isLocalRead = run.kind === 'read' && run.level !== 'linearizable';
-    if (run.kind === 'reply' || isLocalRead || !this.#waiters.hasWaiters) return false;
-    return this.#waiters.tryPause(() => (this.#isClosed ? undefined : this.#startRun(run)));
+    const { waiters } = this.#server;
+    if (run.kind === 'reply' || isLocalRead || !waiters.hasWaiters) return false;
+    return waiters.tryPause(() => (this.#isClosed ? undefined : this.#startRun(run)));
   }
 
   #startRun(run: CommandRun): void {
@@ -483,13 +488,16 @@ export class Pipeline implements ResultListener, Retrier {
       case 'async':
         return this.#runAsync(run);
       case 'slot':
-        return this.#whenReadable('local', run.receivedAtMs, (slot) =>
-          this.#replyWithSlot(run.respVersion, slot),
-        );
+        return this.#whenReadable('local', run.receivedAtMs, (slot) => {
+          this.#output.reply.integer(slot);
+          this.#flushAndFinishRun();
+        });
       case 'watch':
         return this.#whenReadable('linearizable', run.receivedAtMs, () => this.#watch(run));
       case 'exec':
         return this.#exec(run);
+      default:
+        return unreachable(run);
     }
   }
 
@@ -497,10 +505,10 @@ export class Pipeline implements ResultListener, Retrier {
     try {
       this.#callbacks.checkMemory();
       const timeoutMs = this.#remainingMs(receivedAtMs);
-      const bytes = this.#waiters.addHeader(progress.nextProposal());
-      this.#isInCall = true;
+      const bytes = this.#server.waiters.addHeader(progress.nextProposal());
+      this.#beginCall();
       if (bundle.hasTransaction) return this.#proposeAbortably(bytes, timeoutMs);
-      this.#replica.proposeMany([bytes], this, { timeoutMs });
+      this.#server.replica.proposeMany([bytes], this, { timeoutMs });
     } catch (error) {
       this.error(0, error);
     }
@@ -508,7 +516,7 @@ export class Pipeline implements ResultListener, Retrier {
 
   #proposeAbortably(bundle: Uint8Array, timeoutMs: number): void {
     const { signal } = this.#abortController;
-    this.#replica.propose(bundle, { signal, timeoutMs }).then(
+    this.#server.replica.propose(bundle, { signal, timeoutMs }).then(
       (bytes) => this.result(0, bytes),
       (error: RslError) => this.error(0, error),
     );
@@ -516,46 +524,44 @@ export class Pipeline implements ResultListener, Retrier {
 
   /** Calls `onReady` once the local state is current enough for a read at `level`. */
   #whenReadable(level: ReadLevel, receivedAtMs: number, onReady: (slot: number) => void): void {
+    const { replica, waiters } = this.#server;
     const { signal } = this.#abortController;
-    this.#replica.barrier(level, { signal, timeoutMs: this.#remainingMs(receivedAtMs) }).then(
+    replica.barrier(level, { signal, timeoutMs: this.#remainingMs(receivedAtMs) }).then(
       (slot) => {
         if (this.#isClosed) return;
-        if (level !== 'linearizable' || !this.#waiters.hasReadyKeys) return onReady(slot);
+        if (level !== 'linearizable' || !waiters.hasReadyKeys) return onReady(slot);
         // Blocked clients go first. The second barrier fails if the replica has since diverged.
         const resume = (): void => this.#whenReadable('local', performance.now(), onReady);
-        void this.#waiters.serveReadyKeys().then(resume);
+        void waiters.serveReadyKeys().then(resume);
       },
-      (error: unknown) => {
-        if (!this.#isClosed) this.#failRun(error);
-      },
+      (error: unknown) => this.#failRun(error),
     );
   }
 
-  /**
-   * Continues the run in the connection's next turn. Calls `barrier` again first, so that the reads
-   * fail if the replica has diverged or stopped in the meantime.
-   */
+  /** Calls `barrier` again, so that the reads fail if the replica has since diverged or stopped. */
+  #resumeReads(run: ReadRun): void {
+    this.#whenReadable('local', performance.now(), () => this.#executeReads(run));
+  }
+
+  /** Like `resumeReads`, but in the connection's next turn. */
   async #deferReads(run: ReadRun): Promise<void> {
     await this.#lane.turn(this.#callbacks.user());
     try {
-      await this.#replica.barrier('local', { timeoutMs: this.#limits.timeoutMs });
+      await this.#server.replica.barrier('local', { timeoutMs: this.#limits.timeoutMs });
       if (!this.#isClosed) this.#executeReads(run, /* hasTurn */ true);
     } catch (error) {
-      if (!this.#isClosed) this.#failRun(error);
+      this.#failRun(error);
     }
   }
 
   /** Continues the run once replicated time is current. */
   #refreshTime(run: ReadRun): void {
-    this.#timeRefresher.refresh().then(
+    this.#server.timeRefresher.refresh().then(
       () => {
         run.hasCurrentTime = true;
-        if (!this.#isClosed)
-          this.#whenReadable('local', performance.now(), () => this.#executeReads(run));
+        if (!this.#isClosed) this.#resumeReads(run);
       },
-      (error: unknown) => {
-        if (!this.#isClosed) this.#failRun(error);
-      },
+      (error: unknown) => this.#failRun(error),
     );
   }
 
@@ -571,7 +577,7 @@ export class Pipeline implements ResultListener, Retrier {
     cursor.reset(bytes, run.offset, bytes.length);
     while (cursor.offset < cursor.end && !output.isFull) {
       const replyStart = reply.length;
-      needsTime = !this.#machine.tryRead(cursor, reply, run.hasCurrentTime);
+      needsTime = !this.#server.machine.tryRead(cursor, reply, run.hasCurrentTime);
       if (needsTime) break;
       limitReply(reply, replyStart, this.#limits.outputBytesMax);
       if (run.complete) execReply = reply.takeFrom(replyStart);
@@ -585,14 +591,12 @@ export class Pipeline implements ResultListener, Retrier {
     if (run.complete && execReply) return this.#completeExec(run.complete, execReply);
     if (run.offset === bytes.length) return this.#finishRun();
     if (!output.isFull) return void this.#deferReads(run);
-    this.#pausedRun = run;
-    this.#isWaitingForClient = true;
-    this.#updateBusy();
-    this.#callbacks.onProgress();
+    this.#state = 'reads-paused';
+    this.onWaiting();
   }
 
   #runAsync({ handler, respVersion }: CommandRun & { kind: 'async' }): void {
-    this.#isInCall = true;
+    this.#beginCall();
     this.#charge(handler).then(
       (writeReply) => {
         this.#endCall();
@@ -602,34 +606,28 @@ export class Pipeline implements ResultListener, Retrier {
         reply.version = respVersion;
         this.#charge(() => writeReply(reply));
         limitReply(reply, replyStart, this.#limits.outputBytesMax);
-        this.#output.scheduleFlush();
-        this.#finishRun();
+        this.#flushAndFinishRun();
       },
       (error: unknown) => this.error(0, error),
     );
   }
 
-  #replyWithSlot(respVersion: RespVersion, slot: number): void {
-    this.#output.reply.version = respVersion;
-    this.#output.reply.integer(slot);
+  #flushAndFinishRun(): void {
     this.#output.scheduleFlush();
     this.#finishRun();
   }
 
-  #watch({ keys, watches, respVersion }: CommandRun & { kind: 'watch' }): void {
-    for (const key of keys) watches.add(key, this.#machine.keyspace.versionOf(key));
-    this.#output.reply.version = respVersion;
+  #watch({ keys, watches }: CommandRun & { kind: 'watch' }): void {
+    for (const key of keys) watches.add(key, this.#server.machine.keyspace.versionOf(key));
     this.#output.reply.simple('OK');
-    this.#output.scheduleFlush();
-    this.#finishRun();
+    this.#flushAndFinishRun();
   }
 
   #exec(run: CommandRun & { kind: 'exec' }): void {
     const { transaction, watches, respVersion, receivedAtMs } = run;
     if (watches.hasFailed) {
       this.#output.reply.error('EXECABORT Transaction discarded because a WATCH before it failed');
-      this.#output.scheduleFlush();
-      return this.#finishRun();
+      return this.#flushAndFinishRun();
     }
     const bundle = createBundle(respVersion, transaction.length + watches.bytes);
     bundle.addExec(watches.versions, transaction);
@@ -638,7 +636,7 @@ export class Pipeline implements ResultListener, Retrier {
       : createReadRun(bundle, 'linearizable', receivedAtMs);
     next.complete = run.complete;
     this.#pendingBytes += memoryBytesOf(next) - memoryBytesOf(run);
-    this.#currentRun = next;
+    this.#setCurrentRun(next);
     this.#startRun(next);
   }
 
@@ -664,7 +662,7 @@ export class Pipeline implements ResultListener, Retrier {
     return this.#elapsedMs(run.receivedAtMs) >= this.#limits.timeoutMs;
   }
 
-  /** Answers every remaining command of the current run with the error. */
+  /** Answers every remaining command of the current run, if there is one, with the error. */
   #failRun(error: unknown): void {
     const run = this.#currentRun;
     if (run === undefined) return;
@@ -688,7 +686,7 @@ export class Pipeline implements ResultListener, Retrier {
   #finishRun(timeoutError?: unknown): void {
     const run = this.#currentRun;
     if (run === undefined) return;
-    this.#currentRun = undefined;
+    this.#setCurrentRun(undefined);
     if (run.kind !== 'reply') this.#timeoutError = timeoutError;
     if (run.kind === 'blocking') this.#blockingCommand = undefined;
     if ('complete' in run && run.complete !== undefined) this.#execBytes = 0;
