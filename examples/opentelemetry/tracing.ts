@@ -7,7 +7,7 @@ import type {
   LeadershipMessage,
   ReadMessage,
   SlotMessage,
-} from '@rsl/node';
+} from '@rsl/core';
 
 const tracer = trace.getTracer('rsl');
 

@@ -1,5 +1,5 @@
 /** Changes the membership of a test cluster as `rsl members` does. */
-import type { MembersChange } from '@rsl/node';
+import type { MembersChange } from '@rsl/node/internal';
 import type { MembersState } from '@rsl/node/internal';
 import pWaitFor from 'p-wait-for';
 import { connectAndSend } from './connection.ts';

@@ -1,15 +1,8 @@
 /** The public interface of the admin handler. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Logger, Replica, Role } from '@rsl/core';
-import type {
-  AddOptions,
-  GroupOverview,
-  MemberAddresses,
-  Members,
-  MembersChangeResult,
-  TlsStatus,
-  Users,
-} from '@rsl/node';
+import type { MemberAddresses, RslNode } from '@rsl/node';
+import type { AddOptions, GroupOverview, MembersChangeResult } from '@rsl/node/internal';
 import type { Snapshots } from '@rsl/snapshot';
 import type { Registry } from 'prom-client';
 
@@ -20,14 +13,14 @@ import type { Registry } from 'prom-client';
 export interface AdminTarget {
   readonly replica: Replica<unknown, unknown>;
   readonly snapshots?: Snapshots | undefined;
-  readonly members?: Pick<Members, 'add' | 'remove'> | undefined;
+  readonly members?: Pick<RslNode['members'], 'add' | 'remove'> | undefined;
   /** The users that may log in with HTTP Basic authentication. */
-  readonly users?: Users | undefined;
+  readonly users?: RslNode['users'];
   /**
    * Reports when the certificates expire. If it returns a status, the handler assumes that the node
    * uses TLS, and refuses anonymous requests.
    */
-  readonly tlsStatus?: (() => TlsStatus | undefined) | undefined;
+  readonly tlsStatus?: RslNode['tlsStatus'] | undefined;
 }
 
 /** What the dashboard's actions call. An `AdminTarget` has all of it. */

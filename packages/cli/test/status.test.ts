@@ -1,5 +1,5 @@
 /** How `rsl status` compares the answers of several nodes, and formats them. */
-import type { GroupOverview, MemberReport } from '@rsl/node';
+import type { GroupOverview, MemberReport } from '@rsl/node/internal';
 import type { ReplicaStatus } from '@rsl/core';
 import { expect, test } from 'vitest';
 import { type Answer, compareAnswers } from '../src/status/group-report.ts';

@@ -16,7 +16,7 @@ Do not edit it.
 Every error from these packages has a \`code\`, an \`outcome\` and a descriptive message.
 Codes never change once released, so match on codes rather than on classes or messages, as in
 \`isRslError(error, 'RSL_NOT_LEADER')\`. A code has a subclass of \`RslError\` only if its errors
-have further fields.
+have further fields. \`@rsl/core\` exports every class.
 
 The one exception is \`ApplicationError\`, which a state machine throws to reject a call. The caller
 gets it with the application's own \`code\`, \`message\` and \`data\`. A command that fails with it

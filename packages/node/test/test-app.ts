@@ -6,8 +6,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { type LocalNodeOptions, type Logger, type Machine, startNode } from '@rsl/node';
+import type { Logger } from '@rsl/core';
+import { type Machine, startNode } from '@rsl/node';
 import { onTestFinished } from 'vitest';
+import type { LocalNodeOptions } from '../src/api.ts';
 
 type Calls = Record<'run' | 'read', (argument?: unknown) => Promise<unknown>>;
 export type AppMachine = Machine<unknown, Calls, Calls>;

@@ -1,10 +1,10 @@
 /** Starts hosts in this process, with real files and TCP, for one test. */
 import { silentLogger } from '@rsl/core';
 import { onTestFinished } from 'vitest';
+import type { HostedNodeOptions } from '../src/host/api.ts';
 import {
-  type ConnectOptions,
   connect,
-  type HostedNodeOptions,
+  type ConnectOptions,
   type HostOptions,
   type RslHost,
   startHost,

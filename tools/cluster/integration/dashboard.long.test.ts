@@ -5,7 +5,7 @@ import { createServer, type IncomingMessage, request } from 'node:http';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { GroupOverview, MemberOverview, MemberReport } from '@rsl/node';
+import type { GroupOverview, MemberOverview, MemberReport } from '@rsl/node/internal';
 import pWaitFor from 'p-wait-for';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { waitOptions } from '../deadline.ts';

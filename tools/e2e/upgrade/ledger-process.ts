@@ -2,7 +2,8 @@
  * Runs one node of the ledger application as a child process. The first argument holds its options
  * as JSON. It answers every message from its parent with a `LedgerReport`.
  */
-import { type MemberAddresses, type ReplicaStatus, silentLogger, startNode } from '@rsl/node';
+import type { ReplicaStatus } from '@rsl/core';
+import { type MemberAddresses, silentLogger, startNode } from '@rsl/node';
 import { releases } from './ledger.ts';
 
 export interface LedgerOptions {

@@ -1,6 +1,6 @@
 /** `rsl-server join`: gets a group's member list, and starts a replica that waits to be added. */
 import { InvalidOptionError, type PeerAddress } from '@rsl/core';
-import type { ConnectAdminOptions } from '@rsl/node';
+import type { ConnectAdminOptions } from '@rsl/node/internal';
 import { formatAddress } from '@rsl/transport-tcp';
 import { memberConnectOptionsOf, withConnection } from 'rsl/internal';
 import { hasLog } from './log-store.ts';

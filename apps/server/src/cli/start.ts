@@ -2,7 +2,8 @@
 import type { AdminHandler } from '@rsl/admin';
 import { type Logger, type Replica, type RslError, readProcessLimits } from '@rsl/core';
 import { jsRuntime } from '@rsl/core/internal';
-import { type NodeSnapshotOptions, type RslNode, startNode } from '@rsl/node';
+import { type RslNode, startNode } from '@rsl/node';
+import type { NodeSnapshotOptions } from '@rsl/node/internal';
 import { formatAddress, isLoopback } from '@rsl/transport-tcp';
 import { serverSignals } from '@rsl/platform';
 import { formatFailure } from 'rsl/internal';

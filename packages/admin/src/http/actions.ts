@@ -1,6 +1,6 @@
 /** The operations that an admin can request with `POST /api/NAME`. */
 import { type Logger, RslError } from '@rsl/core';
-import type { MembersChangeResult } from '@rsl/node';
+import type { MembersChangeResult } from '@rsl/node/internal';
 import * as v from 'valibot';
 import type { ActionTarget, AdminUser } from '../api.ts';
 import type { ActionName } from '../dashboard-data.ts';

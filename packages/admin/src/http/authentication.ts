@@ -1,7 +1,7 @@
 /** Identifies the sender of a request, by a password or by the application's hook. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { RslError } from '@rsl/core';
-import type { Users } from '@rsl/node';
+import type { RslNode } from '@rsl/node';
 import type { AdminOptions, AdminTarget, AdminUser } from '../api.ts';
 import { HttpError } from './reply.ts';
 
@@ -33,7 +33,7 @@ export async function authenticateRequest(
 }
 
 async function checkPassword(
-  users: Users,
+  users: NonNullable<RslNode['users']>,
   credentials: Buffer,
   { socket }: IncomingMessage,
   response: ServerResponse,

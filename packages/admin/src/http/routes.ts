@@ -1,7 +1,7 @@
 /** The paths that the handler serves, and who may request each. */
 import type { IncomingMessage } from 'node:http';
 import { RslError } from '@rsl/core';
-import type { GroupOverview } from '@rsl/node';
+import type { GroupOverview } from '@rsl/node/internal';
 import type { Registry } from 'prom-client';
 import type { AdminTarget, AdminUser } from '../api.ts';
 import { coalesce } from '../coalesce.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { InvalidOptionError, type StateMachine } from '@rsl/core';
-import { type CreateMachineOptions, type Machine, withReleases } from '@rsl/node';
+import { type Machine, withReleases } from '@rsl/node';
 import { loadStoredMachine } from '@rsl/node/internal';
 import {
   type ReplayOptions as LibraryOptions,
@@ -136,7 +136,7 @@ async function loadMachine(
 
 function createInstance(machine: Machine, store: unknown): StateMachine {
   try {
-    return machine.create(store === undefined ? {} : ({ store } as CreateMachineOptions));
+    return machine.create(store === undefined ? {} : { store: store as () => unknown });
   } catch (error) {
     if (!(error instanceof InvalidOptionError) || error.option !== 'store') throw error;
     const advice =

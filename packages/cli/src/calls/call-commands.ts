@@ -1,7 +1,7 @@
 /** Defines the subcommands that use the group's machine: `call`, `query`, `watch`, `set-aside`. */
 import { inspect } from 'node:util';
 import { InvalidOptionError } from '@rsl/core';
-import { connect, type Invocation, type RslClient } from '@rsl/node';
+import { connect, type RslClient } from '@rsl/node';
 import { fromTaggedJson, toTaggedJson } from '@rsl/node/internal';
 import type { HostPort } from '@rsl/transport-tcp';
 import { type Command, InvalidArgumentError } from 'commander';
@@ -18,7 +18,8 @@ import {
 import { toFlagError } from '../common/tls-files.ts';
 
 type CallFlags = TimedFlags & { readonly local?: boolean };
-type Use = (client: RslClient['client'], call: Invocation, flags: CallFlags) => Promise<void>;
+type Call = { readonly name: string; readonly args?: unknown };
+type Use = (client: RslClient['client'], call: Call, flags: CallFlags) => Promise<void>;
 
 export function addCallCommands(root: Command): void {
   const add = (name: string, description: string, use: Use): Command =>

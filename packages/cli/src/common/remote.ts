@@ -1,7 +1,8 @@
 /** The options of every subcommand that connects to a running node, and the connection itself. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { InvalidOptionError, isRslError, RslError, silentLogger } from '@rsl/core';
-import { type AdminConnection, type ConnectAdminOptions, connectAdmin } from '@rsl/node';
+import { type AdminConnection, connectAdmin } from '@rsl/node';
+import type { ConnectAdminOptions } from '@rsl/node/internal';
 import { formatAddress, type HostPort, isLoopback, type TlsMode } from '@rsl/transport-tcp';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { parseGroupName, parseHostPort, parseReplicaId } from './option-parsers.ts';

@@ -1,6 +1,7 @@
 /** Implements the `create-group` and `members` subcommands. */
 import { isRslError, type PeerAddress, RslError } from '@rsl/core';
-import type { AdminConnection, MembersChange } from '@rsl/node';
+import type { AdminConnection } from '@rsl/node';
+import type { MembersChange } from '@rsl/node/internal';
 import { printJson, printLine, printToStderr } from '../common/output.ts';
 import { canShowProgress, showProgress, withProgress } from '../common/progress.ts';
 import {

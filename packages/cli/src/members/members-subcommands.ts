@@ -1,6 +1,7 @@
 /** The subcommands of `rsl members` that change the membership. */
 import type { PeerAddress } from '@rsl/core';
-import type { MemberAddresses, MembersChange } from '@rsl/node';
+import type { MemberAddresses } from '@rsl/node';
+import type { MembersChange } from '@rsl/node/internal';
 import { InvalidArgumentError } from 'commander';
 import { parseMemberList, splitMemberList } from './member-list.ts';
 

@@ -1,6 +1,7 @@
 /** Asks several nodes about their group, and compares the answers. */
 import { InvalidOptionError, type ReplicaStatus } from '@rsl/core';
-import type { AdminConnection, ConnectAdminOptions, GroupOverview } from '@rsl/node';
+import type { AdminConnection } from '@rsl/node';
+import type { ConnectAdminOptions, GroupOverview } from '@rsl/node/internal';
 import { describeError } from '../common/failure.ts';
 import { toPrintable } from '../common/format.ts';
 import { connectOptionsOf, type TimedFlags, withConnection } from '../common/remote.ts';

@@ -1,8 +1,8 @@
 /** The source of `rsl dashboard`. It asks one member, and moves on if that one is of no use. */
 import type { AdminUser, DashboardSource } from '@rsl/admin';
 import { InvalidOptionError, isRslError, RslError, stderrLogger } from '@rsl/core';
-import { type AdminConnection, type ConnectAdminOptions, connectAdmin } from '@rsl/node';
-import type { GroupOverview, MemberAddresses } from '@rsl/node';
+import { type AdminConnection, connectAdmin, type MemberAddresses } from '@rsl/node';
+import type { ConnectAdminOptions, GroupOverview } from '@rsl/node/internal';
 import type { OperationArgs, OperationName } from '@rsl/node/internal';
 import { chooseTarget, connectOptionsOf, type RemoteFlags, withMember } from '../common/remote.ts';
 import { toFlagError } from '../common/tls-files.ts';

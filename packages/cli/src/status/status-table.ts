@@ -1,5 +1,5 @@
 /** Formats the tables that `rsl status` prints. */
-import type { GroupOverview, MemberOverview } from '@rsl/node';
+import type { GroupOverview, MemberOverview } from '@rsl/node/internal';
 import { formatBytes, formatTable, formatTimeLeft, toPrintable } from '../common/format.ts';
 import type { EndpointResult, GroupReport } from './group-report.ts';
 

@@ -2,7 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createAuthority, issueMemberCertificate } from '@rsl/certificates';
-import { connectAdmin, type GroupOverview, hashPassword } from '@rsl/node';
+import { connectAdmin, hashPassword } from '@rsl/node';
+import type { GroupOverview } from '@rsl/node/internal';
 import { parseAddress } from '@rsl/transport-tcp';
 import { afterEach, expect, onTestFinished, test } from 'vitest';
 import { TestGroup } from '../../../node/test/test-group.ts';

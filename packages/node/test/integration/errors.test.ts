@@ -28,7 +28,7 @@ const machine = rsl.defineMachine({
   queries: { count: (state, _args: unknown) => state.count, peek: () => brokenHelper() },
 });
 
-async function start(logger: rsl.Logger) {
+async function start(logger: core.Logger) {
   const group = await TestGroup.create(2);
   const node = await rsl.startNode({ ...group.options(1, [1]), machine, logger } as never);
   const remote = rsl.connect({ addresses: [group.address(1)], machine, logger: rsl.silentLogger });
@@ -41,7 +41,7 @@ async function start(logger: rsl.Logger) {
 }
 
 /** The last two calls are coalesced with the first ones into a multicall. */
-async function failInEveryWay(logger: rsl.Logger): Promise<void> {
+async function failInEveryWay(logger: core.Logger): Promise<void> {
   const { node, remote } = await start(logger);
   const { noisy, rare, text } = node.commands;
   await node.commands.add(0, patiently);

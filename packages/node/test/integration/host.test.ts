@@ -3,14 +3,10 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { createAuthority, issueClientCertificate, issueMemberCertificate } from '@rsl/certificates';
+import type { StateMachine } from '@rsl/core';
 import { expect, test, vi } from 'vitest';
-import {
-  type HostedNodeOptions,
-  hashPassword,
-  type StateMachine,
-  startHost,
-  startNode,
-} from '../../src/index.ts';
+import type { HostedNodeOptions } from '../../src/host/api.ts';
+import { hashPassword, startHost, startNode } from '../../src/index.ts';
 import { bank } from '../bank.ts';
 import { patiently } from '../test-group.ts';
 import { TestHosts } from '../test-hosts.ts';

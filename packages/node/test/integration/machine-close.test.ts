@@ -4,6 +4,7 @@ import { startReplica, type StateMachine } from '@rsl/core';
 import { openDecidedLog } from '@rsl/log-file/inspect';
 import { replay, type ReplayResult } from '@rsl/snapshot/offline';
 import { expect, onTestFinished, test } from 'vitest';
+import type { NodeMachine } from '../../src/api.ts';
 import * as rsl from '../../src/index.ts';
 import { storedCounter as machine, storeWith } from '../counter-store.ts';
 import { patiently, TestGroup } from '../test-group.ts';
@@ -24,7 +25,7 @@ async function setUp() {
       return storeWith({ close, ...overrides })();
     },
   });
-  async function start<M extends rsl.NodeMachine>(code: { machine: M }, options: object = {}) {
+  async function start<M extends NodeMachine>(code: { machine: M }, options: object = {}) {
     const all = { ...group.options(1, [1]), ...options, ...code };
     const node = await rsl.startNode(all as rsl.NodeOptions<M>);
     onTestFinished(() => node.close().catch(() => {}));

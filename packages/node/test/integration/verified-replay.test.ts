@@ -7,13 +7,13 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import type { ReplayMismatchError } from '@rsl/core';
 import { inspectLog, openDecidedLog } from '@rsl/log-file/inspect';
 import { replay } from '@rsl/snapshot/offline';
 import { expect, onTestFinished, test } from 'vitest';
-import type { ReplayMismatchError } from '../../src/index.ts';
-import { patiently } from '../test-group.ts';
-import { adding, shopWith, withAdd } from '../shop/shop.ts';
 import { onFiles } from '../shop/shop-group.ts';
+import { adding, shopWith, withAdd } from '../shop/shop.ts';
+import { patiently } from '../test-group.ts';
 
 const doubling = withAdd(adding(() => 10));
 const countingTwice = withAdd(

@@ -1,5 +1,5 @@
 /** Membership changes and transfers work when they are repeated, and when a member missed them. */
-import type { Members } from '@rsl/node';
+import type { Members } from '@rsl/node/internal';
 import { describe, expect, test } from 'vitest';
 import { dataDir } from '../../src/nodes/data-directory.ts';
 import { addressesOf, type OperatedGroup, three, withGroup } from './operated-group.ts';

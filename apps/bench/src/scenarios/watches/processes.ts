@@ -1,5 +1,6 @@
 /** The child processes of `rsl-bench watches`: the nodes, and the process with all watchers. */
-import { connect, type RslClient, startNode, type Watch } from '@rsl/node';
+import type { Watch } from '@rsl/machine';
+import { connect, type RslClient, startNode } from '@rsl/node';
 import { coresUsedSince, sampleCpu } from '../../cpu-usage.ts';
 import { profilerFunctions } from '../../processes/profiler.ts';
 import { nowMs } from './clock.ts';
