@@ -22,7 +22,8 @@ const replica = await startReplica({
   stateMachine,
   log: fileLog(`${folder}/log`),
   transport,
-  layers: [snapshots({ store: fileSnapshots(`${folder}/snapshots`) }), configChange()],
+  snapshots: snapshots({ store: fileSnapshots(`${folder}/snapshots`) }),
+  configChange: configChange(),
 });
 await replica.createGroup([{ id: 1, addresses: { tcp: address, client: address } }]);
 const server = await serveClients(replica, { listen: clients, stateMachine });

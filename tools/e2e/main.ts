@@ -19,7 +19,7 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
   'worst-requests': ['worst-requests/main.ts', 'no single request causes an election or a crash'],
   'admin-cost': ['admin-cost.ts', 'an open dashboard and scrapes barely lower the throughput'],
   'slow-links': ['slow-links.ts', 'the leader stays and no write fails on links of 2 Mbit/s'],
-  combinations: ['combinations/main.ts', 'all stores, transports and layers work together'],
+  combinations: ['combinations/main.ts', 'all stores, transports and optional parts work together'],
   demo: ['demo/main.ts', '`npm start` serves redis-cli, redis-benchmark, ioredis and node-redis'],
   deploy: ['deploy/main.ts', 'the image builds, and runs as the Compose and Kubernetes files say'],
   prometheus: ['prometheus/main.ts', 'the alerts and panels in deploy/ work with Prometheus'],

@@ -47,7 +47,7 @@ const lagging: readonly Step[] = [
 const feedback = ['heartbeat-reply', 'nack'];
 /** Without these, a follower learns of a decision only from a later 2a. */
 const notices = ['heartbeat', 'decided'];
-/** The config-change layer's reports of progress. A forced change does not wait for them. */
+/** @rsl/config-change's reports of progress. A forced change does not wait for them. */
 const reports = ['status', 'change-status', 'progress', 'handed-over', 'poll', 'leader-info'];
 
 const remove3 = { edit: { remove: [3] }, isForced: true };

@@ -1,4 +1,4 @@
-/** SAVE, BGSAVE and INFO, with a fake snapshot layer. */
+/** SAVE, BGSAVE and INFO, with fake snapshots. */
 import { RslError, silentLogger } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
 import type { SavedSnapshot, Snapshots } from '@rsl/snapshot';

@@ -12,9 +12,8 @@ import {
 } from '@rsl/core';
 import { checkInteger } from '@rsl/core/internal';
 import type {
-  ApplicationLayer,
-  ApplicationLayerContext,
-  LayerRequest,
+  ConfigChangeService,
+  ConfigChangeServiceContext,
   OpenContext,
 } from '@rsl/core/protocol';
 import type {
@@ -53,12 +52,12 @@ const defaultTimeoutMs = 60_000;
 const creationWaitMs = 2_000;
 const pollIntervalMs = 50;
 
-export class ChangeService implements ApplicationLayer {
+export class ChangeService implements ConfigChangeService {
   readonly #context: OpenContext;
   readonly #retireOptions: RetireOptions;
   readonly #calls = new Map<ChangeRequestId, PendingCall>();
   readonly #deferred = new Map<ChangeRequestId, DeferredCall>();
-  #replica: ApplicationLayerContext | undefined;
+  #replica: ConfigChangeServiceContext | undefined;
   #latestView: { readonly view: GroupView; readonly atMs: number } | undefined;
   /**
    * The last request ID used. It starts at a random value, so that a request made after a restart
@@ -102,7 +101,7 @@ export class ChangeService implements ApplicationLayer {
       this.#calls.set(requestId, { resolve, reject, onProgress });
       const change = { kind: 'change', requestId, edit, isForced: force } as const;
       const submit = (timeoutMs: number): void =>
-        replica.sendToEngine({ ...change, timeoutMs } satisfies ChangeSubmission);
+        replica.submit({ ...change, timeoutMs } satisfies ChangeSubmission);
       if (this.#latestView === undefined) this.#defer(requestId, timeoutMs, submit);
       else submit(timeoutMs);
     });
@@ -132,13 +131,11 @@ export class ChangeService implements ApplicationLayer {
     return calls;
   }
 
-  async start(replica: ApplicationLayerContext): Promise<void> {
+  start(replica: ConfigChangeServiceContext): void {
     this.#replica = replica;
   }
 
-  /** Handles a notification from the engine. */
-  onRequest(request: LayerRequest): void {
-    const event = request as ChangeNotification;
+  onNotification(event: ChangeNotification): void {
     switch (event.kind) {
       case 'group-view':
         this.#latestView = { view: event.view, atMs: this.#context.clock.nowMs() };
@@ -167,9 +164,7 @@ export class ChangeService implements ApplicationLayer {
     }
   }
 
-  onExecuted(): void {}
-
-  async close(): Promise<void> {
+  close(): void {
     this.#stopLingerTimer?.();
     this.#takeDeferred();
     this.#replica = undefined;

@@ -1,11 +1,10 @@
-/** `configChange()`: a layer (replica extension) that changes the membership of a running group. */
+/** `configChange()`: the optional part of a replica that changes a running group's members. */
 import { type Factory, InvalidOptionError } from '@rsl/core';
 import { checkOptionNames, type OptionNames, resolveWorkerModule } from '@rsl/core/internal';
 import {
-  type ApplicationLayer,
   coreModuleUrl,
-  type EngineLayer,
-  type Layer,
+  type ProtocolWrapper,
+  type ConfigChangePart,
   type OpenContext,
 } from '@rsl/core/protocol';
 import type {
@@ -16,8 +15,7 @@ import type {
   NewMember,
 } from './api.ts';
 import { ChangeService, type RetireOptions } from './change-service.ts';
-import { changeChannel, changeLayerName } from './messages.ts';
-import { type ChangeEngineOptions, createChangeEngineLayer } from './protocol/engine-layer.ts';
+import { type ChangeEngineOptions, createChangeWrapper } from './protocol/change-wrapper.ts';
 
 /** Options for `configChange()`. */
 export interface ConfigChangeOptions {
@@ -34,8 +32,8 @@ export interface ConfigChangeOptions {
   readonly onRetired?: () => void;
 }
 
-/** The reconfiguration layer of one replica, with the API to inspect and change its group. */
-export interface ConfigChange extends Layer {
+/** The `configChange` option of one replica, with the API to inspect and change its group. */
+export interface ConfigChange extends ConfigChangePart {
   /**
    * Applies `edit` to the latest configuration. Can be called on any member. Commands pause only
    * for about one round trip, when the new configuration takes over.
@@ -85,9 +83,8 @@ const newMemberNames: OptionNames<NewMember> = { id: true, addresses: true, role
 const movedMemberNames: OptionNames<Omit<NewMember, 'role'>> = { id: true, addresses: true };
 
 /**
- * Enables membership changes: `startReplica({ layers: [configChange()] })`. This layer must be last
- * in `layers`, so list it after `snapshots()`. Every member needs the layer. An instance serves one
- * replica at a time, and can be reused after that replica is closed.
+ * Enables membership changes: `startReplica({ configChange: configChange() })`. Every member needs
+ * it. An instance serves one replica at a time, and can be reused after that replica is closed.
  */
 export function configChange(options: ConfigChangeOptions = {}): ConfigChange {
   checkOptionNames(options, optionNames, '', internalOptions);
@@ -96,32 +93,29 @@ export function configChange(options: ConfigChangeOptions = {}): ConfigChange {
     onRetired = () => {},
     renewsLostStores = false,
   } = { ...internalOptions, ...options };
-  return new ConfigChangeLayer({ onRetired }, { lingerMs, renewsLostStores });
+  return new ConfigChangeImpl({ onRetired }, { lingerMs, renewsLostStores });
 }
 
-/** Returns a factory for the layer's protocol code. Exported for a worker thread to import. */
-export const configChangeWorkerEntry = (options: ChangeEngineOptions): Factory<EngineLayer> => ({
+/** Returns a factory for the protocol's wrapper. Exported for a worker thread to import. */
+export const configChangeWorkerEntry = (
+  options: ChangeEngineOptions,
+): Factory<ProtocolWrapper> => ({
   coreModuleUrl,
-  open: async () => createChangeEngineLayer(options),
+  open: async () => createChangeWrapper(options),
 });
 
-class ConfigChangeLayer implements ConfigChange {
-  readonly name = changeLayerName;
-  readonly channel = changeChannel;
-  readonly isLast = true;
-  readonly engine: Factory<EngineLayer>;
-  readonly application: Factory<ApplicationLayer>;
+class ConfigChangeImpl implements ConfigChange {
+  readonly wrapper: Factory<ProtocolWrapper>;
   readonly #retireOptions: RetireOptions;
   #service: ChangeService | undefined;
 
   constructor(retireOptions: RetireOptions, options: ChangeEngineOptions) {
     const module = resolveWorkerModule('./remote.js', import.meta.url).href;
     this.#retireOptions = retireOptions;
-    this.engine = {
+    this.wrapper = {
       ...configChangeWorkerEntry(options),
       remote: { module, name: 'configChangeWorkerEntry', options },
     };
-    this.application = { open: (context) => this.#open(context) };
   }
 
   get group(): GroupStatus | undefined {
@@ -137,10 +131,10 @@ class ConfigChangeLayer implements ConfigChange {
     return this.#service.change(edit, options);
   }
 
-  async #open(context: OpenContext): Promise<ApplicationLayer> {
+  openService(context: OpenContext): ChangeService {
     if (this.#service?.isRunning === true) {
       const reason = 'this configChange() is in use by a running replica; create one per replica';
-      throw new InvalidOptionError('layers', reason);
+      throw new InvalidOptionError('configChange', reason);
     }
     this.#service = new ChangeService(context, this.#retireOptions);
     return this.#service;

@@ -5,11 +5,6 @@
 import type { Ballot, Membership, ReplicaId, Slot, StoreId } from '@rsl/core';
 import type { LaggingMember, MembersEdit } from './api.ts';
 
-/** The channel number that marks a network frame as a reconfiguration message. */
-export const changeChannel = 17;
-/** The name of the reconfiguration layer (extension), as replicas report it to their peers. */
-export const changeLayerName = 'config-change';
-
 /** Identifies a call of the `change` API within one replica. */
 export type ChangeRequestId = number;
 

@@ -46,7 +46,9 @@ test.each<[string, object]>([
 ])('a change with %s is refused, since no member could decode it', async (_, edit) => {
   const group = await createGroup();
   for (const id of ids) {
-    await expect(group.layer(id).change(edit)).rejects.toMatchObject({ rule: 'valid-members' });
+    await expect(group.configChangeOf(id).change(edit)).rejects.toMatchObject({
+      rule: 'valid-members',
+    });
   }
   await group.proposeCommands(1, 3);
   await group.waitForConvergence(ids);
@@ -55,7 +57,7 @@ test.each<[string, object]>([
 test('outdated `peers` do not keep members from their stored addresses', async () => {
   const group = await createGroup();
   const move = ids.map((id) => ({ id, addresses: { memory: `new:${id}` } }));
-  await group.layer(1).change({ move });
+  await group.configChangeOf(1).change({ move });
   await restartAll(
     group,
     (id) => `new:${id}`,

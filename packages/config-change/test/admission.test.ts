@@ -39,7 +39,7 @@ test('an uninvited replica cannot read or write until it is added to the group',
   expect(warnings.filter((line) => line.startsWith('refused replica 4'))).toHaveLength(1);
   expect(group.digest(1)).toBe(digest);
 
-  await group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs });
+  await group.configChangeOf(1).change({ add: [memberAt(4)] }, { timeoutMs });
   await group.waitForConvergence([1, 4]);
   await until('the alarm ends', () => statusOf(4).alarms.length === 0);
 });
@@ -49,12 +49,14 @@ test('a joiner cannot write or change members, and cannot read if its change fai
   await group.proposeCommands(1, 3);
   const joiner = await group.start(4, three);
   // Replica 5 never starts.
-  const adding = group.layer(1).change({ add: [4, 5].map(memberAt) }, { timeoutMs: 3_000 });
+  const adding = group
+    .configChangeOf(1)
+    .change({ add: [4, 5].map(memberAt) }, { timeoutMs: 3_000 });
   const failure = expect(adding).rejects.toMatchObject({ code: 'RSL_CHANGE_UNFINISHED' });
   await group.waitForConvergence([1, 4]);
   const digest = group.digest(1);
   await expect(joiner.propose(Uint8Array.of(1), { timeoutMs: 500 })).rejects.toThrow();
-  await expect(group.layer(4).change({ remove: [1] })).rejects.toMatchObject({
+  await expect(group.configChangeOf(4).change({ remove: [1] })).rejects.toMatchObject({
     rule: 'from-member',
   });
   await failure;
@@ -71,7 +73,7 @@ test('a joiner stays admitted while the leader changes', async () => {
   const leader = await group.leader(three);
   const [caller, other] = three.filter((id) => id !== leader) as [number, number];
   await group.start(4, three);
-  const adding = group.layer(caller).change({ add: [4, 5].map(memberAt) });
+  const adding = group.configChangeOf(caller).change({ add: [4, 5].map(memberAt) });
   await group.waitForConvergence([1, 4]);
   const changes: boolean[] = [];
   group.replica(other).on('peer', ({ id, up }) => void (id === 4 && changes.push(up)));
@@ -87,7 +89,7 @@ test('a removed member that returns learns of its removal, and of no later slot'
   group = await new Group().createGroup(three);
   await group.proposeCommands(1, 3);
   await group.stop(3);
-  const { membership } = await group.layer(1).change({ remove: [3] }, { timeoutMs });
+  const { membership } = await group.configChangeOf(1).change({ remove: [3] }, { timeoutMs });
   await group.proposeCommands(1, 3);
   await pass(1_000);
   await group.start(3, three);
@@ -100,10 +102,12 @@ test('a removed member that returns learns of its removal, and of no later slot'
 
 test('a removed member that keeps running is admitted only for lingerMs', async () => {
   group = await new Group().createGroup([1, 2]);
-  group.overrides.set(3, { layers: [configChange(withInternalOptions({ lingerMs: 3_600_000 }))] });
+  group.overrides.set(3, {
+    configChange: configChange(withInternalOptions({ lingerMs: 3_600_000 })),
+  });
   await group.start(3, [1, 2]);
-  await group.layer(1).change({ add: [memberAt(3)] }, { timeoutMs });
-  await group.layer(1).change({ remove: [3] }, { timeoutMs });
+  await group.configChangeOf(1).change({ add: [memberAt(3)] }, { timeoutMs });
+  await group.configChangeOf(1).change({ remove: [3] }, { timeoutMs });
   await until('3 is refused', () => /was removed/.test(alarmOf(3, 'not-admitted')?.message ?? ''));
   const digest = group.digest(3);
   await group.proposeCommands(1, 3);
@@ -114,7 +118,7 @@ test('a removed member that keeps running is admitted only for lingerMs', async 
 test('a new replica neither joins a group that it does not list, nor creates another', async () => {
   group = await new Group().createGroup(three);
   await Promise.all([group.start(4, [5]), group.start(5, [4])]);
-  const adding = group.layer(1).change({ add: [memberAt(4)] });
+  const adding = group.configChangeOf(1).change({ add: [memberAt(4)] });
   await untilAlarm(4, 'unknown-members');
   const creating = group.replica(4).createGroup([4, 5].map(memberAt), { timeoutMs: 2_000 });
   await expect(creating).rejects.toThrow('claim that the group exists');
@@ -128,8 +132,10 @@ test('a member whose peers were all replaced needs the new members in its list',
   group = await new Group().createGroup(three);
   await group.stop(3);
   await Promise.all([4, 5].map((id) => group.start(id, three)));
-  await group.layer(1).change({ remove: [1, 2], add: [4, 5].map(memberAt) }, { timeoutMs: 3_000 });
-  await group.layer(4).change({ cookie: 'x' }, { timeoutMs: 3_000 });
+  await group
+    .configChangeOf(1)
+    .change({ remove: [1, 2], add: [4, 5].map(memberAt) }, { timeoutMs: 3_000 });
+  await group.configChangeOf(4).change({ cookie: 'x' }, { timeoutMs: 3_000 });
   await Promise.all([group.stop(1), group.stop(2)]);
   await group.proposeCommands(await group.leader([4, 5]), 3);
   await group.start(3, three);
@@ -145,8 +151,10 @@ test('a member that missed changes finds the group through a removed member', as
   group = await new Group().createGroup(three);
   await group.stop(3);
   await Promise.all([4, 5].map((id) => group.start(id, three)));
-  await group.layer(1).change({ remove: [1, 2], add: [4, 5].map(memberAt) }, { timeoutMs: 3_000 });
-  await group.layer(4).change({ cookie: 'x' }, { timeoutMs: 3_000 });
+  await group
+    .configChangeOf(1)
+    .change({ remove: [1, 2], add: [4, 5].map(memberAt) }, { timeoutMs: 3_000 });
+  await group.configChangeOf(4).change({ cookie: 'x' }, { timeoutMs: 3_000 });
   await group.stop(1);
   await group.proposeCommands(4, 3);
   await group.start(3);
@@ -161,7 +169,7 @@ test('a member that missed the end of a change learns it from the joiners', asyn
   await Promise.all([4, 5].map((id) => group.start(id, three)));
   // The configuration exceeds the transport's limit for guests.
   const edit = { add: [4, 5].map(memberAt), cookie: 'x'.repeat(8_192) };
-  const adding = group.layer(leader).change(edit, { timeoutMs: 3_000 });
+  const adding = group.configChangeOf(leader).change(edit, { timeoutMs: 3_000 });
   group.replica(lagging).once('peer', () => {
     group.shouldDeliver = (from, to) => from !== lagging && to !== lagging;
   });
@@ -176,7 +184,7 @@ test('a member that missed the end of a change learns it from the joiners', asyn
 test('a quiescent group with a large configuration serves wiped and removed members', async () => {
   group = await new Group({ timings: { quiesceAfterMs: 500 } }).createGroup([1, 2, 3, 4]);
   await group.stop(4);
-  await group.layer(1).change({ remove: [4], cookie: 'x'.repeat(8_192) }, { timeoutMs });
+  await group.configChangeOf(1).change({ remove: [4], cookie: 'x'.repeat(8_192) }, { timeoutMs });
   await group.proposeCommands(1, 3);
   await until('the group quiesces', () => statusOf(1).isQuiescent);
   await group.start(4, three);
@@ -186,5 +194,5 @@ test('a quiescent group with a large configuration serves wiped and removed memb
   await until('the group quiesces', () => statusOf(1).isQuiescent);
   await group.start(3);
   await group.waitForConvergence([1, 3]);
-  await group.layer(1).change({ renew: [3] }, { timeoutMs });
+  await group.configChangeOf(1).change({ renew: [3] }, { timeoutMs });
 });

@@ -1,4 +1,4 @@
-/** Tests groups whose replicas differ in their layers, limits, versions or releases. */
+/** Tests groups whose replicas differ in their options, limits, versions or releases. */
 import { DigestMachine } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { withReleases } from '../../core/test/with-releases.ts';
@@ -11,7 +11,7 @@ afterEach(async () => {
 });
 
 const timeoutMs = 10_000;
-const noLayers = { layers: [] };
+const withoutOption = { configChange: undefined };
 const atVersion2 = () => ({ stateMachine: Object.assign(new DigestMachine(), { version: 2 }) });
 const withRelease = (own: string): Overrides => ({ stateMachine: withReleases(own) });
 
@@ -37,7 +37,9 @@ async function expectIncompatible(id: number, problem: string): Promise<void> {
 
 async function expectAdditionRefused(problem: string): Promise<void> {
   await group.start(4);
-  await expect(group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs })).rejects.toMatchObject({
+  await expect(
+    group.configChangeOf(1).change({ add: [memberAt(4)] }, { timeoutMs }),
+  ).rejects.toMatchObject({
     code: 'RSL_ILLEGAL_CHANGE',
     rule: 'members-compatible',
     message: expect.stringContaining(problem),
@@ -46,9 +48,9 @@ async function expectAdditionRefused(problem: string): Promise<void> {
   expect(group.replica(1).status().configuration).toBe(1);
 }
 
-test('refuses to add a replica that lacks the layer', async () => {
-  await createGroup({ 4: noLayers });
-  await expectAdditionRefused('replica 4 lacks the config-change layer');
+test('refuses to add a replica that lacks the option', async () => {
+  await createGroup({ 4: withoutOption });
+  await expectAdditionRefused('replica 4 lacks the configChange option');
 });
 
 test.each([3, 4])('refuses a change that exceeds the membersMax of replica %i', async (id) => {
@@ -68,7 +70,7 @@ test('refuses to add a replica that is too old, and adds it after an upgrade', a
   await until('the group runs version 2', () => [1, 2, 3].every(hasVersion2));
   await expectAdditionRefused('replica 4 supports only application version 1');
   await restart(4, atVersion2());
-  await group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs });
+  await group.configChangeOf(1).change({ add: [memberAt(4)] }, { timeoutMs });
   await group.proposeCommands(4, 1);
 });
 
@@ -78,7 +80,7 @@ test("refuses a change after which no voter would have the group's release", asy
   group.overrides.set(4, withRelease('b'));
   await group.start(4);
   const change = { add: [memberAt(4)], remove: [1, 2, 3] };
-  await expect(group.layer(1).change(change, { timeoutMs })).rejects.toMatchObject({
+  await expect(group.configChangeOf(1).change(change, { timeoutMs })).rejects.toMatchObject({
     rule: 'members-compatible',
     message: expect.stringContaining("no voter would have the group's release a"),
   });
@@ -86,7 +88,7 @@ test("refuses a change after which no voter would have the group's release", asy
   group.disks.delete(4);
   group.overrides.set(4, withRelease('a'));
   await group.start(4);
-  await group.layer(1).change(change, { timeoutMs });
+  await group.configChangeOf(1).change(change, { timeoutMs });
   await group.proposeCommands(4, 1);
 });
 
@@ -95,66 +97,70 @@ test("a replica without the group's release can join only as an observer", async
   await group.proposeCommands(1, 1);
   group.overrides.set(4, withRelease('b'));
   await group.start(4);
-  await group.layer(1).change({ add: [{ ...memberAt(4), role: 'observer' }] }, { timeoutMs });
+  await group
+    .configChangeOf(1)
+    .change({ add: [{ ...memberAt(4), role: 'observer' }] }, { timeoutMs });
   await until('the alarm', () => group.replica(4).status().release?.missing === 'a');
-  await expect(group.layer(1).change({ promote: [4] }, { timeoutMs: 1_000 })).rejects.toMatchObject(
-    {
-      code: 'RSL_CHANGE_UNFINISHED',
-    },
-  );
+  await expect(
+    group.configChangeOf(1).change({ promote: [4] }, { timeoutMs: 1_000 }),
+  ).rejects.toMatchObject({
+    code: 'RSL_CHANGE_UNFINISHED',
+  });
   await restart(4, withRelease('a'));
-  await group.layer(1).change({ promote: [4] }, { timeoutMs });
+  await group.configChangeOf(1).change({ promote: [4] }, { timeoutMs });
   await group.proposeCommands(4, 1);
 });
 
-test('a member that restarts without the layer stops, and can then be removed', async () => {
+test('a member that restarts without the option stops, and can then be removed', async () => {
   await createGroup();
-  await restart(3, noLayers);
-  await expectIncompatible(3, 'config-change layer');
-  const { membership } = await group.layer(1).change({ remove: [3] }, { timeoutMs });
+  await restart(3, withoutOption);
+  await expectIncompatible(3, 'configChange option');
+  const { membership } = await group.configChangeOf(1).change({ remove: [3] }, { timeoutMs });
   expect(membership.members.map(({ id }) => id)).toEqual([1, 2]);
 });
 
-test('a replica without the layer stops when it joins', async () => {
-  await createGroup({ 4: noLayers });
+test('a replica without the option stops when it joins', async () => {
+  await createGroup({ 4: withoutOption });
   // The replica judges only once every voter has answered it. Keep it silent until all of them know
   // of the change, or the leader could refuse the change before the last one admits the replica.
   const admittedAtMs = clock.nowMs() + 300;
   group.shouldDeliver = (from) => from !== 4 || clock.nowMs() >= admittedAtMs;
   await group.start(4, [1, 2, 3]);
-  await expect(group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs })).rejects.toThrow();
-  await expectIncompatible(4, 'config-change layer');
+  await expect(
+    group.configChangeOf(1).change({ add: [memberAt(4)] }, { timeoutMs }),
+  ).rejects.toThrow();
+  await expectIncompatible(4, 'configChange option');
 });
 
-test('a rolling restart adds the layer, and changes are refused until it is done', async () => {
-  await createGroup({ 1: noLayers, 2: noLayers, 3: noLayers });
+test('a rolling restart adds the option, and changes are refused until it is done', async () => {
+  await createGroup({ 1: withoutOption, 2: withoutOption, 3: withoutOption });
   for (const id of [1, 2]) {
     await restart(id);
     await group.leader([1, 2, 3]);
     await group.proposeCommands(id, 2);
   }
-  // Only a leader with the layer can refuse. Replica 3 is cut off, so that it does not lead.
+  // Only a leader with the option can refuse. Replica 3 is cut off, so that it does not lead.
   group.shouldDeliver = (from, to) => from !== 3 && to !== 3;
   await group.leader([1, 2]);
   group.shouldDeliver = () => true;
   await group.leader([1, 2, 3]);
-  await expectAdditionRefused('replica 3 lacks the config-change layer');
+  await expectAdditionRefused('replica 3 lacks the configChange option');
   await restart(3);
   await group.leader([1, 2, 3]);
-  await group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs });
+  await group.configChangeOf(1).change({ add: [memberAt(4)] }, { timeoutMs });
   await group.proposeCommands(4, 2);
   await group.waitForConvergence([1, 2, 3, 4]);
 });
 
-test('a member without the layer stops when it finds that it missed a change', async () => {
+test('a member without the option stops when it finds that it missed a change', async () => {
   await createGroup();
   await group.stop(3);
-  await group.layer(1).change({ cookie: 'changed' }, { timeoutMs: 3_000 });
-  // With replica 2 down, replica 3 cannot tell from the members' layers that it needs this one.
+  await group.configChangeOf(1).change({ cookie: 'changed' }, { timeoutMs: 3_000 });
+  // With replica 2 down, replica 3 cannot tell from the members' options that it needs this one.
   await group.stop(2);
-  group.overrides.set(3, noLayers);
+  group.overrides.set(3, withoutOption);
   await group.start(3);
-  await expectIncompatible(3, 'config-change layer');
+  await expectIncompatible(3, 'configChange option');
 });
 
 test('a replica whose membersMax is below the size of its group says so', async () => {
@@ -163,7 +169,7 @@ test('a replica whose membersMax is below the size of its group says so', async 
   await createGroup({ 4: { limits } });
   await group.start(4, [1]);
   await expect(
-    group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs: 1_000 }),
+    group.configChangeOf(1).change({ add: [memberAt(4)] }, { timeoutMs: 1_000 }),
   ).rejects.toThrow();
   await expectIncompatible(4, problem);
   await expect(restart(3, { limits })).rejects.toMatchObject({
@@ -176,7 +182,7 @@ test('a member that was down while the group outgrew its membersMax says so', as
   await createGroup({ 3: { limits: { membersMax: 3 } } });
   await group.stop(3);
   await group.start(4);
-  await group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs: 3_000 });
+  await group.configChangeOf(1).change({ add: [memberAt(4)] }, { timeoutMs: 3_000 });
   await group.start(3);
   await expectIncompatible(3, 'has 4 members, but membersMax is 3');
   await restart(3);

@@ -5,7 +5,7 @@ import { emptyRestoredState } from '../../core/src/paxos/protocol.ts';
 import { createStopValue } from '@rsl/core/internal';
 import {
   type Effect,
-  type LayerContext,
+  type WrapperContext,
   type Protocol,
   type ReplicaView,
   zeroBallot,
@@ -21,7 +21,7 @@ import { member, membershipOf, memberAddressOf, storeOf } from './protocol/fixtu
 
 const [limits, timings] = [defaultLimits, defaultTimings];
 const randomInt = (): number => 0;
-const layerContext: LayerContext = {
+const replica: WrapperContext = {
   self: 1,
   store: storeOf(1),
   isNewStore: true,
@@ -60,7 +60,7 @@ function createChain(
     createProtocol,
     membership,
     restored: emptyRestoredState,
-    layerContext,
+    replica,
     renewsLostStores: false,
     lingerMs: 0,
   };

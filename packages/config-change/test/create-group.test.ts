@@ -22,7 +22,7 @@ test('members, a new replica and a replica without its log all end up in one gro
   expect(outcomes).toContain('created');
   expect(outcomes[3]).toBe('already-exists');
   await group.leader(first);
-  await group.layer(1).change({ add: [{ ...memberAt(4), role: 'voter' }] });
+  await group.configChangeOf(1).change({ add: [{ ...memberAt(4), role: 'voter' }] });
   await expect(restart(1, 'kept')).rejects.toMatchObject({ code: 'RSL_GROUP_EXISTS' });
   expect(await restart(3, 'lost')).toBe('already-exists');
   expect(group.replica(3).status().configuration).toBe(2);

@@ -54,28 +54,28 @@ describe.each([
     const [leader, healthy, broken] = await createGroup();
     harm(broken);
     await wait(5_000);
-    await expect(group.layer(leader).change({ remove: [healthy] })).rejects.toMatchObject({
+    await expect(group.configChangeOf(leader).change({ remove: [healthy] })).rejects.toMatchObject({
       rule: 'quorum-is-up',
       message: expect.stringContaining(`member ${broken} ${problem}`),
     });
-    await group.layer(leader).change({ remove: [broken] });
+    await group.configChangeOf(leader).change({ remove: [broken] });
     await group.proposeCommands(leader, 1);
     expect(idsOf(leader)).toEqual([leader, healthy].sort((a, b) => a - b));
   });
 
   test('is not promoted, unless the change is forced', async () => {
     const [leader] = await createGroup();
-    const layer = group.layer(leader);
+    const part = group.configChangeOf(leader);
     await group.start(4);
-    await layer.change({ add: [{ ...memberAt(4), role: 'observer' }] });
+    await part.change({ add: [{ ...memberAt(4), role: 'observer' }] });
     await wait(600);
     harm(4);
     await wait(5_000);
-    await expect(layer.change({ promote: [4] }, { timeoutMs: 1_000 })).rejects.toThrow(
+    await expect(part.change({ promote: [4] }, { timeoutMs: 1_000 })).rejects.toThrow(
       `4 ${problem}`,
     );
     await wait(2_500);
-    const { membership } = await layer.change({ promote: [4] }, { force: true, timeoutMs: 500 });
+    const { membership } = await part.change({ promote: [4] }, { force: true, timeoutMs: 500 });
     expect(membership.members[3]?.role).toBe('voter');
   });
 });
@@ -84,7 +84,7 @@ test('a leader that loses large packets can be removed', async () => {
   const [leader, ...others] = await createGroup();
   loseLargePackets(leader);
   await wait(5_000);
-  await group.layer(others[0]).change({ remove: [leader] });
+  await group.configChangeOf(others[0]).change({ remove: [leader] });
   expect(idsOf(others[0])).toEqual(others.toSorted((a, b) => a - b));
 });
 
@@ -93,7 +93,9 @@ test('a change that removes nobody does not wait for a member whose disk hangs',
   hangDisk(broken);
   await wait(5_000);
   const startMs = clock.nowMs();
-  expect(await group.layer(leader).change({ cookie: 'x' })).toMatchObject({ waitingFor: [broken] });
+  expect(await group.configChangeOf(leader).change({ cookie: 'x' })).toMatchObject({
+    waitingFor: [broken],
+  });
   expect(clock.nowMs() - startMs).toBeLessThan(1_000);
 });
 
@@ -101,9 +103,9 @@ test('members with full logs can be removed in turn, but the one with space cann
   const [leader, a, b] = await createGroup();
   for (const id of [a, b]) fillLog(id);
   await wait(1_000);
-  const layer = group.layer(leader);
-  await expect(layer.change({ remove: [leader] })).rejects.toThrow('has a full log');
-  for (const id of [a, b]) await layer.change({ remove: [id] });
+  const part = group.configChangeOf(leader);
+  await expect(part.change({ remove: [leader] })).rejects.toThrow('has a full log');
+  for (const id of [a, b]) await part.change({ remove: [id] });
   await group.proposeCommands(leader, 1);
   expect(idsOf(leader)).toEqual([leader]);
 });
@@ -114,7 +116,9 @@ test('a member with a new store is renewed', async () => {
   group.disks.delete(wiped);
   group.overrides.delete(wiped);
   const replica = await group.start(wiped, [1, 2, 3]);
-  const { membership } = await group.layer(leader).change({ renew: [wiped] }, { timeoutMs: 2_000 });
+  const { membership } = await group
+    .configChangeOf(leader)
+    .change({ renew: [wiped] }, { timeoutMs: 2_000 });
   expect(membership.members[wiped - 1]?.store).toBe(replica.status().store);
 });
 
@@ -123,8 +127,8 @@ test('changes do not wait for periodic evidence, after an idle period or each ot
   await wait(20_000);
   const startMs = clock.nowMs();
   for (let i = 0; i < 3; i += 1) {
-    await group.layer(leader).change({ demote: [a] });
-    await group.layer(leader).change({ promote: [a] });
+    await group.configChangeOf(leader).change({ demote: [a] });
+    await group.configChangeOf(leader).change({ promote: [a] });
   }
   expect(clock.nowMs() - startMs).toBeLessThan(1_000);
 });
@@ -135,7 +139,7 @@ test('new members are not healthy while only removed members have the earlier sl
   group.shouldDeliver = (from, to, bytes) => bytes < 20_000 || from > 3 || to <= 3;
   for (const id of [4, 5, 6]) await group.start(id, [1, 2, 3]);
   const edit = { add: [4, 5, 6].map(memberAt), remove: [1, 2, 3] };
-  const change = group.layer(leader).change(edit, { force: true, timeoutMs: 60_000 });
+  const change = group.configChangeOf(leader).change(edit, { force: true, timeoutMs: 60_000 });
   const newLeader = group.replica(await group.leader([4, 5, 6]));
   expect((await newLeader.checkHealth()).kind).toBe('unavailable');
   for (const id of [1, 4]) expect((await newLeader.canStop(id)).canStop).toBe(false);

@@ -47,7 +47,7 @@ export class Group {
   readonly disks = new Map<number, MemoryDisk>();
   readonly replicas = new Map<number, Replica>();
   readonly machines = new Map<number, DigestMachine>();
-  readonly layers = new Map<number, ConfigChange>();
+  readonly parts = new Map<number, ConfigChange>();
 
   constructor(options: GroupOptions = {}) {
     this.#options = options;
@@ -57,8 +57,8 @@ export class Group {
   async start(id: number, peers: readonly number[] = []): Promise<Replica> {
     const disk = this.disks.get(id) ?? new MemoryDisk();
     this.disks.set(id, disk);
-    const layer = configChange(withInternalOptions({ lingerMs: 0, ...this.#options.change }));
-    this.layers.set(id, layer);
+    const part = configChange(withInternalOptions({ lingerMs: 0, ...this.#options.change }));
+    this.parts.set(id, part);
     const stateMachine = new DigestMachine();
     this.machines.set(id, stateMachine);
     const start = mode.useWorker ? startReplicaWithInProcessWorker : startReplica;
@@ -74,7 +74,7 @@ export class Group {
       limits: this.#options.limits ?? {},
       timings: withInternalOptions(this.#options.timings ?? {}),
       logger: silentLogger,
-      layers: [layer],
+      configChange: part,
       ...this.overrides.get(id),
     });
     replica.on('error', () => {}); // Tests read the reason for a stop from the status.
@@ -95,8 +95,8 @@ export class Group {
     return replica;
   }
 
-  layer(id: number): ConfigChange {
-    return this.layers.get(id) as ConfigChange;
+  configChangeOf(id: number): ConfigChange {
+    return this.parts.get(id) as ConfigChange;
   }
 
   digest(id: number): number {

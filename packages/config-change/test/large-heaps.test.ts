@@ -30,7 +30,7 @@ test('the next leader may pause just after the stop, while a new member is impat
   const leaders: number[] = [];
   for (const replica of group.replicas.values())
     replica.on('leading', () => leaders.push(replica.id));
-  await group.layer(pausedId).change({ add: [memberAt(4)] });
+  await group.configChangeOf(pausedId).change({ add: [memberAt(4)] });
   await until('the end of the pause', () => clock.nowMs() > (resumeAtMs ?? Infinity) + 1_000);
   expect(leaders).toEqual([pausedId]);
 });

@@ -6,7 +6,7 @@ test('an observer can be stopped, and does not stand in for a voter', async () =
   const group = await new Group().createGroup([1, 2]);
   onTestFinished(() => group.close());
   const observer = await group.start(3);
-  await group.layer(1).change({ add: [{ ...memberAt(3), role: 'observer' }] });
+  await group.configChangeOf(1).change({ add: [{ ...memberAt(3), role: 'observer' }] });
   await until('good health', () => observer.status().health.kind === 'healthy');
   const voter = { isVoting: true, canStop: false };
   for (const replica of group.replicas.values())
@@ -21,7 +21,7 @@ test('an observer that does not keep up degrades the verdict', async () => {
   const group = await new Group().createGroup([1, 2]);
   onTestFinished(() => group.close());
   await group.start(3);
-  await group.layer(1).change({ add: [{ ...memberAt(3), role: 'observer' }] });
+  await group.configChangeOf(1).change({ add: [{ ...memberAt(3), role: 'observer' }] });
   const health = () => group.replica(1).status().health;
   await until('good health', () => health().kind === 'healthy');
   group.shouldDeliver = (_, to, bytes) => to !== 3 || bytes < 10_000;

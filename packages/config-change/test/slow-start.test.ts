@@ -35,7 +35,7 @@ async function startSlowly(id: number): Promise<void> {
     peers: [1, 2, 3].map(memberAt),
     clock,
     logger: silentLogger,
-    layers: [configChange(withInternalOptions({ lingerMs: 0 }))],
+    configChange: configChange(withInternalOptions({ lingerMs: 0 })),
   });
   group.replicas.set(id, replica);
 }
@@ -45,7 +45,7 @@ test('a replica that became a voter without knowing it votes after a slow restar
   await group.proposeCommands(1, 3);
   await group.start(4, [1, 2, 3]);
   void group
-    .layer(1)
+    .configChangeOf(1)
     .change({ add: [memberAt(4)] })
     .catch(() => {});
   // Once the change is proposed, replica 4 receives nothing, so it joins without knowing it.
@@ -57,7 +57,7 @@ test('a replica that became a voter without knowing it votes after a slow restar
   expect(group.replica(4).status().configuration).toBe(1);
   await group.stop(4);
   void group
-    .layer(1)
+    .configChangeOf(1)
     .change({ cookie: 'x' })
     .catch(() => {});
   await waitForConfiguration(3);

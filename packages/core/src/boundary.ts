@@ -1,8 +1,7 @@
 /**
  * The interfaces between the two sides of a replica. The *engine* runs the protocol, log and
  * transport. The *application* runs the state machine and serves callers. On one thread they call
- * each other directly. If the engine has a worker thread, each side calls a proxy in `worker/`. A
- * *layer* is an extension (e.g. snapshots) with a part on each side and a `channel` number.
+ * each other directly. If the engine has a worker thread, each side calls a proxy in `worker/`.
  */
 import type { PeerReport, ReplicaHistograms, ReplicaMetrics, ReplicaStatus } from './api/api.ts';
 import type { GroupHealth } from './api/health.ts';
@@ -15,13 +14,13 @@ import type { DivergenceFinding, RslError, TransferErrorReason } from './errors/
 import type { EmitEvent } from './api/events.ts';
 import type { Ballot } from './paxos/ballot.ts';
 import type { ElectionPolicy } from './paxos/election/policy.ts';
-import type { ReadId } from './paxos/input.ts';
+import type { Effect } from './paxos/effect.ts';
+import type { Input, ReadId } from './paxos/input.ts';
 import type { OutcomesRecord } from './paxos/log-record.ts';
 import type { ReplicaId } from './paxos/membership.ts';
 import type { UserData } from './paxos/settings.ts';
 import type { Slot } from './paxos/slot.ts';
 import type { Value } from './paxos/value.ts';
-import type { LayerResponse, LayerRequest } from './ports/layer.ts';
 import type { PeerAddress } from './ports/transport.ts';
 
 /** The progress of the state machine, as last reported to the engine. */
@@ -79,6 +78,10 @@ export interface LeadershipListener {
 /** What the engine has learned about another member's heap. */
 export type HeapNews = HeapReport | 'disconnected' | 'not-a-voter';
 
+/** What the optional parts' wrappers and services send each other; see `optional-parts.ts`. */
+export type ServiceEffect = Extract<Effect, { kind: 'snapshot-request' | 'change-notification' }>;
+export type ServiceInput = Extract<Input, { kind: 'snapshot-response' | 'change-submission' }>;
+
 /** The application, as seen by the engine. */
 export interface Application {
   readonly progress: ExecutionProgress;
@@ -101,8 +104,7 @@ export interface Application {
   describeSlotsAfter?(slot: Slot): string | undefined;
   /** Fails all calls while this replica lacks release `id`. Pass undefined to accept them again. */
   onReleaseMissing(id: string | undefined): void;
-  /** Passes a request from a layer's part in the engine to its part in the application. */
-  handleLayerRequest(channel: number, request: LayerRequest): void;
+  sendToService(effect: ServiceEffect): void;
   /** Called when a snapshot of `slot` has been installed. Execution continues at the next slot. */
   onSnapshotInstalled(slot: Slot): void;
   /** Returns one ID for all linearizable reads that have arrived since the last call, if any. */
@@ -185,14 +187,13 @@ export interface Engine {
     name: Name,
     ...args: Parameters<EngineCalls[Name]>
   ): ReturnType<EngineCalls[Name]>;
-  /** Passes a response from a layer's part in the application to its part in the engine. */
-  handleLayerResponse(channel: number, response: LayerResponse): void;
+  sendToWrapper(input: ServiceInput): void;
   /**
-   * Records in the log that a layer has found a divergence (replicas whose states differ). If
+   * Records in the log that the digests of the replicas' states differ. If
    * `finding` is undefined, records that the divergence is resolved. If this replica is the one at
    * fault, the engine stops once the record is durable.
    */
-  onLayerDivergence(channel: number, finding: DivergenceFinding | undefined): void;
+  onStateDivergence(finding: DivergenceFinding | undefined): void;
   /** Handles `Batch.warnOfSlowExecution`. Absent if the engine has a thread of its own. */
   onSlowExecution?(): void;
   status(): EngineStatus;

@@ -65,22 +65,22 @@ export type {
 } from './ports/client-transport.ts';
 export type { DecidedLog } from './ports/decided-log.ts';
 export type { ProcessContext, OpenContext } from './ports/factory.ts';
-export { LayerOutbox } from './api/layer-outbox.ts';
+export { EffectBuffer } from './api/effect-buffer.ts';
 export type {
-  Layer,
-  EngineLayer,
-  LayerContext,
+  SnapshotsPart,
+  ConfigChangePart,
+  ProtocolWrapper,
+  WrapperContext,
   LogUsage,
-  LayerMessage,
-  LayerRequest,
-  LayerResponse,
-  LayerCodec,
-  LayerAlarm,
-  ApplicationLayerContext,
-  ApplicationLayer,
+  WrapperCodec,
+  SnapshotAlarm,
+  SnapshotsServiceContext,
+  SnapshotsService,
+  ConfigChangeServiceContext,
+  ConfigChangeService,
   ReplicatedState,
   Unfitness,
-} from './ports/layer.ts';
+} from './ports/optional-parts.ts';
 export type { VoteBounds, LogInfo, StoredValue, LogStore } from './ports/log-store.ts';
 export type {
   SnapshotDescriptor,

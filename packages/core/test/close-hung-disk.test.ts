@@ -1,22 +1,14 @@
 /** End-to-end tests of closing a replica whose disk hangs. */
 import { expect, onTestFinished, test } from 'vitest';
-import type { Layer, LayerCodec } from '../src/ports/layer.ts';
 import { Cluster, clusterMode, wait } from './cluster.ts';
+import { fakeSnapshots, FakeSnapshotsService } from './fake-snapshots.ts';
 
-/** Never finishes closing, like the snapshot layer while it saves to a hung disk. */
-const savingLayer: Layer = {
-  name: 'saving',
-  channel: 200,
-  engine: { open: async () => ({ codec: {} as LayerCodec, wrap: (inner) => inner }) },
-  application: {
-    open: async () => ({
-      async start() {},
-      onRequest() {},
-      onExecuted() {},
-      close: () => new Promise(() => {}),
-    }),
-  },
-};
+/** Never finishes closing, like the real service while it saves to a hung disk. */
+class SavingService extends FakeSnapshotsService {
+  override close(): Promise<void> {
+    return new Promise(() => {});
+  }
+}
 
 test.each([
   [false, false],
@@ -27,7 +19,7 @@ test.each([
   clusterMode.useWorker = useWorker;
   const cluster = await new Cluster({
     replicas: 1,
-    layers: () => (isSaving ? [savingLayer] : []),
+    snapshots: () => (isSaving ? fakeSnapshots(new SavingService()) : undefined),
     timings: { diskStallMsMax: 4_000 },
   }).createGroup();
   onTestFinished(async () => {

@@ -20,7 +20,7 @@ import {
   connectClient,
   serveClients,
 } from '@rsl/client';
-import type { Lane, Layer } from '@rsl/core/protocol';
+import type { Lane, SnapshotsPart } from '@rsl/core/protocol';
 import {
   DigestMachine,
   type MemoryClientNetwork,
@@ -42,7 +42,7 @@ export interface ClusterOptions {
   readonly heap?: (id: number) => Heap;
   readonly logger?: Logger;
   readonly clientNetwork?: MemoryClientNetwork;
-  readonly layers?: (id: number) => readonly Layer[];
+  readonly snapshots?: (id: number) => SnapshotsPart | undefined;
 }
 
 export const peerAddressOf = (
@@ -110,7 +110,7 @@ export class Cluster {
       skip: this.skip,
       unskip: this.unskip,
       ...(this.acceptMismatchAt === undefined ? {} : { acceptMismatchAt: this.acceptMismatchAt }),
-      layers: this.#options.layers?.(id) ?? [],
+      snapshots: this.#options.snapshots?.(id),
       logger: this.#options.logger ?? silentLogger,
       ...(this.#options.lease === undefined ? {} : { lease: this.#options.lease }),
     });

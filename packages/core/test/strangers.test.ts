@@ -110,5 +110,5 @@ test("the status of a peer with a member's ID and another store raises no alarm"
   const { alarms, members, reason } = victim.status();
   expect(members[2]?.applicationVersion).toBe(reply?.supported.applicationVersion);
   expect(reason).toBeUndefined();
-  expect(alarms.filter(({ kind }) => kind !== 'layers-differ')).toEqual([]);
+  expect(alarms.filter(({ kind }) => kind !== 'options-differ')).toEqual([]);
 });

@@ -1,13 +1,13 @@
 /** End-to-end tests of restarts with code that does not reproduce a replica's history. */
 import type { Replica } from '@rsl/core';
-import type { ApplicationLayerContext } from '@rsl/core/protocol';
+import type { SnapshotsServiceContext } from '@rsl/core/protocol';
 import { defineMachine, type Invocation } from '@rsl/machine';
 import type { MemoryDisk } from '@rsl/testing';
 import { afterEach, describe, expect, test } from 'vitest';
 import { messageKinds } from '../src/codec/message-codec.ts';
 import { type Cluster, clusterMode, until, wait } from './cluster.ts';
 import { at, type GroupOptions, startGroup } from './divergence/fixture.ts';
-import { createGossipLayer, GossipApplicationLayer } from './gossip-layer.ts';
+import { fakeSnapshots, FakeSnapshotsService } from './fake-snapshots.ts';
 
 /** What the command `add` multiplies by, and what it and the hook add to a hidden field. */
 const original = { factor: 1, hiddenStep: 1, hookStep: 1 };
@@ -193,14 +193,14 @@ describe.each([false, true])('with a worker: %s', (useWorker) => {
 
   test('the state cannot be saved until the replay has verified every recorded slot', async () => {
     let savable: number[] = [];
-    const layers = () => {
-      const layer = new GossipApplicationLayer();
-      let context: ApplicationLayerContext;
-      layer.start = async (given) => void (context = given);
-      layer.onExecuted = (slot) => void (context.state.canSave && savable.push(slot));
-      return [createGossipLayer(layer)];
+    const snapshots = () => {
+      const service = new FakeSnapshotsService();
+      let context: SnapshotsServiceContext;
+      service.start = async (given) => void (context = given);
+      service.onExecuted = (slot) => void (context.state.canSave && savable.push(slot));
+      return fakeSnapshots(service);
     };
-    const cluster = await start({ layers });
+    const cluster = await start({ snapshots });
     const slots = [];
     for (const amount of [0, 0, 5]) slots.push(await addOn(cluster.replica(1), amount));
     await cluster.replica(1).close();

@@ -64,7 +64,16 @@ export type CommandResultOf<M> = M extends Machine
 /** The options that `startNode` passes to `startReplica` as they are. */
 export type SharedReplicaOptions = Omit<
   ReplicaOptions<unknown, unknown>,
-  'group' | 'heap' | 'layers' | 'log' | 'peers' | 'runtime' | 'self' | 'stateMachine' | 'transport'
+  | 'configChange'
+  | 'snapshots'
+  | 'group'
+  | 'heap'
+  | 'log'
+  | 'peers'
+  | 'runtime'
+  | 'self'
+  | 'stateMachine'
+  | 'transport'
 >;
 
 /** The options of `snapshots()` from @rsl/snapshot, except that `store` is optional. */

@@ -1,4 +1,4 @@
-/** Three members with both layers, in simulated time, that keep their releases in memory. */
+/** Three members with both optional parts, in simulated time, that keep their releases in memory. */
 import { machineCalls, serveClients, connectClient, type ClientServer } from '@rsl/client';
 import { type ConfigChange, configChange } from '@rsl/config-change';
 import { type Replica, type ReplicaStatus, silentLogger, startReplica } from '@rsl/core';
@@ -78,7 +78,7 @@ export class DeployedGroup<Name extends string> {
     const copies = { own, ids, load: (name: string) => loaded.get(name), store };
     const instance = withCopies(this.#releases[own], copies).create({ checks: false });
     const changes = configChange({ renewsLostStores: true });
-    const snapshotLayer = snapshots({ store: disks.snapshots });
+    const saves = snapshots({ store: disks.snapshots });
     const error = (_: object, message: string): void => void this.errors.push(message);
     const common = { stateMachine: instance, clock, logger: { ...silentLogger, error } };
     const replica = await (this.#usesWorker ? startReplicaWithInProcessWorker : startReplica)({
@@ -89,7 +89,8 @@ export class DeployedGroup<Name extends string> {
       log: memoryLog({ disk: disks.log }),
       transport: memoryTransport(this.#network, `m${id}`),
       peers: this.ids.filter((other) => other !== id).map(addressOf),
-      layers: [snapshotLayer, changes],
+      snapshots: saves,
+      configChange: changes,
       skip: this.skip,
     });
     replica.on('error', () => {}); // Tests read the reason for a stop from the status.
@@ -102,7 +103,7 @@ export class DeployedGroup<Name extends string> {
       instance,
       server,
       changes,
-      snapshots: snapshotLayer,
+      snapshots: saves,
       commands,
       queries,
     });

@@ -5,9 +5,6 @@
 import type { Membership, ReplicaId, Slot } from '@rsl/core';
 import type { SnapshotFootprint, SnapshotKey, SnapshotMeta } from '@rsl/core/protocol';
 
-/** Marks a network frame as a snapshot message. See `codec/frame.ts` in @rsl/core. */
-export const snapshotChannel = 16;
-
 /** Identifies the state that a replica reached by executing all slots up to `slot`. */
 export interface StateDigest {
   readonly slot: Slot;

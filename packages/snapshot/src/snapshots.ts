@@ -1,4 +1,4 @@
-/** `snapshots()`: a layer (replica extension) for snapshots and log truncation. */
+/** `snapshots()`: the optional part of a replica that saves snapshots and truncates the log. */
 import { type Factory, type GroupId, InvalidOptionError, RslError, type Slot } from '@rsl/core';
 import {
   checkNoDuplicateCore,
@@ -7,10 +7,9 @@ import {
   resolveWorkerModule,
 } from '@rsl/core/internal';
 import {
-  type ApplicationLayer,
   coreModuleUrl,
-  type EngineLayer,
-  type Layer,
+  type ProtocolWrapper,
+  type SnapshotsPart,
   type OpenContext,
   type SnapshotMeta,
   type SnapshotReader,
@@ -27,18 +26,17 @@ import {
   type SnapshotsOptions,
 } from './service/save-options.ts';
 import type { SavedSnapshot } from './service/snapshot-saver.ts';
-import { createSnapshotEngineLayer } from './protocol/engine-layer.ts';
+import { createSnapshotWrapper } from './protocol/snapshot-wrapper.ts';
 import {
   resolveProtocolOptions,
   defaultProtocolOptions,
   type SnapshotProtocolOptions,
   clampToLimits,
 } from './protocol/protocol-options.ts';
-import { snapshotChannel } from './messages.ts';
 import { defaultSnapshotsOptions } from './options.ts';
 
-/** The snapshot layer of one replica, with its administrative API. */
-export interface Snapshots extends Layer {
+/** The snapshots of one replica: its `snapshots` option, and the administrative API. */
+export interface Snapshots extends SnapshotsPart {
   /**
    * Saves the state as of the last executed slot, even while saving is paused, and resolves once
    * the snapshot is durable. Rejects with:
@@ -84,9 +82,9 @@ const optionNames: OptionNames<SnapshotsOptions> = {
 };
 
 /**
- * Enables snapshots: `startReplica({ layers: [snapshots({ store })] })`. The replica periodically
+ * Enables snapshots: `startReplica({ snapshots: snapshots({ store }) })`. The replica periodically
  * saves its state, truncates its log, serves snapshots to peers, and fetches one if it falls too
- * far behind. The layer serves one replica at a time; it can be reused after that replica closes.
+ * far behind. The result serves one replica at a time, and can be reused after that one closes.
  *
  * Throws RSL_INVALID_OPTION for an invalid option.
  */
@@ -124,21 +122,17 @@ const leaderDownloadOptions = ({
 const chunkBytesAt = (bytesPerSecondMax: number): number =>
   Math.min(defaultProtocolOptions.chunkBytes, Math.max(512, bytesPerSecondMax || Infinity));
 
-/** A factory for the layer's protocol code. Exported so that a worker thread can import it. */
-export const snapshotsWorkerEntry = (options: SnapshotProtocolOptions): Factory<EngineLayer> => ({
+/** A factory for the protocol's wrapper. Exported so that a worker thread can import it. */
+export const snapshotsWorkerEntry = (
+  options: SnapshotProtocolOptions,
+): Factory<ProtocolWrapper> => ({
   coreModuleUrl,
-  open: async ({ limits }) => createSnapshotEngineLayer(clampToLimits(options, limits)),
+  open: async ({ limits }) => createSnapshotWrapper(clampToLimits(options, limits)),
 });
 
 class SnapshotsImpl implements Snapshots {
   isSavingPaused = false;
-  readonly name = 'snapshots';
-  readonly channel = snapshotChannel;
-  readonly truncatesLog = true;
-  /** The part of the layer that runs on the protocol's thread. */
-  readonly engine: Factory<EngineLayer>;
-  /** The part that runs on the state machine's thread. */
-  readonly application: Factory<ApplicationLayer>;
+  readonly wrapper: Factory<ProtocolWrapper>;
   readonly #store: Factory<SnapshotStore>;
   readonly #options: SaveOptions;
   #service: SnapshotService | undefined;
@@ -151,11 +145,10 @@ class SnapshotsImpl implements Snapshots {
     const module = resolveWorkerModule('./remote.js', import.meta.url).href;
     this.#store = store;
     this.#options = options;
-    this.engine = {
+    this.wrapper = {
       ...snapshotsWorkerEntry(protocol),
       remote: { module, name: 'snapshotsWorkerEntry', options: protocol },
     };
-    this.application = { open: (context) => this.#open(context) };
   }
 
   findSnapshotSlot(context: OpenContext, group: GroupId): Promise<Slot> {
@@ -196,13 +189,13 @@ class SnapshotsImpl implements Snapshots {
 
   get #runningService(): SnapshotService {
     if (this.#service?.isRunning === true) return this.#service;
-    throw new RslError('RSL_CLOSED', 'no running replica uses this snapshots() layer');
+    throw new RslError('RSL_CLOSED', 'no running replica uses this snapshots()');
   }
 
-  async #open(context: OpenContext): Promise<ApplicationLayer> {
+  async openService(context: OpenContext): Promise<SnapshotService> {
     if (this.#service?.isRunning === true) {
       const reason = 'this snapshots() is in use by a running replica; create one per replica';
-      throw new InvalidOptionError('layers', reason);
+      throw new InvalidOptionError('snapshots', reason);
     }
     this.#service = new SnapshotService(await this.#store.open(context), this.#options, context);
     return this.#service;

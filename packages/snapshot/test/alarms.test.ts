@@ -23,7 +23,7 @@ test('a snapshot above alarmBytes raises an alarm until a smaller one replaces i
   await group.createGroup();
   const save = async (value: string): Promise<void> => {
     await group.replica(1).propose(Buffer.from(`a=${value}`));
-    await group.layer(1).saveNow();
+    await group.snapshotsOf(1).saveNow();
   };
   await save('x'.repeat(1_000));
   await save('y'.repeat(1_000));
@@ -41,12 +41,12 @@ test('an alarm lasts while the store has no room for two more snapshots', async 
   const inner = memorySnapshots(new MemorySnapshotDisk());
   const open: typeof inner.open = async (context) =>
     Object.assign(await inner.open(context), { bytesFree: async () => bytesFree });
-  const layer = snapshots({ store: { open } });
+  const part = snapshots({ store: { open } });
   group = new Group();
-  group.overrides.set(1, { layers: [layer], timings: { tickMs: 50 } });
+  group.overrides.set(1, { snapshots: part, timings: { tickMs: 50 } });
   await group.createGroup();
   await group.proposeCommands(1);
-  const { meta } = await layer.saveNow();
+  const { meta } = await part.saveNow();
   for (const id of [2, 3]) await group.stop(id);
   expect(kindsOf(1)).toEqual([]);
   bytesFree = 2 * meta.bytes - 1;
@@ -65,12 +65,12 @@ test('an alarm lasts while saves fail, and a retry ends it even in an idle group
     store.create = (descriptor) => (isBroken ? Promise.reject(failure) : create(descriptor));
     return store;
   };
-  const layer = snapshots(withInternalOptions({ store: { open }, saveRetryMs: 500 }));
+  const part = snapshots(withInternalOptions({ store: { open }, saveRetryMs: 500 }));
   group = new Group();
-  group.overrides.set(1, { layers: [layer] });
+  group.overrides.set(1, { snapshots: part });
   await group.createGroup();
   await group.proposeCommands(1);
-  await expect(layer.saveNow()).rejects.toThrow('a secret');
+  await expect(part.saveNow()).rejects.toThrow('a secret');
   expect(group.ids.map(kindsOf)).toEqual([['snapshot-failed'], [], []]);
   // Failure reports include the alarms, and must not quote the application's data.
   const [alarm] = group.replica(1).status().alarms;
@@ -79,5 +79,5 @@ test('an alarm lasts while saves fail, and a retry ends it even in an idle group
   for (const id of [2, 3]) await group.stop(id);
   isBroken = false;
   await group.until('the end of the alarm', () => kindsOf(1).length === 0);
-  expect(layer.list).toHaveLength(1);
+  expect(part.list).toHaveLength(1);
 });

@@ -110,7 +110,7 @@ test('if no peer has a snapshot, a replica warns, retries, and never starts empt
   const id = await stopDamagedFollower(corruptAll);
   const others = [...group.replicas.keys()];
   for (const other of others) {
-    group.layer(other).pauseSaving();
+    group.snapshotsOf(other).pauseSaving();
     group.snapshotDisk(other).snapshots.clear();
   }
   group.onProgress = ({ kind }) => void events.push(kind);
@@ -121,7 +121,7 @@ test('if no peer has a snapshot, a replica warns, retries, and never starts empt
   await expectNoState(id);
   expect(replica.executedThrough).toBe(0);
   // No commands are proposed, so only the replica's queries make the peers save.
-  for (const other of others) group.layer(other).resumeSaving();
+  for (const other of others) group.snapshotsOf(other).resumeSaving();
   await group.waitForConvergence();
 });
 
@@ -140,7 +140,7 @@ test('the others recover a slot from their votes if its only snapshot is lost', 
   };
   await group.replica(1).propose(new Uint8Array(16));
   const { executedThrough } = group.replica(1).status();
-  await group.layer(1).saveNow();
+  await group.snapshotsOf(1).saveNow();
   await until('truncation', () => group.replica(1).status().firstSlot > executedThrough);
   await group.stop(1);
   corruptAll(group.snapshotDisk(1).snapshots, 1);
@@ -179,7 +179,7 @@ test('two waiting replicas abstain together, even if one has missed a ballot', a
   const hasExecuted = (id: number) => group.replica(id).status().executedThrough >= executedThrough;
   await until('replica 2 to execute the slot', () => hasExecuted(2));
   for (const id of [1, 2]) {
-    await group.layer(id).saveNow();
+    await group.snapshotsOf(id).saveNow();
     await until('truncation', () => group.replica(id).status().firstSlot > executedThrough);
   }
   for (const id of [1, 2]) await stopAndCorruptSnapshots(id);

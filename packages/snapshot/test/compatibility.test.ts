@@ -1,4 +1,4 @@
-/** Tests groups whose replicas differ in their layers, limits, versions or clocks. */
+/** Tests groups whose replicas differ in their options, limits, versions or clocks. */
 import { withInternalOptions } from '@rsl/core/internal';
 import type { Clock } from '@rsl/core';
 import { DigestMachine } from '@rsl/testing';
@@ -12,7 +12,7 @@ afterEach(async () => {
   await group.close();
 });
 
-const noLayers = { layers: [] };
+const withoutOption = { snapshots: undefined };
 const snapshots = { retainSlots: 0, spareSnapshots: 0, queryIntervalMs: 20, offerWaitMs: 20 };
 const incompatible = (problem: string) => ({
   code: 'RSL_INCOMPATIBLE',
@@ -39,7 +39,7 @@ async function compact(ids: readonly number[]): Promise<void> {
   const { executedThrough } = group.replica(1);
   for (const id of ids) {
     await group.replica(id).barrier({ atLeast: executedThrough });
-    await group.layer(id).saveNow();
+    await group.snapshotsOf(id).saveNow();
     await until(
       'the log is truncated',
       () => group.replica(id).status().firstSlot > executedThrough,
@@ -52,23 +52,23 @@ async function reasonOf(id: number): Promise<unknown> {
   return group.replica(id).status().reason;
 }
 
-test('a member that restarts without the layer stops and names it', async () => {
+test('a member that restarts without the option stops and names it', async () => {
   await createGroup();
-  await restart(3, noLayers);
-  expect(await reasonOf(3)).toEqual(incompatible('snapshots layer'));
+  await restart(3, withoutOption);
+  expect(await reasonOf(3)).toEqual(incompatible('snapshots option'));
 });
 
-test('a member with a truncated log does not start without the layer', async () => {
+test('a member with a truncated log does not start without the option', async () => {
   await createGroup();
   await compact([3]);
-  await expect(restart(3, noLayers)).rejects.toMatchObject({
+  await expect(restart(3, withoutOption)).rejects.toMatchObject({
     code: 'RSL_LOG_TRUNCATED',
-    message: expect.stringContaining('no snapshots layer; add the layer'),
+    message: expect.stringContaining('no snapshots option; add the option'),
   });
 });
 
-test('a rolling restart adds the layer; a member without it stops once it needs it', async () => {
-  await createGroup({ 1: noLayers, 2: noLayers, 3: noLayers });
+test('a rolling restart adds the option; a member without it stops once it needs it', async () => {
+  await createGroup({ 1: withoutOption, 2: withoutOption, 3: withoutOption });
   for (const id of [1, 2]) {
     await restart(id);
     await group.leader();
@@ -82,7 +82,7 @@ test('a rolling restart adds the layer; a member without it stops once it needs 
   await compact([1, 2]);
   for (const id of [1, 2]) await restart(id); // Drops the values that the leader could resend.
   group.shouldDeliver = () => true;
-  expect(await reasonOf(3)).toEqual(incompatible('snapshots layer'));
+  expect(await reasonOf(3)).toEqual(incompatible('snapshots option'));
   await restart(3);
   await group.waitForConvergence();
 });
@@ -139,7 +139,7 @@ test('everyMs keeps saving after resetTime has moved time back', async () => {
   const override = { clock: shifted };
   await createGroup({ 1: override, 2: override, 3: override }, { snapshots: { everyMs: 200 } });
   await group.proposeCommands(1);
-  const { meta } = await group.layer(1).saveNow();
+  const { meta } = await group.snapshotsOf(1).saveNow();
   aheadMs = 0;
   await group.replica(1).resetTime();
   expect(group.replica(1).status().timeMs).toBeLessThanOrEqual(clock.wallMs());
@@ -147,5 +147,5 @@ test('everyMs keeps saving after resetTime has moved time back', async () => {
   const endMs = clock.nowMs() + 500;
   await until('time passes', () => clock.nowMs() >= endMs);
   await group.proposeCommands(1);
-  await until('saved', () => (group.layer(1).list[0] ?? meta).slot > executedThrough);
+  await until('saved', () => (group.snapshotsOf(1).list[0] ?? meta).slot > executedThrough);
 });

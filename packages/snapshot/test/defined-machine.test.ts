@@ -27,7 +27,7 @@ async function stateAt(id: number): Promise<State<typeof machine>> {
 test('a replica that restarts from a snapshot continues exactly like the others', async () => {
   group = await new Group({ machine: create }).createGroup();
   await commandsAt(2).draw('before');
-  await group.layer(2).saveNow();
+  await group.snapshotsOf(2).saveNow();
   await commandsAt(2).draw('replayed');
   await group.stop(2);
   await group.start(2);
@@ -43,7 +43,7 @@ test('an unsupported value fails its command, so that snapshots go on working', 
   await expect(commandsAt(1).storeFunction()).rejects.toThrow(
     'state.values.get("bad").onChange is a function',
   );
-  await expect(group.layer(1).saveNow()).resolves.toHaveProperty('location');
+  await expect(group.snapshotsOf(1).saveNow()).resolves.toHaveProperty('location');
   await group.stop(1);
   await group.start(1);
   await group.leader();

@@ -19,7 +19,8 @@ async function startGroup(options: GroupOptions = {}, capacityBytes = 4 * reserv
 }
 
 const diskOf = (group: Group, id: number): MemoryDisk => group.disks.get(id) as MemoryDisk;
-const slotsOf = (group: Group, id: number): number[] => group.layer(id).list.map((s) => s.slot);
+const slotsOf = (group: Group, id: number): number[] =>
+  group.snapshotsOf(id).list.map((s) => s.slot);
 const hasAlarm = (replica: Replica): boolean =>
   replica.status().alarms.some(({ kind }) => kind === 'log-full');
 
@@ -79,7 +80,7 @@ describe.each([false, true])('with an engine thread: %s', (useWorker) => {
         expect(await write(replica, 1)).toMatchObject(full);
         expect(hasAlarm(replica)).toBe(true);
         await replica.barrier('linearizable');
-        await expect(group.layer(id).saveNow()).rejects.toMatchObject(full);
+        await expect(group.snapshotsOf(id).saveNow()).rejects.toMatchObject(full);
       }
     }
     for (const id of group.ids) group.snapshotDisk(id).capacityBytes = Infinity;
@@ -115,7 +116,7 @@ test('a leader with space refuses writes if no quorum has any (S5)', async () =>
 
 test('a burst between two ticks stops at the reserve (S5)', async () => {
   const group = await startGroup();
-  for (const id of group.ids) group.layer(id).pauseSaving();
+  for (const id of group.ids) group.snapshotsOf(id).pauseSaving();
   const leader = await group.leader();
   await Promise.allSettled(
     Array.from({ length: 40 }, () => leader.propose(command, { timeoutMs: 500 })),
@@ -141,7 +142,7 @@ test('the error says so if nothing truncates the log', async () => {
   const group = new Group({ limits });
   onTestFinished(() => group.close());
   for (const id of group.ids) {
-    group.overrides.set(id, { layers: [] });
+    group.overrides.set(id, { snapshots: undefined });
     diskOf(group, id).capacityBytes = 2 * reserveBytes;
   }
   await group.createGroup();
@@ -151,7 +152,7 @@ test('the error says so if nothing truncates the log', async () => {
 
 test('saveNow rejects if the log is too full for the first slot', async () => {
   const group = await startGroup({}, reserveBytes / 2);
-  await expect(group.layer(1).saveNow()).rejects.toMatchObject(full);
+  await expect(group.snapshotsOf(1).saveNow()).rejects.toMatchObject(full);
 });
 
 describe('a replica with two snapshots', () => {
@@ -159,7 +160,7 @@ describe('a replica with two snapshots', () => {
     const group = await startGroup({}, Infinity);
     for (let i = 0; i < 2; i += 1) {
       await group.proposeCommands(3);
-      await group.layer(1).saveNow();
+      await group.snapshotsOf(1).saveNow();
     }
     return { group, slots: slotsOf(group, 1) };
   }
@@ -169,7 +170,7 @@ describe('a replica with two snapshots', () => {
     const disk = group.snapshotDisk(1);
     disk.capacityBytes = disk.bytes + 100;
     await group.proposeCommands(1);
-    await expect(group.layer(1).saveNow()).rejects.toMatchObject(full);
+    await expect(group.snapshotsOf(1).saveNow()).rejects.toMatchObject(full);
     await wait(100);
     expect(slotsOf(group, 1)).toEqual([(slots[0] as number) + 1, slots[0]]);
   });

@@ -224,7 +224,7 @@ describe('a diverged replica with a complete log and a quarantined snapshot', ()
     group = await new Group({ snapshots, machine }).createGroup();
     await group.proposeCommands(3);
     await group.waitForConvergence();
-    for (const id of group.ids) await group.layer(id).saveNow();
+    for (const id of group.ids) await group.snapshotsOf(id).saveNow();
     group.hasQuarantinedFiles = true;
   }
 
@@ -246,7 +246,7 @@ describe('a diverged replica with a complete log and a quarantined snapshot', ()
     await outvoteThirdReplica();
     await group.start(3);
     await until('the alarm ends', () => alarmsOf(3) === '');
-    expect(group.layer(3).list).toHaveLength(1);
+    expect(group.snapshotsOf(3).list).toHaveLength(1);
     await group.waitForConvergence();
   });
 
@@ -343,7 +343,7 @@ test('members compare by time in the same slots, after an install and a restart'
   await group.stop(3);
   // The first slot after the restart must not be one in which a comparison is due anyway.
   await run(9);
-  for (const id of [1, 2]) await group.layer(id).saveNow();
+  for (const id of [1, 2]) await group.snapshotsOf(id).saveNow();
   await until('the logs are truncated', () =>
     [1, 2].every((id) => group.replica(id).status().firstSlot > 1),
   );
@@ -351,7 +351,7 @@ test('members compare by time in the same slots, after an install and a restart'
   for (const slots of hashedSlots.values()) slots.length = 0;
   await group.start(2);
   await group.start(3);
-  await until('replica 3 fetches a snapshot', () => group.layer(3).list.length === 1);
+  await until('replica 3 fetches a snapshot', () => group.snapshotsOf(3).list.length === 1);
   await group.waitForConvergence();
   await run(15);
   expect(hashedSlots.get(1)?.length).toBeGreaterThanOrEqual(3);

@@ -71,7 +71,7 @@ export class Group {
   readonly snapshotDisks = new Map<number, MemorySnapshotDisk>();
   readonly replicas = new Map<number, Replica>();
   readonly machines = new Map<number, StateMachine>();
-  readonly layers = new Map<number, Snapshots>();
+  readonly parts = new Map<number, Snapshots>();
 
   constructor(options: GroupOptions = {}) {
     this.#options = options;
@@ -90,7 +90,7 @@ export class Group {
       this.#options.store?.(id) ??
       (this.hasQuarantinedFiles ? withQuarantinedFile(inMemory) : inMemory);
     const { onProgress } = this;
-    const layer = snapshots(
+    const part = snapshots(
       withInternalOptions({
         store,
         ...this.#options.snapshots,
@@ -98,7 +98,7 @@ export class Group {
         ...(onProgress && { onProgress }),
       }),
     );
-    this.layers.set(id, layer);
+    this.parts.set(id, part);
     const stateMachine = this.#options.machine?.(id) ?? new DigestMachine();
     this.machines.set(id, stateMachine);
     const start = mode.useWorker ? startReplicaWithInProcessWorker : startReplica;
@@ -112,7 +112,7 @@ export class Group {
       transport: memoryTransport(this.network, `memory:${id}`),
       peers: this.ids.filter((other) => other !== id).map(memberAt),
       limits: withInternalOptions(this.#options.limits ?? {}),
-      layers: [layer],
+      snapshots: part,
       logger: silentLogger,
       ...this.overrides.get(id),
     });
@@ -136,8 +136,8 @@ export class Group {
     return this.snapshotDisks.get(id) as MemorySnapshotDisk;
   }
 
-  layer(id: number): Snapshots {
-    return this.layers.get(id) as Snapshots;
+  snapshotsOf(id: number): Snapshots {
+    return this.parts.get(id) as Snapshots;
   }
 
   digest(id: number): number {

@@ -45,14 +45,14 @@ async function crashBeforeTruncation(): Promise<{
   await group.proposeCommands(10);
   await group.waitForConvergence();
   const { id } = await group.follower();
-  const { meta: older } = await group.layer(id).saveNow();
+  const { meta: older } = await group.snapshotsOf(id).saveNow();
   await group.proposeCommands(10);
   await group.waitForConvergence();
   await waitForDecidedRecord(id);
   await group.stop(id);
   await group.proposeCommands(40);
   const { id: leader } = await group.leader();
-  const { meta } = await group.layer(leader).saveNow();
+  const { meta } = await group.snapshotsOf(leader).saveNow();
   const snapshot = group.snapshotDisk(leader).snapshots.get(meta.slot);
   if (snapshot !== undefined) group.snapshotDisk(id).snapshots.set(meta.slot, snapshot);
   return { id, older, newerSlot: meta.slot };
@@ -95,7 +95,7 @@ test('a replica does not truncate at startup if its log continues past the snaps
   group = await new Group({ snapshots: manualSaves }).createGroup();
   await group.proposeCommands(10);
   const { id } = await group.follower();
-  await group.layer(id).saveNow();
+  await group.snapshotsOf(id).saveNow();
   await group.proposeCommands(10);
   await group.waitForConvergence();
   await waitForDecidedRecord(id);

@@ -9,14 +9,14 @@ import { createPortContext } from './store-fixture.ts';
 
 type Options = Omit<SnapshotsOptions, 'store'>;
 
-const createLayer = (options: Options = {}) =>
+const createSnapshots = (options: Options = {}) =>
   snapshots({ store: memorySnapshots(new MemorySnapshotDisk()), ...options });
 
 async function setUp(options: Options = {}) {
-  const layer = createLayer(options);
+  const part = createSnapshots(options);
   const standalone = new StandaloneMachine(new DigestMachine());
   const open = async () => {
-    const service = await layer.application.open({
+    const service = await part.openService({
       ...createPortContext(),
       clock: new TestClock(),
     });
@@ -42,31 +42,31 @@ async function setUp(options: Options = {}) {
     service.onRequest({ kind: 'membership-changed', fromSlot: 1, membership: membershipOf(1) });
     return service;
   };
-  return { standalone, layer, open };
+  return { standalone, part, open };
 }
 
 describe('the administrative API', () => {
   test('works while the replica runs, and rejects with RSL_CLOSED otherwise', async () => {
-    const { standalone, layer, open } = await setUp();
-    await expect(layer.saveNow()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
-    expect(layer.list).toEqual([]);
+    const { standalone, part, open } = await setUp();
+    await expect(part.saveNow()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+    expect(part.list).toEqual([]);
     const service = await open();
     standalone.execute('a');
-    const { meta } = await layer.saveNow();
-    expect(layer.list).toEqual([meta]);
+    const { meta } = await part.saveNow();
+    expect(part.list).toEqual([meta]);
     await service.close();
-    await expect(layer.saveNow()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+    await expect(part.saveNow()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
   });
 
   test('an open snapshot stays readable after it is discarded', async () => {
-    const { standalone, layer, open } = await setUp({ keep: 1 });
+    const { standalone, part, open } = await setUp({ keep: 1 });
     const service = await open();
     standalone.execute('a');
-    const { meta } = await layer.saveNow();
-    const reader = await layer.open(meta);
+    const { meta } = await part.saveNow();
+    const reader = await part.open(meta);
     standalone.execute('b');
-    await layer.saveNow();
-    await expect(layer.open(meta)).rejects.toMatchObject({ code: 'RSL_SNAPSHOT_GONE' });
+    await part.saveNow();
+    await expect(part.open(meta)).rejects.toMatchObject({ code: 'RSL_SNAPSHOT_GONE' });
     const content = await reader.read(0, meta.bytes);
     expect(createHash('sha256').update(content).digest('hex')).toBe(meta.digest);
     await reader.close();
@@ -76,28 +76,28 @@ describe('the administrative API', () => {
   test('an aborted save is no longer listed as an operation', async () => {
     const during: unknown[] = [];
     const onProgress = (): void => {
-      during.push(...layer.operations);
-      queueMicrotask(() => layer.pauseSaving());
+      during.push(...part.operations);
+      queueMicrotask(() => part.pauseSaving());
     };
-    const { standalone, layer, open } = await setUp({ everySlots: 1, onProgress });
+    const { standalone, part, open } = await setUp({ everySlots: 1, onProgress });
     const service = await open();
     standalone.execute('a');
     for (let i = 0; i < 20; i += 1) await nextTurn();
     expect(during[0]).toMatchObject({ kind: 'saving', slot: 1 });
-    expect([layer.list, layer.operations]).toEqual([[], []]);
+    expect([part.list, part.operations]).toEqual([[], []]);
     await service.close();
   });
 
   test('nothing is saved automatically while saving is paused', async () => {
-    const { standalone, layer, open } = await setUp({ everySlots: 1 });
+    const { standalone, part, open } = await setUp({ everySlots: 1 });
     const service = await open();
-    layer.pauseSaving();
+    part.pauseSaving();
     standalone.execute('a');
     for (let i = 0; i < 20; i += 1) await nextTurn();
-    expect(layer.list).toEqual([]);
-    layer.resumeSaving();
+    expect(part.list).toEqual([]);
+    part.resumeSaving();
     for (let i = 0; i < 20; i += 1) await nextTurn();
-    expect(layer.list.map(({ slot }) => slot)).toEqual([1]);
+    expect(part.list.map(({ slot }) => slot)).toEqual([1]);
     await service.close();
   });
 });
@@ -119,7 +119,7 @@ describe('options', () => {
 
   for (const options of invalidOptions) {
     test(`rejects ${JSON.stringify(options)}`, () => {
-      expect(() => createLayer(options)).toThrowError(
+      expect(() => createSnapshots(options)).toThrowError(
         expect.objectContaining({ code: 'RSL_INVALID_OPTION' }) as Error,
       );
     });
@@ -127,6 +127,6 @@ describe('options', () => {
 
   test('treats undefined as omitted', () => {
     const options = { keep: undefined } as unknown as Options;
-    expect(createLayer(options).channel).toBe(16);
+    expect(() => createSnapshots(options)).not.toThrow();
   });
 });

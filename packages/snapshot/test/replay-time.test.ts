@@ -31,7 +31,7 @@ const startGroup = async (options: GroupOptions = {}): Promise<void> => {
   await group.createGroup();
 };
 
-const newestSlotOf = (id: number): number => group.layer(id).list[0]?.slot ?? 0;
+const newestSlotOf = (id: number): number => group.snapshotsOf(id).list[0]?.slot ?? 0;
 
 async function restart(id: number): Promise<SlowMachine> {
   await group.stop(id);
@@ -50,7 +50,7 @@ describe.each(['inline', 'thread'])('with isolation %s', (isolation) => {
     await startGroup();
     await group.proposeCommands(intervalSlots + 2);
     await until('all have saved', () => group.ids.every((id) => newestSlotOf(id) > 0));
-    expect(group.ids.map((id) => group.layer(id).list.at(-1)?.slot)).toEqual([4, 8, 12]);
+    expect(group.ids.map((id) => group.snapshotsOf(id).list.at(-1)?.slot)).toEqual([4, 8, 12]);
     await group.proposeCommands(3 * intervalSlots);
     await group.waitForConvergence();
     await idleFor(100);

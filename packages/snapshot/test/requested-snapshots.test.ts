@@ -38,7 +38,7 @@ afterEach(async () => {
   await group?.close();
 });
 
-const slotsOf = (id: number): number[] => group?.layer(id).list.map(({ slot }) => slot) ?? [];
+const slotsOf = (id: number): number[] => group?.snapshotsOf(id).list.map(({ slot }) => slot) ?? [];
 
 describe.each(['inline', 'thread'])('with isolation %s', (isolation) => {
   const start = async (options: GroupOptions): Promise<Group> => {
@@ -49,7 +49,7 @@ describe.each(['inline', 'thread'])('with isolation %s', (isolation) => {
   test('every replica saves exactly the slot in which a handler requests a snapshot', async () => {
     const g = await start({ machine: () => counter.create(), snapshots: { followersOnly: true } });
     const leader = await g.leader();
-    g.layer(leader.id).pauseSaving();
+    g.snapshotsOf(leader.id).pauseSaving();
     const instance = g.machines.get(leader.id) as ReturnType<typeof counter.create>;
     const commands = instance.commands(leader as never);
     await commands.add('a');
@@ -57,21 +57,21 @@ describe.each(['inline', 'thread'])('with isolation %s', (isolation) => {
     for (let i = 0; i < 5; i += 1) await commands.add('a');
     await g.until('the snapshots', () => g.ids.every((id) => slotsOf(id).length > 0));
     expect(g.ids.map(slotsOf)).toEqual([[slot], [slot], [slot]]);
-    expect(new Set(g.ids.map((id) => g.layer(id).list[0]?.digest)).size).toBe(1);
+    expect(new Set(g.ids.map((id) => g.snapshotsOf(id).list[0]?.digest)).size).toBe(1);
   });
 
   test('a replica that lacks a requested snapshot saves it when it replays the slot', async () => {
     const g = await start({ machine: () => new RequestingMachine() });
     await g.replica(1).propose(Buffer.from('save=1'));
     await g.until('the snapshots', () => g.ids.every((id) => slotsOf(id).length > 0));
-    const [meta] = g.layer(1).list;
+    const [meta] = g.snapshotsOf(1).list;
     for (const pair of ['a=1', 'b=2']) await g.replica(1).propose(Buffer.from(pair));
     await g.until('an idle second', elapsed(1_000));
     for (const id of g.ids) await g.stop(id);
     g.snapshotDisks.set(1, new MemorySnapshotDisk());
     await g.start(1);
     await g.until('the snapshot', () => slotsOf(1).length > 0);
-    expect(g.layer(1).list).toEqual([meta]);
+    expect(g.snapshotsOf(1).list).toEqual([meta]);
   });
 
   test('saveNow needs no further slot after a restart without a snapshot', async () => {
@@ -81,22 +81,25 @@ describe.each(['inline', 'thread'])('with isolation %s', (isolation) => {
     const { id } = await g.follower();
     await g.stop(id);
     await g.start(id);
-    const saving = g.layer(id).saveNow();
+    const saving = g.snapshotsOf(id).saveNow();
     await g.until('the snapshot', () => slotsOf(id).length > 0);
-    const peer = await g.layer((await g.leader()).id).saveNow();
+    const peer = await g.snapshotsOf((await g.leader()).id).saveNow();
     expect((await saving).meta).toEqual(peer.meta);
   });
 
   test('fetchNow stores a newer snapshot of a peer, and reports if there is none', async () => {
     const g = await start({});
     await g.proposeCommands(3);
-    expect(await g.layer(1).fetchNow()).toBeUndefined();
+    expect(await g.snapshotsOf(1).fetchNow()).toBeUndefined();
     await g.replica(2).barrier('linearizable');
-    const { meta } = await g.layer(2).saveNow();
-    const [first, second] = await Promise.all([g.layer(1).fetchNow(), g.layer(1).fetchNow()]);
+    const { meta } = await g.snapshotsOf(2).saveNow();
+    const [first, second] = await Promise.all([
+      g.snapshotsOf(1).fetchNow(),
+      g.snapshotsOf(1).fetchNow(),
+    ]);
     expect([first?.meta, second?.meta]).toEqual([meta, meta]);
-    expect(g.layer(1).list).toEqual([meta]);
-    expect(await g.layer(1).fetchNow()).toBeUndefined();
+    expect(g.snapshotsOf(1).list).toEqual([meta]);
+    expect(await g.snapshotsOf(1).fetchNow()).toBeUndefined();
   });
 });
 
@@ -110,12 +113,12 @@ test('fetchNow fails if the disk is full, no member answers, or the replica clos
     snapshots: { stallMs: 1_000, chunkRetryMs: 200, noSourceMs: 2_000 },
   }).createGroup());
   await g.proposeCommands(3);
-  await g.layer(2).saveNow();
+  await g.snapshotsOf(2).saveNow();
   g.snapshotDisk(1).bytesFree = 3;
-  await expect(g.layer(1).fetchNow()).rejects.toMatchObject({ code: 'RSL_STORAGE_FULL' });
+  await expect(g.snapshotsOf(1).fetchNow()).rejects.toMatchObject({ code: 'RSL_STORAGE_FULL' });
   for (const id of [2, 3]) await g.stop(id);
-  await expect(g.layer(1).fetchNow()).rejects.toMatchObject({ code: 'RSL_UNREACHABLE' });
-  const pending = expect(g.layer(1).fetchNow()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+  await expect(g.snapshotsOf(1).fetchNow()).rejects.toMatchObject({ code: 'RSL_UNREACHABLE' });
+  const pending = expect(g.snapshotsOf(1).fetchNow()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
   await g.stop(1);
   await pending;
 });

@@ -17,8 +17,8 @@ test('a replica that restarts loads its snapshot and executes the slots after it
   await group.waitForConvergence();
   const follower = await group.follower();
   const { id } = follower;
-  await until('a snapshot is saved', () => group.layer(id).list.length > 0);
-  const slot = group.layer(id).list[0]?.slot ?? 0;
+  await until('a snapshot is saved', () => group.snapshotsOf(id).list.length > 0);
+  const slot = group.snapshotsOf(id).list[0]?.slot ?? 0;
   const through = follower.executedThrough;
   await group.stop(id);
   const restarted = await group.start(id);
@@ -42,7 +42,7 @@ test('a log that ends before the snapshot is truncated, so that it has no gap', 
   }).createGroup();
   const { id } = await group.follower();
   await group.proposeCommands(50);
-  await until('a snapshot is saved', () => group.layer(id).list.length > 0);
+  await until('a snapshot is saved', () => group.snapshotsOf(id).list.length > 0);
   await group.waitForConvergence();
   await group.stop(id);
   const snapshotDisk = group.snapshotDisk(id);

@@ -109,7 +109,7 @@ export class ServiceFixture<M extends StateMachine> {
     const saveOptions = resolveSaveOptions({ onProgress, ...manualSaves, ...rest });
     const service = new SnapshotService(await store.open(context), saveOptions, context);
     this.#service = service;
-    const layerContext = {
+    const replica = {
       state: this.standalone.state,
       group: 'group' in options ? options.group : this.membership.group,
       initialState: undefined,
@@ -125,7 +125,7 @@ export class ServiceFixture<M extends StateMachine> {
     try {
       await this.standalone.start({
         startAndLoadSnapshot: async (firstSlot: Slot) =>
-          (this.startResult = await service.start(layerContext, firstSlot)),
+          (this.startResult = await service.start(replica, firstSlot)),
         onExecuted: (slot: Slot, value: Value) => service.onExecuted(slot, value),
       });
     } catch (error) {

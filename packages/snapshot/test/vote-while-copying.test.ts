@@ -53,7 +53,7 @@ async function startGroup() {
 
 async function compact(ids: readonly number[]): Promise<void> {
   await group.waitForConvergence();
-  for (const id of ids) await group.layer(id).saveNow();
+  for (const id of ids) await group.snapshotsOf(id).saveNow();
   await until('the logs are truncated', () =>
     ids.every((id) => group.replica(id).status().firstSlot > 10),
   );
@@ -101,10 +101,10 @@ test('a member votes while its state machine loads a snapshot', async () => {
   await group.stop(other);
   await propose(leader, 20);
   expect(isLoading).toBe(true);
-  expect(group.layer(behind).operations).toMatchObject([{ kind: 'loading' }]);
+  expect(group.snapshotsOf(behind).operations).toMatchObject([{ kind: 'loading' }]);
   finishLoad();
   await group.waitForConvergence();
-  for (const id of [leader.id, behind]) expect(group.layer(id).operations).toEqual([]);
+  for (const id of [leader.id, behind]) expect(group.snapshotsOf(id).operations).toEqual([]);
 });
 
 test('withholdVotes takes effect while the state machine loads a snapshot', async () => {
@@ -173,7 +173,7 @@ test('a snapshot replaces a slot that no running peer can read', async () => {
   (group.disks.get(leader.id) as MemoryDisk).isUnreadable = (slot) => slot === 8;
   await group.start(behind);
   await group.waitForConvergence();
-  expect(group.layer(behind).list).toHaveLength(1);
+  expect(group.snapshotsOf(behind).list).toHaveLength(1);
   expect(leader.status().state).not.toBe('stopped');
 });
 
@@ -187,7 +187,7 @@ test('a member repairs a slot after its spare snapshot, if the newest is corrupt
   await group.start(behind);
   await propose(leader, 15);
   await group.waitForConvergence();
-  const { meta } = await group.layer(behind).saveNow();
+  const { meta } = await group.snapshotsOf(behind).saveNow();
   await propose(leader, 15);
   await compact([leader.id]);
   await group.stop(behind);

@@ -120,13 +120,14 @@ export class Group {
   async #startReplica(id: number, storage: Storage): Promise<Member> {
     const stateMachine = journal.create();
     const available = { snapshots: storage.snapshots, configChange: configChange() };
-    const layers = this.combination.layers.map((name) => available[name]);
+    const { parts } = this.combination;
     const peers = firstMembers.filter((other) => other !== id).map((other) => this.peerOf(other));
     const options = {
       ...this.#sharedOptions,
       self: id,
       stateMachine,
-      layers,
+      snapshots: parts.includes('snapshots') ? available.snapshots : undefined,
+      configChange: parts.includes('configChange') ? available.configChange : undefined,
       peers,
       log: storage.log,
     };
@@ -174,8 +175,8 @@ export class Group {
         : { transport: this.#createTransport(id), clients: false }),
     });
     const { commands, queries, replica } = node;
-    const layers = { snapshots: node.snapshots, changes: node.members.layer };
-    return { replica, commands, queries, ...layers, close: () => node.close(abruptly) };
+    const parts = { snapshots: node.snapshots, changes: node.members.configChange };
+    return { replica, commands, queries, ...parts, close: () => node.close(abruptly) };
   }
 
   #createStorage(id: number): Storage {
@@ -187,7 +188,7 @@ export class Group {
       'shared file': () => sharedFileLog(path, fileOptions).group(),
       NVM: () => nvmLog(path, { bytes: 5 * 1024 * 1024 }),
     };
-    const layer = snapshots(
+    const part = snapshots(
       withInternalOptions({
         store: kind === 'memory' ? memorySnapshots() : fileSnapshots(`${path}-snapshots`),
         retainSlots: 0,
@@ -197,7 +198,7 @@ export class Group {
         },
       }),
     );
-    return { log: logs[kind](), snapshots: layer };
+    return { log: logs[kind](), snapshots: part };
   }
 
   #tcpOptions(id: number): TcpOptions {

@@ -5,8 +5,8 @@ import { type Combination, combinations, isSupported, needsRdma } from './list.t
 import { checkCombination } from './scenario.ts';
 
 /** The smoke test runs from a bundle, which has neither an engine thread nor the NVM addon. */
-const isSmokeTest = ({ isolation, layers, store }: Combination): boolean =>
-  store === 'file' && layers.length === 2 && isolation === 'inline';
+const isSmokeTest = ({ isolation, parts, store }: Combination): boolean =>
+  store === 'file' && parts.length === 2 && isolation === 'inline';
 
 /** An emulated CPU cannot keep up with the default timers. */
 const timings = withInternalOptions({

@@ -10,7 +10,7 @@ export const transports = [
   'RDMA',
   'RDMA and TCP',
 ] as const;
-export const layerSets = [
+export const partSets = [
   [],
   ['snapshots'],
   ['configChange'],
@@ -26,7 +26,7 @@ export interface Combination {
   /** With `mixed`, the members take turns at the stores that the isolation allows. */
   readonly store: Store | 'mixed';
   readonly transport: TransportName;
-  readonly layers: readonly ('snapshots' | 'configChange')[];
+  readonly parts: readonly ('snapshots' | 'configChange')[];
   readonly isolation: (typeof isolations)[number];
 }
 
@@ -52,17 +52,19 @@ export const isSupported = (combination: Combination): boolean =>
 
 export const needsRdma = ({ transport }: Combination): boolean => transport.startsWith('RDMA');
 
-export const nameOf = ({ entry, isolation, layers, store, transport }: Combination): string =>
-  [entry, `${store} log`, transport, layers.join(' and ') || 'no layers', isolation].join(', ');
+export const nameOf = ({ entry, isolation, parts, store, transport }: Combination): string =>
+  [entry, `${store} log`, transport, parts.join(' and ') || 'no optional parts', isolation].join(
+    ', ',
+  );
 
 function* combine(store: Store | 'mixed', transport: TransportName): Generator<Combination> {
-  const allLayers = layerSets[3];
+  const allParts = partSets[3];
   for (const isolation of isolations) {
-    for (const layers of store === 'mixed' ? [allLayers] : layerSets)
-      yield { entry: 'startReplica', store, transport, layers, isolation };
-    // `startNode` always has both layers, and has no `runtime` option.
+    for (const parts of store === 'mixed' ? [allParts] : partSets)
+      yield { entry: 'startReplica', store, transport, parts, isolation };
+    // `startNode` always has both parts, and has no `runtime` option.
     if (store === 'mixed' && transport !== 'runtime')
-      yield { entry: 'startNode', store, transport, layers: allLayers, isolation };
+      yield { entry: 'startNode', store, transport, parts: allParts, isolation };
   }
 }
 

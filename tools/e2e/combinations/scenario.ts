@@ -53,7 +53,7 @@ class Scenario {
 
   async run(): Promise<void> {
     const group = this.#group;
-    const { layers, transport } = group.combination;
+    const { parts, transport } = group.combination;
     const [first] = await Promise.all(firstMembers.map((id) => group.start(id)));
     await first?.replica.createGroup(
       firstMembers.map((id) => group.peerOf(id)),
@@ -64,16 +64,16 @@ class Scenario {
     const { id, store } = await this.#findLeader();
     await group.stop(id);
     await this.#writeAndCheck('after the failover');
-    if (layers.includes('snapshots')) await Promise.all(this.#members.map(truncateLog));
+    if (parts.includes('snapshots')) await Promise.all(this.#members.map(truncateLog));
 
     const restarted = await group.start(id);
     assert.equal(restarted.replica.status().store, store, 'the store has lost its identity');
     await this.#check(restarted);
-    assert.equal(group.downloaders.has(id), layers.includes('snapshots'), 'snapshot download');
+    assert.equal(group.downloaders.has(id), parts.includes('snapshots'), 'snapshot download');
 
     // From here on, no command is decided without the vote of the restarted member.
     const [other = 0, last = 0] = firstMembers.filter((member) => member !== id);
-    if (layers.includes('configChange')) {
+    if (parts.includes('configChange')) {
       await group.start(joiner);
       await restarted.changes.change({ remove: [last], add: [group.peerOf(joiner)] }, patiently);
       await group.stop(last);

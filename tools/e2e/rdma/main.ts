@@ -3,7 +3,7 @@
  * with Soft-RoCE, a software RDMA device. Its timings are not representative of real hardware.
  *
  *     (no option)  every test except the slow ones: servers, partition and bench
- *     --smoke      only two of the `combinations` of RDMA with the log stores and layers
+ *     --smoke      only two of the `combinations` of RDMA with the log stores and optional parts
  *     --all        every test except bench
  *     <test>...    the named tests
  */

@@ -5,10 +5,10 @@ import { formatBallot, type Message, type Value } from '@rsl/core/protocol';
 import type { ConfigMessage } from '../../../packages/config-change/src/messages.ts';
 import { textOf } from '../../../packages/config-change/test/protocol/fixture.ts';
 
-/** A message of the protocol or of the config-change layer. */
+/** A message of the protocol or of @rsl/config-change. */
 export type Payload =
-  | { readonly isLayer: false; readonly message: Message }
-  | { readonly isLayer: true; readonly message: ConfigMessage };
+  | { readonly isChange: false; readonly message: Message }
+  | { readonly isChange: true; readonly message: ConfigMessage };
 
 /** An event that another replica has made possible. It stays possible forever. */
 export type Arrival = { readonly text: string; readonly to: ReplicaId } & (

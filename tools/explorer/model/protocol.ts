@@ -7,7 +7,7 @@ import {
   type StoreId,
 } from '@rsl/core';
 import type { Protocol, ProtocolFactory, RestoredState } from '@rsl/core/protocol';
-import * as layer from '../../../packages/config-change/src/protocol/engine-layer.ts';
+import * as change from '../../../packages/config-change/src/protocol/change-wrapper.ts';
 import { allCompatible } from '../../../packages/config-change/test/protocol/capabilities.ts';
 import { member, membershipOf } from '../../../packages/config-change/test/protocol/fixture.ts';
 import { defaultTimings as timings } from '../../../packages/core/src/limits.ts';
@@ -60,8 +60,8 @@ export function createProtocol(
   const createPaxos: ProtocolFactory = (configuration, state) =>
     new MultiPaxos(configuration, state, { ...common, ...lease, random: { nextInt } }, host.nowMs);
   if (scenario.change === undefined) return createPaxos(membership, restored);
-  const changeLayer = layer.createChangeEngineLayer({ lingerMs: 5_000, renewsLostStores: false });
-  const createChain = changeLayer.wrap(createPaxos, {
+  const wrapper = change.createChangeWrapper({ lingerMs: 5_000, renewsLostStores: false });
+  const createChain = wrapper.wrap(createPaxos, {
     ...common,
     ...allCompatible,
     isNewStore: host.restarts === 0,

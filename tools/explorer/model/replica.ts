@@ -8,7 +8,7 @@
 import type { Ballot, Membership, ReplicaId, Slot } from '@rsl/core';
 import { fingerprintOf } from '@rsl/core/internal';
 import type { Effect, Input, LogRecord, Message, Protocol, Value } from '@rsl/core/protocol';
-import { changeChannel, type ConfigMessage } from '../../../packages/config-change/src/messages.ts';
+import { type ConfigMessage } from '../../../packages/config-change/src/messages.ts';
 import { batch, storeOf } from '../../../packages/config-change/test/protocol/fixture.ts';
 import { channels } from '../../../packages/core/src/codec/frame.ts';
 import { messageKinds } from '../../../packages/core/src/codec/message-codec.ts';
@@ -183,7 +183,7 @@ export class ModelReplica {
       case 'change': {
         const call = { kind: 'change', requestId: 1, timeoutMs: 60_000 };
         const response = { ...call, ...this.group.scenario.change };
-        this.#step({ kind: 'layer-response', channel: changeChannel, response });
+        this.#step({ kind: 'change-submission', submission: response });
         return this.#step({ kind: 'tick' });
       }
       case 'tick':
@@ -222,7 +222,7 @@ export class ModelReplica {
       this.received.push(text);
       this.received.sort();
     }
-    if (isCurrent || payload.isLayer) return this.#step(inputOf(from, payload));
+    if (isCurrent || payload.isChange) return this.#step(inputOf(from, payload));
     const sender = { from, store: storeOf(from), fingerprint: fingerprintOf(membership) };
     const { message } = payload;
     this.#step({
@@ -272,16 +272,16 @@ export class ModelReplica {
     switch (effect.kind) {
       case 'persist':
         if (effect.records.length > 0) this.writes.push({ records: effect.records, then: {} });
-        for (const { to, message } of effect.then) this.#defer({ to, isLayer: false, message });
+        for (const { to, message } of effect.then) this.#defer({ to, isChange: false, message });
         return;
       case 'send':
-        return this.#send(effect.to, { isLayer: false, message: effect.message });
-      case 'layer-send':
-        return this.#send(effect.to, { isLayer: true, message: effect.message as ConfigMessage });
-      case 'layer-send-durable':
+        return this.#send(effect.to, { isChange: false, message: effect.message });
+      case 'change-send':
+        return this.#send(effect.to, { isChange: true, message: effect.message as ConfigMessage });
+      case 'change-send-durable':
         return this.#defer({
           to: effect.to,
-          isLayer: true,
+          isChange: true,
           message: effect.message as ConfigMessage,
         });
       case 'serve':
@@ -387,15 +387,15 @@ export class ModelReplica {
       values.push(value);
     }
     const message: Message = { kind: 'learn-reply', fromSlot, values, firstSlot, decidedThrough };
-    this.#send(to, { isLayer: false, message });
+    this.#send(to, { isChange: false, message });
   }
 
   #send(to: ReplicaId, payload: Payload): void {
-    const { isLayer, message } = payload;
+    const { isChange, message } = payload;
     this.#checkMessage(message);
     if (to === this.id) return void this.inputs.push(inputOf(to, payload));
     if (this.bounds !== undefined && this.group.scenario.lost?.includes(message.kind)) return;
-    const isTagged = !isLayer && messageKinds[message.kind][0] === channels.paxos;
+    const isTagged = !isChange && messageKinds[message.kind][0] === channels.paxos;
     const membership = isTagged ? this.membership : undefined;
     const tag = isTagged && this.membership.number > 1 ? ` in ${this.membership.number}` : '';
     const text = `receive ${message.kind} from ${this.id}${tag}: ${describe(message)}`;
@@ -430,10 +430,8 @@ export class ModelReplica {
 const commandOf = (id: ReplicaId, count: number): Value =>
   batch(`${String.fromCharCode('a'.charCodeAt(0) + id - 1)}${count}`);
 
-const inputOf = (from: ReplicaId, { isLayer, message }: Payload): Input =>
-  isLayer
-    ? { kind: 'layer-message', channel: changeChannel, from, message }
-    : { kind: 'message', from, message };
+const inputOf = (from: ReplicaId, { isChange, message }: Payload): Input =>
+  isChange ? { kind: 'change-message', from, message } : { kind: 'message', from, message };
 
 /**
  * True if the receiver queues every copy of the message. Duplicates would then lead to ever new

@@ -58,7 +58,7 @@ export interface Scenario {
   readonly setup?: readonly Step[];
   /** The kinds of message that never arrive after the setup. */
   readonly lost?: readonly string[];
-  /** If set, the replicas run the config-change layer, and `change` requests this edit. */
+  /** If set, the replicas run @rsl/config-change, and `change` requests this edit. */
   readonly change?: { readonly edit: MembersEdit; readonly isForced: boolean };
   /** Leaders request leases. No replica may then have a `tick` or a `timeout`, so none expires. */
   readonly usesLeases?: boolean;

@@ -1,5 +1,5 @@
 /**
- * Messages of every kind, of the two layers and of clients. Their encodings are stored with each
+ * Messages of every kind, of the two wrappers and of clients. Their encodings are stored with each
  * release, so add to the end of a list, but never change a message. They also seed the fuzzer.
  */
 import type {

@@ -4,16 +4,14 @@
  */
 import * as client from '../../../packages/client/src/protocol/client-messages.ts';
 import { executeQueryBatch } from '../../../packages/client/src/protocol/query-batch.ts';
-import { changeChannel } from '../../../packages/config-change/src/messages.ts';
 import { changeCodec } from '../../../packages/config-change/src/protocol/change-codec.ts';
 import { mixHash } from '../../../packages/core/src/codec/checksum-history.ts';
-import { FrameWriter } from '../../../packages/core/src/codec/frame.ts';
+import { channels, FrameWriter } from '../../../packages/core/src/codec/frame.ts';
 import { RslError } from '../../../packages/core/src/index.ts';
-import type { LayerCodec } from '../../../packages/core/src/protocol.ts';
+import type { WrapperCodec } from '../../../packages/core/src/protocol.ts';
 import * as frames from '../../../packages/core/test/frame-samples.ts';
 import { envelopeTypes } from '../../../packages/peering/src/connection/framing.ts';
 import { refusalReasons } from '../../../packages/peering/src/connection/handshake.ts';
-import { snapshotChannel } from '../../../packages/snapshot/src/messages.ts';
 import { snapshotCodec } from '../../../packages/snapshot/src/protocol/snapshot-codec.ts';
 import * as rdma from '../../../packages/transport-rdma/src/hello.ts';
 import { Sealer } from '../../../packages/transport-rdma/src/seal.ts';
@@ -25,7 +23,7 @@ import {
 import { changeMessages, clientMessages, queries, snapshotMessages } from './messages.ts';
 import { encodeEach, mapValues, type Samples, samplesOf } from './sample.ts';
 
-const frameOf = (channel: number, codec: LayerCodec) => (message: object) => {
+const frameOf = (channel: number, codec: WrapperCodec) => (message: object) => {
   const out = new FrameWriter();
   out.begin(channel, codec.kindOf(message), frames.envelope);
   codec.write(message, out);
@@ -95,8 +93,11 @@ function answerQuery(query: Uint8Array): Uint8Array {
 }
 
 export const wireSamples = (): Samples => ({
-  ...samplesOf('snapshot', encodeEach(snapshotMessages, frameOf(snapshotChannel, snapshotCodec))),
-  ...samplesOf('change', encodeEach(changeMessages, frameOf(changeChannel, changeCodec))),
+  ...samplesOf(
+    'snapshot',
+    encodeEach(snapshotMessages, frameOf(channels.snapshots, snapshotCodec)),
+  ),
+  ...samplesOf('change', encodeEach(changeMessages, frameOf(channels.configChange, changeCodec))),
   ...samplesOf(
     'client',
     encodeEach(clientMessages, (message) => Buffer.concat(client.encodeClientMessage(message))),

@@ -30,7 +30,7 @@ const resolving =
   async (): Promise<T> =>
     value;
 
-// The fakes below stand in for everything behind the parsers: the replica, its layers and scrypt.
+// The fakes below stand in for everything behind the parsers: the replica, its parts and scrypt.
 const members = [{ id: 1, addresses: { tcp: 'db1:7401' } }];
 const replica = {
   id: 1,
@@ -133,7 +133,7 @@ const httpRequests: Decoder = {
 const administer = createAdministration(
   {
     replica,
-    members: { change: changed, list: () => members, layer: {} },
+    members: { change: changed, list: () => members, configChange: {} },
     snapshots: { list: [] },
     setAside: { list: resolving([]), retry: resolving(0) },
   } as never,

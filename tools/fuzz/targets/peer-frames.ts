@@ -1,13 +1,11 @@
-/** Frames between replicas: the messages of the protocol, the engine, the layers and monitors. */
+/** Frames between replicas: the messages of the protocol, the engine, the wrappers and monitors. */
 import { strictEqual } from 'node:assert';
 import { parseReport } from '../../../packages/node/src/monitor/member-report.ts';
-import { changeChannel } from '../../../packages/config-change/src/messages.ts';
 import { changeCodec } from '../../../packages/config-change/src/protocol/change-codec.ts';
 import { decodeMessage, encodeMessage } from '../../../packages/core/src/codec/any-message.ts';
-import { FrameWriter } from '../../../packages/core/src/codec/frame.ts';
-import type { LayerCodec } from '../../../packages/core/src/protocol.ts';
+import { channels, FrameWriter } from '../../../packages/core/src/codec/frame.ts';
+import type { WrapperCodec } from '../../../packages/core/src/protocol.ts';
 import * as samples from '../../../packages/core/test/frame-samples.ts';
-import { snapshotChannel } from '../../../packages/snapshot/src/messages.ts';
 import { snapshotCodec } from '../../../packages/snapshot/src/protocol/snapshot-codec.ts';
 import { changeMessages, snapshotMessages } from '../../formats/samples/messages.ts';
 import { frameDecoder } from '../frames.ts';
@@ -15,7 +13,7 @@ import { type Decoder, type FuzzTarget, hasCode, oneOf } from '../target.ts';
 
 const { envelope } = samples;
 
-const layer = (channel: number, codec: LayerCodec, messages: readonly object[]): Decoder =>
+const wrapper = (channel: number, codec: WrapperCodec, messages: readonly object[]): Decoder =>
   frameDecoder({
     samples: messages,
     read: (frame) => codec.read(frame),
@@ -64,8 +62,8 @@ export const target: FuzzTarget = {
       read: decodeMessage,
       encode: (message) => encodeMessage(message, envelope),
     }),
-    layer(snapshotChannel, snapshotCodec, snapshotMessages),
-    layer(changeChannel, changeCodec, changeMessages),
+    wrapper(channels.snapshots, snapshotCodec, snapshotMessages),
+    wrapper(channels.configChange, changeCodec, changeMessages),
     reports,
   ),
 };

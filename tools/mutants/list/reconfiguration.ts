@@ -15,7 +15,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
     find: 'if (ballot.configuration !== this.membership.number) return;',
     replace: '',
     killer: 'packages/core/test/paxos/members.test.ts',
-    unexplored: 'such messages go to the config-change layer, and never get this far',
+    unexplored: 'such messages go to @rsl/config-change, and never get this far',
   },
   {
     name: 'R1: learns decided values from a wiped member',
@@ -103,10 +103,10 @@ export const reconfigurationMutants: readonly Mutant[] = [
   },
   {
     name: 'R8: lets a read run during a snapshot install',
-    file: 'packages/snapshot/src/protocol/snapshot-layer.ts',
+    file: 'packages/snapshot/src/protocol/snapshot-protocol.ts',
     find: "if (input.message.kind === 'read-reply') return;",
     replace: '',
-    killer: 'packages/snapshot/test/protocol/snapshot-layer.test.ts',
+    killer: 'packages/snapshot/test/protocol/snapshot-protocol.test.ts',
   },
   {
     name: 'R9: proposes after a stop',
@@ -129,7 +129,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
     find: 'return this.#isVoter && this.executor.stoppedAt === undefined;',
     replace: 'return this.#isVoter;',
     killer: 'packages/core/test/paxos/campaign.test.ts',
-    unexplored: 'the config-change layer replaces the stopped instance in the same step',
+    unexplored: '@rsl/config-change replaces the stopped instance in the same step',
   },
   {
     name: 'R9: starts the next configuration one slot late',

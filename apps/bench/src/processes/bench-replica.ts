@@ -63,15 +63,13 @@ export async function startBenchReplica(options: BenchReplicaOptions): Promise<B
     log: createLog(workload, join(folder, 'log')),
     transport: createTransport(options),
     // The state is only 12 bytes. Snapshots are enabled just to keep the log bounded.
-    layers: [
-      snapshots({
-        store: fileSnapshots(join(folder, 'snapshots')),
-        ...(workload.store === 'nvm' ? nvmSnapshotOptions : defaultSnapshotOptions),
-        // Turn off the periodic comparison of the replicas' states.
-        compareEverySlots: 0,
-        compareEveryMs: 0,
-      }),
-    ],
+    snapshots: snapshots({
+      store: fileSnapshots(join(folder, 'snapshots')),
+      ...(workload.store === 'nvm' ? nvmSnapshotOptions : defaultSnapshotOptions),
+      // Turn off the periodic comparison of the replicas' states.
+      compareEverySlots: 0,
+      compareEveryMs: 0,
+    }),
     logger: { ...silentLogger, error: (...args) => console.error(`replica ${id}`, ...args) },
   });
   const listen = tcpListener('127.0.0.1:0');

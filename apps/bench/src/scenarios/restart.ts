@@ -80,7 +80,7 @@ async function start(group: Group, id: number): Promise<void> {
     log: fileLog(directoryOf(group, id, 'log'), { segmentBytes: MiB / 4 }),
     transport: memoryTransport(group.network, `memory:${id}`),
     // No replica lags for long here, so a small `retainBytes` is enough.
-    layers: [snapshots({ store, ...saveBySizeOnly, retainBytes: MiB / 4 })],
+    snapshots: snapshots({ store, ...saveBySizeOnly, retainBytes: MiB / 4 }),
     peers: members.filter((member) => member.id !== id),
     limits: withInternalOptions({ batchCommandsMax: commandsPerSlotMax }),
   });

@@ -36,7 +36,7 @@ export class SnapshotTracker {
 
   /** Resolves once the snapshot is durable. Rejects with a storage error or RSL_CLOSED. */
   async save(): Promise<SavedSnapshot> {
-    if (this.#snapshots === undefined) throw new Error('the snapshot layer is not attached yet');
+    if (this.#snapshots === undefined) throw new Error('the snapshots are not attached yet');
     return this.#snapshots.saveNow();
   }
 

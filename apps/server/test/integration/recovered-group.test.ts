@@ -52,7 +52,8 @@ async function start(directory: string, id: number, peers: readonly number[] = [
     log: fileLog(join(directory, 'log'), { sync: 'none', segmentBytes: 1_048_576 }),
     transport: memoryTransport(network, `memory:${id}`),
     peers: peers.filter((peer) => peer !== id).map(memberAt),
-    layers: [snapshots({ store }), change],
+    snapshots: snapshots({ store }),
+    configChange: change,
     logger: silentLogger,
   });
   const started = { change, machine, replica };

@@ -32,7 +32,7 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'clock-skew': 0,
   'clocks-disagree': 0,
   'time-ahead': 0,
-  'layers-differ': 0,
+  'options-differ': 0,
   'other-group': 0,
   'not-admitted': 0,
   'unknown-members': 0,

@@ -5,7 +5,7 @@ import {
   type Frame,
   frameError,
   type FrameWriter,
-  type LayerCodec,
+  type WrapperCodec,
 } from '@rsl/core/protocol';
 import type { LaggingMember } from '../api.ts';
 import type { ConfigMessage } from '../messages.ts';
@@ -34,11 +34,11 @@ const storeIdBytes = 8;
 /** The wire value for a lag (`behindSlots`) that is unknown. No real lag is this large. */
 const unknownLag = Number.MAX_SAFE_INTEGER;
 
-export const changeCodec: LayerCodec = {
-  kindOf: (message) => messageCodes[(message as ConfigMessage).kind],
+export const changeCodec: WrapperCodec<ConfigMessage> = {
+  kindOf: (message) => messageCodes[message.kind],
   // These messages are small, so they travel with the votes, not with bulk data.
   laneOf: () => 'votes',
-  write: (message, out) => writeMessage(message as ConfigMessage, out),
+  write: writeMessage,
   read(frame) {
     const kind = kindsByCode.get(frame.kind);
     if (kind === undefined) return undefined;
@@ -48,8 +48,8 @@ export const changeCodec: LayerCodec = {
     frame.values.end();
     return message;
   },
-  sendersOf: (message, sender, current) => sendersOf(message as ConfigMessage, sender, current),
-  recipientsOf: (message) => recipientsOf(message as ConfigMessage),
+  sendersOf,
+  recipientsOf,
 };
 
 function writeMessage(message: ConfigMessage, out: FrameWriter): void {

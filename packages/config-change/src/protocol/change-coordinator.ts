@@ -3,7 +3,7 @@
  * members to catch up, and then proposes a *stop*: the log value that ends the configuration.
  */
 import type { Membership, ReplicaId, Slot } from '@rsl/core';
-import { type LayerContext, memberOf, type ReplicaView, type Value } from '@rsl/core/protocol';
+import { type WrapperContext, memberOf, type ReplicaView, type Value } from '@rsl/core/protocol';
 import type { LaggingMember } from '../api.ts';
 import type { ActiveChange, ChangeMessage, ConfigMessage } from '../messages.ts';
 import { MembershipChange, type ChangeContext } from './membership-change.ts';
@@ -33,7 +33,7 @@ export interface ChangeCoordinatorContext extends CompatibilityContext {
   /** Starts to transfer leadership to one of `among`. */
   transferLeadership(among: readonly ReplicaId[], nowMs: number): void;
   readonly timeouts: ChangeTimeouts;
-  readonly pollUnfitness: LayerContext['pollUnfitness'];
+  readonly pollUnfitness: WrapperContext['pollUnfitness'];
 }
 
 const progressIntervalMs = 250;

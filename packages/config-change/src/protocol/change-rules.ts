@@ -33,7 +33,7 @@ export const changeRules = {
   'follows-the-newest': 'a change must be based on the latest configuration',
   'from-member': 'only a member can request a change, but a replica may request its own renewal',
   'one-at-a-time': 'only one change can be in progress at a time',
-  'members-compatible': 'members must have the layers, limits and versions that the change needs',
+  'members-compatible': 'members must have the options, limits and versions that the change needs',
   'quorum-is-up': 'a quorum of the next configuration must be able to vote, unless forced',
 } as const;
 

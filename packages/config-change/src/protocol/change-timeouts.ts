@@ -2,9 +2,9 @@
  * The timeouts of reconfiguration. Each has a minimum, and grows with the round trips and write
  * times that the replica measures. Those change, so read a timeout each time that it is needed.
  */
-import { electionTimeoutOf, type LayerContext, voteTimeoutOf } from '@rsl/core/protocol';
+import { electionTimeoutOf, type WrapperContext, voteTimeoutOf } from '@rsl/core/protocol';
 
-type Sources = Pick<LayerContext, 'links' | 'timings'>;
+type Sources = Pick<WrapperContext, 'links' | 'timings'>;
 
 export class ChangeTimeouts {
   readonly #sources: Sources;

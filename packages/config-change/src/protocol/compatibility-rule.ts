@@ -1,14 +1,13 @@
 /**
  * Checks that a membership change would not make a running replica stop because it is incompatible
- * with the group. Compares the replicas' extensions (layers), `membersMax` limits, supported
+ * with the group. Compares the replicas' optional parts, `membersMax` limits, supported
  * versions and releases.
  */
 import type { GroupSettings, Member, Membership } from '@rsl/core';
-import type { Capabilities, LayerContext } from '@rsl/core/protocol';
-import { changeLayerName } from '../messages.ts';
+import type { Capabilities, WrapperContext } from '@rsl/core/protocol';
 import type { Refusal } from './change-rules.ts';
 
-export type CompatibilityContext = Pick<LayerContext, 'capabilitiesOf' | 'groupSettings'>;
+export type CompatibilityContext = Pick<WrapperContext, 'capabilitiesOf' | 'groupSettings'>;
 
 /**
  * Returns a refusal if a current or new member is incompatible with the change. Members that are
@@ -19,16 +18,14 @@ export function checkCompatibility(
   target: Membership,
   { capabilitiesOf, groupSettings }: CompatibilityContext,
 ): Refusal | undefined {
-  const knownCapabilities = current.members.flatMap(({ id }) => capabilitiesOf(id) ?? []);
-  const sharedLayers = (knownCapabilities[0]?.layers ?? []).filter((name) =>
-    knownCapabilities.every(({ layers }) => layers.includes(name)),
-  );
+  const known = current.members.flatMap(({ id }) => capabilitiesOf(id) ?? []);
+  const needsSnapshots = known.length > 0 && known.every(({ hasSnapshots }) => hasSnapshots);
   for (const { id } of [...current.members, ...target.members]) {
     const capabilities = capabilitiesOf(id);
     if (capabilities === undefined) continue;
     const isNew = !current.members.some((member) => member.id === id);
     const problem =
-      layerProblemOf(capabilities, [changeLayerName, ...sharedLayers]) ??
+      optionProblemOf(capabilities, needsSnapshots) ??
       sizeProblemOf(capabilities, target) ??
       (isNew ? versionProblemOf(capabilities.supported, groupSettings()) : undefined);
     if (problem !== undefined)
@@ -45,9 +42,10 @@ export function checkCompatibility(
   return { rule: 'members-compatible', reason };
 }
 
-function layerProblemOf({ layers }: Capabilities, required: readonly string[]): string | undefined {
-  const missing = required.find((name) => !layers.includes(name));
-  return missing && `lacks the ${missing} layer; restart it with that layer`;
+function optionProblemOf(capabilities: Capabilities, needsSnapshots: boolean): string | undefined {
+  const describe = (option: string): string => `lacks the ${option} option; add the option`;
+  if (!capabilities.hasConfigChange) return describe('configChange');
+  return needsSnapshots && !capabilities.hasSnapshots ? describe('snapshots') : undefined;
 }
 
 function sizeProblemOf({ membersMax }: Capabilities, { members }: Membership): string | undefined {

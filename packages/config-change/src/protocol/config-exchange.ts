@@ -12,8 +12,7 @@ import { Quorum } from '@rsl/core/internal';
 import {
   type Input,
   isVoter,
-  type LayerContext,
-  type LayerOutbox,
+  type WrapperContext,
   memberOf,
   peerIdsOf,
   type ReplicaView,
@@ -32,6 +31,7 @@ import {
   placeholderStoreId,
   isSameServer,
 } from './change-rules.ts';
+import type { ChangeOutbox } from './change-outbox.ts';
 import { ChangeCoordinator } from './change-coordinator.ts';
 import type { ChangeTimeouts } from './change-timeouts.ts';
 import { PollTimer } from './poll-timer.ts';
@@ -41,8 +41,8 @@ import { PeerTracker } from './peer-tracker.ts';
 import { PendingChanges } from './pending-changes.ts';
 
 export interface ConfigExchangeContext {
-  readonly layerContext: LayerContext;
-  readonly outbox: LayerOutbox<ConfigMessage, ChangeNotification>;
+  readonly replica: WrapperContext;
+  readonly outbox: ChangeOutbox;
   readonly membership: Membership;
   /** If true, a member that restarts with a new store ID automatically regains its vote. */
   readonly renewsLostStores: boolean;
@@ -63,7 +63,7 @@ const statusIntervalMs = 1_000;
 const changeStatusTtlMs = 2.5 * statusIntervalMs;
 
 /** True if the group runs a release of the state machine's code that this replica cannot run. */
-export const lacksRelease = ({ firstUsableSnapshotSlot = () => 0 }: LayerContext): boolean =>
+export const lacksRelease = ({ firstUsableSnapshotSlot = () => 0 }: WrapperContext): boolean =>
   firstUsableSnapshotSlot() === undefined;
 
 export class ConfigExchange {
@@ -101,14 +101,14 @@ export class ConfigExchange {
   #isHandOverComplete = false;
 
   constructor(context: ConfigExchangeContext) {
-    const { layerContext, membership, outbox, renewsLostStores, timeouts } = context;
-    const { capabilitiesOf, groupSettings, limits, self, store, pollUnfitness } = layerContext;
+    const { replica, membership, outbox, renewsLostStores, timeouts } = context;
+    const { capabilitiesOf, groupSettings, limits, self, store, pollUnfitness } = replica;
     this.#context = context;
     this.#peers = new PeerTracker(timeouts);
     this.#membership = membership;
     this.#announcer = new ConfigAnnouncer(membership, self);
     this.#isMember = memberOf(membership, self, store) !== undefined;
-    this.#hasSeenLeader = layerContext.isNewStore;
+    this.#hasSeenLeader = replica.isNewStore;
     this.#pending = new PendingChanges((event) => outbox.sendToApplication(event));
     this.#extraPeers = new ExtraPeers({
       peers: this.#peers,
@@ -146,7 +146,7 @@ export class ConfigExchange {
   }
 
   onSubmission(call: ChangeSubmission, nowMs: number): void {
-    const { limits, self } = this.#context.layerContext;
+    const { limits, self } = this.#context.replica;
     if (!this.#isMember && !isEmptyEdit(call.edit) && !this.#isOwnRenewal(call)) {
       const reason = `replica ${self} is not a member; request the change on a member`;
       const refusal = { requestId: call.requestId, rule: 'from-member', reason };
@@ -159,7 +159,7 @@ export class ConfigExchange {
   #isOwnRenewal({ edit, isForced }: ChangeSubmission): boolean {
     const target = applyEdit(this.#membership, edit, /* membersMax */ Infinity);
     if (isForced || isRefusal(target)) return false;
-    return changesOnlyStoreIdOf(this.#context.layerContext.self, target, this.#membership);
+    return changesOnlyStoreIdOf(this.#context.replica.self, target, this.#membership);
   }
 
   /**
@@ -179,7 +179,7 @@ export class ConfigExchange {
   }
 
   onConfigurationStarted(next: Membership, nowMs: number): void {
-    const { self, store } = this.#context.layerContext;
+    const { self, store } = this.#context.replica;
     const isMember = memberOf(next, self, store) !== undefined;
     if (isMember && !this.#isMember) this.#context.outbox.sendToApplication({ kind: 'rejoined' });
     const lastEntry = memberOf(this.#membership, self, store) ?? this.#removedAs;
@@ -204,7 +204,7 @@ export class ConfigExchange {
     switch (message.kind) {
       case 'status':
         this.#announcer.onStatus({ from, ...message });
-        if (from === this.#context.layerContext.self) return;
+        if (from === this.#context.replica.self) return;
         this.#peers.recordStatus(from, message.store, message.availableThrough, nowMs);
         return this.#reconcileConfiguration(from, message.number);
       case 'announce':
@@ -249,9 +249,9 @@ export class ConfigExchange {
    * release cannot reach the stop, so it switches once a quorum of `next` has the earlier slots.
    */
   #mayAdopt(next: Membership): boolean {
-    const { layerContext } = this.#context;
-    if (!isVoter(this.#membership, layerContext)) return true;
-    if (!lacksRelease(layerContext)) return false;
+    const { replica } = this.#context;
+    if (!isVoter(this.#membership, replica)) return true;
+    if (!lacksRelease(replica)) return false;
     const caughtUp = next.members.filter(({ id, store }) => {
       const peer = this.#peers.get(id);
       return peer?.store === store && peer.availableThrough >= next.firstSlot - 1;
@@ -315,17 +315,17 @@ export class ConfigExchange {
    */
   get #storeToSend(): StoreId {
     const isHidden = this.#removedAs !== undefined && !this.#isReturning;
-    return isHidden ? placeholderStoreId : this.#context.layerContext.store;
+    return isHidden ? placeholderStoreId : this.#context.replica.store;
   }
 
   #send(to: ReplicaId, message: ConfigMessage, nowMs: number): void {
-    if (to === this.#context.layerContext.self) this.onMessage(to, message, nowMs);
+    if (to === this.#context.replica.self) this.onMessage(to, message, nowMs);
     else this.#context.outbox.send(to, message);
   }
 
   onTick(nowMs: number): void {
     const view = this.#context.view();
-    const { self, pollUnfitness } = this.#context.layerContext;
+    const { self, pollUnfitness } = this.#context.replica;
     const { waitingFor, isQuorumCaughtUp } = this.#announcer;
     // This replica counts as caught up only once its writes are durable. To wait for that, it sends
     // itself a `status`, which is delivered after those writes.
@@ -432,7 +432,7 @@ export class ConfigExchange {
 
   #pollMembers({ dispatchedThrough: availableThrough }: ReplicaView, nowMs: number): void {
     if (!this.#pollTimer.restartIfDue(availableThrough, nowMs)) return;
-    const { layerContext, outbox } = this.#context;
+    const { replica, outbox } = this.#context;
     const { members, number } = this.#membership;
     const message: ConfigMessage = {
       kind: 'poll',
@@ -440,11 +440,11 @@ export class ConfigExchange {
       store: this.#storeToSend,
       availableThrough,
     };
-    for (const to of peerIdsOf(members, layerContext.self)) outbox.send(to, message);
+    for (const to of peerIdsOf(members, replica.self)) outbox.send(to, message);
   }
 
   #reportStatus(view: ReplicaView, waitingFor: readonly ReplicaId[], nowMs: number): void {
-    const { layerContext, outbox } = this.#context;
+    const { replica, outbox } = this.#context;
     const isFirstReport = this.#reportedAtMs === -Infinity;
     this.#peers.forgetDeparted(this.#membership, nowMs);
     const peers = this.#peers.statuses(nowMs);
@@ -453,11 +453,11 @@ export class ConfigExchange {
     this.#reportedAtMs = nowMs;
     const isNews = view.dispatchedThrough !== this.#reportedThrough || isFirstReport;
     this.#reportedThrough = view.dispatchedThrough;
-    const memberIds = peerIdsOf(this.#membership.members, layerContext.self);
+    const memberIds = peerIdsOf(this.#membership.members, replica.self);
     for (const to of new Set([...memberIds, ...this.#extraPeers.leavingIds])) {
       // A voter that lacks a release needs this status to leave an earlier configuration. It may
       // have missed the last one, and an idle group has no news.
-      const isLacking = layerContext.capabilitiesOf(to)?.missingRelease !== undefined;
+      const isLacking = replica.capabilitiesOf(to)?.missingRelease !== undefined;
       if (isLacking || (isNews && memberIds.includes(to))) this.#sendStatus(to);
     }
     this.#reportHandOver();
@@ -474,9 +474,9 @@ export class ConfigExchange {
 
   #broadcast(change: ActiveChange, nowMs: number): void {
     this.#lastChangeStatus = { change, atMs: nowMs };
-    const { layerContext, outbox } = this.#context;
+    const { replica, outbox } = this.#context;
     const recipients = new Set([
-      ...peerIdsOf(this.#membership.members, layerContext.self),
+      ...peerIdsOf(this.#membership.members, replica.self),
       ...this.#peers.nonMembers,
     ]);
     for (const to of recipients) outbox.send(to, { kind: 'change-status', ...change });

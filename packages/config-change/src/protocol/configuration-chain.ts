@@ -18,8 +18,7 @@ import {
   type Effect,
   type Input,
   isVoter,
-  type LayerContext,
-  LayerOutbox,
+  type WrapperContext,
   type Protocol,
   type ProtocolFactory,
   type ReplicaView,
@@ -27,13 +26,9 @@ import {
   type Value,
   valueKindOf,
 } from '@rsl/core/protocol';
-import {
-  type ChangeSubmission,
-  changeChannel,
-  type ChangeNotification,
-  type ConfigMessage,
-} from '../messages.ts';
+import type { ChangeSubmission, ConfigMessage } from '../messages.ts';
 import { CarriedInputs } from './carried-inputs.ts';
+import { ChangeOutbox } from './change-outbox.ts';
 import { ChangeTimeouts } from './change-timeouts.ts';
 import { ConfigExchange, lacksRelease } from './config-exchange.ts';
 import { EarlyMessageBuffer } from './early-message-buffer.ts';
@@ -42,7 +37,7 @@ export interface ConfigurationChainOptions {
   readonly createProtocol: ProtocolFactory;
   readonly membership: Membership;
   readonly restored: RestoredState;
-  readonly layerContext: LayerContext;
+  readonly replica: WrapperContext;
   /** Whether to automatically re-add a member that lost its log, and so has a new store ID. */
   readonly renewsLostStores: boolean;
   /** The least time for which a removed member keeps running once no member needs its log. */
@@ -60,7 +55,7 @@ const noSlot: Slot = 0;
 
 export class ConfigurationChain implements Protocol {
   readonly #options: ConfigurationChainOptions;
-  readonly #outbox = new LayerOutbox<ConfigMessage, ChangeNotification>(changeChannel);
+  readonly #outbox = new ChangeOutbox();
   readonly #timeouts: ChangeTimeouts;
   readonly #earlyMessages = new EarlyMessageBuffer();
   /** The inputs to replay into the next configuration's protocol instance. */
@@ -77,13 +72,13 @@ export class ConfigurationChain implements Protocol {
   #lastHeartbeatMs = -Infinity;
 
   constructor(options: ConfigurationChainOptions) {
-    const { layerContext, createProtocol, membership, renewsLostStores, restored } = options;
+    const { replica, createProtocol, membership, renewsLostStores, restored } = options;
     this.#options = options;
     this.#membership = membership;
-    this.#timeouts = new ChangeTimeouts(layerContext, options.lingerMs);
+    this.#timeouts = new ChangeTimeouts(replica, options.lingerMs);
     this.#inner = createProtocol(membership, restored);
     this.#exchange = new ConfigExchange({
-      layerContext,
+      replica,
       outbox: this.#outbox,
       membership,
       renewsLostStores,
@@ -119,12 +114,10 @@ export class ConfigurationChain implements Protocol {
       case 'cross-config-message':
         if (input.configuration > this.#membership.number) this.#earlyMessages.add(input);
         return exchange.onConfigurationMismatch(input.from, input.configuration, nowMs);
-      case 'layer-message':
-        if (input.channel !== changeChannel) return this.#stepInner(input, nowMs);
+      case 'change-message':
         return exchange.onMessage(input.from, input.message as ConfigMessage, nowMs);
-      case 'layer-response':
-        if (input.channel !== changeChannel) return this.#stepInner(input, nowMs);
-        return exchange.onSubmission(input.response as ChangeSubmission, nowMs);
+      case 'change-submission':
+        return exchange.onSubmission(input.submission as ChangeSubmission, nowMs);
       case 'connection':
         this.#stepInner(input, nowMs);
         return exchange.onConnection(input.peer, input.up);
@@ -141,7 +134,7 @@ export class ConfigurationChain implements Protocol {
         // Send no progress reports while awaiting or loading a snapshot. A replica that has lost
         // its snapshots would report slots that it no longer has, and removed members could then
         // shut down with the only copy. Other inputs can trigger reports too, but the snapshot
-        // layer does not pass them on during that time.
+        // wrapper does not pass them on during that time.
         if (this.#isLoading) return;
         return exchange.onTick(nowMs);
       case 'turn-end':
@@ -179,7 +172,7 @@ export class ConfigurationChain implements Protocol {
 
   /** Starts the configuration that the stop describes. */
   #onStop({ slot, value, wasLeader }: DispatchedStop, nowMs: number): void {
-    const { self } = this.#options.layerContext;
+    const { self } = this.#options.replica;
     const { cookie, nextLeader, members } = decodeStopValue(value);
     const { initialState, group, members: previous, number } = this.#membership;
     const hasRecentLeader = nowMs - this.#lastHeartbeatMs < this.#timeouts.electionMs;
@@ -204,7 +197,7 @@ export class ConfigurationChain implements Protocol {
 
   /** Switches to `next`. Slots up to `stateThrough` are dispatched or covered by a snapshot. */
   #startConfiguration(next: Membership, stateThrough: Slot, nowMs: number): void {
-    const { layerContext, createProtocol } = this.#options;
+    const { replica, createProtocol } = this.#options;
     const { view } = this.#inner;
     const { executedThrough, firstSlot, promised, dispatchedThrough, isVoter: wasVoter } = view;
     const ending = this.#membership;
@@ -215,7 +208,7 @@ export class ConfigurationChain implements Protocol {
     requires(
       () => stateThrough >= next.firstSlot - 1,
       'chain-2: a voter advances only by its stop or a snapshot that includes it (R2)',
-      () => wasVoter && !lacksRelease(layerContext),
+      () => wasVoter && !lacksRelease(replica),
     );
     // After a stop, the log holds every slot up to the stop, but possibly only as votes. The new
     // configuration discards votes, so record those slots as decided. Slots that came from a
@@ -227,8 +220,7 @@ export class ConfigurationChain implements Protocol {
     const slots = { firstSlot, decidedThrough: dispatchedThrough, executedThrough };
     // A new voter with an existing log waits to vote until its peers confirm that the log has not
     // been replaced by an older copy.
-    const isAwaitingRollbackCheck =
-      !layerContext.isNewStore && !wasVoter && isVoter(next, layerContext);
+    const isAwaitingRollbackCheck = !replica.isNewStore && !wasVoter && isVoter(next, replica);
     this.#inner = createProtocol(next, { ...state, ...slots, isAwaitingRollbackCheck });
     this.#membership = next;
     this.#lastHeartbeatMs = -Infinity;

@@ -11,7 +11,7 @@
 import { requires } from '@rsl/contracts';
 import { Quorum, createStopValue } from '@rsl/core/internal';
 import type { Member, Membership, ReplicaId, Slot, StoreId } from '@rsl/core';
-import { type LayerContext, memberOf, type Value } from '@rsl/core/protocol';
+import { type WrapperContext, memberOf, type Value } from '@rsl/core/protocol';
 import type { LaggingMember } from '../api.ts';
 import type { ChangeRequestId } from '../messages.ts';
 import { isSameServer, placeholderStoreId, type Refusal } from './change-rules.ts';
@@ -32,8 +32,8 @@ export interface ChangeContext {
   readonly decidedThrough: Slot;
   readonly peers: PeerTracker;
   readonly lagTracker: LagTracker;
-  readonly pollUnfitness: LayerContext['pollUnfitness'];
-  readonly capabilitiesOf: LayerContext['capabilitiesOf'];
+  readonly pollUnfitness: WrapperContext['pollUnfitness'];
+  readonly capabilitiesOf: WrapperContext['capabilitiesOf'];
   readonly nowMs: number;
   /** How many more slots the leader may propose in now. Zero while a stop is in flight. */
   readonly freeSlots: number;

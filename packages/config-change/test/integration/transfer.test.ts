@@ -17,7 +17,7 @@ test.for(['remove', 'demote'])('a leader hands over before the change: %s', asyn
   const configurations: number[] = [];
   for (const id of [second, third])
     group.replica(id).on('leading', ({ ballot }) => configurations.push(ballot.configuration));
-  await group.layer(leader).change({ [edit]: [leader] });
+  await group.configChangeOf(leader).change({ [edit]: [leader] });
   await group.leader([second, third]);
   expect(configurations).toEqual([1, 2]);
 });
@@ -37,7 +37,7 @@ test('a leader that is busy with due timers can be removed, and the timers conti
   }
   await group.createGroup([1, 2, 3]);
   const leader = await group.leader([1, 2, 3]);
-  await group.layer(leader).change({ remove: [leader] });
+  await group.configChangeOf(leader).change({ remove: [leader] });
   const successor = group.replica(await group.leader([1, 2, 3].filter((id) => id !== leader)));
   const slot = successor.executedThrough;
   await until('the timers to continue', () => successor.executedThrough > slot + 100);
@@ -46,7 +46,7 @@ test('a leader that is busy with due timers can be removed, and the timers conti
 test('a transfer and a change that run together both complete', async () => {
   const { group, leader, second, third } = await setUp();
   await group.start(4);
-  const change = group.layer(second).change({ add: [memberAt(4)] });
+  const change = group.configChangeOf(second).change({ add: [memberAt(4)] });
   expect(await group.replica(leader).transferLeadership(third)).toBe(third);
   await change;
   await group.replica(4).campaign();
@@ -59,7 +59,9 @@ test('a replica that is not a member cannot move leadership', async () => {
   await expect(replica.campaign()).rejects.toThrow('This replica cannot reach its group');
 
   // Replica 5 never starts, so replica 4 is admitted as a joiner but does not become a member.
-  const change = group.layer(leader).change({ add: [4, 5].map(memberAt) }, { timeoutMs: 5_000 });
+  const change = group
+    .configChangeOf(leader)
+    .change({ add: [4, 5].map(memberAt) }, { timeoutMs: 5_000 });
   const failure = expect(change).rejects.toMatchObject({ code: 'RSL_CHANGE_UNFINISHED' });
   await group.waitForConvergence([leader, 4]);
   await expect(replica.campaign()).rejects.toMatchObject({ reason: 'caller-not-a-member' });

@@ -302,7 +302,7 @@ test('a message from an earlier configuration is answered with an announcement',
   cluster.isolate(3);
   cluster.change(1, { remove: [3] });
   cluster.wait(1_000);
-  cluster.shouldDeliver = ({ isLayerMessage }) => !isLayerMessage;
+  cluster.shouldDeliver = ({ isChangeMessage }) => !isChangeMessage;
   cluster.rejoin(3);
   cluster.settle();
   cluster.shouldDeliver = () => true;
@@ -316,15 +316,15 @@ test('a voter that cannot reach the stop does not flood its peers', () => {
   cluster.isolate(3);
   cluster.change(1, { cookie: 'x' });
   cluster.wait(300);
-  let layerMessages = 0;
+  let changeMessages = 0;
   cluster.shouldDeliver = (packet) => {
-    if (packet.isLayerMessage) layerMessages += 1;
+    if (packet.isChangeMessage) changeMessages += 1;
     return dropping('learn-reply', 3)(packet);
   };
   cluster.rejoin(3);
   cluster.wait(1_000);
   expect(cluster.node(3).membership.number).toBe(1);
-  expect(layerMessages).toBeLessThan(100);
+  expect(changeMessages).toBeLessThan(100);
 });
 
 test('installing a snapshot from after the stop moves a voter to the next configuration', () => {

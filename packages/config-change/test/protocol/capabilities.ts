@@ -1,6 +1,6 @@
 /** The capabilities of replicas in protocol tests, where all replicas are compatible. */
 import { defaultLimits } from '@rsl/core';
-import type { LayerContext } from '@rsl/core/protocol';
+import type { WrapperContext } from '@rsl/core/protocol';
 import type { CompatibilityContext } from '../../src/protocol/compatibility-rule.ts';
 
 const supported = {
@@ -10,10 +10,10 @@ const supported = {
   memoryBytesMax: 2 ** 30,
 };
 const { membersMax } = defaultLimits;
-const capabilities = { supported, membersMax, layers: ['config-change'] };
+const capabilities = { supported, membersMax, hasSnapshots: false, hasConfigChange: true };
 
 export const allCompatible: CompatibilityContext &
-  Pick<LayerContext, 'logUsage' | 'runtimeDifferenceTo' | 'pollUnfitness'> = {
+  Pick<WrapperContext, 'logUsage' | 'runtimeDifferenceTo' | 'pollUnfitness'> = {
   capabilitiesOf: () => capabilities,
   groupSettings: () => supported,
   pollUnfitness: () => undefined,

@@ -15,7 +15,7 @@ import {
   emptyMembership,
   type Input,
   isVoter,
-  type LayerContext,
+  type WrapperContext,
   type LogRecord,
   type Message,
   type ReadId,
@@ -37,7 +37,7 @@ export interface Packet {
   readonly configuration: number;
   readonly fingerprint: number;
   readonly message: Message | ConfigMessage;
-  readonly isLayerMessage: boolean;
+  readonly isChangeMessage: boolean;
 }
 
 export interface NodeOptions {
@@ -118,7 +118,7 @@ export class ChainNode {
     const { timings } = this.#options;
     const random = new SeededRandom(this.id * 1_000 + this.incarnation);
     const { store, id: self } = this;
-    const randomInt: LayerContext['randomInt'] = (limit) => random.nextInt(limit);
+    const randomInt: WrapperContext['randomInt'] = (limit) => random.nextInt(limit);
     this.#nowMs = nowMs;
     this.chain = new ConfigurationChain({
       createProtocol: (configuration, state) =>
@@ -126,7 +126,7 @@ export class ChainNode {
       membership,
       restored,
       lingerMs: 5_000,
-      layerContext: {
+      replica: {
         self,
         store,
         isNewStore: this.#isNewStore,
@@ -186,9 +186,9 @@ export class ChainNode {
         return;
       case 'send':
         return this.#send(effect.to, effect.message);
-      case 'layer-send':
+      case 'change-send':
         return this.#send(effect.to, effect.message as ConfigMessage, true);
-      case 'layer-send-durable':
+      case 'change-send-durable':
         turn.isDirty = true;
         turn.then.push(() => this.#send(effect.to, effect.message as ConfigMessage, true));
         return;
@@ -229,9 +229,9 @@ export class ChainNode {
       case 'set-extra-peers':
         this.extraPeers = effect.peers.map(({ id }) => id);
         return this.#options.onPeersChanged();
-      case 'layer-request':
-        this.notifications.push(effect.request as ChangeNotification);
-        return this.#options.onNotification(effect.request as ChangeNotification);
+      case 'change-notification':
+        this.notifications.push(effect.notification as ChangeNotification);
+        return this.#options.onNotification(effect.notification as ChangeNotification);
       case 'read-ready':
         return this.#onReadReady(effect.read);
       case 'alarm':
@@ -274,17 +274,17 @@ export class ChainNode {
     }
   }
 
-  #send(to: ReplicaId, message: Message | ConfigMessage, isLayerMessage = false): void {
+  #send(to: ReplicaId, message: Message | ConfigMessage, isChangeMessage = false): void {
     const { checker, send } = this.#options;
-    if (isLayerMessage) this.#checkDurable(message as ConfigMessage);
-    if (!isLayerMessage && message.kind === '2a')
+    if (isChangeMessage) this.#checkDurable(message as ConfigMessage);
+    if (!isChangeMessage && message.kind === '2a')
       checker.onProposed(message.ballot, message.slot, message.value);
     const { group, number: configuration } = this.membership;
     if (group === emptyMembership.group)
       throw new Error(`${this.id} sent a message without a group`);
     const fingerprint = fingerprintOf(this.membership);
     const { id: from, store } = this;
-    send({ from, to, store, configuration, fingerprint, message, isLayerMessage });
+    send({ from, to, store, configuration, fingerprint, message, isChangeMessage });
   }
 
   #serve({ to, ...request }: Extract<Effect, { kind: 'serve' }>): void {

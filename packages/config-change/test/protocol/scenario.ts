@@ -140,7 +140,7 @@ export class Scenario {
     }
   }
 
-  /** Stands in for the snapshot layer: installs a peer's state on each replica that is behind. */
+  /** Stands in for @rsl/snapshot: installs a peer's state on each replica that is behind. */
   #installSnapshots(): void {
     const { cluster } = this;
     for (const node of cluster.running) {

@@ -13,7 +13,6 @@ import {
 import { changeCodec as codec } from '../../src/protocol/change-codec.ts';
 import type { MembersEdit } from '../../src/api.ts';
 import {
-  changeChannel,
   type ChangeNotification,
   type ChangeRequestId,
   type ConfigMessage,
@@ -31,11 +30,11 @@ export interface PacketFilter {
   readonly to?: ReplicaId;
 }
 
-/** Encodes and decodes a message, so that every layer message in a test exercises the codec. */
+/** Encodes and decodes a message, so that every such message in a test exercises the codec. */
 function roundTrip(message: ConfigMessage): ConfigMessage {
   const out = new FrameWriter();
   const envelope = { group: '0123456789abcdef', configuration: 1, fingerprint: 7 };
-  out.begin(changeChannel, codec.kindOf(message), envelope);
+  out.begin(/* channel */ 17, codec.kindOf(message), envelope);
   codec.write(message, out);
   return codec.read(readFrame(new Uint8Array(Buffer.concat(out.end())))) as ConfigMessage;
 }
@@ -161,7 +160,7 @@ export class TestCluster {
 
   change(id: ReplicaId, edit: MembersEdit, options: CallOptions = {}): ChangeRequestId {
     const response = this.calls.begin(this.node(id).membership, edit, options);
-    this.step(id, { kind: 'layer-response', channel: changeChannel, response });
+    this.step(id, { kind: 'change-submission', submission: response });
     return response.requestId;
   }
 
@@ -192,17 +191,16 @@ export class TestCluster {
     configuration,
     fingerprint,
     from,
-    isLayerMessage,
+    isChangeMessage,
     message,
     store,
     to,
   }: Packet): void {
     const node = this.nodes.get(to);
     if (node?.chain === undefined) return;
-    if (isLayerMessage) {
+    if (isChangeMessage) {
       return this.step(to, {
-        kind: 'layer-message',
-        channel: changeChannel,
+        kind: 'change-message',
         from,
         message: roundTrip(message as ConfigMessage),
       });

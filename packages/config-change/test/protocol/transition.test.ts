@@ -99,7 +99,7 @@ test('an early 1a from a non-member is ignored', () => {
     to: 2,
     store: cluster.node(4).store,
     configuration: 2,
-    isLayerMessage: false,
+    isChangeMessage: false,
   };
   cluster.deliverPacket({ ...envelope, fingerprint, message: early });
   cluster.rejoin(2);

@@ -12,7 +12,7 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Heap } from '../ports/heap.ts';
 import type { Logger } from '../ports/logger.ts';
-import type { Layer } from '../ports/layer.ts';
+import type { ConfigChangePart, SnapshotsPart } from '../ports/optional-parts.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Factory } from '../ports/factory.ts';
 import type { Random } from '../ports/random.ts';
@@ -71,12 +71,10 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
    * that slot on. A mismatch in another slot is still refused. See docs/guide/upgrades.md.
    */
   readonly acceptMismatchAt?: Slot;
-  /**
-   * The protocol's optional extensions, from @rsl/snapshot and @rsl/config-change, in that order.
-   * All members need the same layers, except while a rolling restart adds one; see
-   * docs/guide/upgrades.md.
-   */
-  readonly layers?: readonly Layer[];
+  /** From @rsl/snapshot. All members or none need it; to add it, see docs/guide/upgrades.md. */
+  readonly snapshots?: SnapshotsPart | undefined;
+  /** From @rsl/config-change. Like `snapshots`, it is needed on all members or on none. */
+  readonly configChange?: ConfigChangePart | undefined;
   /**
    * Keeps the group at or below this application version, so that an upgrade can be rolled back.
    * Defaults to `stateMachine.version`, which the group adopts as soon as all voters support it.

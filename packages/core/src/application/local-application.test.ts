@@ -27,7 +27,7 @@ function setUp(machine = new FailingMachine()) {
     wakes: 0,
     isBlockedByFullLog: false,
     describeConnections: () => 'No member is connected',
-    onLayerDivergence: () => {},
+    onStateDivergence: () => {},
     wake: () => void (engine.wakes += 1),
   };
   const settings = { slow: defaultSlowThresholds, limits: defaultLimits, timings: defaultTimings };

@@ -1,6 +1,5 @@
 /**
- * Runs the state machine and serves callers, while the engine runs the protocol. A *layer* is a
- * protocol extension, such as snapshots, and is identified by its *channel* number.
+ * Runs the state machine and serves callers, while the engine runs the protocol.
  *
  * IDs such as (R8) refer to rules in docs/internals/protocol.md.
  */
@@ -34,15 +33,18 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Heap } from '../ports/heap.ts';
-import type { LayerRequest } from '../ports/layer.ts';
+import type {
+  ConfigChangeService,
+  SnapshotsService,
+  SnapshotsServiceContext,
+} from '../ports/optional-parts.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { CommandCodec, SlotContext, StateMachine } from '../ports/state-machine.ts';
 import { OutcomeJournal } from './outcome-journal.ts';
 import { ReadBarriers } from './read-barriers.ts';
-import type { ApplicationLayers, ApplicationLayersOptions } from './application-layers.ts';
 import type { ProposalSink } from '../proposals/proposal-api.ts';
 import { StateMachineRunner } from './state-machine-runner.ts';
-import type { Application, Engine, HeapNews } from '../boundary.ts';
+import type { Application, Engine, HeapNews, ServiceEffect } from '../boundary.ts';
 import { HeapGuard } from './heap/heap-guard.ts';
 import { SharedHeap } from './heap/shared-heap.ts';
 import { CommandCosts } from '../proposals/command-costs.ts';
@@ -74,8 +76,8 @@ export interface LocalApplicationOptions {
   /** What the slots in the log produced when this replica first executed them. */
   readonly outcomes?: RecordedOutcomes | undefined;
   readonly acceptMismatchAt?: Slot | undefined;
-  /** True if a layer truncates the log. */
-  readonly truncatesLog?: boolean | undefined;
+  readonly snapshots?: SnapshotsService | undefined;
+  readonly configChange?: ConfigChangeService | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly stateMachine: StateMachine & {
@@ -87,18 +89,20 @@ export interface LocalApplicationOptions {
 
 type ApplicationEngine = Pick<
   Engine,
-  'describeConnections' | 'isBlockedByFullLog' | 'onLayerDivergence' | 'onSlowExecution' | 'wake'
+  'describeConnections' | 'isBlockedByFullLog' | 'onStateDivergence' | 'onSlowExecution' | 'wake'
 >;
 
+/** The engine compares the checksums of slots, and @rsl/snapshot the digests of states. */
+type DivergenceSource = 'checksums' | 'digests';
+
 const overloadLogIntervalMs = 10_000;
-const engineChannel = 0;
 
 export class LocalApplication implements Application, ProposalSink {
   readonly emit: EmitEvent;
   readonly leadership: LeadershipTracker;
   readonly metrics: Metrics;
   readonly costs: CommandCosts;
-  /** Lets layers save and load snapshots. */
+  /** What a snapshot saves and loads. */
   readonly state: LocalReplicatedState;
   /** Set once the engine, which needs the application, has been created. */
   engine: ApplicationEngine | undefined;
@@ -108,13 +112,11 @@ export class LocalApplication implements Application, ProposalSink {
   readonly #barriers: ReadBarriers;
   #heapGuard: HeapGuard | undefined;
   #sharedHeap: SharedHeap | undefined;
-  #layers: ApplicationLayers | undefined;
-  /** The unresolved divergences, keyed by the channel that reported them. */
-  readonly #divergences = new Map<number, RslError>();
-  /** The errors about peers that have diverged, keyed by the reporting layer's channel. */
-  readonly #divergedPeers = new Map<number, DivergedError>();
-  /** Each layer's alarms other than divergences, keyed by the layer's channel. */
-  readonly #layerAlarms = new Map<number, readonly Alarm[]>();
+  /** The unresolved divergences, keyed by what was compared. */
+  readonly #divergences = new Map<DivergenceSource, RslError>();
+  /** The alarms of the snapshots service: about peers that have diverged, and all others. */
+  #divergedPeerAlarms: readonly Alarm[] = [];
+  #snapshotAlarms: readonly Alarm[] = [];
   readonly #counts = { commandExceptions: 0, divergences: 0 };
   readonly #exceptionLogLimit = new ExceptionLogLimit();
   /** The state machine's own alarms and `timer-stuck`, and the inputs that they were made from. */
@@ -217,7 +219,7 @@ export class LocalApplication implements Application, ProposalSink {
     const refusal = this.#heapGuard?.refusal;
     if (refusal !== undefined && !this.#areAllAllowedWhileFull(commands, tag)) throw refusal;
     if (this.engine?.isBlockedByFullLog === true)
-      throw logFullError(this.#options.truncatesLog === true);
+      throw logFullError(this.#options.snapshots !== undefined);
     try {
       const first = this.#proposals.add(commands, listener, deadlineMs, tag);
       this.engine?.wake();
@@ -361,15 +363,15 @@ export class LocalApplication implements Application, ProposalSink {
     if (this.#releaseError !== undefined) throw this.#releaseError;
   }
 
-  setDivergence(error: RslError | undefined, channel = engineChannel): void {
+  setDivergence(error: RslError | undefined, source: DivergenceSource = 'checksums'): void {
     const { logger, self: member } = this.#options;
     if (error === undefined) {
-      if (!this.#divergences.delete(channel)) return;
+      if (!this.#divergences.delete(source)) return;
       logger.info({ alarm: 'diverged', member }, 'alarm ended');
       return this.#reportAlarms();
     }
-    if (this.#divergences.has(channel)) return;
-    this.#divergences.set(channel, error);
+    if (this.#divergences.has(source)) return;
+    this.#divergences.set(source, error);
     this.#counts.divergences += 1;
     logger.error({ alarm: 'diverged', member, code: error.code, err: error }, error.message);
     this.#barriers.rejectAll(error);
@@ -380,9 +382,9 @@ export class LocalApplication implements Application, ProposalSink {
     this.emit('alarms', { side: 'application', alarms: this.alarms });
   }
 
-  #setLayerDivergence(error: DivergedError | undefined, channel: number): void {
-    if (error === undefined && !this.#divergences.has(channel)) return;
-    this.setDivergence(error, channel);
+  #setStateDivergence(error: DivergedError | undefined): void {
+    if (error === undefined && !this.#divergences.has('digests')) return;
+    this.setDivergence(error, 'digests');
     // Use a plain object, because an Error loses its custom fields when sent to another thread.
     const finding = error && {
       slot: error.slot,
@@ -390,16 +392,13 @@ export class LocalApplication implements Application, ProposalSink {
       verdict: error.verdict,
       others: error.others,
     };
-    this.engine?.onLayerDivergence(channel, finding);
+    this.engine?.onStateDivergence(finding);
   }
 
   get alarms(): readonly Alarm[] {
     const [error] = this.#divergences.values();
     const member = this.#options.self;
-    const peerAlarms = [...this.#divergedPeers.values()].flatMap(({ message, others }) =>
-      others.map((peer): Alarm => ({ kind: 'diverged', member: peer, message })),
-    );
-    const otherAlarms = [...peerAlarms, ...[...this.#layerAlarms.values()].flat()];
+    const otherAlarms = [...this.#divergedPeerAlarms, ...this.#snapshotAlarms];
     otherAlarms.push(...this.#machineAlarms, ...(this.#heapGuard?.alarms ?? []));
     if (error === undefined) return otherAlarms;
     return [{ kind: 'diverged', member, message: error.message }, ...otherAlarms];
@@ -410,22 +409,22 @@ export class LocalApplication implements Application, ProposalSink {
     return { alarms: this.alarms.map(({ kind }) => kind), isBlocked: false, refusesCalls };
   }
 
-  /** The services that the application gives to layers. */
-  get layerServices(): Pick<
-    ApplicationLayersOptions,
+  /** What the snapshots service needs from the application. */
+  get snapshotsContext(): Pick<
+    SnapshotsServiceContext,
     'divergence' | 'setAlarms' | 'setDivergedPeers' | 'setDivergence' | 'state'
   > {
     return {
       state: this.state,
       divergence: () => this.#divergences.values().next().value,
-      setDivergence: (error, channel) => this.#setLayerDivergence(error, channel),
-      setAlarms: (alarms, channel) => {
-        this.#layerAlarms.set(channel, alarms);
+      setDivergence: (error) => this.#setStateDivergence(error),
+      setAlarms: (alarms) => {
+        this.#snapshotAlarms = alarms;
         this.#reportAlarms();
       },
-      setDivergedPeers: (error, channel) => {
-        if (error === undefined) this.#divergedPeers.delete(channel);
-        else this.#divergedPeers.set(channel, error);
+      setDivergedPeers: (error) => {
+        const { message = '', others = [] } = error ?? {};
+        this.#divergedPeerAlarms = others.map((member) => ({ kind: 'diverged', member, message }));
         this.#reportAlarms();
       },
     };
@@ -451,7 +450,7 @@ export class LocalApplication implements Application, ProposalSink {
     this.#heapGuard?.afterSlot(value.bytes.length);
     this.#updateMachineAlarms();
     if (this.isReadable) this.#barriers.onExecuted(slot);
-    this.#layers?.onExecuted(slot, value);
+    this.#options.snapshots?.onExecuted(slot, value);
   }
 
   #updateMachineAlarms(): void {
@@ -527,13 +526,9 @@ export class LocalApplication implements Application, ProposalSink {
     return this.#runner.journal.take();
   }
 
-  /** The layers are notified of every slot executed after this call. */
-  attachLayers(layers: ApplicationLayers): void {
-    this.#layers = layers;
-  }
-
-  handleLayerRequest(channel: number, request: LayerRequest): void {
-    this.#layers?.handleRequest(channel, request);
+  sendToService(effect: ServiceEffect): void {
+    if (effect.kind === 'snapshot-request') this.#options.snapshots?.onRequest(effect.request);
+    else this.#options.configChange?.onNotification(effect.notification);
   }
 
   /** Resolves the reads that were waiting for slots that the snapshot covers. */
@@ -583,7 +578,6 @@ export class LocalApplication implements Application, ProposalSink {
     this.#sharedHeap?.sessionTables.delete(this.#runner.sessions);
     this.#proposals.pending.rejectEach((mayExecute) => closedError(failure, mayExecute));
     this.#barriers.rejectAll(closedError(failure));
-    if (this.#layers !== undefined) this.#layers.failure = failure;
     this.#runner.executedSlots.close(failure);
   }
 

@@ -5,7 +5,7 @@ import { defaultLimits } from '../limits.ts';
 import type { OutcomesRecord } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
-import type { ReplicatedState } from '../ports/layer.ts';
+import type { ReplicatedState } from '../ports/optional-parts.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 import { type JournalOptions, OutcomeJournal } from './outcome-journal.ts';
 import { StateMachineRunner } from './state-machine-runner.ts';

@@ -12,7 +12,7 @@ import { compareBallots } from '../paxos/ballot.ts';
 import type { SessionLookup } from '../api/relay-types.ts';
 import { parseSessionId, type SessionId } from '../sessions/session-key.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { ReplicatedState } from '../ports/layer.ts';
+import type { ReplicatedState } from '../ports/optional-parts.ts';
 import type { Heap } from '../ports/heap.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 import type { StateMachineRunner } from './state-machine-runner.ts';
@@ -112,7 +112,7 @@ export class LocalReplicatedState implements ReplicatedState {
     return image;
   }
 
-  /** Waits until the state machine has released every image. Call after closing the layers. */
+  /** Waits until the state machine has released every image. Call once no save can start. */
   async releaseImages(): Promise<void> {
     await Promise.allSettled([...this.#openImages].map((image) => image.return()));
   }

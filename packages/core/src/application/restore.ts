@@ -1,14 +1,14 @@
 /** Restores the state machine at startup: loads the latest snapshot, then replays the log. */
 import { InvalidOptionError } from '../errors/errors.ts';
 import { missingSlotError } from '../errors/missing-slot.ts';
-import { missingSnapshotLayerError } from '../errors/missing-snapshot-layer.ts';
+import { missingSnapshotsError } from '../errors/missing-snapshots.ts';
 import { mayPeersReplaceState, type Membership, type StoreId } from '../paxos/membership.ts';
 import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Logger } from '../ports/logger.ts';
+import type { SnapshotsService } from '../ports/optional-parts.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 import type { StateMachineRunner } from './state-machine-runner.ts';
 import { openPosition, StoredState } from './stored-state.ts';
@@ -17,15 +17,9 @@ const replayReadBytesMax = 1024 * 1024;
 /** The replay yields at this interval, so that it does not block the event loop. */
 const replaySliceMs = 10;
 
-/** Provides snapshots at startup. Implemented by layers (protocol extensions). */
-export interface SnapshotSource {
-  /**
-   * Loads the newest snapshot, if any. If a gap remains between the loaded state and `firstSlot`
-   * (the start of the log), or the state machine's stored state remains untrusted, resolves to
-   * `awaiting-snapshot` and fetches a snapshot from a peer. It may also do so after a divergence.
-   */
-  startAndLoadSnapshot(firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
-  onExecuted(slot: Slot, value: Value): void;
+/** The snapshots service, with the context for its `start` already supplied. */
+export interface SnapshotSource extends Pick<SnapshotsService, 'onExecuted'> {
+  startAndLoadSnapshot(firstSlot: Slot): ReturnType<SnapshotsService['start']>;
 }
 
 /** Describes the replica's log as it was found at startup. */
@@ -50,7 +44,7 @@ export async function openStateMachine(
   log: StartupLog,
   stateMachine: StateMachine,
   runner: StateMachineRunner,
-  snapshots?: SnapshotSource,
+  snapshots?: Pick<SnapshotSource, 'startAndLoadSnapshot'>,
 ): Promise<void> {
   const { firstSlot, decidedThrough, logger, membership } = log;
   const stored = new StoredState(log.group, await openPosition(stateMachine));
@@ -66,7 +60,7 @@ export async function openStateMachine(
   // because only the snapshot has the library's state, such as the client sessions.
   const hasGap = runner.executedThrough < firstSlot - 1;
   if (hasGap) {
-    if (!willFetch) throw missingSnapshotLayerError(runner.executedThrough + 1, firstSlot);
+    if (!willFetch) throw missingSnapshotsError(runner.executedThrough + 1, firstSlot);
   } else if (stored.status === 'untrusted') {
     if (!willFetch) return acceptWithoutSnapshots(stored, log, checksum);
     if (membership !== undefined && !mayPeersReplaceState(membership, log.store))
@@ -105,11 +99,11 @@ function acceptWithoutSnapshots(
   const mayBeAhead = slot > decidedThrough && membership.members.length > 1;
   const agreesWithLog = history === undefined && checksum !== undefined;
   if (!agreesWithLog && !mayBeAhead)
-    throw stored.error('does not match the log, and there is no snapshots layer to replace it');
+    throw stored.error('does not match the log, and there is no snapshots option to replace it');
   stored.status = agreesWithLog ? 'trusted' : 'provisional';
   if (history !== undefined) return;
   const problem = "the stored state has no history, so another group's state could go unnoticed";
-  logger.warn({ slot }, `${problem}; return the history from open, or add the snapshots layer`);
+  logger.warn({ slot }, `${problem}; return the history from open, or add the snapshots option`);
 }
 
 /**
@@ -132,7 +126,7 @@ export async function replayLog(
   log: Pick<LogStore, 'read'>,
   through: Slot,
   runner: StateMachineRunner,
-  snapshots?: SnapshotSource,
+  snapshots?: Pick<SnapshotSource, 'onExecuted'>,
   clock?: Clock,
 ): Promise<void> {
   let sliceStartMs = clock?.nowMs() ?? 0;

@@ -1,15 +1,10 @@
 /**
  * Runs the engine (protocol, log and transport) on this thread or on a worker thread. A replica is
- * assembled in the same way in both cases. A *layer* is an extension with a part in the engine and
- * a part in the application, which runs the state machine.
+ * assembled in the same way in both cases.
  */
-import type {
-  ApplicationLayers,
-  ApplicationLayersOptions,
-} from '../application/application-layers.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import { replayLog } from '../application/restore.ts';
-import type { Engine } from '../boundary.ts';
+import type { Engine, ServiceInput } from '../boundary.ts';
 import type { WriteMonitor } from '../engine/health/write-monitor.ts';
 import {
   checksumAt,
@@ -26,6 +21,7 @@ import type { Limits } from '../limits.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { OpenContext } from '../ports/factory.ts';
+import type { SnapshotsService, SnapshotsServiceContext } from '../ports/optional-parts.ts';
 import { EngineProxy } from '../worker/engine-proxy.ts';
 import type { EngineStartupData, MessageToEngine, SharedBuffers } from '../worker/messages.ts';
 import { allocateRing } from '../worker/ring.ts';
@@ -46,16 +42,14 @@ export interface EngineHost {
   close(): Promise<void>;
 }
 
-interface StartingEngine {
-  readonly layerServices: Pick<
-    ApplicationLayersOptions,
-    'fail' | 'sendToEngine' | 'setInitialState' | 'setMembership'
-  >;
+interface StartingEngine
+  extends Pick<SnapshotsServiceContext, 'fail' | 'setInitialState' | 'setMembership'> {
+  sendToWrapper(input: ServiceInput): void;
   /**
    * Replays the log after the saved state, which must be loaded. Then awaits `afterReplay`, and
    * connects to the peers.
    */
-  start(layers: ApplicationLayers, afterReplay: () => Promise<void>): Promise<Engine>;
+  start(snapshots: SnapshotsService | undefined, afterReplay: () => Promise<void>): Promise<Engine>;
 }
 
 /** The settings for the engine, without those that its host chooses. */
@@ -72,12 +66,18 @@ export async function openInlineHost(
   const runId = drawRunId(context);
   let writes: WriteMonitor | undefined;
   /** Resolves with the last slot that the state included before the replay. */
-  const replay = async ({ metrics, progress }: LocalApplication, layers: ApplicationLayers) => {
+  const replay = async ({ metrics, progress }: LocalApplication, snapshots?: SnapshotsService) => {
     await skipPlan.record();
     const { isAwaitingSnapshot, stateThrough } = progress;
     const { decidedThrough } = recovered.restored;
     if (!isAwaitingSnapshot)
-      await replayLog(metrics.measureReads(log), decidedThrough, progress, layers, context.clock);
+      await replayLog(
+        metrics.measureReads(log),
+        decidedThrough,
+        progress,
+        snapshots,
+        context.clock,
+      );
     return stateThrough;
   };
   const connect: EngineHost['connect'] = (application, instrumentation) => {
@@ -86,14 +86,12 @@ export async function openInlineHost(
     application.engine = engine;
     writes = engine.writes;
     return {
-      layerServices: {
-        setInitialState: (initialState) => engine.groupCreator.setInitialState(initialState),
-        setMembership: (membership) => engine.groupCreator.setSnapshotMembership(membership),
-        sendToEngine: (channel, response) => engine.handleLayerResponse(channel, response),
-        fail: (error) => engine.fail(asRslError(error)),
-      },
-      async start(layers, afterReplay) {
-        engine.onStateRestored(await replay(application, layers));
+      setInitialState: (initialState) => engine.groupCreator.setInitialState(initialState),
+      setMembership: (membership) => engine.groupCreator.setSnapshotMembership(membership),
+      sendToWrapper: (input) => engine.sendToWrapper(input),
+      fail: (error) => engine.fail(asRslError(error)),
+      async start(snapshots, afterReplay) {
+        engine.onStateRestored(await replay(application, snapshots));
         await afterReplay();
         const { isAwaitingSnapshot } = application.progress;
         startEngine(engine, context, resources, { runId, isAwaitingSnapshot });
@@ -129,21 +127,19 @@ export async function openWorkerHost(
   const onFailure = (error: RslError): void => handle.failStartup(error);
   const connect: EngineHost['connect'] = (application, { counters }) => {
     let engine: EngineProxy | undefined;
-    // Stands in for the proxy while the saved state is loaded, when a layer may find a divergence.
+    // Stands in for the proxy while the saved state is loaded, which may reveal a divergence.
     application.engine = {
       isBlockedByFullLog: false,
       wake() {},
       describeConnections: () => '',
-      onLayerDivergence: (channel, finding) => send({ kind: 'layer-divergence', channel, finding }),
+      onStateDivergence: (finding) => send({ kind: 'state-divergence', finding }),
     };
     return {
-      layerServices: {
-        setInitialState: (initialState) => send({ kind: 'set-initial-state', initialState }),
-        setMembership: (membership) => send({ kind: 'set-membership', membership }),
-        sendToEngine: (channel, response) => send({ kind: 'layer-response', channel, response }),
-        fail: (error) => (engine ? engine.fail(error) : onFailure(asRslError(error))),
-      },
-      async start(_layers, afterReplay) {
+      setInitialState: (initialState) => send({ kind: 'set-initial-state', initialState }),
+      setMembership: (membership) => send({ kind: 'set-membership', membership }),
+      sendToWrapper: send,
+      fail: (error) => (engine ? engine.fail(error) : onFailure(asRslError(error))),
+      async start(_snapshots, afterReplay) {
         const { executedThrough, isAwaitingSnapshot, stateThrough } = application.progress;
         send({ kind: 'state-restored', through: stateThrough, isAwaitingSnapshot });
         const deps = { ...data, application, clock, logger, counters, send, onFailure };

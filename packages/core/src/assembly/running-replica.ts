@@ -72,7 +72,7 @@ export interface ReplicaParts {
   readonly application: LocalApplication;
   readonly engine: Engine;
   readonly store: StoreId; // The random ID of the replica's log.
-  /** Closes the layers (extensions), the log and the transport. Call after stopping the engine. */
+  /** Closes the optional parts, the log and the transport. Call after stopping the engine. */
   readonly close: (failure: RslError | undefined) => Promise<void>;
 }
 

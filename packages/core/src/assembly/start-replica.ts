@@ -8,18 +8,24 @@ import type { Clock } from '../ports/clock.ts';
 import { startInProcess, startThread } from '../worker/start-thread.ts';
 import { ReplicaEventQueue } from '../api/events.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
-import type { RslError } from '../errors/errors.ts';
-import { ApplicationLayers } from '../application/application-layers.ts';
+import { DivergedError, type RslError } from '../errors/errors.ts';
 import { LocalApplication } from '../application/local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
 import { checkSkippedSlotsNotExecuted, openStateMachine } from '../application/restore.ts';
-import type { GroupId } from '../paxos/membership.ts';
+import type { GroupId, Membership } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
 import { replicaOptionNames, type ResolvedOptions, resolveOptions } from '../options/options.ts';
 import { resolveLogger } from '../system/stderr-logger.ts';
 import type { OpenContext } from '../ports/factory.ts';
+import type {
+  ConfigChangeService,
+  SnapshotsService,
+  SnapshotsServiceContext,
+} from '../ports/optional-parts.ts';
+import type { Logger } from '../ports/logger.ts';
+import type { StateMachine } from '../ports/state-machine.ts';
 import { closeResources } from './close-resources.ts';
 import {
   type EngineHost,
@@ -84,16 +90,13 @@ async function startReplicaOn<C, R>(
   openHost: (settings: EngineSettings, context: OpenContext) => Promise<EngineHost>,
 ): Promise<Replica<C, R>> {
   const resolved = resolveOptions(options);
-  for (const layer of options.layers ?? []) checkNoDuplicateCore({ [layer.name]: layer.engine });
   const { limits } = resolved;
   const { group, lease, peers = [], self, stateMachine } = options;
   const clock = options.clock ?? systemClock;
   const random = options.random ?? systemRandom;
   const logger = resolveLogger(options.logger, group, self);
-  const findSnapshotSlot = async (id: GroupId): Promise<Slot> => {
-    const layer = options.layers?.find((one) => one.findSnapshotSlot !== undefined);
-    return (await layer?.findSnapshotSlot?.(context, id)) ?? 0;
-  };
+  const findSnapshotSlot = async (id: GroupId): Promise<Slot> =>
+    (await options.snapshots?.findSnapshotSlot(context, id)) ?? 0;
   const context: OpenContext = { group, self, limits, clock, random, logger, findSnapshotSlot };
   const source = { group, replica: self };
   const events = new ReplicaEventQueue(clock, new ReplicaDiagnostics(source));
@@ -113,41 +116,26 @@ async function startReplicaOn<C, R>(
   });
 }
 
-/** Calls `closeLast` once nothing reads the state any more, even if a layer fails to close. */
-async function closeApplication(
-  layers: ApplicationLayers | undefined,
-  state: LocalApplication['state'] | undefined,
-  closeLast: () => Promise<void>,
-): Promise<void> {
-  try {
-    await layers?.close();
-  } finally {
-    await state?.releaseImages();
-    await closeLast();
-  }
-}
-
-/** Creates the application and its layers, loads the saved state, and starts the engine. */
+/** Opens the application and its services, loads the saved state, and starts the engine. */
 async function assemble<C, R>(
   opening: Promise<EngineHost>,
-  { acceptMismatchAt, heap, layers = [], stateMachine }: ReplicaOptions<C, R>,
+  options: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
   context: OpenContext,
   events: ReplicaEventQueue,
 ): Promise<ReplicaParts> {
+  const { acceptMismatchAt, heap, stateMachine } = options;
   const { clock, group, logger } = context;
   const host = await opening;
   const { membership, outcomes, recordedDivergence, skips, store } = host.log;
-  let applicationLayers: ApplicationLayers | undefined;
-  let state: LocalApplication['state'] | undefined;
+  const opened: Opened = {};
   // Close the machine while the log is still locked, so that the next replica finds it closed.
-  const steps = [
-    () => closeApplication(applicationLayers, state, () => closeMachine(stateMachine, logger)),
-    () => host.close(),
-  ];
+  const steps = [() => closeApplication(opened, stateMachine, logger), () => host.close()];
   const close = (failure: RslError | undefined): Promise<void> =>
     closeResources(steps, { clock, logger, failure, watchLog: host.watchLog });
   try {
+    const snapshots = (opened.snapshots = await options.snapshots?.openService(context));
+    const configChange = (opened.configChange = options.configChange?.openService(context));
     const instrumentation = createInstrumentation(resolved, clock, logger);
     const application = new LocalApplication({
       ...context,
@@ -156,25 +144,27 @@ async function assemble<C, R>(
       recordedDivergence,
       outcomes,
       acceptMismatchAt,
-      truncatesLog: resolved.support.truncatesLog,
+      snapshots,
+      configChange,
       stateMachine,
       metrics: instrumentation.metrics,
       emit: events.emit,
     });
-    state = application.state;
+    opened.application = application;
     const engine = host.connect(application, instrumentation);
-    applicationLayers = await ApplicationLayers.open(layers, context, {
-      ...application.layerServices,
-      ...engine.layerServices,
-      group: membership?.group,
-      initialState: membership?.initialState,
-      membership,
-    });
-    application.attachLayers(applicationLayers);
     const log = { ...host.log, group, logger, checksumAt: host.checksumAt };
-    await openStateMachine(log, stateMachine, application.progress, applicationLayers);
+    await openStateMachine(log, stateMachine, application.progress, {
+      startAndLoadSnapshot: async (firstSlot) =>
+        snapshots?.start(snapshotsContextOf(application, engine, membership), firstSlot),
+    });
+    configChange?.start({
+      state: application.state,
+      group: membership?.group,
+      submit: (submission) => engine.sendToWrapper({ kind: 'change-submission', submission }),
+      fail: (error) => engine.fail(error),
+    });
     checkSkippedSlotsNotExecuted(skips.slotsToCheck, application.progress);
-    const runningEngine = await engine.start(applicationLayers, () => application.onReplayEnded());
+    const runningEngine = await engine.start(snapshots, () => application.onReplayEnded());
     if (heap !== undefined) application.guardHeap(heap, runningEngine);
     return { application, engine: runningEngine, store, close };
   } catch (error) {
@@ -182,4 +172,48 @@ async function assemble<C, R>(
     await close(asRslError(error)).catch(() => {});
     throw error;
   }
+}
+
+function snapshotsContextOf(
+  { snapshotsContext }: LocalApplication,
+  engine: ReturnType<EngineHost['connect']>,
+  membership: Membership | undefined,
+): SnapshotsServiceContext {
+  return {
+    ...snapshotsContext,
+    group: membership?.group,
+    initialState: membership?.initialState,
+    membership,
+    setInitialState: engine.setInitialState,
+    setMembership: engine.setMembership,
+    sendToEngine: (response) => engine.sendToWrapper({ kind: 'snapshot-response', response }),
+    // If this replica has diverged, `setDivergence` persists that fact before stopping it.
+    fail: (error) =>
+      error instanceof DivergedError && error.verdict === 'this-replica'
+        ? snapshotsContext.setDivergence(error)
+        : engine.fail(error),
+  };
+}
+
+/** What the start has opened so far on the state machine's thread. */
+interface Opened {
+  snapshots?: SnapshotsService | undefined;
+  configChange?: ConfigChangeService | undefined;
+  application?: LocalApplication;
+}
+
+/** Closes the machine once nothing reads its state, even if the snapshots fail to close. */
+async function closeApplication(
+  { application, configChange, snapshots }: Opened,
+  stateMachine: StateMachine,
+  logger: Logger,
+): Promise<void> {
+  try {
+    await snapshots?.close(application?.failure);
+  } catch (error) {
+    logger.warn({ err: error }, 'failed to close the snapshots');
+  }
+  configChange?.close();
+  await application?.state.releaseImages();
+  await closeMachine(stateMachine, logger);
 }

@@ -18,7 +18,7 @@ type AnyMessage = Message | EngineMessage;
 export const wireCodes = { ...messageKinds, ...engineMessageKinds };
 
 /**
- * Returns undefined for a message of a layer or a client. Throws RSL_FRAME_INVALID if it is
+ * Returns undefined for a message of a wrapper or a client. Throws RSL_FRAME_INVALID if it is
  * invalid.
  */
 export const decodeMessage = (frame: Frame): AnyMessage | undefined =>

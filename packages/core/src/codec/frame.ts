@@ -34,7 +34,14 @@ const headLengthOffset = 24;
 const frameLengthOffset = 28;
 
 /** Channel 4 belongs to the protocol of @rsl/client. */
-export const channels = { paxos: 0, learning: 1, requests: 2, creation: 3 } as const;
+export const channels = {
+  paxos: 0,
+  learning: 1,
+  requests: 2,
+  creation: 3,
+  snapshots: 16,
+  configChange: 17,
+} as const;
 export type Channel = (typeof channels)[keyof typeof channels];
 
 export type WireCode = readonly [channel: number, kind: number];

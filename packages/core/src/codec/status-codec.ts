@@ -83,13 +83,17 @@ export interface Evidence extends Condition {
   readonly lateMembers: readonly ReplicaId[] | undefined;
 }
 
+/** Whether a replica was started with the options `snapshots` and `configChange`. */
+export interface InstalledParts {
+  readonly hasSnapshots: boolean;
+  readonly hasConfigChange: boolean;
+}
+
 /** What a replica supports. It is fixed until the replica restarts. */
-export interface Capabilities {
+export interface Capabilities extends InstalledParts {
   /** The highest protocol version, application version and payload size that it can handle. */
   readonly supported: GroupSettings;
   readonly membersMax: number;
-  /** The names of the replica's layers (extensions such as snapshots). */
-  readonly layers: readonly string[];
   /** The release that it was started with, if its state machine has releases. */
   readonly release?: string | undefined;
   /** The release without which it can neither execute nor lead, if any. Only this may change. */
@@ -156,12 +160,7 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
   out.u64(reply.firstSlot);
   out.u64(reply.executedThrough);
   out.big64(reply.votePayload);
-  out.u8(reply.layers.length);
-  for (const name of reply.layers) {
-    const bytes = Buffer.from(name);
-    out.u16(bytes.length);
-    out.raw(bytes);
-  }
+  writeParts(reply, out);
   out.shortText(reply.release ?? '');
   out.shortText(reply.missingRelease ?? '');
   out.u8(reply.checksums === undefined ? 0 : 1);
@@ -173,6 +172,20 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
   out.u8(reply.evidence === undefined ? 0 : 1);
   if (reply.evidence !== undefined) writeEvidence(reply.evidence, out);
   out.shortText(reply.jsRuntime);
+}
+
+function writeParts({ hasConfigChange, hasSnapshots }: InstalledParts, out: ByteWriter): void {
+  out.u8(Number(hasSnapshots) + Number(hasConfigChange));
+  if (hasSnapshots) writeText(Buffer.from('snapshots'), out);
+  if (hasConfigChange) writeText(Buffer.from('config-change'), out);
+}
+
+function readParts(reader: ByteReader): InstalledParts {
+  const names = reader.list(reader.u8(), () => Buffer.from(reader.raw(reader.u16())).toString());
+  return {
+    hasSnapshots: names.includes('snapshots'),
+    hasConfigChange: names.includes('config-change'),
+  };
 }
 
 function writeEvidence(evidence: Evidence, out: ByteWriter): void {
@@ -258,7 +271,6 @@ const readElection = (reader: ByteReader): ElectionStatus => ({
 });
 
 export function readStatusReply(reader: ByteReader): StatusReply {
-  const readName = (): string => Buffer.from(reader.raw(reader.u16())).toString();
   const reply: StatusReply = {
     kind: 'status-reply',
     requestId: readRequestId(reader),
@@ -270,7 +282,7 @@ export function readStatusReply(reader: ByteReader): StatusReply {
     firstSlot: reader.u64(),
     executedThrough: reader.u64(),
     votePayload: reader.big64(),
-    layers: reader.list(reader.u8(), readName),
+    ...readParts(reader),
     release: reader.shortText() || undefined,
     missingRelease: reader.shortText() || undefined,
     checksums: reader.u8() === 1 ? ChecksumHistory.read(reader) : undefined,

@@ -161,7 +161,7 @@ function createMonitors(options: LocalEngineOptions, io: Io, rollbackDetector: R
     divergenceRecord,
   });
   const reserveBytes = limits.logReserveBytes;
-  const hasTruncation = support.truncatesLog === true;
+  const hasTruncation = support.hasSnapshots;
   const logSpace = new LogSpace(
     { self, logger, log, reserveBytes, hasTruncation, inbox, appends, disk, memberMonitor },
     recovered.info,

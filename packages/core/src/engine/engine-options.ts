@@ -6,15 +6,16 @@ import type { Support } from '../options/options.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
 import type { ExecutionGate } from '../paxos/settings.ts';
 import type { OpenContext } from '../ports/factory.ts';
-import type { LayerCodec, LayerContext } from '../ports/layer.ts';
+import type { WrapperContext } from '../ports/optional-parts.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { PeerAddress } from '../ports/transport.ts';
+import type { WrapperCodecs } from './inbound.ts';
 import type { ElectionState } from './leadership/election-control.ts';
 import type { RecoveredState } from './recovery.ts';
 
-/** What the protocol and its layers read from the engine's components. */
+/** What the protocol and its wrappers read from the engine's components. */
 export type ProtocolServices = Pick<
-  LayerContext,
+  WrapperContext,
   | 'capabilitiesOf'
   | 'firstUsableSnapshotSlot'
   | 'links'
@@ -30,15 +31,14 @@ export interface LocalEngineOptions
   readonly log: LogStore;
   readonly recovered: RecoveredState;
   readonly application: Application;
-  /** The message codec of each layer (protocol extension), keyed by the layer's channel number. */
-  readonly layers: ReadonlyMap<number, LayerCodec>;
+  readonly codecs: WrapperCodecs;
   readonly createProtocolFactory: (services: ProtocolServices) => ProtocolFactory;
   readonly peers: readonly PeerAddress[];
   /** A random number that identifies this run of the replica. */
   readonly runId: number;
   /** Whether to detect that the host was suspended, after which a lease cannot be trusted. */
   readonly detectSuspends: boolean;
-  /** The application versions and layers that this replica supports. */
+  /** The application versions and optional parts that this replica supports. */
   readonly support: Support;
   /**
    * Application-defined values. A leader sends the cookie to its followers, and a follower sends

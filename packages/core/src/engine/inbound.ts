@@ -6,21 +6,27 @@ import type { Input } from '../paxos/input.ts';
 import type { GroupId, Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
 import { type PeerClass, logReaderClasses } from '../paxos/peer-class.ts';
-import type { LayerCodec } from '../ports/layer.ts';
+import type { WrapperCodec } from '../ports/optional-parts.ts';
 import type { PeerIdentity } from '../ports/transport.ts';
 import { trimToEarlierConfigurations } from './admission/former-member-slots.ts';
 import { accessOf, crossConfigSenders, isAllowed } from './admission/message-access.ts';
 
-type LayerInput = Extract<Input, { readonly kind: 'layer-message' | 'cross-config-message' }>;
+type WrapperInput = Extract<
+  Input,
+  { readonly kind: 'snapshot-message' | 'change-message' | 'cross-config-message' }
+>;
+
+/** The message codecs of the optional parts that the replica has. */
+export interface WrapperCodecs {
+  readonly snapshots?: WrapperCodec | undefined;
+  readonly configChange?: WrapperCodec | undefined;
+}
 
 export type RoutedFrame =
   | { readonly to: 'protocol'; readonly message: Message }
   | { readonly to: 'engine'; readonly message: EngineMessage }
-  /**
-   * For the protocol's extensions (layers). They receive their own messages, and also Paxos
-   * messages from other configurations.
-   */
-  | { readonly to: 'layer'; readonly input: LayerInput }
+  /** A message of an optional part, or a Paxos message from another configuration. */
+  | { readonly to: 'wrapper'; readonly input: WrapperInput }
   /**
    * The frame is dropped. `reason` is the name of the counter to increment. `configuration` is set
    * if the frame was dropped because it came from another configuration.
@@ -41,7 +47,7 @@ export interface RoutingContext {
   /** Identifies the local group and configuration. */
   readonly envelope: Envelope;
   readonly membership: Membership;
-  readonly layers: ReadonlyMap<number, LayerCodec>;
+  readonly codecs: WrapperCodecs;
 }
 
 /** The result for a frame that its sender is not allowed to send. */
@@ -50,11 +56,11 @@ const unknownKind: RoutedFrame = { to: 'none', reason: 'framesDroppedUnknownKind
 
 /**
  * Decodes a frame and returns its destination. Returns `denied` unless `accessOf` or the
- * layer's codec allows the sender to send the message. Throws RSL_FRAME_INVALID for a malformed
+ * wrapper's codec allows the sender to send the message. Throws RSL_FRAME_INVALID for a malformed
  * frame.
  */
 export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingContext): RoutedFrame {
-  const { classes, envelope, membership, layers } = context;
+  const { classes, envelope, membership, codecs } = context;
   if (classes.has('guest')) return denied;
   if (frame.channel === channels.creation) return routeEngineMessage(frame, classes);
   const hasGroup = membership.number !== 0;
@@ -70,17 +76,13 @@ export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingCon
       frame.configuration === envelope.configuration && frame.fingerprint === envelope.fingerprint;
     if (!isSameConfiguration)
       return isAllowed(crossConfigSenders, classes)
-        ? routeCrossConfig(frame, from, layers)
+        ? routeCrossConfig(frame, from, codecs)
         : denied;
   }
-  const layer = frame.channel === channels.paxos ? undefined : layers.get(frame.channel);
-  if (layer !== undefined) {
-    const message = layer.read(frame);
-    if (message === undefined) return unknownKind;
-    if (!isAllowed(layer.sendersOf(message, from, membership), classes)) return denied;
-    const { channel } = frame;
-    return { to: 'layer', input: { kind: 'layer-message', channel, from: from.id, message } };
-  }
+  if (frame.channel === channels.snapshots)
+    return routeWrapperMessage('snapshot-message', codecs.snapshots, from, frame, context);
+  if (frame.channel === channels.configChange)
+    return routeWrapperMessage('change-message', codecs.configChange, from, frame, context);
   const message = readMessage(frame);
   if (message === undefined) return routeEngineMessage(frame, classes);
   if (!isAllowed(accessOf(message.kind).from, classes)) return denied;
@@ -94,32 +96,41 @@ export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingCon
   return earlierSlots === undefined ? denied : { to: 'protocol', message: earlierSlots };
 }
 
+function routeWrapperMessage(
+  kind: 'snapshot-message' | 'change-message',
+  codec: WrapperCodec | undefined,
+  from: PeerIdentity,
+  frame: Frame,
+  { classes, membership }: RoutingContext,
+): RoutedFrame {
+  const message = codec?.read(frame);
+  if (codec === undefined || message === undefined) return unknownKind;
+  if (!isAllowed(codec.sendersOf(message, from, membership), classes)) return denied;
+  return { to: 'wrapper', input: { kind, from: from.id, message } };
+}
+
 function routeEngineMessage(frame: Frame, classes: ReadonlySet<PeerClass>): RoutedFrame {
   const message = readEngineMessage(frame);
   if (message === undefined) return unknownKind;
   return isAllowed(accessOf(message.kind).from, classes) ? { to: 'engine', message } : denied;
 }
 
-/** Routes a Paxos message from another configuration to the layers. Drops it if there are none. */
-function routeCrossConfig(
-  frame: Frame,
-  from: PeerIdentity,
-  layers: ReadonlyMap<number, LayerCodec>,
-): RoutedFrame {
+/** Routes a Paxos message from another configuration. Only @rsl/config-change has a use for it. */
+function routeCrossConfig(frame: Frame, from: PeerIdentity, codecs: WrapperCodecs): RoutedFrame {
   const { configuration, fingerprint } = frame;
-  const message = layers.size === 0 ? undefined : readMessage(frame);
+  const message = codecs.configChange && readMessage(frame);
   if (message === undefined)
     return { to: 'none', reason: 'framesDroppedWrongConfiguration', configuration };
   if (isWrongProposer(message, from.id))
     return { to: 'none', reason: 'framesDroppedWrongProposer' };
   const sender = { from: from.id, store: from.store, configuration, fingerprint };
-  return { to: 'layer', input: { kind: 'cross-config-message', ...sender, message } };
+  return { to: 'wrapper', input: { kind: 'cross-config-message', ...sender, message } };
 }
 
 /** Returns the configuration number of a Paxos frame from another configuration, or else 0. */
 export function otherConfigurationOf(routed: RoutedFrame): number {
   if (routed.to === 'none') return routed.configuration ?? 0;
-  if (routed.to !== 'layer' || routed.input.kind !== 'cross-config-message') return 0;
+  if (routed.to !== 'wrapper' || routed.input.kind !== 'cross-config-message') return 0;
   return routed.input.configuration;
 }
 

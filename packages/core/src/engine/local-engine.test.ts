@@ -42,7 +42,7 @@ const value = sealValue(new Uint8Array(1_000).fill(1));
 class SlowLog implements Partial<LogStore> {
   readonly held: (() => void)[] = [];
   readonly reads: number[] = [];
-  /** Appends, truncations, reads and delivered layer messages, in order. */
+  /** Appends, truncations, reads and delivered messages about changes, in order. */
   readonly trace: string[] = [];
   isHolding = false;
   bytesFree = Infinity;
@@ -118,7 +118,7 @@ class ScriptedProtocol implements Protocol {
   step(input: Parameters<Protocol['step']>[0], nowMs: number): readonly Effect[] {
     this.inputs.push({ kind: input.kind, nowMs });
     if (input.kind === 'storage') this.diskFullReports.push(input.isDiskFull);
-    if (input.kind === 'layer-message') this.#trace.push(`layer-message ${input.channel}`);
+    if (input.kind === 'change-message') this.#trace.push(input.kind);
     if (input.kind !== 'message') return [];
     this.messages.push(input.message);
     return this.effects;
@@ -176,14 +176,15 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     log: log as unknown as LogStore,
     recovered,
     createProtocolFactory: () => () => protocol,
-    layers: new Map(),
+    codecs: {},
     peers: [],
     runId: 1,
     detectSuspends: true,
     support: {
       applicationVersion: 1,
       groupVersionMax: 1,
-      layers: [],
+      hasSnapshots: false,
+      hasConfigChange: false,
       jsRuntime: 'Node',
       memoryBytesMax: 2 ** 30,
     },
@@ -292,18 +293,15 @@ test('truncates slots before appending a record that marks them as decided (P11)
   expect(log.trace).toEqual(['truncate 5', 'append decided-through']);
 });
 
-test('delivers a layer’s durable message to its own replica after the write (P2)', async () => {
+test('delivers a wrapper’s durable message to its own replica after the write (P2)', async () => {
   const { log, protocol, receive, world } = await setUp();
   log.isHolding = true;
-  protocol.effects = [
-    persistDecided,
-    { kind: 'layer-send-durable', channel: 16, to: 1, message: {} },
-  ];
+  protocol.effects = [persistDecided, { kind: 'change-send-durable', to: 1, message: {} }];
   await receive(request);
   expect(log.trace).toEqual(['append decided']);
   log.release();
   await world.run(world.nowMs + 1);
-  expect(log.trace).toEqual(['append decided', 'layer-message 16']);
+  expect(log.trace).toEqual(['append decided', 'change-message']);
 });
 
 test('drops messages that carry values while the disk is stalled', async () => {

@@ -3,16 +3,15 @@
  * Each *turn* of the loop feeds queued inputs to the protocol and performs the resulting effects.
  *
  * - The *application* runs the state machine.
- * - *Layers* are protocol extensions (see `boundary.ts`).
  * - The *store ID* is a random ID by which peers recognize this replica's log.
  * - In the *rollback check*, peers confirm that the log is not an older copy. Only then may the
  *   replica vote.
  */
 import { requires, unreachable } from '@rsl/contracts';
-import type { Application, Engine, EngineCalls, EngineStatus } from '../boundary.ts';
+import type { Application, Engine, EngineCalls, EngineStatus, ServiceInput } from '../boundary.ts';
 import { createValueAllocator } from '../codec/checksum.ts';
 import type { EngineMessage } from '../codec/engine-codec.ts';
-import { readFrame } from '../codec/frame.ts';
+import { channels, readFrame } from '../codec/frame.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import { type DivergenceFinding, RslError, storeRollbackError } from '../errors/errors.ts';
 import type { Effect } from '../paxos/effect.ts';
@@ -23,7 +22,6 @@ import type { Protocol, ProtocolFactory, ReplicaView, RestoredState } from '../p
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
-import type { LayerResponse } from '../ports/layer.ts';
 import type { Endpoint, PeerIdentity, TransportEvents } from '../ports/transport.ts';
 import type { CreationAction, GroupCreator } from './startup/group-creator.ts';
 import { createComponents, type EngineComponents } from './components.ts';
@@ -56,8 +54,8 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #makeProtocol: ProtocolFactory;
   readonly #calls: EngineCalls;
   readonly #valueAllocator = createValueAllocator();
-  /** Layer responses that arrived before the protocol was created. */
-  readonly #earlyLayerResponses: Input[] = [];
+  /** Inputs from the optional parts' services that arrived before the protocol was created. */
+  readonly #earlyServiceInputs: Input[] = [];
   #restored: RestoredState;
   #reportedExecutedThrough: Slot = 0;
   /** The last slot of a configuration that has ended. Undefined once the next one has started. */
@@ -138,7 +136,7 @@ export class LocalEngine implements Engine, TransportEvents {
     return this.#components.logSpace.isBlockedByFullLog(this.protocol);
   }
 
-  /** Lets a layer set the membership and initial state from a snapshot, before `start` runs. */
+  /** Takes the membership and the initial state of a snapshot, before `start` runs. */
   get groupCreator(): Pick<GroupCreator, 'setInitialState' | 'setSnapshotMembership'> {
     return this.#components.groupCreator;
   }
@@ -148,11 +146,9 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#components.divergenceRecord.onRestored(through);
   }
 
-  onLayerDivergence(channel: number, finding: DivergenceFinding | undefined): void {
+  onStateDivergence(finding: DivergenceFinding | undefined): void {
     if (this.#lifecycle.isStopped) return;
-    this.#lifecycle.runOrFail(() =>
-      this.#components.memberMonitor.onLayerDivergence(channel, finding),
-    );
+    this.#lifecycle.runOrFail(() => this.#components.memberMonitor.onStateDivergence(finding));
   }
 
   onSlowExecution(): void {
@@ -169,10 +165,9 @@ export class LocalEngine implements Engine, TransportEvents {
     return Reflect.apply(this.#calls[name], undefined, args) as ReturnType<EngineCalls[Name]>;
   }
 
-  handleLayerResponse(channel: number, response: LayerResponse): void {
+  sendToWrapper(input: ServiceInput): void {
     if (this.#lifecycle.isStopped) return;
-    const input = { kind: 'layer-response', channel, response } as const;
-    if (this.protocol === undefined) this.#earlyLayerResponses.push(input);
+    if (this.protocol === undefined) this.#earlyServiceInputs.push(input);
     else this.#components.quiescence.wake(input);
   }
 
@@ -181,12 +176,12 @@ export class LocalEngine implements Engine, TransportEvents {
   frame(from: PeerIdentity, bytes: Uint8Array): void {
     if (this.#lifecycle.isStopped) return;
     const { admission, memberMonitor, outbound, peers, tracker } = this.#components;
-    const { counters, layers } = this.#options;
+    const { codecs, counters } = this.#options;
     const { envelope } = outbound;
     const { membership } = tracker;
     const frame = readFrame(bytes, this.#valueAllocator);
     const classes = peers.classesOfSender(from);
-    const routed = routeFrame(from, frame, { classes, envelope, membership, layers });
+    const routed = routeFrame(from, frame, { classes, envelope, membership, codecs });
     admission.onFrame(from.id, frame, { classes, isDenied: routed === denied });
     if (routed.to === 'protocol')
       return this.#onPaxosMessage(from.id, routed.message, bytes.length);
@@ -195,7 +190,7 @@ export class LocalEngine implements Engine, TransportEvents {
       this.#lifecycle.runOrFail(() => memberMonitor.onLaterConfiguration(from.id, configuration));
     if ('otherGroup' in routed) memberMonitor.onFrameFromOtherGroup(from.id, routed.otherGroup);
     if (routed.to === 'none') return counters.increment(routed.reason);
-    const isReplicationTraffic = routed.to === 'layer' || routed.message.kind === 'forward';
+    const isReplicationTraffic = routed.to === 'wrapper' || routed.message.kind === 'forward';
     if (isReplicationTraffic) this.#components.links.onFrame(from.id, bytes.length);
     if (routed.to === 'engine') this.#onEngineMessage(from, routed.message);
     else this.#components.quiescence.wake(routed.input);
@@ -461,7 +456,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if (report !== undefined) this.#step(report);
     if (this.#configurationEndSlot === undefined) return;
     const problem = `the group changed its members in slot ${this.#configurationEndSlot}`;
-    const advice = 'add the config-change layer to this replica';
+    const advice = 'add the configChange option to this replica';
     throw new RslError('RSL_INCOMPATIBLE', `${problem}; ${advice}`);
   }
 
@@ -516,12 +511,15 @@ export class LocalEngine implements Engine, TransportEvents {
         return logger.error({ what: effect.reason }, 'alarm');
       case 'installed':
         return this.#onSnapshotInstalled(effect.slot);
-      case 'layer-send':
-        return this.#sendLayerMessage(effect.channel, effect.to, effect.message);
-      case 'layer-send-durable':
-        return this.#afterDurable(() => this.#routeLayerMessage(effect));
-      case 'layer-request':
-        return application.handleLayerRequest(effect.channel, effect.request);
+      case 'snapshot-send':
+        return this.#sendWrapperMessage('snapshots', effect.to, effect.message);
+      case 'change-send':
+        return this.#sendWrapperMessage('configChange', effect.to, effect.message);
+      case 'change-send-durable':
+        return this.#afterDurable(() => this.#routeChangeMessage(effect));
+      case 'snapshot-request':
+      case 'change-notification':
+        return application.sendToService(effect);
       default:
         return unreachable(effect);
     }
@@ -540,17 +538,17 @@ export class LocalEngine implements Engine, TransportEvents {
     });
   }
 
-  #sendLayerMessage(channel: number, to: ReplicaId, message: object): void {
-    const codec = this.#options.layers.get(channel);
-    requires(() => codec !== undefined, 'effect-1: a layer sends only on a registered channel');
+  #sendWrapperMessage(part: 'snapshots' | 'configChange', to: ReplicaId, message: object): void {
+    const codec = this.#options.codecs[part];
+    requires(() => codec !== undefined, 'effect-1: only a part that the replica has sends');
     if (codec !== undefined)
-      this.#components.outbound.sendLayerMessage(to, channel, codec, message);
+      this.#components.outbound.sendWrapperMessage(to, channels[part], codec, message);
   }
 
-  /** Sends a layer's message. A layer may address itself, to learn when its writes are durable. */
-  #routeLayerMessage({ channel, message, to }: Effect & { kind: 'layer-send-durable' }): void {
-    if (to !== this.#options.self) return this.#sendLayerMessage(channel, to, message);
-    this.#components.quiescence.wake({ kind: 'layer-message', channel, from: to, message });
+  /** The wrapper may address its own replica, to learn when its writes are durable. */
+  #routeChangeMessage({ message, to }: Effect & { kind: 'change-send-durable' }): void {
+    if (to !== this.#options.self) return this.#sendWrapperMessage('configChange', to, message);
+    this.#components.quiescence.wake({ kind: 'change-message', from: to, message });
   }
 
   // ---- membership and the rollback check
@@ -615,8 +613,8 @@ export class LocalEngine implements Engine, TransportEvents {
     const { disk, peers, tracker } = this.#components;
     this.#lifecycle.protocol = this.#makeProtocol(tracker.membership, this.#restored);
     this.#reportedExecutedThrough = this.#application.progress.executedThrough;
-    this.#inbox.inputs.push(...this.#earlyLayerResponses.splice(0));
-    if (this.#options.layers.size > 0) {
+    this.#inbox.inputs.push(...this.#earlyServiceInputs.splice(0));
+    if (this.#options.support.hasSnapshots || this.#options.support.hasConfigChange) {
       for (const id of peers.authorized.keys())
         this.#inbox.push({ kind: 'connection', peer: id, up: true });
     }

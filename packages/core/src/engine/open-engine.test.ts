@@ -19,7 +19,6 @@ test('closes the log even if the transport fails to close', async () => {
     {
       log: { open: async () => log as LogStore },
       transport: { open: async () => transport as Transport },
-      layers: [],
     },
     { logger } as OpenContext,
     { skip: new Set(), unskip: new Set() },

@@ -1,7 +1,7 @@
-/** Opens the log, transport and layers (extensions), then starts the engine (event loop). */
+/** Opens the log, transport and protocol wrappers, then starts the engine (event loop). */
 import type { LeaseOptions } from '../api/api.ts';
 import { noOutcomes } from '../codec/recorded-outcomes.ts';
-import { missingSnapshotLayerError } from '../errors/missing-snapshot-layer.ts';
+import { missingSnapshotsError } from '../errors/missing-snapshots.ts';
 import { wrongStateError } from '../errors/wrong-state.ts';
 import type { Timings } from '../limits.ts';
 import type { SkipOptions, Support } from '../options/options.ts';
@@ -10,7 +10,7 @@ import { mayPeersReplaceState, type Membership, type StoreId } from '../paxos/me
 import type { ProtocolFactory, RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { MultiPaxos } from '../paxos/multi-paxos.ts';
-import type { EngineLayer, Layer, LayerContext } from '../ports/layer.ts';
+import type { ProtocolWrapper, WrapperContext } from '../ports/optional-parts.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { PeerAddress, Transport } from '../ports/transport.ts';
@@ -25,8 +25,8 @@ import { planSkips, type SkipPlan } from './startup/skipped-slots.ts';
 export interface EngineFactories {
   readonly log: Factory<LogStore>;
   readonly transport: Factory<Transport>;
-  /** Each layer wraps the ones after it, and the last wraps Multi-Paxos. */
-  readonly layers?: readonly Pick<Layer, 'channel' | 'engine'>[];
+  readonly snapshots?: { readonly wrapper: Factory<ProtocolWrapper> } | undefined;
+  readonly configChange?: { readonly wrapper: Factory<ProtocolWrapper> } | undefined;
 }
 
 export interface EngineResources {
@@ -35,8 +35,8 @@ export interface EngineResources {
   /** The slots that the operator has chosen not to execute. */
   readonly skipPlan: SkipPlan;
   readonly transport: Transport;
-  /** Keyed by channel (the layer's ID in frame headers), in the order of the factories. */
-  readonly layers: ReadonlyMap<number, EngineLayer>;
+  readonly snapshots: ProtocolWrapper | undefined;
+  readonly configChange: ProtocolWrapper | undefined;
   close(): Promise<void>;
 }
 
@@ -54,15 +54,14 @@ export async function openEngineResources(
   try {
     const skipPlan = planSkips(log, stored, skips, context);
     const recovered = { ...stored, skippedSlots: skipPlan.slots };
-    const layers = new Map<number, EngineLayer>();
-    for (const { channel, engine } of factories.layers ?? [])
-      layers.set(channel, await engine.open(context));
+    const snapshots = await factories.snapshots?.wrapper.open(context);
+    const configChange = await factories.configChange?.wrapper.open(context);
     const transport = await factories.transport.open(context);
     const close = async (): Promise<void> => {
       await warnOnFailure('transport', transport.close());
       await closeLog();
     };
-    return { log, recovered, skipPlan, transport, layers, close };
+    return { log, recovered, skipPlan, transport, snapshots, configChange, close };
   } catch (error) {
     await closeLog();
     throw error;
@@ -109,16 +108,16 @@ export interface EngineOptions {
   readonly lease: LeaseOptions | undefined;
   /** A random number that identifies this run of the replica. */
   readonly runId: number;
-  /** The versions and layers that this replica supports. */
+  /** The versions and optional parts that this replica supports. */
   readonly support: Support;
   readonly policy: ElectionPolicy;
 }
 
-/** Creates an engine that runs Multi-Paxos wrapped in the layers. Call `startEngine` next. */
+/** Creates an engine that runs Multi-Paxos inside its wrappers. Call `startEngine` next. */
 export function createEngine(
   options: EngineOptions,
   context: OpenContext,
-  { layers, log, recovered }: EngineResources,
+  { configChange, log, recovered, snapshots }: EngineResources,
   deps: Instrumentation & { readonly application: Application },
 ): LocalEngine {
   const { group, self, limits, clock, random, logger } = context;
@@ -133,10 +132,9 @@ export function createEngine(
     services: ProtocolServices,
   ) => {
     // Fail if the log's first slots are gone and no snapshot replaces them, because a replica that
-    // started from an empty state would diverge. If the snapshot layer is present, it handles this
-    // case itself and clears `isAwaitingSnapshot`.
-    if (restored.isAwaitingSnapshot)
-      throw missingSnapshotLayerError(/* slot */ 1, restored.firstSlot);
+    // started from an empty state would diverge. If the replica has snapshots, their wrapper handles
+    // this case and clears `isAwaitingSnapshot`.
+    if (restored.isAwaitingSnapshot) throw missingSnapshotsError(/* slot */ 1, restored.firstSlot);
     checkLostVotes(membership, restored, store, context);
     const views = {
       userData,
@@ -149,7 +147,7 @@ export function createEngine(
     return new MultiPaxos(membership, restored, settings, clock.nowMs());
   };
   const createProtocolFactory = (services: ProtocolServices): ProtocolFactory => {
-    const layerContext: LayerContext = {
+    const wrapperContext: WrapperContext = {
       ...services,
       self,
       store,
@@ -159,17 +157,17 @@ export function createEngine(
       randomInt: (limit) => random.nextInt(limit),
       groupSettings: () => deps.application.progress.settings,
     };
-    const makeProtocol = [...layers.values()].reduceRight<ProtocolFactory>(
-      (inner, layer) => layer.wrap(inner, layerContext),
-      (membership, restored) => makePaxos(membership, restored, services),
-    );
+    let makeProtocol: ProtocolFactory = (...args) => makePaxos(...args, services);
+    // Snapshots go outermost, so that the chain of configurations sees each installed snapshot.
+    if (configChange !== undefined) makeProtocol = configChange.wrap(makeProtocol, wrapperContext);
+    if (snapshots !== undefined) makeProtocol = snapshots.wrap(makeProtocol, wrapperContext);
     // A replica that has diverged may wait for a snapshot by choice. If its stored state is also
     // untrusted, `openStateMachine` has made this check, because the log belongs to a group.
     if (recovered.recordedDivergence !== undefined) return makeProtocol;
     return withStoredStateCheck(makeProtocol, store);
   };
-  const codecs = new Map([...layers].map(([channel, { codec }]) => [channel, codec] as const));
-  const common = { group, self, limits, timings, clock, logger, peers, runId, layers: codecs };
+  const codecs = { snapshots: snapshots?.codec, configChange: configChange?.codec };
+  const common = { group, self, limits, timings, clock, logger, peers, runId, codecs };
   const state = { log, recovered, support, userData, election, createProtocolFactory };
   return new LocalEngine({ ...common, ...deps, ...state, detectSuspends: lease !== undefined });
 }

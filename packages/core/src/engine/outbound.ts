@@ -14,7 +14,7 @@ import type { Send } from '../paxos/effect.ts';
 import { emptyMembership, type Membership, noGroup, type ReplicaId } from '../paxos/membership.ts';
 import type { Message, MessageKind } from '../paxos/messages.ts';
 import { logReaderClasses } from '../paxos/peer-class.ts';
-import type { LayerCodec } from '../ports/layer.ts';
+import type { WrapperCodec } from '../ports/optional-parts.ts';
 import type { Lane } from '../ports/transport.ts';
 import { trimToEarlierConfigurations } from './admission/former-member-slots.ts';
 import { accessOf, isAllowed, mustHideGroup } from './admission/message-access.ts';
@@ -102,8 +102,8 @@ export class Outbound {
     this.#send(to, laneOf(message), this.#writer.end());
   };
 
-  /** Sends a message of a protocol extension (a layer), such as snapshot transfer. */
-  sendLayerMessage(to: ReplicaId, channel: number, codec: LayerCodec, message: object): void {
+  /** Sends a message of an optional part, such as a chunk of a snapshot. */
+  sendWrapperMessage(to: ReplicaId, channel: number, codec: WrapperCodec, message: object): void {
     const classes = this.#deps.peers.classesOf(to);
     if (classes.has('guest') || !isAllowed(codec.recipientsOf(message), classes)) return;
     this.#writer.begin(channel, codec.kindOf(message), this.#envelope);

@@ -208,7 +208,7 @@ const descriptions = {
     meaning: 'The requested slot has been removed from the log by compaction.',
     action:
       'Use a snapshot that covers that slot. A replica with a truncated log needs the snapshots ' +
-      'layer, even if its state machine keeps its state on disk.',
+      'option, even if its state machine keeps its state on disk.',
   },
   RSL_LOG_CORRUPT: {
     class: 'CorruptionError',
@@ -278,7 +278,7 @@ const descriptions = {
     outcome: 'none',
     meaning:
       'The replica stopped or did not start, because it is too old for its group or its data, ' +
-      'has a limit set too low, lacks a layer that the group uses, or cannot load an earlier ' +
+      'has a limit set too low, lacks an option that the group uses, or cannot load an earlier ' +
       'release that it needs. Its data is intact. The offline tools also report this error for ' +
       'data in a newer format.',
     action: 'Change the release, code or option that the message names, and start again.',
@@ -313,7 +313,7 @@ const descriptions = {
     meaning: 'The log or the snapshot store is out of space. The failed write stored nothing.',
     action:
       'Retry later: a snapshot may be about to truncate the log. If the error lasts, free or add ' +
-      'disk space, or add the snapshots layer. Replicas resume by themselves.',
+      'disk space, or add the snapshots option. Replicas resume by themselves.',
   },
   RSL_STORAGE_LOCKED: {
     outcome: 'none',

@@ -20,14 +20,14 @@ const machine = defineMachine({ state: () => ({}), commands: { noop() {} } });
 // In a test of a build, `defineMachine` uses the built copy of core, and this file the sources.
 const stateMachine = Object.assign(machine.create(), { coreModuleUrl });
 const options = { group: 'g', self: 1, stateMachine, log: own, transport: own };
-const layer = { name: 'layer', channel: 16, engine: foreign, application: own };
+const snapshots = { wrapper: foreign, openService: own.open, findSnapshotSlot: own.open };
 const module = `data:text/javascript,export const make = () => (${JSON.stringify(foreign)})`;
 
 test.each(
   Object.entries<() => Promise<unknown>>({
     'a log': () => startReplica({ ...options, log: foreign }),
     'a transport': () => startReplica({ ...options, transport: foreign, isolation: 'thread' }),
-    'a layer': () => startReplica({ ...options, layers: [layer] }),
+    snapshots: () => startReplica({ ...options, snapshots }),
     'a lane': async () => lanes({ votes: own, bulk: foreign }),
     "a runtime's transport": () => openRuntime({ transport: foreign }),
     'a factory recreated for a worker': () =>

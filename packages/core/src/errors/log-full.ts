@@ -10,7 +10,7 @@ export const logFullAdvice = (hasCompaction: boolean): string =>
     ? 'writes resume once a snapshot has made room; if this lasts, free or add disk space. ' +
       'To shrink the state instead, stop all writers, save a snapshot on each ' +
       'member (saveNow or SAVE), and then run commands that delete data'
-    : 'nothing truncates the log, so add snapshots() from @rsl/snapshot to the layers of every ' +
+    : 'nothing truncates the log, so add snapshots() from @rsl/snapshot to the options of every ' +
       'member, or add disk space';
 
 export const logFullError = (hasCompaction: boolean): RslError =>

@@ -12,6 +12,7 @@ import type {
 import type { Placement } from '../codec/sub-batch.ts';
 import { checkInteger } from './check-integer.ts';
 import { resolveElectionPolicy } from './election-options.ts';
+import { checkNoDuplicateCore } from '../errors/duplicate-core.ts';
 import { InvalidOptionError, messageOf } from '../errors/errors.ts';
 import {
   defaultPrimaryLimits,
@@ -28,9 +29,9 @@ import {
 } from '../limits.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import { leaseMsMax, leaseMsMin } from '../paxos/reads/lease.ts';
+import type { InstalledParts } from '../codec/status-codec.ts';
 import type { Releases } from '../ports/state-machine.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { Layer } from '../ports/layer.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import { jsRuntime } from '../system/js-runtime.ts';
 import {
@@ -44,8 +45,6 @@ const optionValueMax = 2 ** 31;
 /** The bounds of `lease.drift`, the maximum rate error of a clock, as a fraction. */
 const driftMin = 0.00001;
 const driftMax = 0.25;
-/** Lower channel numbers are reserved for the core's own messages. */
-const layerChannelMin = 16;
 /** The maximum length of the `skip` option, which lists slots that must not be executed. */
 export const skippedSlotsMax = 1_024;
 
@@ -55,19 +54,16 @@ export interface SkipOptions {
   readonly unskip: ReadonlySet<Slot>;
 }
 
-/** The versions and layers (extensions) that a replica supports, and its leader cookie. */
-export interface Support {
+/** The versions and optional parts that a replica supports, and its leader cookie. */
+export interface Support extends InstalledParts {
   readonly applicationVersion: number;
   /** The highest application version that this replica lets the group move to. */
   readonly groupVersionMax: number;
   /** This replica's offer for the group's `memoryBytesMax`. */
   readonly memoryBytesMax: number;
   readonly releases?: Pick<Releases, 'available' | 'own'> | undefined;
-  readonly layers: readonly string[];
   /** The JavaScript runtime and the processor; see `jsRuntime.describe`. */
   readonly jsRuntime: string;
-  /** Whether a layer truncates the log. */
-  readonly truncatesLog?: boolean;
   /**
    * Application-defined text that the replica sends while it campaigns or leads.
    * `Replica.setLeaderCookie` can replace it later.
@@ -98,7 +94,8 @@ export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> =
   skip: true,
   unskip: true,
   acceptMismatchAt: true,
-  layers: true,
+  snapshots: true,
+  configChange: true,
   groupVersionMax: true,
   leaderCookie: true,
   lease: true,
@@ -165,7 +162,7 @@ export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOpt
     }
   }
   checkIsolation(options);
-  checkLayers(options.layers ?? []);
+  checkParts(options);
   const limits = resolveLimits(options.limits);
   const timings = mergeWithDefaults(
     'timings',
@@ -201,11 +198,9 @@ function checkStateMachine(machine: object): void {
 
 function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
   const { version: applicationVersion = 1 } = options.stateMachine;
-  const { groupVersionMax = applicationVersion, layers = [] } = options;
+  const { groupVersionMax = applicationVersion } = options;
   checkInteger('stateMachine.version', applicationVersion, 1, applicationVersionMax);
   checkInteger('groupVersionMax', groupVersionMax, 1, applicationVersion);
-  const truncatesLog = layers.some((layer) => layer.truncatesLog === true);
-  const names = layers.map(({ name }) => name);
   const leaderCookie = resolveLeaderCookie(options.leaderCookie);
   const { releases } = options.stateMachine;
   if (releases !== undefined && options.groupVersionMax !== undefined) {
@@ -217,8 +212,8 @@ function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
     groupVersionMax,
     memoryBytesMax: memoryOfferOf(options),
     releases: releases && { own: releases.own, available: [...releases.available] },
-    layers: names,
-    truncatesLog,
+    hasSnapshots: options.snapshots !== undefined,
+    hasConfigChange: options.configChange !== undefined,
     leaderCookie,
     jsRuntime: jsRuntime.describe(),
   };
@@ -272,20 +267,12 @@ function checkIsolation<C, R>({ isolation, clock, random }: ReplicaOptions<C, R>
   throw new InvalidOptionError(clock === undefined ? 'random' : 'clock', reason);
 }
 
-/** Checks the order of the layers, and that each has its own channel number for its messages. */
-function checkLayers(layers: readonly Layer[]): void {
-  for (const [index, { channel, isLast = false, name }] of layers.entries()) {
-    checkInteger('layers.channel', channel, layerChannelMin, 255);
-    const later = layers.slice(index + 1);
-    if (later.some((other) => other.channel === channel)) {
-      throw new InvalidOptionError(
-        'layers',
-        `${name} shares channel ${channel} with another layer`,
-      );
-    }
-    if (isLast && later.length > 0) {
-      throw new InvalidOptionError('layers', `${name} must be the last layer; move it to the end`);
-    }
+function checkParts<C, R>(options: ReplicaOptions<C, R>): void {
+  for (const name of ['snapshots', 'configChange'] as const) {
+    const part = options[name];
+    if (part !== undefined && typeof part?.openService !== 'function')
+      throw new InvalidOptionError(name, `expected the result of ${name}()`);
+    checkNoDuplicateCore({ [name]: part?.wrapper });
   }
 }
 

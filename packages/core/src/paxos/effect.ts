@@ -67,22 +67,16 @@ export type Effect =
   | { readonly kind: 'leave-space-for-snapshots'; readonly volume: string; readonly bytes: number }
   /** A snapshot of `slot` was loaded into the state machine. Execution continues after it. */
   | { readonly kind: 'installed'; readonly slot: Slot }
-  /** Send a message for a layer (an extension of the protocol), which `channel` identifies. */
-  | {
-      readonly kind: 'layer-send';
-      readonly channel: number;
-      readonly to: ReplicaId;
-      readonly message: object;
-    }
-  /** Like `layer-send`, but waits until earlier records are durable. `to` may be this replica. */
-  | {
-      readonly kind: 'layer-send-durable';
-      readonly channel: number;
-      readonly to: ReplicaId;
-      readonly message: object;
-    }
-  /** Pass a request to the part of the layer that runs on the state machine's thread. */
-  | { readonly kind: 'layer-request'; readonly channel: number; readonly request: object }
+  /** Send a message of @rsl/snapshot. */
+  | { readonly kind: 'snapshot-send'; readonly to: ReplicaId; readonly message: object }
+  /** Pass a request to the service that saves and loads snapshots. */
+  | { readonly kind: 'snapshot-request'; readonly request: object }
+  /** Send a message of @rsl/config-change. */
+  | { readonly kind: 'change-send'; readonly to: ReplicaId; readonly message: object }
+  /** Like `change-send`, but waits until earlier records are durable. `to` may be this replica. */
+  | { readonly kind: 'change-send-durable'; readonly to: ReplicaId; readonly message: object }
+  /** Pass a notification to the service that tracks the calls for membership changes. */
+  | { readonly kind: 'change-notification'; readonly notification: object }
   /**
    * This replica became leader and may propose. A `recovered` or `following` effect comes later.
    */

@@ -1,6 +1,6 @@
 /**
  * The inputs of the Paxos protocol. The engine, which does all I/O, delivers them to `step`. Some
- * inputs are for *layers*: extensions that wrap the protocol, such as the snapshot layer.
+ * inputs are for the optional parts that wrap the protocol: snapshots and membership changes.
  */
 import type { LeaderView } from './ballot.ts';
 import type { ElectionPolicy } from './election/policy.ts';
@@ -19,7 +19,7 @@ export type Input =
   /** A message from a member, whose replica ID and store ID (the ID of its log) were verified. */
   | { readonly kind: 'message'; readonly from: ReplicaId; readonly message: Message }
   /**
-   * A message from an earlier or later configuration of this group, for the reconfiguration layer.
+   * A message from an earlier or later configuration of this group, for @rsl/config-change.
    * The other fields describe the sender. `fingerprint` is the CRC of the sender's membership.
    */
   | {
@@ -107,14 +107,13 @@ export type Input =
   | { readonly kind: 'snapshot-installed'; readonly slot: Slot; readonly membership: Membership }
   /** Delete the slots below `before` from the log. */
   | { readonly kind: 'truncate'; readonly before: Slot }
-  /** A message for the layer that `channel` identifies, from a sender that the layer allows. */
-  | {
-      readonly kind: 'layer-message';
-      readonly channel: number;
-      readonly from: ReplicaId;
-      readonly message: object;
-    }
-  /** A response from the part of a layer that runs on the state machine's thread. */
-  | { readonly kind: 'layer-response'; readonly channel: number; readonly response: object }
+  /** A message of @rsl/snapshot, from a sender that its codec allows. */
+  | { readonly kind: 'snapshot-message'; readonly from: ReplicaId; readonly message: object }
+  /** A response or notification from the service that saves and loads snapshots. */
+  | { readonly kind: 'snapshot-response'; readonly response: object }
+  /** A message of @rsl/config-change, from a sender that its codec allows. */
+  | { readonly kind: 'change-message'; readonly from: ReplicaId; readonly message: object }
+  /** A caller on this replica requests a membership change. */
+  | { readonly kind: 'change-submission'; readonly submission: object }
   /** `up` is true if `peer` is now connected and authorized, and false otherwise. */
   | { readonly kind: 'connection'; readonly peer: ReplicaId; readonly up: boolean };

@@ -352,12 +352,12 @@ test('a new voter does not vote before its rollback check passes (S2a)', () => {
   expect(observer.paxos.view.isVoter).toBe(false);
 });
 
-test('ignores inputs meant for other configurations or for layers', () => {
+test('ignores inputs meant for other configurations or for wrappers', () => {
   const { step } = createReplica();
   const origin = { from: 2, store: '2', configuration: 2, fingerprint: 0 };
   const message = phase1a(ballot(1, 2, 2));
   expect(step({ kind: 'cross-config-message', ...origin, message })).toEqual([]);
-  expect(step({ kind: 'layer-message', channel: 17, from: 2, message: {} })).toEqual([]);
-  expect(step({ kind: 'layer-response', channel: 17, response: {} })).toEqual([]);
+  expect(step({ kind: 'change-message', from: 2, message: {} })).toEqual([]);
+  expect(step({ kind: 'snapshot-response', response: {} })).toEqual([]);
   expect(step({ kind: 'connection', peer: 2, up: true })).toEqual([]);
 });

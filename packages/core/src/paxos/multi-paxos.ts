@@ -201,9 +201,11 @@ export class MultiPaxos implements Protocol {
       case 'decided-hint':
         return this.#onDecidedHint(input);
       case 'cross-config-message':
-      case 'layer-message':
-      case 'layer-response':
-        return; // These inputs are for protocol extensions.
+      case 'snapshot-message':
+      case 'snapshot-response':
+      case 'change-message':
+      case 'change-submission':
+        return; // These inputs are for the protocol's wrappers.
       default:
         return unreachable(input);
     }

@@ -11,7 +11,7 @@ import type { Value } from './value.ts';
 import type { Vote } from './vote.ts';
 
 /**
- * Implemented by `MultiPaxos` and by the layers (extensions) that wrap it. A protocol does no I/O
+ * Implemented by `MultiPaxos` and by the optional parts that wrap it. A protocol does no I/O
  * and is deterministic: the same inputs at the same times produce the same effects.
  */
 export interface Protocol {
@@ -90,7 +90,7 @@ export interface RestoredState {
   /**
    * Set if there is a gap between the restored state and the log: for example, the log starts at
    * slot 100 and there is no snapshot. Also set if the state machine holds a state from another
-   * log. In both cases, a layer must load a snapshot before any slot executes.
+   * log. In both cases, a snapshot must be loaded before any slot executes.
    */
   readonly isAwaitingSnapshot?: true;
 }

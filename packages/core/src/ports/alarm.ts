@@ -11,7 +11,7 @@ export interface Alarm {
    * - `clocks-disagree`: no quorum of clocks agrees, so replicated time (the time that the state
    *   machine sees) follows one of the slower clocks.
    * - `time-ahead`: replicated time is ahead of the clocks and is frozen; see `resetTime`.
-   * - `layers-differ`: `member` and this replica have different `layers`.
+   * - `options-differ`: only one of `member` and this replica has `snapshots` or `configChange`.
    * - `other-group`: the connected replica `member` belongs to another group of the same name.
    * - `not-admitted`: the group refuses this replica, which has not been added or was removed.
    *   Or a peer still has a group that was deleted here.
@@ -37,7 +37,7 @@ export interface Alarm {
     | 'clock-skew'
     | 'clocks-disagree'
     | 'time-ahead'
-    | 'layers-differ'
+    | 'options-differ'
     | 'other-group'
     | 'not-admitted'
     | 'unknown-members'

@@ -1,4 +1,4 @@
-/** The factories through which users supply a replica's stores, transport and layers. */
+/** The factories through which users supply a replica's stores and transport. */
 import type { Limits } from '../limits.ts';
 import type { GroupId, ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';

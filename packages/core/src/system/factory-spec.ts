@@ -1,4 +1,4 @@
-/** Recreates the factory for a store, transport or layer on a worker thread. */
+/** Recreates the factory for a store, transport or protocol wrapper on a worker thread. */
 import { checkNoDuplicateCore } from '../errors/duplicate-core.ts';
 import { bundleError } from '../errors/environment.ts';
 import type { Factory, OpenContext, ProcessContext } from '../ports/factory.ts';

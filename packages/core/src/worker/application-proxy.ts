@@ -9,12 +9,11 @@ import { initialGroupSettings } from '../codec/group-settings.ts';
 import type { Condition } from '../codec/status-codec.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { EmitEvent } from '../api/events.ts';
-import type { Application, ExecutionProgress, HeapNews } from '../boundary.ts';
+import type { Application, ExecutionProgress, HeapNews, ServiceEffect } from '../boundary.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { ReadId } from '../paxos/input.ts';
 import type { OutcomesRecord } from '../paxos/log-record.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
-import type { LayerRequest } from '../ports/layer.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import {
@@ -47,9 +46,8 @@ export interface ApplicationProxyOptions {
   readonly slotFeed: () => SlotFeed;
   readonly onEvent: (event: EngineEvent) => void;
   readonly onReadsReady: (reads: readonly ReadId[]) => void;
-  /** True if the replica has layers (extensions), such as snapshots. */
-  readonly hasLayers: boolean;
-  readonly onLayerRequest: (channel: number, request: LayerRequest) => void;
+  readonly hasSnapshots: boolean;
+  readonly sendToService: (effect: ServiceEffect) => void;
   readonly onSnapshotInstalled: (slot: Slot) => void;
   readonly onTurnEnd: () => void;
   readonly onStopped: (failure: RslError | undefined) => void;
@@ -137,8 +135,8 @@ export class ApplicationProxy implements Application {
     this.#options.onEvent({ kind: 'release-missing', id });
   }
 
-  handleLayerRequest(channel: number, request: LayerRequest): void {
-    this.#options.onLayerRequest(channel, request);
+  sendToService(effect: ServiceEffect): void {
+    this.#options.sendToService(effect);
   }
 
   onSnapshotInstalled(slot: Slot): void {
@@ -212,7 +210,7 @@ export class ApplicationProxy implements Application {
 
   #onProgress(progress: ProgressRecord): void {
     const before = this.progress.executedThrough;
-    const { slotFeed, hasLayers } = this.#options;
+    const { slotFeed, hasSnapshots } = this.#options;
     const { sentThrough } = slotFeed();
     requires(
       () => progress.executedThrough >= before,
@@ -220,8 +218,8 @@ export class ApplicationProxy implements Application {
     );
     requires(
       () => progress.executedThrough <= sentThrough,
-      'remote-2: only sent slots are executed, unless a layer loads a snapshot (P7)',
-      () => !hasLayers, // The condition under which this check applies.
+      'remote-2: only sent slots are executed, unless a snapshot is loaded (P7)',
+      () => !hasSnapshots, // The condition under which this check applies.
     );
     // A loaded snapshot can put the application ahead of the sent slots. Report no more than
     // `sentThrough`, which `onSnapshotInstalled` will advance.

@@ -13,6 +13,8 @@ import type {
   EngineHistograms,
   EngineMetrics,
   EngineStatus,
+  ServiceEffect,
+  ServiceInput,
 } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import { type DivergenceFinding, RslError } from '../errors/errors.ts';
@@ -24,7 +26,6 @@ import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
-import type { LayerResponse, LayerRequest } from '../ports/layer.ts';
 import { emptyMetrics, SharedStatusReader, type StatusUpdate } from './shared-status.ts';
 import { CommandFeed } from './command-feed.ts';
 import { deserializeError } from './serialized-error.ts';
@@ -176,12 +177,12 @@ export class EngineProxy implements Engine {
     return structuredClone(this.#readStatus().histograms);
   }
 
-  handleLayerResponse(channel: number, response: LayerResponse): void {
-    this.#options.send({ kind: 'layer-response', channel, response });
+  sendToWrapper(input: ServiceInput): void {
+    this.#options.send(input);
   }
 
-  onLayerDivergence(channel: number, finding: DivergenceFinding | undefined): void {
-    this.#options.send({ kind: 'layer-divergence', channel, finding });
+  onStateDivergence(finding: DivergenceFinding | undefined): void {
+    this.#options.send({ kind: 'state-divergence', finding });
   }
 
   stop(): void {
@@ -208,8 +209,9 @@ export class EngineProxy implements Engine {
       case 'reads-ready':
         for (const read of message.reads) this.#options.application.onReadReady(read);
         return;
-      case 'layer-request':
-        return this.#onLayerRequest(message.channel, message.request);
+      case 'snapshot-request':
+      case 'change-notification':
+        return this.#sendToService(message);
       case 'snapshot-installed':
         this.#options.application.onSnapshotInstalled(message.slot);
         return this.wake();
@@ -306,10 +308,10 @@ export class EngineProxy implements Engine {
     this.#options.onFailure(failure);
   }
 
-  #onLayerRequest(channel: number, request: LayerRequest): void {
+  #sendToService(effect: ServiceEffect): void {
     if (this.#stopped !== undefined) return;
     try {
-      this.#options.application.handleLayerRequest(channel, request);
+      this.#options.application.sendToService(effect);
     } catch (error) {
       this.fail(error);
     }

@@ -2,7 +2,7 @@
 import { workerData } from 'node:worker_threads';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
-import type { EngineLayer } from '../ports/layer.ts';
+import type { ProtocolWrapper } from '../ports/optional-parts.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import { factoryFromSpec } from '../system/factory-spec.ts';
 import type { Transport } from '../ports/transport.ts';
@@ -10,7 +10,14 @@ import { EngineWorker } from './engine-worker.ts';
 import { transferListOf } from './transfer-list.ts';
 import type { EngineThreadData, MessageToEngine } from './messages.ts';
 
-const { port: messagePort, log, transport, layers, ...data } = workerData as EngineThreadData;
+const {
+  port: messagePort,
+  log,
+  transport,
+  snapshots,
+  configChange,
+  ...data
+} = workerData as EngineThreadData;
 
 // A factory cannot be sent to another thread, so each one is rebuilt here from its description.
 const worker = new EngineWorker({
@@ -18,10 +25,8 @@ const worker = new EngineWorker({
   factories: {
     log: factoryFromSpec<LogStore>(log),
     transport: factoryFromSpec<Transport>(transport),
-    layers: layers.map(({ channel, engine }) => ({
-      channel,
-      engine: factoryFromSpec<EngineLayer>(engine),
-    })),
+    snapshots: snapshots && { wrapper: factoryFromSpec<ProtocolWrapper>(snapshots) },
+    configChange: configChange && { wrapper: factoryFromSpec<ProtocolWrapper>(configChange) },
   },
   clock: systemClock,
   random: systemRandom,

@@ -89,7 +89,7 @@ export class EngineWorker {
 
   constructor(options: EngineWorkerOptions) {
     this.#options = options;
-    const { data, factories, clock, random, send } = options;
+    const { data, clock, random, send } = options;
     const { group, self, limits, timings, shared } = data;
     this.#events = new EngineEventQueue((events) => send({ kind: 'events', events }));
     const logger = createForwardingLogger((event) => this.#events.add(event));
@@ -111,8 +111,8 @@ export class EngineWorker {
         this.#engine?.wake();
       },
       onReadsReady: (reads) => send({ kind: 'reads-ready', reads }),
-      hasLayers: (factories.layers ?? []).length > 0,
-      onLayerRequest: (channel, request) => send({ kind: 'layer-request', channel, request }),
+      hasSnapshots: data.support.hasSnapshots,
+      sendToService: send,
       onSnapshotInstalled: (slot) => send({ kind: 'snapshot-installed', slot }),
       onTurnEnd: () => this.#onTurnEnd(),
       onStopped: (failure) => this.#onStopped(failure),
@@ -171,10 +171,11 @@ export class EngineWorker {
         return this.#engine?.groupCreator.setInitialState(request.initialState);
       case 'set-membership':
         return this.#engine?.groupCreator.setSnapshotMembership(request.membership);
-      case 'layer-response':
-        return this.#engine?.handleLayerResponse(request.channel, request.response);
-      case 'layer-divergence':
-        return this.#engine?.onLayerDivergence(request.channel, request.finding);
+      case 'snapshot-response':
+      case 'change-submission':
+        return this.#engine?.sendToWrapper(request);
+      case 'state-divergence':
+        return this.#engine?.onStateDivergence(request.finding);
       case 'read-checksum':
         return this.#sendChecksum(request.slot);
       case 'state-restored':

@@ -1,9 +1,8 @@
 /**
  * The messages and ring buffer records that the application thread (state machine) and the engine
- * thread (protocol) exchange. A layer is an extension that runs on both threads, and is identified
- * by its `channel` number.
+ * thread (protocol) exchange.
  */
-import type { EngineCalls, HeapNews } from '../boundary.ts';
+import type { EngineCalls, HeapNews, ServiceEffect, ServiceInput } from '../boundary.ts';
 import type { MessagePort } from 'node:worker_threads';
 import type { ReplicaEvents } from '../api/api.ts';
 import type { Condition } from '../codec/status-codec.ts';
@@ -14,7 +13,6 @@ import type { Ballot } from '../paxos/ballot.ts';
 import type { OutcomesRecord } from '../paxos/log-record.ts';
 import type { InitialState, GroupId, Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { LayerResponse, LayerRequest } from '../ports/layer.ts';
 import type { FactorySpec } from '../system/factory-spec.ts';
 import type { SerializedError } from './serialized-error.ts';
 import type { StatusUpdate } from './shared-status.ts';
@@ -52,7 +50,9 @@ export interface EngineThreadData extends EngineStartupData {
   readonly port: MessagePort;
   readonly log: FactorySpec;
   readonly transport: FactorySpec;
-  readonly layers: readonly { readonly channel: number; readonly engine: FactorySpec }[];
+  /** The wrappers of the optional parts. */
+  readonly snapshots: FactorySpec | undefined;
+  readonly configChange: FactorySpec | undefined;
 }
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
@@ -96,8 +96,8 @@ export type MessageFromEngine =
   /** The engine has started. */
   | { readonly kind: 'running'; readonly update: StatusUpdate }
   | { readonly kind: 'reads-ready'; readonly reads: readonly number[] }
-  | { readonly kind: 'layer-request'; readonly channel: number; readonly request: LayerRequest }
-  /** A layer has loaded the snapshot at `slot`, and the engine continues from the next slot. */
+  | ServiceEffect
+  /** The snapshot at `slot` is loaded, and the engine continues from the next slot. */
   | { readonly kind: 'snapshot-installed'; readonly slot: Slot }
   | { readonly kind: 'events'; readonly events: readonly EngineEvent[] }
   | { readonly kind: 'call-resolved'; readonly callId: number; readonly result: unknown }
@@ -131,12 +131,8 @@ export type MessageToEngine =
   | { readonly kind: 'set-initial-state'; readonly initialState: InitialState }
   /** Sent before `start` with the configuration of the restored snapshot. */
   | { readonly kind: 'set-membership'; readonly membership: Membership }
-  | { readonly kind: 'layer-response'; readonly channel: number; readonly response: LayerResponse }
-  | {
-      readonly kind: 'layer-divergence';
-      readonly channel: number;
-      readonly finding: DivergenceFinding | undefined;
-    }
+  | ServiceInput
+  | { readonly kind: 'state-divergence'; readonly finding: DivergenceFinding | undefined }
   /** The last `events` message was handled, so the engine may send another. */
   | { readonly kind: 'events-ack' }
   | {

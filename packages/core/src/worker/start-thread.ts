@@ -27,13 +27,11 @@ export function startThread<C, R>(
 ): WorkerHandle {
   const log = requireFactorySpec('log', options.log);
   const transport = requireFactorySpec('transport', options.transport);
-  // A layer is a protocol extension, such as snapshots. Its `engine` part runs on the worker.
-  const layers = (options.layers ?? []).map(({ name, channel, engine }) => ({
-    channel,
-    engine: requireFactorySpec(`layers: ${name}`, engine),
-  }));
+  const wrapperOf = (name: 'snapshots' | 'configChange'): FactorySpec | undefined =>
+    options[name] && requireFactorySpec(name, options[name].wrapper);
+  const wrappers = { snapshots: wrapperOf('snapshots'), configChange: wrapperOf('configChange') };
   const { port1: port, port2 } = new MessageChannel();
-  const worker = createWorker({ ...data, log, transport, layers, port: port2 });
+  const worker = createWorker({ ...data, log, transport, ...wrappers, port: port2 });
   const post = (request: MessageToEngine): void =>
     port.postMessage(request, transferListOf(request));
   const handle = new WorkerHandle({ post, terminate: () => void worker.terminate() }, logger);

@@ -2,18 +2,16 @@
 import { expect, test } from 'vitest';
 import { transferListOf } from './transfer-list.ts';
 
-const layerResponse = (response: object) =>
-  ({ kind: 'layer-response', channel: 16, response }) as const;
+const responseOf = (response: object) => ({ kind: 'snapshot-response', response }) as const;
 
-test('transfers the bytes of a layer message', () => {
+test('transfers the bytes of a message of the snapshots service', () => {
   const bytes = Uint8Array.of(1, 2, 3);
-  const message = layerResponse({ kind: 'read', bytes });
+  const message = responseOf({ kind: 'read', bytes });
   const received = structuredClone(message, { transfer: transferListOf(message) });
-  expect(received).toEqual(layerResponse({ kind: 'read', bytes: Uint8Array.of(1, 2, 3) }));
+  expect(received).toEqual(responseOf({ kind: 'read', bytes: Uint8Array.of(1, 2, 3) }));
   expect(bytes.length).toBe(0);
   const request = {
-    kind: 'layer-request',
-    channel: 16,
+    kind: 'snapshot-request',
     request: { bytes: Uint8Array.of(4) },
   } as const;
   expect(transferListOf(request)).toEqual([request.request.bytes.buffer]);
@@ -21,7 +19,7 @@ test('transfers the bytes of a layer message', () => {
 
 test('copies bytes that share their buffer with other data', () => {
   const buffer = Uint8Array.of(1, 2, 3);
-  const message = layerResponse({ bytes: buffer.subarray(1) });
+  const message = responseOf({ bytes: buffer.subarray(1) });
   expect(structuredClone(message, { transfer: transferListOf(message) }).response).toEqual({
     bytes: Uint8Array.of(2, 3),
   });
@@ -30,6 +28,6 @@ test('copies bytes that share their buffer with other data', () => {
 
 test('transfers nothing for a message without bytes', () => {
   expect(transferListOf({ kind: 'wake' })).toEqual([]);
-  expect(transferListOf(layerResponse({ kind: 'replayed', bytes: 7 }))).toEqual([]);
-  expect(transferListOf(layerResponse({ bytes: new Uint8Array(0) }))).toEqual([]);
+  expect(transferListOf(responseOf({ kind: 'replayed', bytes: 7 }))).toEqual([]);
+  expect(transferListOf(responseOf({ bytes: new Uint8Array(0) }))).toEqual([]);
 });

@@ -93,8 +93,8 @@ function reportProgress(...executedThrough: readonly number[]): void {
     slotFeed: () => feed,
     onEvent: noop,
     onReadsReady: noop,
-    hasLayers: false,
-    onLayerRequest: noop,
+    hasSnapshots: false,
+    sendToService: noop,
     onSnapshotInstalled: noop,
     onTurnEnd: noop,
     onStopped: noop,
@@ -116,6 +116,6 @@ function reportProgress(...executedThrough: readonly number[]): void {
 
 testViolation('remote-1: executedThrough never decreases (P7)', () => reportProgress(5, 4));
 
-testViolation('remote-2: only sent slots are executed, unless a layer loads a snapshot (P7)', () =>
+testViolation('remote-2: only sent slots are executed, unless a snapshot is loaded (P7)', () =>
   reportProgress(6),
 );

@@ -35,7 +35,7 @@ function route(
     classes: tracker.classify(from),
     envelope,
     membership: current,
-    layers: new Map(),
+    codecs: {},
   };
   const routed = routeFrame(from, readFrame(bytes), context);
   return routed.to === 'none' ? routed.reason : routed.to;

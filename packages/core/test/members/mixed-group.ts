@@ -10,7 +10,7 @@ import {
   type StateMachine,
 } from '@rsl/core';
 import { type Client, connectClient, serveClients } from '@rsl/client';
-import type { Layer } from '@rsl/core/protocol';
+import type { SnapshotsPart } from '@rsl/core/protocol';
 import { startReplicaWithInProcessWorker } from '@rsl/core/internal';
 import {
   MemoryClientNetwork,
@@ -22,7 +22,7 @@ import {
   SimulatedClock,
 } from '@rsl/testing';
 import type { Batch, BatchResults } from '../../src/ports/state-machine.ts';
-import { createGossipLayer, GossipApplicationLayer } from '../gossip-layer.ts';
+import { fakeSnapshots, FakeSnapshotsService } from '../fake-snapshots.ts';
 
 /** The first byte of a command is the version that introduced it. The result is the group's. */
 export class VersionedMachine implements StateMachine {
@@ -87,7 +87,7 @@ export interface Image {
   readonly chunks: readonly Uint8Array[];
 }
 
-type LayerContext = Parameters<GossipApplicationLayer['start']>[0];
+type ServiceContext = Parameters<FakeSnapshotsService['start']>[0];
 type Overrides = 'logger' | 'groupVersionMax' | 'lease' | 'limits' | 'timings';
 
 export interface MemberOptions extends Pick<ReplicaOptions<Uint8Array, Uint8Array>, Overrides> {
@@ -105,7 +105,7 @@ export class MixedGroup {
   readonly #random = new SeededRandom(1);
   readonly #isolation: Isolation;
   readonly #disks = new Map<number, MemoryDisk>();
-  readonly #layerContexts = new Map<number, LayerContext>();
+  readonly #serviceContexts = new Map<number, ServiceContext>();
   readonly #clients = new MemoryClientNetwork();
   readonly #machines = new Map<number, VersionedMachine>();
   readonly replicas = new Map<number, Replica>();
@@ -164,7 +164,7 @@ export class MixedGroup {
       random: this.#random,
       log: memoryLog({ disk }),
       transport: memoryTransport(this.network, `memory:${id}`),
-      layers: [this.#imageLayer(id, image)],
+      snapshots: this.#snapshotsWith(id, image),
       logger: { debug() {}, info: log('end'), warn: log('begin'), error: log('begin') },
       ...options,
     });
@@ -182,17 +182,17 @@ export class MixedGroup {
     };
   }
 
-  #imageLayer(id: number, image: Image | undefined): Layer {
-    const layer = new GossipApplicationLayer();
-    layer.start = async (context) => {
-      this.#layerContexts.set(id, context);
+  #snapshotsWith(id: number, image: Image | undefined): SnapshotsPart {
+    const service = new FakeSnapshotsService();
+    service.start = async (context) => {
+      this.#serviceContexts.set(id, context);
       if (image !== undefined) await context.state.load(image.slot, toStream(image.chunks));
     };
-    return createGossipLayer(layer);
+    return fakeSnapshots(service);
   }
 
   async save(id: number): Promise<Image> {
-    const { state } = this.#layerContexts.get(id) as LayerContext;
+    const { state } = this.#serviceContexts.get(id) as ServiceContext;
     const image = { slot: state.executedThrough, chunks: [] as Uint8Array[] };
     for await (const chunk of state.save()) image.chunks.push(chunk.slice());
     return image;

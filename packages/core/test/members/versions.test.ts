@@ -217,7 +217,8 @@ const replyOf = (supported: Partial<GroupSettings>): codec.StatusReply => ({
   executedThrough: 0,
   votePayload: 0n,
   isLogFull: false,
-  layers: ['snapshot'],
+  hasSnapshots: true,
+  hasConfigChange: false,
   checksums: undefined,
 });
 

@@ -139,10 +139,12 @@ export class HarnessReplica {
       case 'installed':
         this.events.push(effect);
         break;
-      case 'layer-send':
-      case 'layer-send-durable':
-      case 'layer-request':
-        throw new Error(`unexpected ${effect.kind} effect: the harness has no layers`);
+      case 'snapshot-send':
+      case 'snapshot-request':
+      case 'change-send':
+      case 'change-send-durable':
+      case 'change-notification':
+        throw new Error(`unexpected ${effect.kind} effect: the harness has no wrappers`);
       default:
         unreachable(effect);
     }

@@ -1,4 +1,4 @@
-/** Tests that a stopped configuration decides nothing more, even if no layer starts the next. */
+/** Tests that a stopped configuration decides nothing more, even if nothing starts the next. */
 import { expect, test } from 'vitest';
 import { PaxosHarness } from './harness.ts';
 import { ballot, group, phase1a, phase2a } from './fixture.ts';

@@ -16,7 +16,6 @@ function integer(max: number): Arbitrary<number> {
 const u16 = integer(2 ** 16 - 1);
 const u32 = integer(2 ** 32 - 1);
 const u64 = integer(Number.MAX_SAFE_INTEGER);
-const names = fc.array(fc.string({ unit: 'binary' }), { maxLength: 4 });
 const big64 = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
 const bytes = (maxLength: number) => fc.uint8Array({ maxLength });
 const transferTarget = fc.option(fc.integer({ min: 1, max: 65_535 }), { nil: undefined });
@@ -197,7 +196,8 @@ export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
     votePayload: big64,
     isLogFull: fc.boolean(),
     metadata: fc.option(fc.uint8Array({ minLength: 1 }), { nil: undefined }),
-    layers: names,
+    hasSnapshots: fc.boolean(),
+    hasConfigChange: fc.boolean(),
     release: releaseId,
     missingRelease: releaseId,
     checksums: fc.option(checksumHistory, { nil: undefined }),

@@ -121,7 +121,7 @@ export const operations = {
   }),
 
   'members.list': reading(({ node, progress, replica }) => {
-    const state = membersStateOf(node.members.layer);
+    const state = membersStateOf(node.members.configChange);
     if (state === undefined) return null;
     const { alarms, members: statuses, settings } = replica.status();
     const members = state.members.map((member) => ({

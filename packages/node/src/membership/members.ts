@@ -110,7 +110,7 @@ export interface Members {
    * The underlying @rsl/config-change instance. Its `group` property reports each member's progress
    * and any pending change.
    */
-  readonly layer: ConfigChange;
+  readonly configChange: ConfigChange;
 }
 
 const defaultTimeoutMs = 60_000;
@@ -136,7 +136,7 @@ type MembersReplica = Pick<Replica, 'barrier' | 'peerReports' | 'status'>;
 
 export function createMembers(
   replica: MembersReplica,
-  layer: ConfigChange,
+  configChange: ConfigChange,
   { isLocal = false } = {},
 ): Members {
   const change: Members['change'] = async (changes, options = {}) => {
@@ -156,15 +156,15 @@ export function createMembers(
       const status = replica.status();
       const { isCertain, lists } = findMissingPart(edit, status, answered, intact);
       const { cookie } = changes;
-      const isCookieNew = cookie !== undefined && cookie !== layer.group?.cookie;
+      const isCookieNew = cookie !== undefined && cookie !== configChange.group?.cookie;
       const missing = isCookieNew ? { ...lists, cookie } : lists;
       const { configuration } = status;
       // Even a removal that is in effect must wait until the removed members are not needed.
       if (edit.remove.length === 0 && Object.values(missing).flat().length === 0)
-        return { configuration, waitingFor: layer.group?.waitingFor ?? [] };
+        return { configuration, waitingFor: configChange.group?.waitingFor ?? [] };
       try {
         if (isCertain || !canRetry()) {
-          const result = await layer.change(missing, { ...rest, timeoutMs: remainingMs() });
+          const result = await configChange.change(missing, { ...rest, timeoutMs: remainingMs() });
           return { configuration: result.membership.number, waitingFor: result.waitingFor };
         }
       } catch (error) {
@@ -189,7 +189,7 @@ export function createMembers(
     move: (move, options) => change({ move }, options),
     renew: (renew, options) => change({ renew }, options),
     change,
-    layer,
+    configChange,
   };
 }
 

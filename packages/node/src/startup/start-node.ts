@@ -87,7 +87,7 @@ export async function assembleNode(
   const { log, snapshots } = resolveStorage(options);
   const network = shared?.network ?? resolveNetwork(options, ownMember);
   const reporter = new FailureReporter(options, group, logger);
-  const { membershipLayer, retired } = createMembershipLayer(options);
+  const { changes, retired } = createConfigChange(options);
   const ownsLog = dataDir !== undefined && shared === undefined;
   const isLocal = isLocalNode(options);
   if (dataDir !== undefined) await checkDataFormats(dataDir);
@@ -104,7 +104,8 @@ export async function assembleNode(
     heap: resolveHeap(options),
     log,
     ...(shared ? { runtime: shared.runtime } : ownEngineOptions(options, log, network.transport)),
-    layers: [snapshots, membershipLayer],
+    snapshots,
+    configChange: changes,
     peers: members.filter((member) => member !== ownMember),
   }).catch((error: unknown) => {
     unmark?.();
@@ -114,7 +115,7 @@ export async function assembleNode(
   reporter.watch(replica);
   const tls = combineTlsControls(network.tlsControls);
   // Create the node before the next await, so that it misses none of the replica's events.
-  const parts = { replica, instance, snapshots, configChange: membershipLayer, tls, users, logger };
+  const parts = { replica, instance, snapshots, configChange: changes, tls, users, logger };
   const rest = { clock, effects, dataDir: shared?.dataDir ?? dataDir, listedMembers: members };
   const node = new RunningNode({ ...parts, ...rest, isLocal });
   if (!isLocal) warnOfMembership(replica, members, logger);
@@ -129,7 +130,7 @@ export async function assembleNode(
   });
   logWhileWaiting(replica, logger);
   if (!isLocal)
-    new OwnAddressUpdater(replica, membershipLayer, { members, listen, dataDir, logger }).start();
+    new OwnAddressUpdater(replica, changes, { members, listen, dataDir, logger }).start();
   return node;
 }
 
@@ -147,12 +148,12 @@ async function claimDirectory(
 }
 
 /** `retired` resolves once this node was removed, and no member needs its log any more. */
-function createMembershipLayer({ renewsLostStores = true }: NodeOptions) {
+function createConfigChange({ renewsLostStores = true }: NodeOptions) {
   let onRetired = (): void => {};
   const retired = new Promise<void>((resolve) => {
     onRetired = resolve;
   });
-  return { membershipLayer: configChange({ renewsLostStores, onRetired }), retired };
+  return { changes: configChange({ renewsLostStores, onRetired }), retired };
 }
 
 /**

@@ -84,10 +84,10 @@ test('the log, the snapshot store and the transport can be replaced', async () =
 
 test('a replaced transport that takes the only port leaves a warning about clients', async () => {
   const group = await TestGroup.create();
-  const layer = snapshots({ store: fileSnapshots(join(group.folder, 'elsewhere')) });
-  const node = await group.start(1, [1], { transport: tcp(group.address(1)), snapshots: layer });
+  const own = snapshots({ store: fileSnapshots(join(group.folder, 'elsewhere')) });
+  const node = await group.start(1, [1], { transport: tcp(group.address(1)), snapshots: own });
   await node.createGroup();
-  expect(node.snapshots).toBe(layer);
+  expect(node.snapshots).toBe(own);
   expect(node.clients).toBeUndefined();
   expect(group.warnings.join()).toContain('serving no clients');
 });

@@ -1,4 +1,4 @@
-/** Tests a node's layers with durable writes of 3 s and long round trips, in simulated time. */
+/** Tests a node's parts with durable writes of 3 s and long round trips, in simulated time. */
 import { configChange } from '@rsl/config-change';
 import { silentLogger, startReplica } from '@rsl/core';
 import { snapshots } from '@rsl/snapshot';
@@ -38,7 +38,8 @@ async function start(id: number) {
     transport: memoryTransport(network, `memory:${id}`),
     peers: [1, 2, 3].map(memberAt),
     logger: silentLogger,
-    layers: [saves, members],
+    snapshots: saves,
+    configChange: members,
   });
   replica.on('error', () => {}); // A removed member stops with RSL_RETIRED.
   return { disk, machine, members, replica, saves };

@@ -26,7 +26,7 @@ const attackMs = 100;
 /** The size limit for a frame that carries neither values nor part of a snapshot. */
 const controlFrameBytesMax = 64;
 const [creationChannel] = wireCodes.discover;
-const firstLayerChannel = 16;
+const firstWrapperChannel = 16;
 
 interface Attack {
   readonly attacker: PeerIdentity;
@@ -187,6 +187,6 @@ function checkFrameToRemovedMember(from: ReplicaId, bytes: Uint8Array, latest: M
   // the latest configuration.
   const isAnnouncement = Buffer.from(bytes).includes(Buffer.from(encodeMembership(latest)));
   const isSmall = bytes.length <= controlFrameBytesMax;
-  const isFromExtension = frame.channel >= firstLayerChannel;
+  const isFromExtension = frame.channel >= firstWrapperChannel;
   check(isFromExtension && (isSmall || isAnnouncement), () => problem);
 }

@@ -189,7 +189,7 @@ export class MembershipChanges {
   /** Reacts to a node's status, as the guides advise. */
   onStatus(process: SimProcess, { alarms, configuration }: ReplicaStatus): void {
     const context = this.#context;
-    const group = process.node?.members.layer.group;
+    const group = process.node?.members.configChange.group;
     if (process.isLeader && group?.number === configuration && group.waitingFor.length === 0)
       context.faults.lossBudget.markConfigurationCaughtUp(configuration);
     if (!alarms.some(({ kind }) => kind === 'unknown-members')) return;

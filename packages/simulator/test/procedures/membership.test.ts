@@ -274,7 +274,9 @@ test('a cookie is stored, alone or with another change, and only once', () =>
   withGroup(async (group) => {
     for (const edit of [{ cookie: 'x' }, { cookie: 'y', demote: 3 }, { cookie: '' }]) {
       await changeTwice(group, (members) => members.change(edit));
-      expect(await group.on(2, ({ members }) => members.layer.group?.cookie)).toBe(edit.cookie);
+      expect(await group.on(2, ({ members }) => members.configChange.group?.cookie)).toBe(
+        edit.cookie,
+      );
     }
   }));
 

@@ -32,11 +32,11 @@ export function parseFramePattern(kind: string, route: string): FramePattern {
   return { kind, from, to };
 }
 
-/** The frames of layers, such as the one for snapshots, have the kind `layer`. */
+/** The frames of snapshots and membership changes have the kind `wrapper`. */
 export function kindOf(frame: Uint8Array): string {
   const [channel = -1, code] = frame.subarray(2, 4);
   if (channel === wireCodes.discover[0]) return 'creation';
-  return kindOfCode.get(`${channel}.${code}`) ?? 'layer';
+  return kindOfCode.get(`${channel}.${code}`) ?? 'wrapper';
 }
 
 export class FrameRules {

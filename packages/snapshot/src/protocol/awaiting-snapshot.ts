@@ -84,7 +84,7 @@ export class AwaitingSnapshotProtocol implements Protocol {
         return [{ kind: 'reject', value: input.value, leader: undefined }];
       case 'read':
       case 'cancel-read':
-      case 'layer-response':
+      case 'change-submission':
       case 'connection':
         this.#bufferedInputs.add(input);
         return [];

@@ -84,7 +84,7 @@ export class InitialCatchUp {
   /**
    * Returns the held reply once it is time to execute it. The sender's offer is awaited for longer
    * than other members', because the sender is known to be up. That wait is still bounded, since a
-   * peer without the snapshot layer never answers.
+   * peer without the `snapshots` option never answers.
    */
   takeReply(nowMs: number): MessageInput | undefined {
     if (this.#held === undefined) return undefined;

@@ -2,8 +2,7 @@
  * Buffers protocol inputs while a snapshot is being installed.
  * - A status update, such as a peer's connection state, replaces the previous update.
  * - If the buffer is full, a new read is dropped, and its caller times out.
- * - A `layer-response`, which answers a request from a protocol extension, is never dropped. These
- *   responses cannot pile up, because each extension limits its outstanding requests.
+ * - A request for a membership change is never dropped. Each belongs to a pending call.
  */
 import type { Input } from '@rsl/core/protocol';
 
@@ -25,7 +24,7 @@ export const affectsVotes = (input: Input): boolean => kindsAffectingVotes.has(i
 export class InputBuffer {
   readonly #inputsMax: number;
   #inputs = new Map<string, Input>();
-  #responseCount = 0;
+  #submissionCount = 0;
 
   constructor(inputsMax: number) {
     this.#inputsMax = inputsMax;
@@ -59,9 +58,9 @@ export class InputBuffer {
         return `cancel-read ${input.read}`;
       case 'connection':
         return `connection ${input.peer}`;
-      case 'layer-response':
-        this.#responseCount += 1;
-        return `layer-response ${this.#responseCount}`;
+      case 'change-submission':
+        this.#submissionCount += 1;
+        return `change-submission ${this.#submissionCount}`;
       default:
         return input.kind;
     }

@@ -4,7 +4,7 @@ import {
   type Frame,
   frameError,
   type FrameWriter,
-  type LayerCodec,
+  type WrapperCodec,
   logReaderClasses as readers,
   membershipFromJson,
   membershipToJson,
@@ -52,11 +52,11 @@ const kindsByCode = new Map(
   Object.entries(messageCodes).map(([kind, code]) => [code, kind as PeerMessage['kind']]),
 );
 
-export const snapshotCodec: LayerCodec = {
-  kindOf: (message) => messageCodes[(message as PeerMessage).kind],
+export const snapshotCodec: WrapperCodec<PeerMessage> = {
+  kindOf: (message) => messageCodes[message.kind],
   // Each peer has two ordered streams (lanes). Chunks use the bulk lane to avoid delaying votes.
-  laneOf: (message) => ((message as PeerMessage).kind === 'chunk' ? 'bulk' : 'votes'),
-  write: (message, out) => write(message as PeerMessage, out),
+  laneOf: (message) => (message.kind === 'chunk' ? 'bulk' : 'votes'),
+  write,
   read(frame) {
     const kind = kindsByCode.get(frame.kind);
     if (kind === undefined) return undefined;
@@ -65,8 +65,8 @@ export const snapshotCodec: LayerCodec = {
     frame.values.end();
     return message;
   },
-  sendersOf: (message) => messageAccess[(message as PeerMessage).kind].from,
-  recipientsOf: (message) => messageAccess[(message as PeerMessage).kind].to,
+  sendersOf: (message) => messageAccess[message.kind].from,
+  recipientsOf: (message) => messageAccess[message.kind].to,
 };
 
 function write(message: PeerMessage, out: FrameWriter): void {

@@ -11,7 +11,7 @@
  * - `critical`: the room is less than half of the reserve.
  * - `full`: there is no room, so commands are refused.
  */
-import type { LayerContext } from '@rsl/core/protocol';
+import type { WrapperContext } from '@rsl/core/protocol';
 import type { SnapshotResponse } from '../messages.ts';
 import type { SnapshotOutbox } from './snapshot-outbox.ts';
 
@@ -38,7 +38,7 @@ const repeatIntervalMs = 1_000;
 const snapshotSpaceUnitBytes = 1024 * 1024;
 
 export class SpacePressure {
-  readonly #context: Pick<LayerContext, 'limits' | 'logUsage'>;
+  readonly #context: Pick<WrapperContext, 'limits' | 'logUsage'>;
   /** The largest amount of room seen since the last `space-needed` request. */
   #peakRoomBytes = 0;
   #requestedAtMs = -Infinity;
@@ -53,7 +53,7 @@ export class SpacePressure {
   /** The digest of the last snapshot whose stored content was checked and found intact. */
   verifiedDigest: string | undefined;
 
-  constructor(context: Pick<LayerContext, 'limits' | 'logUsage'>) {
+  constructor(context: Pick<WrapperContext, 'limits' | 'logUsage'>) {
     this.#context = context;
   }
 

@@ -1,12 +1,12 @@
 /** Acts on the result of comparing state digests: raises alarms, or stops the replica. */
 import { DivergedError, type Logger, type RslError } from '@rsl/core';
-import type { ApplicationLayerContext } from '@rsl/core/protocol';
+import type { SnapshotsServiceContext } from '@rsl/core/protocol';
 import type { StateDifference } from '../messages.ts';
 import type { ProgressReporter } from './progress.ts';
 import type { SaveOptions } from './save-options.ts';
 
 export interface DivergenceHandlerContext {
-  readonly replica: ApplicationLayerContext;
+  readonly replica: SnapshotsServiceContext;
   readonly onDiverged: SaveOptions['onDiverged'];
   readonly logger: Logger;
   readonly reporter: ProgressReporter;

@@ -1,6 +1,6 @@
 /** Raises alarms while saves fail, the newest snapshot is too large, or space is low. */
 import type { Slot } from '@rsl/core';
-import type { LayerAlarm, OpenContext, SnapshotMeta, SnapshotStore } from '@rsl/core/protocol';
+import type { SnapshotAlarm, OpenContext, SnapshotMeta, SnapshotStore } from '@rsl/core/protocol';
 import type { SaveOptions } from './save-options.ts';
 
 /** How often to check the free space between saves, since other programs may also fill the disk. */
@@ -9,12 +9,12 @@ const checkIntervalMs = 10_000;
 export interface SnapshotAlarmsContext extends Pick<OpenContext, 'clock' | 'logger' | 'self'> {
   readonly store: Pick<SnapshotStore, 'bytesFree'>;
   readonly options: Pick<SaveOptions, 'alarmBytes' | 'alarmHeadroomSnapshots'>;
-  readonly setAlarms: (alarms: readonly LayerAlarm[]) => void;
+  readonly setAlarms: (alarms: readonly SnapshotAlarm[]) => void;
 }
 
 export class SnapshotAlarms {
   readonly #context: SnapshotAlarmsContext;
-  #active: readonly LayerAlarm[] = [];
+  #active: readonly SnapshotAlarm[] = [];
   #newest: SnapshotMeta | undefined;
   #lastFailure: { readonly slot: Slot; readonly code: string } | undefined;
   #bytesFree = Infinity;
@@ -73,11 +73,11 @@ export class SnapshotAlarms {
     if (previous.length + alarms.length > 0) setAlarms(alarms);
   }
 
-  #findAlarms(): LayerAlarm[] {
+  #findAlarms(): SnapshotAlarm[] {
     const { options, self: member } = this.#context;
     const { alarmBytes, alarmHeadroomSnapshots } = options;
     const { bytes = 0, slot = 0 } = this.#newest ?? {};
-    const alarms: LayerAlarm[] = [];
+    const alarms: SnapshotAlarm[] = [];
     if (this.#lastFailure !== undefined && this.#lastFailure.slot > slot) {
       // Leave out the error's message, which may quote the application's data.
       const message =
@@ -103,7 +103,7 @@ export class SnapshotAlarms {
 }
 
 const without = (
-  alarms: readonly LayerAlarm[],
-  others: readonly LayerAlarm[],
-): readonly LayerAlarm[] =>
+  alarms: readonly SnapshotAlarm[],
+  others: readonly SnapshotAlarm[],
+): readonly SnapshotAlarm[] =>
   alarms.filter(({ kind }) => !others.some((other) => other.kind === kind));

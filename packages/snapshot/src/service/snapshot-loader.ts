@@ -9,7 +9,7 @@ import {
   SnapshotCorruptError,
 } from '@rsl/core';
 import {
-  type ApplicationLayerContext,
+  type SnapshotsServiceContext,
   emptyMembership,
   type ReplicatedState,
   sameInitialState,
@@ -33,7 +33,7 @@ export interface SnapshotLoaderContext {
 }
 
 /** The group that the log belongs to, and the backup that the group started from, if any. */
-type LogIdentity = Pick<ApplicationLayerContext, 'initialState' | 'group'>;
+type LogIdentity = Pick<SnapshotsServiceContext, 'initialState' | 'group'>;
 
 export type LoadResult =
   | { readonly kind: 'loaded'; readonly meta: SnapshotMeta }

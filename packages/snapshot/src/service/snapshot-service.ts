@@ -5,10 +5,9 @@
 import { invariant } from '@rsl/contracts';
 import { type Membership, RslError, type Slot } from '@rsl/core';
 import {
-  type ApplicationLayer,
-  type ApplicationLayerContext,
+  type SnapshotsService,
+  type SnapshotsServiceContext,
   emptyMembership,
-  type LayerRequest,
   noGroup,
   type OpenContext,
   type SnapshotMeta,
@@ -61,7 +60,7 @@ const isImmediate = (request: SnapshotRequest): request is ImmediateRequest =>
 const replayReportBytes = 1024 * 1024;
 
 interface Components {
-  readonly replica: ApplicationLayerContext;
+  readonly replica: SnapshotsServiceContext;
   readonly catalog: SnapshotCatalog;
   readonly saver: SnapshotSaver;
   readonly hasher: StateHasher;
@@ -74,7 +73,7 @@ interface Components {
   readonly space: SpaceReclaimer;
 }
 
-export class SnapshotService implements ApplicationLayer {
+export class SnapshotService implements SnapshotsService {
   readonly #store: SnapshotStore;
   readonly #options: SaveOptions;
   readonly #context: OpenContext;
@@ -103,7 +102,7 @@ export class SnapshotService implements ApplicationLayer {
   }
 
   async start(
-    replica: ApplicationLayerContext,
+    replica: SnapshotsServiceContext,
     firstSlot: Slot,
   ): Promise<'awaiting-snapshot' | void> {
     this.#components = this.#createComponents(replica);
@@ -133,7 +132,7 @@ export class SnapshotService implements ApplicationLayer {
    * True if the replica has diverged and quarantined its snapshots. The code may have changed since
    * those snapshots, so a replay of the slots that they covered could diverge again.
    */
-  async #prefersPeerSnapshot(replica: ApplicationLayerContext): Promise<boolean> {
+  async #prefersPeerSnapshot(replica: SnapshotsServiceContext): Promise<boolean> {
     const { logger, self } = this.#context;
     const hasPeers = replica.membership?.members.some(({ id }) => id !== self) === true;
     if (!hasPeers || replica.divergence() === undefined) return false;
@@ -180,8 +179,7 @@ export class SnapshotService implements ApplicationLayer {
     }
   }
 
-  onRequest(layerRequest: LayerRequest): void {
-    const request = layerRequest as SnapshotRequest;
+  onRequest(request: SnapshotRequest): void {
     this.#unreportedReplayBytes = undefined;
     if (isImmediate(request)) return this.#handleImmediate(request);
     void this.#enqueue(() => this.#handleQueued(request));
@@ -264,7 +262,7 @@ export class SnapshotService implements ApplicationLayer {
     return this.#components;
   }
 
-  #createComponents(replica: ApplicationLayerContext): Components {
+  #createComponents(replica: SnapshotsServiceContext): Components {
     const { clock, logger } = this.#context;
     const { keep, onProgress, readersMax } = this.#options;
     const { state } = replica;
@@ -407,7 +405,7 @@ export class SnapshotService implements ApplicationLayer {
    * Updates the service after a snapshot is loaded. A snapshot with an empty membership is a backup
    * that was restored to start a new group.
    */
-  #onLoaded({ digest, membership, slot }: SnapshotMeta, replica: ApplicationLayerContext): void {
+  #onLoaded({ digest, membership, slot }: SnapshotMeta, replica: SnapshotsServiceContext): void {
     const isBackup = membership.number === emptyMembership.number;
     this.#appliedMembership.onLoaded(slot, isBackup ? undefined : membership);
     this.#policy.restartIntervals(slot, replica.state.leaderTimeMs);

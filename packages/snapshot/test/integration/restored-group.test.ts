@@ -53,7 +53,7 @@ const waitForConvergence = (): Promise<void> =>
 async function createBackup(): Promise<string> {
   group = await newGroup('old').createGroup();
   for (const pair of ['a=1', 'b=2', 'a=3']) await put(pair);
-  const { location } = await group.layer(1).saveNow();
+  const { location } = await group.snapshotsOf(1).saveNow();
   await group.close();
   return location;
 }
@@ -88,9 +88,9 @@ test('all members of a new group start from the backup and continue after its sl
     // After its first slot, each replica saves a snapshot that has the new group's membership.
     await group.until(
       'a snapshot is saved',
-      () => group.layer(id).list[0]?.membership.number === 1,
+      () => group.snapshotsOf(id).list[0]?.membership.number === 1,
     );
-    expect(group.layer(id).list[0]?.membership).toMatchObject(firstMembership);
+    expect(group.snapshotsOf(id).list[0]?.membership).toMatchObject(firstMembership);
   }
 });
 
@@ -99,7 +99,7 @@ test('a replica restarts from the backup until it has saved its own snapshot', a
   group = newGroup('new');
   for (const id of group.ids) await restore(id, backup);
   for (const id of group.ids) await group.start(id);
-  for (const id of group.ids) group.layer(id).pauseSaving();
+  for (const id of group.ids) group.snapshotsOf(id).pauseSaving();
   await group.replica(1).createGroup(members());
   await group.leader();
   await put('c=4');
@@ -107,11 +107,11 @@ test('a replica restarts from the backup until it has saved its own snapshot', a
     for (const id of group.ids) await group.stop(id);
     for (const id of group.ids) await group.start(id);
     if (round === 'from the backup') {
-      for (const id of group.ids) expect(group.layer(id).list[0]?.membership.number).toBe(0);
+      for (const id of group.ids) expect(group.snapshotsOf(id).list[0]?.membership.number).toBe(0);
     }
     await group.leader();
     await put(`${round}=1`);
-    for (const id of group.ids) await group.layer(id).saveNow();
+    for (const id of group.ids) await group.snapshotsOf(id).saveNow();
   }
   expect(entriesOf(1)).toEqual(
     ['a=3', 'b=2', 'c=4', 'from a saved snapshot=1', 'from the backup=1'].sort(),
@@ -149,7 +149,7 @@ test('rejects a backup for a replica whose group did not start from it', async (
   group = await newGroup('new').createGroup();
   await put('x=1');
   await group.stop(3);
-  await group.layer(2).saveNow();
+  await group.snapshotsOf(2).saveNow();
   await group.stop(2);
   await expect(restore(2, backup)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
   const elsewhere = path.join(directory, 'elsewhere');
@@ -197,7 +197,7 @@ test('a restored group reuses no slot or fencing token of the old group', async 
   const [oldTokens, newTokens]: [string[], string[]] = [[], []];
   group = await newGroup('old').createGroup();
   await put('a=1');
-  const { location: backup } = await group.layer(1).saveNow();
+  const { location: backup } = await group.snapshotsOf(1).saveNow();
   recordTokens(oldTokens);
   for (let i = 0; i < 3; i += 1) await (await group.leader()).transferLeadership();
   await put('a=lost');

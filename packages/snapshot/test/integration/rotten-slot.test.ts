@@ -18,7 +18,7 @@ test.each([false, true])(
     await group.proposeCommands(3);
     await group.waitForConvergence();
     const { id } = await group.follower();
-    const { meta } = await group.layer(id).saveNow();
+    const { meta } = await group.snapshotsOf(id).saveNow();
     await group.proposeCommands(140);
     await group.waitForConvergence();
     const { group: groupId } = meta.membership;

@@ -20,13 +20,13 @@ class StoredGroup extends Group {
   /** The commands that the group has acknowledged. */
   acknowledged: string[] = [];
 
-  constructor(kind: StoredMachineKind, { hasLayer = true, size = 3 } = {}) {
+  constructor(kind: StoredMachineKind, { hasOption = true, size = 3 } = {}) {
     const files = new Map([1, 2, 3].map((id) => [id, new StateFile()]));
     super({ machine: (id) => kind.create(files.get(id) as StateFile) });
     this.#kind = kind;
     this.files = files;
     this.ids.length = size;
-    if (!hasLayer) for (const id of this.ids) this.overrides.set(id, { layers: [] });
+    if (!hasOption) for (const id of this.ids) this.overrides.set(id, { snapshots: undefined });
     groups.push(this);
   }
 
@@ -83,7 +83,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     test.each([false, true])('survives restarts; has a snapshot: %s', async (hasSnapshot) => {
       const group = await new StoredGroup(kind, { size }).createGroup();
       for (let round = 0; round < 3; round += 1) {
-        if (hasSnapshot && round > 0) await group.layer(1).saveNow();
+        if (hasSnapshot && round > 0) await group.snapshotsOf(1).saveNow();
         await group.append(`round ${round}.`, 3);
         await group.restart(1);
         await group.expectCurrent(1);
@@ -91,8 +91,8 @@ describe.each(storedMachineKinds)('$name', (kind) => {
       expect(group.file(1).loads).toBe(kind.storesHistory ? 0 : 3);
     });
 
-    test('survives restarts without the snapshots layer', async () => {
-      const group = await new StoredGroup(kind, { size, hasLayer: false }).createGroup();
+    test('survives restarts without the snapshots option', async () => {
+      const group = await new StoredGroup(kind, { size, hasOption: false }).createGroup();
       await group.append('a', 3);
       await group.restart(1);
       await group.append('b', 3);
@@ -106,7 +106,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
         const foreign = await foreignFile(kind, count);
         const group = await new StoredGroup(kind, { size }).createGroup();
         await group.append('a', 3);
-        if (hasSnapshot) await group.layer(1).saveNow();
+        if (hasSnapshot) await group.snapshotsOf(1).saveNow();
         await group.append('b', 3);
         await group.restart(1, foreign);
         await group.expectCurrent(1);
@@ -208,7 +208,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     const foreign = Object.assign(await foreignFile(kind, 5), { interruptsLoad: true });
     const group = await new StoredGroup(kind, { size: 1 }).createGroup();
     await group.append('a', 3);
-    await group.layer(1).saveNow();
+    await group.snapshotsOf(1).saveNow();
     await group.append('b', 3);
     await expect(group.restart(1, foreign)).rejects.toMatchObject({ code: 'RSL_LOAD_FAILED' });
     await group.restart(1);
@@ -232,20 +232,23 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     await group.append('c', 2);
   });
 
-  test.each([true, false])('recovers from a lost log tail; has the layer: %s', async (hasLayer) => {
-    const group = await new StoredGroup(kind, { hasLayer }).createGroup();
-    await group.append('a', 6);
-    await group.stop(3);
-    group.disks.get(3)?.loseTail(5);
-    await group.start(3);
-    await group.append('b', 2);
-  });
+  test.each([true, false])(
+    'recovers from a lost log tail; has the protocol: %s',
+    async (hasOption) => {
+      const group = await new StoredGroup(kind, { hasOption }).createGroup();
+      await group.append('a', 6);
+      await group.stop(3);
+      group.disks.get(3)?.loseTail(5);
+      await group.start(3);
+      await group.append('b', 2);
+    },
+  );
 
   test.each(['missing', 'corrupt'])('is refused if all snapshots are %s', async (fault) => {
     const foreign = await foreignFile(kind, 2);
     const group = await new StoredGroup(kind, { size: 1 }).createGroup();
     await group.append('a', 3);
-    await group.layer(1).saveNow();
+    await group.snapshotsOf(1).saveNow();
     await group.stop(1);
     const disk = group.snapshotDisk(1);
     if (fault === 'missing') group.snapshotDisks.set(1, new MemorySnapshotDisk());
@@ -258,7 +261,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
   test("refuses another group's snapshots", async () => {
     const other = await new StoredGroup(kind, { size: 1 }).createGroup();
     await other.append('foreign', 2);
-    await other.layer(1).saveNow();
+    await other.snapshotsOf(1).saveNow();
     await other.stop(1);
     const group = await new StoredGroup(kind, { size: 1 }).createGroup();
     await group.append('a', 3);
@@ -275,10 +278,10 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     await group.createGroup();
     const session = await group.replica(1).openSession();
     await group.append('a', 2);
-    await group.layer(3).saveNow();
+    await group.snapshotsOf(3).saveNow();
     await group.until('the log is truncated', () => group.replica(3).status().firstSlot > 1);
     await group.append('b', 2);
-    group.overrides.set(3, { layers: [] });
+    group.overrides.set(3, { snapshots: undefined });
     await expect(group.restart(3)).rejects.toMatchObject({ code: 'RSL_LOG_TRUNCATED' });
     group.overrides.clear();
     group.snapshotDisks.set(3, new MemorySnapshotDisk());
@@ -288,20 +291,20 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     await group.expectCurrent(3);
   });
 
-  describe('without the snapshots layer', () => {
+  describe('without the snapshots option', () => {
     test('is refused with an empty log', async () => {
-      const group = new StoredGroup(kind, { hasLayer: false });
+      const group = new StoredGroup(kind, { hasOption: false });
       await expect(group.restart(1, await foreignFile(kind, 1))).rejects.toMatchObject(wrongState);
     });
 
     test("is refused if it is ahead of a sole member's log", async () => {
-      const group = await new StoredGroup(kind, { size: 1, hasLayer: false }).createGroup();
+      const group = await new StoredGroup(kind, { size: 1, hasOption: false }).createGroup();
       await group.append('a', 2);
       await expect(group.restart(1, await foreignFile(kind, 3))).rejects.toMatchObject(wrongState);
     });
 
     test('serves no read while ahead of the group, and stops at its own command', async () => {
-      const group = await new StoredGroup(kind, { hasLayer: false }).createGroup();
+      const group = await new StoredGroup(kind, { hasOption: false }).createGroup();
       await group.append('a', 2);
       const { id } = await group.follower();
       await group.restart(id, await foreignFile(kind, 20));
@@ -326,7 +329,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
     for (let round = 0; round < 15; round += 1) {
       await group.append(`round ${round}.`, 1 + random.nextInt(3));
       const id = random.pick(group.ids);
-      if (random.chance(30)) await group.layer(id).saveNow();
+      if (random.chance(30)) await group.snapshotsOf(id).saveNow();
       files.push(group.file(id).copy());
       await group.stop(id);
       await group.append(`while down ${round}.`, random.nextInt(3));
@@ -348,9 +351,9 @@ test("refuses a stored version that differs from the group's version at that slo
 });
 
 test.each(storedMachineKinds.filter(({ storesHistory }) => storesHistory))(
-  "without the snapshots layer, $name stops when the log reaches a foreign state's slot",
+  "without the snapshots option, $name stops when the log reaches a foreign state's slot",
   async (kind) => {
-    const group = await new StoredGroup(kind, { hasLayer: false }).createGroup();
+    const group = await new StoredGroup(kind, { hasOption: false }).createGroup();
     await group.append('a', 2);
     const [leader, { id }] = [await group.leader(), await group.follower()];
     await group.restart(id, await foreignFile(kind, 5));

@@ -35,8 +35,8 @@ const tooOld = { code: 'RSL_INCOMPATIBLE', message: expect.stringContaining('ver
 async function save(machine: () => StateMachine = () => new Version2Machine()) {
   const group = await new Group({ machine }).createGroup();
   await group.replica(1).openSession();
-  const { meta } = await group.layer(1).saveNow();
-  const reader = await group.layer(1).open(meta);
+  const { meta } = await group.snapshotsOf(1).saveNow();
+  const reader = await group.snapshotsOf(1).open(meta);
   const chunks: Uint8Array[] = [];
   for await (const chunk of streamContent(reader)) chunks.push(chunk);
   await reader.close();

@@ -2,10 +2,10 @@
 import type { Membership, Slot } from '@rsl/core';
 import type { Input, RestoredState, Value } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
-import { createSnapshotEngineLayer } from '../../src/protocol/engine-layer.ts';
+import { createSnapshotWrapper } from '../../src/protocol/snapshot-wrapper.ts';
 import { resolveProtocolOptions } from '../../src/protocol/protocol-options.ts';
 import { AwaitingSnapshotProtocol } from '../../src/protocol/awaiting-snapshot.ts';
-import { createLayerContext } from './layer-context.ts';
+import { createWrapperContext } from './wrapper-context.ts';
 import { FakeProtocol } from './fake-protocol.ts';
 import { membershipOf } from './test-cluster.ts';
 
@@ -36,10 +36,10 @@ function createFixture() {
     return inner;
   };
   const context = { self: 3, createProtocol, membership, restored, bufferedInputsMax: 10 };
-  const layer = new AwaitingSnapshotProtocol(context);
-  const step = (input: Input) => layer.step(input, 0);
+  const protocol = new AwaitingSnapshotProtocol(context);
+  const step = (input: Input) => protocol.step(input, 0);
   const install = (slot: Slot) => step({ kind: 'snapshot-installed', slot, membership });
-  return { inner, states, createProtocol, layer, step, install };
+  return { inner, states, createProtocol, protocol, step, install };
 }
 
 test('starts the protocol with all votes, and with the decided slots as its backlog', () => {
@@ -49,7 +49,7 @@ test('starts the protocol with all votes, and with the decided slots as its back
 });
 
 test('passes messages on, rejects proposals and requests a snapshot while it has no state', () => {
-  const { inner, layer, step } = createFixture();
+  const { inner, protocol, step } = createFixture();
   step({ kind: 'message', from: 1, message: { kind: 'pre-vote', ballot: ballot(8) } });
   step({ kind: 'loading', isLoading: false }); // An install has failed.
   const value = valueOf(1);
@@ -57,23 +57,23 @@ test('passes messages on, rejects proposals and requests a snapshot while it has
   expect(step({ kind: 'tick' })).toEqual([{ kind: 'snapshot-needed', neededSlot: 19, peer: 3 }]);
   expect(inner.inputs.map(({ kind }) => kind)).toEqual(['loading', 'message', 'tick']);
   expect(inner.isLoading).toBe(true);
-  expect(layer.view).toMatchObject({ dispatchedThrough: 0, executedThrough: 0, isVoter: false });
-  expect(layer.isIdle).toBe(false);
+  expect(protocol.view).toMatchObject({ dispatchedThrough: 0, executedThrough: 0, isVoter: false });
+  expect(protocol.isIdle).toBe(false);
 });
 
-test('the layer shows no executed slot until the replica has a state', () => {
-  const engineLayer = createSnapshotEngineLayer(resolveProtocolOptions({}));
-  const layer = engineLayer.wrap(createFixture().createProtocol, createLayerContext(3))(
+test('the wrapper shows no executed slot until the replica has a state', () => {
+  const wrapper = createSnapshotWrapper(resolveProtocolOptions({}));
+  const protocol = wrapper.wrap(createFixture().createProtocol, createWrapperContext(3))(
     membership,
     restored,
   );
-  expect(layer.view.executedThrough).toBe(0);
+  expect(protocol.view.executedThrough).toBe(0);
 });
 
 test('reports a snapshot of the slot before the log, which the protocol ignores', () => {
-  const { install, layer } = createFixture();
+  const { install, protocol } = createFixture();
   expect(install(19)).toEqual([{ kind: 'installed', slot: 19 }]);
-  expect(layer.view).toMatchObject({ dispatchedThrough: 19, isVoter: true });
+  expect(protocol.view).toMatchObject({ dispatchedThrough: 19, isVoter: true });
 });
 
 test('resumes execution after the install, and then delivers buffered inputs in order', () => {
@@ -111,10 +111,10 @@ test.each<Input>([
 
 test.each<Input>([
   { kind: 'connection', peer: 1, up: true },
-  { kind: 'layer-message', channel: 30, from: 1, message: { kind: 'announce' } },
+  { kind: 'change-message', from: 1, message: { kind: 'announce' } },
   { kind: 'turn-end' },
-])('withholds $kind from inner layers while the replica has no state (R5)', (input) => {
-  // The reconfiguration layer would reply to a connection or an announcement by reporting that it
+])('withholds $kind from the inner protocol while the replica has no state (R5)', (input) => {
+  // @rsl/config-change would reply to a connection or an announcement by reporting that it
   // has the truncated slots. Removed members could then shut down with the only copy of them.
   const { inner, step } = createFixture();
   step(input);

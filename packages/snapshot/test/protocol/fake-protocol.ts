@@ -1,4 +1,4 @@
-/** A minimal protocol for the snapshot layer to wrap in tests. */
+/** A minimal protocol for the snapshot protocol to wrap in tests. */
 import type { Membership, Slot } from '@rsl/core';
 import type { Effect, Input, Protocol, ReplicaView } from '@rsl/core/protocol';
 

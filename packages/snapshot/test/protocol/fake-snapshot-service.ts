@@ -1,4 +1,4 @@
-/** An in-memory fake of the snapshot layer's application side, for protocol tests. */
+/** An in-memory fake of the snapshot service, for protocol tests. */
 import { createHash } from 'node:crypto';
 import type { Membership, Slot } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';

@@ -72,9 +72,9 @@ class InvariantChecker {
   }
 
   #checkNode(node: TestNode): void {
-    const { inner, service, layer, pendingRequests } = node;
+    const { inner, service, wrapper, pendingRequests } = node;
     // Memory is bounded: for chunks that are not yet written, and for reads on behalf of peers.
-    expect(layer.unwrittenBytes).toBeLessThanOrEqual(this.#windowBytes);
+    expect(wrapper.unwrittenBytes).toBeLessThanOrEqual(this.#windowBytes);
     const unwritten = pendingRequests.reduce(
       (sum, { item }) => sum + (item.kind === 'write' ? item.bytes.length : 0),
       0,
@@ -84,7 +84,7 @@ class InvariantChecker {
     expect(reads.length).toBeLessThanOrEqual(options.readsMax);
     expect(service.openReaders).toBeLessThanOrEqual(this.#cluster.options.pinsMax);
     // The protocol executes nothing during an install, and resumes afterwards.
-    assert.equal(inner.isLoading, layer.fetchState === 'installing');
+    assert.equal(inner.isLoading, wrapper.fetchState === 'installing');
   }
 
   /** Also checks that a partial copy is not abandoned while a source has long been reachable. */

@@ -2,12 +2,12 @@
 import type { Membership } from '@rsl/core';
 import type { Effect, Input, SnapshotMeta } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
-import { type PeerMessage, snapshotChannel, type SnapshotResponse } from '../../src/messages.ts';
+import { type PeerMessage, type SnapshotResponse } from '../../src/messages.ts';
 import { resolveProtocolOptions } from '../../src/protocol/protocol-options.ts';
-import { SnapshotLayer } from '../../src/protocol/snapshot-layer.ts';
+import { SnapshotProtocol } from '../../src/protocol/snapshot-protocol.ts';
 import { FakeProtocol } from './fake-protocol.ts';
 import { createFakeSnapshot } from './fake-snapshot-service.ts';
-import { createLayerContext } from './layer-context.ts';
+import { createWrapperContext } from './wrapper-context.ts';
 import { membershipOf } from './test-cluster.ts';
 
 const options = resolveProtocolOptions();
@@ -28,21 +28,21 @@ class LearningProtocol extends FakeProtocol {
 /** Replica 3, connected to replicas 1 and 2. */
 class Joiner {
   readonly inner: LearningProtocol;
-  readonly layer: SnapshotLayer;
+  readonly wrapper: SnapshotProtocol;
   #nowMs = 0;
   #requestId = 0;
 
   constructor(dispatchedThrough = 0, members: Membership = membership) {
     const logs = { decidedThrough: 0, through: () => undefined };
     this.inner = new LearningProtocol(members, dispatchedThrough, () => logs);
-    this.layer = new SnapshotLayer(this.inner, createLayerContext(3), options);
+    this.wrapper = new SnapshotProtocol(this.inner, createWrapperContext(3), options);
     for (const peer of [1, 2]) this.step({ kind: 'connection', peer, up: true });
   }
 
   step(input: Input): readonly Effect[] {
-    const effects = this.layer.step(input, this.#nowMs);
+    const effects = this.wrapper.step(input, this.#nowMs);
     for (const effect of effects) {
-      if (effect.kind === 'layer-request' && 'requestId' in effect.request)
+      if (effect.kind === 'snapshot-request' && 'requestId' in effect.request)
         this.#requestId = effect.request.requestId as number;
     }
     return effects;
@@ -70,11 +70,11 @@ class Joiner {
 
   offer(from: number, ...snapshots: SnapshotMeta[]): void {
     const message: PeerMessage = { kind: 'offer', snapshots, isLeader: false };
-    this.step({ kind: 'layer-message', channel: snapshotChannel, from, message });
+    this.step({ kind: 'snapshot-message', from, message });
   }
 
   respond(response: SnapshotResponse): void {
-    this.step({ kind: 'layer-response', channel: snapshotChannel, response });
+    this.step({ kind: 'snapshot-response', response });
   }
 
   get requestId(): number {
@@ -89,7 +89,7 @@ class Joiner {
     this.offer(2, meta);
     this.offer(2, meta); // The fetcher sends a query of its own.
     this.wait(options.offerWaitMs);
-    expect(this.layer.fetchState).toBe('copying');
+    expect(this.wrapper.fetchState).toBe('copying');
     return this;
   }
 
@@ -98,7 +98,7 @@ class Joiner {
     this.reply();
     expect(this.inner.dispatchedThrough).toBe(1);
     this.wait(50);
-    expect(this.layer.fetchState).toBe('idle');
+    expect(this.wrapper.fetchState).toBe('idle');
   }
 }
 
@@ -174,7 +174,7 @@ test('waits for a slow download, but uses the log if the download stalls', () =>
   joiner.wait(options.noSourceMs);
   const bytes = new Uint8Array(meta.bytes);
   const message: PeerMessage = { kind: 'chunk', digest: meta.digest, offset: 0, bytes };
-  joiner.step({ kind: 'layer-message', channel: snapshotChannel, from: 2, message });
+  joiner.step({ kind: 'snapshot-message', from: 2, message });
   joiner.respond({ kind: 'written', bytes: meta.bytes, requestId });
   joiner.wait(options.noSourceMs);
   expect(joiner.request()).toEqual([]);
@@ -186,6 +186,6 @@ test('cancels the download if its own vote supplies the first slot', () => {
   const joiner = new Joiner().startDownload();
   joiner.inner.decide(1);
   joiner.wait(50);
-  expect(joiner.layer.fetchState).toBe('idle');
+  expect(joiner.wrapper.fetchState).toBe('idle');
   expect(joiner.request()).toEqual(['learn-request']);
 });

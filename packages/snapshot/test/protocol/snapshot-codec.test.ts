@@ -8,7 +8,7 @@ import {
   snapshotCodec,
   messageCodes,
 } from '../../src/protocol/snapshot-codec.ts';
-import { snapshotChannel, type PeerMessage } from '../../src/messages.ts';
+import { type PeerMessage } from '../../src/messages.ts';
 import { propertyRuns } from './property-runs.ts';
 import { membershipOf, roundTrip } from './test-cluster.ts';
 
@@ -65,7 +65,7 @@ const messageArbitrary: fc.Arbitrary<PeerMessage> = fc.oneof(
 
 function frameOf(message: PeerMessage): Uint8Array {
   const out = new FrameWriter();
-  out.begin(snapshotChannel, snapshotCodec.kindOf(message), envelope);
+  out.begin(/* channel */ 16, snapshotCodec.kindOf(message), envelope);
   snapshotCodec.write(message, out);
   return new Uint8Array(Buffer.concat(out.end()));
 }
@@ -73,7 +73,7 @@ function frameOf(message: PeerMessage): Uint8Array {
 /** Builds a frame of the given kind whose fields are written by the caller. */
 function buildFrame(kind: number, write: (out: FrameWriter) => void): Uint8Array {
   const out = new FrameWriter();
-  out.begin(snapshotChannel, kind, envelope);
+  out.begin(/* channel */ 16, kind, envelope);
   write(out);
   return new Uint8Array(Buffer.concat(out.end()));
 }

@@ -35,7 +35,7 @@ class Fixture {
   /** Drains the outbox, and returns the recipient and offset of each chunk request. */
   drainGets(): [to: number, offset: number][] {
     return this.#drainEffects().flatMap((effect) => {
-      if (effect.kind !== 'layer-send') return [];
+      if (effect.kind !== 'snapshot-send') return [];
       const message = effect.message as PeerMessage & { kind: 'get' };
       return [[effect.to, message.offset] as [number, number]];
     });
@@ -43,7 +43,7 @@ class Fixture {
 
   drainRequests(): string[] {
     return this.#drainEffects().flatMap((effect) =>
-      effect.kind === 'layer-request' ? [(effect.request as SnapshotRequest).kind] : [],
+      effect.kind === 'snapshot-request' ? [(effect.request as SnapshotRequest).kind] : [],
     );
   }
 
@@ -139,7 +139,7 @@ test('commits an empty snapshot without requesting a chunk', () => {
     zeroDelayLinks,
   );
   download.onFileOpened(0, 0, out);
-  expect(out.drain()).toMatchObject([{ kind: 'layer-request', request: { kind: 'commit' } }]);
+  expect(out.drain()).toMatchObject([{ kind: 'snapshot-request', request: { kind: 'commit' } }]);
 });
 
 test('commits once, after every byte is written', () => {

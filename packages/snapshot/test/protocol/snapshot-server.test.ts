@@ -77,9 +77,9 @@ class Fixture {
 
   #collectEffects(): void {
     for (const effect of this.#out.drain() as Effect[]) {
-      if (effect.kind === 'layer-send') {
+      if (effect.kind === 'snapshot-send') {
         this.sent.push({ to: effect.to, message: effect.message as PeerMessage });
-      } else if (effect.kind === 'layer-request')
+      } else if (effect.kind === 'snapshot-request')
         this.requests.push(effect.request as SnapshotRequest);
     }
   }

@@ -1,14 +1,14 @@
-/** Tests what `SnapshotLayer` asks of the log and the snapshot service when the log is short. */
+/** Tests what `SnapshotProtocol` asks of the log and the snapshot service when the log is short. */
 import { defaultLimits } from '@rsl/core';
 import type { Effect, Input } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
-import { snapshotChannel, type PeerMessage } from '../../src/messages.ts';
+import { type PeerMessage } from '../../src/messages.ts';
 import type { SnapshotRequest, SnapshotResponse } from '../../src/messages.ts';
 import { resolveProtocolOptions } from '../../src/protocol/protocol-options.ts';
-import { SnapshotLayer } from '../../src/protocol/snapshot-layer.ts';
+import { SnapshotProtocol } from '../../src/protocol/snapshot-protocol.ts';
 import { FakeProtocol } from './fake-protocol.ts';
 import { createFakeSnapshot } from './fake-snapshot-service.ts';
-import { createLayerContext } from './layer-context.ts';
+import { createWrapperContext } from './wrapper-context.ts';
 import { membershipOf } from './test-cluster.ts';
 
 const MiB = 1024 * 1024;
@@ -21,7 +21,7 @@ class Fixture {
     decidedThrough: 0,
     through: () => undefined,
   }));
-  readonly #layer: SnapshotLayer;
+  readonly #wrapper: SnapshotProtocol;
   readonly #effects: Effect[] = [];
   #roomBytes = 0;
   #nowMs = 0;
@@ -31,15 +31,15 @@ class Fixture {
       bytesUsed: 0,
       bytesFree: defaultLimits.logReserveBytes + this.#roomBytes,
     });
-    const context = { ...createLayerContext(3), logUsage };
-    this.#layer = new SnapshotLayer(this.inner, context, resolveProtocolOptions({}));
+    const context = { ...createWrapperContext(3), logUsage };
+    this.#wrapper = new SnapshotProtocol(this.inner, context, resolveProtocolOptions({}));
     this.tick(100 * MiB);
     this.respond({ kind: 'snapshots', snapshots: [metaOf(90), metaOf(80)] });
     this.respond({ kind: 'footprint', volume: 'v', newestBytes: 50 * MiB, draftBytes: 0 });
   }
 
   step(input: Input): void {
-    this.#effects.push(...this.#layer.step(input, this.#nowMs));
+    this.#effects.push(...this.#wrapper.step(input, this.#nowMs));
   }
 
   tick(roomBytes: number): void {
@@ -49,16 +49,16 @@ class Fixture {
   }
 
   respond(response: SnapshotResponse): void {
-    this.step({ kind: 'layer-response', channel: snapshotChannel, response });
+    this.step({ kind: 'snapshot-response', response });
   }
 
   receive(message: PeerMessage): void {
-    this.step({ kind: 'layer-message', channel: snapshotChannel, from: 1, message });
+    this.step({ kind: 'snapshot-message', from: 1, message });
   }
 
   last(kind: SnapshotRequest['kind']): SnapshotRequest | undefined {
     return this.#effects
-      .flatMap((effect) => (effect.kind === 'layer-request' ? [effect.request] : []))
+      .flatMap((effect) => (effect.kind === 'snapshot-request' ? [effect.request] : []))
       .map((request) => request as SnapshotRequest)
       .findLast((request) => request.kind === kind);
   }

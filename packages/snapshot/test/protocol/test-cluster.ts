@@ -1,4 +1,4 @@
-/** A deterministic cluster of snapshot layers, with fake protocols, stores and network. */
+/** A deterministic cluster of snapshot protocols, with fake Paxos, stores and network. */
 import type { Membership, ReplicaId, Slot } from '@rsl/core';
 import { type Effect, FrameWriter, type Input, readFrame } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
@@ -7,14 +7,13 @@ import {
   type SnapshotProtocolOptions,
 } from '../../src/protocol/protocol-options.ts';
 import { snapshotCodec } from '../../src/protocol/snapshot-codec.ts';
-import { SnapshotLayer } from '../../src/protocol/snapshot-layer.ts';
+import { SnapshotProtocol } from '../../src/protocol/snapshot-protocol.ts';
 import {
   type SnapshotResponse,
   type SnapshotRequest,
-  snapshotChannel,
   type PeerMessage,
 } from '../../src/messages.ts';
-import { createLayerContext } from './layer-context.ts';
+import { createWrapperContext } from './wrapper-context.ts';
 import { FakeProtocol, type PeerLogs } from './fake-protocol.ts';
 import { FakeSnapshotService, FakeSnapshotDisk } from './fake-snapshot-service.ts';
 
@@ -32,7 +31,7 @@ export const membershipOf = (ids: readonly ReplicaId[]): Membership => ({
 /** Encodes and decodes a message, so that every message in a test exercises the codec. */
 export function roundTrip(message: PeerMessage): PeerMessage {
   const out = new FrameWriter();
-  out.begin(snapshotChannel, snapshotCodec.kindOf(message), envelope);
+  out.begin(/* channel */ 16, snapshotCodec.kindOf(message), envelope);
   snapshotCodec.write(message, out);
   const frame = readFrame(new Uint8Array(Buffer.concat(out.end())));
   return snapshotCodec.read(frame) as PeerMessage;
@@ -49,19 +48,19 @@ interface Packet {
   readonly message: PeerMessage;
 }
 
-/** One replica: a fake protocol, the snapshot layer around it, and a fake application side. */
+/** One replica: a fake protocol, the wrapper around it, and a fake application side. */
 export class TestNode {
   readonly id: ReplicaId;
   readonly snapshotDisk = new FakeSnapshotDisk();
   isUp = true;
   inner!: FakeProtocol;
-  layer!: SnapshotLayer;
+  wrapper!: SnapshotProtocol;
   service!: FakeSnapshotService;
   /** The longest delay of a request to the service. Raise it to simulate a busy state machine. */
   requestDelayMsMax = 3;
   /** Requests in flight to the service, in order. */
   pendingRequests: Scheduled<SnapshotRequest>[] = [];
-  /** The emitted effects, except for layer messages and layer requests. */
+  /** The emitted effects, except for snapshot messages and requests. */
   effects: Effect[] = [];
   /** Every chunk request sent to a peer. */
   chunkRequests: (PeerMessage & { kind: 'get' })[] = [];
@@ -164,7 +163,7 @@ export class TestCluster {
 
   step(node: TestNode, input: Input): void {
     if (!node.isUp) return;
-    for (const effect of node.layer.step(input, this.nowMs)) this.#perform(node, effect);
+    for (const effect of node.wrapper.step(input, this.nowMs)) this.#perform(node, effect);
     this.afterStep?.(node);
   }
 
@@ -193,7 +192,7 @@ export class TestCluster {
     for (const { item } of due.sort((a, b) => a.atMs - b.atMs)) {
       const { from, to } = item;
       const message = roundTrip(item.message);
-      this.step(this.node(to), { kind: 'layer-message', channel: snapshotChannel, from, message });
+      this.step(this.node(to), { kind: 'snapshot-message', from, message });
     }
     for (const node of this.nodes) {
       while ((node.pendingRequests[0]?.atMs ?? Infinity) <= this.nowMs) {
@@ -210,12 +209,12 @@ export class TestCluster {
     node.isUp = true;
     node.pendingRequests = [];
     node.inner = new FakeProtocol(this.membership, dispatchedThrough, () => this.#logsOf(node));
-    const context = createLayerContext(node.id, (limit) => this.#random.nextInt(limit));
-    node.layer = new SnapshotLayer(node.inner, context, this.options);
-    const { layer } = node;
+    const context = createWrapperContext(node.id, (limit) => this.#random.nextInt(limit));
+    node.wrapper = new SnapshotProtocol(node.inner, context, this.options);
+    const { wrapper } = node;
     const respond = (response: SnapshotResponse): void => {
-      if (node.layer !== layer) return;
-      this.step(node, { kind: 'layer-response', channel: snapshotChannel, response });
+      if (node.wrapper !== wrapper) return;
+      this.step(node, { kind: 'snapshot-response', response });
     };
     node.service = new FakeSnapshotService(node.snapshotDisk, respond);
     node.service.start();
@@ -226,11 +225,11 @@ export class TestCluster {
   }
 
   #perform(node: TestNode, effect: Effect): void {
-    if (effect.kind === 'layer-request') {
+    if (effect.kind === 'snapshot-request') {
       const last = node.pendingRequests.at(-1)?.atMs ?? 0;
       const atMs = Math.max(last, this.nowMs + this.#random.nextInt(node.requestDelayMsMax + 1));
       node.pendingRequests.push({ atMs, item: effect.request as SnapshotRequest });
-    } else if (effect.kind === 'layer-send')
+    } else if (effect.kind === 'snapshot-send')
       this.#send(node, effect.to, effect.message as PeerMessage);
     else node.effects.push(effect);
   }

@@ -90,7 +90,7 @@ async function runWorkload(
       fixture.standalone.executeValue(values[fixture.log.lastSlot] as Value);
       await fixture.run(0);
       const reports = fixture.responsesOf('snapshots');
-      // Truncate as early as the layer is allowed to: up to the newest durable snapshot.
+      // Truncate as early as the protocol is allowed to: up to the newest durable snapshot.
       const newest = reports.at(-1)?.snapshots[0]?.slot ?? 0;
       if (reports.length > reportsSeen) truncate(newest + 1);
       reportsSeen = reports.length;

@@ -73,7 +73,7 @@ describe('a bounded log', () => {
     let peakSnapshotBytes = 0;
     for (let i = 0; i < 5_000; i += 1) {
       await fixture.run(1);
-      // Truncate up to the oldest retained snapshot, as the layer would.
+      // Truncate up to the oldest retained snapshot, as the protocol would.
       if (fixture.slots.length === 2) fixture.log.truncate((fixture.slots[1] as number) + 1);
       peakLogBytes = Math.max(peakLogBytes, fixture.log.bytes);
       peakSnapshotBytes = Math.max(peakSnapshotBytes, disk.bytes);

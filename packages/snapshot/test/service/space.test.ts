@@ -38,7 +38,7 @@ test('warns once a minute if a download does not fit', async () => {
   files.bytesFree = 0;
   const failures = () => fixture.responses.filter(({ kind }) => kind === 'copy-failed');
   for (const requestId of [1, 2]) {
-    const request = { kind: 'copy', meta: sampleMeta(7, 900), requestId };
+    const request = { kind: 'copy' as const, meta: sampleMeta(7, 900), requestId };
     fixture.service.onRequest(request);
   }
   await vi.waitFor(() => expect(failures()).toHaveLength(2), { interval: 1 });

@@ -7,7 +7,7 @@ import { createOpenContext, type Value } from '@rsl/core/protocol';
 import { fileLog, lockLog } from '@rsl/log-file';
 import { inspectLog, openDecidedLog, openSurvivorLog } from '@rsl/log-file/inspect';
 import * as node from '@rsl/node';
-import { fileSnapshots, snapshots as snapshotLayer } from '@rsl/snapshot';
+import { fileSnapshots, snapshots as createSnapshots } from '@rsl/snapshot';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
 import { replay } from '@rsl/snapshot/offline';
 import { tcp } from '@rsl/transport-tcp';
@@ -126,7 +126,7 @@ describe.each([
         logger: node.silentLogger,
         log: fileLog(join(dataDir, 'log'), log),
         transport: tcp({ listen: await freeAddress() }),
-        layers: [snapshotLayer({ store: fileSnapshots(snapshots) })],
+        snapshots: createSnapshots({ store: fileSnapshots(snapshots) }),
       });
     const before = snapshotsOf(dataDir);
     await expect(startByHand()).rejects.toMatchObject(refusal(`${format} version 2`));

@@ -1,6 +1,6 @@
 /**
  * The process that `rsl-bench instructions` runs under Callgrind. It proposes one command at a time
- * to three replicas, which have both layers and use neither a disk nor a network.
+ * to three replicas, which have both optional parts and use no disk or network.
  */
 import { execFileSync } from 'node:child_process';
 import { devNull } from 'node:os';
@@ -142,7 +142,8 @@ async function startGroup(clock: Clock, { command, createMachine }: Workload) {
         stateMachine: createMachine(),
         log: memoryLog(),
         transport: memoryTransport(network, `r${self}`),
-        layers: [snapshots({ store: memorySnapshots() }), configChange()],
+        snapshots: snapshots({ store: memorySnapshots() }),
+        configChange: configChange(),
       }),
     ),
   );

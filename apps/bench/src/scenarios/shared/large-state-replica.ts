@@ -49,7 +49,7 @@ export class LargeStateReplica {
       peers: members.filter((member) => member.id !== id),
       limits,
       logger: { ...silentLogger, error: (...args) => console.error(`replica ${id}`, ...args) },
-      layers: [this.#snapshots],
+      snapshots: this.#snapshots,
     });
   }
 

@@ -3,8 +3,8 @@
  * classes. Two lists of classes recur: `readers` may read the log, and `sources` are trusted to
  * report what was decided.
  *
- * Any message that this table does not allow is dropped. Layers (protocol extensions) declare the
- * rules for their own messages in their `LayerCodec`.
+ * Any message that this table does not allow is dropped. The rules for the messages of snapshots
+ * and membership changes are in their `WrapperCodec`.
  */
 import type { EngineMessageKind } from '../../codec/engine-codec.ts';
 import type { MessageKind } from '../../paxos/messages.ts';

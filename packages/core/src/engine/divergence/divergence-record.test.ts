@@ -27,8 +27,8 @@ test.each([
 test('the record covers every finding that has not ended', () => {
   const first = { suspectAfter: 16, slot: 32, subject: 'outcomes' } as const;
   const { record, written } = open(first, 40);
-  record.set(1, { suspectAfter: 49, slot: 50, subject: 'state' });
-  record.set(1, undefined);
+  record.set('digests', { suspectAfter: 49, slot: 50, subject: 'state' });
+  record.set('digests', undefined);
   expect(written).toEqual([
     { kind: 'divergence', difference: { suspectAfter: 16, slot: 50, subject: 'state' } },
     { kind: 'divergence', difference: first },

@@ -12,9 +12,9 @@ import type { Persist } from '../space/append-queue.ts';
  * - `earlier-run`: the log record that was read at startup.
  * - `checksums`: a comparison of checksums with other members.
  * - `verdict`: the conclusion that a quorum disagrees with this replica, which then stops.
- * - A number: the protocol extension (layer) with that channel ID.
+ * - `digests`: a comparison of the state's digests, by @rsl/snapshot.
  */
-type Source = 'earlier-run' | 'checksums' | 'verdict' | number;
+type Source = 'earlier-run' | 'checksums' | 'verdict' | 'digests';
 
 export class DivergenceRecord {
   readonly #persist: Persist;

@@ -13,7 +13,7 @@ import { electionTimeoutOf, stallTimeoutOf, voteTimeoutOf } from '../../paxos/li
 import type { Member, ReplicaId } from '../../paxos/membership.ts';
 import type { ReplicaView } from '../../paxos/protocol.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { Unfitness } from '../../ports/layer.ts';
+import type { Unfitness } from '../../ports/optional-parts.ts';
 import type { PeerTable } from '../admission/peer-table.ts';
 import { explainMissingLeader } from '../leadership/election-report.ts';
 import type { Lifecycle } from '../lifecycle.ts';
@@ -118,7 +118,7 @@ export class HealthMonitor {
     return result;
   }
 
-  /** See `LayerContext.pollUnfitness`. */
+  /** See `WrapperContext.pollUnfitness`. */
   pollUnfitness(id: ReplicaId): Unfitness | undefined {
     const { clock, memberMonitor, timings } = this.#deps;
     const unfitness = this.#findUnfitness(id);

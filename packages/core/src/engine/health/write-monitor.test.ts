@@ -209,7 +209,7 @@ test('a requested probe may not reuse an earlier write', () => {
   expect(probe.mock.calls.map(([, mayReuseWrite]) => mayReuseWrite)).toEqual([true, false]);
 });
 
-test('notices a disk that hangs while the layers close', () => {
+test('notices a disk that hangs while the snapshots close', () => {
   const { lifecycle, monitor, runTimers } = setUp();
   const onStalled = vi.fn();
   lifecycle.isActive = false;

@@ -18,7 +18,7 @@ import type { Inbox } from '../inbox.ts';
 /** The current settings. Each configuration has a new protocol instance, which starts from them. */
 export interface ElectionState {
   policy: ElectionPolicy;
-  /** Shared with the engine's other components and with the layers (protocol extensions). */
+  /** Shared with the engine's other components and with the protocol's wrappers. */
   readonly timings: Timings & { electionTimeoutMsMin: number };
 }
 

@@ -1,5 +1,5 @@
 /**
- * Compares the versions, limits and layers (extensions) of the members. Derives the
+ * Compares the versions, limits and optional parts of the members. Derives the
  * settings that the whole group can run with, and detects if this replica is incompatible.
  */
 import { type GroupSettings, versionProblemOf } from '../../codec/group-settings.ts';
@@ -14,12 +14,18 @@ export interface PeerStatus {
   isCurrent: boolean;
 }
 
+/** The replica option that provides each optional part, and the capability that reports it. */
+const parts = [
+  ['snapshots', 'hasSnapshots'],
+  ['configChange', 'hasConfigChange'],
+] as const;
+
 export class Compatibility {
   readonly #self: ReplicaId;
   readonly #local: Capabilities;
   readonly #applicationVersion: number;
   readonly #statuses: ReadonlyMap<ReplicaId, PeerStatus>;
-  #areLayersChecked = false;
+  #arePartsChecked = false;
   /** The lowest of each capability, among this replica and the members that have replied. */
   #lowest: GroupSettings;
   #areVotersKnown = false;
@@ -103,42 +109,39 @@ export class Compatibility {
   /** Given a member's status reply, returns why this replica is incompatible, or undefined. */
   checkReply(reply: StatusReply, membership: Membership): string | undefined {
     return (
-      versionProblemOf(reply.settings, this.#applicationVersion) ??
-      this.#checkLayersOnce(membership)
+      versionProblemOf(reply.settings, this.#applicationVersion) ?? this.#checkPartsOnce(membership)
     );
   }
 
   /**
-   * Returns an error message if this replica lacks a layer that all other voters have, provided
+   * Returns an error message if this replica lacks a part that all other voters have, provided
    * that those voters form a quorum.
    *
-   * The check runs only once per start, so that a rolling restart can add a layer. When replicas 1
-   * and 2 have restarted with the layer, replica 3 must keep running without it until its turn.
+   * The check runs only once per start, so that a rolling restart can add a part. When replicas 1
+   * and 2 have restarted with the part, replica 3 must keep running without it until its turn.
    */
-  #checkLayersOnce(membership: Membership): string | undefined {
+  #checkPartsOnce(membership: Membership): string | undefined {
     const quorum = new Quorum(membership);
     const voters = quorum.voters.filter((id) => id !== this.#self);
     const replies = voters.flatMap((id) => this.#statuses.get(id)?.reply ?? []);
-    if (this.#areLayersChecked || replies.length < voters.length) return undefined;
-    this.#areLayersChecked = true;
-    const isRequired = (name: string): boolean =>
-      voters.length >= quorum.size && replies.every(({ layers }) => layers.includes(name));
-    const missing = replies[0]?.layers.find(
-      (name) => isRequired(name) && !this.#local.layers.includes(name),
-    );
+    if (this.#arePartsChecked || replies.length < voters.length) return undefined;
+    this.#arePartsChecked = true;
+    if (voters.length < quorum.size) return undefined;
+    const missing = parts.find(([, has]) => !this.#local[has] && replies.every((one) => one[has]));
     if (missing === undefined) return undefined;
-    const others = voters.join(', ');
-    return `members ${others} have the ${missing} layer, but this replica does not; add the layer`;
+    const problem = `members ${voters.join(', ')} have the ${missing[0]} option`;
+    return `${problem}, but this replica does not; add the option`;
   }
 
-  /** Describes each member whose layers differ from this replica's. */
-  *layerMismatches({ members }: Membership): Iterable<readonly [ReplicaId, string]> {
-    const describe = (layers: readonly string[]): string => `[${layers.join(', ')}]`;
-    const local = describe(this.#local.layers);
+  /** Describes each member whose optional parts differ from this replica's. */
+  *partMismatches({ members }: Membership): Iterable<readonly [ReplicaId, string]> {
+    const describe = (capabilities: Capabilities): string =>
+      `[${parts.flatMap(([option, has]) => (capabilities[has] ? option : [])).join(', ')}]`;
+    const local = describe(this.#local);
     for (const { id } of members) {
-      const layers = this.#statuses.get(id)?.reply.layers;
-      if (layers === undefined || describe(layers) === local) continue;
-      yield [id, `member ${id} has the layers ${describe(layers)}, but this replica has ${local}`];
+      const reply = this.#statuses.get(id)?.reply;
+      if (reply === undefined || describe(reply) === local) continue;
+      yield [id, `member ${id} has the options ${describe(reply)}, but this replica has ${local}`];
     }
   }
 

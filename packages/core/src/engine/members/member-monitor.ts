@@ -1,7 +1,7 @@
 /**
  * Requests the status of every connected peer at an interval. Uses the replies to check the local
  * clock against the peers' clocks, to detect divergence, and to compare versions, limits and
- * layers (extensions, such as snapshots). The leader's batcher reads its timestamps and limits from
+ * optional parts (such as snapshots). The leader's batcher reads its timestamps and limits from
  * here. See docs/decisions/0042.
  *
  * A *difference* is a mismatch between the checksums of this replica and another member. It is
@@ -165,7 +165,7 @@ export class MemberMonitor implements GroupView {
     this.releases = new ReleaseMonitor(deps, this);
   }
 
-  // ---- what the batcher and the layers need
+  // ---- what the batcher and the wrappers need
 
   /** Returns the timestamp for a new batch, or undefined if clock readings are missing. */
   timestampMs(): number | undefined {
@@ -496,25 +496,25 @@ export class MemberMonitor implements GroupView {
 
   /**
    * Throws if every member that has replied has truncated `slot`. Called when a peer has truncated
-   * the slot and this replica has no layer that can fetch a snapshot.
+   * the slot and this replica cannot fetch a snapshot.
    */
   onSnapshotNeeded(slot: Slot): void {
     if (!this.#compatibility.isTruncatedEverywhere(slot, this.#membership)) return;
     const problem = `this replica needs slot ${slot}, which the other members have truncated`;
-    throw new RslError('RSL_INCOMPATIBLE', `${problem}; add the snapshots layer to this replica`);
+    throw new RslError('RSL_INCOMPATIBLE', `${problem}; add the snapshots option to this replica`);
   }
 
   /**
    * Handles a frame from a later configuration. Throws if the sender is a member with the
-   * config-change layer and this replica lacks that layer.
+   * `configChange` option and this replica lacks that option.
    */
   onLaterConfiguration(from: ReplicaId, configuration: number): void {
-    const hasLayer = (id: ReplicaId) => this.capabilitiesOf(id)?.layers.includes('config-change');
-    if (hasLayer(this.#deps.self) || !this.#hasMemberId(from) || !hasLayer(from)) return;
+    const hasOption = (id: ReplicaId) => this.capabilitiesOf(id)?.hasConfigChange;
+    if (hasOption(this.#deps.self) || !this.#hasMemberId(from) || !hasOption(from)) return;
     const problem = `member ${from} has moved to configuration ${configuration}`;
     throw new RslError(
       'RSL_INCOMPATIBLE',
-      `${problem}; add the config-change layer to this replica`,
+      `${problem}; add the configChange option to this replica`,
     );
   }
 
@@ -592,12 +592,12 @@ export class MemberMonitor implements GroupView {
     if (record.fromEarlierRun === undefined) application.setDivergence(undefined);
   }
 
-  /** Records or clears a divergence that a layer found. See `Engine.onLayerDivergence`. */
-  onLayerDivergence(channel: number, finding: DivergenceFinding | undefined): void {
+  /** Records or clears a divergence of state digests. See `Engine.onStateDivergence`. */
+  onStateDivergence(finding: DivergenceFinding | undefined): void {
     if (this.#isStopping) return;
     const difference = finding && { ...finding, suspectAfter: Math.max(0, finding.slot - 1) };
     if (difference?.verdict === 'this-replica') this.#stop(difference);
-    else this.#deps.divergenceRecord.set(channel, difference);
+    else this.#deps.divergenceRecord.set('digests', difference);
   }
 
   /**
@@ -619,7 +619,7 @@ export class MemberMonitor implements GroupView {
     return new DivergedError({ ...finding, runtimeDifference });
   }
 
-  /** See `LayerContext.runtimeDifferenceTo`. */
+  /** See `WrapperContext.runtimeDifferenceTo`. */
   runtimeDifferenceTo(members: readonly ReplicaId[]): string | undefined {
     const own = this.#deps.support.jsRuntime;
     const others = members.flatMap((id) => {
@@ -637,9 +637,9 @@ export class MemberMonitor implements GroupView {
       const { message } = this.#errorOf(divergence);
       for (const member of divergence.others) alarms.push({ kind: 'diverged', member, message });
     }
-    for (const [member, problem] of this.#compatibility.layerMismatches(this.#membership)) {
-      const message = `${problem}; give all members the same layers`;
-      alarms.push({ kind: 'layers-differ', member, message });
+    for (const [member, problem] of this.#compatibility.partMismatches(this.#membership)) {
+      const message = `${problem}; give all members the same ones`;
+      alarms.push({ kind: 'options-differ', member, message });
     }
     for (const [member, group] of this.#otherGroups) {
       const message =
@@ -679,10 +679,12 @@ export class MemberMonitor implements GroupView {
 }
 
 function capabilitiesOf({ limits, support }: MemberMonitorDeps): Capabilities {
-  const { groupVersionMax: applicationVersion, layers, memoryBytesMax, releases } = support;
+  const { groupVersionMax: applicationVersion, memoryBytesMax, releases } = support;
+  const { hasConfigChange, hasSnapshots } = support;
   const payloadBytesMax = payloadBytesMaxOf(limits);
   const supported = { protocolVersion, applicationVersion, payloadBytesMax, memoryBytesMax };
-  return { supported, membersMax: limits.membersMax, layers, release: releases?.own };
+  const { membersMax } = limits;
+  return { supported, membersMax, hasSnapshots, hasConfigChange, release: releases?.own };
 }
 
 const wholeMs = (ms: number): number => Math.max(0, Math.floor(ms));

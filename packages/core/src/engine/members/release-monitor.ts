@@ -117,7 +117,7 @@ export class ReleaseMonitor implements ExecutionGate {
     this.#update();
   }
 
-  /** See `LayerContext.firstUsableSnapshotSlot`. */
+  /** See `WrapperContext.firstUsableSnapshotSlot`. */
   get firstUsableSnapshotSlot(): Slot | undefined {
     const isOutcomeKnown = this.#reportedThrough >= (this.#refused?.slot ?? 0);
     const { id, slot = 0 } = this.#reported ?? {};

@@ -32,7 +32,7 @@ export class LogGrowthMonitor {
     this.#logger.warn(
       { bytesUsed, bytesFree },
       `the log has grown to ${Math.round(bytesUsed / MiB)} MiB, is never truncated, and is ` +
-        'replayed at every start; add snapshots() from @rsl/snapshot to the layers of every member',
+        'replayed at every start; give every member the snapshots option, from @rsl/snapshot',
     );
   }
 }

@@ -8,7 +8,7 @@ import { logFullAdvice } from '../../errors/log-full.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { MessageKind } from '../../paxos/messages.ts';
 import type { Protocol } from '../../paxos/protocol.ts';
-import type { LogUsage } from '../../ports/layer.ts';
+import type { LogUsage } from '../../ports/optional-parts.ts';
 import type { LogStore } from '../../ports/log-store.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { Inbox } from '../inbox.ts';

@@ -2,11 +2,11 @@
 import { Readable } from 'node:stream';
 import { DivergedError, type Replica } from '@rsl/core';
 import { defineMachine, type Invocation, onDisk, type Store } from '@rsl/machine';
-import type { ApplicationLayerContext, ReplicatedState } from '@rsl/core/protocol';
+import type { SnapshotsServiceContext, ReplicatedState } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { clock, type Cluster } from '../../cluster.ts';
-import { createGossipLayer, GossipApplicationLayer } from '../../gossip-layer.ts';
+import { fakeSnapshots, FakeSnapshotsService } from '../../fake-snapshots.ts';
 import {
   at,
   codeOf,
@@ -109,16 +109,16 @@ test('delayed, reordered and repeated frames cause no verdict across restarts', 
 async function startWithImages(isFaulty: (id: number) => boolean) {
   const images = new Map<number, { slot: number; chunks: Uint8Array[] }>();
   const states = new Map<number, ReplicatedState>();
-  const layers = (id: number) => {
-    const layer = new GossipApplicationLayer();
-    layer.start = async ({ state }) => {
+  const snapshots = (id: number) => {
+    const service = new FakeSnapshotsService();
+    service.start = async ({ state }) => {
       states.set(id, state);
       const image = images.get(id);
       if (image !== undefined) await state.load(image.slot, Readable.from(image.chunks));
     };
-    return [createGossipLayer(layer)];
+    return fakeSnapshots(service);
   };
-  const cluster = await startGroup(counters(isFaulty), { layers });
+  const cluster = await startGroup(counters(isFaulty), { snapshots });
   const save = async (id: number) => {
     await at(cluster, id).barrier('linearizable');
     const state = states.get(id) as ReplicatedState;
@@ -286,14 +286,14 @@ test.each([
   { useWorker: true, verdict: 'unknown' },
   { useWorker: false, verdict: 'this-replica' },
   { useWorker: true, verdict: 'this-replica' },
-] as const)("a layer's finding survives a restart: %o", async ({ useWorker, verdict }) => {
-  const contexts = new Map<number, ApplicationLayerContext>();
-  const layers = (id: number) => {
-    const layer = new GossipApplicationLayer();
-    layer.start = async (context) => void contexts.set(id, context);
-    return [createGossipLayer(layer)];
+] as const)('a difference of digests survives a restart: %o', async ({ useWorker, verdict }) => {
+  const contexts = new Map<number, SnapshotsServiceContext>();
+  const snapshots = (id: number) => {
+    const service = new FakeSnapshotsService();
+    service.start = async (context) => void contexts.set(id, context);
+    return fakeSnapshots(service);
   };
-  const { cluster } = await startPersistent(() => false, { useWorker, layers });
+  const { cluster } = await startPersistent(() => false, { useWorker, snapshots });
   await proposeSome(cluster);
   const error = new DivergedError({ slot: 2, subject: 'state', verdict, others: [1] });
   contexts

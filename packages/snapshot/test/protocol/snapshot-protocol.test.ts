@@ -1,20 +1,19 @@
-/** Tests how `SnapshotLayer` routes inputs, pauses during an install, and truncates the log. */
+/** Tests how `SnapshotProtocol` routes inputs, pauses during an install, and truncates the log. */
 import type { Effect, Input, Protocol, ReplicaView } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
-import { createSnapshotEngineLayer } from '../../src/protocol/engine-layer.ts';
+import { createSnapshotWrapper } from '../../src/protocol/snapshot-wrapper.ts';
 import { InputBuffer } from '../../src/protocol/input-buffer.ts';
 import {
   resolveProtocolOptions,
   type SnapshotProtocolOptions,
 } from '../../src/protocol/protocol-options.ts';
-import { SnapshotLayer } from '../../src/protocol/snapshot-layer.ts';
+import { SnapshotProtocol } from '../../src/protocol/snapshot-protocol.ts';
 import {
   type SnapshotResponse,
   type SnapshotRequest,
-  snapshotChannel,
   type PeerMessage,
 } from '../../src/messages.ts';
-import { createLayerContext } from './layer-context.ts';
+import { createWrapperContext } from './wrapper-context.ts';
 import { FakeProtocol } from './fake-protocol.ts';
 import { createFakeSnapshot } from './fake-snapshot-service.ts';
 import { membershipOf } from './test-cluster.ts';
@@ -36,7 +35,7 @@ class ScriptedProtocol extends FakeProtocol {
 
 class Fixture {
   readonly inner: ScriptedProtocol;
-  readonly layer: SnapshotLayer;
+  readonly wrapper: SnapshotProtocol;
   nowMs = 0;
   effects: Effect[] = [];
   /** The last slot that the peers have decided. */
@@ -47,22 +46,22 @@ class Fixture {
       decidedThrough: this.decidedThrough,
       through: (slot) => (slot > meta.slot ? this.decidedThrough : undefined),
     }));
-    const context = createLayerContext(3);
-    this.layer = new SnapshotLayer(this.inner, context, resolveProtocolOptions(options));
+    const context = createWrapperContext(3);
+    this.wrapper = new SnapshotProtocol(this.inner, context, resolveProtocolOptions(options));
   }
 
   step(input: Input): readonly Effect[] {
-    const effects = this.layer.step(input, this.nowMs);
+    const effects = this.wrapper.step(input, this.nowMs);
     this.effects.push(...effects);
     return effects;
   }
 
   respond(response: SnapshotResponse): readonly Effect[] {
-    return this.step({ kind: 'layer-response', channel: snapshotChannel, response });
+    return this.step({ kind: 'snapshot-response', response });
   }
 
   receive(from: number, message: PeerMessage): readonly Effect[] {
-    return this.step({ kind: 'layer-message', channel: snapshotChannel, from, message });
+    return this.step({ kind: 'snapshot-message', from, message });
   }
 
   /** Makes the inner protocol report that no peer retains this slot. */
@@ -79,7 +78,7 @@ class Fixture {
 
   get requests(): SnapshotRequest[] {
     return this.effects.flatMap((effect) =>
-      effect.kind === 'layer-request' ? [effect.request as SnapshotRequest] : [],
+      effect.kind === 'snapshot-request' ? [effect.request as SnapshotRequest] : [],
     );
   }
 
@@ -97,8 +96,8 @@ test('passes unrelated inputs and effects through unchanged', () => {
     { kind: 'read', read: 1 },
     { kind: 'turn-end' },
     { kind: 'connection', peer: 1, up: true },
-    { kind: 'layer-message', channel: 17, from: 1, message: {} },
-    { kind: 'layer-response', channel: 17, response: {} },
+    { kind: 'change-message', from: 1, message: {} },
+    { kind: 'change-submission', submission: {} },
   ];
   for (const input of inputs) {
     const effects: Effect[] = [{ kind: 'read-ready', read: 7 }];
@@ -120,7 +119,7 @@ test('queries members and connected peers, but never itself', () => {
   fixture.step({ kind: 'connection', peer: 9, up: true });
   const queried = fixture
     .reportBehind(11)
-    .flatMap((effect) => (effect.kind === 'layer-send' ? effect.to : []));
+    .flatMap((effect) => (effect.kind === 'snapshot-send' ? effect.to : []));
   expect(queried.toSorted((a, b) => a - b)).toEqual([1, 2, 9]);
   expect(fixture.receive(3, { kind: 'query', neededSlot: 1, purpose: 'install' })).toEqual([]);
 });
@@ -128,7 +127,7 @@ test('queries members and connected peers, but never itself', () => {
 test('installs a suitable local snapshot without querying peers', () => {
   const fixture = new Fixture();
   expect(fixture.startInstall()).toEqual([
-    { kind: 'layer-request', channel: snapshotChannel, request: { kind: 'install', meta } },
+    { kind: 'snapshot-request', request: { kind: 'install', meta } },
   ]);
 });
 
@@ -139,8 +138,8 @@ test('passes messages and ticks, but no reads or proposals, during an install', 
   fixture.inner.role = 'phase2';
   fixture.startInstall();
   const before = fixture.inner.inputs.length;
-  expect(fixture.layer.view.freeSlots).toBe(0);
-  expect(fixture.layer.isIdle).toBe(false);
+  expect(fixture.wrapper.view.freeSlots).toBe(0);
+  expect(fixture.wrapper.isIdle).toBe(false);
 
   const message = { kind: 'pre-vote-granted', ballot: fixture.inner.view.ballot } as const;
   expect(fixture.step({ kind: 'message', from: 1, message })).toEqual([]);
@@ -168,7 +167,7 @@ test('reports an install to the protocol once, followed by the buffered inputs i
   const buffered: Input[] = [
     { kind: 'read', read: 1 },
     { kind: 'executed', through: 10 },
-    { kind: 'layer-response', channel: 17, response: {} },
+    { kind: 'change-submission', submission: {} },
     { kind: 'connection', peer: 1, up: false },
     { kind: 'turn-end' },
   ];
@@ -177,7 +176,7 @@ test('reports an install to the protocol once, followed by the buffered inputs i
 
   const install = { kind: 'snapshot-installed', slot: 100, membership };
   expect(fixture.inputsSince(before)).toEqual([install, loaded, ...buffered]);
-  expect(fixture.layer.fetchState).toBe('idle');
+  expect(fixture.wrapper.fetchState).toBe('idle');
   fixture.respond(installed);
   expect(fixture.inputsSince(before)).toHaveLength(2 + buffered.length);
 });
@@ -190,7 +189,7 @@ test('delivers the buffered inputs and looks for another snapshot if an install 
   fixture.respond({ kind: 'install-failed', code: 'RSL_SNAPSHOT_CORRUPT' });
 
   expect(fixture.inputsSince(before)).toEqual([loaded, { kind: 'read', read: 1 }]);
-  expect(fixture.layer.fetchState).toBe('discovering');
+  expect(fixture.wrapper.fetchState).toBe('discovering');
 });
 
 test('does not retry a local snapshot that failed to install, even if it is still listed', () => {
@@ -200,9 +199,9 @@ test('does not retry a local snapshot that failed to install, even if it is stil
   // The needed slot is learned from a peer's log after all.
   fixture.inner.dispatchedThrough = 11;
   fixture.step({ kind: 'tick' });
-  expect(fixture.layer.fetchState).toBe('idle');
+  expect(fixture.wrapper.fetchState).toBe('idle');
   fixture.reportBehind(12);
-  expect(fixture.layer.fetchState).toBe('discovering');
+  expect(fixture.wrapper.fetchState).toBe('discovering');
   expect(fixture.requests.filter(({ kind }) => kind === 'install')).toHaveLength(1);
 });
 
@@ -217,7 +216,7 @@ test('ignores late store responses for an abandoned copy', () => {
     fixture.receive(1, { kind: 'offer', snapshots: [meta], isLeader: false });
     fixture.nowMs += 10;
     fixture.step({ kind: 'tick' });
-    expect(fixture.layer.fetchState).toBe('copying');
+    expect(fixture.wrapper.fetchState).toBe('copying');
     return lastCopyId();
   };
   const first = startCopy(11);
@@ -243,7 +242,7 @@ test('emits the slots that a step dispatched before requesting an install', () =
   const execute: Effect = { kind: 'execute', slot: 11, value, membership };
   fixture.inner.next = [execute, { kind: 'snapshot-needed', neededSlot: 12, peer: 1 }];
   const kinds = fixture.step({ kind: 'woken' }).map(({ kind }) => kind);
-  expect(kinds).toEqual(['layer-request', 'execute', 'layer-request']);
+  expect(kinds).toEqual(['snapshot-request', 'execute', 'snapshot-request']);
   expect(fixture.requests.map(({ kind }) => kind)).toEqual(['membership-changed', 'install']);
 });
 
@@ -301,7 +300,8 @@ function installFromPeer() {
   fixture.respond(installed);
   const isDone = (): boolean =>
     fixture.effects.some(
-      (effect) => effect.kind === 'layer-send' && (effect.message as PeerMessage).kind === 'done',
+      (effect) =>
+        effect.kind === 'snapshot-send' && (effect.message as PeerMessage).kind === 'done',
     );
   return { fixture, isDone, tick };
 }
@@ -313,13 +313,13 @@ test('keeps its pin until it has caught up with a group that goes on deciding', 
   while (fixture.decidedThrough - fixture.inner.dispatchedThrough > 20) {
     if (fixture.decidedThrough - fixture.inner.dispatchedThrough > 500) {
       expect(isDone()).toBe(false);
-      expect(fixture.layer.isIdle).toBe(false);
+      expect(fixture.wrapper.isIdle).toBe(false);
     }
     fixture.decidedThrough += 40;
     tick();
   }
   expect(isDone()).toBe(true);
-  expect(fixture.layer.isIdle).toBe(true);
+  expect(fixture.wrapper.isIdle).toBe(true);
 });
 
 test('releases its pin again when the source reconnects', () => {
@@ -343,17 +343,17 @@ test('keeps its pin while it has no leader, and so cannot tell how far behind it
 
 test('is idle only if the protocol is idle and no snapshot is being fetched or served', () => {
   const fixture = new Fixture();
-  expect(fixture.layer.isIdle).toBe(true);
+  expect(fixture.wrapper.isIdle).toBe(true);
   fixture.inner.isIdle = false;
-  expect(fixture.layer.isIdle).toBe(false);
+  expect(fixture.wrapper.isIdle).toBe(false);
   fixture.inner.isIdle = true;
   fixture.respond({ kind: 'snapshots', snapshots: [meta] });
   fixture.receive(1, { kind: 'get', digest: meta.digest, offset: 0, bytesMax: 100 });
-  expect(fixture.layer.isIdle).toBe(false);
+  expect(fixture.wrapper.isIdle).toBe(false);
   fixture.respond({ kind: 'read', requestId: 1, bytes: Uint8Array.of(1) });
-  expect(fixture.layer.isIdle).toBe(true);
+  expect(fixture.wrapper.isIdle).toBe(true);
   fixture.reportBehind(200);
-  expect(fixture.layer.isIdle).toBe(false);
+  expect(fixture.wrapper.isIdle).toBe(false);
 });
 
 test('a leader sets isLeader in its offers', () => {
@@ -365,13 +365,13 @@ test('a leader sets isLeader in its offers', () => {
   ]);
 });
 
-test('the engine layer wraps the protocol that the factory creates', () => {
+test('the wrapper wraps the protocol that the factory creates', () => {
   const protocol: Protocol = new FakeProtocol(membership, 5, () => ({
     decidedThrough: 0,
     through: () => undefined,
   }));
-  const context = createLayerContext(1);
-  const wrapped = createSnapshotEngineLayer(resolveProtocolOptions()).wrap(() => protocol, context);
+  const context = createWrapperContext(1);
+  const wrapped = createSnapshotWrapper(resolveProtocolOptions()).wrap(() => protocol, context);
   const view: ReplicaView = wrapped(membership, {} as never).view;
   expect(view).toEqual(protocol.view);
 });
@@ -405,12 +405,11 @@ test('the input buffer bounds the number of reads, and drops cancelled ones', ()
   ]);
 });
 
-test('the input buffer never drops responses for other layers', () => {
+test('the input buffer never drops requests for membership changes', () => {
   const buffer = new InputBuffer(1);
   const responses = [1, 2, 3].map((n) => ({
-    kind: 'layer-response',
-    channel: 17,
-    response: { n },
+    kind: 'change-submission',
+    submission: { n },
   }));
   for (const response of responses) buffer.add(response as Input);
   expect(buffer.drain()).toEqual(responses);
@@ -438,10 +437,10 @@ test.each([
   const { bytesFree, fetches, firstSlot } = scenario;
   const peerLogs = { decidedThrough: 0, through: () => undefined };
   const inner = new FakeProtocol({ ...membership, firstSlot }, 10, () => peerLogs);
-  const context = { ...createLayerContext(3), logUsage: () => ({ bytesUsed: 1_000, bytesFree }) };
-  const layer = new SnapshotLayer(inner, context, resolveProtocolOptions({}));
+  const context = { ...createWrapperContext(3), logUsage: () => ({ bytesUsed: 1_000, bytesFree }) };
+  const wrapper = new SnapshotProtocol(inner, context, resolveProtocolOptions({}));
   const query = { kind: 'query', neededSlot: 11, purpose: 'install' };
-  const effects = layer.step({ kind: 'tick' }, 0);
+  const effects = wrapper.step({ kind: 'tick' }, 0);
   const messages = effects.flatMap((effect) => ('message' in effect ? [effect.message] : []));
   expect(messages).toEqual(fetches ? [query, query] : []);
 });

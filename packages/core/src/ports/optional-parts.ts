@@ -1,4 +1,11 @@
-/** The interface between core and its two optional extensions: snapshots and membership changes. */
+/**
+ * The interfaces between core and the two optional parts of a replica: snapshots (@rsl/snapshot)
+ * and membership changes (@rsl/config-change). Other implementations are not supported.
+ *
+ * Each part has a *wrapper*, which wraps the pure protocol on the engine's thread, and a *service*,
+ * which runs with the state machine and may do I/O. What the two send each other is opaque to core,
+ * and must support structured cloning.
+ */
 import type { Frame, FrameWriter } from '../codec/frame.ts';
 import type { GroupSettings } from '../codec/group-settings.ts';
 import type { Capabilities } from '../codec/status-codec.ts';
@@ -14,44 +21,35 @@ import type { LogInfo } from './log-store.ts';
 import type { Factory, OpenContext } from './factory.ts';
 import type { Lane, PeerIdentity } from './transport.ts';
 
-/**
- * Implemented only by @rsl/snapshot and @rsl/config-change, for each of which core has specific
- * effects and checks. Other layers are not supported.
- *
- * A layer has two parts. The engine side wraps a `Protocol` in another `Protocol`, which sees the
- * inner protocol's inputs and effects as they pass through. This side must be deterministic and
- * free of I/O. The application side runs with the state machine and may do I/O. It receives the
- * engine side's `layer-request` effects and answers them with `layer-response` inputs.
- */
-export interface Layer {
-  /** A lower-case word that identifies the layer in logs and errors. */
-  readonly name: string;
-  /** The number that marks a frame as belonging to this layer: 16 … 255, unique per replica. */
-  readonly channel: number;
-  /** If true, the layer must be last in `layers`, so that it wraps Paxos directly. */
-  readonly isLast?: boolean;
-  /** True if the layer truncates the log. If no layer does, a large log causes a warning. */
-  readonly truncatesLog?: boolean;
+/** The value of the replica option `snapshots`. Create it with `snapshots()` of @rsl/snapshot. */
+export interface SnapshotsPart {
   /**
    * Resolves with the slot of the newest valid snapshot, or 0; see `OpenContext.findSnapshotSlot`.
-   * Called before either side of the layer is opened.
+   * Called before the wrapper and the service are opened.
    */
-  findSnapshotSlot?(context: OpenContext, group: GroupId): Promise<Slot>;
-  /** Opens the engine side, which runs on the protocol's thread. */
-  readonly engine: Factory<EngineLayer>;
-  /** Opens the application side, which runs on the state machine's thread. */
-  readonly application: Factory<ApplicationLayer>;
+  findSnapshotSlot(context: OpenContext, group: GroupId): Promise<Slot>;
+  readonly wrapper: Factory<ProtocolWrapper>;
+  openService(context: OpenContext): Promise<SnapshotsService>;
 }
 
-/** The engine side of a layer. */
-export interface EngineLayer {
-  readonly codec: LayerCodec;
+/** The value of the replica option `configChange`. Create it with @rsl/config-change. */
+export interface ConfigChangePart {
+  readonly wrapper: Factory<ProtocolWrapper>;
+  openService(context: OpenContext): ConfigChangeService;
+}
+
+/**
+ * Wraps a `Protocol` in another one, which sees the inner protocol's inputs and effects as they
+ * pass through. It must be deterministic and free of I/O.
+ */
+export interface ProtocolWrapper {
+  readonly codec: WrapperCodec;
   /** Returns a factory that wraps each protocol created by `inner`. */
-  wrap(inner: ProtocolFactory, context: LayerContext): ProtocolFactory;
+  wrap(inner: ProtocolFactory, context: WrapperContext): ProtocolFactory;
 }
 
-/** Describes the replica to the engine side of a layer. */
-export interface LayerContext {
+/** Describes the replica to a `ProtocolWrapper`. */
+export interface WrapperContext {
   readonly self: ReplicaId;
   readonly store: StoreId; // The current random ID of the replica's log.
   /** True if the log store was created during this startup, and so holds no Paxos promise. */
@@ -104,47 +102,36 @@ export interface Unfitness {
 /** The size and the free space of a log. */
 export type LogUsage = Pick<LogInfo, 'bytesFree' | 'bytesUsed'>;
 
-/** A message between instances of a layer on different replicas. Opaque to everything else. */
-export type LayerMessage = object;
-
-/**
- * A request to a layer's application side. Must support structured cloning. If it has a `bytes`
- * property that is a Uint8Array, the array is transferred and the sender must not use it again.
- */
-export type LayerRequest = object;
-/** A response or notification from the application side. The rules of `LayerRequest` apply. */
-export type LayerResponse = object;
-
-/** Encodes and decodes a layer's messages, and says which peers may exchange them. */
-export interface LayerCodec {
+/** Encodes and decodes a wrapper's messages, and says which peers may exchange them. */
+export interface WrapperCodec<Message extends object = object> {
   /** Returns the message's frame kind: 1 … 255. */
-  kindOf(message: LayerMessage): number;
+  kindOf(message: Message): number;
   /** Returns the lane (connection) to use. `bulk` keeps large messages from delaying votes. */
-  laneOf(message: LayerMessage): Lane;
+  laneOf(message: Message): Lane;
   /** Writes the message's fields and values. The caller begins and ends the frame. */
-  write(message: LayerMessage, out: FrameWriter): void;
+  write(message: Message, out: FrameWriter): void;
   /** Returns undefined for an unknown kind. Throws RSL_FRAME_INVALID for a malformed frame. */
-  read(frame: Frame): LayerMessage | undefined;
+  read(frame: Frame): Message | undefined;
   /**
-   * Returns the classes of peers from which the layer accepts this message. The engine drops the
+   * Returns the classes of peers from which the wrapper accepts this message. The engine drops the
    * message if `sender` is in none of them. Frames from an unknown peer (class `guest`) never reach
-   * a layer, whatever this method returns.
+   * a wrapper, whatever this method returns.
    */
-  sendersOf(message: LayerMessage, sender: PeerIdentity, membership: Membership): PeerClasses;
+  sendersOf(message: Message, sender: PeerIdentity, membership: Membership): PeerClasses;
   /** Returns the classes of peers that may receive this message. It is sent to no other peer. */
-  recipientsOf(message: LayerMessage): PeerClasses;
+  recipientsOf(message: Message): PeerClasses;
 }
 
-/** An alarm that a layer adds to the replica's status; see `Alarm`. */
-export interface LayerAlarm {
+/** An alarm that the snapshots service adds to the replica's status; see `Alarm`. */
+export interface SnapshotAlarm {
   readonly kind: 'snapshot-failed' | 'snapshot-large' | 'snapshot-space';
   readonly member: ReplicaId;
   readonly message: string;
 }
 
-/** The services for the application side of a layer. Use them on the state machine's thread. */
-export interface ApplicationLayerContext {
-  /** The replicated state, which the layer can save and load. */
+/** The replica, as the snapshots service sees it. Use it on the state machine's thread. */
+export interface SnapshotsServiceContext {
+  /** The replicated state, which the service can save and load. */
   readonly state: ReplicatedState;
   /** The group that the log belonged to at startup; undefined if it had no group. */
   readonly group: GroupId | undefined;
@@ -152,14 +139,17 @@ export interface ApplicationLayerContext {
   readonly initialState: InitialState | undefined;
   /** The latest configuration in the log at startup; undefined if it had no group. */
   readonly membership?: Membership | undefined;
-  /** Replaces this layer's alarms in the replica's status. Logging them is up to the layer. */
-  setAlarms(alarms: readonly LayerAlarm[]): void;
+  /** Replaces the service's alarms in the replica's status. Logging them is up to the service. */
+  setAlarms(alarms: readonly SnapshotAlarm[]): void;
   /** Reports that the loaded snapshot is the group's `initialState`. Call during `start`. */
   setInitialState(initialState: InitialState): void;
   /** Reports the configuration of the loaded snapshot. Call during `start`. */
   setMembership(membership: Membership): void;
-  /** Sends a response to the layer's engine side. */
-  sendToEngine(response: LayerResponse): void;
+  /**
+   * Passes `response` to the wrapper. If it has a `bytes` property that is a Uint8Array, the array
+   * may be transferred to another thread, and the caller must not use it again.
+   */
+  sendToEngine(response: object): void;
   /**
    * Stops the replica with a fatal error. If the error shows that this replica has diverged, first
    * records the divergence in the log.
@@ -168,39 +158,58 @@ export interface ApplicationLayerContext {
   /**
    * Raises the `diverged` alarm, and rejects reads and new commands with `error`. Call it when this
    * replica's state differs from another member's, and no quorum agrees on one state. Pass
-   * undefined to clear this layer's alarm. The alarm is recorded in the log. After a restart, it
+   * undefined to clear the alarm. The alarm is recorded in the log. After a restart, it
    * stays raised until the state has been rebuilt.
    */
   setDivergence(error: DivergedError | undefined): void;
   /**
    * Raises the `diverged` alarm for each of `error.others`. Call it when those members differ from
-   * a quorum that includes this replica. Pass undefined to clear this layer's alarms about other
-   * members.
+   * a quorum that includes this replica. Pass undefined to clear these alarms.
    */
   setDivergedPeers(error: DivergedError | undefined): void;
   /**
-   * Returns an error if the library or a layer has found that the replica's state may be wrong. The
-   * replica then rejects reads with that error, and a layer must not share the state.
+   * Returns an error if the replica's state may be wrong. The replica then rejects reads with that
+   * error, and the service must not share the state.
    */
   divergence(): RslError | undefined;
 }
 
-/** The application side of a layer. Calls to it are ordered relative to slot execution. */
-export interface ApplicationLayer {
+/** Saves and loads snapshots. Calls to it are ordered relative to slot execution. */
+export interface SnapshotsService {
   /**
    * Called at startup, before any slot is executed. `firstSlot` is the first slot in the log, so
    * this method must restore the state through at least `firstSlot - 1`. It must also replace an
    * `untrusted` stored state. If no local snapshot will do, resolves to `awaiting-snapshot`. The
-   * engine side must then fetch a snapshot from other replicas, and let no slot execute until that
-   * snapshot is loaded. After a divergence, a layer may wait even if the log is complete.
+   * wrapper must then fetch a snapshot from other replicas, and let no slot execute until that
+   * snapshot is loaded. After a divergence, the service may wait even if the log is complete.
    */
-  start(context: ApplicationLayerContext, firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
-  /** Handles a request from the engine side. Requests arrive in the order they were sent. */
-  onRequest(request: LayerRequest): void;
+  start(context: SnapshotsServiceContext, firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
+  /** Handles a request from the wrapper. Requests arrive in the order they were sent. */
+  onRequest(request: object): void;
   /** Called synchronously after each slot is executed, before the next one. */
   onExecuted(slot: Slot, value: Value): void;
-  /** Resolves when the layer's work has ended. `failure` is the error that stopped the replica. */
+  /** Resolves when all work has ended. `failure` is the error that stopped the replica. */
   close(failure?: RslError): Promise<void>;
+}
+
+/** The replica, as the service for membership changes sees it. */
+export interface ConfigChangeServiceContext {
+  readonly state: Pick<ReplicatedState, 'executedThrough'>;
+  /** The group that the log belonged to at startup; undefined if not yet bootstrapped. */
+  readonly group: GroupId | undefined;
+  /** Passes a request for a change to the wrapper. */
+  submit(submission: object): void;
+  /** Stops the replica with a fatal error. */
+  fail(error: Error): void;
+}
+
+/** Tracks the pending calls that request membership changes. */
+export interface ConfigChangeService {
+  /** Called at startup, before any slot is executed. */
+  start(context: ConfigChangeServiceContext): void;
+  /** Handles a notification from the wrapper. They arrive in the order they were sent. */
+  onNotification(notification: object): void;
+  close(): void;
 }
 
 /** The complete state of a replica: its state machine, sessions and replicated time. */
@@ -225,8 +234,8 @@ export interface ReplicatedState {
    */
   readonly canSave: boolean;
   /**
-   * Describes, during `ApplicationLayer.start`, the state that the state machine keeps on disk:
-   * - `empty`: it reflects no slot. A layer can save it, to reset the state machine with it later.
+   * Describes, during `SnapshotsService.start`, the state that the state machine keeps on disk:
+   * - `empty`: it reflects no slot. The service can save it, to reset the state machine with it later.
    * - `untrusted`: it may come from another log, and `load` must replace it.
    * - Undefined: there is no such state, or it can be used.
    */
@@ -259,7 +268,7 @@ export interface ReplicatedState {
    */
   load(slot: Slot, chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /**
-   * Lets slots execute without the snapshot that `ApplicationLayer.start` chose to wait for. The
+   * Lets slots execute without the snapshot that `SnapshotsService.start` chose to wait for. The
    * log must start at slot 1, and `storedState` must not be `untrusted`.
    */
   cancelSnapshotWait(): void;

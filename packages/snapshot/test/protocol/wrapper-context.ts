@@ -1,13 +1,13 @@
-/** Creates a `LayerContext` for protocol tests. */
+/** Creates a `WrapperContext` for protocol tests. */
 import { defaultLimits, defaultTimings, type ReplicaId } from '@rsl/core';
 import { zeroDelayLinks } from '../../../core/src/paxos/links/link-view.ts';
-import type { LayerContext } from '@rsl/core/protocol';
+import type { WrapperContext } from '@rsl/core/protocol';
 
 /** By default, every random choice picks the first candidate. */
-export const createLayerContext = (
+export const createWrapperContext = (
   self: ReplicaId,
-  randomInt: LayerContext['randomInt'] = () => 0,
-): LayerContext => ({
+  randomInt: WrapperContext['randomInt'] = () => 0,
+): WrapperContext => ({
   self,
   store: '5107e00000000001',
   isNewStore: true,

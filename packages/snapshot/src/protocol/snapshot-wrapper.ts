@@ -1,16 +1,16 @@
-/** Creates the part of the snapshot extension that wraps Paxos and transfers snapshots. */
-import type { EngineLayer } from '@rsl/core/protocol';
+/** Creates the wrapper around Paxos that transfers snapshots and truncates the log. */
+import type { ProtocolWrapper } from '@rsl/core/protocol';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import { snapshotCodec } from './snapshot-codec.ts';
-import { SnapshotLayer } from './snapshot-layer.ts';
+import { SnapshotProtocol } from './snapshot-protocol.ts';
 import { AwaitingSnapshotProtocol } from './awaiting-snapshot.ts';
 
-export const createSnapshotEngineLayer = (options: SnapshotProtocolOptions): EngineLayer => ({
+export const createSnapshotWrapper = (options: SnapshotProtocolOptions): ProtocolWrapper => ({
   codec: snapshotCodec,
-  wrap: (createProtocol, layerContext) => (membership, restored) => {
+  wrap: (createProtocol, replica) => (membership, restored) => {
     const { bufferedInputsMax } = options;
     const context = {
-      self: layerContext.self,
+      self: replica.self,
       createProtocol,
       membership,
       restored,
@@ -19,6 +19,6 @@ export const createSnapshotEngineLayer = (options: SnapshotProtocolOptions): Eng
     const inner = restored.isAwaitingSnapshot
       ? new AwaitingSnapshotProtocol(context)
       : createProtocol(membership, restored);
-    return new SnapshotLayer(inner, layerContext, options);
+    return new SnapshotProtocol(inner, replica, options);
   },
 });

@@ -1,5 +1,5 @@
 /** Plugs reconfiguration into the engine (the Paxos driver) by wrapping its protocol. */
-import type { EngineLayer } from '@rsl/core/protocol';
+import type { ProtocolWrapper } from '@rsl/core/protocol';
 import { changeCodec } from './change-codec.ts';
 import { ConfigurationChain } from './configuration-chain.ts';
 
@@ -14,8 +14,8 @@ export interface ChangeEngineOptions {
   readonly lingerMs: number;
 }
 
-export const createChangeEngineLayer = (options: ChangeEngineOptions): EngineLayer => ({
+export const createChangeWrapper = (options: ChangeEngineOptions): ProtocolWrapper => ({
   codec: changeCodec,
-  wrap: (createProtocol, layerContext) => (membership, restored) =>
-    new ConfigurationChain({ ...options, createProtocol, membership, restored, layerContext }),
+  wrap: (createProtocol, replica) => (membership, restored) =>
+    new ConfigurationChain({ ...options, createProtocol, membership, restored, replica }),
 });

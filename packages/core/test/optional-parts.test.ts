@@ -1,10 +1,10 @@
-/** Tests how a replica connects the two sides of a layer, using the gossip layer. */
+/** Tests how a replica connects the wrapper and the service of an optional part. */
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, Cluster, until } from './cluster.ts';
-import { createGossipLayer, GossipApplicationLayer, type GossipEvent } from './gossip-layer.ts';
+import { fakeSnapshots, FakeSnapshotsService, type ServiceEvent } from './fake-snapshots.ts';
 
 let cluster: Cluster;
-let applications: Map<number, GossipApplicationLayer>;
+let applications: Map<number, FakeSnapshotsService>;
 
 afterEach(async () => {
   await cluster.close();
@@ -12,26 +12,26 @@ afterEach(async () => {
 
 async function startCluster(): Promise<void> {
   applications = new Map();
-  const layers = (id: number): ReturnType<typeof createGossipLayer>[] => {
-    const application = new GossipApplicationLayer();
+  const snapshots = (id: number): ReturnType<typeof fakeSnapshots> => {
+    const application = new FakeSnapshotsService();
     applications.set(id, application);
-    return [createGossipLayer(application)];
+    return fakeSnapshots(application);
   };
-  cluster = await new Cluster({ layers }).createGroup();
+  cluster = await new Cluster({ snapshots }).createGroup();
 }
 
-const layerOf = (id: number): GossipApplicationLayer =>
-  applications.get(id) as GossipApplicationLayer;
+const serviceOf = (id: number): FakeSnapshotsService =>
+  applications.get(id) as FakeSnapshotsService;
 
-const eventsOf = (id: number, kind: GossipEvent['kind']): GossipEvent[] =>
-  layerOf(id).events.filter((event) => event.kind === kind);
+const eventsOf = (id: number, kind: ServiceEvent['kind']): ServiceEvent[] =>
+  serviceOf(id).events.filter((event) => event.kind === kind);
 
 const hasReceived = (id: number, from: number, text: string): boolean =>
   eventsOf(id, 'received').some((e) => 'from' in e && e.from === from && e.text === text);
 
-test('a layer message reaches the same layer on the other replicas', async () => {
+test('a wrapper’s message reaches the wrappers on the other replicas', async () => {
   await startCluster();
-  layerOf(2).broadcast('hello');
+  serviceOf(2).broadcast('hello');
   await until(
     'both peers to receive it',
     () => hasReceived(1, 2, 'hello') && hasReceived(3, 2, 'hello'),
@@ -39,7 +39,7 @@ test('a layer message reaches the same layer on the other replicas', async () =>
   expect(hasReceived(2, 2, 'hello')).toBe(false);
 });
 
-test('a response that the application side sends during startup is not lost', async () => {
+test('a response that the service sends during startup is not lost', async () => {
   await startCluster();
   await cluster.stop(3);
   await cluster.start(3);
@@ -49,7 +49,7 @@ test('a response that the application side sends during startup is not lost', as
   });
 });
 
-test('a layer is notified when peers connect and disconnect', async () => {
+test('a wrapper is notified when peers connect and disconnect', async () => {
   await startCluster();
   await until('both peers to connect', () => {
     return new Set(eventsOf(1, 'connection').map((e) => 'peer' in e && e.peer)).size === 2;
@@ -61,7 +61,7 @@ test('a layer is notified when peers connect and disconnect', async () => {
   });
 });
 
-test('the application side is notified of every executed slot, in order', async () => {
+test('the service is notified of every executed slot, in order', async () => {
   await startCluster();
   for (let i = 0; i < 5; i += 1) await cluster.replica(2).propose(bytesOf(`command ${i}`));
   await cluster.replica(3).barrier('linearizable');
@@ -71,10 +71,10 @@ test('the application side is notified of every executed slot, in order', async 
   expect(slots.at(-1)).toBe(cluster.replica(3).status().executedThrough);
 });
 
-test('a layer failure stops the replica, which closes the layer', async () => {
+test('a service failure stops the replica, which closes the service', async () => {
   await startCluster();
-  layerOf(2).fail(new Error('injected layer failure'));
+  serviceOf(2).fail(new Error('injected service failure'));
   await until('replica 2 to stop', () => cluster.replica(2).status().state === 'stopped');
-  expect(cluster.replica(2).status().reason?.message).toMatch('injected layer failure');
-  await until('the layer to close', () => layerOf(2).isClosed);
+  expect(cluster.replica(2).status().reason?.message).toMatch('injected service failure');
+  await until('the service to close', () => serviceOf(2).isClosed);
 });

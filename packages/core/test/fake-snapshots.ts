@@ -1,14 +1,14 @@
-/** A minimal layer for tests, which broadcasts text and records the events that it observes. */
+/** A stand-in for @rsl/snapshot, which broadcasts text and records the events that it observes. */
 import { crc32 } from 'node:zlib';
 import type { Slot } from '@rsl/core';
 import type {
-  ApplicationLayer,
-  ApplicationLayerContext,
+  SnapshotsService,
+  SnapshotsServiceContext,
   Effect,
-  EngineLayer,
+  ProtocolWrapper,
   Input,
-  Layer,
-  LayerCodec,
+  SnapshotsPart,
+  WrapperCodec,
   Protocol,
 } from '@rsl/core/protocol';
 
@@ -16,14 +16,12 @@ interface GossipMessage {
   readonly text: string;
 }
 
-export type GossipEvent =
+export type ServiceEvent =
   | { readonly kind: 'received'; readonly from: number; readonly text: string }
   | { readonly kind: 'connection'; readonly peer: number; readonly up: boolean }
   | { readonly kind: 'executed'; readonly slot: Slot };
 
-export const gossipChannel = 77;
-
-const codec: LayerCodec = {
+const codec: WrapperCodec = {
   kindOf: () => 1,
   laneOf: () => 'votes',
   write(message, out) {
@@ -38,7 +36,7 @@ const codec: LayerCodec = {
   recipientsOf: () => ['member'],
 };
 
-/** The engine side: broadcasts each response, and reports received messages and connections. */
+/** The wrapper: broadcasts each response, and reports received messages and connections. */
 class GossipProtocol implements Protocol {
   readonly #inner: Protocol;
 
@@ -55,36 +53,35 @@ class GossipProtocol implements Protocol {
   }
 
   step(input: Input, nowMs: number): readonly Effect[] {
-    const channel = gossipChannel;
     switch (input.kind) {
-      case 'layer-response': {
+      case 'snapshot-response': {
         const message = input.response;
         return this.view.membership.members.map(({ id: to }) => {
-          return { kind: 'layer-send', channel, to, message } as const;
+          return { kind: 'snapshot-send', to, message } as const;
         });
       }
-      case 'layer-message': {
+      case 'snapshot-message': {
         const { from, message } = input;
         const request = { kind: 'received', from, text: (message as GossipMessage).text };
-        return [{ kind: 'layer-request', channel, request }];
+        return [{ kind: 'snapshot-request', request }];
       }
       case 'connection':
-        return [{ kind: 'layer-request', channel, request: { ...input } }];
+        return [{ kind: 'snapshot-request', request: { ...input } }];
       default:
         return this.#inner.step(input, nowMs);
     }
   }
 }
 
-/** The application side, through which a test drives and observes the layer. */
-export class GossipApplicationLayer implements ApplicationLayer {
-  readonly events: GossipEvent[] = [];
+/** The service, through which a test drives and observes the replica. */
+export class FakeSnapshotsService implements SnapshotsService {
+  readonly events: ServiceEvent[] = [];
   isClosed = false;
-  #context: ApplicationLayerContext | undefined;
+  #context: SnapshotsServiceContext | undefined;
 
-  async start(context: ApplicationLayerContext): Promise<void> {
+  async start(context: SnapshotsServiceContext): Promise<void> {
     this.#context = context;
-    // The engine side has not started yet, so this response must be queued until it has.
+    // The wrapper has not started yet, so this response must be queued until it has.
     context.sendToEngine({ text: 'starting' });
   }
 
@@ -97,7 +94,7 @@ export class GossipApplicationLayer implements ApplicationLayer {
   }
 
   onRequest(request: object): void {
-    this.events.push(request as GossipEvent);
+    this.events.push(request as ServiceEvent);
   }
 
   onExecuted(slot: Slot): void {
@@ -109,15 +106,14 @@ export class GossipApplicationLayer implements ApplicationLayer {
   }
 }
 
-export function createGossipLayer(application: GossipApplicationLayer): Layer {
-  const engine: EngineLayer = {
+export function fakeSnapshots(service: FakeSnapshotsService): SnapshotsPart {
+  const wrapper: ProtocolWrapper = {
     codec,
     wrap: (inner) => (membership, restored) => new GossipProtocol(inner(membership, restored)),
   };
   return {
-    name: 'gossip',
-    channel: gossipChannel,
-    engine: { open: async () => engine },
-    application: { open: async () => application },
+    findSnapshotSlot: async () => 0,
+    wrapper: { open: async () => wrapper },
+    openService: async () => service,
   };
 }

@@ -7,15 +7,10 @@
  */
 import { ensures, invariant, old } from '@rsl/contracts';
 import type { ReplicaId, Slot } from '@rsl/core';
-import type { Effect, Input, LayerContext, Protocol, ReplicaView } from '@rsl/core/protocol';
+import type { Effect, Input, WrapperContext, Protocol, ReplicaView } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
 import { MembershipNotifier } from './membership-notifier.ts';
-import {
-  type FetchOutcome,
-  type SnapshotResponse,
-  snapshotChannel,
-  type PeerMessage,
-} from '../messages.ts';
+import { type FetchOutcome, type SnapshotResponse, type PeerMessage } from '../messages.ts';
 import { DivergenceDetector } from './divergence-detector.ts';
 import { SnapshotFetcher } from './snapshot-fetcher.ts';
 import { InitialCatchUp } from './initial-catch-up.ts';
@@ -35,9 +30,9 @@ type InstalledResponse = Extract<SnapshotResponse, { readonly kind: 'installed' 
  */
 const truncateIntervalMs = 1_000;
 
-export class SnapshotLayer implements Protocol {
+export class SnapshotProtocol implements Protocol {
   readonly #inner: Protocol;
-  readonly #context: LayerContext;
+  readonly #context: WrapperContext;
   readonly #options: SnapshotProtocolOptions;
   readonly #fetcher: SnapshotFetcher;
   readonly #initialCatchUp: InitialCatchUp;
@@ -55,7 +50,7 @@ export class SnapshotLayer implements Protocol {
   /** The application's pending `fetchNow` call, if any. */
   #requestedFetch: RequestedFetch | undefined;
 
-  constructor(inner: Protocol, context: LayerContext, options: SnapshotProtocolOptions) {
+  constructor(inner: Protocol, context: WrapperContext, options: SnapshotProtocolOptions) {
     this.#inner = inner;
     this.#context = context;
     this.#options = options;
@@ -117,7 +112,7 @@ export class SnapshotLayer implements Protocol {
     ensures(
       () => this.#inner.view.dispatchedThrough === dispatchedBefore,
       'snap-4: no slot is sent for execution during a snapshot install (R8)',
-      () => wasInstalling && this.#fetcher.isInstalling && input.kind !== 'layer-response',
+      () => wasInstalling && this.#fetcher.isInstalling && input.kind !== 'snapshot-response',
     );
     invariant(
       () => this.#fetcher.isInstalling || this.#bufferedInputs.size === 0,
@@ -134,11 +129,9 @@ export class SnapshotLayer implements Protocol {
         return this.#initialCatchUp.holds(input, nowMs) ? undefined : this.#deliver(input, nowMs);
       case 'connection':
         return this.#onConnection(input, nowMs);
-      case 'layer-message':
-        if (input.channel !== snapshotChannel) return this.#deliver(input, nowMs);
+      case 'snapshot-message':
         return this.#onMessage(input.from, input.message as PeerMessage, nowMs);
-      case 'layer-response':
-        if (input.channel !== snapshotChannel) return this.#deliver(input, nowMs);
+      case 'snapshot-response':
         return this.#onResponse(input.response as SnapshotResponse, nowMs);
       default:
         return this.#deliver(input, nowMs);
@@ -172,9 +165,9 @@ export class SnapshotLayer implements Protocol {
         return this.#stepInner(input, nowMs);
       case 'tick':
         return this.#stepInner(input, nowMs);
-      case 'layer-message':
-        // Drop other layers' messages, which could change the configuration during the install.
-        // Layers tolerate message loss.
+      case 'change-message':
+        // Drop the message, because it could change the configuration during the install.
+        // @rsl/config-change tolerates message loss.
         return;
       case 'propose': {
         const leader = this.#inner.view.leader?.id;

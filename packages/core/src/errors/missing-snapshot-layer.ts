@@ -1,9 +1,0 @@
-/** The error for a replica that starts with a truncated log but without the snapshot layer. */
-import type { Slot } from '../paxos/slot.ts';
-import { LogTruncatedError } from './errors.ts';
-
-export function missingSnapshotLayerError(slot: Slot, firstSlot: Slot): LogTruncatedError {
-  const problem = 'only a snapshot has the earlier slots, but this replica has no snapshots layer';
-  const advice = 'add the layer, which loads a local snapshot or fetches one from a member';
-  return new LogTruncatedError(slot, firstSlot, `${problem}; ${advice}`);
-}
