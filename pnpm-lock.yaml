@@ -291,40 +291,40 @@ importers:
   apps/bench:
     dependencies:
       '@rsl/client':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/client
       '@rsl/config-change':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/config-change
       '@rsl/core':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/core
       '@rsl/log-file':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/log-file
       '@rsl/log-nvm':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/log-nvm
       '@rsl/machine':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/machine
       '@rsl/node':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/node
       '@rsl/server':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../server
       '@rsl/snapshot':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/snapshot
       '@rsl/testing':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/testing
       '@rsl/transport-rdma':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/transport-rdma
       '@rsl/transport-tcp':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/transport-tcp
       birpc:
         specifier: 'catalog:'
@@ -348,37 +348,37 @@ importers:
   apps/server:
     dependencies:
       '@rsl/admin':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/admin
       '@rsl/client':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/client
       '@rsl/config-change':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/config-change
       '@rsl/core':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/core
       '@rsl/log-file':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/log-file
       '@rsl/log-nvm':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/log-nvm
       '@rsl/machine':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/machine
       '@rsl/node':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/node
       '@rsl/snapshot':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/snapshot
       '@rsl/transport-rdma':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/transport-rdma
       '@rsl/transport-tcp':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/transport-tcp
       cluster-key-slot:
         specifier: 'catalog:'
@@ -396,7 +396,7 @@ importers:
         specifier: 'catalog:'
         version: 15.1.3
       rsl:
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../../packages/cli
     devDependencies:
       '@rsl/bytes':
@@ -539,28 +539,28 @@ importers:
         specifier: 'catalog:'
         version: 3.1.0(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)
       '@rsl/admin':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../admin
       '@rsl/client':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../client
       '@rsl/core':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../core
       '@rsl/log-file':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../log-file
       '@rsl/log-nvm':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../log-nvm
       '@rsl/node':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../node
       '@rsl/snapshot':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../snapshot
       '@rsl/transport-tcp':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../transport-tcp
       cli-progress:
         specifier: 'catalog:'
@@ -705,25 +705,25 @@ importers:
   packages/node:
     dependencies:
       '@rsl/client':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../client
       '@rsl/config-change':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../config-change
       '@rsl/core':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../core
       '@rsl/log-file':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../log-file
       '@rsl/machine':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../machine
       '@rsl/snapshot':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../snapshot
       '@rsl/transport-tcp':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../transport-tcp
       esbuild:
         specifier: 'catalog:'
@@ -760,22 +760,22 @@ importers:
   packages/simulator:
     dependencies:
       '@rsl/client':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../client
       '@rsl/log-file':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../log-file
       '@rsl/node':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../node
       '@rsl/snapshot':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../snapshot
       '@rsl/testing':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../testing
       '@rsl/transport-tcp':
-        specifier: workspace:0.x
+        specifier: workspace:*
         version: link:../transport-tcp
     devDependencies:
       '@rsl/bytes':

@@ -41,7 +41,7 @@ async function addRelease(release: string): Promise<void> {
 
 const [release = ''] = process.argv.slice(2);
 if (!/^\d+\.\d+\.\d+$/.test(release)) {
-  console.error('usage: npm run fixtures -- VERSION, with the next version of @rsl/node');
+  console.error('usage: npm run fixtures -- VERSION, with the next version');
   process.exitCode = 2;
 } else if (fs.existsSync(join(releasesFolder, release))) {
   console.error(`${release} already has fixtures, which must never change; pass a later version`);

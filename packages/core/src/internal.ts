@@ -1,8 +1,4 @@
-/**
- * Helpers that the other `@rsl` packages share. Applications and third-party adapters must not
- * import them. Removing or changing a helper is nevertheless a breaking change, because the `@rsl`
- * packages are released independently.
- */
+/** Helpers for the other `@rsl` packages. Applications and adapters must not import them. */
 export type { MulticallTarget } from './api/multicall-target.ts';
 export type { ReportChannel } from './api/report-channel.ts';
 export { checkRole } from './api/roles.ts';

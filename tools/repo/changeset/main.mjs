@@ -1,57 +1,37 @@
 #!/usr/bin/env node
 /**
- * The `changeset` command of this repository. It runs Changesets with two differences: `publish` is
- * refused, and `version` also updates the version ranges between the packages.
+ * The `changeset` command of this repository. It runs Changesets with three differences: `publish`
+ * is refused, pinned peers cause no major release, and `version` also updates the examples.
  */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { spawnArguments } from '../command-line.mjs';
 
 const args = process.argv.slice(2);
 if (args[0] === 'publish') await import('../release/refuse-publish.mjs');
 
-const before = args[0] === 'version' ? readVersions() : undefined;
+// Changesets makes a major release of a package whose peer leaves its range, as a pinned peer does
+// in every release. So widen the pins while it plans one. All packages get the new version anyway.
+const hasChangesets = readdirSync('.changeset').some((name) => name.endsWith('.md'));
+const widened =
+  hasChangesets && ['status', 'version'].includes(args[0]) ? ['packages', 'apps'] : [];
+replaceInManifests(widened, '"workspace:*"', '"workspace:x"');
 const program = fileURLToPath(import.meta.resolve('@changesets/cli/bin.js'));
 const { status } = spawnSync(process.execPath, [program, ...args], { stdio: 'inherit' });
+replaceInManifests(widened, '"workspace:x"', '"workspace:*"');
 if (status !== 0) process.exit(status ?? 1);
 
-if (before !== undefined) {
-  const versions = readVersions();
-  // Changesets replaces a range such as 0.x with an exact version.
-  setRanges(['packages', 'apps'], (name) => `workspace:${majorOf(versions.get(name))}.x`);
-  setRanges(['examples'], (name) => versions.get(name));
-  if ([...versions].some(([name, version]) => majorOf(version) !== majorOf(before.get(name)))) {
-    const { packageManager } = JSON.parse(readFileSync('package.json', 'utf8'));
-    const install = ['pnpm', 'install', '--lockfile-only', '--no-frozen-lockfile'];
-    const npmExec = ['npm', 'exec', '--yes', `--package=${packageManager}`, '--'];
-    execFileSync(...spawnArguments([...npmExec, ...install], { stdio: 'inherit' }));
-  }
+if (args[0] === 'version') {
+  const { version } = JSON.parse(readFileSync('packages/core/package.json', 'utf8'));
+  replaceInManifests(['examples'], /("(?:@rsl\/[\w-]+|rsl)": )"\d[^"]*"/g, `$1"${version}"`);
 }
 
-function majorOf(version) {
-  return version.split('.')[0];
-}
-
-function readManifests(folders) {
-  return folders
-    .flatMap((folder) => readdirSync(folder).map((name) => `${folder}/${name}/package.json`))
-    .filter((path) => existsSync(path))
-    .map((path) => ({ path, manifest: JSON.parse(readFileSync(path, 'utf8')) }));
-}
-
-function readVersions() {
-  const manifests = readManifests(['packages', 'apps']);
-  return new Map(manifests.map(({ manifest }) => [manifest.name, manifest.version]));
-}
-
-function setRanges(folders, rangeOf) {
-  for (const { path } of readManifests(folders)) {
-    // Private packages and development dependencies use `workspace:*`, which never changes.
-    const text = readFileSync(path, 'utf8').replace(
-      /"(@rsl\/[\w-]+)": "[^"]*\d[^"]*"/g,
-      (_, name) => `"${name}": "${rangeOf(name)}"`,
-    );
-    writeFileSync(path, text);
+function replaceInManifests(folders, pattern, replacement) {
+  for (const folder of folders) {
+    for (const name of readdirSync(folder)) {
+      const path = `${folder}/${name}/package.json`;
+      if (!existsSync(path)) continue;
+      writeFileSync(path, readFileSync(path, 'utf8').replaceAll(pattern, replacement));
+    }
   }
 }

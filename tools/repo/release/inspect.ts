@@ -85,11 +85,9 @@ export function* findProblems(files: Files, requirements: Requirements): Generat
   if (manifest.files?.includes('native')) yield* findNativeProblems(files, manifest, requirements);
 }
 
-/** True if the changelog has a section for `version` that lists at least one change. */
-export function hasChangelogEntry(changelog: string, version: string): boolean {
-  const section = changelog.split(/^## /m).find((text) => text.startsWith(`${version}\n`));
-  return /^- \S/m.test(section ?? '');
-}
+/** A package that has not changed is released with the others, so its entry may be empty. */
+export const hasChangelogEntry = (changelog: string, version: string): boolean =>
+  changelog.split('\n').includes(`## ${version}`);
 
 function targetsOf(field: unknown): string[] {
   if (typeof field === 'string') return [posix.normalize(field)];

@@ -21,20 +21,19 @@ export async function packAll(
   rmSync(destination, { recursive: true, force: true });
   mkdirSync(destination, { recursive: true });
   const repositoryUrl = readRepositoryUrl(root);
-  const manifests = listPackages(root).map(({ manifest }) => manifest);
-  const versions = new Map(manifests.map(({ name, version }) => [name, version]));
   const tarballs: Tarball[] = [];
   for (const {
     directory,
     manifest: { name, version },
   } of packages) {
     await withTempDir('pack', (temp) => {
-      // pnpm selects the files, adds the license, and applies the catalog and `publishConfig`.
+      // pnpm selects the files, adds the license, pins the other packages, and applies the catalog
+      // and `publishConfig`.
       const packed = pack(join(root, directory), temp);
       // The tar of Git for Windows would take the drive letter of a full path for a host name.
       const folder = extract(basename(packed), temp);
       const manifest = {
-        ...publishedManifest(readManifest(folder), versions),
+        ...publishedManifest(readManifest(folder)),
         ...(repositoryUrl === undefined ? {} : repositoryFields(repositoryUrl, directory)),
       };
       writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest, undefined, 2));
@@ -62,21 +61,10 @@ function pack(folder: string, destination: string): string {
   return resolve(destination, (JSON.parse(output) as { filename: string }).filename);
 }
 
-function publishedManifest(manifest: Manifest, versions: ReadonlyMap<string, string>): object {
-  // A package accepts the version that it was built with, and all others up to the next major one.
-  const withRanges = (dependencies: Manifest['dependencies']): Manifest['dependencies'] => {
-    if (dependencies === undefined) return undefined;
-    const ranges = { ...dependencies };
-    for (const [name, version] of versions) {
-      if (name in ranges) ranges[name] = `>=${version} <${Number.parseInt(version, 10) + 1}.0.0`;
-    }
-    return ranges;
-  };
+function publishedManifest(manifest: Manifest): object {
   return {
     ...manifest,
     files: [...(manifest.files ?? []), 'CHANGELOG.md'],
-    dependencies: withRanges(manifest.dependencies),
-    peerDependencies: withRanges(manifest.peerDependencies),
     // These work only inside this repository. No package may have an install script.
     scripts: undefined,
     devDependencies: undefined,

@@ -58,7 +58,7 @@ test.each(Object.keys(contents))('refuses a tarball without %s', (path) => {
 
 test.each([
   ['is not a Linux binary for arm64', 'prebuilds/linux-arm64.node', elf(62)],
-  ['has no entry for 0.2.0', 'CHANGELOG.md', '## 0.2.0\n### Minor Changes\n## 0.1.0\n- Old.\n'],
+  ['has no entry for 0.2.0', 'CHANGELOG.md', '## 0.2.0-rc.1\n## 0.1.0\n- Old.\n'],
   ['imports @rsl/storage', 'dist/chunk.js', 'import {\n  a\n} from "@rsl/storage/a";'],
 ])('refuses a file that %s', (problem, path, text) => {
   expect(problemsWith({ [path]: text }).join()).toContain(problem);
@@ -97,13 +97,10 @@ test('a real release needs applied changesets and the repository URL', () =>
     );
   }));
 
-test('each package follows its dependencies, and accepts all of their minor versions', () => {
-  const ranges = new Map<string, string>();
-  for (const { manifest: one } of listPackages(root)) {
-    for (const [name, range] of Object.entries(dependenciesOf(one)))
-      if (name.startsWith('@rsl/')) expect(range, `${name} in ${one.name}`).toBe(ranges.get(name));
-    ranges.set(one.name, `workspace:${Number.parseInt(one.version, 10)}.x`);
-  }
+test('each package follows its dependencies', () => {
+  const manifests = listPackages(root).map((one) => one.manifest);
+  for (const [i, one] of manifests.entries())
+    expect(manifests.slice(i).filter(({ name }) => name in dependenciesOf(one))).toEqual([]);
 });
 
 test.each(listPackages(root))('$directory shares core, and refuses npm publish', (one) => {

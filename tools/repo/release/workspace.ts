@@ -18,6 +18,7 @@ export interface Manifest {
   readonly bin?: Strings;
   readonly scripts?: Strings;
   readonly dependencies?: Strings;
+  readonly devDependencies?: Strings;
   readonly peerDependencies?: Strings;
 }
 

@@ -56,21 +56,20 @@ async function rehearse(folder: string): Promise<void> {
   await inBoth((app) => app.sh(`${app.manager} add ${libraries}`));
   await inBoth(checkScripts);
 
-  const firstCore = versionOf('core');
-  for (const name of ['log-file', 'core']) {
-    step(`release ${name} alone, and upgrade`);
-    await applyChangeset(copy, `@rsl/${name}`);
-    assert.deepEqual(await release(options), [`@rsl/${name}`]);
-    await inBoth(async (app) => {
-      await app.sh(`${app.manager} add @rsl/${name}@latest`);
+  step('release a change of one package, and upgrade');
+  const firstVersion = versionOf('core');
+  await applyChangeset(copy, '@rsl/log-file');
+  assert.equal(Number.parseInt(versionOf('core'), 10), Number.parseInt(firstVersion, 10));
+  assert.deepEqual(await release(options), names);
+  await inBoth(async (app) => {
+    await app.upgrade();
+    for (const name of ['core', 'log-file'])
       assert.deepEqual(app.versionsOf(`@rsl/${name}`), [versionOf(name)], app.manager);
-      assert.deepEqual(app.versionsOf('@rsl/core'), [versionOf('core')], app.manager);
-      await app.checkDataSurvives();
-    });
-  }
+    await app.checkDataSurvives();
+  });
   await checkPublished(copy, registry.url);
   step('refuse to mix two copies of core');
-  await checkTwoCores(apps[0], firstCore);
+  await checkTwoCores(apps[0], firstVersion);
 }
 
 function step(title: string): void {

@@ -25,7 +25,7 @@ export async function checkPublished(checkout: string, registry: string): Promis
     const changelog = execFileSync('tar', ['-xzOf', '-', 'package/CHANGELOG.md'], { input });
     assert.ok(
       hasChangelogEntry(String(changelog), version),
-      `the published CHANGELOG.md of ${name} lists no change for ${version}`,
+      `the published CHANGELOG.md of ${name} has no entry for ${version}`,
     );
   }
   console.log(`The registry serves ${packages.length} packages, each with its changelog.`);

@@ -69,6 +69,14 @@ export class TutorialApp {
     await killServers(servers);
   }
 
+  /** The packages pin each other, so one command must upgrade them all. */
+  async upgrade(): Promise<void> {
+    const { dependencies, devDependencies } = readManifest(this.folder);
+    const names = Object.keys({ ...dependencies, ...devDependencies });
+    const latest = names.filter((name) => /^(@rsl\/|rsl$)/.test(name)).map((n) => `${n}@latest`);
+    await this.sh(`${this.manager} add ${latest.join(' ')}`);
+  }
+
   /** Returns the version of each copy of a package that the app loads, directly or indirectly. */
   versionsOf(name: string): string[] {
     const folders = new Set([this.folder]);

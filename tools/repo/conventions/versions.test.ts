@@ -1,0 +1,20 @@
+/** An `internal` entry point may change in any release, so the packages must not mix versions. */
+import { expect, test } from 'vitest';
+import { listPackages } from '../release/workspace.ts';
+import { read, root } from './source-files.ts';
+
+const manifests = listPackages(root).map(({ manifest }) => manifest);
+const names = manifests.map(({ name }) => name);
+
+test('the published packages have one version, and are released together', () => {
+  expect(new Set(manifests.map(({ version }) => version)).size).toBe(1);
+  const { fixed } = JSON.parse(read('.changeset/config.json')) as { fixed: string[][] };
+  expect(fixed).toEqual([names.toSorted()]);
+});
+
+test.each(manifests)('$name pins the other packages', ({ dependencies, peerDependencies }) => {
+  const ranges = [dependencies, peerDependencies].flatMap((one) => Object.entries(one ?? {}));
+  // When it packs a package, pnpm replaces `workspace:*` with the exact version.
+  const loose = ranges.filter(([name, range]) => names.includes(name) && range !== 'workspace:*');
+  expect(loose).toEqual([]);
+});
