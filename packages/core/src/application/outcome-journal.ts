@@ -90,6 +90,12 @@ export class OutcomeJournal {
     }
   }
 
+  /** Throws ReplayMismatchError if `onExecuted` would, but records nothing. */
+  verify(slot: Slot, outcomesHash: number): void {
+    if (slot === this.#options.acceptMismatchAt) return;
+    if (this.#isMismatch(slot, checksumOf(outcomesHash))) throw this.#mismatchErrorOf(slot);
+  }
+
   /** Call right after `slot` has executed. Throws ReplayMismatchError. */
   onExecuted(slot: Slot, outcomesHash: number): void {
     const checksum = checksumOf(outcomesHash);
@@ -99,8 +105,9 @@ export class OutcomeJournal {
       return;
     }
     if (expected !== 0) {
-      // An operator who changes the list of skipped slots means to change what follows.
-      if (![expected, checksum].includes(checksumOf(skippedSlotHash))) this.#onMismatch(slot);
+      this.verify(slot, outcomesHash);
+      if (this.#isMismatch(slot, checksum))
+        this.#options.onMismatchAccepted?.(this.#mismatchErrorOf(slot));
       this.#discardFrom(slot);
     }
     this.#record(slot, checksum, this.#jsRuntime);
@@ -117,14 +124,18 @@ export class OutcomeJournal {
     run.checksums.push(checksum);
   }
 
-  /** Throws, unless the operator has accepted the mismatch. */
-  #onMismatch(slot: Slot): void {
+  #isMismatch(slot: Slot, checksum: number): boolean {
+    const expected = recordedChecksumOf(this.#recorded, slot);
+    if (expected === 0 || expected === checksum) return false;
+    // An operator who changes the list of skipped slots means to change what follows.
+    return ![expected, checksum].includes(checksumOf(skippedSlotHash));
+  }
+
+  #mismatchErrorOf(slot: Slot): ReplayMismatchError {
     const suspects = this.#releases?.describeSlotsAfter(slot - 1);
     const original = recordedRuntimeOf(this.#recorded, slot);
     const jsRuntimes = { original, current: this.#jsRuntime };
-    const error = new ReplayMismatchError({ slot, suspects, jsRuntimes });
-    if (slot !== this.#options.acceptMismatchAt) throw error;
-    this.#options.onMismatchAccepted?.(error);
+    return new ReplayMismatchError({ slot, suspects, jsRuntimes });
   }
 
   /** Returns the records to append. */

@@ -59,6 +59,7 @@ const selfExplanatoryCodes = [
   'RSL_STATE_MACHINE_FAILED',
   'RSL_INCOMPATIBLE',
   'RSL_RELEASE_MISSING',
+  'RSL_REPLAY_MISMATCH',
   'RSL_STORAGE_FAILED',
 ];
 
@@ -345,16 +346,21 @@ export class StateMachineRunner {
 
   /** Adds what a slot has produced to the journal and to the running checksums. */
   #addOutcomes(slot: Slot, value: Value, isUsableBatch: boolean): void {
-    const { releases } = this.#machine;
-    const isSkipped = this.#isSkipped(slot);
-    let hash = isSkipped ? skippedSlotHash : this.#dispatcher.outcomesHash;
-    if (!isUsableBatch) hash = 0;
-    else if (!isSkipped && releases !== undefined) hash = mixHash(hash, releases.slotChecksum);
-    // A switch may write nothing, but replicas that disagree on its outcome run different code.
-    if (isUsableBatch && !isSkipped && this.#plan.switch !== undefined)
-      hash = mixHash(hash, Number(this.switchFailure === undefined));
+    const hash = isUsableBatch ? this.#hashOutcomes(slot) : 0;
     this.journal.onExecuted(slot, hash);
     this.checksums.add(value.checksum, hash);
+  }
+
+  /** Returns the hash of what the current batch has produced. */
+  #hashOutcomes(slot: Slot): number {
+    if (this.#isSkipped(slot)) return skippedSlotHash;
+    const { releases } = this.#machine;
+    let hash = this.#dispatcher.outcomesHash;
+    if (releases !== undefined) hash = mixHash(hash, releases.slotChecksum);
+    // A switch may write nothing, but replicas that disagree on its outcome run different code.
+    if (this.#plan.switch !== undefined)
+      hash = mixHash(hash, Number(this.switchFailure === undefined));
+    return hash;
   }
 
   /** Throws RSL_WRONG_STATE if the state machine cannot have applied this value in `slot`. */
@@ -436,6 +442,9 @@ export class StateMachineRunner {
     this.commandsExecuted += plan.count;
     this.#notifySessionsEnded(plan.closedSessions);
     this.#notifySessionsEnded(this.sessions.expire());
+    // A state on disk commits in `endSlot`, and a restart does not execute a committed slot again.
+    // So verify the slot first, or else the restart would continue from the wrong state.
+    if (slot <= this.journal.recordedThrough) this.journal.verify(slot, this.#hashOutcomes(slot));
     this.#machine.endSlot?.(this.#copyContext());
     this.timers.onExecuted(plan);
   }

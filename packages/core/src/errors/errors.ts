@@ -220,12 +220,10 @@ export class QueryFailedError extends RslError {
 export class StateMachineFailedError extends RslError {
   override readonly name = 'StateMachineFailedError';
   readonly slot: number;
-  /** `source` names the part that failed, as in `the hook commit`. */
-  constructor(slot: number, cause: unknown, source?: string) {
-    const where = source === undefined ? `slot ${slot}` : `slot ${slot}, in ${source}`;
+  constructor(slot: number, cause: unknown) {
     const message =
-      `the state machine failed at ${where}: ${messageOf(cause)}. If the cause is local, such ` +
-      'as a full disk, remove it and restart this replica. Otherwise this recurs on every ' +
+      `the state machine failed at slot ${slot}: ${messageOf(cause)}. If the cause is local, ` +
+      'such as a full disk, remove it and restart this replica. Otherwise this recurs on every ' +
       'restart. Fix the state machine or, if no replica has executed the slot, start all ' +
       `replicas once with skip: [${slot}] (rsl-server: --skip-slot ${slot}); see ` +
       'docs/guide/operations.md';

@@ -283,7 +283,11 @@ export interface StateMachine {
    * fails the request with that error, before it enters the log. Open sessions are not affected.
    */
   sessionRefusal?(): RslError | undefined;
-  /** Called last in each slot for which `execute` was called, after any `sessionEnded`. */
+  /**
+   * Called last in each slot for which `execute` was called, after any `sessionEnded`, unless the
+   * slot fails with an error such as RSL_REPLAY_MISMATCH. A machine with `open` must commit the
+   * slot here and no earlier, because a restart would not repeat the checks of a committed slot.
+   */
   endSlot?(context: SlotContext): void;
   /**
    * Called in place of `execute`, `sessionEnded` and `endSlot` for a slot that an operator has
@@ -393,9 +397,9 @@ export interface Releases {
    */
   recheck(command: Uint8Array): Uint8Array;
   /**
-   * A 32-bit checksum of all writes, results and pending work of the last slot. It is read after
-   * `endSlot`. It is stored in the log and compared between replicas, so it must not depend on
-   * restarts, loads, queries, saves, or which results are wanted.
+   * A 32-bit checksum of all writes, results and pending work of the last slot. It is read just
+   * before and after `endSlot`. It is stored in the log and compared between replicas, so it must
+   * not depend on restarts, loads, queries, saves, or which results are wanted.
    */
   readonly slotChecksum: number;
   /** Names what has run after `slot`, for an error message: `the command add, migration 2`. */

@@ -10,7 +10,6 @@ import {
   RslError,
   type Slot,
   type SlotContext,
-  StateMachineFailedError,
 } from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';
 import { type MachineCodec, resultKinds } from '../codec/machine-codec.ts';
@@ -80,16 +79,6 @@ export function pushException(
   const error = new CommandExceptionError(command, slot, { cause: exception });
   results.recordError(errorNameOf(exception) ?? error.code, error);
   results.push(codec.encodeResult(resultKinds.exception, { command, slot }), error);
-}
-
-/** Turns an exception into the error that stops the replica. `source` names what `run` does. */
-export function stopOnException(source: string, slot: Slot, run: () => void): void {
-  try {
-    run();
-  } catch (exception) {
-    if (isStoreFault(exception)) throw exception;
-    throw new StateMachineFailedError(slot, exception, source);
-  }
 }
 
 export const isStoreFault = (exception: unknown): boolean =>

@@ -37,7 +37,6 @@ import {
   pushException,
   pushRefusal,
   pushResultsFull,
-  stopOnException,
 } from './command-errors.ts';
 import { createCommandContext, createHookContext } from './context.ts';
 import type { QueryCallOptions } from '../definition/definition.ts';
@@ -249,6 +248,7 @@ export class RunningMachine implements StateMachine {
       for (let i = 0, { count } = batch; i < count; i += 1) this.#executeCommand(batch, i, results);
     });
     this.#isMutatingState = false;
+    this.releases.slotChecksum = this.#transactions.checksum;
     this.#slot = batch.slot;
   }
 
@@ -406,10 +406,9 @@ export class RunningMachine implements StateMachine {
 
   endSlot(slot: SlotContext): void {
     this.#meter.endSlot();
-    this.releases.slotChecksum = this.#transactions.endSlot();
+    this.#transactions.endSlot();
     this.#alarms.update(slot.timeMs);
-    if (this.#store !== undefined)
-      stopOnException("the store's commit", slot.slot, () => this.#storage.commit(slot));
+    if (this.#store !== undefined) this.#storage.commit(slot);
     this.#active.copies.onExecuting?.(0);
   }
 
@@ -429,6 +428,7 @@ export class RunningMachine implements StateMachine {
     this.#isMutatingState = true;
     this.releases.guard(() => this.#timers.endSession(session, slot));
     this.#isMutatingState = false;
+    this.releases.slotChecksum = this.#transactions.checksum;
   }
 
   #callSessionEnded(state: object, session: SessionId, slot: SlotContext): void {

@@ -12,7 +12,8 @@ export class TransactionRunner {
   readonly #state: Transactions;
   readonly staged: StagedWork;
   readonly #onThrown: (exception: unknown) => void;
-  #checksum = 0;
+  /** The checksum of the current slot's transactions so far. */
+  checksum = 0;
 
   constructor(state: Transactions, staged: StagedWork, onThrown: (exception: unknown) => void) {
     this.#onThrown = onThrown;
@@ -56,14 +57,11 @@ export class TransactionRunner {
   }
 
   addToChecksum(checksum: number): void {
-    this.#checksum = mix(this.#checksum, checksum);
+    this.checksum = mix(this.checksum, checksum);
   }
 
-  /** Returns the slot's checksum. */
-  endSlot(): number {
-    const checksum = this.#checksum;
-    this.#checksum = 0;
+  endSlot(): void {
+    this.checksum = 0;
     this.#state.endSlot();
-    return checksum;
   }
 }

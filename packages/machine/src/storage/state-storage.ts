@@ -13,6 +13,7 @@ import {
 import { cellBuilder } from '../state/cell-builder.ts';
 import { SaveSource } from '../state/save-source.ts';
 import type { Tracker } from '../state/tracker.ts';
+import { StoreFaultError } from '../state/transactions.ts';
 import { checkSynchronous, discardIfPromise } from '../definition/synchronous.ts';
 import { isObject } from '../values/contents.ts';
 import {
@@ -80,9 +81,12 @@ export class StateStorage {
     this.uncommittedPosition = undefined;
     const { store, work } = this.#state;
     if (store === undefined) return;
-    work.writeTo(store.work);
-    const result = store.commit({ slot, version, history });
-    checkSynchronous('commit', result);
+    try {
+      work.writeTo(store.work);
+      checkSynchronous('store.commit', store.commit({ slot, version, history }));
+    } catch (cause) {
+      throw new StoreFaultError(cause);
+    }
   }
 
   save({ slot, version }: Required<SnapshotHeader>, heap?: Heap): ReturnType<StateMachine['save']> {

@@ -33,8 +33,9 @@ export interface Store {
   isStoreFault(exception: unknown): boolean;
   /**
    * Atomically stores `position` together with all changes since the previous call. Runs after each
-   * slot, and before, during and after a `load`. Until a load has finished, the position is one
-   * that matches no log. An exception stops the replica.
+   * slot that has passed all checks, and before, during and after a `load`. Until a load has
+   * finished, the position is one that matches no log. An exception stops the replica with
+   * RSL_STORAGE_FAILED, or with RSL_LOAD_FAILED in a load.
    */
   commit(position: StoredPosition): NotPromise;
   /** Keeps the pending timers and effects. */

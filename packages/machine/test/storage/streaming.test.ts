@@ -269,12 +269,17 @@ describe('a load', () => {
   });
 });
 
-test('a commit that fails does not only advise skipping the slot', () => {
+test('a commit that fails is a fault of the store, and not of the slot', () => {
   const commit = (): void => {
     throw new Error('disk full');
   };
   const machine = defineMachine({ state: onDisk(), commands: {} }).create(storeWith({ commit }));
-  expect(() => new Solo(machine).execute()).toThrow('remove it and restart this replica');
+  expect(() => new Solo(machine).execute()).toThrow(
+    errorWith(
+      'RSL_STORAGE_FAILED',
+      'the store of the state has failed: disk full; repair the disk',
+    ),
+  );
 });
 
 test('a save first commits an offline edit, once', async () => {

@@ -50,8 +50,7 @@ test('a failed node writes a report, omitting secrets, before event listeners ru
   expect(text).not.toMatch(/hunter|RSL_TEST_PASSWORD|commandLine|environmentVariables/);
   expect(JSON.parse(text)).toMatchObject({
     error: {
-      code: 'RSL_STATE_MACHINE_FAILED',
-      slot: expect.any(Number),
+      code: 'RSL_STORAGE_FAILED',
       cause: {
         name: 'TypeError',
         stack: expect.arrayContaining([expect.stringContaining('failure-report.test.ts')]),
