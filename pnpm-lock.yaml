@@ -496,13 +496,6 @@ importers:
 
   packages/admin:
     dependencies:
-      prom-client:
-        specifier: 'catalog:'
-        version: 15.1.3
-      valibot:
-        specifier: 'catalog:'
-        version: 1.6.0(typescript@6.0.3)
-    devDependencies:
       '@rsl/core':
         specifier: workspace:*
         version: link:../core
@@ -512,6 +505,13 @@ importers:
       '@rsl/snapshot':
         specifier: workspace:*
         version: link:../snapshot
+      prom-client:
+        specifier: 'catalog:'
+        version: 15.1.3
+      valibot:
+        specifier: 'catalog:'
+        version: 1.6.0(typescript@6.0.3)
+    devDependencies:
       esbuild:
         specifier: 'catalog:'
         version: 0.27.7
@@ -592,6 +592,13 @@ importers:
         version: 7.2.0
 
   packages/client:
+    dependencies:
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
+      '@rsl/machine':
+        specifier: workspace:*
+        version: link:../machine
     devDependencies:
       '@rsl/bytes':
         specifier: workspace:*
@@ -599,24 +606,19 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
-      '@rsl/machine':
-        specifier: workspace:*
-        version: link:../machine
       zod:
         specifier: 'catalog:'
         version: 4.6.7
 
   packages/config-change:
+    dependencies:
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
     devDependencies:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
 
   packages/contracts: {}
 
@@ -639,6 +641,10 @@ importers:
         version: 4.6.7
 
   packages/log-file:
+    dependencies:
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
     devDependencies:
       '@rsl/bytes':
         specifier: workspace:*
@@ -646,9 +652,6 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
       '@rsl/platform':
         specifier: workspace:*
         version: link:../platform
@@ -658,6 +661,9 @@ importers:
 
   packages/log-nvm:
     dependencies:
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
       node-addon-api:
         specifier: 'catalog:'
         version: 8.9.2
@@ -671,9 +677,6 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
       '@rsl/platform':
         specifier: workspace:*
         version: link:../platform
@@ -682,6 +685,10 @@ importers:
         version: link:../storage
 
   packages/machine:
+    dependencies:
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
     devDependencies:
       '@rsl/bytes':
         specifier: workspace:*
@@ -689,9 +696,6 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
       msgpackr:
         specifier: 'catalog:'
         version: 2.1.3
@@ -762,9 +766,15 @@ importers:
       '@rsl/client':
         specifier: workspace:*
         version: link:../client
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
       '@rsl/log-file':
         specifier: workspace:*
         version: link:../log-file
+      '@rsl/machine':
+        specifier: workspace:*
+        version: link:../machine
       '@rsl/node':
         specifier: workspace:*
         version: link:../node
@@ -784,24 +794,19 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
-      '@rsl/machine':
-        specifier: workspace:*
-        version: link:../machine
       '@rsl/platform':
         specifier: workspace:*
         version: link:../platform
 
   packages/snapshot:
+    dependencies:
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
     devDependencies:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
       '@rsl/platform':
         specifier: workspace:*
         version: link:../platform
@@ -811,16 +816,16 @@ importers:
 
   packages/state-sqlite:
     dependencies:
-      better-sqlite3:
-        specifier: 'catalog:'
-        version: 12.11.1
-    devDependencies:
       '@rsl/core':
         specifier: workspace:*
         version: link:../core
       '@rsl/machine':
         specifier: workspace:*
         version: link:../machine
+      better-sqlite3:
+        specifier: 'catalog:'
+        version: 12.11.1
+    devDependencies:
       '@rsl/node':
         specifier: workspace:*
         version: link:../node
@@ -845,6 +850,10 @@ importers:
         version: link:../platform
 
   packages/testing:
+    dependencies:
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
     devDependencies:
       '@rsl/bytes':
         specifier: workspace:*
@@ -852,15 +861,15 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
       '@rsl/storage':
         specifier: workspace:*
         version: link:../storage
 
   packages/transport-rdma:
     dependencies:
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
       node-addon-api:
         specifier: 'catalog:'
         version: 8.9.2
@@ -871,9 +880,6 @@ importers:
       '@rsl/addon':
         specifier: workspace:*
         version: link:../addon
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
       '@rsl/peering':
         specifier: workspace:*
         version: link:../peering
@@ -885,13 +891,14 @@ importers:
         version: 5.0.2
 
   packages/transport-tcp:
+    dependencies:
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
     devDependencies:
       '@rsl/certificates':
         specifier: workspace:*
         version: link:../certificates
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
       '@rsl/peering':
         specifier: workspace:*
         version: link:../peering

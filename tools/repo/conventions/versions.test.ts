@@ -13,8 +13,10 @@ test('the published packages have one version, and are released together', () =>
 });
 
 test.each(manifests)('$name pins the other packages', ({ dependencies, peerDependencies }) => {
-  const ranges = [dependencies, peerDependencies].flatMap((one) => Object.entries(one ?? {}));
-  // When it packs a package, pnpm replaces `workspace:*` with the exact version.
-  const loose = ranges.filter(([name, range]) => names.includes(name) && range !== 'workspace:*');
-  expect(loose).toEqual([]);
+  for (const name of names) {
+    // When it packs a package, pnpm replaces `workspace:*` with the exact version.
+    expect(dependencies?.[name] ?? 'workspace:*', name).toBe('workspace:*');
+    // npm cannot upgrade packages whose peers are pinned.
+    expect(peerDependencies?.[name], name).toBeUndefined();
+  }
 });

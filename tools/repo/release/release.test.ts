@@ -103,10 +103,6 @@ test('each package follows its dependencies', () => {
     expect(manifests.slice(i).filter(({ name }) => name in dependenciesOf(one))).toEqual([]);
 });
 
-test.each(listPackages(root))('$directory shares core, and refuses npm publish', (one) => {
-  // A library shares the application's copy of core, as a peer. @rsl/node also depends on core,
-  // because Yarn does not install peers. A program, such as the rsl command, brings its own.
-  const bringsCore = /^(apps\/|packages\/(cli|node)$)/.test(one.directory);
-  expect('@rsl/core' in { ...one.manifest.dependencies }).toBe(bringsCore);
+test.each(listPackages(root))('$directory refuses npm publish', (one) => {
   expect(one.manifest.scripts?.['prepublishOnly']).toContain('refuse-publish.mjs');
 });
