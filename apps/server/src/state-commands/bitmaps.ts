@@ -1,5 +1,5 @@
-/** The bitmap commands, which work on the bits of a string. See command.ts for the fields. */
-import type { StateCommand } from './command.ts';
+/** The bitmap commands, which work on the bits of a string. */
+import { defaultsOf, type StateCommand } from './command.ts';
 import { ignoreCommandErrors } from './keys/estimates.ts';
 import { bitField, bitFieldReadOnly, estimateBitField } from './strings/bit-fields.ts';
 import {
@@ -14,20 +14,13 @@ import {
   setBit,
 } from './strings/bits.ts';
 
-const write = {
-  kind: 'write',
-  version: 1,
-  keys: [1, 1, 1],
-  flags: ['write', 'denyoom'],
-  group: 'bitmap',
-} as const;
-const read = { ...write, kind: 'read', flags: ['readonly'] } as const;
+const { read, fastRead, growingWrite } = defaultsOf('bitmap');
 const sizeNote =
   'Strings are limited to 32 MiB, so the highest bit that can be written is 2^28 − 1.';
 
 export const bitmapCommands: readonly StateCommand[] = [
   {
-    ...write,
+    ...growingWrite,
     name: 'setbit',
     id: 249,
     arity: 4,
@@ -37,11 +30,10 @@ export const bitmapCommands: readonly StateCommand[] = [
     execute: setBit,
   },
   {
-    ...read,
+    ...fastRead,
     name: 'getbit',
     id: 250,
     arity: 3,
-    flags: ['readonly', 'fast'],
     summary: 'Returns one bit of a string.',
     estimate: 'argument-size-only',
     execute: getBit,
@@ -65,7 +57,7 @@ export const bitmapCommands: readonly StateCommand[] = [
     execute: bitPos,
   },
   {
-    ...write,
+    ...growingWrite,
     name: 'bitop',
     id: 253,
     arity: -4,
@@ -76,7 +68,7 @@ export const bitmapCommands: readonly StateCommand[] = [
     execute: bitOp,
   },
   {
-    ...write,
+    ...growingWrite,
     name: 'bitfield',
     id: 254,
     arity: -2,
@@ -86,11 +78,10 @@ export const bitmapCommands: readonly StateCommand[] = [
     execute: bitField,
   },
   {
-    ...read,
+    ...fastRead,
     name: 'bitfield_ro',
     id: 248,
     arity: -2,
-    flags: ['readonly', 'fast'],
     summary: 'Reads integers of up to 64 bits within a string.',
     estimate: ignoreCommandErrors(estimateBitField),
     execute: bitFieldReadOnly,

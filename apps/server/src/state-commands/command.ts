@@ -75,6 +75,23 @@ export interface StateCommand extends CommandSpec {
   readonly parseBlocking?: (args: Args) => BlockingRequest | undefined;
 }
 
+/**
+ * The fields that most commands of `group` share, for each common set of flags. The first argument
+ * is the only key. A command that a later application version adds must set its own `version`.
+ */
+export function defaultsOf(group: string) {
+  const withFlags = (kind: 'read' | 'write', ...flags: string[]) =>
+    ({ kind, flags, group, keys: [1, 1, 1], version: 1 }) as const;
+  return {
+    read: withFlags('read', 'readonly'),
+    fastRead: withFlags('read', 'readonly', 'fast'),
+    write: withFlags('write', 'write'),
+    fastWrite: withFlags('write', 'write', 'fast'),
+    growingWrite: withFlags('write', 'write', 'denyoom'),
+    fastGrowingWrite: withFlags('write', 'write', 'denyoom', 'fast'),
+  };
+}
+
 const rolesByKind: Readonly<Record<StateCommand['kind'], Role>> = {
   write: 'read-write',
   'timed-read': 'read-only',

@@ -7,25 +7,17 @@
 import type { Args } from '../args.ts';
 import type { ReadonlyEntry } from '../state/entry.ts';
 import type { Keyspace } from '../state/keyspace.ts';
-import { CommandError, type StateCommand } from './command.ts';
+import { CommandError, defaultsOf, type StateCommand } from './command.ts';
 import { computeExpireAtMs, expiryLimitNote, type TimeFormat } from './parsing/expiry-time.ts';
 import { requireInteger } from './values.ts';
 
-const writeDefaults = {
-  kind: 'write',
-  keys: [1, 1, 1], // First key, last key and step, as in Redis's COMMAND reply.
-  flags: ['write', 'fast'],
-  group: 'generic',
-} as const;
-const readDefaults = { ...writeDefaults, kind: 'read', flags: ['readonly', 'fast'] } as const;
-const timedReadDefaults = { ...readDefaults, kind: 'timed-read' } as const;
+const { fastRead, fastWrite } = defaultsOf('generic');
 
 export const expiryCommands: readonly StateCommand[] = [
   {
-    ...writeDefaults,
+    ...fastWrite,
     name: 'expire',
     id: 40,
-    version: 1,
     arity: -3,
     summary: 'Sets the time to live of a key in seconds.',
     estimate: 'argument-size-only',
@@ -33,10 +25,9 @@ export const expiryCommands: readonly StateCommand[] = [
     differenceFromRedis: expiryLimitNote,
   },
   {
-    ...writeDefaults,
+    ...fastWrite,
     name: 'pexpire',
     id: 41,
-    version: 1,
     arity: -3,
     summary: 'Sets the time to live of a key in milliseconds.',
     estimate: 'argument-size-only',
@@ -44,30 +35,29 @@ export const expiryCommands: readonly StateCommand[] = [
     differenceFromRedis: expiryLimitNote,
   },
   {
-    ...timedReadDefaults,
+    ...fastRead,
     name: 'ttl',
     id: 42,
-    version: 1,
     arity: 2,
+    kind: 'timed-read',
     summary: 'Returns the time to live of a key in seconds (-1: no expiry, -2: no such key).',
     estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => reply.integer(toSeconds(timeToLiveMs(keyspace, args))),
   },
   {
-    ...timedReadDefaults,
+    ...fastRead,
     name: 'pttl',
     id: 43,
-    version: 1,
     arity: 2,
+    kind: 'timed-read',
     summary: 'Returns the time to live of a key in milliseconds (-1: no expiry, -2: no such key).',
     estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => reply.integer(timeToLiveMs(keyspace, args)),
   },
   {
-    ...writeDefaults,
+    ...fastWrite,
     name: 'persist',
     id: 44,
-    version: 1,
     arity: 2,
     summary: 'Removes the time to live of a key.',
     estimate: 'argument-size-only',
@@ -77,10 +67,9 @@ export const expiryCommands: readonly StateCommand[] = [
     },
   },
   {
-    ...writeDefaults,
+    ...fastWrite,
     name: 'expireat',
     id: 90,
-    version: 1,
     arity: -3,
     differenceFromRedis: expiryLimitNote,
     summary: 'Sets the expiry of a key to a Unix time in seconds.',
@@ -88,10 +77,9 @@ export const expiryCommands: readonly StateCommand[] = [
     execute: createExpire('expireat', 'EXAT'),
   },
   {
-    ...writeDefaults,
+    ...fastWrite,
     name: 'pexpireat',
     id: 91,
-    version: 1,
     arity: -3,
     differenceFromRedis: expiryLimitNote,
     summary: 'Sets the expiry of a key to a Unix time in milliseconds.',
@@ -99,20 +87,18 @@ export const expiryCommands: readonly StateCommand[] = [
     execute: createExpire('pexpireat', 'PXAT'),
   },
   {
-    ...readDefaults,
+    ...fastRead,
     name: 'expiretime',
     id: 92,
-    version: 1,
     arity: 2,
     summary: 'Returns the expiry of a key as a Unix time in seconds.',
     estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => reply.integer(toSeconds(unixExpiryMs(keyspace, args))),
   },
   {
-    ...readDefaults,
+    ...fastRead,
     name: 'pexpiretime',
     id: 93,
-    version: 1,
     arity: 2,
     summary: 'Returns the expiry of a key as a Unix time in milliseconds.',
     estimate: 'argument-size-only',

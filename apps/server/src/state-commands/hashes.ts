@@ -10,47 +10,39 @@ import { finishChange, openForAdding, removeItems } from './collections/changes.
 import { planListAll, planScan } from './collections/listing.ts';
 import { handlersFromPlanner } from './collections/plan.ts';
 import { planRandomPick } from './collections/random.ts';
-import { CommandError, type StateCommand } from './command.ts';
+import { CommandError, defaultsOf, type StateCommand } from './command.ts';
 import { addLongDoubles, longDoubleSteps, notAFloat, parseLongDouble } from './parsing/floats.ts';
 import { estimateAllItems, hashOf, requireInteger } from './values.ts';
 
 /** In the cost estimate of HDEL, shifting this many fields counts as one step (unit of work). */
 const movesPerStep = 3;
 
-// `keys` gives the positions of the key arguments: [first, last, step].
-const read = { kind: 'read', keys: [1, 1, 1], group: 'hash' } as const;
-const write = { ...read, kind: 'write' } as const;
+const { read, fastRead, fastWrite, fastGrowingWrite } = defaultsOf('hash');
 
 export const hashCommands: readonly StateCommand[] = [
   {
-    ...write,
+    ...fastGrowingWrite,
     name: 'hset',
     id: 60,
-    version: 1,
     arity: -4,
-    flags: ['write', 'denyoom', 'fast'],
     summary: 'Sets one or more fields of a hash; returns how many are new.',
     estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => reply.integer(setFields(keyspace, args, 'hset')),
   },
   {
-    ...read,
+    ...fastRead,
     name: 'hget',
     id: 61,
-    version: 1,
     arity: 3,
-    flags: ['readonly', 'fast'],
     summary: 'Returns the value of a field of a hash.',
     estimate: estimateFields,
     execute: (keyspace, args, reply) => writeValue(reply, findField(keyspace, args)),
   },
   {
-    ...write,
+    ...fastWrite,
     name: 'hdel',
     id: 62,
-    version: 1,
     arity: -3,
-    flags: ['write', 'fast'],
     summary: 'Deletes one or more fields of a hash, and the key if no fields remain.',
     estimate: estimateDeletion,
     execute: (keyspace, args, reply) =>
@@ -60,9 +52,7 @@ export const hashCommands: readonly StateCommand[] = [
     ...read,
     name: 'hgetall',
     id: 63,
-    version: 1,
     arity: 2,
-    flags: ['readonly'],
     summary: 'Returns all fields and values of a hash.',
     estimate: estimateAllItems,
     execute(keyspace, args, reply) {
@@ -76,24 +66,20 @@ export const hashCommands: readonly StateCommand[] = [
     },
   },
   {
-    ...read,
+    ...fastRead,
     name: 'hlen',
     id: 64,
-    version: 1,
     arity: 2,
-    flags: ['readonly', 'fast'],
     summary: 'Returns the number of fields of a hash.',
     estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
       reply.integer(hashOf(keyspace.find(args.text(0)))?.size ?? 0),
   },
   {
-    ...write,
+    ...fastGrowingWrite,
     name: 'hmset',
     id: 120,
-    version: 1,
     arity: -4,
-    flags: ['write', 'denyoom', 'fast'],
     summary: 'Sets one or more fields of a hash; returns OK.',
     estimate: 'argument-size-only',
     execute(keyspace, args, reply) {
@@ -102,12 +88,10 @@ export const hashCommands: readonly StateCommand[] = [
     },
   },
   {
-    ...write,
+    ...fastGrowingWrite,
     name: 'hsetnx',
     id: 121,
-    version: 1,
     arity: 4,
-    flags: ['write', 'denyoom', 'fast'],
     summary: 'Sets a field of a hash unless the field exists.',
     estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
@@ -116,12 +100,10 @@ export const hashCommands: readonly StateCommand[] = [
       ),
   },
   {
-    ...read,
+    ...fastRead,
     name: 'hmget',
     id: 122,
-    version: 1,
     arity: -3,
-    flags: ['readonly', 'fast'],
     summary: 'Returns the values of several fields of a hash.',
     estimate: estimateFields,
     execute(keyspace, args, reply) {
@@ -131,24 +113,20 @@ export const hashCommands: readonly StateCommand[] = [
     },
   },
   {
-    ...read,
+    ...fastRead,
     name: 'hexists',
     id: 123,
-    version: 1,
     arity: 3,
-    flags: ['readonly', 'fast'],
     summary: 'Returns 1 if a hash has the field, and 0 otherwise.',
     estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
       reply.integer(findField(keyspace, args) === undefined ? 0 : 1),
   },
   {
-    ...read,
+    ...fastRead,
     name: 'hstrlen',
     id: 124,
-    version: 1,
     arity: 3,
-    flags: ['readonly', 'fast'],
     summary: 'Returns the length in bytes of the value of a field.',
     estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => reply.integer(findField(keyspace, args)?.length ?? 0),
@@ -157,9 +135,7 @@ export const hashCommands: readonly StateCommand[] = [
     ...read,
     name: 'hkeys',
     id: 125,
-    version: 1,
     arity: 2,
-    flags: ['readonly'],
     summary: 'Lists the fields of a hash, without their values.',
     ...handlersFromPlanner(planListAll(HashValue, (fields, position) => fields.nameAt(position))),
   },
@@ -167,30 +143,24 @@ export const hashCommands: readonly StateCommand[] = [
     ...read,
     name: 'hvals',
     id: 126,
-    version: 1,
     arity: 2,
-    flags: ['readonly'],
     summary: 'Lists the values of a hash, without their fields.',
     ...handlersFromPlanner(planListAll(HashValue, (fields, position) => fields.valueAt(position))),
   },
   {
-    ...write,
+    ...fastGrowingWrite,
     name: 'hincrby',
     id: 127,
-    version: 1,
     arity: 4,
-    flags: ['write', 'denyoom', 'fast'],
     summary: 'Adds an integer to a field. A missing field counts as 0.',
     estimate: 'argument-size-only',
     execute: addInteger,
   },
   {
-    ...write,
+    ...fastGrowingWrite,
     name: 'hincrbyfloat',
     id: 128,
-    version: 1,
     arity: 4,
-    flags: ['write', 'denyoom', 'fast'],
     summary: 'Adds a floating-point number to a field. A missing field counts as 0.',
     estimate: estimateAddFloat,
     execute: addFloat,
@@ -199,9 +169,7 @@ export const hashCommands: readonly StateCommand[] = [
     ...read,
     name: 'hrandfield',
     id: 129,
-    version: 1,
     arity: -2,
-    flags: ['readonly'],
     summary: 'Chooses fields of a hash at random.',
     ...handlersFromPlanner(planRandomPick(HashValue, 'WITHVALUES')),
   },
@@ -209,9 +177,7 @@ export const hashCommands: readonly StateCommand[] = [
     ...read,
     name: 'hscan',
     id: 130,
-    version: 1,
     arity: -3,
-    flags: ['readonly'],
     summary: 'Returns some fields and values of a hash, and a cursor for the rest.',
     ...handlersFromPlanner(planScan(HashValue)),
   },

@@ -1,5 +1,5 @@
 /** The list commands, except for those that block. */
-import type { StateCommand } from './command.ts';
+import { defaultsOf, type StateCommand } from './command.ts';
 import {
   estimatePop,
   move,
@@ -34,137 +34,116 @@ import {
 } from './lists/search.ts';
 import { listOf } from './values.ts';
 
-// `keys` gives the positions of the key arguments: [first, last, step].
-const listSpec = { keys: [1, 1, 1], group: 'list' } as const;
-const pushSpec = {
-  ...listSpec,
-  kind: 'write',
-  flags: ['write', 'denyoom', 'fast'],
-  arity: -3,
-} as const;
-const popSpec = { ...listSpec, kind: 'write', flags: ['write', 'fast'], arity: -2 } as const;
-const readSpec = { ...listSpec, kind: 'read', flags: ['readonly'] } as const;
-const growSpec = { ...listSpec, kind: 'write', flags: ['write', 'denyoom'] } as const;
-const shrinkSpec = { ...listSpec, kind: 'write', flags: ['write'] } as const;
+const { read, fastRead, write, fastWrite, growingWrite, fastGrowingWrite } = defaultsOf('list');
 
 /** The position of `numkeys` among the arguments of LMPOP. */
 const numkeysIndex = 0;
 
 export const listCommands: readonly StateCommand[] = [
   {
-    ...pushSpec,
+    ...fastGrowingWrite,
     name: 'lpush',
     id: 50,
-    version: 1,
+    arity: -3,
     summary: 'Prepends one or more items to a list; creates the key if it does not exist.',
     estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => push(keyspace, args, 'left', reply),
   },
   {
-    ...pushSpec,
+    ...fastGrowingWrite,
     name: 'rpush',
     id: 51,
-    version: 1,
+    arity: -3,
     summary: 'Appends one or more items to a list; creates the key if it does not exist.',
     estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => push(keyspace, args, 'right', reply),
   },
   {
-    ...popSpec,
+    ...fastWrite,
     name: 'lpop',
     id: 52,
-    version: 1,
+    arity: -2,
     summary: 'Removes and returns the first items of a list.',
     estimate: createEstimator((args) => parsePop(args, 'left'), estimatePop),
     execute: (keyspace, args, reply) => pop(keyspace, args, 'left', reply),
   },
   {
-    ...popSpec,
+    ...fastWrite,
     name: 'rpop',
     id: 53,
-    version: 1,
+    arity: -2,
     summary: 'Removes and returns the last items of a list.',
     estimate: createEstimator((args) => parsePop(args, 'right'), estimatePop),
     execute: (keyspace, args, reply) => pop(keyspace, args, 'right', reply),
   },
   {
-    ...listSpec,
+    ...fastRead,
     name: 'llen',
     id: 54,
-    version: 1,
-    kind: 'read',
     arity: 2,
-    flags: ['readonly', 'fast'],
     summary: 'Returns the length of a list.',
     estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
       reply.integer(listOf(keyspace.find(args.text(0)))?.length ?? 0),
   },
   {
-    ...listSpec,
+    ...read,
     name: 'lrange',
     id: 55,
-    version: 1,
-    kind: 'read',
     arity: 4,
-    flags: ['readonly'],
     summary: 'Returns a range of items of a list.',
     estimate: createEstimator(parseRange, estimateLrange),
     execute: lrange,
   },
   {
-    ...pushSpec,
+    ...fastGrowingWrite,
     name: 'lpushx',
     id: 190,
-    version: 1,
+    arity: -3,
     summary: 'Prepends items to a list, unless the key is missing.',
     estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => pushIfExists(keyspace, args, 'left', reply),
   },
   {
-    ...pushSpec,
+    ...fastGrowingWrite,
     name: 'rpushx',
     id: 191,
-    version: 1,
+    arity: -3,
     summary: 'Appends items to a list, unless the key is missing.',
     estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => pushIfExists(keyspace, args, 'right', reply),
   },
   {
-    ...readSpec,
+    ...read,
     name: 'lindex',
     id: 192,
-    version: 1,
     arity: 3,
     summary: 'Returns the item at an index of a list.',
     estimate: estimateLindex,
     execute: lindex,
   },
   {
-    ...growSpec,
+    ...growingWrite,
     name: 'lset',
     id: 193,
-    version: 1,
     arity: 4,
     summary: 'Replaces the item at an index of a list.',
     estimate: estimateLset,
     execute: lset,
   },
   {
-    ...shrinkSpec,
+    ...write,
     name: 'ltrim',
     id: 194,
-    version: 1,
     arity: 4,
     summary: 'Keeps only a range of items of a list.',
     estimate: createEstimator(parseRange, estimateLtrim),
     execute: ltrim,
   },
   {
-    ...readSpec,
+    ...read,
     name: 'lpos',
     id: 195,
-    version: 1,
     arity: -3,
     differenceFromRedis: 'A RANK of -9223372036854775808 matches nothing, instead of overflowing.',
     summary: 'Returns the indexes at which a list has an item.',
@@ -172,30 +151,27 @@ export const listCommands: readonly StateCommand[] = [
     execute: lpos,
   },
   {
-    ...growSpec,
+    ...growingWrite,
     name: 'linsert',
     id: 196,
-    version: 1,
     arity: 5,
     summary: 'Adds an item next to the first occurrence of another item.',
     estimate: createEstimator(parseLinsert, estimateLinsertOrLrem),
     execute: linsert,
   },
   {
-    ...shrinkSpec,
+    ...write,
     name: 'lrem',
     id: 197,
-    version: 1,
     arity: 4,
     summary: 'Removes occurrences of an item from a list.',
     estimate: createEstimator(parseLrem, estimateLinsertOrLrem),
     execute: lrem,
   },
   {
-    ...growSpec,
+    ...growingWrite,
     name: 'lmove',
     id: 198,
-    version: 1,
     arity: 5,
     keys: [1, 2, 1],
     summary: 'Moves an item from either end of a list to either end of another list.',
@@ -203,10 +179,9 @@ export const listCommands: readonly StateCommand[] = [
     execute: (keyspace, args, reply) => move(keyspace, parseMove(args), reply),
   },
   {
-    ...growSpec,
+    ...growingWrite,
     name: 'rpoplpush',
     id: 199,
-    version: 1,
     arity: 3,
     keys: [1, 2, 1],
     summary: 'Moves the last item of a list to the start of another list.',
@@ -214,10 +189,9 @@ export const listCommands: readonly StateCommand[] = [
     execute: (keyspace, args, reply) => move(keyspace, parseMove(args), reply),
   },
   {
-    ...shrinkSpec,
+    ...write,
     name: 'lmpop',
     id: 200,
-    version: 1,
     arity: -4,
     keys: [0, 0, 0],
     flags: ['write', 'movablekeys'],

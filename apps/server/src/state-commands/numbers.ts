@@ -7,7 +7,7 @@ import { wouldOverflow } from '../state/error-messages.ts';
 import { withHeapOverhead } from '../state/memory-model.ts';
 import type { StringValue } from '../state/paged-string.ts';
 import type { Work } from '../state/work.ts';
-import { CommandError, type StateCommand } from './command.ts';
+import { CommandError, defaultsOf, type StateCommand } from './command.ts';
 import {
   addLongDoubles,
   longDoubleLengthMax,
@@ -17,49 +17,40 @@ import {
 } from './parsing/floats.ts';
 import { requireInteger, checkRoomForKeys, stringOf, stringOrEmpty } from './values.ts';
 
-const sharedSpec = {
-  kind: 'write',
-  keys: [1, 1, 1], // The positions of the key arguments: [first, last, step].
-  flags: ['write', 'denyoom', 'fast'],
-  group: 'string',
-} as const;
+const { fastGrowingWrite } = defaultsOf('string');
 
 export const numberCommands: readonly StateCommand[] = [
   {
-    ...sharedSpec,
+    ...fastGrowingWrite,
     name: 'incr',
     id: 20,
-    version: 1,
     arity: 2,
     summary: 'Increments the integer value of a key by one. A missing key counts as 0.',
     estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => addTo(keyspace, args, 1, reply),
   },
   {
-    ...sharedSpec,
+    ...fastGrowingWrite,
     name: 'incrby',
     id: 21,
-    version: 1,
     arity: 3,
     summary: 'Increments the integer value of a key by a number.',
     estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => addTo(keyspace, args, requireInteger(args.text(1)), reply),
   },
   {
-    ...sharedSpec,
+    ...fastGrowingWrite,
     name: 'decr',
     id: 22,
-    version: 1,
     arity: 2,
     summary: 'Decrements the integer value of a key by one. A missing key counts as 0.',
     estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => addTo(keyspace, args, -1, reply),
   },
   {
-    ...sharedSpec,
+    ...fastGrowingWrite,
     name: 'decrby',
     id: 23,
-    version: 1,
     arity: 3,
     summary: 'Decrements the integer value of a key by a number.',
     estimate: 'argument-size-only',
@@ -70,10 +61,9 @@ export const numberCommands: readonly StateCommand[] = [
     },
   },
   {
-    ...sharedSpec,
+    ...fastGrowingWrite,
     name: 'incrbyfloat',
     id: 89,
-    version: 1,
     arity: 3,
     summary: 'Adds a floating-point number to the value of a key. A missing key counts as 0.',
     estimate: estimateAddFloat,

@@ -5,7 +5,7 @@ import type { Keyspace } from '../state/keyspace.ts';
 import { syntaxError } from '../state/error-messages.ts';
 import type { StringValue } from '../state/paged-string.ts';
 import type { Work } from '../state/work.ts';
-import { CommandError, type StateCommand } from './command.ts';
+import { CommandError, defaultsOf, type StateCommand } from './command.ts';
 import { expireAt, persist } from './expiry.ts';
 import {
   expiryLimitNote,
@@ -26,14 +26,10 @@ interface SetOptions {
 const noExpiry = 0;
 
 export const setStringCommand: StateCommand = {
+  ...defaultsOf('string').growingWrite,
   name: 'set',
   id: 11,
-  version: 1,
-  kind: 'write',
   arity: -3,
-  keys: [1, 1, 1], // First key, last key, step.
-  flags: ['write', 'denyoom'],
-  group: 'string',
   summary: 'Sets the string value of a key, ignoring its type.',
   differenceFromRedis: expiryLimitNote,
   estimate: estimateSet,

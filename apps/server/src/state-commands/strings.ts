@@ -1,13 +1,10 @@
-/**
- * The string commands. SET has its own file, set-string.ts. As in Redis, `keys` is
- * `[first, last, step]`. See command.ts for the other fields.
- */
+/** The string commands. SET has its own file, set-string.ts. */
 import type { Args } from '../args.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
 import { isString } from '../state/paged-string.ts';
 import type { Work } from '../state/work.ts';
-import { CommandError, type StateCommand } from './command.ts';
+import { CommandError, defaultsOf, type StateCommand } from './command.ts';
 import { expiryLimitNote } from './parsing/expiry-time.ts';
 import { createSetExHandler, getEx, setString, setStringCommand } from './set-string.ts';
 import { estimateLcs, lcs } from './strings/lcs.ts';
@@ -21,24 +18,14 @@ import {
 } from './strings/ranges.ts';
 import { checkRoomForKeys, estimateStringReply, stringOf } from './values.ts';
 
-const write = {
-  kind: 'write',
-  keys: [1, 1, 1],
-  flags: ['write', 'denyoom'],
-  group: 'string',
-} as const;
-const read = { ...write, kind: 'read', flags: ['readonly'] } as const;
+const { read, fastRead, fastWrite, growingWrite, fastGrowingWrite } = defaultsOf('string');
 
 export const stringCommands: readonly StateCommand[] = [
   {
+    ...fastRead,
     name: 'get',
     id: 10,
-    version: 1,
-    kind: 'read',
     arity: 2,
-    keys: [1, 1, 1],
-    flags: ['readonly', 'fast'],
-    group: 'string',
     summary: 'Returns the string value of a key.',
     estimate: estimateStringReply,
     execute(keyspace, args, reply) {
@@ -49,14 +36,10 @@ export const stringCommands: readonly StateCommand[] = [
   },
   setStringCommand,
   {
+    ...fastGrowingWrite,
     name: 'setnx',
     id: 12,
-    version: 1,
-    kind: 'write',
     arity: 3,
-    keys: [1, 1, 1],
-    flags: ['write', 'denyoom', 'fast'],
-    group: 'string',
     summary: 'Sets the string value of a key only if the key does not exist.',
     estimate: 'argument-size-only',
     execute(keyspace, args, reply) {
@@ -68,14 +51,10 @@ export const stringCommands: readonly StateCommand[] = [
     },
   },
   {
+    ...fastGrowingWrite,
     name: 'getset',
     id: 13,
-    version: 1,
-    kind: 'write',
     arity: 3,
-    keys: [1, 1, 1],
-    flags: ['write', 'denyoom', 'fast'],
-    group: 'string',
     summary: 'Returns the previous string value of a key after setting it to a new value.',
     estimate: estimateStringReply,
     execute(keyspace, args, reply) {
@@ -88,27 +67,19 @@ export const stringCommands: readonly StateCommand[] = [
     },
   },
   {
+    ...fastGrowingWrite,
     name: 'append',
     id: 14,
-    version: 1,
-    kind: 'write',
     arity: 3,
-    keys: [1, 1, 1],
-    flags: ['write', 'denyoom', 'fast'],
-    group: 'string',
     summary: 'Appends a string to the value of a key; creates the key if it does not exist.',
     estimate: estimateAppend,
     execute: append,
   },
   {
+    ...fastRead,
     name: 'strlen',
     id: 15,
-    version: 1,
-    kind: 'read',
     arity: 2,
-    keys: [1, 1, 1],
-    flags: ['readonly', 'fast'],
-    group: 'string',
     summary: 'Returns the length of a string value.',
     estimate: 'argument-size-only',
     execute(keyspace, args, reply) {
@@ -116,14 +87,11 @@ export const stringCommands: readonly StateCommand[] = [
     },
   },
   {
+    ...fastRead,
     name: 'mget',
     id: 16,
-    version: 1,
-    kind: 'read',
     arity: -2,
     keys: [1, -1, 1],
-    flags: ['readonly', 'fast'],
-    group: 'string',
     summary: 'Returns the string values of one or more keys.',
     estimate: estimateStrings,
     execute(keyspace, args, reply) {
@@ -136,14 +104,11 @@ export const stringCommands: readonly StateCommand[] = [
     },
   },
   {
+    ...growingWrite,
     name: 'mset',
     id: 17,
-    version: 1,
-    kind: 'write',
     arity: -3,
     keys: [1, -1, 2],
-    flags: ['write', 'denyoom'],
-    group: 'string',
     summary: 'Sets the string values of one or more keys.',
     estimate: 'argument-size-only',
     execute(keyspace, args, reply) {
@@ -153,10 +118,9 @@ export const stringCommands: readonly StateCommand[] = [
     },
   },
   {
-    ...write,
+    ...growingWrite,
     name: 'msetnx',
     id: 80,
-    version: 1,
     arity: -3,
     keys: [1, -1, 2],
     summary: 'Sets the string values of one or more keys only if none of them exists.',
@@ -171,10 +135,9 @@ export const stringCommands: readonly StateCommand[] = [
     },
   },
   {
-    ...write,
+    ...growingWrite,
     name: 'setex',
     id: 81,
-    version: 1,
     arity: 4,
     differenceFromRedis: expiryLimitNote,
     summary: 'Sets the string value of a key, and its time to live in seconds.',
@@ -182,10 +145,9 @@ export const stringCommands: readonly StateCommand[] = [
     execute: createSetExHandler('setex', 'EX'),
   },
   {
-    ...write,
+    ...growingWrite,
     name: 'psetex',
     id: 82,
-    version: 1,
     arity: 4,
     differenceFromRedis: expiryLimitNote,
     summary: 'Sets the string value of a key, and its time to live in milliseconds.',
@@ -193,24 +155,20 @@ export const stringCommands: readonly StateCommand[] = [
     execute: createSetExHandler('psetex', 'PX'),
   },
   {
-    ...write,
+    ...fastWrite,
     name: 'getex',
     id: 83,
-    version: 1,
     arity: -2,
-    flags: ['write', 'fast'],
     differenceFromRedis: expiryLimitNote,
     summary: 'Returns the string value of a key, and sets or removes its expiry.',
     estimate: estimateStringReply,
     execute: getEx,
   },
   {
-    ...write,
+    ...fastWrite,
     name: 'getdel',
     id: 84,
-    version: 1,
     arity: 2,
-    flags: ['write', 'fast'],
     summary: 'Returns the string value of a key, and deletes the key.',
     estimate: estimateStringReply,
     execute(keyspace, args, reply) {
@@ -226,7 +184,6 @@ export const stringCommands: readonly StateCommand[] = [
     ...read,
     name: 'getrange',
     id: 85,
-    version: 1,
     arity: 4,
     summary: 'Returns the bytes of a string between two indexes, inclusive.',
     estimate: estimateGetRange,
@@ -236,17 +193,15 @@ export const stringCommands: readonly StateCommand[] = [
     ...read,
     name: 'substr',
     id: 86,
-    version: 1,
     arity: 4,
     summary: 'The old name of GETRANGE.',
     estimate: estimateGetRange,
     execute: getRange,
   },
   {
-    ...write,
+    ...growingWrite,
     name: 'setrange',
     id: 87,
-    version: 1,
     arity: 4,
     differenceFromRedis: 'Strings are limited to 32 MiB.',
     summary: 'Writes into a string at an offset, and fills any gap with zero bytes.',
@@ -257,7 +212,6 @@ export const stringCommands: readonly StateCommand[] = [
     ...read,
     name: 'lcs',
     id: 88,
-    version: 1,
     arity: -3,
     keys: [1, 2, 1],
     differenceFromRedis: 'The work limit allows two strings of up to about 4,200 bytes each.',
