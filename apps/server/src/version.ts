@@ -1,21 +1,6 @@
 /** The version of this package, and the Redis version whose commands and replies it follows. */
-import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 
-export const serverVersion = { rsl: readPackageVersion(), redis: '7.0.15' };
+const manifest = createRequire(import.meta.url)('@rsl/server/package.json') as { version: string };
 
-/** package.json is one directory up in the source tree, and two up in a build. */
-function readPackageVersion(): string {
-  for (const path of ['../package.json', '../../package.json']) {
-    try {
-      const manifest: unknown = JSON.parse(readFileSync(new URL(path, import.meta.url), 'utf8'));
-      if (isManifest(manifest) && manifest.name === '@rsl/server') return manifest.version;
-    } catch {
-      // Try the next path.
-    }
-  }
-  return '0.0.0';
-}
-
-function isManifest(value: unknown): value is { name: string; version: string } {
-  return typeof value === 'object' && value !== null && 'name' in value && 'version' in value;
-}
+export const serverVersion = { rsl: manifest.version, redis: '7.0.15' };

@@ -9,6 +9,7 @@ import { tcp } from '@rsl/transport-tcp';
 import { defaultClientLimits } from '../src/client-limits.ts';
 import { RespServer } from '../src/connection/resp-server.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
+import { SnapshotTracker } from '../src/snapshots/snapshot-tracker.ts';
 import { freePort } from './free-port.ts';
 import { RedisClient } from './redis-client.ts';
 
@@ -80,6 +81,7 @@ export class Cluster {
       listen: { host: '127.0.0.1', port: 0 },
       replica,
       machine,
+      snapshots: new SnapshotTracker(silentLogger),
       limits: defaultClientLimits,
       logger: silentLogger,
     });

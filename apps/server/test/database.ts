@@ -79,6 +79,9 @@ export function bundleOf(...commands: readonly (string | readonly string[])[]): 
   return bundle.bytes;
 }
 
+export const findCommand = (name: string) =>
+  allCommands.all.find((command) => command.name === name.toLowerCase());
+
 /** Returns a state command, so that a test can replace its version or its behavior. */
 export const stateCommandNamed = (name: string): StateCommand =>
   stateCommandById[parseStateCommand([name])[0]] as StateCommand;
@@ -86,7 +89,7 @@ export const stateCommandNamed = (name: string): StateCommand =>
 /** Returns the ID and arguments of a state command, as `BundleWriter.add` takes them. */
 export function parseStateCommand(words: readonly (string | number)[]): [id: number, args: Args] {
   const [name = '', ...rest] = words.map(String);
-  const command = allCommands.findByName(name);
+  const command = findCommand(name);
   if (command === undefined || !('id' in command)) {
     throw new Error(`${name} is not a state command`);
   }

@@ -6,7 +6,7 @@ import { type ClientLimits, defaultClientLimits } from '../src/client-limits.ts'
 import { connectionBytes } from '../src/connection/client-memory.ts';
 import { RespServer, type RespServerOptions } from '../src/connection/resp-server.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
-import type { SnapshotTracker } from '../src/snapshots/snapshot-tracker.ts';
+import { SnapshotTracker } from '../src/snapshots/snapshot-tracker.ts';
 import { FakeReplica } from './fake-replica.ts';
 import { RedisClient } from './redis-client.ts';
 
@@ -23,7 +23,7 @@ export class ServerUnderTest {
 
   static async start(
     limits: TestLimits = {},
-    snapshots?: SnapshotTracker,
+    snapshots = new SnapshotTracker(silentLogger),
     security: Partial<Pick<RespServerOptions, 'logger' | 'tls' | 'users'>> = {},
   ): Promise<ServerUnderTest> {
     const allLimits = { ...defaultClientLimits, ...limits };
@@ -39,7 +39,7 @@ export class ServerUnderTest {
       listen: { host: '127.0.0.1', port: 0 },
       replica,
       machine,
-      ...(snapshots === undefined ? {} : { snapshots }),
+      snapshots,
       limits: allLimits,
       budget: new MemoryBudget(limits.clientBytesMax ?? 2 ** 29),
       workShare,

@@ -105,10 +105,3 @@ test('rejects invalid arguments', async () => {
   await client.call('MULTI');
   expect(await errorOf('SAVE')).toContain('not allowed inside a transaction');
 });
-
-test('replies with an error if snapshots are disabled', async () => {
-  server = await ServerUnderTest.start();
-  const client = await server.client();
-  expect(textOf(await client.call('SAVE'))).toBe('ERR snapshots are disabled on this server');
-  expect(textOf(await client.call('BGSAVE'))).toBe('ERR snapshots are disabled on this server');
-});

@@ -1,7 +1,7 @@
 /** Application versions of commands and snapshots. The tests pretend that some commands are new. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { applicationVersion } from '../src/state/application-version.ts';
-import { stateCommands } from '../src/state-commands/state-commands.ts';
+import { stateCommandById, stateCommands } from '../src/state-commands/state-commands.ts';
 import { bundleOf, Database, stateCommandNamed } from './database.ts';
 import type { RedisClient } from './redis-client.ts';
 import { respError } from './resp-reader.ts';
@@ -34,6 +34,10 @@ test('no command needs a higher version than the server supports', () => {
   for (const { name, version } of stateCommands) {
     expect(version, name).toBeLessThanOrEqual(applicationVersion);
   }
+});
+
+test('no command is added to version 1, which the tables of commands use by default', () => {
+  expect(stateCommandById.filter((command) => command?.version === 1)).toHaveLength(179);
 });
 
 test('a bundle needs the highest version of its commands, including those in a transaction', () => {

@@ -134,3 +134,5 @@ export const numberOptions = {
     description: 'like --retain-slots, in bytes of commands; the limit that retains less applies',
   },
 } as const satisfies Record<string, NumberOption>;
+
+export type NumberSettings = Readonly<Record<keyof typeof numberOptions, number>>;

@@ -3,10 +3,11 @@ import type { LeaseOptions, PeerAddress } from '@rsl/core';
 import type { HostPort } from '@rsl/transport-tcp';
 import { type PasswordFlags } from 'rsl/internal';
 import type { SecuritySettings } from '../security/security-options.ts';
+import type { NumberSettings } from './number-options.ts';
 
 export type LogFormat = 'json' | 'pretty';
 
-export interface StartSettings extends SecuritySettings {
+export interface StartSettings extends SecuritySettings, NumberSettings {
   readonly id: number;
   readonly group: string;
   /** The initial members. Once the replica is in a group, this list only supplies addresses. */
@@ -58,24 +59,6 @@ export interface StartSettings extends SecuritySettings {
   readonly logFormat: LogFormat;
   /** If true, a leader that has followers downloads their snapshots instead of saving its own. */
   readonly snapshotFollowersOnly: boolean;
-  // Each numeric setting below is described, with its flag and range, in number-options.ts.
-  readonly timeoutMs: number;
-  readonly electionTimeoutMs: number;
-  readonly diskStallMs: number;
-  readonly maxConnections: number;
-  readonly maxCommandBytes: number;
-  readonly maxOutputBytes: number;
-  readonly tcpKeepalive: number;
-  readonly logBytes: number;
-  readonly window: number;
-  readonly snapshotEverySlots: number;
-  readonly snapshotEveryBytes: number;
-  readonly snapshotEveryExecutionMs: number;
-  readonly snapshotKeep: number;
-  readonly snapshotAlarmBytes: number;
-  readonly snapshotBytesPerSecond: number;
-  readonly retainSlots: number;
-  readonly retainBytes: number;
 }
 
 /**

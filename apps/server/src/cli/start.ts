@@ -1,6 +1,5 @@
 /** `rsl-server start`: starts the node and the listener for Redis clients, and handles shutdown. */
-import type { AdminHandler } from '@rsl/admin';
-import { type Logger, type Replica, type RslError, readProcessLimits } from '@rsl/core';
+import { type Logger, type RslError, readProcessLimits } from '@rsl/core';
 import { jsRuntime } from '@rsl/core/internal';
 import { type RslNode, startNode } from '@rsl/node';
 import type { NodeSnapshotOptions } from '@rsl/node/internal';
@@ -10,7 +9,7 @@ import { formatFailure } from 'rsl/internal';
 import { AdminServer } from '../admin/admin-server.ts';
 import { createAdminHandler } from '../admin/create-handler.ts';
 import { defaultClientLimits } from '../client-limits.ts';
-import { RespServer } from '../connection/resp-server.ts';
+import { RespServer, type RespServerOptions } from '../connection/resp-server.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { reduceFullGcFrequency } from '../memory/heap-growth.ts';
 import { raiseHeapLimit } from '../memory/heap-limit.ts';
@@ -71,8 +70,8 @@ export async function startServer(settings: StartSettings): Promise<void> {
   logNodeEvents(node, logger);
   new LimitMonitor(replica, machine, memory, logger).start();
   const admin = createAdminHandler(node, security, settings, adminServer, logger);
-  const context = { settings, replica, machine, snapshots, admin, logger };
-  const server = await serveRedis(context, security).catch(async (error: unknown) => {
+  const parts = { replica, machine, snapshots, registry: admin.registry, logger };
+  const server = await serveRedis(settings, parts, security).catch(async (error: unknown) => {
     await node.close();
     throw error;
   });
@@ -169,17 +168,9 @@ const snapshotOptionsOf = (settings: StartSettings): NodeSnapshotOptions => ({
   bytesPerSecondMax: settings.snapshotBytesPerSecond,
 });
 
-interface StartContext {
-  readonly settings: StartSettings;
-  readonly replica: Replica;
-  readonly machine: KeyValueMachine;
-  readonly snapshots: SnapshotTracker;
-  readonly admin: AdminHandler;
-  readonly logger: Logger;
-}
-
 function serveRedis(
-  { settings, ...rest }: StartContext,
+  settings: StartSettings,
+  parts: Omit<RespServerOptions, 'limits' | 'listen'>,
   { tlsAcceptor, users }: ServerSecurity,
 ): Promise<RespServer> {
   const limits = {
@@ -191,7 +182,7 @@ function serveRedis(
     timeoutMs: settings.timeoutMs,
   };
   const advertise = (bound: string): string =>
-    toAdvertisedAddress(bound, settings, rest.replica.status().members);
+    toAdvertisedAddress(bound, settings, parts.replica.status().members);
   return RespServer.listen({
     listen: settings.client,
     advertise,
@@ -199,7 +190,7 @@ function serveRedis(
     tls: tlsAcceptor,
     users,
     limits,
-    ...rest,
+    ...parts,
   });
 }
 

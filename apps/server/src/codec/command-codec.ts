@@ -4,7 +4,7 @@ import { Args } from '../args.ts';
 import { BundleWriter } from '../bundle/bundle-writer.ts';
 import { findBundleExcess, isReadOnlyCommand } from '../bundle/inspect-bundle.ts';
 import { matchesArity } from '../state-commands/command.ts';
-import { stateCommands } from '../state-commands/state-commands.ts';
+import { stateCommandByName } from '../state-commands/state-commands.ts';
 import { type BulkFormat, decodeReply, type Reply } from './reply-reader.ts';
 
 /** A command name or argument. Strings are encoded as UTF-8, and bytes are sent unchanged. */
@@ -13,8 +13,6 @@ export type CommandArg = string | Uint8Array;
 export type CommandArgs = readonly CommandArg[];
 /** A single command, or several that execute atomically like EXEC and yield an array of replies. */
 export type Command = CommandArgs | { readonly multi: readonly CommandArgs[] };
-
-const commandsByName = new Map(stateCommands.map((spec) => [spec.name.toUpperCase(), spec]));
 
 /**
  * The `connectClient` codec for `rsl-server`. It supports PING, ECHO and commands
@@ -59,7 +57,7 @@ function encode(command: Command, method: 'propose' | 'query'): Uint8Array {
 
 function addCommand(words: CommandArgs, bundle: BundleWriter, isQuery: boolean): void {
   const [name = '', ...rest] = words.map((word) => Buffer.from(word as Uint8Array));
-  const command = commandsByName.get(String(name).toUpperCase());
+  const command = stateCommandByName.get(String(name).toLowerCase());
   if (command === undefined)
     throw invalidCommandError(`unsupported command '${String(name).slice(0, 40)}'`);
   if (!matchesArity(command, words.length)) {
@@ -68,14 +66,7 @@ function addCommand(words: CommandArgs, bundle: BundleWriter, isQuery: boolean):
   if (isQuery && !isReadOnlyCommand(command)) {
     throw invalidCommandError(`${command.name} cannot be used in a query; propose it instead`);
   }
-  const args = new Args();
-  args.resetTo(Buffer.concat(rest));
-  let offset = 0;
-  for (const { length } of rest) {
-    args.add(offset, offset + length);
-    offset += length;
-  }
-  bundle.add(command.id, args);
+  bundle.add(command.id, Args.of(rest.map((word) => word.toString('latin1'))));
 }
 
 const invalidCommandError = (reason: string): InvalidOptionError =>

@@ -15,6 +15,9 @@ import { CommandError } from '../state-commands/command.ts';
 const notAuthenticatedMessage = 'NOAUTH Authentication required.';
 const wrongPasswordMessage = 'WRONGPASS invalid username-password pair or user is disabled.';
 
+const outsiderMessage =
+  'NOPERM the certificate of a replica that is not a member cannot be used to log in.';
+
 export class ClientAccess {
   principal: Principal;
   /** The client's identity before it sends a password, for example from its certificate. */
@@ -79,17 +82,11 @@ export class ClientAccess {
 
   /** Keeps a removed member from using its certificate with a password that it has seen. */
   #checkNotOutsider(): void {
-    const refusal = this.#findOutsiderRefusal('log in');
-    if (refusal !== undefined) throw new CommandError(refusal);
-  }
-
-  #findOutsiderRefusal(action: string): string | undefined {
     const { memberIds } = this.#initialPrincipal;
     const { refusals, replica } = this.#server;
-    if (memberIds === undefined || !isOutsider(this.#initialPrincipal, replica.status()))
-      return undefined;
+    if (memberIds === undefined || !isOutsider(this.#initialPrincipal, replica.status())) return;
     refusals.add('not-a-member', { remote: this.#remote, memberIds });
-    return `NOPERM the certificate of a replica that is not a member cannot be used to ${action}.`;
+    throw new CommandError(outsiderMessage);
   }
 
   logIn(user: User): void {

@@ -40,7 +40,7 @@ export class QueuedServerCommands {
   add(command: AsyncCommand | ConnectionCommand, args: Args): void {
     // These commands are slow, or change the group in a way that would not be atomic.
     const isConfigSet = command.name === 'config' && args.is(0, 'SET');
-    if (isConfigSet || command.name === 'save' || command.name.startsWith('rsl.'))
+    if (isConfigSet || command.name === 'save')
       throw new CommandError('ERR Command not allowed inside a transaction');
     // Copy the arguments, because the parser reuses its buffer.
     const copy = Args.of(args.texts(0));

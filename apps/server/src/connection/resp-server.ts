@@ -11,6 +11,7 @@ import {
   type HostPort,
   type TlsAcceptor,
 } from '@rsl/transport-tcp';
+import type { Registry } from 'prom-client';
 import { registerServerMetrics } from '../admin/server-metrics.ts';
 import { Waiters } from '../blocking/waiters.ts';
 import type { ClientLimits } from '../client-limits.ts';
@@ -46,8 +47,9 @@ export interface RespServerOptions {
   readonly users?: Users | undefined;
   readonly replica: Replica;
   readonly machine: KeyValueMachine;
-  readonly snapshots?: SnapshotTracker;
-  readonly admin?: ServerContext['admin'];
+  readonly snapshots: SnapshotTracker;
+  /** Receives the server's metrics. */
+  readonly registry?: Registry;
   readonly advertise?: ServerContext['advertise'];
   readonly sentinelNames?: readonly string[] | undefined;
   readonly limits: ClientLimits;
@@ -122,7 +124,6 @@ export class RespServer {
       machine,
       broker: new Broker(replica, machine, limits, { budget, lane: workShare.background }),
       snapshots: options.snapshots,
-      admin: options.admin,
       users,
       tls,
       refusals,
@@ -139,7 +140,7 @@ export class RespServer {
       counters: createCounters(budget),
       clients: { [Symbol.iterator]: () => this.#connections.values() },
     };
-    if (options.admin !== undefined) registerServerMetrics(options.admin.registry, this.#context);
+    if (options.registry !== undefined) registerServerMetrics(options.registry, this.#context);
     server.on('connection', (socket) => {
       const remote = socket.remoteAddress;
       descriptorBudget.track(socket, () => refusals.add('too-many-open-files', { remote }));

@@ -4,8 +4,8 @@ import type { Users } from '@rsl/client';
 import type { AcceptedConnection } from '@rsl/transport-tcp';
 
 /**
- * The levels, from lowest to highest. `anyone` needs no credentials. `member` requires a group
- * member's TLS certificate, and only allows reading the status of the server and its group.
+ * The levels, from lowest to highest. `anyone` needs no credentials. `member` stands for a group
+ * member's TLS certificate, which lets a client connect but allows no more commands than `anyone`.
  */
 export type AccessLevel = 'anyone' | 'member' | Role;
 

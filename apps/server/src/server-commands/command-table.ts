@@ -9,7 +9,7 @@ import { connectionCommands, slotCommand } from './connection-commands.ts';
 import { discoveryCommands } from './discovery.ts';
 import { infoCommands } from './info.ts';
 import { commandCommand } from './introspection.ts';
-import { immediateSnapshotCommands, asyncSnapshotCommands } from './snapshots.ts';
+import { snapshotCommands } from './snapshots.ts';
 import { subscriptionCommands } from './subscriptions.ts';
 import { transactionCommands } from './transactions.ts';
 
@@ -37,11 +37,6 @@ class CommandTable {
     }
     return undefined;
   }
-
-  findByName(name: string): RedisCommand | undefined {
-    const bytes = Buffer.from(name, 'latin1');
-    return this.find(bytes, 0, bytes.length);
-  }
 }
 
 /** Hashes a name case-insensitively, by masking out the bit that marks lower case in ASCII. */
@@ -62,8 +57,7 @@ export const allCommands = new CommandTable([
   slotCommand,
   ...infoCommands,
   ...discoveryCommands,
-  ...immediateSnapshotCommands,
-  ...asyncSnapshotCommands,
+  ...snapshotCommands,
   clientCommand,
   commandCommand,
   configCommand,

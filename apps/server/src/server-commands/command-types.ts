@@ -1,5 +1,4 @@
 /** The kinds of command that the server handles outside the state machine, and their contexts. */
-import type { AdminHandler } from '@rsl/admin';
 import type { ReadLevel, Replica } from '@rsl/core';
 import type { Users } from '@rsl/client';
 import type { WorkShare } from '@rsl/client/internal';
@@ -123,10 +122,7 @@ export interface ServerContext {
   readonly machine: KeyValueMachine;
   /** Delivers pub/sub messages. */
   readonly broker: Broker;
-  /** Undefined if snapshots are disabled. */
-  readonly snapshots: SnapshotTracker | undefined;
-  /** The handler from `@rsl/admin`, which reports this server's status. */
-  readonly admin: AdminHandler | undefined;
+  readonly snapshots: SnapshotTracker;
   /** Undefined if there is no `--users-file`. */
   readonly users: Users | undefined;
   /** Undefined without TLS. */

@@ -2,7 +2,6 @@
 import { topicKinds } from '../state/pubsub/subscription-counts.ts';
 import type { Alarm, ReplicaStatus } from '@rsl/core';
 import type { ReplySink } from '../resp/reply-sink.ts';
-import type { SnapshotTracker } from '../snapshots/snapshot-tracker.ts';
 import { reportedMaxMemoryOf } from '../state/memory-limits.ts';
 import { serverVersion } from '../version.ts';
 import type { ConnectionCommand, ServerContext } from './command-types.ts';
@@ -85,8 +84,9 @@ const sections: Readonly<
   Persistence: ({ snapshots, startedAtMs }, status) => ({
     // Always 0, so that clients do not wait. A replica that is starting queues their commands.
     loading: 0,
-    rdb_bgsave_in_progress: 0,
-    ...(snapshots === undefined ? {} : persistenceInfoFields(snapshots, startedAtMs)),
+    rdb_bgsave_in_progress: snapshots.isSaving ? 1 : 0,
+    rdb_last_save_time: Math.floor((snapshots.lastSaveMs || startedAtMs) / 1_000),
+    rdb_last_bgsave_status: snapshots.hasFailed ? 'err' : 'ok',
     aof_enabled: 1,
     aof_rewrite_in_progress: 0,
     aof_current_size: status.log.bytesUsed,
@@ -187,14 +187,6 @@ function alarmInfoFields(alarms: readonly Alarm[]): InfoFields {
     `kind=${kind},member=${member ?? 'none'},message=${message}`,
   ]);
   return { rsl_alarms: alarms.length, ...Object.fromEntries(lines) };
-}
-
-function persistenceInfoFields(snapshots: SnapshotTracker, startedAtMs: number): InfoFields {
-  return {
-    rdb_bgsave_in_progress: snapshots.isSaving ? 1 : 0,
-    rdb_last_save_time: Math.floor((snapshots.lastSaveMs || startedAtMs) / 1_000),
-    rdb_last_bgsave_status: snapshots.hasFailed ? 'err' : 'ok',
-  };
 }
 
 function formatSection(name: string, fields: InfoFields): string {

@@ -1,13 +1,7 @@
 /** The snapshot commands: SAVE, BGSAVE and LASTSAVE as in Redis. */
 import { CommandError } from '../state-commands/command.ts';
-import type { SnapshotTracker } from '../snapshots/snapshot-tracker.ts';
 import { syntaxError } from '../state/error-messages.ts';
-import type {
-  ConnectionCommand,
-  AsyncCommand,
-  ServerContext,
-  DeferredReply,
-} from './command-types.ts';
+import type { AsyncCommand, ConnectionCommand } from './command-types.ts';
 
 const commonFields = {
   keys: [0, 0, 0], // No key arguments.
@@ -16,7 +10,7 @@ const commonFields = {
   role: 'admin',
 } as const;
 
-export const immediateSnapshotCommands: readonly ConnectionCommand[] = [
+export const snapshotCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
   {
     ...commonFields,
     kind: 'connection',
@@ -27,8 +21,7 @@ export const immediateSnapshotCommands: readonly ConnectionCommand[] = [
       const isValid = args.count === 0 || (args.count === 1 && args.is(0, 'SCHEDULE'));
       if (!isValid) throw new CommandError(syntaxError);
       // Ignore a rejection here, because the server log and INFO report the outcome.
-      const saving = requireSnapshots(server).save();
-      saving.catch(() => undefined);
+      server.snapshots.save().catch(() => undefined);
       reply.simple('Background saving started');
     },
   },
@@ -40,15 +33,9 @@ export const immediateSnapshotCommands: readonly ConnectionCommand[] = [
     arity: 1,
     summary: 'Returns the Unix time of the last save, or of server startup if there was none.',
     run({ server }, _, reply) {
-      reply.integer(
-        Math.floor((requireSnapshots(server).lastSaveMs || server.startedAtMs) / 1_000),
-      );
+      reply.integer(Math.floor((server.snapshots.lastSaveMs || server.startedAtMs) / 1_000));
     },
   },
-];
-
-/** The slow commands. Each blocks only the connection that sent it. */
-export const asyncSnapshotCommands: readonly AsyncCommand[] = [
   {
     ...commonFields,
     kind: 'async',
@@ -56,15 +43,8 @@ export const asyncSnapshotCommands: readonly AsyncCommand[] = [
     arity: 1,
     summary: 'Saves a snapshot and replies once it is durable.',
     async run(server) {
-      await requireSnapshots(server).save();
-      return okReply;
+      await server.snapshots.save();
+      return (reply) => reply.simple('OK');
     },
   },
 ];
-
-const okReply: DeferredReply = (reply) => reply.simple('OK');
-
-function requireSnapshots({ snapshots }: ServerContext): SnapshotTracker {
-  if (snapshots !== undefined) return snapshots;
-  throw new CommandError('ERR snapshots are disabled on this server');
-}

@@ -5,24 +5,16 @@ import type { SavedSnapshot, SnapshotOperation, SnapshotProgress, Snapshots } fr
 type OperationKind = SnapshotOperation['kind'];
 
 export class SnapshotTracker {
+  /** Zero until the first save since startup. */
+  lastSaveMs = 0;
+  /** Whether a snapshot error has occurred since the last successful save. */
+  hasFailed = false;
   readonly #logger: Logger;
   readonly #lastLogged = new Map<OperationKind, Pick<SnapshotOperation, 'bytes' | 'slot'>>();
-  #lastSaveMs = 0;
-  #hasFailed = false;
   #snapshots: Snapshots | undefined;
 
   constructor(logger: Logger) {
     this.#logger = logger;
-  }
-
-  /** Zero until the first save since startup. */
-  get lastSaveMs(): number {
-    return this.#lastSaveMs;
-  }
-
-  /** Whether a snapshot error has occurred since the last successful save. */
-  get hasFailed(): boolean {
-    return this.#hasFailed;
   }
 
   get isSaving(): boolean {
@@ -51,8 +43,8 @@ export class SnapshotTracker {
         return this.#logProgress(kind, meta.slot, bytes, meta.bytes);
       }
       case 'saved':
-        this.#hasFailed = false;
-        this.#lastSaveMs = Date.now();
+        this.hasFailed = false;
+        this.lastSaveMs = Date.now();
         return;
       case 'copied':
         this.#logger.info(
@@ -67,7 +59,7 @@ export class SnapshotTracker {
       case 'diverged':
       case 'awaiting-snapshot':
       case 'no-source':
-        this.#hasFailed = true;
+        this.hasFailed = true;
         return;
     }
   };

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { allCommands } from '../../src/server-commands/command-table.ts';
+import { findCommand } from '../database.ts';
 import { unsupportedReasons } from '../../src/server-commands/unsupported.ts';
 import { useReference } from './reference.ts';
 
@@ -32,7 +32,7 @@ const titles = {
   geo: 'Geospatial indexes',
 };
 
-const exists = (name: string): boolean => allCommands.findByName(name) !== undefined;
+const exists = (name: string): boolean => findCommand(name) !== undefined;
 const groupOf = (name: string): string => reference.grammar[name]?.group ?? name;
 /** Redis reports SENTINEL only in Sentinel mode. */
 const allNames = (): string[] => [...Object.keys(reference.grammar), 'sentinel'].sort();
@@ -44,7 +44,7 @@ const wrap = (text: string, indent = ''): string =>
 function renderGroup([group, title]: readonly [string, string]): string {
   const names = allNames().filter((name) => groupOf(name) === group);
   const noteOf = (name: string): string | undefined =>
-    allCommands.findByName(name)?.differenceFromRedis ?? unsupportedReasons.get(name);
+    findCommand(name)?.differenceFromRedis ?? unsupportedReasons.get(name);
   const notes = [...new Set(names.flatMap((name) => noteOf(name) ?? []))].map((note) =>
     wrap(`- ${formatNames(names.filter((name) => noteOf(name) === note))}: ${note}`, '  '),
   );

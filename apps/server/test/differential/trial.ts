@@ -1,5 +1,5 @@
 /** Runs trials on both servers. A trial creates keys, runs commands, and reads the keys back. */
-import { allCommands } from '../../src/server-commands/command-table.ts';
+import { findCommand } from '../database.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
 import { describeChoice, isRandom, isSameTime, isScan, normalize } from './comparable.ts';
 import { allKeys, createKeys, dumpedList, scripts, sortWeights } from './fixtures.ts';
@@ -53,7 +53,7 @@ function plan(trial: Trial): { readonly before: Words[]; readonly after: Words[]
     after.push(
       readers[name.startsWith('h') ? 'hash' : name.startsWith('z') ? 'zset' : 'set'](first),
     );
-  } else if (trial.length > 1 || !allCommands.findByName(name)?.flags.includes('readonly')) {
+  } else if (trial.length > 1 || !findCommand(name)?.flags.includes('readonly')) {
     after.push(...keys.flatMap((key) => Object.values(readers).map((read) => read(key))));
   }
   after.push(['dbsize'], ...keys.map((key) => ['pttl', key]), marker);
