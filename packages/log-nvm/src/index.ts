@@ -13,5 +13,5 @@
  */
 export { type LockedNvmLog, lockNvmLog } from './inspect.ts';
 export { nvmLog } from './nvm-log.ts';
-export { growNvmLog, type VerifyNvmLogOptions, verifyNvmLog } from './offline.ts';
+export { growNvmLog } from './offline.ts';
 export type { NvmLogOptions } from './options.ts';

@@ -30,8 +30,10 @@ export interface LockedNvmLog {
 }
 
 /**
- * Locks the log in the file `path`, so that it can be read without changing its records. Rejects
- * with RSL_INVALID_OPTION if there is no such file, or with the errors of `verifyNvmLog`.
+ * Locks the log in the file `path`, so that it can be read without changing its records. Opening
+ * the file may repair its internal bookkeeping. Rejects with RSL_INVALID_OPTION if there is no such
+ * file, RSL_STORAGE_LOCKED if a replica has it open, RSL_LOG_CORRUPT if its superblocks or headers
+ * are corrupt, and RSL_INCOMPATIBLE if it has a newer format.
  */
 export async function lockNvmLog(path: string): Promise<LockedNvmLog> {
   if (!fs.existsSync(path))

@@ -1,84 +1,29 @@
-/** Verifies or enlarges a persistent-memory (NVM) log while no replica has it open. */
+/** Enlarges a persistent-memory (NVM) log while no replica has it open. */
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
-import { type Ballot, CorruptionError, InvalidOptionError, type Slot } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
-import type { LogRecord } from '@rsl/core/protocol';
-import { byteViewOf, compareFileIds, type ByteView } from '@rsl/storage';
+import { CorruptionError, InvalidOptionError } from '@rsl/core';
+import { byteViewOf, compareFileIds } from '@rsl/storage';
 import { initializeLog } from './create.ts';
 import { fileIdOfPath, createViaTempFile } from './temp-file.ts';
 import { openFailedError, openOrThrow, toStorageError } from './errors.ts';
-import { readMetadataArea, type MetadataArea, writeMetadataArea } from './metadata-area.ts';
+import { readMetadataArea, writeMetadataArea } from './metadata-area.ts';
 import { layout } from './layout.ts';
 import { type CommittedState, type NativeLog, openNativeLog } from './native-log.ts';
 import { resolveOptions } from './options.ts';
-import { ballotOf, readRecord, type RecordHeader, writeKindAndValue } from './record.ts';
-import { readRecordHeader, recordBytesOf } from './record.ts';
-import { forEachRecord, forEachRestoredRecord, readChunks, splitAtGaps } from './scan.ts';
-import type { RingChunk } from './scan.ts';
-
-/** The unreadable parts of a log. */
-export interface NvmLogDamage {
-  /** The corrupt values. `ballot` is the ballot of the vote, or undefined for a decided value. */
-  readonly values: readonly { readonly slot: Slot; readonly ballot: Ballot | undefined }[];
-  /** The number of bytes in the log that belong to no valid record. */
-  readonly bytes: number;
-}
-
-/** Options for `verifyNvmLog`. */
-export interface VerifyNvmLogOptions {
-  /**
-   * Called for each valid record in log order, even after damage that would prevent a replica from
-   * opening the log. Values are views of a reused buffer; copy them to retain them.
-   */
-  readonly visit?: (record: LogRecord) => void;
-}
-
-const optionNames: OptionNames<VerifyNvmLogOptions> = { visit: true };
-
-/**
- * Reads the whole log and reports any damage. No records are changed, but opening the file may
- * repair its internal bookkeeping.
- *
- * @throws RSL_STORAGE_LOCKED if a replica has the log open; RSL_LOG_CORRUPT if the superblocks,
- * headers or metadata area are corrupt; RSL_INCOMPATIBLE if the log has a newer format.
- */
-export function verifyNvmLog(path: string, options: VerifyNvmLogOptions = {}): NvmLogDamage {
-  checkOptionNames(options, optionNames);
-  const { visit } = options;
-  return withLog(path, (log, state, { identity }) => {
-    const values: { slot: Slot; ballot: Ballot | undefined }[] = [];
-    let bytes = 0;
-    const collect = (memory: ByteView, stored: RecordHeader): void => {
-      if (stored.isValueCorrupt)
-        values.push({ slot: stored.slot, ballot: ballotOf(memory, stored) });
-      const record = stored.isValueCorrupt ? undefined : readRecord(memory, stored);
-      if (record !== undefined) visit?.(record);
-    };
-    for (const { from, to, gap } of splitAtGaps(state, identity.gaps)) {
-      // A gap is a range whose records were lost. Visit the metadata records saved in their place.
-      if (gap !== undefined) {
-        forEachRestoredRecord(gap, collect);
-        continue;
-      }
-      for (const chunk of readChunks(log, from, to)) {
-        if (chunk.memory === undefined) bytes += chunk.bytes;
-        else forEachRecord(chunk.memory, chunk.bytes, chunk.position, collect);
-      }
-    }
-    return { values, bytes };
-  });
-}
+import { readRecordHeader, recordBytesOf, writeKindAndValue } from './record.ts';
+import { readChunks, type RingChunk, splitAtGaps } from './scan.ts';
 
 /**
  * Enlarges a log's capacity to `bytes`. The records are copied into a new file that then atomically
  * replaces the old one, so the file system needs space for both.
  *
- * @throws the errors of `verifyNvmLog`, or RSL_INVALID_OPTION if `bytes` is below the current size.
+ * @throws the errors of `lockNvmLog`, or RSL_INVALID_OPTION if `bytes` is below the current size.
  */
 export async function growNvmLog(path: string, bytes: number): Promise<void> {
   resolveOptions(path, { bytes }); // Validates the arguments.
-  await withLog(path, async (log, state, area) => {
+  const log = openExistingLog(path);
+  try {
+    const [state, area] = [log.readState(), readMetadataArea(log, path)];
     if (bytes < state.ringBytes) {
       throw new InvalidOptionError('bytes', `expected at least ${state.ringBytes}, got ${bytes}`);
     }
@@ -98,7 +43,9 @@ export async function growNvmLog(path: string, bytes: number): Promise<void> {
       fs.renameSync(temp, path);
     });
     grownLog.close();
-  });
+  } finally {
+    log.close();
+  }
 }
 
 const openFile = (path: string): NativeLog => openNativeLog(path, /* assumePersistent */ false);
@@ -137,8 +84,6 @@ function copyRecords(
   }
 }
 
-type LogCallback<T> = (log: NativeLog, state: CommittedState, area: MetadataArea) => T;
-
 /** Opens and locks the log. The caller must close it. */
 export function openExistingLog(path: string): NativeLog {
   let log: NativeLog;
@@ -153,18 +98,5 @@ export function openExistingLog(path: string): NativeLog {
   } catch (error) {
     log.close();
     throw error;
-  }
-}
-
-function withLog<T>(path: string, use: LogCallback<T>): T {
-  const log = openExistingLog(path);
-  let isAsync = false;
-  try {
-    const result = use(log, log.readState(), readMetadataArea(log, path));
-    if (!(result instanceof Promise)) return result;
-    isAsync = true;
-    return result.finally(() => log.close()) as T;
-  } finally {
-    if (!isAsync) log.close();
   }
 }

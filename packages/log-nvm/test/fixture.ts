@@ -4,6 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { byteViewOf } from '@rsl/storage';
 import { afterAll } from 'vitest';
+import { type LockedNvmLog, lockNvmLog } from '../src/inspect.ts';
 import { metadataBytesMax } from '../src/metadata-area.ts';
 import { layout } from '../src/layout.ts';
 import type { NativeLog } from '../src/native-log.ts';
@@ -55,3 +56,11 @@ export const withCommit = (native: NativeLog, commit: NativeLog['commit']): Nati
       return typeof member === 'function' ? member.bind(target) : member;
     },
   });
+
+export async function inspectLog(
+  file: string,
+  options?: Parameters<LockedNvmLog['inspectLog']>[0],
+): ReturnType<LockedNvmLog['inspectLog']> {
+  const locked = await lockNvmLog(file);
+  return locked.inspectLog(options).finally(() => locked.release());
+}

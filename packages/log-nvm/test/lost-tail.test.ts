@@ -2,10 +2,10 @@
 import fs from 'node:fs';
 import { lostTailLogCases } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
-import { growNvmLog, verifyNvmLog } from '../src/index.ts';
+import { growNvmLog } from '../src/index.ts';
 import { layout } from '../src/layout.ts';
 import { append, createContext, createTempFilePath, MiB, openLog } from './fixture.ts';
-import { recoverRecords, ringAt, testClock, testOptions, vote } from './fixture.ts';
+import { inspectLog, recoverRecords, ringAt, testClock, testOptions, vote } from './fixture.ts';
 
 /** A 20-byte vote takes two cache lines: one for its header and one for its value. */
 const voteBytes = 2 * layout.lineBytes;
@@ -70,11 +70,11 @@ test('verifies and grows a log with a repaired tail', async () => {
   for (const slot of [1, 2, 3]) await append(log, [vote(slot, 3)]);
   await log.close();
   overwriteFrom(file, voteBytes);
-  expect(verifyNvmLog(file).bytes).toBe(2 * voteBytes);
+  expect((await inspectLog(file)).damage).toMatchObject([{ offset: voteBytes, isAtTail: true }]);
   const repaired = await openLog(file);
   await append(repaired, [vote(2, 4)]);
   await repaired.close();
-  expect(verifyNvmLog(file)).toEqual({ values: [], bytes: 0 });
+  expect((await inspectLog(file)).damage).toEqual([]);
 
   await growNvmLog(file, 2 * MiB);
   const grown = await openLog(file);

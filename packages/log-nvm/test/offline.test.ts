@@ -1,12 +1,12 @@
-/** Tests `verifyNvmLog` and `growNvmLog`. */
+/** Tests the inspection of a damaged log, and `growNvmLog`. */
 import fs from 'node:fs';
-import type { LogRecord } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
-import { growNvmLog, verifyNvmLog } from '../src/index.ts';
+import { growNvmLog } from '../src/index.ts';
 import { layout } from '../src/layout.ts';
 import {
   append,
   flipBit,
+  inspectLog,
   MiB,
   openLog,
   findValueOffset,
@@ -26,31 +26,36 @@ async function createClosedLog(slots: number): Promise<string> {
   return file;
 }
 
-const readableSlots = (file: string): number[] => {
+async function readableSlots(file: string): Promise<number[]> {
   const slots: number[] = [];
-  const visit = (record: LogRecord) => void (record.kind === 'vote' && slots.push(record.slot));
-  verifyNvmLog(file, { visit });
+  await inspectLog(file, {
+    visit({ records }) {
+      for (const { record } of records)
+        if (record.kind === 'vote' && record.value !== undefined) slots.push(record.slot);
+    },
+  });
   return slots;
-};
+}
 
-test('verifyNvmLog reports damage and visits every readable record', async () => {
+test('an inspection reports damage and visits every readable record', async () => {
   const file = await createClosedLog(9);
-  expect(verifyNvmLog(file)).toEqual({ values: [], bytes: 0 });
+  expect((await inspectLog(file)).damage).toEqual([]);
   flipBit(file, findValueOffset(file, 4));
   const ballot = { configuration: 1, round: 3, proposer: 2 };
-  expect(verifyNvmLog(file)).toEqual({ values: [{ slot: 4, ballot }], bytes: 0 });
+  expect((await inspectLog(file)).stores).toMatchObject([{ lost: [{ slot: 4, ballot }] }]);
   // Corrupt a vote's header, which also makes the 79 cache lines of its value unreadable.
   flipBit(file, findValueOffset(file, 7) - layout.lineBytes + layout.slotAt);
   await expect(openLog(file)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
-  expect(verifyNvmLog(file).bytes).toBe(80 * layout.lineBytes);
-  expect(readableSlots(file)).toEqual([1, 2, 3, 5, 6, 8, 9]);
+  const [, { offset = 0, problem = '' } = {}] = (await inspectLog(file)).damage;
+  expect(problem).toBe(`unreadable up to position ${offset + 80 * layout.lineBytes}`);
+  expect(await readableSlots(file)).toEqual([1, 2, 3, 5, 6, 8, 9]);
 });
 
-test('verifyNvmLog and growNvmLog reject a log that is open', async () => {
+test('lockNvmLog and growNvmLog reject a log that is open', async () => {
   const file = createTempFilePath();
   const log = await openLog(file);
   const locked = { code: 'RSL_STORAGE_LOCKED' };
-  expect(() => verifyNvmLog(file)).toThrow(expect.objectContaining(locked));
+  await expect(inspectLog(file)).rejects.toMatchObject(locked);
   await expect(growNvmLog(file, 2 * MiB)).rejects.toMatchObject(locked);
   await log.close();
 });

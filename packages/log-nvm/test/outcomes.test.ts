@@ -1,10 +1,10 @@
 /** Tests the corruption and reclamation of `outcomes` records. */
 import type { OutcomesRecord } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
-import { growNvmLog, lockNvmLog, verifyNvmLog } from '../src/index.ts';
+import { growNvmLog, lockNvmLog } from '../src/index.ts';
 import { layout } from '../src/layout.ts';
 import { append, createTempFilePath, flipBit, MiB, openLog } from './fixture.ts';
-import { recoverRecords, ringAt, vote } from './fixture.ts';
+import { inspectLog, recoverRecords, ringAt, vote } from './fixture.ts';
 
 const outcomes = (slot: number, length: number): OutcomesRecord => ({
   kind: 'outcomes',
@@ -20,7 +20,7 @@ test('drops only the corrupt record, also after growing the log', async () => {
   flipBit(file, ringAt + layout.lineBytes);
   expect(await recoverRecords(log)).toEqual(intact);
   await log.close();
-  expect(verifyNvmLog(file)).toEqual({ values: [], bytes: 0 });
+  expect((await inspectLog(file)).damage).toEqual([]);
   const locked = await lockNvmLog(file);
   expect((await locked.openDecidedLog()).outcomes).toEqual([outcomes(1, 9)]);
   await locked.release();

@@ -1,10 +1,9 @@
 /** Tests that the public functions of this package suggest the name of a misspelt option. */
-import { nvmLog, verifyNvmLog } from '../src/index.ts';
+import { nvmLog } from '../src/index.ts';
 import { expect, test } from 'vitest';
 
 const cases: [name: string, typo: string, meant: string, call: (options: never) => unknown][] = [
   ['nvmLog', 'requirePMem', 'requirePmem', (options) => nvmLog('nowhere', options)],
-  ['verifyNvmLog', 'vist', 'visit', (options) => verifyNvmLog('nowhere', options)],
 ];
 
 test.each(cases)('%s rejects %s and suggests %s', async (_, typo, meant, call) => {

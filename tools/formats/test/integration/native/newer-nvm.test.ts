@@ -1,6 +1,6 @@
 /** An NVM log in a newer format is refused, and never taken for damage. */
 import { join } from 'node:path';
-import { growNvmLog, lockNvmLog, verifyNvmLog } from '@rsl/log-nvm';
+import { growNvmLog, lockNvmLog } from '@rsl/log-nvm';
 import { silentLogger, startNode } from '@rsl/node';
 import { test } from 'vitest';
 import { logOption } from '../../../node-fixtures.ts';
@@ -30,7 +30,6 @@ test.each([0, 20_480])('a newer superblock at offset %i is refused', async (at) 
   const own = { id: 1, members: { 1: await freeAddress() }, dataDir, log, logger: silentLogger };
   await expectRefusals(folder, 'NVM log format', {
     start: () => startNode({ ...valuesOptions().options, ...own }),
-    verify: () => verifyNvmLog(file),
     grow: () => growNvmLog(file, 2 ** 26),
     inspect: () => lockNvmLog(file),
   });
