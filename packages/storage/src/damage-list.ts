@@ -1,4 +1,5 @@
 /** Collects the problems found while inspecting a log or snapshot directory. */
+import { InvalidOptionError, RslError } from '@rsl/core';
 
 const listedProblemsMax = 1_000;
 
@@ -20,5 +21,19 @@ export class DamageList {
   rollBackTo(count: number): void {
     this.count = count;
     this.list.length = Math.min(this.list.length, count);
+  }
+}
+
+/** Runs an inspection, and explains the errors that are about `directory` instead of its data. */
+export async function withDirectoryErrors<T>(directory: string, run: () => Promise<T>): Promise<T> {
+  try {
+    return await run();
+  } catch (cause) {
+    const { code, message } = cause as NodeJS.ErrnoException;
+    if (code === 'ENOENT' || code === 'ENOTDIR')
+      throw new InvalidOptionError('directory', `${directory} is not a directory (${message})`);
+    if (code !== 'EACCES' && code !== 'EPERM') throw cause;
+    const problem = `${directory}: permission denied; check owner and mode (${message})`;
+    throw new RslError('RSL_STORAGE_UNUSABLE', problem, { cause });
   }
 }

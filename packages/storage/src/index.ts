@@ -6,7 +6,7 @@
  * worker thread can import them cheaply. The entry point `acceptor-state` performs no I/O.
  */
 export { AcceptorState, type LogRecordVisitor } from './acceptor-state.ts';
-export { DamageList } from './damage-list.ts';
+export { DamageList, withDirectoryErrors } from './damage-list.ts';
 export { MetadataRecords } from './metadata-records.ts';
 export { getUint53, type ByteView, byteViewOf, roundUp, setUint53 } from './byte-view.ts';
 export {

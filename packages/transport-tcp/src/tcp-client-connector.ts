@@ -7,7 +7,7 @@ import {
   type ClientTransportLimits,
   coreModuleUrl,
 } from '@rsl/core/protocol';
-import { resolveLogger } from '@rsl/core/internal';
+import { resolveLogger, systemClock } from '@rsl/core/internal';
 import {
   type HandshakeContext,
   isLoopback,
@@ -20,7 +20,6 @@ import { ClientHelloReader, encodeClientHello } from './client-handshake.ts';
 import { parseConnectorOptions, type TcpConnectorOptions } from './client-options.ts';
 import type { DialTarget } from './dialed-socket.ts';
 import { type Security, SecurityOptions } from './security-options.ts';
-import { systemClock } from './system-clock.ts';
 import { dial } from './tcp-backend.ts';
 import type { TlsControl } from './tls/api.ts';
 

@@ -3,7 +3,7 @@
  * Damage that would stop a replica from opening the log is listed, and the scan continues past it.
  */
 import fs from 'node:fs';
-import { InvalidOptionError, RslError } from '@rsl/core';
+import { InvalidOptionError } from '@rsl/core';
 import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import { isEmptySegment } from '../write/create-store.ts';
 import { checkLogFormat } from '../format/check-format.ts';
@@ -17,7 +17,7 @@ import {
 } from '../format/directory.ts';
 import { endMarkerFiles, newestEndMarker, noEndMarkerProblem } from '../format/end-marker.ts';
 import { readEndMarkers } from '../format/end-marker.ts';
-import { DamageList } from '@rsl/storage';
+import { DamageList, withDirectoryErrors } from '@rsl/storage';
 import { findLockHolder } from '@rsl/storage/directory-lock';
 import { scanSegments, type SegmentScanResult } from './scan-segments.ts';
 import type { Damage, InspectLogOptions, LogReport } from '@rsl/storage/inspect';
@@ -44,7 +44,7 @@ export async function inspectLog(
   checkOptionNames(options, optionNames);
   const { onProgress, visit } = options;
   const damage = new DamageList();
-  return translateErrors(directory, async () => {
+  return withDirectoryErrors(directory, async () => {
     checkLogFormat(directory);
     const usedBy = await findLockHolder(directory);
     // Read the end marker, which records how far the log is durable, before the segments. Otherwise
@@ -97,20 +97,6 @@ function findTailDamage(
     `the log has lost its tail: it ends at position ${position}, ` +
     `but was durable through position ${durablePosition}`;
   return [{ file: tail?.file ?? directory, offset: tail?.offset ?? 0, problem, isAtTail: true }];
-}
-
-async function translateErrors<T>(directory: string, run: () => Promise<T>): Promise<T> {
-  try {
-    return await run();
-  } catch (cause) {
-    const { code, message } = cause as NodeJS.ErrnoException;
-    if (code === 'ENOENT' || code === 'ENOTDIR') {
-      throw new InvalidOptionError('directory', `${directory} is not a directory (${message})`);
-    }
-    if (code !== 'EACCES' && code !== 'EPERM') throw cause;
-    const problem = `${directory}: permission denied; check owner and mode (${message})`;
-    throw new RslError('RSL_STORAGE_UNUSABLE', problem, { cause });
-  }
 }
 
 function listLog(directory: string): DirectoryListing {

@@ -1,8 +1,8 @@
 /** Inspects a snapshot directory without modifying it, even while a replica is using it. */
 import path from 'node:path';
-import { InvalidOptionError, RslError } from '@rsl/core';
+import { InvalidOptionError } from '@rsl/core';
 import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
-import { DamageList } from '@rsl/storage';
+import { DamageList, withDirectoryErrors } from '@rsl/storage';
 import { findLockHolder } from '@rsl/storage/directory-lock';
 import { type OpenFile, nodeFileSystem } from '../store/file-system.ts';
 import { isReadable, readMetadata, readHeader } from '../store/read-metadata.ts';
@@ -71,20 +71,6 @@ const isSnapshotStoreFile = (name: string): boolean =>
 const isLockFile = (name: string): boolean => name.startsWith('lock.');
 
 const isQuarantined = (name: string): boolean => name === quarantineFileName;
-
-async function withDirectoryErrors<T>(directory: string, run: () => Promise<T>): Promise<T> {
-  try {
-    return await run();
-  } catch (cause) {
-    const { code, message } = cause as NodeJS.ErrnoException;
-    if (code === 'ENOENT' || code === 'ENOTDIR') {
-      throw new InvalidOptionError('directory', `${directory} is not a directory (${message})`);
-    }
-    if (code !== 'EACCES' && code !== 'EPERM') throw cause;
-    const problem = `${directory}: permission denied; check its owner and mode (${message})`;
-    throw new RslError('RSL_STORAGE_UNUSABLE', problem, { cause });
-  }
-}
 
 class Inspector {
   readonly damageList = new DamageList();

@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net';
 import { ConnectError, type Logger } from '@rsl/core';
 import type { ClientIdentity } from '@rsl/core/protocol';
-import { resolveLogger } from '@rsl/core/internal';
+import { resolveLogger, systemClock } from '@rsl/core/internal';
 import {
   describeDialError,
   describeDialTimeout,
@@ -15,7 +15,6 @@ import {
 } from '@rsl/peering';
 import type { HostPort } from '../address.ts';
 import { SecurityOptions } from '../security-options.ts';
-import { systemClock } from '../system-clock.ts';
 import { findClientIdentity } from './identity.ts';
 import type { TlsControl, TlsOptions } from './api.ts';
 import { dialMember, explainTlsError } from './dial.ts';
