@@ -5,7 +5,6 @@ import { SharedHeap } from '../src/application/heap/shared-heap.ts';
 import { initialGroupSettings } from '../src/codec/group-settings.ts';
 import type { Capabilities } from '../src/codec/status-codec.ts';
 import { Compatibility } from '../src/engine/members/compatibility.ts';
-import type { Membership } from '../src/paxos/membership.ts';
 import { SessionTable } from '../src/sessions/session-table.ts';
 import { Cluster, clusterMode, proposeAll, until, wait } from './cluster.ts';
 import { execute, openSession } from './session-table-fixture.ts';
@@ -139,8 +138,10 @@ test('a slot in each of 500 groups does not add up all results 500 times', () =>
 
 test('a new group gets the lowest known offer even while a member is absent', () => {
   const supported = { ...initialGroupSettings, memoryBytesMax: 2 ** 33 };
-  const compatibility = new Compatibility(1, { supported } as Capabilities, 1, new Map());
-  const members = [1, 2].map((id) => ({ id, role: 'voter' }));
-  compatibility.update({ members } as unknown as Membership);
+  const poller = { lastReplyOf: () => undefined, hasStatusOf: () => false };
+  const tracker = { membership: { members: [1, 2].map((id) => ({ id, role: 'voter' })) } };
+  const deps = { self: 1, poller, tracker };
+  const compatibility = new Compatibility(deps as never, { supported } as Capabilities);
+  compatibility.update();
   expect(compatibility.targetSettings(initialGroupSettings).memoryBytesMax).toBe(2 ** 33);
 });

@@ -34,7 +34,7 @@ export const executionMutants: readonly Mutant[] = [
   },
   {
     name: 'P7: keeps running after a quorum has outvoted its checksums',
-    file: 'packages/core/src/engine/members/member-monitor.ts',
+    file: 'packages/core/src/engine/divergence/divergence-monitor.ts',
     find: "if (divergence?.verdict === 'this-replica') return this.#stop(divergence);",
     replace: '',
     killer: 'packages/core/test/integration/divergence/detection.test.ts',

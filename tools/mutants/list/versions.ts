@@ -82,7 +82,7 @@ export const versionMutants: readonly Mutant[] = [
   {
     name: 'V6: switches while a connected voter lacks the release',
     file: 'packages/core/src/engine/members/release-monitor.ts',
-    find: 'awaited.filter((id) => this.#members.isConnected(id))',
+    find: 'awaited.filter((id) => this.#deps.poller.isConnected(id))',
     replace: '[]',
     killer: 'packages/node/test/deploys.test.ts',
   },

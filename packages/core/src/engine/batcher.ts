@@ -9,7 +9,6 @@
  */
 import { batchCommandCountOf, sealBatch } from '../codec/batch.ts';
 import { createValueAllocator } from '../codec/checksum.ts';
-import type { GroupSettings } from '../codec/group-settings.ts';
 import { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import type { ForwardMessage, ForwardAck } from '../codec/engine-codec.ts';
 import { encodeSubBatch, placementOf } from '../codec/sub-batch.ts';
@@ -21,30 +20,20 @@ import type { Protocol, ReplicaView } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
-import { type Control, encodeControl, type Switch } from '../sessions/control.ts';
+import { type Control, encodeControl } from '../sessions/control.ts';
 import { BatchPacer } from './batch-pacer.ts';
 import { Forwarder, ForwardQueue, type SendEngineMessage } from './forwarding.ts';
+import type { ClockMonitor } from './members/clock-monitor.ts';
+import type { Compatibility } from './members/compatibility.ts';
+import type { ReleaseMonitor } from './members/release-monitor.ts';
+import type { StatusPoller } from './members/status-poller.ts';
 import type { CommandSource, ExecutionProgress } from '../boundary.ts';
 
-/** What this replica has learned about the clocks, versions and limits of the other members. */
-export interface GroupView {
-  /** Returns a batch's timestamp in Unix ms, or undefined until a quorum has reported its time. */
-  timestampMs(): number | undefined;
-  /** True if no quorum agreed on the last timestamp. It may then be far behind the real time. */
-  readonly isTimeDisputed: boolean;
-  /** Estimates `timestampMs` from the local clocks, without waiting for a quorum. */
-  estimateTimeMs(): number;
-  /** True if the peer has reported its limits since it last connected. */
-  hasStatusOf(id: ReplicaId): boolean;
-  /** Returns the settings that the group should change to, or `current` if no change is needed. */
-  targetSettings(current: GroupSettings): GroupSettings;
-  readonly releases: { nextSwitch(): Switch | undefined };
-  /** True if some peer has not reported its limits since it last connected. */
-  readonly hasUnknownLimits: boolean;
-}
-
 export interface BatcherOptions {
-  readonly group: GroupView;
+  readonly clocks: Pick<ClockMonitor, 'estimateTimeMs' | 'isTimeDisputed' | 'takeTimestampMs'>;
+  readonly compatibility: Pick<Compatibility, 'hasUnknownLimits' | 'targetSettings'>;
+  readonly poller: Pick<StatusPoller, 'hasStatusOf'>;
+  readonly releases: Pick<ReleaseMonitor, 'nextSwitch'>;
   readonly limits: Limits;
   readonly clock: Clock;
   readonly execution: ExecutionProgress;
@@ -109,7 +98,7 @@ export class Batcher {
   }
 
   /** Accumulates leader time, so that sessions age only while their clients can use them. */
-  onTick(protocol: Protocol | undefined, acceptsCommands: boolean, nowMs: number): void {
+  advanceLeaderTime(protocol: Protocol | undefined, acceptsCommands: boolean, nowMs: number): void {
     const canPropose = acceptsCommands && protocol !== undefined && protocol.view.freeSlots > 0;
     if (canPropose) this.#leaderTimeMs += Math.min(leaderTimeStepMsMax, nowMs - this.#lastTickMs);
     this.#lastTickMs = nowMs;
@@ -117,7 +106,7 @@ export class Batcher {
 
   /** Proposes or forwards as many commands as possible. Called once per pass of the event loop. */
   proposeOrForward(view: ReplicaView, propose: Propose): void {
-    const { clock, execution, group, proposals } = this.#options;
+    const { clock, execution, poller, proposals } = this.#options;
     const { leader, role, ballot } = view; // The role 'phase2' means that this replica leads.
     // A batch is skipped if a batch from a higher ballot has already executed. Commands that are
     // still pending in a lower ballot can therefore never execute, so resend them.
@@ -129,7 +118,7 @@ export class Batcher {
     if (role !== 'phase2') {
       this.#leaderTimeMs = 0;
       this.#forwardedToUs.setBallot(undefined);
-      if (leader === undefined || !group.hasStatusOf(leader.id)) return;
+      if (leader === undefined || !poller.hasStatusOf(leader.id)) return;
       if (!proposals.hasQueued && this.#forwarder.isIdle) this.#forwarder.setBallot(leader.ballot);
       else this.#forwarder.sendFrames(leader, clock.nowMs());
       return;
@@ -153,12 +142,12 @@ export class Batcher {
 
   /** False if `#createBatch` would find nothing to propose, whatever the batch's timestamp. */
   #mayNeedBatch(view: ReplicaView): boolean {
-    const { execution, group, proposals } = this.#options;
+    const { compatibility, execution, proposals, releases } = this.#options;
     if (proposals.hasQueued || !this.#forwardedToUs.isEmpty) return true;
     if (this.#deferred.length > 0 || !sameBallot(view.ballot, this.#lastBallot)) return true;
     const { settings } = execution;
-    if (group.targetSettings(settings) !== settings) return true;
-    return group.releases.nextSwitch() !== undefined || this.#isTimerDue(view, Number.MAX_VALUE);
+    if (compatibility.targetSettings(settings) !== settings) return true;
+    return releases.nextSwitch() !== undefined || this.#isTimerDue(view, Number.MAX_VALUE);
   }
 
   /**
@@ -180,7 +169,7 @@ export class Batcher {
    * Zero or negative if it is overdue, and undefined if nothing is scheduled.
    */
   get emptyBatchDueInMs(): number | undefined {
-    const dueInMs = this.#emptyBatchDueInMsAt(this.#options.group.estimateTimeMs());
+    const dueInMs = this.#emptyBatchDueInMsAt(this.#options.clocks.estimateTimeMs());
     return dueInMs === Infinity ? undefined : dueInMs;
   }
 
@@ -205,12 +194,12 @@ export class Batcher {
   /** Returns the next batch, which the caller must propose, or undefined if no batch is ready. */
   #createBatch(view: ReplicaView, nowMs: number): { value: Value; isLast: boolean } | undefined {
     const { ballot } = view;
-    const { execution, group } = this.#options;
-    const timestampMs = group.timestampMs();
+    const { clocks, compatibility, execution } = this.#options;
+    const timestampMs = clocks.takeTimestampMs();
     if (timestampMs === undefined || this.#pollMemberWait()) return undefined;
     // Commands wait until a lower memory limit has executed. To propose it ahead of them is not
     // enough, because the next leader may find their slot but not that of the limit.
-    const { memoryBytesMax } = group.targetSettings(execution.settings);
+    const { memoryBytesMax } = compatibility.targetSettings(execution.settings);
     const isLimitFalling = memoryBytesMax < execution.settings.memoryBytesMax;
     const subBatches = isLimitFalling ? [] : this.#nextSubBatches(ballot);
     // Replicas resend their pending commands only after a batch of the new ballot has executed, so
@@ -219,7 +208,8 @@ export class Batcher {
     // Suppose that an earlier leader proposed lowering the size limit from 8 to 1 MiB, to suit a
     // member that this leader has not heard from. A settings change built now would restore 8 MiB,
     // so wait until the earlier leaders' slots have executed.
-    if (isFirst) this.#lastSettingsChangeSlot = group.hasUnknownLimits ? view.proposedThrough : 0;
+    if (isFirst)
+      this.#lastSettingsChangeSlot = compatibility.hasUnknownLimits ? view.proposedThrough : 0;
     // A group's first switch waits for no voter. If an earlier slot holds another one, no member
     // might have both releases.
     const hasRelease = execution.settings.release?.id !== undefined;
@@ -231,7 +221,7 @@ export class Batcher {
     this.#lastBatchAtMs = nowMs;
     const leaderTimeMs = isFirst ? 0 : Math.floor(this.#leaderTimeMs);
     this.#leaderTimeMs = isFirst ? 0 : this.#leaderTimeMs - leaderTimeMs;
-    const { isTimeDisputed } = group;
+    const { isTimeDisputed } = clocks;
     const slabs = this.#valueAllocator;
     const value = sealBatch(timestampMs, ballot, subBatches, leaderTimeMs, isTimeDisputed, slabs);
     return { value, isLast: subBatches[0] !== undefined && placementOf(subBatches[0]) === 'last' };
@@ -252,8 +242,8 @@ export class Batcher {
    * and limits. The delay lets even the first command run with the settings that they support.
    */
   #pollMemberWait(): boolean {
-    const { clock, execution, group } = this.#options;
-    if (!group.hasUnknownLimits || !sameBallot(this.#lastBallot, zeroBallot)) return false;
+    const { clock, compatibility, execution } = this.#options;
+    if (!compatibility.hasUnknownLimits || !sameBallot(this.#lastBallot, zeroBallot)) return false;
     if (!sameBallot(execution.highestBatchBallot, zeroBallot)) return false;
     this.#firstBatchDueAtMs ??= clock.nowMs() + firstBatchWaitMsMax;
     return clock.nowMs() < this.#firstBatchDueAtMs;
@@ -261,11 +251,11 @@ export class Batcher {
 
   /** Prepends a switch of releases and a change of settings, if needed and none is in flight. */
   #addSettingsChange(view: ReplicaView, subBatches: Uint8Array[]): void {
-    const { execution, group } = this.#options;
+    const { compatibility, execution, releases } = this.#options;
     const { executedThrough, settings: current } = execution;
     const mayChange = executedThrough >= this.#lastSettingsChangeSlot;
-    const settings = mayChange ? group.targetSettings(current) : current;
-    const next = executedThrough >= this.#lastSwitchSlot ? group.releases.nextSwitch() : undefined;
+    const settings = mayChange ? compatibility.targetSettings(current) : current;
+    const next = executedThrough >= this.#lastSwitchSlot ? releases.nextSwitch() : undefined;
     if ((next === undefined && settings === current) || subBatches.length >= subBatchesMax) return;
     const controls: Control[] = next === undefined ? [] : [next];
     if (settings !== current) controls.push({ kind: 'settings', settings });
@@ -282,8 +272,11 @@ export class Batcher {
   }
 
   #batchBytesMax(): number {
-    const { execution, group, limits } = this.#options;
-    return Math.min(limits.batchBytesMax, group.targetSettings(execution.settings).payloadBytesMax);
+    const { compatibility, execution, limits } = this.#options;
+    return Math.min(
+      limits.batchBytesMax,
+      compatibility.targetSettings(execution.settings).payloadBytesMax,
+    );
   }
 
   /** Divides the batch's capacity between local and forwarded commands, so neither starves. */

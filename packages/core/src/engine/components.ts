@@ -1,223 +1,172 @@
 /**
- * Creates the components that the engine's event loop drives, in dependency order. A component
- * receives only components that already exist, and never the loop. It reports to the loop through
- * its return values and the `Inbox`, and stops the engine through the `Lifecycle`.
+ * Creates the components that the engine's event loop drives, and lists them in the order in which
+ * their hooks run. A component receives only components that already exist, and never the loop. It
+ * reports to the loop through its return values and the `Inbox`, and stops the engine through the
+ * `Lifecycle`.
  */
 import { AddressChooser } from './admission/address-chooser.ts';
 import { Admission } from './admission/admission.ts';
-import { PeerTable } from './admission/peer-table.ts';
+import { PeerNotifier } from './admission/peer-notifier.ts';
 import { SentRefusals } from './admission/refusals.ts';
 import { Batcher } from './batcher.ts';
-import { GroupCreator } from './startup/group-creator.ts';
 import { CatchUpServer } from './catch-up-server.ts';
-import type { LocalEngineOptions } from './engine-options.ts';
+import type { Component } from './component.ts';
+import { DivergenceDetector } from './divergence/divergence-detector.ts';
+import { DivergenceMonitor } from './divergence/divergence-monitor.ts';
+import { DivergenceRecord } from './divergence/divergence-record.ts';
+import { ReadGate } from './divergence/read-gate.ts';
+import { createContext, type EngineContext } from './engine-context.ts';
+import type { LocalEngineOptions, ProtocolServices } from './engine-options.ts';
 import { ExecutionQueue } from './execution/execution-queue.ts';
 import { SlowExecution } from './execution/slow-execution.ts';
-import { GroupCommit } from './group-commit.ts';
 import { DelayMonitor } from './health/delay-monitor.ts';
 import { HealthMonitor } from './health/health-monitor.ts';
-import { WriteMonitor } from './health/write-monitor.ts';
-import { Inbox } from './inbox.ts';
 import { ElectionControl } from './leadership/election-control.ts';
 import { TransferCalls } from './leadership/transfer-calls.ts';
-import { Lifecycle } from './lifecycle.ts';
-import { LinkMonitor } from './links/link-monitor.ts';
-import { DivergenceRecord } from './divergence/divergence-record.ts';
+import { ClockMonitor } from './members/clock-monitor.ts';
+import { Compatibility } from './members/compatibility.ts';
+import { HeapRelay } from './members/heap-relay.ts';
 import { MemberMonitor } from './members/member-monitor.ts';
-import { ReadGate } from './divergence/read-gate.ts';
-import { MembershipTracker } from './membership-tracker.ts';
-import { Outbound } from './outbound.ts';
+import { ReleaseMonitor } from './members/release-monitor.ts';
+import { StatusPoller } from './members/status-poller.ts';
+import { StatusResponder } from './members/status-responder.ts';
 import { OutcomeWriter } from './outcome-writer.ts';
-import { Quiescence } from './quiescence.ts';
-import { RollbackDetector } from './startup/rollback-detector.ts';
-import { AppendQueue, createPersist } from './space/append-queue.ts';
-import { DiskSpaceMonitor } from './space/disk-space-monitor.ts';
+import { Backpressure } from './space/backpressure.ts';
 import { LogSpace } from './space/log-space.ts';
+import { GroupCreator } from './startup/group-creator.ts';
+import { ProtocolStarter } from './startup/protocol-starter.ts';
+import { RollbackDetector } from './startup/rollback-detector.ts';
 import { StatusReporter } from './status-reporter.ts';
 import { SuspendDetector } from './suspend-detector.ts';
-import { TickTimer } from './tick-timer.ts';
 import { Ticker } from './ticker.ts';
 
 export type EngineComponents = ReturnType<typeof createComponents>;
 
-export function createComponents(options: LocalEngineOptions) {
-  const io = createIo(options);
-  const membership = createMembership(options, io);
-  const monitors = createMonitors(options, io, membership.rollbackDetector);
-  const reporters = createReporters(options, io, monitors.memberMonitor);
-  const leadership = createLeadership(options, io, monitors.memberMonitor);
-  const { application, clock, log, timings } = options;
-  const outcomeWriter = new OutcomeWriter({ ...io, application, clock, log, timings });
-  const bytesMax = options.limits.logQueueBytesMax;
-  const executionQueue = new ExecutionQueue({ ...io, application, clock, bytesMax });
-  const execution = { executionQueue, outcomeWriter, slowExecution: new SlowExecution(clock) };
-  return { ...io, ...membership, ...monitors, ...reporters, ...leadership, ...execution };
-}
+/** Every component that has a hook. Each hook of `Component` runs in this order. */
+export const inHookOrder = (c: EngineComponents): readonly Component[] => [
+  // These stop the timer and the protocol's writes, before the others write their last records.
+  c.ticker,
+  c.groupCommit,
+  c.outcomeWriter,
+  c.executionQueue,
+  // `delays` derives the timeouts from `writes`, and most of the later components read them.
+  c.health,
+  c.writes,
+  c.links,
+  c.delays,
+  // These determine who may receive a message, so they precede the components that send to members.
+  c.admission,
+  c.peerNotifier,
+  c.starter,
+  // `poller` updates the statuses that the components after it read.
+  c.heapRelay,
+  c.poller,
+  c.compatibility,
+  c.memberMonitor,
+  c.clocks,
+  c.readGate,
+  c.divergence,
+  c.releases,
+  c.election,
+  c.transferCalls,
+  c.batcher,
+  // `backpressure` accounts for the time since the last tick, before `logSpace` measures again.
+  c.backpressure,
+  c.logSpace,
+];
 
-/** Creates the components that schedule turns, send messages and write the log. */
-function createIo(options: LocalEngineOptions) {
-  const { clock, counters, limits, log, logger, metrics, self, timings } = options;
-  const lifecycle = new Lifecycle(logger);
-  const inbox = new Inbox(clock, lifecycle);
-  const timer = new TickTimer(clock, metrics, inbox, timings);
-  const tracker = new MembershipTracker(self);
-  const peers = new PeerTable(self, tracker);
-  const outbound = new Outbound({ self, lifecycle, inbox, peers });
-  const send = outbound.sendEngineMessage;
-  const links = new LinkMonitor({ clock, logger, timings, timer, send });
-  const quiescence = new Quiescence({
-    self,
-    clock,
-    timings,
-    links,
-    counters,
-    lifecycle,
-    inbox,
-    timer,
-    peers,
-    send,
-  });
-  const appends = new AppendQueue(log, quiescence);
+export function createComponents(options: LocalEngineOptions) {
+  const context = createContext(options);
+  const membership = createMembership(context, options.peers);
+  const monitors = createMonitors(context, membership.rollbackDetector);
+  const parts = { ...context, ...membership, ...monitors };
+  const { application, clock, identity, inbox, lifecycle, limits, links, send, timings } = parts;
+  const { commands: proposals, progress: execution } = application;
+  const batcher = new Batcher({ ...monitors, limits, clock, execution, proposals, send, links });
+  const bytesMax = limits.logQueueBytesMax;
+  const executionQueue = new ExecutionQueue({ application, clock, inbox, lifecycle, bytesMax });
+  const election = new ElectionControl(context, options.electionState);
   return {
-    identity: { id: self, store: options.recovered.info.store },
-    lifecycle,
-    inbox,
-    timer,
-    tracker,
-    peers,
-    outbound,
-    send,
-    quiescence,
-    appends,
-    persist: createPersist(appends, lifecycle),
-    disk: new DiskSpaceMonitor(limits.logReserveBytes),
-    groupCommit: new GroupCommit(appends, limits, outbound.deliver, lifecycle.fail, metrics),
-    links,
-    writes: new WriteMonitor({ log, clock, timings, appends, lifecycle, quiescence }),
-    catchUpServer: new CatchUpServer({ clock, logger, log, counters, metrics, outbound }),
+    ...parts,
+    batcher,
+    executionQueue,
+    election,
+    starter: new ProtocolStarter(parts, options.createProtocolFactory(protocolServicesOf(parts))),
+    backpressure: new Backpressure({ ...parts, batcher, executionQueue }),
+    ticker: new Ticker({ ...context, batcher, statusIntervalMs: timings.statusIntervalMs }),
+    transferCalls: new TransferCalls({ ...context, self: identity, election }),
+    outcomeWriter: new OutcomeWriter(context),
+    catchUpServer: new CatchUpServer(context),
+    statusReporter: new StatusReporter(parts),
+    slowExecution: new SlowExecution(clock),
     suspendDetector: options.detectSuspends ? new SuspendDetector(clock) : undefined,
   };
 }
 
-type Io = ReturnType<typeof createIo>;
-
 /** Creates the components that find the group, and decide whether this replica may vote in it. */
-function createMembership(options: LocalEngineOptions, io: Io) {
-  const { application, clock, group, limits, log, logger, recovered, runId, timings } = options;
-  const { disk, identity: self, peers, persist, send, tracker } = io;
+function createMembership(context: EngineContext, configuredPeers: LocalEngineOptions['peers']) {
+  const { group: groupName, identity: self, logger, recovered, timings } = context;
   const admission = new Admission({
+    ...context,
     self,
-    clock,
-    membersMax: limits.membersMax,
-    timings,
-    progress: application.progress,
-    tracker,
-    peers,
-    addressChooser: new AddressChooser(options.peers, logger),
-    sentRefusals: new SentRefusals({ clock, logger, send }),
-    send,
+    addressChooser: new AddressChooser(configuredPeers, logger),
+    sentRefusals: new SentRefusals(context),
   });
   const { info, lastStartNonce: nonce, startCount: count } = recovered;
   const versionAtStartup = { store: info.store, count, nonce, position: info.position };
-  const reportEveryMs = timings.statusIntervalMs;
   const rollbackDetector = new RollbackDetector(
-    { self, runId, versionAtStartup, reportEveryMs, log, disk, peers, send, persist },
+    { ...context, self, versionAtStartup, reportEveryMs: timings.statusIntervalMs },
     recovered.storeVersions,
   );
-  const configuredPeers = options.peers;
   const groupCreator = new GroupCreator(
-    { groupName: group, self, configuredPeers, log, peers, send, admission, rollbackDetector },
+    { ...context, groupName, self, configuredPeers, admission, rollbackDetector },
     recovered.membership,
     recovered.acceptedMembership,
   );
-  return { admission, rollbackDetector, groupCreator };
+  const peerNotifier = new PeerNotifier(context, admission);
+  return { admission, peerNotifier, rollbackDetector, groupCreator };
 }
 
-/** Creates the components that watch the members' states, clocks and disks. */
-function createMonitors(options: LocalEngineOptions, io: Io, rollbackDetector: RollbackDetector) {
-  const { application, clock, limits, log, logger, recovered, self, support, userData } = options;
-  const { appends, disk, inbox, links, peers, quiescence, send, timer } = io;
-  const divergenceRecord = new DivergenceRecord(io.persist, recovered.recordedDivergence);
-  const memberMonitor = new MemberMonitor({
-    self,
-    runId: options.runId,
-    support,
-    userData,
-    election: options.election,
-    limits,
-    timings: options.timings,
-    timer,
-    links,
-    clock,
-    logger,
-    log,
-    application,
-    inbox,
-    peers,
-    send,
-    quiescence,
-    disk,
-    rollbackDetector,
-    divergenceRecord,
-  });
-  const reserveBytes = limits.logReserveBytes;
-  const hasTruncation = support.hasSnapshots;
-  const logSpace = new LogSpace(
-    { self, logger, log, reserveBytes, hasTruncation, inbox, appends, disk, memberMonitor },
-    recovered.info,
-  );
-  const readGate = new ReadGate(application, memberMonitor);
-  return { divergenceRecord, memberMonitor, logSpace, readGate };
+/** Creates the components that exchange statuses with the members, and act on them. */
+function createMonitors(context: EngineContext, rollbackDetector: RollbackDetector) {
+  const detector = new DivergenceDetector(context.self);
+  const heapRelay = new HeapRelay(context);
+  const poller = new StatusPoller({ ...context, detector, heapRelay });
+  const deps = { ...context, poller, heapRelay };
+  const record = new DivergenceRecord(context.persist, context.recovered.recordedDivergence);
+  const divergence = new DivergenceMonitor({ ...deps, detector, record, rollbackDetector });
+  const readers = {
+    divergence,
+    readGate: new ReadGate(context.application, poller, divergence),
+    clocks: new ClockMonitor({ ...deps, divergence }),
+    compatibility: new Compatibility(deps),
+    releases: new ReleaseMonitor(deps),
+    logSpace: new LogSpace(deps),
+  };
+  const responder = new StatusResponder({ ...deps, ...readers });
+  return {
+    ...readers,
+    heapRelay,
+    poller,
+    responder,
+    memberMonitor: new MemberMonitor({ ...deps, ...readers }),
+    delays: new DelayMonitor(deps),
+    health: new HealthMonitor({ ...deps, ...readers, responder }),
+  };
 }
 
-/** Creates the components that derive the timeouts, the group's health and the status. */
-function createReporters(options: LocalEngineOptions, io: Io, memberMonitor: MemberMonitor) {
-  const { application, clock, limits, log, recovered, self, timings, userData } = options;
-  const { disk, lifecycle, links, outbound, peers, quiescence, tracker, writes } = io;
-  const sources = { self, timings, links, writes, memberMonitor };
-  const delays = new DelayMonitor({ ...sources, application, lifecycle });
-  const health = new HealthMonitor({
-    ...sources,
-    application,
-    clock,
-    lifecycle,
-    tracker,
-    peers,
-    disk,
-    quiescence,
-  });
-  const statusReporter = new StatusReporter({
-    self,
-    clock,
-    membersMax: limits.membersMax,
-    userData,
-    skippedSlots: recovered.skippedSlots,
-    log,
-    counters: options.counters,
-    progress: application.progress,
-    lifecycle,
-    tracker,
-    peers,
-    outbound,
-    quiescence,
-    groupCommit: io.groupCommit,
-    memberMonitor,
-    delays,
-    health,
-  });
-  return { delays, health, statusReporter };
-}
-
-/** Creates the components that propose commands, pace the ticks and move leadership. */
-function createLeadership(options: LocalEngineOptions, io: Io, group: MemberMonitor) {
-  const { clock, counters, limits, logger, self, timings } = options;
-  const { commands: proposals, progress: execution } = options.application;
-  const { identity, inbox, lifecycle, links, peers, quiescence, send, timer, writes } = io;
-  const batcher = new Batcher({ group, limits, clock, execution, proposals, send, links });
-  const { statusIntervalMs } = timings;
-  const ticker = new Ticker({ clock, statusIntervalMs, lifecycle, timer, quiescence, batcher });
-  const electionDeps = { self, clock, logger, counters, inbox, links, writes };
-  const election = new ElectionControl(electionDeps, options.election);
-  const transferDeps = { self: identity, clock, timings, links, lifecycle, inbox, peers, election };
-  return { batcher, ticker, election, transferCalls: new TransferCalls(transferDeps) };
+function protocolServicesOf(
+  parts: EngineContext & ReturnType<typeof createMonitors>,
+): ProtocolServices {
+  const { compatibility, divergence, health, links, logSpace, poller, releases, self } = parts;
+  return {
+    capabilitiesOf: (id) =>
+      id === self || poller.hasStatusOf(id) ? compatibility.capabilitiesOf(id) : undefined,
+    pollUnfitness: (id) => health.pollUnfitness(id),
+    runtimeDifferenceTo: (members) => divergence.runtimeDifferenceTo(members),
+    links: () => links,
+    gate: releases,
+    firstUsableSnapshotSlot: () => releases.firstUsableSnapshotSlot,
+    logUsage: () => logSpace.usage,
+  };
 }

@@ -45,5 +45,5 @@ export interface LocalEngineOptions
    * the payload to its leader.
    */
   readonly userData: { leaderCookie: string | undefined; votePayload: bigint };
-  readonly election: ElectionState;
+  readonly electionState: ElectionState;
 }

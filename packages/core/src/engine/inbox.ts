@@ -1,5 +1,6 @@
 /** Holds the work for the next *turn*, which is one pass of the engine's event loop. */
 import type { Input } from '../paxos/input.ts';
+import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Lifecycle } from './lifecycle.ts';
 
@@ -9,6 +10,8 @@ export class Inbox {
   #isTurnScheduled = false;
   /** The protocol's inputs, oldest first. */
   inputs: Input[] = [];
+  /** The last executed slot that the protocol knows of. */
+  reportedExecutedThrough: Slot = 0;
   /** True if the next turn must run the periodic timer work. */
   isTickDue = false;
   /** The event loop's listener, which runs a turn. */

@@ -189,7 +189,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
       memoryBytesMax: 2 ** 30,
     },
     userData: { leaderCookie: undefined, votePayload: 0n },
-    election: { policy: resolveElectionPolicy({}, timings), timings: { ...timings } },
+    electionState: { policy: resolveElectionPolicy({}, timings), timings: { ...timings } },
   });
   application.engine = engine;
   const endpoint = { setPeers() {}, send: () => true, queuedBytes: () => 0, close() {} };

@@ -10,6 +10,7 @@ import {
   type ReplicaId,
 } from '../paxos/membership.ts';
 import type { ExtraPeer, PeerClass } from '../paxos/peer-class.ts';
+import { Quorum } from '../paxos/quorum.ts';
 import type { PeerAddress, PeerIdentity } from '../ports/transport.ts';
 
 export class MembershipTracker {
@@ -36,6 +37,8 @@ export class MembershipTracker {
    * shut down. A replica that missed the change must then learn of it from 4, 5 or 6.
    */
   #possibleMembers: readonly PeerAddress[] = [];
+  /** The quorum of `membership`. */
+  quorum = new Quorum(emptyMembership);
   /** Whether this replica is missing slots that were decided in earlier configurations. */
   lacksEarlierSlots = false;
   /** Whether this replica has lost contact with its group, and so falls back on the seeds. */
@@ -67,8 +70,14 @@ export class MembershipTracker {
     return this.#membership.number === 0 && this.#seeds.length === 0;
   }
 
+  /** True if this replica ID is in the membership, even if that replica has since lost its log. */
+  hasMemberId(id: ReplicaId): boolean {
+    return this.#membership.members.some((member) => member.id === id);
+  }
+
   setMembership(membership: Membership): void {
     this.#membership = membership;
+    this.quorum = new Quorum(membership);
     if (membership.number >= this.latestConfigNumber) this.#laterMembership = undefined;
     this.#possibleMembers = [];
     const { members, previous } = membership;

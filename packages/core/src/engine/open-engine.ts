@@ -123,7 +123,7 @@ export function createEngine(
   const { group, self, limits, clock, random, logger } = context;
   const { peers, lease, runId, support } = options;
   const timings = { ...options.timings };
-  const election = { policy: options.policy, timings };
+  const electionState = { policy: options.policy, timings };
   const { created: isNewStore, store } = recovered.info;
   const userData = { leaderCookie: support.leaderCookie, votePayload: 0n };
   const makePaxos = (
@@ -138,7 +138,7 @@ export function createEngine(
     checkLostVotes(membership, restored, store, context);
     const views = {
       userData,
-      policy: election.policy,
+      policy: electionState.policy,
       links: services.links(),
       gate: services.gate,
     };
@@ -168,7 +168,7 @@ export function createEngine(
   };
   const codecs = { snapshots: snapshots?.codec, configChange: configChange?.codec };
   const common = { group, self, limits, timings, clock, logger, peers, runId, codecs };
-  const state = { log, recovered, support, userData, election, createProtocolFactory };
+  const state = { log, recovered, support, userData, electionState, createProtocolFactory };
   return new LocalEngine({ ...common, ...deps, ...state, detectSuspends: lease !== undefined });
 }
 

@@ -1,8 +1,11 @@
 /** Tests when the engine appends `outcomes` records, and how long a closing replica waits. */
 import { expect, test } from 'vitest';
+import { RslError } from '../errors/errors.ts';
 import type { LogRecord, OutcomesRecord } from '../paxos/log-record.ts';
 import type { Protocol } from '../paxos/protocol.ts';
 import { OutcomeWriter } from './outcome-writer.ts';
+
+const failure = new RslError('RSL_INCOMPATIBLE', 'a failure');
 
 type Deps = ConstructorParameters<typeof OutcomeWriter>[0];
 const decidedThrough: LogRecord = { kind: 'decided-through', slot: 1 };
@@ -95,7 +98,7 @@ test.each([
   disk.isLow = circumstance === 'low disk space';
   lifecycle.isRolledBack = circumstance === 'a rollback';
   execute();
-  writer.close(circumstance === 'a failure');
+  writer.close(circumstance === 'a failure' ? failure : undefined);
   expect(written).toEqual(expected);
 });
 
@@ -108,7 +111,7 @@ test.each(['it has executed its votes', 'two heartbeats have passed', 'it stops'
     turn(199);
     expect([await isSettled(prepared), writer.isIdle]).toEqual([false, false]);
     if (condition === 'it has executed its votes') progress.executedThrough = 5;
-    if (condition === 'it stops') writer.close(/* hasFailed */ true);
+    if (condition === 'it stops') writer.close(failure);
     else turn(condition === 'two heartbeats have passed' ? 200 : 199);
     expect(await isSettled(prepared)).toBe(true);
   },

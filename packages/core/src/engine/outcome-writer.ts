@@ -7,6 +7,7 @@
  * can therefore leave the last slots unrecorded. A normal close records them all.
  */
 import type { Application } from '../boundary.ts';
+import type { RslError } from '../errors/errors.ts';
 import type { Timings } from '../limits.ts';
 import { recordIntervalMsMin, recordIntervalOf } from '../paxos/learning/decided-through-writer.ts';
 import type { LinkView } from '../paxos/links/link-view.ts';
@@ -111,10 +112,10 @@ export class OutcomeWriter {
   }
 
   /** Called when the engine stops. Writes the last records, unless the replica has failed. */
-  close(hasFailed: boolean): void {
+  close(failure: RslError | undefined): void {
     const { application, disk, lifecycle, persist } = this.#deps;
     this.#closing?.resolve();
-    if (hasFailed || disk.isLow || lifecycle.isRolledBack) return;
+    if (failure !== undefined || disk.isLow || lifecycle.isRolledBack) return;
     for (const record of application.takeOutcomes()) persist(record, () => {});
   }
 }

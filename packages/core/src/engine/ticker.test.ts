@@ -28,8 +28,11 @@ function setUp(role: ReplicaView['role'] = 'phase2') {
     },
   } as Clock;
   const batcher = {
-    onTick: (_protocol: Protocol | undefined, _acceptsCommands: boolean, nowMs: number) =>
-      void batcherTicks.push(nowMs),
+    advanceLeaderTime: (
+      _protocol: Protocol | undefined,
+      _acceptsCommands: boolean,
+      nowMs: number,
+    ) => void batcherTicks.push(nowMs),
     get emptyBatchDueInMs() {
       return state.dueInMs;
     },

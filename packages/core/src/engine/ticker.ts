@@ -19,7 +19,7 @@ interface TickerDeps {
   readonly lifecycle: Pick<Lifecycle, 'protocol'>;
   readonly timer: TickTimer;
   readonly quiescence: Pick<Quiescence, 'wake'>;
-  readonly batcher: Pick<Batcher, 'emptyBatchDueInMs' | 'onTick'>;
+  readonly batcher: Pick<Batcher, 'emptyBatchDueInMs' | 'advanceLeaderTime'>;
 }
 
 export class Ticker {
@@ -63,6 +63,10 @@ export class Ticker {
     return Math.ceil(dueInMs) + 1;
   }
 
+  close(): void {
+    this.#deps.timer.stop();
+  }
+
   onQuiesce(): void {
     this.#deps.timer.stop();
     const isLeader = this.#deps.lifecycle.protocol?.view.role === 'phase2';
@@ -71,13 +75,13 @@ export class Ticker {
 
   /**
    * Wakes a quiescent leader when the sessions or a state machine timer need a batch. Polls instead
-   * of setting one long timer: `Batcher` would treat a long gap between `onTick` calls as a stall,
+   * of setting one long timer: `Batcher` would treat a long gap between its calls as a stall,
    * and would not count that time toward session expiry.
    */
   #pollLeaderTimers(): void {
     const { batcher, clock, lifecycle, quiescence, timer } = this.#deps;
     timer.stop();
-    batcher.onTick(lifecycle.protocol, /* acceptsCommands */ true, clock.nowMs());
+    batcher.advanceLeaderTime(lifecycle.protocol, /* acceptsCommands */ true, clock.nowMs());
     const { emptyBatchDueInMs } = batcher;
     if (emptyBatchDueInMs === undefined) return;
     if (emptyBatchDueInMs <= 0) return quiescence.wake();

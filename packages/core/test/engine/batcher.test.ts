@@ -4,7 +4,7 @@ import { DigestMachine } from '@rsl/testing';
 import { BatchReader, sealBatch } from '../../src/codec/batch.ts';
 import { checkSubBatches, encodeSubBatch } from '../../src/codec/sub-batch.ts';
 import type { EngineMessage, ForwardMessage } from '../../src/codec/engine-codec.ts';
-import { Batcher, type GroupView } from '../../src/engine/batcher.ts';
+import { Batcher } from '../../src/engine/batcher.ts';
 import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { defaultLimits } from '../../src/limits.ts';
@@ -12,7 +12,7 @@ import type { Ballot } from '../../src/paxos/ballot.ts';
 import type { Protocol, ReplicaView } from '../../src/paxos/protocol.ts';
 import type { Value } from '../../src/paxos/value.ts';
 import type { StateMachine } from '../../src/ports/state-machine.ts';
-import { encodeControl, releaseSwitchedToBy } from '../../src/sessions/control.ts';
+import { encodeControl, releaseSwitchedToBy, type Switch } from '../../src/sessions/control.ts';
 import { ballot } from '../paxos/fixture.ts';
 
 const listener = { result() {}, error() {} };
@@ -24,16 +24,13 @@ function createFixture(stateMachine: StateMachine = new DigestMachine()) {
   const sent: { to: number; message: EngineMessage }[] = [];
   const clock = { nowMs: () => 0, wallMs: () => wallMs, everyMs: () => () => {}, defer: () => {} };
   const send = (to: number, message: EngineMessage): void => void sent.push({ to, message });
-  const group: GroupView = {
-    timestampMs: () => wallMs,
-    estimateTimeMs: () => wallMs,
-    hasUnknownLimits: false,
-    isTimeDisputed: false,
-    hasStatusOf: () => true,
-    targetSettings: (current) => current,
-    releases: { nextSwitch: () => undefined },
+  const group = {
+    clocks: { takeTimestampMs: () => wallMs, estimateTimeMs: () => wallMs, isTimeDisputed: false },
+    compatibility: { hasUnknownLimits: false, targetSettings: <T>(current: T) => current },
+    poller: { hasStatusOf: () => true },
+    releases: { nextSwitch: (): Switch | undefined => undefined },
   };
-  const batcher = new Batcher({ group, limits, clock, execution, proposals, send });
+  const batcher = new Batcher({ ...group, limits, clock, execution, proposals, send });
   const proposed: Value[] = [];
   let freeSlots = 0;
   let wallMs = 0;
@@ -62,7 +59,7 @@ function createFixture(stateMachine: StateMachine = new DigestMachine()) {
     /** Ticks with `slots` free slots in the pipeline. */
     tick: (nowMs: number, slots: number, acceptsCommands = true) => {
       freeSlots = slots;
-      batcher.onTick(protocol as Protocol, acceptsCommands, nowMs);
+      batcher.advanceLeaderTime(protocol as Protocol, acceptsCommands, nowMs);
     },
     follow: (leaderBallot: Ballot) =>
       pump({ role: 'follower', leader: { id: leaderBallot.proposer, ballot: leaderBallot } }),

@@ -249,17 +249,20 @@ test('a status with fields that a later version has appended is readable', () =>
 
 test('the group chooses the highest versions that all current voters support', () => {
   const newer = replyOf({ applicationVersion: 2, protocolVersion: 2 });
-  const statuses = new Map([
-    [2, { reply: newer, isCurrent: true }],
-    [3, { reply: replyOf({}), isCurrent: true }],
+  const replies = new Map([
+    [2, newer],
+    [3, replyOf({})],
   ]);
-  const compatibility = new Compatibility(1, newer, 2, statuses);
+  const poller = { lastReplyOf: replies.get.bind(replies), hasStatusOf: replies.has.bind(replies) };
+  const tracker = { membership: emptyMembership };
+  const compatibility = new Compatibility({ self: 1, poller, tracker } as never, newer);
   const versionsWith = (voters: number[], observers: number[] = []): number[] => {
     const members = [...voters, ...observers].map((id) => {
       const role = voters.includes(id) ? 'voter' : 'observer';
       return { id, role, store: String(id), addresses: {} } as Membership['members'][number];
     });
-    compatibility.update({ ...emptyMembership, members });
+    tracker.membership = { ...emptyMembership, members };
+    compatibility.update();
     const target = compatibility.targetSettings(initialGroupSettings);
     return [target.protocolVersion, target.applicationVersion];
   };

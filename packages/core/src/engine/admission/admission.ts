@@ -11,14 +11,12 @@
  * not know. The replica may have missed a membership change, but it cannot rely on that peer.
  */
 import type { Alarm } from '../../ports/alarm.ts';
-import type { ExecutionProgress } from '../../boundary.ts';
 import {
   type EngineMessage,
   engineMessageKinds,
   type RefusalReason,
 } from '../../codec/engine-codec.ts';
 import type { Envelope, Frame } from '../../codec/frame.ts';
-import type { Timings } from '../../limits.ts';
 import { type Membership, noGroup, type ReplicaId } from '../../paxos/membership.ts';
 import {
   type ExtraPeer,
@@ -26,28 +24,19 @@ import {
   logReaderClasses,
   trustedSourceClasses,
 } from '../../paxos/peer-class.ts';
-import type { Protocol, ReplicaView } from '../../paxos/protocol.ts';
-import { Quorum } from '../../paxos/quorum.ts';
-import type { Clock } from '../../ports/clock.ts';
+import type { ReplicaView } from '../../paxos/protocol.ts';
 import type { PeerAddress, PeerIdentity } from '../../ports/transport.ts';
-import type { SendEngineMessage } from '../forwarding.ts';
+import type { EngineContext } from '../engine-context.ts';
 import type { MembershipTracker } from '../membership-tracker.ts';
 import type { AddressChooser } from './address-chooser.ts';
 import { isAllowed } from './message-access.ts';
 import type { PeerTable } from './peer-table.ts';
 import type { SentRefusals } from './refusals.ts';
 
-interface AdmissionDeps {
+interface AdmissionDeps extends Omit<EngineContext, 'self'> {
   readonly self: PeerIdentity;
-  readonly clock: Clock;
-  readonly membersMax: number;
-  readonly timings: Pick<Timings, 'discoveryIntervalMs' | 'electionTimeoutMsMin'>;
-  readonly progress: Pick<ExecutionProgress, 'executedThrough'>;
-  readonly tracker: MembershipTracker;
-  readonly peers: PeerTable;
   readonly addressChooser: AddressChooser;
   readonly sentRefusals: SentRefusals;
-  readonly send: SendEngineMessage;
 }
 
 /** A claim expires unless it is repeated within this time. */
@@ -59,7 +48,7 @@ export class Admission {
   readonly #deps: AdmissionDeps;
   readonly #tracker: MembershipTracker;
   readonly #peers: PeerTable;
-  /** The changes to `PeerTable.authorized` that the event loop has not taken yet, oldest first. */
+  /** The changes to `PeerTable.authorized` that `PeerNotifier` has not taken yet, oldest first. */
   readonly peerChanges: { readonly peer: PeerIdentity; readonly up: boolean }[] = [];
   /** Trusted peers that have sent frames from a later configuration than this replica knows of. */
   readonly #peersAhead = new Set<ReplicaId>();
@@ -67,7 +56,6 @@ export class Admission {
   #claim: { readonly peer: ReplicaId; readonly sinceMs: number; readonly atMs: number } | undefined;
   /** The latest report of a group that this replica has deleted. It expires like a claim. */
   #deletedGroup: { readonly message: string; readonly atMs: number } | undefined;
-  #quorum: Quorum;
   #peerListJson = '';
   #needsFlush = false;
   #checkedAtMs = -Infinity;
@@ -77,7 +65,6 @@ export class Admission {
     this.#deps = deps;
     this.#tracker = deps.tracker;
     this.#peers = deps.peers;
-    this.#quorum = new Quorum(deps.tracker.membership);
   }
 
   /**
@@ -90,10 +77,9 @@ export class Admission {
 
   // ---- class changes, which reach the transport and `PeerTable.authorized` only in `flush`
 
-  setMembership(membership: Membership, protocol: Protocol | undefined): void {
+  setMembership(membership: Membership): void {
     this.#tracker.setMembership(membership);
-    this.#tracker.lacksEarlierSlots = this.#lacksEarlierSlots(protocol);
-    this.#quorum = new Quorum(membership);
+    this.#tracker.lacksEarlierSlots = this.#lacksEarlierSlots();
     this.#claim = this.#deletedGroup = undefined;
     this.#reclassify();
   }
@@ -135,11 +121,11 @@ export class Admission {
   }
 
   #updatePeerList(): void {
-    const { addressChooser, membersMax } = this.#deps;
+    const { addressChooser, limits } = this.#deps;
     const dialedPeers = this.#tracker.dialedPeers.map((peer) => addressChooser.choose(peer));
     const inbound = [...this.#peers.connections.values()]
       .filter(({ classes, peer }) => isListedWhileConnected(classes, peer, dialedPeers))
-      .slice(0, membersMax)
+      .slice(0, limits.membersMax)
       .map(({ peer }) => ({ id: peer.id, addresses: {} }));
     const peers = [...dialedPeers, ...inbound];
     const peerListJson = JSON.stringify(peers);
@@ -265,21 +251,21 @@ export class Admission {
     this.flush();
   }
 
-  /** Returns the current alarms if it has checked for them. The caller must `flush` afterwards. */
-  onTick(nowMs: number, protocol: Protocol | undefined): readonly Alarm[] | undefined {
+  /** `flush` must be called afterwards. */
+  onTick(nowMs: number): void {
     const tracker = this.#tracker;
-    if (tracker.lacksEarlierSlots && !this.#lacksEarlierSlots(protocol)) {
+    if (tracker.lacksEarlierSlots && !this.#lacksEarlierSlots()) {
       tracker.lacksEarlierSlots = false;
       this.#reclassify();
     }
-    if (nowMs - this.#checkedAtMs < this.#deps.timings.discoveryIntervalMs) return undefined;
+    if (nowMs - this.#checkedAtMs < this.#deps.timings.discoveryIntervalMs) return;
     this.#checkedAtMs = nowMs;
     this.#peers.receivedRefusals.expire(nowMs);
     if (this.#claim && nowMs - this.#claim.atMs >= claimTtlMs) this.#claim = undefined;
-    this.#checkContact(nowMs, protocol?.view);
+    this.#checkContact(nowMs, this.#deps.lifecycle.protocol?.view);
     this.#chooseAddresses(nowMs);
     this.#askForConfiguration();
-    return this.#alarms(nowMs);
+    this.#deps.alarms.set(this, this.#alarms(nowMs));
   }
 
   /** Whether ticks may be suspended. They must go on while this replica is cut off or refused. */
@@ -295,8 +281,10 @@ export class Admission {
   }
 
   /** True if this replica still lacks slots from before the current configuration. */
-  #lacksEarlierSlots(protocol: Protocol | undefined): boolean {
-    const through = protocol?.view.dispatchedThrough ?? this.#deps.progress.executedThrough;
+  #lacksEarlierSlots(): boolean {
+    const { application, lifecycle } = this.#deps;
+    const through =
+      lifecycle.protocol?.view.dispatchedThrough ?? application.progress.executedThrough;
     return through < this.#tracker.membership.firstSlot - 1;
   }
 
@@ -316,7 +304,7 @@ export class Admission {
     );
     if (tracker.classify(this.#deps.self).has('member')) membersInContact.push(this.#deps.self.id);
     const hasLeader = view?.isVoter === true && view.leader !== undefined;
-    if (hasLeader || this.#quorum.isMetBy(new Set(membersInContact))) {
+    if (hasLeader || this.#tracker.quorum.isMetBy(new Set(membersInContact))) {
       this.#outOfContactSinceMs = undefined;
       // The group is reachable, so its members are no longer needed as seeds. A member that
       // remained a seed would still be trusted after its removal from the group.

@@ -51,6 +51,11 @@ export class PeerTable {
     return member === undefined ? guestClasses : this.#tracker.classify(member);
   }
 
+  /** True if both the peer's replica ID and the ID of its log match those of a member. */
+  isMember(id: ReplicaId): boolean {
+    return this.classesOf(id).has('member');
+  }
+
   /** Returns the store ID of a connected peer, even if the peer is a guest. */
   storeOf(id: ReplicaId): StoreId | undefined {
     return this.connections.get(id)?.peer.store;

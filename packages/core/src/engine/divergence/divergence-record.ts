@@ -36,6 +36,10 @@ export class DivergenceRecord {
     return this.#differences.get('earlier-run');
   }
 
+  has(source: Source): boolean {
+    return this.#differences.has(source);
+  }
+
   onRestored(through: Slot): void {
     this.#restoredThrough = through;
   }

@@ -10,10 +10,10 @@ function createGate() {
     awaitsStatus: false,
     differs: false,
     hasUnresolvedDifference: false,
-    checkDivergence: (): void => void (state.hasUnresolvedDifference = state.differs),
+    check: (): void => void (state.hasUnresolvedDifference = state.differs),
   };
   const application = { progress, onReadReady: (read: number) => served.push(read) };
-  const gate = new ReadGate(application, state);
+  const gate = new ReadGate(application, state, state);
   return { gate, progress, served, state };
 }
 

@@ -9,16 +9,20 @@
 import type { Application, ExecutionProgress } from '../../boundary.ts';
 import type { ReadId } from '../../paxos/input.ts';
 import type { Slot } from '../../paxos/slot.ts';
-import type { MemberMonitor } from '../members/member-monitor.ts';
+import type { Component } from '../component.ts';
+import type { StatusPoller } from '../members/status-poller.ts';
+import type { DivergenceMonitor } from './divergence-monitor.ts';
 
 interface Reads extends Pick<Application, 'onReadReady'> {
   readonly progress: Pick<ExecutionProgress, 'checksums' | 'executedThrough'>;
 }
-type Members = Pick<MemberMonitor, 'awaitsStatus' | 'checkDivergence' | 'hasUnresolvedDifference'>;
+type Poller = Pick<StatusPoller, 'awaitsStatus'>;
+type Monitor = Pick<DivergenceMonitor, 'check' | 'hasUnresolvedDifference'>;
 
-export class ReadGate {
+export class ReadGate implements Component {
   readonly #application: Reads;
-  readonly #members: Members;
+  readonly #poller: Poller;
+  readonly #divergence: Monitor;
   /**
    * The delayed reads. The list cannot grow without bound, because the replica rejects new reads if
    * a difference stays unresolved.
@@ -28,14 +32,19 @@ export class ReadGate {
   #firstReadSlot: Slot | undefined;
   #hasCompared = false;
 
-  constructor(application: Reads, members: Members) {
+  constructor(application: Reads, poller: Poller, divergence: Monitor) {
     this.#application = application;
-    this.#members = members;
+    this.#poller = poller;
+    this.#divergence = divergence;
   }
 
   onReadReady(read: ReadId): void {
     if (this.#tryOpen()) this.#application.onReadReady(read);
     else this.#held.push(read);
+  }
+
+  onTick(): void {
+    this.release();
   }
 
   /** Passes the held reads to the application, unless they must wait longer. */
@@ -50,10 +59,10 @@ export class ReadGate {
       this.#firstReadSlot ??= executedThrough;
       // Wait for the local checksums too. On a worker thread, they can lag behind
       // `executedThrough`.
-      if (checksums.through < this.#firstReadSlot || this.#members.awaitsStatus) return false;
+      if (checksums.through < this.#firstReadSlot || this.#poller.awaitsStatus) return false;
       this.#hasCompared = true;
-      this.#members.checkDivergence();
+      this.#divergence.check();
     }
-    return !this.#members.hasUnresolvedDifference;
+    return !this.#divergence.hasUnresolvedDifference;
   }
 }

@@ -17,7 +17,7 @@ test('one very slow slot does not make the queue full, unless many slots wait', 
   });
   const value = { bytes: new Uint8Array(1) } as unknown as Value;
   for (const slot of [1, 2]) queue.add(slot, value);
-  expect([queue.isEmpty, queue.isFull]).toEqual([false, false]);
+  expect([queue.isIdle, queue.isFull]).toEqual([false, false]);
   for (let slot = 3; slot < 20; slot += 1) queue.add(slot, value);
   expect(queue.isFull).toBe(true);
 });

@@ -36,13 +36,13 @@ export class ExecutionQueue {
     this.#deps = deps;
   }
 
-  get isEmpty(): boolean {
+  get isIdle(): boolean {
     return this.#waiting.length === 0;
   }
 
   /** While true, the replica should accept no new values. */
   get isFull(): boolean {
-    if (this.isEmpty || this.#deps.application.isLoading === true) return false;
+    if (this.isIdle || this.#deps.application.isLoading === true) return false;
     // One very slow slot, as during a garbage collection, says little about those that wait.
     const slotMs = Math.min(this.#slotMs, expectedMsMax);
     return this.#waiting.length * slotMs > waitingMsMax || this.#bytes > this.#deps.bytesMax;
@@ -53,7 +53,7 @@ export class ExecutionQueue {
   }
 
   add(slot: Slot, value: Value): void {
-    if (this.isEmpty && this.#tryStart()) return this.#deps.application.execute(slot, value);
+    if (this.isIdle && this.#tryStart()) return this.#deps.application.execute(slot, value);
     this.#waiting.push({ slot, value });
     this.#bytes += value.bytes.length;
     this.#deps.inbox.scheduleTurn();

@@ -1,12 +1,28 @@
-/** Holds the engine's active alarms, and logs each one when it is raised and when it ends. */
+/**
+ * Holds the engine's active alarms, and logs each one when it is raised and when it ends. To add an
+ * alarm, add its kind to `ports/alarm.ts`, and call `set` from the component that detects it.
+ */
 import type { Alarm } from '../../ports/alarm.ts';
 import { isSameAlarm } from '../../api/diagnostics.ts';
 import type { EmitEvent } from '../../api/events.ts';
 import type { Logger } from '../../ports/logger.ts';
 
+/** Alarms are listed in the order of these kinds, with all other kinds in place of the blank. */
+const kindOrder = [
+  'clock-skew',
+  'clocks-disagree',
+  'time-ahead',
+  '',
+  'diverged',
+  'options-differ',
+  'other-group',
+];
+const rankOf = ({ kind }: Alarm): number => kindOrder.indexOf(kindOrder.includes(kind) ? kind : '');
+
 export class AlarmList {
   readonly #logger: Logger;
   readonly #emit: EmitEvent;
+  readonly #byOwner = new Map<object, readonly Alarm[]>();
   active: readonly Alarm[] = [];
 
   constructor(logger: Logger, emit: EmitEvent) {
@@ -14,7 +30,11 @@ export class AlarmList {
     this.#logger = logger;
   }
 
-  replace(alarms: readonly Alarm[]): void {
+  /** Replaces the alarms of `owner`, which is the calling component. An empty list ends them. */
+  set(owner: object, own: readonly Alarm[]): void {
+    if (own.length + (this.#byOwner.get(owner)?.length ?? 0) === 0) return;
+    this.#byOwner.set(owner, own);
+    const alarms = [...this.#byOwner.values()].flat().sort((a, b) => rankOf(a) - rankOf(b));
     const previous = this.active;
     this.active = alarms;
     let hasChanged = false;

@@ -6,7 +6,7 @@ import { defaultTimings } from '../../limits.ts';
 import { zeroDelayLinks } from '../../paxos/links/link-view.ts';
 import type { Protocol } from '../../paxos/protocol.ts';
 import { Quorum } from '../../paxos/quorum.ts';
-import type { Contact } from '../members/member-monitor.ts';
+import type { Contact } from '../members/status-poller.ts';
 import { DelayMonitor } from './delay-monitor.ts';
 
 interface Peer {
@@ -37,11 +37,9 @@ function setUp(peers: (Peer | undefined)[], ownWriteMs = 0) {
     lifecycle: { protocol: { view } as unknown as Protocol },
     links: { delays: zeroDelayLinks.delays },
     writes: { writeMs: ownWriteMs },
-    memberMonitor: {
-      contactWith,
-      quorum: new Quorum(group(peers.length + 1)),
-      setAlarms: (_, next) => void (alarms = next),
-    },
+    poller: { contactWith },
+    tracker: { quorum: new Quorum(group(peers.length + 1)) },
+    alarms: { set: (_, next) => void (alarms = next) },
   });
   /** Lets time pass, and returns the alarms. */
   const run = (forMs: number): readonly Alarm[] => {

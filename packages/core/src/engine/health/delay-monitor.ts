@@ -12,7 +12,9 @@ import { electionTimeoutOf, voteTimeoutOf } from '../../paxos/links/timeouts.ts'
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Lifecycle } from '../lifecycle.ts';
 import type { LinkMonitor } from '../links/link-monitor.ts';
-import type { MemberMonitor } from '../members/member-monitor.ts';
+import type { StatusPoller } from '../members/status-poller.ts';
+import type { MembershipTracker } from '../membership-tracker.ts';
+import type { AlarmList } from './alarm-list.ts';
 import type { WriteMonitor } from './write-monitor.ts';
 
 /** Longer delays count as these, which bounds the timeouts at 20 s and 60 s. */
@@ -40,7 +42,9 @@ interface DelayMonitorDeps {
   readonly lifecycle: Pick<Lifecycle, 'protocol'>;
   readonly links: Pick<LinkMonitor, 'delays'>;
   readonly writes: Pick<WriteMonitor, 'writeMs'>;
-  readonly memberMonitor: Pick<MemberMonitor, 'contactWith' | 'quorum' | 'setAlarms'>;
+  readonly tracker: Pick<MembershipTracker, 'quorum'>;
+  readonly poller: Pick<StatusPoller, 'contactWith'>;
+  readonly alarms: Pick<AlarmList, 'set'>;
 }
 
 interface VoterDelays {
@@ -86,11 +90,11 @@ export class DelayMonitor {
   }
 
   onTick(nowMs: number): void {
-    const { links, memberMonitor, timings } = this.#deps;
+    const { links, timings, tracker } = this.#deps;
     if (nowMs - this.#updatedAtMs < timings.statusIntervalMs / 5) return;
     this.#updatedAtMs = nowMs;
     const voters = this.#measureVoters(nowMs);
-    const { size } = memberMonitor.quorum;
+    const { size } = tracker.quorum;
     // Allow for one more voter than a quorum, so that a leader outlasts its nearest follower.
     const farthest = voterAt(size + 1, voters, ({ roundTripMs }) => roundTripMs);
     const responsive = voters.filter(({ isSilent }) => !isSilent);
@@ -110,11 +114,11 @@ export class DelayMonitor {
    * former leader counts for one more pause, because it campaigns after each change of members.
    */
   #predictPauseMs(connected: readonly VoterDelays[], nowMs: number): number {
-    const { application, memberMonitor } = this.#deps;
+    const { application, tracker } = this.#deps;
     for (const { id, isLeading, runId } of connected)
       if (isLeading) this.#leader = { id, runId, seenAtMs: nowMs };
     const leader = this.#leader;
-    if (leader === undefined || connected.length < memberMonitor.quorum.size) return 0;
+    if (leader === undefined || connected.length < tracker.quorum.size) return 0;
     if (!connected.some(({ id, runId }) => id === leader.id && runId === leader.runId)) return 0;
     const excessBytes = Math.max(0, (application.heapBytes ?? 0) - smallHeapBytes);
     const pauseMs = Math.round(Math.min(pauseMsMax, (pauseMsPerMiB * excessBytes) / MiB));
@@ -127,11 +131,11 @@ export class DelayMonitor {
   }
 
   #measureVoters(nowMs: number): VoterDelays[] {
-    const { lifecycle, memberMonitor, self, writes } = this.#deps;
+    const { lifecycle, poller, self, tracker, writes } = this.#deps;
     const timeoutMs = electionTimeoutOf(this.#deps);
     const voters: VoterDelays[] = [];
-    for (const id of memberMonitor.quorum.voters) {
-      const contact = memberMonitor.contactWith(id);
+    for (const id of tracker.quorum.voters) {
+      const contact = poller.contactWith(id);
       if (id === self) {
         const isLeading = lifecycle.protocol?.view.role === 'phase2';
         const { writeMs } = writes;
@@ -148,15 +152,14 @@ export class DelayMonitor {
   }
 
   #updateAlarm(farthest: VoterDelays | undefined, slowest: VoterDelays | undefined, nowMs: number) {
-    const { memberMonitor } = this.#deps;
+    const { alarms } = this.#deps;
     const hasGrown = voteTimeoutOf(this.#deps) >= alarmFactor * this.#baseTimeoutMs;
     if (hasGrown === this.#hasAlarm || nowMs < this.#alarmMatchedAtMs)
       this.#alarmMatchedAtMs = nowMs;
     const isChangeDue = nowMs - this.#alarmMatchedAtMs >= alarmDelayMs;
     if (isChangeDue) [this.#hasAlarm, this.#alarmMatchedAtMs] = [hasGrown, nowMs];
-    if (this.#hasAlarm && hasGrown)
-      memberMonitor.setAlarms('timeouts', [this.#createAlarm(farthest, slowest)]);
-    else if (isChangeDue) memberMonitor.setAlarms('timeouts', []);
+    if (this.#hasAlarm && hasGrown) alarms.set(this, [this.#createAlarm(farthest, slowest)]);
+    else if (isChangeDue) alarms.set(this, []);
   }
 
   #createAlarm(farthest: VoterDelays | undefined, slowest: VoterDelays | undefined): Alarm {

@@ -5,25 +5,19 @@
  * evidence to every member, so a verdict needs no quorum. See docs/guide/health.md.
  */
 import { type GroupHealth, stoppedHealth, unavailableHealth } from '../../api/health.ts';
-import type { Application } from '../../boundary.ts';
 import type { Evidence, Obstacle } from '../../codec/status-codec.ts';
 import { RslError } from '../../errors/errors.ts';
-import type { Timings } from '../../limits.ts';
 import { electionTimeoutOf, stallTimeoutOf, voteTimeoutOf } from '../../paxos/links/timeouts.ts';
 import type { Member, ReplicaId } from '../../paxos/membership.ts';
 import type { ReplicaView } from '../../paxos/protocol.ts';
-import type { Clock } from '../../ports/clock.ts';
 import type { Unfitness } from '../../ports/optional-parts.ts';
-import type { PeerTable } from '../admission/peer-table.ts';
+import type { Component } from '../component.ts';
+import type { EngineContext } from '../engine-context.ts';
 import { explainMissingLeader } from '../leadership/election-report.ts';
-import type { Lifecycle } from '../lifecycle.ts';
-import type { LinkMonitor } from '../links/link-monitor.ts';
-import type { MemberMonitor } from '../members/member-monitor.ts';
-import type { MembershipTracker } from '../membership-tracker.ts';
-import type { Quiescence } from '../quiescence.ts';
-import type { DiskSpaceMonitor } from '../space/disk-space-monitor.ts';
+import type { ReleaseMonitor } from '../members/release-monitor.ts';
+import type { StatusPoller } from '../members/status-poller.ts';
+import type { StatusResponder } from '../members/status-responder.ts';
 import { exchangePackets, judgeHealth, type MemberFacts } from './verdict.ts';
-import type { WriteMonitor } from './write-monitor.ts';
 
 /** The shortest time after which a write, a vote or a status reply is overdue. */
 const overdueMsMin = 2_000;
@@ -40,27 +34,10 @@ const obstacleTexts: Readonly<Record<Obstacle, string>> = {
   'disk-stalled': 'has a disk that does not complete its writes',
 };
 
-interface HealthMonitorDeps {
-  readonly self: ReplicaId;
-  readonly clock: Clock;
-  readonly timings: Timings;
-  readonly application: Pick<Application, 'condition'>;
-  readonly lifecycle: Pick<Lifecycle, 'failure' | 'isStopped' | 'protocol'>;
-  readonly tracker: Pick<MembershipTracker, 'membership'>;
-  readonly peers: Pick<PeerTable, 'statusOf'>;
-  readonly links: Pick<LinkMonitor, 'delays' | 'deliveryAges' | 'requestDeliveryProbes'>;
-  readonly disk: Pick<DiskSpaceMonitor, 'isLow'>;
-  readonly quiescence: Pick<Quiescence, 'wake'>;
-  readonly writes: WriteMonitor;
-  readonly memberMonitor: Pick<
-    MemberMonitor,
-    | 'alarms'
-    | 'contactWith'
-    | 'electionStatusOfMember'
-    | 'releases'
-    | 'requestUnlessPending'
-    | 'setAlarms'
-  >;
+interface HealthMonitorDeps extends EngineContext {
+  readonly poller: StatusPoller;
+  readonly responder: StatusResponder;
+  readonly releases: ReleaseMonitor;
 }
 
 /** The calls of `check` that share one round of new evidence. */
@@ -81,7 +58,7 @@ interface Mark {
 const rejectAsClosed = (): Promise<never> =>
   Promise.reject(new RslError('RSL_CLOSED', 'the replica stopped before checkHealth completed'));
 
-export class HealthMonitor {
+export class HealthMonitor implements Component {
   readonly #deps: HealthMonitorDeps;
   /** The running check, and the one for the calls that were made after it had started. */
   readonly #checks: Check[] = [];
@@ -99,7 +76,7 @@ export class HealthMonitor {
   }
 
   get isIdle(): boolean {
-    return this.#checks.length === 0 && !this.#isRenewing && this.#deps.writes.isIdle;
+    return this.#checks.length === 0 && !this.#isRenewing;
   }
 
   /** The health according to the evidence of the last few seconds. */
@@ -120,13 +97,13 @@ export class HealthMonitor {
 
   /** See `WrapperContext.pollUnfitness`. */
   pollUnfitness(id: ReplicaId): Unfitness | undefined {
-    const { clock, memberMonitor, timings } = this.#deps;
+    const { clock, poller, timings } = this.#deps;
     const unfitness = this.#findUnfitness(id);
     const nowMs = clock.nowMs();
     if (unfitness?.kind === 'unproven' && nowMs - this.#askedAtMs >= timings.heartbeatMs) {
       this.#askedAtMs = nowMs;
       this.renewOwnEvidence();
-      memberMonitor.requestUnlessPending(/* wantsNewEvidence */ true);
+      poller.requestUnlessPending(/* wantsNewEvidence */ true);
     }
     return unfitness;
   }
@@ -166,11 +143,11 @@ export class HealthMonitor {
 
   /** What this replica tells its peers about itself. */
   ownEvidence(): Evidence {
-    const { application, clock, lifecycle, links, memberMonitor, tracker, writes } = this.#deps;
+    const { application, clock, lifecycle, links, tracker, writes } = this.#deps;
     const view = lifecycle.protocol?.view;
     const { alarms, isBlocked, refusesCalls } = application.condition;
     return {
-      alarms: [...new Set([...alarms, ...memberMonitor.alarms.map(({ kind }) => kind)])],
+      alarms: [...new Set([...alarms, ...this.#deps.alarms.active.map(({ kind }) => kind)])],
       isBlocked,
       refusesCalls,
       configuration: tracker.membership.number,
@@ -225,13 +202,13 @@ export class HealthMonitor {
   }
 
   #toggleDiskAlarm(): void {
-    const { memberMonitor, self, timings, writes } = this.#deps;
+    const { alarms, self, timings, writes } = this.#deps;
     this.#hasDiskAlarm = !this.#hasDiskAlarm;
     const message =
       `a write to the log has been pending for over ${Math.floor(writes.pendingMs)} ms, so this ` +
       `replica cannot vote; check its disk. The replica stops after ${timings.diskStallMsMax} ms`;
     const alarm = { kind: 'disk-stalled', member: self, message } as const;
-    memberMonitor.setAlarms('disk', this.#hasDiskAlarm ? [alarm] : []);
+    alarms.set(this, this.#hasDiskAlarm ? [alarm] : []);
   }
 
   #ownObstacle(view: ReplicaView | undefined): Obstacle | undefined {
@@ -256,7 +233,7 @@ export class HealthMonitor {
       if (id === this.#deps.self) return dispatchedThrough < knownThrough;
       const shouldExecute = this.#missingReleaseOf(id) === undefined;
       if (role !== 'voter') {
-        const reply = this.#deps.memberMonitor.contactWith(id)?.reply;
+        const reply = this.#deps.poller.contactWith(id)?.reply;
         const isRecent = reply !== undefined && reply.requestId.sentAtMs > mark.atMs;
         return shouldExecute && isRecent && reply.executedThrough < mark.dispatchedThrough;
       }
@@ -270,13 +247,13 @@ export class HealthMonitor {
   }
 
   #missingReleaseOf(id: ReplicaId): string | undefined {
-    const { memberMonitor: members, self } = this.#deps;
-    return id === self ? members.releases.missing : members.contactWith(id)?.reply.missingRelease;
+    const { poller, releases, self } = this.#deps;
+    return id === self ? releases.missing : poller.contactWith(id)?.reply.missingRelease;
   }
 
   /** Ends the check once all connected members are in order, or else at its deadline. */
   #advanceCheck(check: Check, nowMs: number): void {
-    const { memberMonitor, peers, tracker } = this.#deps;
+    const { poller, peers, tracker } = this.#deps;
     if (check.startedAtMs === Infinity) {
       check.startedAtMs = nowMs;
       const waitMs = Math.max(checkMsMin, 2 * voteTimeoutOf(this.#deps));
@@ -288,12 +265,12 @@ export class HealthMonitor {
     const isDone = health.kind !== 'unavailable' && tracker.membership.members.every(isSettled);
     if (isDone || nowMs >= check.deadlineMs) return this.#checks.shift()?.resolve(health);
     this.renewOwnEvidence();
-    memberMonitor.requestUnlessPending(/* wantsNewEvidence */ true);
+    poller.requestUnlessPending(/* wantsNewEvidence */ true);
   }
 
   /** Uses the evidence from `sinceMs` on, or by default the evidence that is not overdue. */
   #judge(sinceMs: number | undefined): GroupHealth {
-    const { lifecycle, memberMonitor, peers, self, tracker } = this.#deps;
+    const { lifecycle, peers, responder, self, tracker } = this.#deps;
     const { members, number } = tracker.membership;
     if (lifecycle.isStopped) return stoppedHealth(self, lifecycle.failure);
     if (members.length === 0)
@@ -312,7 +289,7 @@ export class HealthMonitor {
     const electionOf = (member: Member) => ({
       ...member,
       connected: peers.statusOf(member).connected,
-      election: memberMonitor.electionStatusOfMember(member.id),
+      election: responder.electionStatusOf(member.id),
     });
     return judgeHealth({
       noLeaderReason: id === undefined ? explainMissingLeader(members.map(electionOf)) : undefined,
@@ -323,10 +300,10 @@ export class HealthMonitor {
 
   /** A replica's evidence, unless it is too old. Its ages count back from `atMs` or later. */
   #reportOf(id: ReplicaId, sinceMs: number | undefined) {
-    const { clock, memberMonitor, self } = this.#deps;
+    const { clock, poller, self } = this.#deps;
     const nowMs = clock.nowMs();
     if (id === self) return { evidence: this.ownEvidence(), atMs: nowMs };
-    const { intervalMs = 0, reply } = memberMonitor.contactWith(id) ?? {};
+    const { intervalMs = 0, reply } = poller.contactWith(id) ?? {};
     const { evidence, requestId } = reply ?? {};
     const oldestMs = sinceMs ?? nowMs - intervalMs - this.#overdueMs;
     if (evidence === undefined || requestId === undefined || requestId.sentAtMs < oldestMs)
@@ -335,9 +312,8 @@ export class HealthMonitor {
   }
 
   #factsOf({ id, role }: Pick<Member, 'id' | 'role'>, sinceMs: number | undefined): MemberFacts {
-    const { memberMonitor, timings } = this.#deps;
-    const { canLead = false, withholdsVotesFrom = [] } =
-      memberMonitor.electionStatusOfMember(id) ?? {};
+    const { responder, timings } = this.#deps;
+    const { canLead = false, withholdsVotesFrom = [] } = responder.electionStatusOf(id) ?? {};
     const isVoter = role === 'voter';
     const report = this.#reportOf(id, sinceMs);
     if (report === undefined)

@@ -112,6 +112,10 @@ export class ElectionControl {
     this.#isLogStalled = isLogStalled;
   }
 
+  close(): void {
+    this.resolvePolicyChanges();
+  }
+
   onSlotStalled(slot: Slot): void {
     this.#deps.counters.increment('stalledTerms');
     const message = 'stepping down because a slot stays undecided; check the network to the peers';

@@ -2,12 +2,10 @@
 import { unreachable } from '@rsl/contracts';
 import type { Effect } from '../../paxos/effect.ts';
 import type { EngineComponents } from '../components.ts';
-import type { LocalEngineOptions } from '../engine-options.ts';
 
 export function performLeadershipEffect(
   effect: Effect & { kind: 'leading' | 'recovered' | 'following' | 'transfer-reply' | 'stalled' },
-  { application, counters, metrics }: LocalEngineOptions,
-  { election, tracker, transferCalls }: EngineComponents,
+  { application, counters, election, metrics, tracker, transferCalls }: EngineComponents,
 ): void {
   switch (effect.kind) {
     case 'leading':

@@ -4,7 +4,7 @@
  * a request can be lost, so each call repeats its request until it has an outcome.
  */
 import type { TransferCall, TransferOutcome } from '../../boundary.ts';
-import { OverloadedError } from '../../errors/errors.ts';
+import { OverloadedError, RslError } from '../../errors/errors.ts';
 import { defaultLimits, type Timings } from '../../limits.ts';
 import { type Ballot, type LeaderView, sameBallot } from '../../paxos/ballot.ts';
 import {
@@ -127,7 +127,8 @@ export class TransferCalls {
     }
   }
 
-  close(error: Error): void {
+  close(cause: RslError | undefined): void {
+    const error = new RslError('RSL_CLOSED', 'the replica stopped during a transfer', { cause });
     this.#closedError = error;
     for (const { reject } of this.#calls.values()) reject(error);
     this.#calls.clear();

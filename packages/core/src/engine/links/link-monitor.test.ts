@@ -15,7 +15,8 @@ function setUp(connections: readonly (object | undefined)[], isEchoed = (_group:
   const sent: [group: number, probe: LinkProbe][] = [];
   const monitors = connections.map((connection, group) => {
     const send = (_: number, probe: object) => void sent.push([group, probe as LinkProbe]);
-    const monitor = new LinkMonitor({ clock, logger, timings, timer: { slowdown: 1 }, send });
+    const [timer, peers] = [{ slowdown: 1 }, { endpoint: undefined }];
+    const monitor = new LinkMonitor({ clock, logger, timings, timer, peers, send });
     monitor.onConnection(peer, /* isUp */ true, connection);
     return monitor;
   });
@@ -23,7 +24,7 @@ function setUp(connections: readonly (object | undefined)[], isEchoed = (_group:
   const run = (forMs: number): number => {
     let count = 0;
     for (const endMs = nowMs + forMs; nowMs < endMs; nowMs += 100) {
-      for (const monitor of monitors) monitor.onTick(nowMs, undefined);
+      for (const monitor of monitors) monitor.onTick(nowMs);
       count += sent.length;
       for (const [group, probe] of sent.splice(0))
         if (isEchoed(group)) monitors[group]?.onMessage(peer, { ...probe, kind: 'link-echo' });

@@ -15,7 +15,7 @@ import { electionTimeoutOf } from '../../paxos/links/timeouts.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
-import type { Endpoint } from '../../ports/transport.ts';
+import type { PeerTable } from '../admission/peer-table.ts';
 import type { SendEngineMessage } from '../forwarding.ts';
 import type { TickTimer } from '../tick-timer.ts';
 
@@ -84,6 +84,7 @@ interface LinkMonitorDeps {
   readonly logger: Logger;
   readonly timings: Pick<Timings, 'electionTimeoutMsMin' | 'heartbeatMs' | 'probeIntervalMs'>;
   readonly timer: Pick<TickTimer, 'slowdown'>;
+  readonly peers: Pick<PeerTable, 'endpoint'>;
   readonly send: SendEngineMessage;
 }
 
@@ -192,7 +193,8 @@ export class LinkMonitor implements LinkView {
     lane.waitingSinceMs = lane.clearedAtMs < lane.probedAtMs ? lane.clearedAtMs : Infinity;
   }
 
-  onTick(nowMs: number, endpoint: Endpoint | undefined): void {
+  onTick(nowMs: number): void {
+    const { endpoint } = this.#deps.peers;
     for (const [peer, link] of this.#links) {
       this.#checkPartialFrame(peer, link, endpoint?.partialFrameBytes?.(peer) ?? 0, nowMs);
       if (link.wasHeardSinceTick) link.heardAtMs = nowMs;

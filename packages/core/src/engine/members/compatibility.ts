@@ -2,17 +2,21 @@
  * Compares the versions, limits and optional parts of the members. Derives the
  * settings that the whole group can run with, and detects if this replica is incompatible.
  */
-import { type GroupSettings, versionProblemOf } from '../../codec/group-settings.ts';
+import {
+  type GroupSettings,
+  protocolVersion,
+  versionProblemOf,
+} from '../../codec/group-settings.ts';
 import type { Capabilities, StatusReply } from '../../codec/status-codec.ts';
-import type { Membership, ReplicaId } from '../../paxos/membership.ts';
-import { Quorum } from '../../paxos/quorum.ts';
+import { RslError } from '../../errors/errors.ts';
+import { type Limits, payloadBytesMaxOf } from '../../limits.ts';
+import { type GroupId, type Membership, noGroup, type ReplicaId } from '../../paxos/membership.ts';
 import type { Slot } from '../../paxos/slot.ts';
-
-export interface PeerStatus {
-  readonly reply: StatusReply;
-  /** False after a disconnection, since the peer may have restarted with other capabilities. */
-  isCurrent: boolean;
-}
+import type { Alarm } from '../../ports/alarm.ts';
+import type { PeerIdentity } from '../../ports/transport.ts';
+import type { Component } from '../component.ts';
+import type { EngineContext } from '../engine-context.ts';
+import type { StatusPoller } from './status-poller.ts';
 
 /** The replica option that provides each optional part, and the capability that reports it. */
 const parts = [
@@ -20,11 +24,22 @@ const parts = [
   ['configChange', 'hasConfigChange'],
 ] as const;
 
-export class Compatibility {
-  readonly #self: ReplicaId;
-  readonly #local: Capabilities;
-  readonly #applicationVersion: number;
-  readonly #statuses: ReadonlyMap<ReplicaId, PeerStatus>;
+interface CompatibilityDeps extends EngineContext {
+  readonly poller: StatusPoller;
+}
+
+export class Compatibility implements Component {
+  readonly #deps: CompatibilityDeps;
+  /** The capabilities that this replica advertises. */
+  readonly local: Capabilities;
+  /** The group IDs of the connected peers that belong to another group of the same name. */
+  readonly #otherGroups = new Map<ReplicaId, GroupId>();
+  /**
+   * The reason why this replica, which is not yet a member, cannot join. The replica waits one
+   * status interval before it stops, so that the leader can still read its status.
+   */
+  #joinProblem: { readonly problem: string; readonly foundAtMs: number } | undefined;
+  #alarmsUpdatedAtMs = -Infinity;
   #arePartsChecked = false;
   /** The lowest of each capability, among this replica and the members that have replied. */
   #lowest: GroupSettings;
@@ -33,31 +48,37 @@ export class Compatibility {
   /** The last result of `targetSettings`, which is called for every batch. */
   #target: { readonly current: GroupSettings; readonly settings: GroupSettings } | undefined;
 
-  /**
-   * `local` holds the capabilities that this replica advertises. `applicationVersion` is the state
-   * machine's version, before the `groupVersionMax` option caps it.
-   */
-  constructor(
-    self: ReplicaId,
-    local: Capabilities,
-    applicationVersion: number,
-    statuses: ReadonlyMap<ReplicaId, PeerStatus>,
-  ) {
-    this.#self = self;
-    this.#local = local;
-    this.#applicationVersion = applicationVersion;
-    this.#statuses = statuses;
+  constructor(deps: CompatibilityDeps, local = localCapabilitiesOf(deps)) {
+    this.#deps = deps;
+    this.local = local;
     this.#lowest = local.supported;
   }
 
-  /** Recomputes what the members support. Call it whenever the membership or a status changes. */
-  update({ members }: Membership): void {
-    const peers = members.filter(({ id }) => id !== this.#self);
+  // ---- the settings that all members support
+
+  /** What a replica supported when it last replied. */
+  capabilitiesOf(id: ReplicaId): Capabilities | undefined {
+    return id === this.#deps.self ? this.local : this.#deps.poller.lastReplyOf(id);
+  }
+
+  onMembership(): void {
+    this.update();
+  }
+
+  onPeer({ id }: PeerIdentity): void {
+    if (this.#otherGroups.delete(id)) this.#updateAlarms();
+    this.update();
+  }
+
+  /** Recomputes what the members support. Call it whenever a status changes. */
+  update(): void {
+    const { poller, self, tracker } = this.#deps;
+    const peers = tracker.membership.members.filter(({ id }) => id !== self);
     const voters = peers.filter(({ role }) => role === 'voter');
     const lowest = (others: typeof peers, pick: (capabilities: Capabilities) => number): number =>
       Math.min(
-        pick(this.#local),
-        ...others.map(({ id }) => pick(this.#statuses.get(id)?.reply ?? this.#local)),
+        pick(this.local),
+        ...others.map(({ id }) => pick(poller.lastReplyOf(id) ?? this.local)),
       );
     this.#lowest = {
       protocolVersion: lowest(voters, ({ supported }) => supported.protocolVersion),
@@ -65,14 +86,14 @@ export class Compatibility {
       payloadBytesMax: lowest(peers, ({ supported }) => supported.payloadBytesMax),
       memoryBytesMax: lowest(peers, ({ supported }) => supported.memoryBytesMax),
     };
-    this.#areVotersKnown = voters.every(({ id }) => this.#statuses.get(id)?.isCurrent);
-    this.#areMembersKnown = peers.every(({ id }) => this.#statuses.get(id)?.isCurrent);
+    this.#areVotersKnown = voters.every(({ id }) => poller.hasStatusOf(id));
+    this.#areMembersKnown = peers.every(({ id }) => poller.hasStatusOf(id));
     this.#target = undefined;
   }
 
-  /** True if every other member is connected and has reported its status. */
-  get haveAllMembersReported(): boolean {
-    return this.#areMembersKnown;
+  /** True if some member has not reported its limits since it last connected. */
+  get hasUnknownLimits(): boolean {
+    return !this.#areMembersKnown;
   }
 
   /**
@@ -91,7 +112,7 @@ export class Compatibility {
     const versions = this.#areVotersKnown ? lowest : current;
     const protocolVersion = Math.max(current.protocolVersion, versions.protocolVersion);
     // With releases, only a switch changes the version.
-    const offered = this.#local.release === undefined ? versions : current;
+    const offered = this.local.release === undefined ? versions : current;
     const applicationVersion = Math.max(current.applicationVersion, offered.applicationVersion);
     const limitOf = (name: 'memoryBytesMax' | 'payloadBytesMax'): number =>
       this.#areMembersKnown ? lowest[name] : Math.min(current[name], lowest[name]);
@@ -106,11 +127,29 @@ export class Compatibility {
     return { protocolVersion, applicationVersion, payloadBytesMax, memoryBytesMax };
   }
 
-  /** Given a member's status reply, returns why this replica is incompatible, or undefined. */
-  checkReply(reply: StatusReply, membership: Membership): string | undefined {
-    return (
-      versionProblemOf(reply.settings, this.#applicationVersion) ?? this.#checkPartsOnce(membership)
-    );
+  // ---- incompatible replicas
+
+  /**
+   * Checks whether this replica is compatible with a member's status. If it is not, a member throws
+   * RSL_INCOMPATIBLE. A joining replica returns false, and throws in a later tick.
+   */
+  tryAccept({ settings }: StatusReply): boolean {
+    const { clock, self, support, tracker } = this.#deps;
+    const problem =
+      versionProblemOf(settings, support.applicationVersion) ?? this.#checkPartsOnce();
+    if (problem === undefined) return true;
+    if (tracker.hasMemberId(self)) throw new RslError('RSL_INCOMPATIBLE', problem);
+    this.#joinProblem ??= { problem, foundAtMs: clock.nowMs() };
+    return false;
+  }
+
+  onTick(nowMs: number): void {
+    const { statusIntervalMs } = this.#deps.timings;
+    if (this.#joinProblem && nowMs - this.#joinProblem.foundAtMs >= statusIntervalMs)
+      throw new RslError('RSL_INCOMPATIBLE', this.#joinProblem.problem);
+    if (nowMs - this.#alarmsUpdatedAtMs < statusIntervalMs) return;
+    this.#alarmsUpdatedAtMs = nowMs;
+    this.#updateAlarms();
   }
 
   /**
@@ -120,34 +159,94 @@ export class Compatibility {
    * The check runs only once per start, so that a rolling restart can add a part. When replicas 1
    * and 2 have restarted with the part, replica 3 must keep running without it until its turn.
    */
-  #checkPartsOnce(membership: Membership): string | undefined {
-    const quorum = new Quorum(membership);
-    const voters = quorum.voters.filter((id) => id !== this.#self);
-    const replies = voters.flatMap((id) => this.#statuses.get(id)?.reply ?? []);
+  #checkPartsOnce(): string | undefined {
+    const { poller, self, tracker } = this.#deps;
+    const { quorum } = tracker;
+    const voters = quorum.voters.filter((id) => id !== self);
+    const replies = voters.flatMap((id) => poller.lastReplyOf(id) ?? []);
     if (this.#arePartsChecked || replies.length < voters.length) return undefined;
     this.#arePartsChecked = true;
     if (voters.length < quorum.size) return undefined;
-    const missing = parts.find(([, has]) => !this.#local[has] && replies.every((one) => one[has]));
+    const missing = parts.find(([, has]) => !this.local[has] && replies.every((one) => one[has]));
     if (missing === undefined) return undefined;
     const problem = `members ${voters.join(', ')} have the ${missing[0]} option`;
     return `${problem}, but this replica does not; add the option`;
   }
 
-  /** Describes each member whose optional parts differ from this replica's. */
-  *partMismatches({ members }: Membership): Iterable<readonly [ReplicaId, string]> {
-    const describe = (capabilities: Capabilities): string =>
-      `[${parts.flatMap(([option, has]) => (capabilities[has] ? option : [])).join(', ')}]`;
-    const local = describe(this.#local);
-    for (const { id } of members) {
-      const reply = this.#statuses.get(id)?.reply;
-      if (reply === undefined || describe(reply) === local) continue;
-      yield [id, `member ${id} has the options ${describe(reply)}, but this replica has ${local}`];
-    }
+  /**
+   * Throws if every member that has replied has truncated `slot`. Called when a peer has truncated
+   * the slot and this replica cannot fetch a snapshot.
+   */
+  onSnapshotNeeded(slot: Slot): void {
+    const { poller, tracker } = this.#deps;
+    const replies = tracker.membership.members.flatMap(({ id }) => poller.lastReplyOf(id) ?? []);
+    if (replies.length === 0 || replies.some(({ firstSlot }) => firstSlot <= slot)) return;
+    const problem = `this replica needs slot ${slot}, which the other members have truncated`;
+    throw new RslError('RSL_INCOMPATIBLE', `${problem}; add the snapshots option to this replica`);
   }
 
-  /** True if every other member that has replied has removed `slot` from its log. */
-  isTruncatedEverywhere(slot: Slot, { members }: Membership): boolean {
-    const replies = members.flatMap(({ id }) => this.#statuses.get(id)?.reply ?? []);
-    return replies.length > 0 && replies.every(({ firstSlot }) => firstSlot > slot);
+  /**
+   * Handles a frame from a later configuration. Throws if the sender is a member with the
+   * `configChange` option and this replica lacks that option.
+   */
+  onLaterConfiguration(from: ReplicaId, configuration: number): void {
+    const { self, tracker } = this.#deps;
+    const hasOption = (id: ReplicaId) => this.capabilitiesOf(id)?.hasConfigChange;
+    if (hasOption(self) || !tracker.hasMemberId(from) || !hasOption(from)) return;
+    const problem = `member ${from} has moved to configuration ${configuration}`;
+    throw new RslError(
+      'RSL_INCOMPATIBLE',
+      `${problem}; add the configChange option to this replica`,
+    );
   }
+
+  /** Raises an alarm about a frame from another group with the same name. */
+  onFrameFromOtherGroup(from: ReplicaId, group: GroupId): void {
+    if (group === noGroup || this.#otherGroups.has(from)) return;
+    this.#otherGroups.set(from, group);
+    this.#updateAlarms();
+  }
+
+  #updateAlarms(): void {
+    const { membership } = this.#deps.tracker;
+    const alarms: Alarm[] = [];
+    const describe = (capabilities: Capabilities): string =>
+      `[${parts.flatMap(([option, has]) => (capabilities[has] ? option : [])).join(', ')}]`;
+    const local = describe(this.local);
+    for (const { id: member } of membership.members) {
+      const options = describe(this.capabilitiesOf(member) ?? this.local);
+      if (options === local) continue;
+      const problem = `member ${member} has the options ${options}, but this replica has ${local}`;
+      const message = `${problem}; give all members the same ones`;
+      alarms.push({ kind: 'options-differ', member, message });
+    }
+    for (const [member, group] of this.#otherGroups) {
+      const message =
+        `two groups have the same name: replica ${member} belongs to ${group}, and this replica ` +
+        `to ${membership.group}. They share no data, and clients may reach either. If one ` +
+        'was created by mistake, stop its members, move their data away, and start them with ' +
+        'the member list of the other group. If they are unrelated, correct their addresses';
+      alarms.push({ kind: 'other-group', member, message });
+    }
+    this.#deps.alarms.set(this, alarms);
+  }
+}
+
+function localCapabilitiesOf({ limits, support }: EngineContext): Capabilities {
+  const { groupVersionMax: applicationVersion, memoryBytesMax, releases } = support;
+  const { hasConfigChange, hasSnapshots } = support;
+  const payloadBytesMax = payloadBytesMaxOf(limits);
+  const supported = { protocolVersion, applicationVersion, payloadBytesMax, memoryBytesMax };
+  const { membersMax } = limits;
+  return { supported, membersMax, hasSnapshots, hasConfigChange, release: releases?.own };
+}
+
+/** Throws RSL_INCOMPATIBLE if the configuration has too many members for this replica. */
+export function checkMemberCount({ members, number }: Membership, { membersMax }: Limits): void {
+  if (members.length <= membersMax) return;
+  const problem = `configuration ${number} of the group has ${members.length} members`;
+  throw new RslError(
+    'RSL_INCOMPATIBLE',
+    `${problem}, but membersMax is ${membersMax} here; raise it`,
+  );
 }

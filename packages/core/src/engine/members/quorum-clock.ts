@@ -74,8 +74,8 @@ export class QuorumClock {
     });
   }
 
-  forget(peer: ReplicaId): void {
-    this.#readings.delete(peer);
+  forgetUnless(isKept: (peer: ReplicaId) => boolean): void {
+    for (const peer of this.#readings.keys()) if (!isKept(peer)) this.#readings.delete(peer);
   }
 
   hasRecentReading(peer: ReplicaId, nowMs: number, wallMs: number): boolean {

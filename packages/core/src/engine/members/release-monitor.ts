@@ -4,36 +4,25 @@
  * that the replica lacks, and says which snapshots would get it past that.
  */
 import type { ReleaseStatus } from '../../api/health.ts';
-import type { Application } from '../../boundary.ts';
 import type { GroupRelease, ReleaseId } from '../../codec/group-settings.ts';
 import type { StatusReply } from '../../codec/status-codec.ts';
 import { missingReleaseError } from '../../errors/missing-release.ts';
-import type { Support } from '../../options/options.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
-import type { Quorum } from '../../paxos/quorum.ts';
 import type { ExecutionGate } from '../../paxos/settings.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { Value } from '../../paxos/value.ts';
 import type { Alarm } from '../../ports/alarm.ts';
 import { releaseSwitchedToBy, type Switch } from '../../sessions/control.ts';
+import type { Component } from '../component.ts';
+import type { EngineContext } from '../engine-context.ts';
+import type { StatusPoller } from './status-poller.ts';
 
-interface ReleaseMonitorDeps {
-  readonly self: ReplicaId;
-  readonly support: Support;
-  readonly application: Pick<Application, 'onReleaseMissing' | 'progress'>;
+interface ReleaseMonitorDeps extends EngineContext {
+  readonly poller: StatusPoller;
 }
 
-/** The members, as `MemberMonitor` sees them. */
-interface Members {
-  readonly quorum: Quorum;
-  isConnected(id: ReplicaId): boolean;
-  contactWith(id: ReplicaId): { readonly reply: StatusReply } | undefined;
-  setAlarms(source: 'release', alarms: readonly Alarm[]): void;
-}
-
-export class ReleaseMonitor implements ExecutionGate {
+export class ReleaseMonitor implements Component, ExecutionGate {
   readonly #deps: ReleaseMonitorDeps;
-  readonly #members: Members;
   /** The latest switch and the last executed slot that any member has reported. */
   #reported: GroupRelease | undefined;
   #reportedThrough: Slot = 0;
@@ -42,9 +31,8 @@ export class ReleaseMonitor implements ExecutionGate {
   /** The release without which this replica can neither execute nor lead, if any. */
   missing: ReleaseId | undefined;
 
-  constructor(deps: ReleaseMonitorDeps, members: Members) {
+  constructor(deps: ReleaseMonitorDeps) {
     this.#deps = deps;
-    this.#members = members;
   }
 
   // ---- switching
@@ -62,15 +50,15 @@ export class ReleaseMonitor implements ExecutionGate {
 
   /** Every connected voter must have the release, and so must a quorum. */
   #votersAwaitedFor(release: ReleaseId): ReplicaId[] {
-    const { size, voters } = this.#members.quorum;
+    const { size, voters } = this.#deps.tracker.quorum;
     const awaited = voters.filter((id) => this.#releaseOf(id) !== release);
     const hasQuorum = voters.length - awaited.length >= size;
-    return hasQuorum ? awaited.filter((id) => this.#members.isConnected(id)) : awaited;
+    return hasQuorum ? awaited.filter((id) => this.#deps.poller.isConnected(id)) : awaited;
   }
 
   #releaseOf(id: ReplicaId): ReleaseId | undefined {
     const { self, support } = this.#deps;
-    return id === self ? support.releases?.own : this.#members.contactWith(id)?.reply.release;
+    return id === self ? support.releases?.own : this.#deps.poller.contactWith(id)?.reply.release;
   }
 
   get status(): ReleaseStatus | undefined {
@@ -78,7 +66,7 @@ export class ReleaseMonitor implements ExecutionGate {
     if (support.releases === undefined) return undefined;
     const { own } = support.releases;
     const { failedId: failed, id: active } = application.progress.settings.release ?? {};
-    const next = [own, ...this.#members.quorum.voters.map((id) => this.#releaseOf(id))].find(
+    const next = [own, ...this.#deps.tracker.quorum.voters.map((id) => this.#releaseOf(id))].find(
       (id) => id !== undefined && id !== active && id !== failed,
     );
     const waitsFor = next === undefined ? [] : this.#votersAwaitedFor(next);
@@ -133,6 +121,6 @@ export class ReleaseMonitor implements ExecutionGate {
     application.onReleaseMissing(missing);
     const message = missing && missingReleaseError(missing).message;
     const alarms: Alarm[] = message ? [{ kind: 'release-missing', member, message }] : [];
-    this.#members.setAlarms('release', alarms);
+    this.#deps.alarms.set(this, alarms);
   }
 }

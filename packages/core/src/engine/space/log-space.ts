@@ -4,57 +4,46 @@
  * kept free for elections.
  */
 import type { Alarm } from '../../ports/alarm.ts';
+import type { StatusReply } from '../../codec/status-codec.ts';
 import { logFullAdvice } from '../../errors/log-full.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { MessageKind } from '../../paxos/messages.ts';
-import type { Protocol } from '../../paxos/protocol.ts';
 import type { LogUsage } from '../../ports/optional-parts.ts';
-import type { LogStore } from '../../ports/log-store.ts';
-import type { Logger } from '../../ports/logger.ts';
-import type { Inbox } from '../inbox.ts';
-import type { MemberMonitor } from '../members/member-monitor.ts';
-import type { AppendQueue } from './append-queue.ts';
+import type { PeerIdentity } from '../../ports/transport.ts';
+import type { Component } from '../component.ts';
+import type { EngineContext } from '../engine-context.ts';
+import type { StatusPoller } from '../members/status-poller.ts';
 import type { DiskSpaceMonitor } from './disk-space-monitor.ts';
 import { LogGrowthMonitor } from './log-growth-monitor.ts';
 
 /** How long the alarm stays raised after space is freed, so that it is not logged too often. */
 const alarmHoldMs = 2_000;
 
-interface LogSpaceDeps {
-  readonly self: ReplicaId;
-  readonly logger: Logger;
-  readonly log: Pick<LogStore, 'info'>;
-  readonly reserveBytes: number;
-  /** True if an extension, such as snapshots, truncates the log. */
-  readonly hasTruncation: boolean;
-  readonly inbox: Pick<Inbox, 'push'>;
-  readonly appends: Pick<AppendQueue, 'rejection'>;
-  readonly disk: DiskSpaceMonitor;
-  readonly memberMonitor: Pick<
-    MemberMonitor,
-    'hasReportedFullLog' | 'isQuorumOutOfSpace' | 'setAlarms'
-  >;
+interface LogSpaceDeps extends EngineContext {
+  readonly poller: StatusPoller;
 }
 
-export class LogSpace {
+export class LogSpace implements Component {
   /** The log's used and free space, as of the last tick. */
   usage: LogUsage;
   readonly #deps: LogSpaceDeps;
   readonly #disk: DiskSpaceMonitor;
   /** Warns about unbounded growth. Undefined if the log is truncated. */
   readonly #growth: LogGrowthMonitor | undefined;
+  /** The connected members whose last status reported a full log. */
+  readonly #membersWithFullLog = new Set<ReplicaId>();
   /** When space was last low. Undefined unless the alarm is raised. */
   #lowAtMs: number | undefined;
 
-  constructor(deps: LogSpaceDeps, usage: LogUsage) {
+  constructor(deps: LogSpaceDeps) {
     this.#deps = deps;
     this.#disk = deps.disk;
-    this.#growth = deps.hasTruncation ? undefined : new LogGrowthMonitor(deps.logger);
-    this.usage = usage;
+    this.#growth = deps.support.hasSnapshots ? undefined : new LogGrowthMonitor(deps.logger);
+    this.usage = deps.recovered.info;
   }
 
   /** True if space is not low, no alarm is raised, and no write is waiting for space. */
-  get isHealthy(): boolean {
+  get isIdle(): boolean {
     return (
       this.#lowAtMs === undefined && !this.#disk.isLow && this.#deps.appends.rejection === undefined
     );
@@ -62,18 +51,40 @@ export class LogSpace {
 
   /** True if commands that are already queued must be neither proposed nor forwarded. */
   get pausesProposals(): boolean {
-    return this.#disk.isExhausted || this.#deps.memberMonitor.isQuorumOutOfSpace(this.#disk.isLow);
+    return this.#disk.isExhausted || this.#isQuorumOutOfSpace;
   }
 
   /** True if new commands should be rejected, because a full log would make them time out. */
-  isBlockedByFullLog(protocol: Protocol | undefined): boolean {
+  get isBlockedByFullLog(): boolean {
     if (this.pausesProposals) return true;
-    if (!this.#disk.isLow && !this.#deps.memberMonitor.hasReportedFullLog()) return false;
-    const view = protocol?.view;
+    if (!this.#disk.isLow && this.#membersWithFullLog.size === 0) return false;
+    const view = this.#deps.lifecycle.protocol?.view;
     if (view?.role === 'phase2') return this.#disk.isLow; // This replica is the leader.
-    return (
-      view?.leader !== undefined && this.#deps.memberMonitor.hasReportedFullLog(view.leader.id)
-    );
+    return view?.leader !== undefined && this.hasReportedFullLog(view.leader.id);
+  }
+
+  hasReportedFullLog(id: ReplicaId): boolean {
+    return this.#membersWithFullLog.has(id);
+  }
+
+  /** True if some voter's log is full, and the other reachable voters do not form a quorum. */
+  get #isQuorumOutOfSpace(): boolean {
+    if (!this.#disk.isLow && this.#membersWithFullLog.size === 0) return false;
+    const { poller, self, tracker } = this.#deps;
+    const isFull = (id: ReplicaId): boolean =>
+      id === self ? this.#disk.isLow : this.hasReportedFullLog(id);
+    const { size, voters } = tracker.quorum;
+    const hasSpace = (id: ReplicaId) => !isFull(id) && (id === self || poller.isConnected(id));
+    return voters.filter(hasSpace).length < size && voters.some(isFull);
+  }
+
+  onMemberReply(from: ReplicaId, { isLogFull }: StatusReply): void {
+    if (isLogFull) this.#membersWithFullLog.add(from);
+    else this.#membersWithFullLog.delete(from);
+  }
+
+  onPeer({ id }: PeerIdentity): void {
+    this.#membersWithFullLog.delete(id);
   }
 
   /**
@@ -85,7 +96,7 @@ export class LogSpace {
       // Less than half of the reserve is left. If a quorum has space, refuse the values, because
       // the group does not need this replica. Otherwise use the remaining reserve to help elect a
       // leader and decide the slots already proposed. The group accepts no new commands meanwhile.
-      if (!this.#deps.memberMonitor.isQuorumOutOfSpace(/* isOwnLogFull */ true)) return false;
+      if (!this.#isQuorumOutOfSpace) return false;
       if (kind !== '1b' && !this.#disk.leavesRoomForPromises(bytes)) return false;
     }
     // The values in a 1b use no space yet. They are written only if this replica becomes leader.
@@ -108,13 +119,14 @@ export class LogSpace {
     const hasLowStatusChanged = this.#disk.update(isWriteWaitingForSpace ? 0 : info.bytesFree);
     if (hasLowStatusChanged) this.#notifyProtocol();
     if (this.#disk.isLow) {
-      if (this.#lowAtMs === undefined)
-        this.#deps.memberMonitor.setAlarms('space', [this.#createAlarm()]);
+      if (this.#lowAtMs === undefined) this.#deps.alarms.set(this, [this.#createAlarm()]);
       this.#lowAtMs = nowMs;
     } else if (this.#lowAtMs !== undefined && nowMs - this.#lowAtMs >= alarmHoldMs) {
       this.#lowAtMs = undefined;
-      this.#deps.memberMonitor.setAlarms('space', []);
+      this.#deps.alarms.set(this, []);
     }
+    // Do not retry appends after a rollback: the store ID change must be the log's last operation.
+    if (!this.#deps.lifecycle.isRolledBack) this.#deps.appends.retryIfDue(nowMs);
   }
 
   #notifyProtocol(): void {
@@ -122,14 +134,14 @@ export class LogSpace {
   }
 
   #createAlarm(): Alarm {
-    const { appends, hasTruncation, reserveBytes } = this.#deps;
+    const { appends, limits, support } = this.#deps;
     const { bytesFree, bytesUsed } = this.usage;
     const problem =
       appends.rejection === undefined
         ? `the log is full: it uses ${bytesUsed} bytes and has ${bytesFree} free, ` +
-          `but ${reserveBytes} are reserved for elections`
+          `but ${limits.logReserveBytes} are reserved for elections`
         : `the log is full, and a write is waiting for space (${appends.rejection.message})`;
-    const message = `${problem}; ${logFullAdvice(hasTruncation)}`;
+    const message = `${problem}; ${logFullAdvice(support.hasSnapshots)}`;
     return { kind: 'log-full', member: this.#deps.self, message };
   }
 }
