@@ -1,14 +1,38 @@
-import { defineConfig } from 'tsup';
+import { defineConfig, type Options } from 'tsup';
 import { createBuildConfig } from '../../tools/repo/build/tsup-preset.ts';
 
-const entry = {
-  main: 'src/main.ts',
-  'routed-tcp': 'src/scenarios/shared/routed-tcp.ts',
-  // A node copies its machine's module, so each machine must stay apart from the other code.
-  bank: 'src/typed/machines/bank.ts',
+// A node copies its machine's module, so each machine must be an entry, apart from the other code.
+const machines = { bank: 'src/typed/machines/bank.ts', ledger: 'src/typed/machines/ledger.ts' };
+const scenarioEntries = {
+  ...machines,
   counters: 'src/scenarios/watches/counters.ts',
   customers: 'src/scenarios/scaling/customers.ts',
-  ledger: 'src/typed/machines/ledger.ts',
+  main: 'src/scenarios/main.ts',
+  'routed-tcp': 'src/scenarios/shared/routed-tcp.ts',
 };
 
-export default defineConfig(createBuildConfig({ entry }));
+const command = createBuildConfig({ entry: { ...machines, main: 'src/main.ts' } });
+const scenarios = createBuildConfig({
+  entry: Object.fromEntries(
+    Object.entries(scenarioEntries).map(([name, file]) => [`scenarios/${name}`, file]),
+  ),
+});
+
+/** The scenarios are a separate bundle in the folder `scenarios`, which the tarball omits. */
+function configureScenarios(commandLine: Options): Options {
+  const options = scenarios(commandLine);
+  return {
+    ...options,
+    clean: ['!*'],
+    esbuildOptions(esbuild, context) {
+      options.esbuildOptions?.(esbuild, context);
+      esbuild.chunkNames = 'scenarios/[name]-[hash]';
+    },
+  };
+}
+
+// The two bundles are built at the same time, so each cleans only its own files.
+export default defineConfig((commandLine) => [
+  { ...command(commandLine), clean: ['!scenarios/**'] },
+  configureScenarios(commandLine),
+]);

@@ -116,7 +116,7 @@ function bench(args) {
     const program = 'packages/transport-rdma/test/message-cost/messages.ts';
     return [buildCode, onBuild(program, ...args.slice(1))];
   }
-  return [buildCode, node('apps/bench/dist/production/main.js', ...args)];
+  return [buildCode, node('apps/bench/dist/production/scenarios/main.js', ...args)];
 }
 
 function stryker(args) {

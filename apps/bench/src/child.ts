@@ -2,6 +2,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { type BirpcReturn, createBirpc } from 'birpc';
+import { type Probe, probeFunctions } from './processes/probe.ts';
 
 /** The hidden subcommand that starts a child: `rsl-bench child <role> [setup]`. */
 export const childCommand = 'child';
@@ -29,6 +30,9 @@ export interface ChildOptions {
 export class ChildRpc<F extends object> {
   /** The child's functions. Calls have no timeout, and reject if the child exits or has exited. */
   readonly rpc: BirpcReturn<F, object>;
+  /** The functions that every child has. */
+  readonly probe: Probe;
+  wasKilled = false;
   readonly #process: ChildProcess;
   readonly #exited: Promise<void>;
   #exitError: Error | undefined;
@@ -58,6 +62,7 @@ export class ChildRpc<F extends object> {
         timeout: -1,
       },
     );
+    this.probe = this.rpc as unknown as Probe;
     this.#exited = new Promise((resolve) => {
       const fail = (outcome: string): void => {
         const error = new Error(`the ${role} process (pid ${child.pid}) ${outcome}`);
@@ -76,6 +81,7 @@ export class ChildRpc<F extends object> {
 
   /** Sends SIGKILL and waits for the exit. A benchmark has no state that needs a clean shutdown. */
   async kill(): Promise<void> {
+    this.wasKilled = true;
     this.#process.kill('SIGKILL');
     await this.#exited;
   }
@@ -83,7 +89,7 @@ export class ChildRpc<F extends object> {
 
 /** Serves `functions` to the parent process. This process exits when the parent exits. */
 export function serveRpc(functions: object): void {
-  createBirpc<object, object>(functions, {
+  createBirpc<object, object>(Object.assign(functions, probeFunctions), {
     post: (message: object) => void process.send?.(message),
     on: (receive) => void process.on('message', receive),
     serialize: (reply: Reply<unknown>) => ({ ...reply, e: reply.e && serializeError(reply.e) }),

@@ -1,18 +1,18 @@
 /** Controls the client processes that generate the load, and merges their results. */
-import { join } from 'node:path';
-import { ChildRpc } from './child.ts';
+import type { ChildRpc } from './child.ts';
 import { LatencyHistogram } from './load/latency-histogram.ts';
 import { sum } from './math.ts';
 import type { ClientFunctions } from './processes/client.ts';
+import type { Testbed } from './testbed.ts';
 import type { Measurement, Workload } from './workload.ts';
 
 export class ClientPool {
   readonly #workload: Workload;
   readonly #children: readonly ChildRpc<ClientFunctions>[];
 
-  constructor(workload: Workload) {
+  constructor(testbed: Testbed, workload: Workload) {
     this.#workload = workload;
-    this.#children = Array.from({ length: workload.clients }, () => new ChildRpc('client'));
+    this.#children = Array.from({ length: workload.clients }, () => testbed.start('client'));
   }
 
   async start(addresses: readonly string[]): Promise<void> {
@@ -32,15 +32,11 @@ export class ClientPool {
     return mergeMeasurements(await this.#callAll((child) => child.rpc.measurement()));
   }
 
-  async beginProfile(): Promise<void> {
-    await this.#callAll((child) => child.rpc.beginProfile());
-  }
-
-  async endProfile(directory: string): Promise<void> {
-    await this.#callAll((child, i) => {
-      const name = this.#children.length === 1 ? 'client' : `client-${i + 1}`;
-      return child.rpc.endProfile(join(directory, `${name}.cpuprofile`));
-    });
+  /** The processes by name: `client`, or `client-N` if there are several. */
+  get byName(): Record<string, ChildRpc<ClientFunctions>> {
+    const nameOf = (i: number): string =>
+      this.#workload.clients > 1 ? `client-${i + 1}` : 'client';
+    return Object.fromEntries(this.#children.map((child, i) => [nameOf(i), child]));
   }
 
   /**

@@ -1,29 +1,30 @@
 /** Measures an `rsl-server` group that is already running. Only the clients are started here. */
-import { mkdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClientPool } from './client-pool.ts';
 import type { GroupMeasurement } from './local-group.ts';
-import type { ExternalGroupOptions, Workload } from './workload.ts';
+import { profileDuring } from './processes/probe.ts';
+import type { Testbed } from './testbed.ts';
+import type { Workload } from './workload.ts';
 
 export class ExternalGroup {
   readonly #workload: Workload;
-  readonly #group: ExternalGroupOptions;
   readonly #clients: ClientPool;
 
-  constructor(workload: Workload, group: ExternalGroupOptions) {
+  private constructor(workload: Workload, clients: ClientPool) {
     this.#workload = workload;
-    this.#group = group;
-    this.#clients = new ClientPool(workload);
+    this.#clients = clients;
   }
 
   /** Resolves once the load is running. */
-  async start(): Promise<void> {
-    await this.#clients.start(this.#group.addresses).catch((error: Error) => {
+  static async start(testbed: Testbed, workload: Workload): Promise<ExternalGroup> {
+    const clients = new ClientPool(testbed, workload);
+    await clients.start(workload.server?.addresses ?? []).catch((error: Error) => {
       error.message +=
         "; --group must list the servers' --members addresses, " +
         "and --group-name must equal the servers' --group";
       throw error;
     });
+    return new ExternalGroup(workload, clients);
   }
 
   /**
@@ -39,20 +40,12 @@ export class ExternalGroup {
 
   /** Profiles each client process during an extra run, whose results are discarded. */
   async profile(directory: string): Promise<void> {
-    mkdirSync(directory, { recursive: true });
-    await this.#clients.beginProfile();
-    await sleep(this.#workload.measureMs);
-    await this.#clients.endProfile(directory);
+    await profileDuring(this.#clients.byName, { directory }, () => sleep(this.#workload.measureMs));
   }
 
   /** Stops the load, then verifies and deletes the keys that the clients wrote. */
   async finish(): Promise<void> {
     const mismatches = await this.#clients.finish();
-    await this.kill();
     if (mismatches > 0) throw new Error(`${mismatches} keys did not have their last written value`);
-  }
-
-  async kill(): Promise<void> {
-    await this.#clients.kill();
   }
 }

@@ -15,8 +15,8 @@ export async function findFreePorts(count: number): Promise<number[]> {
   return ports;
 }
 
-export async function findFreeAddresses(count: number): Promise<string[]> {
-  return (await findFreePorts(count)).map((port) => `127.0.0.1:${port}`);
+export async function findFreeAddresses(count: number, host = '127.0.0.1'): Promise<string[]> {
+  return (await findFreePorts(count)).map((port) => `${host}:${port}`);
 }
 
 /** Yields all ports from a random start, so that concurrent processes rarely pick the same port. */

@@ -1,15 +1,14 @@
 /** Starts and measures a group on this machine, with replicas and clients in child processes. */
 import { randomBytes } from 'node:crypto';
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ReplicaMetrics } from '@rsl/core';
-import { ChildRpc } from './child.ts';
 import { ClientPool } from './client-pool.ts';
 import type { CoresUsed } from './cpu-usage.ts';
-import { findFreePorts } from './free-ports.ts';
-import type { BenchReplicaStatus } from './processes/bench-replica.ts';
+import { findFreeAddresses } from './free-ports.ts';
+import { ProcessGroup } from './process-group.ts';
+import { profileDuring } from './processes/probe.ts';
 import type { ReplicaFunctions } from './processes/replica.ts';
+import type { Testbed } from './testbed.ts';
 import { waitFor } from './wait-for.ts';
 import type { Measurement, Workload } from './workload.ts';
 
@@ -22,40 +21,33 @@ export interface GroupMeasurement extends Measurement, CoresUsed {
   readonly leader: ReplicaMetrics | undefined;
 }
 
+type Replicas = ProcessGroup<ReplicaFunctions>;
+
 export class LocalGroup {
   readonly #workload: Workload;
-  /** One process per replica, in order of replica ID, or a single process that runs them all. */
-  readonly #processes: readonly ChildRpc<ReplicaFunctions>[];
+  readonly #replicas: Replicas;
   readonly #clients: ClientPool;
 
-  constructor(workload: Workload) {
+  private constructor(workload: Workload, replicas: Replicas, clients: ClientPool) {
     this.#workload = workload;
-    const length = workload.processes === 'one' ? 1 : workload.replicas;
-    this.#processes = Array.from({ length }, () => new ChildRpc('replica'));
-    this.#clients = new ClientPool(workload);
+    this.#replicas = replicas;
+    this.#clients = clients;
   }
 
   /** Resolves once the load is running. */
-  async start(directory: string): Promise<void> {
-    const workload = this.#workload;
-    const listen = (await findFreePorts(workload.replicas)).map(
-      (port) => `${workload.host}:${port}`,
-    );
-    const sharedKey = randomBytes(32).toString('hex');
-    const clientAddresses = await Promise.all(
-      listen.map((address, i) => {
-        const folder = join(directory, `${i + 1}`);
-        mkdirSync(folder, { recursive: true });
-        const child = this.#processes[i % this.#processes.length] as ChildRpc<ReplicaFunctions>;
-        return child.rpc.open({ id: i + 1, folder, listen: address, sharedKey, workload });
-      }),
-    );
-    const members = listen.map((address, i) => ({
+  static async start(testbed: Testbed, workload: Workload): Promise<LocalGroup> {
+    const addresses = await findFreeAddresses(workload.replicas, workload.host);
+    const setup = { sharedKey: randomBytes(32).toString('hex'), workload };
+    const replicas: Replicas = new ProcessGroup(testbed, 'replica', addresses, { setup });
+    const clients = new ClientPool(testbed, workload);
+    const clientAddresses = await replicas.callAll(({ rpc }) => rpc.open());
+    const members = addresses.map((address, i) => ({
       id: i + 1,
       addresses: { [workload.transport]: address, client: clientAddresses[i] ?? '' },
     }));
-    await this.#processes[0]?.rpc.createGroup(members);
-    await this.#clients.start(clientAddresses);
+    await replicas.get(1).rpc.createGroup(members);
+    await clients.start(clientAddresses);
+    return new LocalGroup(workload, replicas, clients);
   }
 
   /** Pauses or resumes the load. The processes keep running, so their code stays JIT-optimized. */
@@ -64,86 +56,38 @@ export class LocalGroup {
   }
 
   async measure(): Promise<GroupMeasurement> {
-    await this.#callAll((child) => child.rpc.resetStats());
+    await this.#replicas.callAll(({ probe, rpc }) =>
+      Promise.all([probe.resetCpu(), rpc.resetMetrics()]),
+    );
     await this.#clients.resetStats();
     await sleep(this.#workload.measureMs);
     const measurement = await this.#clients.measurement();
-    const cores = await this.#callAll((child) => child.rpc.coresUsed());
-    const memory = await this.#callAll((child) => child.rpc.residentMiB());
-    const leaderIndex = await this.#findLeaderIndex();
-    const leader = (await this.#fetchMetrics())[leaderIndex];
-    const leaderFirst = (values: readonly number[]): number[] => [
-      ...values.slice(leaderIndex, leaderIndex + 1),
-      ...values.toSpliced(leaderIndex, 1),
-    ];
+    const roles = await this.#replicas.findRoles();
+    const probes = Object.values(roles).map(({ probe }) => probe);
     return {
       ...measurement,
-      leader,
-      replicaCores: leaderFirst(cores),
+      replicaCores: await Promise.all(probes.map((probe) => probe.coresUsed())),
       clientCores: measurement.cores,
-      memoryMiB: leaderFirst(memory),
+      memoryMiB: await Promise.all(probes.map((probe) => probe.residentMiB())),
+      leader: await roles.leader.rpc.metrics(),
     };
   }
 
   /** Profiles each process during an extra run, whose results are discarded. */
   async profile(directory: string): Promise<void> {
-    mkdirSync(directory, { recursive: true });
-    const leaderIndex = await this.#findLeaderIndex();
-    const fileOf = (i: number): string => {
-      const role = i === leaderIndex ? 'leader' : `follower-${i + 1}`;
-      const name = this.#workload.processes === 'one' ? 'replicas' : role;
-      return join(directory, `${name}.cpuprofile`);
-    };
-    await Promise.all([
-      this.#clients.beginProfile(),
-      this.#callAll((child) => child.rpc.beginProfile()),
-    ]);
-    await sleep(this.#workload.measureMs);
-    await Promise.all([
-      this.#clients.endProfile(directory),
-      this.#callAll((child, i) => child.rpc.endProfile(fileOf(i))),
-    ]);
+    const processes = { ...(await this.#replicas.findRoles()), ...this.#clients.byName };
+    await profileDuring(processes, { directory }, () => sleep(this.#workload.measureMs));
   }
 
   /** Stops the load and checks that all replicas reach the same state. */
   async finish(): Promise<void> {
     await this.#clients.kill();
-    try {
-      let states: string[] = [];
-      const haveConverged = async (): Promise<boolean> => {
-        states = (await this.#fetchStatuses()).map(
-          ({ commandCount, checksum }) => `${commandCount} ${checksum}`,
-        );
-        return new Set(states).size === 1;
-      };
-      const describe = (): string => `the replicas to reach the same state: ${states.join(', ')}`;
-      await waitFor(describe, haveConverged, { intervalMs: 50, timeoutMs: convergenceTimeoutMs });
-    } finally {
-      await this.kill();
-    }
-  }
-
-  async kill(): Promise<void> {
-    await Promise.all([this.#clients.kill(), this.#callAll((child) => child.kill())]);
-  }
-
-  async #fetchStatuses(): Promise<BenchReplicaStatus[]> {
-    return (await this.#callAll((child) => child.rpc.statuses())).flat();
-  }
-
-  /** Waits for a leader, and returns its index among the replicas. */
-  #findLeaderIndex(): Promise<number> {
-    return waitFor('a leader', async () => {
-      const index = (await this.#fetchStatuses()).findIndex(({ isLeader }) => isLeader);
-      return index >= 0 && index;
-    });
-  }
-
-  async #fetchMetrics(): Promise<ReplicaMetrics[]> {
-    return (await this.#callAll((child) => child.rpc.metrics())).flat();
-  }
-
-  #callAll<T>(call: (child: ChildRpc<ReplicaFunctions>, i: number) => Promise<T>): Promise<T[]> {
-    return Promise.all(this.#processes.map(call));
+    let states: string[] = [];
+    const haveConverged = async (): Promise<boolean> => {
+      states = await this.#replicas.callAll(({ rpc }) => rpc.state());
+      return new Set(states).size === 1;
+    };
+    const describe = (): string => `the replicas to reach the same state: ${states.join(', ')}`;
+    await waitFor(describe, haveConverged, { intervalMs: 50, timeoutMs: convergenceTimeoutMs });
   }
 }

@@ -5,7 +5,6 @@ import { defaultClientLimits } from '@rsl/client';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { choiceOption, decimalParser, integerParser } from './option-parsers.ts';
 import type { RunOptions } from './run.ts';
-import { addScenarios, type RunScenario } from './scenarios/subcommands.ts';
 import {
   type ExternalGroupOptions,
   readLevels,
@@ -25,7 +24,6 @@ interface Flags {
   readonly log?: string;
   readonly assumePmem?: true;
   readonly isolation: Workload['isolation'];
-  readonly processes: Workload['processes'];
   readonly transport: Workload['transport'];
   readonly rdmaAddress?: string;
   readonly group?: readonly string[];
@@ -57,11 +55,10 @@ export interface OutputOptions {
 export interface CliActions {
   run(this: void, options: RunOptions, output: OutputOptions): Promise<void>;
   runTyped(this: void, options: RunOptions, json: boolean): Promise<void>;
-  readonly runScenario: RunScenario;
 }
 
 export function createProgram(actions: CliActions): Command {
-  const { run, runScenario, runTyped } = actions;
+  const { run, runTyped } = actions;
   const bench = new Command('rsl-bench')
     .description('Measures the throughput and latency of a replicated group against a baseline.')
     .enablePositionalOptions();
@@ -87,7 +84,6 @@ export function createProgram(actions: CliActions): Command {
       if (curve.length > 0 && html === undefined) command.error('error: --curve requires --html');
       return run(toRunOptions(flags, command), { curve, html, json, ratioMin });
     });
-  addScenarios(bench, runScenario);
   return bench;
 }
 
@@ -98,7 +94,6 @@ const presets = {
 } as const;
 
 function addWorkloadOptions(command: Command): Command {
-  const transports = ['tcp', 'memory', 'rdma'];
   return command
     .addOption(choiceOption('--replicas <n>', 'voting members', ['1', '3', '5', '7']).default('3'))
     .option('--payload <bytes>', 'size of each command', integerParser(8, 1_048_576), 64)
@@ -109,10 +104,7 @@ function addWorkloadOptions(command: Command): Command {
     .option('--log <nvm:path>', 'store the logs in a directory on persistent memory', parseNvmPath)
     .option('--assume-pmem', 'treat the --log directory as persistent memory without checking')
     .addOption(choiceOption('--isolation <kind>', 'where consensus runs', ['inline', 'thread']))
-    .addOption(
-      choiceOption('--processes <kind>', 'a process per replica, or one for all', ['each', 'one']),
-    )
-    .addOption(choiceOption('--transport <kind>', 'transport between replicas', transports))
+    .addOption(choiceOption('--transport <kind>', 'transport between replicas', ['tcp', 'rdma']))
     .option('--rdma-address <ip>', 'IP address of the local RDMA device', parseIpAddress)
     .addOption(
       new Option('--group <addresses>', 'measure rsl-servers at these --members addresses')
@@ -135,7 +127,6 @@ const localOnlyOptions = [
   'log',
   'assumePmem',
   'isolation',
-  'processes',
   'transport',
   'rdmaAddress',
   'directory',
@@ -157,7 +148,6 @@ function toRunOptions(flags: Flags, command: Command): RunOptions {
     assumesPmem: flags.assumePmem ?? false,
     reads,
     replicas,
-    processes: flags.processes,
     transport: flags.transport,
     host: flags.rdmaAddress ?? '127.0.0.1',
     perSecond: rate,
@@ -168,7 +158,9 @@ function toRunOptions(flags: Flags, command: Command): RunOptions {
     measureMs: Math.round(1_000 * flags.seconds),
     ...(externalGroup === undefined ? {} : { server: externalGroup }),
   };
-  const problem = checkTransport(flags) ?? checkWorkload(workload);
+  if ((flags.transport === 'rdma') !== (flags.rdmaAddress !== undefined))
+    command.error('error: --transport rdma and --rdma-address must be used together');
+  const problem = checkWorkload(workload);
   if (problem !== undefined) command.error(`error: ${problem}`);
   return { workload, runs, directory: log ?? directory, profile: flags.profile };
 }
@@ -213,16 +205,6 @@ function externalGroupOf(flags: Flags, runs: number): ExternalGroupOptions | und
   // The keys written must outlive all runs, so their TTL is twice the expected time plus a minute.
   const ttlMs = 60_000 + Math.ceil(2 * 1_000 * (flags.warmUp + runsMax * flags.seconds));
   return { name: flags.groupName, addresses: flags.group, ttlMs };
-}
-
-function checkTransport(flags: Flags): string | undefined {
-  const { isolation, processes, rdmaAddress, replicas, transport } = flags;
-  if ((transport === 'rdma') !== (rdmaAddress !== undefined)) {
-    return '--transport rdma and --rdma-address must be used together';
-  }
-  if (transport !== 'memory') return undefined;
-  if (processes !== 'one' && replicas !== '1') return '--transport memory requires --processes one';
-  return isolation === 'thread' ? '--transport memory requires --isolation inline' : undefined;
 }
 
 function checkWorkload(workload: Workload): string | undefined {

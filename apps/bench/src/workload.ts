@@ -1,4 +1,3 @@
-/** Types shared by all benchmark processes: a workload and the result of measuring it. */
 import { sessionLimits } from '@rsl/core';
 
 /** With `at-least`, any replica may reply, but not with older data than the client last read. */
@@ -15,11 +14,9 @@ export interface ExternalGroupOptions {
 export interface Workload {
   readonly replicas: number;
   /** The transport between replicas. Clients always use TCP. */
-  readonly transport: 'memory' | 'rdma' | 'tcp';
+  readonly transport: 'rdma' | 'tcp';
   /** The local address on which the replicas listen. */
   readonly host: string;
-  /** `each`: one process per replica. `one`: a single process for all. Clients run separately. */
-  readonly processes: 'each' | 'one';
   /** The kind of log. `unsynced` skips fsync, so a machine crash may lose acknowledged commands. */
   readonly store: 'file' | 'unsynced' | 'memory' | 'nvm';
   /** Whether to treat the log directory as persistent memory without verifying that it is. */
@@ -51,7 +48,6 @@ export const defaultWorkload: Workload = {
   replicas: 3,
   transport: 'tcp',
   host: '127.0.0.1',
-  processes: 'each',
   store: 'file',
   assumesPmem: false,
   isolation: 'inline',

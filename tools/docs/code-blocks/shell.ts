@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 import type { Command } from 'commander';
 import { parse } from 'shell-quote';
 import { createProgram as createBench } from '../../../apps/bench/src/program.ts';
+import { addScenarios } from '../../../apps/bench/src/scenarios/subcommands.ts';
 import { createProgram as createServer } from '../../../apps/server/src/cli/program.ts';
 import { addOperatorCommands, createBaseProgram } from '../../../packages/cli/src/index.ts';
 import { allFiles, read } from '../../repo/conventions/source-files.ts';
@@ -12,6 +13,8 @@ import type { Block } from './blocks.ts';
 
 // The programs are only inspected, so they need no actions.
 const [server, bench] = [createServer({} as never), createBench({} as never)];
+const benchWithScenarios = createBench({} as never);
+addScenarios(benchWithScenarios, async () => {});
 const programs = new Map([
   ['rsl', addOperatorCommands(createBaseProgram('rsl'))],
   ['rsl-server', server],
@@ -79,7 +82,7 @@ function checkScript(page: string, [script = '', ...words]: readonly string[]): 
   const { command = [] } = stepsFor(script, args).at(-1) ?? {};
   const entry = command.find((word) => /^(apps|packages|tools)\/.*\.(ts|m?js)$/.test(word));
   if (entry === undefined) return;
-  if (entry.startsWith('apps/bench/')) return checkArguments(bench, args);
+  if (entry.startsWith('apps/bench/')) return checkArguments(benchWithScenarios, args);
   // A tool parses its arguments as it loads, so the names are looked up in its source instead.
   const source = allFiles(dirname(entry)).map(read).join('\n');
   const names = args

@@ -100,7 +100,7 @@ function filesUsedBy(path: string, code: string): string[] {
     posix.join(posix.dirname(path), script),
   );
   if (path.endsWith('.d.ts')) return scripts.map((script) => script.replace(/\.js$/, '.d.ts'));
-  return [...scripts, ...(code.match(/(?<=["']#)assets\/[\w./-]+/g) ?? []), `${path}.map`];
+  return [...scripts, `${path}.map`];
 }
 
 const headersUsedBy = (path: string, code: string): string[] =>

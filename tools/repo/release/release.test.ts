@@ -23,10 +23,9 @@ const contents = {
   LICENSE: 'x',
   'README.md': 'x',
   'CHANGELOG.md': '# x\n## 0.2.0\n### Minor Changes\n- A change.\n',
-  'assets/a.cc': 'x',
   'dist/index.d.ts': "export * from './types.js';",
   'dist/types.d.ts': 'x',
-  'dist/index.js': `import './chunk.js';\nnew URL("./worker.js"); resolve('#assets/a.cc');`,
+  'dist/index.js': `import './chunk.js';\nnew URL("./worker.js");`,
   'dist/index.js.map': 'x',
   ...Object.fromEntries(
     ['build', 'chunk', 'worker'].flatMap((name) => [

@@ -1,13 +1,12 @@
 /** A replica for the baseline benchmark, which forwards and writes raw bytes without consensus. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import { join } from 'node:path';
 import type { Workload } from '../workload.ts';
 import { LogThread } from './log-thread.ts';
 import { encodeAck, listenForAcks } from './ack.ts';
 
 export interface BaselineReplicaOptions {
-  readonly folder: string;
+  readonly file: string;
   readonly store: Workload['store'];
 }
 
@@ -41,10 +40,10 @@ class BaselineReplica {
   #upstream: Socket | undefined;
   #acknowledgedBytes = 0;
 
-  constructor({ folder, store }: BaselineReplicaOptions) {
+  constructor({ file, store }: BaselineReplicaOptions) {
     // Writes to volatile or persistent memory never wait for I/O, so they need no log thread.
     if (store !== 'file' && store !== 'unsynced') return;
-    const options = { file: join(folder, 'baseline'), isSynced: store === 'file' };
+    const options = { file, isSynced: store === 'file' };
     this.#log = new LogThread(options, (bytes) => this.#onDurable(bytes));
   }
 

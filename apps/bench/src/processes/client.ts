@@ -8,7 +8,6 @@ import { RandomCommands } from '../load/random-commands.ts';
 import { sum } from '../math.ts';
 import { waitFor } from '../wait-for.ts';
 import { defaultGroupName, type Measurement, evenShareOf, type Workload } from '../workload.ts';
-import { profilerFunctions } from './profiler.ts';
 
 export interface ClientProcessOptions {
   readonly addresses: readonly string[];
@@ -29,8 +28,6 @@ let startSending = (): void => {};
 
 /** The RPC functions of a `client` child process. */
 export const clientFunctions = {
-  ...profilerFunctions,
-
   /** Starts the load, which runs until `finish` is called or the process exits. */
   start: async ({ addresses, index, workload }: ClientProcessOptions): Promise<void> => {
     clients = connectSessions(addresses, workload);

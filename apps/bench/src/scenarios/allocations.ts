@@ -1,4 +1,4 @@
-/** `rsl-bench allocations`: measures CPU time and garbage per command, without disk or network. */
+/** `bench allocations`: measures CPU time and garbage per command, without disk or network. */
 import { type HeapProfiler, Session } from 'node:inspector/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {

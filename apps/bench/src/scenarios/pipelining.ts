@@ -1,5 +1,5 @@
 /**
- * `rsl-bench pipelining`: measures throughput with 1 to 64 slots in flight. Three replicas run in
+ * `bench pipelining`: measures throughput with 1 to 64 slots in flight. Three replicas run in
  * one process, each slot holds one command, and every frame is delayed by 10 ms.
  */
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,5 +1,5 @@
 /**
- * `rsl-bench restart`: checks that restart time and disk usage do not grow with the number of
+ * `bench restart`: checks that restart time and disk usage do not grow with the number of
  * commands executed. Three replicas with file logs and a constant-size state run in one process.
  */
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';

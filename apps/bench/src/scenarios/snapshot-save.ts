@@ -1,17 +1,20 @@
 /**
- * `rsl-bench snapshot-save`: measures how saving a large state affects throughput and latency.
+ * `bench snapshot-save`: measures how saving a large state affects throughput and latency.
  * Three replicas run at half their peak rate. Each round starts with a *quiet* phase, in which no
  * replica saves. Then the replicas save a snapshot one after another.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withInternalOptions } from '@rsl/core/internal';
 import { findFreeAddresses } from '../free-ports.ts';
 import { mean, roundTo, sum } from '../math.ts';
+import { type Testbed, withTestbed } from '../testbed.ts';
 import type { Verdict } from '../verdict.ts';
-import { ReplicaProcess, waitForCatchUp, waitForLeader } from './shared/replica-process.ts';
+import {
+  type LargeStateGroup,
+  type ReplicaProcess,
+  startLargeStateGroup,
+  waitForCatchUp,
+} from './shared/large-state-group.ts';
 import type { LoadOptions, PhaseStats } from './shared/types.ts';
 
 interface Options {
@@ -57,7 +60,7 @@ interface Save {
   readonly phase: string;
 }
 
-async function startReplicas(folder: string, settings: Settings): Promise<ReplicaProcess[]> {
+async function startGroup(testbed: Testbed, settings: Settings): Promise<LargeStateGroup> {
   const { direct } = settings;
   const saveBytesPerSecondMax = settings.saveMiBPerSecond * MiB;
   // Save only on request, and retain a single snapshot to limit disk usage.
@@ -68,37 +71,32 @@ async function startReplicas(folder: string, settings: Settings): Promise<Replic
     keep: 1,
     spareSnapshots: 0,
   });
-  const addresses = await findFreeAddresses(3);
-  const members = addresses.map((tcp, i) => ({ id: i + 1, addresses: { tcp } }));
-  return members.map(
-    ({ id, addresses: { tcp: listen } }) =>
-      new ReplicaProcess({
-        id,
-        folder: join(folder, String(id)),
-        members,
-        listen,
-        routes: {},
-        valueBytes,
-        log: { direct },
-        store: { direct, deleteBytesPerSecondMax },
-        snapshots: { ...snapshots, saveBytesPerSecondMax },
-      }),
-  );
+  return startLargeStateGroup(testbed, await findFreeAddresses(3), {
+    valueBytes,
+    log: { direct },
+    store: { direct, deleteBytesPerSecondMax },
+    snapshots: { ...snapshots, saveBytesPerSecondMax },
+  });
 }
 
-async function measure(replicas: readonly ReplicaProcess[], settings: Settings): Promise<Verdict> {
+async function measure(group: LargeStateGroup, settings: Settings): Promise<Verdict> {
   const { keys, peakMeasurementMs } = settings;
-  await Promise.all(replicas.map((replica) => replica.rpc.open()));
-  await replicas[0]?.rpc.createGroup();
-  const leader = await waitForLeader(replicas);
+  await group.callAll(({ rpc }) => rpc.open());
+  await group.get(1).rpc.createGroup();
+  const leader = await group.findLeader();
   await leader.rpc.fill(0, keys);
-  await waitForCatchUp([leader, ...replicas]);
+  await waitForCatchUp(group, leader);
 
   const load = { commandBytes, keys, perSecond: 0 }; // The rate is set once the peak is known.
   const perSecondMax = await leader.rpc.measureMaxThroughput(load, peakMeasurementMs);
-  await waitForCatchUp([leader, ...replicas]);
+  await waitForCatchUp(group, leader);
   const perSecond = Math.floor(perSecondMax / 2);
-  const { phases, saves } = await runPhases(leader, replicas, { ...load, perSecond }, settings);
+  const { phases, saves } = await runPhases(
+    leader,
+    group.running,
+    { ...load, perSecond },
+    settings,
+  );
   const p99OverallMs = {
     quiet: await leader.rpc.p99Ms(Object.keys(phases).filter(isQuiet)),
     saving: await leader.rpc.p99Ms(saves.map(({ phase }) => phase)),
@@ -179,14 +177,7 @@ function report(
 const deletionPhaseOf = (phase: string): string => `${phase}, deletion`;
 const isQuiet = (phase: string): boolean => phase.endsWith('quiet');
 
-export async function run(options: Options): Promise<Verdict> {
+export function run(options: Options): Promise<Verdict> {
   const settings = settingsOf(options);
-  const folder = mkdtempSync(join(tmpdir(), 'rsl-snapshot-save-'));
-  const replicas = await startReplicas(folder, settings);
-  try {
-    return await measure(replicas, settings);
-  } finally {
-    await Promise.all(replicas.map((replica) => replica.kill()));
-    rmSync(folder, { recursive: true, force: true });
-  }
+  return withTestbed(async (testbed) => measure(await startGroup(testbed, settings), settings));
 }

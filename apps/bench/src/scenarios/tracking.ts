@@ -1,4 +1,4 @@
-/** `rsl-bench tracking`: measures what it costs that a machine's state is tracked. */
+/** `bench tracking`: measures what it costs that a machine's state is tracked. */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { defineMachine, type MachineInstance } from '@rsl/machine';

@@ -1,52 +1,51 @@
 /** A group of `startNode` processes on this machine, and a client process that connects to it. */
-import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { ChildRpc } from '../child.ts';
+import type { ChildRpc } from '../child.ts';
 import type { CoresUsed } from '../cpu-usage.ts';
 import { findFreeAddresses } from '../free-ports.ts';
-import { waitFor } from '../wait-for.ts';
+import { ProcessGroup } from '../process-group.ts';
+import type { Testbed } from '../testbed.ts';
 import type { Measurement, Workload } from '../workload.ts';
-import type { ClientProcess, NodeProcess, ProcessSetup } from './processes.ts';
+import type { ClientProcess, NodeProcess } from './processes.ts';
 
 export type LoadMeasurement = Measurement & CoresUsed;
 
-export async function createSetups(workload: Workload, directory: string): Promise<ProcessSetup[]> {
-  const addresses = await findFreeAddresses(workload.replicas);
-  const members = Object.fromEntries(addresses.map((address, i) => [i + 1, address]));
-  const ids = Object.keys(members).map(Number);
-  return ids.map((id) => ({ id, members, dataDir: join(directory, `${id}`), workload }));
+interface NodeGroupOptions {
+  readonly api: 'bytes' | 'typed';
+  readonly workload: Workload;
+  /** The flags of Node.js, as in `ChildOptions`. */
+  readonly nodeFlags?: readonly string[];
 }
 
 export class NodeGroup {
-  readonly nodes: readonly ChildRpc<NodeProcess>[];
+  readonly nodes: ProcessGroup<NodeProcess>;
   readonly client: ChildRpc<ClientProcess>;
-  readonly #api: 'bytes' | 'typed';
+  readonly #api: NodeGroupOptions['api'];
 
-  /** `nodeFlags` are the flags of Node.js, as in `ChildOptions`. */
-  constructor(api: 'bytes' | 'typed', setups: readonly ProcessSetup[], nodeFlags?: string[]) {
-    const options = nodeFlags && { nodeFlags };
+  private constructor(testbed: Testbed, addresses: readonly string[], options: NodeGroupOptions) {
+    const { api, workload, ...flags } = options;
     this.#api = api;
-    this.nodes = setups.map((setup) => new ChildRpc(`${api}-node`, { ...options, setup }));
-    this.client = new ChildRpc(`${api}-client`, { ...options, setup: setups[0] as ProcessSetup });
+    this.nodes = new ProcessGroup(testbed, `${api}-node`, addresses, {
+      ...flags,
+      setup: { workload },
+    });
+    this.client = testbed.start(`${api}-client`, { ...flags, setup: { addresses, workload } });
   }
 
-  findLeader(): Promise<ChildRpc<NodeProcess>> {
-    return waitFor('a leader', async () => {
-      const areLeaders = await Promise.all(this.nodes.map(({ rpc }) => rpc.isLeader()));
-      return this.nodes[areLeaders.indexOf(true)];
-    });
+  static async start(testbed: Testbed, options: NodeGroupOptions): Promise<NodeGroup> {
+    return new NodeGroup(testbed, await findFreeAddresses(options.workload.replicas), options);
   }
 
   /** Runs a load for `ms`. The commands come from the leader's process or from the client's. */
   async measure(load: 'leader' | 'client' | 'queries', ms: number): Promise<LoadMeasurement> {
-    const leader = await this.findLeader();
-    const nodes = [leader, ...this.nodes.filter((node) => node !== leader)];
-    await Promise.all(nodes.map(({ rpc }) => rpc.resetCpu()));
-    const { rpc: source } = load === 'leader' ? leader : this.client;
+    const roles = await this.nodes.findRoles();
+    const probes = Object.values(roles).map(({ probe }) => probe);
+    await Promise.all(probes.map((probe) => probe.resetCpu()));
+    const { rpc: source } = load === 'leader' ? roles.leader : this.client;
     const measurement = await (load === 'queries'
       ? this.client.rpc.measureQueries(ms)
       : source.measureWrites(ms));
-    const cpuMs = await Promise.all(nodes.map(({ rpc }) => rpc.cpuMs()));
+    const cpuMs = await Promise.all(probes.map((probe) => probe.cpuMs()));
     return {
       ...measurement,
       replicaCores: cpuMs.map((used) => used / measurement.ms),
@@ -56,20 +55,16 @@ export class NodeGroup {
 
   /** Checks each node's state against the acknowledged commands. Returns a message per mismatch. */
   async findStateMismatches(): Promise<string[]> {
-    const callers = [...this.nodes, this.client];
+    const callers = [...this.nodes.running, this.client];
     const totals = await Promise.all(callers.map(({ rpc }) => rpc.acknowledgedTotals()));
     const expected = new Map<string, number>();
     for (const [name, total] of totals.flat())
       expected.set(name, (expected.get(name) ?? 0) + total);
-    const states = await Promise.all(this.nodes.map(({ rpc }) => rpc.state()));
+    const states = await this.nodes.callAll(({ rpc }) => rpc.state());
     return states.flatMap(({ checksum, totals: actual }, i) =>
       isDeepStrictEqual(actual, expected) && checksum === states[0]?.checksum
         ? []
         : `node ${i + 1} of the ${this.#api} group has a wrong state`,
     );
-  }
-
-  async kill(): Promise<void> {
-    await Promise.all([this.client, ...this.nodes].map((child) => child.kill()));
   }
 }

@@ -1,5 +1,4 @@
 /** The child processes of a `NodeGroup`. Each one runs a node or a client. */
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectClient } from '@rsl/client';
@@ -11,7 +10,7 @@ import { tcpConnector } from '@rsl/transport-tcp';
 import { ChecksumStateMachine } from '../checksum-state-machine.ts';
 import { LoadGenerator, LoadStats, type SendCommands } from '../load/load-generator.ts';
 import { RandomCommands } from '../load/random-commands.ts';
-import { profilerFunctions } from '../processes/profiler.ts';
+import type { MemberSetup } from '../process-group.ts';
 import type { Measurement, Workload } from '../workload.ts';
 import { BankCallers, readBalances } from './bank.ts';
 import type { Callers } from './callers.ts';
@@ -21,26 +20,24 @@ import { ledger } from './machines/ledger.ts';
 
 const connectsAtOnceMax = 100;
 
-export interface ProcessSetup {
-  /** The ID of the node. A client ignores it. */
-  readonly id: number;
-  readonly members: Readonly<Record<number, string>>;
-  readonly dataDir: string;
+interface NodeSetup extends MemberSetup {
+  readonly workload: Workload;
+}
+
+interface ClientSetup {
+  readonly addresses: readonly string[];
   readonly workload: Workload;
 }
 
 /** The RPC functions of every process that can generate load. */
-interface LoadSource extends Readonly<typeof profilerFunctions> {
+interface LoadSource {
   measureWrites(ms: number): Promise<Measurement>;
   /** What this process's acknowledged commands have added to the `totals` of the state. */
   acknowledgedTotals(): Promise<[name: string, total: number][]>;
 }
 
 export interface NodeProcess extends LoadSource {
-  isLeader(): Promise<boolean>;
-  resetCpu(): Promise<void>;
-  /** The CPU time of the process since `resetCpu`. */
-  cpuMs(): Promise<number>;
+  leader(): Promise<number | undefined>;
   /** `totals` holds the balance of each account, or the number of raw commands. */
   state(): Promise<{ readonly totals: ReadonlyMap<string, number>; readonly checksum?: number }>;
 }
@@ -49,13 +46,12 @@ export interface ClientProcess extends LoadSource {
   measureQueries(ms: number): Promise<Measurement>;
 }
 
-function logOptionOf({ dataDir, workload: { store } }: ProcessSetup) {
+function logOptionOf({ dataDir, workload: { store } }: NodeSetup) {
   if (store !== 'nvm') return store === 'unsynced' ? ({ sync: 'none' } as const) : {};
-  mkdirSync(dataDir, { recursive: true });
   return nvmLog(join(dataDir, 'nvm-log'), withInternalOptions({ assumePmem: true }));
 }
 
-async function start<M extends NodeMachine>(machine: M, setup: ProcessSetup): Promise<RslNode<M>> {
+async function start<M extends NodeMachine>(machine: M, setup: NodeSetup): Promise<RslNode<M>> {
   const { dataDir, id, members, workload } = setup;
   const { isolation } = workload;
   const log = logOptionOf(setup);
@@ -67,21 +63,7 @@ async function start<M extends NodeMachine>(machine: M, setup: ProcessSetup): Pr
   return node;
 }
 
-function commonNodeFunctions(started: Promise<Pick<RslNode, 'status'>>) {
-  let cpuAtStart = process.cpuUsage();
-  return {
-    isLeader: async () => (await started).status().state === 'leader',
-    async resetCpu() {
-      cpuAtStart = process.cpuUsage();
-    },
-    async cpuMs() {
-      const { system, user } = process.cpuUsage(cpuAtStart);
-      return (system + user) / 1_000;
-    },
-  };
-}
-
-function bytesLoadSource(sender: Promise<SendCommands>, workload: Workload) {
+function bytesLoadSource(sender: Promise<SendCommands>, workload: Workload): LoadSource {
   const commands = new RandomCommands(workload.payloadBytes);
   let acknowledged = 0;
   const measure = async (send: SendCommands, ms: number): Promise<Measurement> => {
@@ -92,8 +74,7 @@ function bytesLoadSource(sender: Promise<SendCommands>, workload: Workload) {
     await generator.drain();
     return stats.measurement;
   };
-  const source: LoadSource = {
-    ...profilerFunctions,
+  return {
     async measureWrites(ms) {
       const measurement = await measure(await sender, ms);
       acknowledged += measurement.completed;
@@ -101,18 +82,17 @@ function bytesLoadSource(sender: Promise<SendCommands>, workload: Workload) {
     },
     acknowledgedTotals: async () => [['commands', acknowledged]],
   };
-  return source;
 }
 
 /** Starts a node whose commands are raw bytes, and returns its RPC functions. */
-export function bytesNodeFunctions(setup: ProcessSetup): NodeProcess {
+export function bytesNodeFunctions(setup: NodeSetup): NodeProcess {
   const machine = new ChecksumStateMachine();
   const started = start(machine, setup);
   const sender = started.then(({ replica }): SendCommands => {
     return (commands, results) => replica.proposeMany(commands, results);
   });
   return {
-    ...commonNodeFunctions(started),
+    leader: async () => (await started).status().leader,
     ...bytesLoadSource(sender, setup.workload),
     async state() {
       await (await started).replica.barrier('linearizable');
@@ -121,14 +101,13 @@ export function bytesNodeFunctions(setup: ProcessSetup): NodeProcess {
   };
 }
 
-export function bytesClientFunctions({ members, workload }: ProcessSetup): LoadSource {
-  const addresses = Object.values(members);
+export function bytesClientFunctions({ addresses, workload }: ClientSetup): LoadSource {
   const client = connectClient({ group: 'default', addresses, connector: tcpConnector() });
   const send: SendCommands = (commands, results) => client.proposeMany(commands, results);
   return bytesLoadSource(Promise.resolve(send), workload);
 }
 
-async function startTypedNode(setup: ProcessSetup) {
+async function startTypedNode(setup: NodeSetup) {
   const { inFlight, typedLoad } = setup.workload;
   if (typedLoad === 'transfers') {
     const node = await start(bank, setup);
@@ -139,11 +118,10 @@ async function startTypedNode(setup: ProcessSetup) {
   return { node, callers, balances: () => node.queries.balances() };
 }
 
-export function typedNodeFunctions(setup: ProcessSetup): NodeProcess {
+export function typedNodeFunctions(setup: NodeSetup): NodeProcess {
   const started = startTypedNode(setup);
   return {
-    ...profilerFunctions,
-    ...commonNodeFunctions(started.then(({ node }) => node)),
+    leader: async () => (await started).node.status().leader,
     measureWrites: async (ms) => (await started).callers.measureWrites(ms),
     acknowledgedTotals: async () => (await started).callers.balances,
     state: async () => ({ totals: await (await started).balances() }),
@@ -169,9 +147,8 @@ async function connectClients<C extends BalanceClient>(
   return clients;
 }
 
-async function connectCallers({ members, workload }: ProcessSetup): Promise<Callers> {
+async function connectCallers({ addresses, workload }: ClientSetup): Promise<Callers> {
   const { inFlight, sessions, typedLoad } = workload;
-  const addresses = Object.values(members);
   if (typedLoad === 'transfers') {
     const clients = await connectClients(sessions, () => connect({ machine: bank, addresses }));
     return new BankCallers(clients, inFlight);
@@ -180,10 +157,9 @@ async function connectCallers({ members, workload }: ProcessSetup): Promise<Call
   return new LedgerCallers(clients, 'client-', inFlight);
 }
 
-export function typedClientFunctions(setup: ProcessSetup): ClientProcess {
+export function typedClientFunctions(setup: ClientSetup): ClientProcess {
   const callers = connectCallers(setup);
   return {
-    ...profilerFunctions,
     measureWrites: async (ms) => (await callers).measureWrites(ms),
     measureQueries: async (ms) => (await callers).measureQueries(ms),
     acknowledgedTotals: async () => (await callers).balances,

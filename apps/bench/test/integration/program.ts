@@ -6,9 +6,9 @@ import { promisify } from 'node:util';
 const build = process.env['RSL_BUILD'] === 'production' ? 'production' : 'development';
 
 /** Returns the Node arguments that run the program in apps/`app`. */
-export const nodeArgsFor = (app: 'bench' | 'server'): string[] => [
+export const nodeArgsFor = (app: 'bench' | 'server', entry = 'main.js'): string[] => [
   `--conditions=${build}`,
-  fileURLToPath(new URL(`../../../${app}/dist/${build}/main.js`, import.meta.url)),
+  fileURLToPath(new URL(`../../../${app}/dist/${build}/${entry}`, import.meta.url)),
 ];
 
 /** One short run. A run lasts until it has a result, so a slow machine only makes it longer. */
@@ -20,8 +20,8 @@ export interface ProcessResult {
   readonly stderr: string;
 }
 
-const exec = (args: readonly string[]) =>
-  promisify(execFile)(process.execPath, [...nodeArgsFor('bench'), ...args]);
+const exec = (args: readonly string[], entry?: string) =>
+  promisify(execFile)(process.execPath, [...nodeArgsFor('bench', entry), ...args]);
 
 export const parseLastJsonLine = (stdout: string): unknown =>
   JSON.parse(stdout.trim().split('\n').at(-1) ?? '');
@@ -31,10 +31,15 @@ export async function runBenchForJson(...args: readonly string[]): Promise<unkno
   return parseLastJsonLine((await exec(args)).stdout);
 }
 
-/** Runs rsl-bench and resolves regardless of the exit code. */
-export function runBench(...args: readonly string[]): Promise<ProcessResult> {
-  return exec(args).then(
+const withExitCode = (run: ReturnType<typeof exec>): Promise<ProcessResult> =>
+  run.then(
     (output) => ({ ...output, code: 0 }),
     (error: unknown) => error as ProcessResult,
   );
-}
+
+/** Runs rsl-bench and resolves regardless of the exit code. */
+export const runBench = (...args: readonly string[]) => withExitCode(exec(args));
+
+/** Like `runBench`, with the bundle that has the scenarios. */
+export const runScenario = (...args: readonly string[]) =>
+  withExitCode(exec(args, 'scenarios/main.js'));

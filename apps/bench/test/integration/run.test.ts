@@ -44,24 +44,6 @@ test('measures file logs without fsync', async () => {
   expect(summary.commandsPerSecond).toBeGreaterThan(0);
 }, 60_000);
 
-test('measures all replicas in one process', async () => {
-  const summary = await measure('--processes', 'one', '--store', 'memory', '--in-flight', '64');
-  expect(summary.errors).toBe(0);
-  expect(summary.leaderCpuUs).toBeGreaterThan(0);
-  expect(summary).not.toHaveProperty('followerCpuUs');
-  expect(summary.leader?.decideUs.count).toBeGreaterThan(0);
-}, 60_000);
-
-test('measures the in-memory transport, which requires one process and one thread', async () => {
-  const flags = ['--transport', 'memory', '--processes', 'one', '--store', 'memory'];
-  const summary = await measure(...flags, '--in-flight', '64');
-  expect(summary.errors).toBe(0);
-  expect(summary.leader?.decideUs.count).toBeGreaterThan(0);
-  await expect(measure('--transport', 'memory')).rejects.toThrow(/memory requires --processes one/);
-  const thread = measure(...flags, '--isolation', 'thread');
-  await expect(thread).rejects.toThrow(/memory requires --isolation inline/);
-}, 60_000);
-
 test('reports a missing RDMA device without a stack trace', async () => {
   // This address is reserved for documentation (RFC 5737), so no device has it.
   const flags = ['--transport', 'rdma', '--rdma-address', '192.0.2.1'];

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { exitCodeOf, type Verdict } from '../../src/verdict.ts';
-import { parseLastJsonLine, runBench } from './program.ts';
+import { parseLastJsonLine, runScenario } from './program.ts';
 
 test('a scenario prints its report, and its exit code matches its verdict', async () => {
-  const { code, stderr, stdout } = await runBench('pipelining', '--seconds', '0.1');
+  const { code, stderr, stdout } = await runScenario('pipelining', '--seconds', '0.1');
   expect(stderr).toBe('');
   const report = parseLastJsonLine(stdout) as Verdict & { commandsPerSecond: object };
   expect(report).toMatchObject({ isCorrect: true, ratioMin: 40 });
@@ -20,7 +20,7 @@ test('scaling measures states, replicas and connections, and draws their charts'
   const charts = mkdtempSync(join(tmpdir(), 'rsl-charts-'));
   onTestFinished(() => rmSync(charts, { recursive: true }));
   const names = ['state', 'replicas', 'connections'];
-  const { code, stdout } = await runBench('scaling', ...names, '--small', '--charts', charts);
+  const { code, stdout } = await runScenario('scaling', ...names, '--small', '--charts', charts);
   const report = parseLastJsonLine(stdout) as Verdict & { problems: string[] };
   expect(report).toMatchObject({
     state: [{ snapshotMb: 1, maxMs: expect.any(Number) }],
@@ -35,7 +35,13 @@ test('scaling measures states, replicas and connections, and draws their charts'
 }, 300_000);
 
 test('scaling measures the longest pause in a save of small entries', async () => {
-  const { code, stdout } = await runBench('scaling', 'state', '--small', '--small-entries', '2500');
+  const { code, stdout } = await runScenario(
+    'scaling',
+    'state',
+    '--small',
+    '--small-entries',
+    '2500',
+  );
   const report = parseLastJsonLine(stdout) as Verdict & { problems: string[] };
   expect(report).toMatchObject({ state: [{ savePauseMs: expect.any(Number) }] });
   expect(report.problems.filter((problem) => !problem.endsWith('elections'))).toEqual([]);
@@ -45,7 +51,7 @@ test('scaling measures the longest pause in a save of small entries', async () =
 test.each(['--queries=distinct', '--queries=equal --connect-to=any'])(
   'watches %s accounts for ten deliveries of each write',
   async (options) => {
-    const { code, stdout } = await runBench('watches', '--small', ...options.split(' '));
+    const { code, stdout } = await runScenario('watches', '--small', ...options.split(' '));
     const report = parseLastJsonLine(stdout) as Verdict;
     expect(report).toMatchObject({ writes: 100, deliveries: 1_000, undelivered: 0, errors: 0 });
     expect(code).toBe(report.isFast ? 0 : 3);

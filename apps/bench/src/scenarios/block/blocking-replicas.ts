@@ -1,17 +1,19 @@
 /** Runs the replicas of one child process. A `block` command stalls their state machine. */
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { type PeerAddress, type Replica, startReplica } from '@rsl/core';
 import { defineMachine, type Invocation } from '@rsl/machine';
 import { fileLog } from '@rsl/log-file';
 import { tcp } from '@rsl/transport-tcp';
-import { LatencyProbe, measureThroughput, type ProbeStats } from './client.ts';
+import type { MemberSetup } from '../../process-group.ts';
+import { measureMaxThroughput } from '../shared/open-loop.ts';
+import { LatencyProbe, type ProbeStats } from './client.ts';
 
-export interface BlockingReplicasOptions {
-  readonly id: number;
+export interface BlockingReplicasOptions extends MemberSetup {
   readonly isolation: 'inline' | 'thread';
 }
 
-export interface BlockingReplicaStatus {
+interface BlockingReplicaStatus {
   readonly leader: number | undefined;
   /** The round of the current ballot. It increases with each election. */
   readonly round: number;
@@ -51,15 +53,15 @@ export class BlockingReplicas {
     this.#options = options;
   }
 
-  async open(group: string, folder: string, members: readonly PeerAddress[]): Promise<void> {
-    const { id, isolation } = this.#options;
+  async open(group: string, members: readonly PeerAddress[]): Promise<void> {
+    const { dataDir, id, isolation } = this.#options;
     const stateMachine = defineCounter(id).create({ checks: false });
     const replica = await startReplica({
       group,
       self: id,
       isolation,
       stateMachine,
-      log: fileLog(join(folder, String(id))),
+      log: fileLog(mkdtempSync(join(dataDir, group))),
       transport: tcp(String(members.find((member) => member.id === id)?.addresses['tcp'])),
       peers: members.filter((member) => member.id !== id),
     });
@@ -75,6 +77,10 @@ export class BlockingReplicas {
     const { ballot, counters, executedThrough, leader } = this.#getLocal(group).replica.status();
     const { appends = 0, framesSent = 0 } = counters;
     return { leader, round: ballot.round, appends, framesSent, executedThrough };
+  }
+
+  leader(group: string): number | undefined {
+    return this.status(group).leader;
   }
 
   startProbe(group: string): void {
@@ -95,7 +101,8 @@ export class BlockingReplicas {
 
   measureThroughput(group: string, ms: number): Promise<number> {
     const { encodedAdd, replica } = this.#getLocal(group);
-    return measureThroughput(replica, encodedAdd, ms);
+    const commands = Array.from({ length: 2_000 }, () => encodedAdd);
+    return measureMaxThroughput(replica, commands, { callsInFlight: 20, ms });
   }
 
   async close(group: string): Promise<void> {

@@ -1,4 +1,4 @@
-/** Generates load for `rsl-bench block`: light load for latency, and full load for throughput. */
+/** The light load with which `bench block` measures latency. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Replica } from '@rsl/core';
 import type { Invocation } from '@rsl/machine';
@@ -6,8 +6,6 @@ import { roundTo } from '../../math.ts';
 
 const probesInFlight = 8;
 const timeoutMs = 60_000;
-const commandsPerCall = 1_000;
-const callsInFlight = 20;
 
 export interface ProbeStats {
   readonly acknowledged: number;
@@ -49,34 +47,4 @@ export class LatencyProbe {
       }
     }
   }
-}
-
-/** Saturates the replica with small commands, and returns successful commands per second. */
-export async function measureThroughput(
-  replica: Pick<Replica, 'proposeMany'>,
-  encodedCommand: Uint8Array,
-  ms: number,
-  warmUpMs = 1_000,
-): Promise<number> {
-  const commands = Array.from({ length: commandsPerCall }, () => encodedCommand);
-  let completed = 0;
-  let isRunning = true;
-  const proposeBatch = (): void => {
-    let remaining = commands.length;
-    const onSettled = (): void => {
-      remaining -= 1;
-      if (remaining === 0 && isRunning) proposeBatch();
-    };
-    const onResult = (): void => {
-      completed += 1;
-      onSettled();
-    };
-    replica.proposeMany(commands, { result: onResult, error: onSettled }, { timeoutMs });
-  };
-  for (let i = 0; i < callsInFlight; i += 1) proposeBatch();
-  await sleep(warmUpMs);
-  const [completedInWarmUp, startMs] = [completed, performance.now()];
-  await sleep(ms);
-  isRunning = false;
-  return Math.round((1_000 * (completed - completedInWarmUp)) / (performance.now() - startMs));
 }

@@ -1,19 +1,19 @@
 /**
- * `rsl-bench block`: one process leads two groups, and one group's state machine blocks the main
+ * `bench block`: one process leads two groups, and one group's state machine blocks the main
  * thread of that process. With consensus on worker threads (`isolation: 'thread'`), both groups
  * must keep their leader, and the replicas in the other processes must keep serving commands.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ChildRpc } from '../../child.ts';
+import { findFreeAddresses } from '../../free-ports.ts';
 import { roundTo, sum } from '../../math.ts';
+import { type Member, membersOf, ProcessGroup, tcpPeersOf } from '../../process-group.ts';
+import { withTestbed } from '../../testbed.ts';
 import type { Verdict } from '../../verdict.ts';
 import { waitFor } from '../../wait-for.ts';
 import type { BlockingReplicas, BlockingReplicasOptions } from './blocking-replicas.ts';
 import type { ProbeStats } from './client.ts';
-import { MultiProcessGroup, type ProcessesById } from './group.ts';
+
+type Processes = ProcessGroup<BlockingReplicas>;
 
 const loadMs = 5_000;
 const creationAttemptsMax = 10;
@@ -32,72 +32,83 @@ interface GroupResult extends ProbeStats {
   readonly caughtUpMs: number;
 }
 
-async function measure(isolation: BlockingReplicasOptions['isolation'], seconds: number) {
-  const folder = mkdtempSync(join(tmpdir(), `rsl-block-${isolation}-`));
-  const start = (setup: BlockingReplicasOptions) =>
-    new ChildRpc<BlockingReplicas>('blocking-replicas', { setup, nodeFlags: [] });
-  const processes = new Map([1, 2, 3].map((id) => [id, start({ id, isolation })]));
-  try {
-    const creatorId = 1;
-    const first = await MultiProcessGroup.create('blocked', folder, processes, creatorId);
+function measure(isolation: BlockingReplicasOptions['isolation'], seconds: number) {
+  return withTestbed(async (testbed) => {
+    const addresses = await findFreeAddresses(3);
+    const options = { setup: { isolation }, nodeFlags: [] };
+    const processes: Processes = new ProcessGroup(testbed, 'blocking-replicas', addresses, options);
+    await createGroup(processes, 'blocked', { addresses, creator: processes.get(1) });
     // Peak throughput is measured on the leader, before the second group exists.
-    const leader = first.rpc(await first.waitForLeader());
-    const commandsPerSecond = await leader.measureThroughput(first.name, loadMs);
+    const { rpc } = await processes.findLeader('blocked');
+    const commandsPerSecond = await rpc.measureThroughput('blocked', loadMs);
     await sleep(1_000);
-    const { second, leaderId } = await startBystander(first, folder, processes);
-    const [blocked, bystander] = await blockLeader(first, second, leaderId, seconds);
-    await Promise.all([first.close(), second.close()]);
+    const leader = await startBystander(processes);
+    const [blocked, bystander] = await blockLeader(processes, leader, seconds);
+    for (const group of ['blocked', 'bystander'])
+      await processes.callAll((member) => member.rpc.close(group));
     return { commandsPerSecond, blocked, bystander };
-  } finally {
-    await Promise.all([...processes.values()].map((child) => child.kill()));
-    rmSync(folder, { recursive: true });
-  }
+  });
+}
+
+async function createGroup(
+  processes: Processes,
+  group: string,
+  { addresses, creator }: { addresses: readonly string[]; creator: Member<BlockingReplicas> },
+): Promise<void> {
+  const members = tcpPeersOf(membersOf(addresses));
+  await processes.callAll(({ rpc }) => rpc.open(group, members));
+  await creator.rpc.createGroup(group, members);
 }
 
 /**
  * Creates a second group whose state machine never blocks. Retries until the same process leads
- * both groups.
+ * both groups, and returns that process.
  */
-async function startBystander(first: MultiProcessGroup, folder: string, processes: ProcessesById) {
+async function startBystander(processes: Processes): Promise<Member<BlockingReplicas>> {
   for (let attempt = 1; attempt <= creationAttemptsMax; attempt += 1) {
-    const leaderId = await first.waitForLeader();
-    const directory = join(folder, String(attempt));
-    const second = await MultiProcessGroup.create('bystander', directory, processes, leaderId);
-    if ((await second.waitForLeader()) === leaderId && (await first.waitForLeader()) === leaderId) {
-      return { second, leaderId };
-    }
-    await second.close();
+    const creator = await processes.findLeader('blocked');
+    await createGroup(processes, 'bystander', { addresses: await findFreeAddresses(3), creator });
+    const leaders = [
+      await processes.findLeader('bystander'),
+      await processes.findLeader('blocked'),
+    ];
+    if (leaders.every((leader) => leader === creator)) return creator;
+    await processes.callAll(({ rpc }) => rpc.close('bystander'));
   }
   throw new Error(`the two groups had different leaders in ${creationAttemptsMax} attempts`);
 }
 
 async function blockLeader(
-  first: MultiProcessGroup,
-  second: MultiProcessGroup,
-  leaderId: number,
+  processes: Processes,
+  leader: Member<BlockingReplicas>,
   seconds: number,
 ): Promise<[GroupResult, GroupResult]> {
-  const initial = await Promise.all([first.status(leaderId), second.status(leaderId)]);
-  const blockEnded = first.rpc(leaderId).block(first.name, 1_000 * seconds);
+  const initial = await Promise.all([leader.rpc.status('blocked'), leader.rpc.status('bystander')]);
+  const blockEnded = leader.rpc.block('blocked', 1_000 * seconds);
   // Avoid an unhandled rejection. `observe` awaits this promise later and throws any error.
   blockEnded.catch(() => {});
   // Wait until the leader is blocked before the other replicas start to send test commands.
   await sleep(100);
 
-  async function observe(group: MultiProcessGroup, before: (typeof initial)[number]) {
-    const others = group.ids.filter((id) => id !== leaderId);
-    await Promise.all(others.map((id) => group.rpc(id).startProbe(group.name)));
+  async function observe(group: string, before: (typeof initial)[number]) {
+    const others = processes.running.filter((member) => member !== leader);
+    await Promise.all(others.map(({ rpc }) => rpc.startProbe(group)));
     // Stop probing about 100 ms before the leader is unblocked.
     await sleep(1_000 * seconds - 200);
-    const probes = await Promise.all(others.map((id) => group.rpc(id).stopProbe(group.name)));
-    const statuses = await Promise.all(others.map((id) => group.status(id)));
-    const after = await group.status(leaderId);
+    const probes = await Promise.all(others.map(({ rpc }) => rpc.stopProbe(group)));
+    const statuses = await Promise.all(others.map(({ rpc }) => rpc.status(group)));
+    const after = await leader.rpc.status(group);
     await blockEnded;
     const unblockedAtMs = performance.now();
-    await waitForSlot(group, leaderId, Math.max(...statuses.map((s) => s.executedThrough)));
+    const slot = Math.max(...statuses.map(({ executedThrough }) => executedThrough));
+    await waitFor(
+      `replica ${leader.id} of group ${group} to execute slot ${slot}`,
+      async () => (await leader.rpc.status(group)).executedThrough >= slot,
+      { intervalMs: 10, timeoutMs: catchUpTimeoutMs },
+    );
     const valuesOf = (name: keyof ProbeStats): number[] => probes.map((probe) => probe[name]);
     return {
-      leaderWasBlocked: before.leader === leaderId,
+      leaderWasBlocked: before.leader === leader.id,
       leaderChanges: Math.max(...statuses.map(({ round }) => round)) - before.round,
       logAppends: after.appends - before.appends,
       framesSent: after.framesSent - before.framesSent,
@@ -110,15 +121,7 @@ async function blockLeader(
     };
   }
 
-  return Promise.all([observe(first, initial[0]), observe(second, initial[1])]);
-}
-
-async function waitForSlot(group: MultiProcessGroup, id: number, slot: number): Promise<void> {
-  await waitFor(
-    `replica ${id} of group ${group.name} to execute slot ${slot}`,
-    async () => (await group.status(id)).executedThrough >= slot,
-    { intervalMs: 10, timeoutMs: catchUpTimeoutMs },
-  );
+  return Promise.all([observe('blocked', initial[0]), observe('bystander', initial[1])]);
 }
 
 /** Whether the blocked process stayed leader and kept committing the other replicas' commands. */

@@ -1,4 +1,4 @@
-/** `rsl-bench efficiency`: prints the median and range of each measurement, next to its target. */
+/** `bench efficiency`: prints the median and range of each measurement, next to its target. */
 import { median } from '../../math.ts';
 import { describeMachine } from '../../summary.ts';
 import type { Verdict } from '../../verdict.ts';
@@ -13,7 +13,6 @@ export async function run(settings: Settings, names: string[]): Promise<Verdict>
     try {
       figures.push(...(await measure(settings)));
     } catch (error) {
-      if ((error as Error).name === 'AbortError') throw error;
       // Continue, so that one missing tool does not prevent the other measurements.
       console.error(`${name} failed: ${(error as Error).message}`);
       isCorrect = false;

@@ -1,14 +1,13 @@
 /**
- * The measurements of `rsl-bench efficiency`. Most compare RSL with a reference, such as Redis, by
+ * The measurements of `bench efficiency`. Most compare RSL with a reference, such as Redis, by
  * running the two alternately.
  */
-import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { measureBaseline } from '../../baseline/baseline.ts';
 import { LocalGroup } from '../../local-group.ts';
 import { sum } from '../../math.ts';
-import { withTempDir } from '../../run.ts';
 import { computeStats, type PerformanceStats } from '../../summary.ts';
+import { withTestbed } from '../../testbed.ts';
 import { defaultWorkload, type Workload } from '../../workload.ts';
 import { redisBenchmark, waitForLeaderPort, withServers } from '../set/servers.ts';
 import { countSystemCalls } from './system-calls.ts';
@@ -47,30 +46,25 @@ async function repeat<T>(count: number, measure: () => Promise<T>): Promise<T[]>
 
 /** Starts and warms up a group, then calls `use`. The load runs only during calls to `measure`. */
 function withGroup<T>(workload: Workload, use: (measure: MeasureRun) => Promise<T>): Promise<T> {
-  return withTempDir(tmpdir(), async (directory) => {
-    const group = new LocalGroup(workload);
-    try {
-      await group.start(directory);
-      await sleep(workload.warmUpMs);
+  return withTestbed(async (testbed) => {
+    const group = await LocalGroup.start(testbed, workload);
+    await sleep(workload.warmUpMs);
+    await group.setPaused(true);
+    const result = await use(async () => {
+      await group.setPaused(false);
+      const run = await group.measure();
       await group.setPaused(true);
-      const result = await use(async () => {
-        await group.setPaused(false);
-        const run = await group.measure();
-        await group.setPaused(true);
-        if (run.errors > 0) throw new Error(`${run.errors} commands failed: ${run.firstError}`);
-        return { ...computeStats(run), cores: sum(run.replicaCores) };
-      });
-      await group.finish();
-      return result;
-    } finally {
-      await group.kill();
-    }
+      if (run.errors > 0) throw new Error(`${run.errors} commands failed: ${run.firstError}`);
+      return { ...computeStats(run), cores: sum(run.replicaCores) };
+    });
+    await group.finish();
+    return result;
   });
 }
 
 async function measureSystemCalls({ rounds }: Settings): Promise<Figure[]> {
-  const counts = await withServers(async (servers, signal) =>
-    countSystemCalls(servers, await servers.startReplicas(), rounds, signal),
+  const counts = await withServers(async (servers) =>
+    countSystemCalls(servers, await servers.startReplicas(), rounds),
   );
   const name = 'system calls per command, one in flight';
   return [{ name, samples: counts.map(({ total }) => [total]) }];
@@ -81,7 +75,7 @@ async function compareWithBaseline(settings: Settings): Promise<Figure[]> {
   const workload = workloadOf(settings, {});
   const samples = await withGroup(workload, (measure) =>
     repeat(settings.rounds, async () => {
-      const baseline = await withTempDir(tmpdir(), (path) => measureBaseline(workload, path));
+      const baseline = await measureBaseline(workload);
       const { commandsPerSecond } = await measure();
       return [commandsPerSecond, computeStats(baseline).commandsPerSecond] as const;
     }),
@@ -103,12 +97,12 @@ async function compareSessions(settings: Settings): Promise<Figure[]> {
 
 function compareWithRedis({ rounds, small }: Settings): Promise<Figure[]> {
   const args = `-t set -c 50 -d 64 -r 100000 -n ${small ? 2_000 : 50_000}`.split(' ');
-  return withServers(async (servers, signal) => {
+  return withServers(async (servers) => {
     const redisPort = await servers.startRedis();
     const ports = await servers.startReplicas();
     const measurePair = async () => {
-      const rate = await redisBenchmark(await waitForLeaderPort(ports), args, signal);
-      return [rate, await redisBenchmark(redisPort, args, signal)] as const;
+      const rate = await redisBenchmark(await waitForLeaderPort(ports), args);
+      return [rate, await redisBenchmark(redisPort, args)] as const;
     };
     // Warm up both systems.
     if (!small) await repeat(2, measurePair);

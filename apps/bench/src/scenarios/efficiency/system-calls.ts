@@ -1,5 +1,5 @@
 /**
- * `rsl-bench system-calls`: counts the system calls that three `rsl-server` processes make per SET,
+ * `bench system-calls`: counts the system calls that three `rsl-server` processes make per SET,
  * with one command in flight. Uses kernel tracepoints, because `strace` would slow the servers down
  * and so change the counts.
  */
@@ -44,8 +44,8 @@ const commandCount = 2_000;
 const load = ['-t', 'set', '-c', '1', '-d', '64', '-n', String(commandCount)];
 
 export async function run(): Promise<Verdict> {
-  const rounds = await withServers(async (servers, signal) =>
-    countSystemCalls(servers, await servers.startReplicas(), roundCount, signal),
+  const rounds = await withServers(async (servers) =>
+    countSystemCalls(servers, await servers.startReplicas(), roundCount),
   );
   console.table(rounds);
   const excesses = findExceededLimits(rounds);
@@ -71,22 +71,20 @@ export async function countSystemCalls(
   servers: ServerProcesses,
   ports: readonly number[],
   rounds: number,
-  signal: AbortSignal,
 ): Promise<SystemCallCounts[]> {
   // Warm up first, because V8's compiler threads make many system calls after startup.
-  for (let i = 0; i < 3; i += 1) await redisBenchmark(await waitForLeaderPort(ports), load, signal);
+  for (let i = 0; i < 3; i += 1) await redisBenchmark(await waitForLeaderPort(ports), load);
   const counts: SystemCallCounts[] = [];
   for (let i = 0; i < rounds; i += 1) {
     const client = ['redis-benchmark', '-p', String(await waitForLeaderPort(ports)), '-q', ...load];
     const args = ['stat', '-x,', '-e', Object.values(events).join(), '-p', servers.pids.join()];
     const startMs = performance.now();
-    const { stderr } = await promisify(execFile)('perf', [...args, '--', ...client], {
-      signal,
-    }).catch((cause: Error) => {
-      if (signal.aborted) throw cause;
-      const advice = 'install perf (linux-perf on Debian) and run as root';
-      throw new Error(`cannot count system calls; ${advice}: ${cause.message}`, { cause });
-    });
+    const { stderr } = await promisify(execFile)('perf', [...args, '--', ...client]).catch(
+      (cause: Error) => {
+        const advice = 'install perf (linux-perf on Debian) and run as root';
+        throw new Error(`cannot count system calls; ${advice}: ${cause.message}`, { cause });
+      },
+    );
     counts.push(parseCounts(stderr, performance.now() - startMs));
   }
   return counts;

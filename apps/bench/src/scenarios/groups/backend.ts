@@ -1,6 +1,4 @@
 /** The logs and transports that the replicas of the `groups` scenario use. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   openRuntime,
@@ -27,7 +25,6 @@ export interface GroupBackend {
   /** Returns the members for a new group. */
   members(): readonly PeerAddress[];
   start(options: StartReplicaOptions, members: readonly PeerAddress[]): Promise<Replica>;
-  close(): Promise<void>;
 }
 
 export type BackendKind = 'memory' | 'shared';
@@ -37,8 +34,8 @@ const ids = [1, 2, 3];
 /** These memory limits apply per replica. They are low because the process hosts many replicas. */
 const limits = { cacheBytesMax: 256 * 1024, streamBytesMax: 64 * 1024 };
 
-export const openBackend = (kind: BackendKind): Promise<GroupBackend> =>
-  kind === 'memory' ? openMemoryBackend() : openSharedBackend();
+export const openBackend = (kind: BackendKind, folder: string): Promise<GroupBackend> =>
+  kind === 'memory' ? openMemoryBackend() : openSharedBackend(folder);
 
 /** Each group has a separate in-memory network, and each replica has an in-memory log. */
 async function openMemoryBackend(): Promise<GroupBackend> {
@@ -54,15 +51,13 @@ async function openMemoryBackend(): Promise<GroupBackend> {
       const transport = memoryTransport(network, `memory:${options.self}`);
       return startReplica({ ...options, log: memoryLog(), transport });
     },
-    close: async () => {},
   };
 }
 
 /**
  * Opens one `Runtime` per replica ID. The replicas in a runtime share a TCP transport and a log.
  */
-async function openSharedBackend(): Promise<GroupBackend> {
-  const folder = mkdtempSync(join(tmpdir(), 'rsl-groups-'));
+async function openSharedBackend(folder: string): Promise<GroupBackend> {
   const runtimes = await Promise.all(
     ids.map((id): Promise<Runtime> => {
       // This one factory serves all groups: each replica supplies its group's name.
@@ -76,10 +71,6 @@ async function openSharedBackend(): Promise<GroupBackend> {
     start: (options) => {
       const runtime = runtimes[ids.indexOf(options.self)] as Runtime;
       return startReplica({ ...options, runtime, limits });
-    },
-    async close() {
-      await Promise.all(runtimes.map((runtime) => runtime.close()));
-      rmSync(folder, { recursive: true, force: true });
     },
   };
 }

@@ -1,7 +1,7 @@
-/** `rsl-bench groups`: measures many groups in one process, first idle and then under load. */
-import { ChildRpc } from '../../child.ts';
+/** `bench groups`: measures many groups in one process, first idle and then under load. */
+import { withTestbed } from '../../testbed.ts';
 import type { Verdict } from '../../verdict.ts';
-import { type BackendKind, type GroupBackend, openBackend } from './backend.ts';
+import { type BackendKind, openBackend } from './backend.ts';
 import { measureIdle } from './idle.ts';
 import { measureSaturatedGroups } from './loaded.ts';
 
@@ -25,8 +25,15 @@ const ratioMin = 0.8;
 const largeYoungSpaceFlag = '--max-semi-space-size=64';
 
 export async function run(options: Options): Promise<Verdict> {
-  const idle = await runInChild([], ({ rpc }) => rpc.idle(options));
-  const loaded = await runInChild([largeYoungSpaceFlag], ({ rpc }) => rpc.loaded(options));
+  // Each measurement runs in a new process, so that its garbage cannot slow down the next one.
+  const idle = await withTestbed((testbed) =>
+    testbed.start<Child>('groups', { nodeFlags: [] }).rpc.idle(options, testbed.directory),
+  );
+  const loaded = await withTestbed((testbed) =>
+    testbed
+      .start<Child>('groups', { nodeFlags: [largeYoungSpaceFlag] })
+      .rpc.loaded(options, testbed.directory),
+  );
   const targets = { cpuPercentMax, residentBytesMax, wakeMsMax, ratioMin };
   const verdict = {
     // Using too much memory fails the run. Missing a speed target only marks it as slow.
@@ -38,34 +45,11 @@ export async function run(options: Options): Promise<Verdict> {
   return verdict;
 }
 
-/** Runs a measurement in a new process, so that its garbage cannot slow down the next one. */
-async function runInChild<T>(
-  nodeFlags: readonly string[],
-  call: (child: ChildRpc<typeof childFunctions>) => Promise<T>,
-): Promise<T> {
-  const child = new ChildRpc<typeof childFunctions>('groups', { nodeFlags });
-  try {
-    return await call(child);
-  } finally {
-    await child.kill();
-  }
-}
-
 export const childFunctions = {
-  idle: ({ groups, backend, seconds }: Options) =>
-    withBackend(backend, (opened) => measureIdle(opened, groups, seconds)),
-  loaded: ({ loaded: groupCount, backend, rounds }: Options) =>
-    withBackend(backend, (opened) => measureSaturatedGroups(opened, groupCount, rounds)),
+  idle: async ({ groups, backend, seconds }: Options, directory: string) =>
+    measureIdle(await openBackend(backend, directory), groups, seconds),
+  loaded: async ({ loaded: groupCount, backend, rounds }: Options, directory: string) =>
+    measureSaturatedGroups(await openBackend(backend, directory), groupCount, rounds),
 };
 
-async function withBackend<T>(
-  kind: BackendKind,
-  measure: (backend: GroupBackend) => Promise<T>,
-): Promise<T> {
-  const backend = await openBackend(kind);
-  try {
-    return await measure(backend);
-  } finally {
-    await backend.close();
-  }
-}
+type Child = typeof childFunctions;

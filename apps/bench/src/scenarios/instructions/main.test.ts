@@ -1,4 +1,4 @@
-/** Tests how `rsl-bench instructions` reads Callgrind's output. */
+/** Tests how `bench instructions` reads Callgrind's output. */
 import { expect, test } from 'vitest';
 import { parseInstructionsPerSlot } from './main.ts';
 

@@ -1,14 +1,14 @@
 /**
- * `rsl-bench instructions`: counts the CPU instructions that three replicas execute for a slot with
+ * `bench instructions`: counts the CPU instructions that three replicas execute for a slot with
  * one command. Unlike a time, this count does not depend on the machine's speed or load.
  */
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { RslError } from '@rsl/core';
 import { childCommand, largeOldSpaceFlag, programPath } from '../../child.ts';
+import { withTestbed } from '../../testbed.ts';
 import type { Verdict } from '../../verdict.ts';
 import type { Api, CountedSlots } from './slots.ts';
 import type { CountedTimers } from './timers.ts';
@@ -51,9 +51,13 @@ async function runTimers(): Promise<Verdict> {
 }
 
 /** Runs a child process under Callgrind, and returns Callgrind's output. */
-async function profileChild(role: string, setup: CountedSlots | CountedTimers): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), 'rsl-instructions-'));
-  const file = join(directory, 'callgrind.out');
+function profileChild(role: string, setup: CountedSlots | CountedTimers): Promise<string> {
+  return withTestbed(({ directory }) =>
+    runCallgrind(join(directory, 'callgrind.out'), role, setup),
+  );
+}
+
+async function runCallgrind(file: string, role: string, setup: object): Promise<string> {
   const callgrind = ['--quiet', '--tool=callgrind', `--callgrind-out-file=${file}`];
   // V8 rewrites its own code, and the child starts the count after its warm-up.
   callgrind.push('--smc-check=all-non-file', '--instr-atstart=no');
@@ -68,8 +72,6 @@ async function profileChild(role: string, setup: CountedSlots | CountedTimers): 
     if (code !== 'ENOENT' || path !== 'valgrind') throw cause;
     const message = 'cannot count instructions, because valgrind is missing; install it';
     throw new RslError('RSL_DEVICE_UNAVAILABLE', message, { cause });
-  } finally {
-    await rm(directory, { recursive: true });
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * The process that `rsl-bench instructions` runs under Callgrind. It proposes one command at a time
+ * The process that `bench instructions` runs under Callgrind. It proposes one command at a time
  * to three replicas, which have both optional parts and use no disk or network.
  */
 import { execFileSync } from 'node:child_process';

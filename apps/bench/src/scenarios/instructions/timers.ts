@@ -1,5 +1,5 @@
 /**
- * The process that `rsl-bench instructions --api timers` runs under Callgrind. It keeps a number of
+ * The process that `bench instructions --api timers` runs under Callgrind. It keeps a number of
  * timers pending, and replaces random ones. It has no replicas, whose work would hide the timers'.
  */
 import { setFlagsFromString } from 'node:v8';

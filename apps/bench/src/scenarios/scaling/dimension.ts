@@ -1,4 +1,4 @@
-/** What the dimensions of `rsl-bench scaling` have in common. */
+/** What the dimensions of `bench scaling` have in common. */
 import type { ChartColumn } from '../../report/bar-chart.ts';
 
 export interface Settings {

@@ -1,16 +1,15 @@
 /**
- * The dimensions of `rsl-bench scaling` that vary the remote writes of `--api typed`. Each variant
+ * The dimensions of `bench scaling` that vary the remote writes of `--api typed`. Each variant
  * has its own group, and the variants take turns, so that a change in the host's speed affects all.
  */
 import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { type Spread, type Spreads, spreadsOf } from '../../math.ts';
 import { formatNumber, printCosts } from '../../print.ts';
 import type { ChartColumn } from '../../report/bar-chart.ts';
-import { withTempDir } from '../../run.ts';
 import { type CostStats, computeCostStats } from '../../summary.ts';
-import { createSetups, NodeGroup } from '../../typed/node-group.ts';
+import { type Testbed, withTestbed } from '../../testbed.ts';
+import { NodeGroup } from '../../typed/node-group.ts';
 import { defaultWorkload, type Workload } from '../../workload.ts';
 import type { DimensionResult, Settings } from './dimension.ts';
 
@@ -25,7 +24,7 @@ const emulatedNvmDirectory = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
 
 export async function compareReplicas(settings: Settings): Promise<DimensionResult> {
   const variants: Variants = [3, 5, 7].map((replicas) => [`${replicas}`, { replicas }]);
-  const result = await measureVariants(variants, settings, undefined);
+  const result = await measureVariants(variants, settings);
   const conditions = 'CPU time per command. One connection, 1,000 in flight.';
   return { ...result, columns: cpuColumns('Replicas', result.rows), conditions };
 }
@@ -33,7 +32,7 @@ export async function compareReplicas(settings: Settings): Promise<DimensionResu
 export async function compareConnections(settings: Settings): Promise<DimensionResult> {
   const counts = settings.small ? [1, 10] : [1, 10, 100, 1_000];
   const variants: Variants = counts.map((sessions) => [formatNumber(sessions), { sessions }]);
-  const result = await measureVariants(variants, settings, undefined);
+  const result = await measureVariants(variants, settings);
   const conditions = 'CPU time per command. 3 replicas, 1,000 in flight in all.';
   return { ...result, columns: cpuColumns('Connections', result.rows), conditions };
 }
@@ -43,8 +42,9 @@ export async function compareLogs(settings: Settings): Promise<DimensionResult> 
     ['File', { inFlight: 1 }],
     ['NVM (emulated)', { inFlight: 1, store: 'nvm' }],
   ];
-  const result = await withTempDir(emulatedNvmDirectory, (nvmDir) =>
-    measureVariants(variants, settings, nvmDir),
+  const result = await withTestbed(
+    (nvm) => measureVariants(variants, settings, nvm),
+    emulatedNvmDirectory,
   );
   const { rows } = result;
   const formatMs = (us: number): string => `${formatNumber(us / 1_000)} ms`;
@@ -56,9 +56,10 @@ export async function compareLogs(settings: Settings): Promise<DimensionResult> 
   return { ...result, columns, conditions: '3 replicas, one remote command in flight.' };
 }
 
-function measureVariants(variants: Variants, { small }: Settings, nvmDir: string | undefined) {
+/** The groups with NVM logs run on the testbed `nvm`. */
+function measureVariants(variants: Variants, { small }: Settings, nvm?: Testbed) {
   const { measureMs, rounds, warmUpMs } = small ? smallTiming : timing;
-  return withTempDir(undefined, async (tempDir) => {
+  return withTestbed(async (disk) => {
     const entries: { title: string; group: NodeGroup; runs: CostStats[] }[] = [];
     const problems: string[] = [];
     const measure = async (group: NodeGroup, ms: number): Promise<CostStats> => {
@@ -66,21 +67,16 @@ function measureVariants(variants: Variants, { small }: Settings, nvmDir: string
       if (run.errors > 0) problems.push(`${run.errors} commands failed: ${run.firstError}`);
       return computeCostStats(run);
     };
-    try {
-      for (const [title, changes] of variants) {
-        const workload = { ...defaultWorkload, inFlight, ...changes };
-        const parent = workload.store === 'nvm' ? (nvmDir as string) : tempDir;
-        const setups = await createSetups(workload, join(parent, `${entries.length}`));
-        const group = new NodeGroup('typed', setups, /* nodeFlags */ []);
-        entries.push({ title, group, runs: [] });
-        await measure(group, warmUpMs);
-      }
-      for (let round = 0; round < rounds; round += 1)
-        for (const { group, runs } of entries) runs.push(await measure(group, measureMs));
-      for (const { group } of entries) problems.push(...(await group.findStateMismatches()));
-    } finally {
-      await Promise.all(entries.map(({ group }) => group.kill()));
+    for (const [title, changes] of variants) {
+      const workload = { ...defaultWorkload, inFlight, ...changes };
+      const testbed = (workload.store === 'nvm' ? nvm : undefined) ?? disk;
+      const group = await NodeGroup.start(testbed, { api: 'typed', workload, nodeFlags: [] });
+      entries.push({ title, group, runs: [] });
+      await measure(group, warmUpMs);
     }
+    for (let round = 0; round < rounds; round += 1)
+      for (const { group, runs } of entries) runs.push(await measure(group, measureMs));
+    for (const { group } of entries) problems.push(...(await group.findStateMismatches()));
     const rows: Row[] = entries.map(({ runs, title }) => ({ title, ...spreadsOf(runs) }));
     printCosts(rows.map((row) => [row.title, row]));
     return { rows, problems };

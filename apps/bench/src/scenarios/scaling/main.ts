@@ -1,4 +1,4 @@
-/** `rsl-bench scaling`: measures how an application's costs grow in each of four dimensions. */
+/** `bench scaling`: measures how an application's costs grow in each of four dimensions. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { drawBarChart } from '../../report/bar-chart.ts';

@@ -1,4 +1,4 @@
-/** The child processes of `rsl-bench scaling state`: the nodes, and a client that loads them. */
+/** The child processes of `bench scaling state`: the nodes, and a client that loads them. */
 import { subscribe } from 'node:diagnostics_channel';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
@@ -6,20 +6,15 @@ import { connect, startNode } from '@rsl/node';
 import type { SnapshotProgress } from '@rsl/snapshot';
 import { startFixedRate } from '../../load/fixed-rate.ts';
 import { LoadStats } from '../../load/load-generator.ts';
+import type { MemberSetup, Members } from '../../process-group.ts';
 import { waitFor } from '../../wait-for.ts';
 import type { Measurement } from '../../workload.ts';
 import { shop } from './customers.ts';
 
-export interface ShopSetup {
-  readonly id: number;
-  readonly members: Readonly<Record<number, string>>;
-  readonly dataDir: string;
-}
-
 const customersPerCall = 1_000;
 const patient = { timeoutMs: 600_000 };
 
-export function nodeFunctions({ dataDir, id, members }: ShopSetup) {
+export function nodeFunctions({ dataDir, id, members }: MemberSetup) {
   const delay = monitorEventLoopDelay({ resolution: 5 });
   delay.enable();
   const terms: number[] = [];
@@ -36,7 +31,7 @@ export function nodeFunctions({ dataDir, id, members }: ShopSetup) {
   );
   return {
     createGroup: async () => (await started).createGroup(),
-    isLeader: async () => (await started).status().state === 'leader',
+    leader: async () => (await started).status().leader,
     /** The configuration number of each term that this process has had as leader. */
     terms: async () => terms,
     /** Returns the longest delay of the event loop since the previous call. */
@@ -56,7 +51,7 @@ export function nodeFunctions({ dataDir, id, members }: ShopSetup) {
     },
     /** The size of the last snapshot that this process has copied from a peer. */
     copiedBytes: async () => copiedBytes,
-    async add(added: ShopSetup['members']): Promise<void> {
+    async add(added: Members): Promise<void> {
       await (await started).members.add(added, patient);
     },
     /** Resolves once this node has executed every acknowledged command. */
@@ -74,7 +69,7 @@ export function nodeFunctions({ dataDir, id, members }: ShopSetup) {
   };
 }
 
-export function clientFunctions({ members }: ShopSetup) {
+export function clientFunctions({ members }: Pick<MemberSetup, 'members'>) {
   // The load continues while the nodes collect garbage. Its calls wait instead of failing, so that
   // the latencies include the slowest ones, and the expected state is known exactly.
   const limits = { pendingCommandsMax: 2 ** 20, pendingBytesMax: 2 ** 28 };

@@ -1,19 +1,17 @@
 /**
- * `rsl-bench scaling state`: fills a group of three nodes with a large `Map`. Then, under
+ * `bench scaling state`: fills a group of three nodes with a large `Map`. Then, under
  * load, two nodes save a snapshot, a fourth node joins, and that node is killed and restarted.
  */
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ChildRpc } from '../../child.ts';
 import { findFreeAddresses } from '../../free-ports.ts';
 import { roundTo, spreadOf } from '../../math.ts';
 import { formatNumber } from '../../print.ts';
-import { withTempDir } from '../../run.ts';
+import { type Member, ProcessGroup } from '../../process-group.ts';
 import { computeStats } from '../../summary.ts';
-import { waitFor } from '../../wait-for.ts';
+import { type Testbed, withTestbed } from '../../testbed.ts';
 import { customerBytes } from './customers.ts';
 import type { DimensionResult, Settings } from './dimension.ts';
-import type { ShopClient, ShopNode, ShopSetup } from './processes.ts';
+import type { ShopClient, ShopNode } from './processes.ts';
 
 const callsPerBurst = 50;
 const warmUpMs = 1_000;
@@ -33,15 +31,21 @@ const smallEntryBytes = 25;
 interface Fill {
   readonly customerCount: number;
   readonly isSmall: boolean;
+  /** The approximate size of the snapshot. */
+  readonly mb: number;
 }
 
 type Row = Awaited<ReturnType<typeof measureState>>['row'];
 
 function fillsOf({ small, smallEntries, stateMb }: Settings): Fill[] {
-  if (smallEntries !== undefined) return [{ customerCount: smallEntries, isSmall: true }];
+  if (smallEntries !== undefined) {
+    const mb = Math.ceil((smallEntries * smallEntryBytes) / 1e6);
+    return [{ customerCount: smallEntries, isSmall: true, mb }];
+  }
   return (stateMb ?? (small ? [1] : [10, 100, 1_000])).map((mb) => ({
     customerCount: Math.round((1e6 * mb) / customerBytes),
     isSmall: false,
+    mb,
   }));
 }
 
@@ -52,20 +56,10 @@ export async function compareStates(settings: Settings): Promise<DimensionResult
   const rows: Row[] = [];
   const problems: string[] = [];
   for (const fill of fillsOf(settings)) {
-    const mb = Math.ceil(
-      (fill.customerCount * (fill.isSmall ? smallEntryBytes : customerBytes)) / 1e6,
-    );
-    const result = await withTempDir(undefined, async (directory) => {
-      const group = new ShopGroup(directory, await findFreeAddresses(newId), mb);
-      try {
-        return await measureState(group, fill, commandsPerSecond);
-      } finally {
-        await group.kill();
-      }
-    });
+    const result = await withTestbed((testbed) => measureState(testbed, fill, commandsPerSecond));
     console.table([result.row]);
     rows.push(result.row);
-    problems.push(...result.problems.map((problem) => `${mb} MB: ${problem}`));
+    problems.push(...result.problems.map((problem) => `${fill.mb} MB: ${problem}`));
   }
   const bars = (heading: string, name: keyof Row, unit: string) => ({
     heading,
@@ -98,37 +92,47 @@ function findMissedTargets({ maxMs, savePauseMs, snapshotMb }: Row, settings: Se
   return misses.map((miss) => `at ${snapshotMb} MB, ${miss}`);
 }
 
-async function measureState(group: ShopGroup, fill: Fill, commandsPerSecond: number) {
-  const { client, nodes } = group;
-  await nodes[0]?.rpc.createGroup();
+async function startLoadedGroup(testbed: Testbed, fill: Fill, commandsPerSecond: number) {
+  const heapFlag = `--max-old-space-size=${heapPerStateByte * fill.mb}`;
+  const nodeFlags = fill.mb > defaultHeapStateMbMax ? [heapFlag] : [];
+  const addresses = await findFreeAddresses(newId - 1);
+  const group = new ProcessGroup<ShopNode>(testbed, 'shop-node', addresses, { nodeFlags });
+  const setup = { members: group.members };
+  const client = testbed.start<ShopClient>('shop-client', { setup, nodeFlags: [] });
+  await group.get(1).rpc.createGroup();
   await client.rpc.addCustomers(fill.customerCount, fill.isSmall);
   await client.rpc.startLoad(commandsPerSecond, callsPerBurst);
   await sleep(warmUpMs);
-  const leader = await waitFor('a leader', async () => {
-    return nodes[(await group.callAll((rpc) => rpc.isLeader())).indexOf(true)];
-  });
+  return { client, group };
+}
+
+async function measureState(testbed: Testbed, fill: Fill, commandsPerSecond: number) {
+  const [newAddress] = (await findFreeAddresses(1)) as [string];
+  const { client, group } = await startLoadedGroup(testbed, fill, commandsPerSecond);
+  const leader = await group.findLeader();
   // A new member prefers a follower's snapshot, which may otherwise hold only part of the state.
-  const follower = nodes.find((node) => node !== leader) as ChildRpc<ShopNode>;
+  const follower = group.running.find((node) => node !== leader) as Member<ShopNode>;
   await follower.rpc.counts(); // Waits until the follower has every customer.
-  const fillPauseMs = Math.max(...(await group.callAll((rpc) => rpc.takePauseMs())));
+  const fillPauseMs = Math.max(...(await group.callAll(({ rpc }) => rpc.takePauseMs())));
   const [save, followerSave] = await Promise.all([leader.rpc.save(), follower.rpc.save()]);
-  const savePauseMs = Math.max(...(await group.callAll((rpc) => rpc.takePauseMs())));
+  const savePauseMs = Math.max(...(await group.callAll(({ rpc }) => rpc.takePauseMs())));
   // The two snapshots are of different slots, and the new member may copy either.
   const savedBytes = Math.min(save.bytes, followerSave.bytes);
   const [, catchUpSeconds] = await timed(async () => {
-    const { rpc } = group.startNode(newId);
-    await leader.rpc.add({ [newId]: group.members[newId] as string });
+    group.members[newId] = newAddress;
+    const { rpc } = group.start(newId);
+    await leader.rpc.add({ [newId]: newAddress });
     await rpc.counts();
   });
-  const newPausesMs = [await group.newNode.rpc.takePauseMs()];
-  const copiedBytes = await group.newNode.rpc.copiedBytes();
-  const terms = await group.newNode.rpc.terms();
-  await group.newNode.kill();
-  const [, restartSeconds] = await timed(() => group.startNode(newId).rpc.counts());
-  const pausesMs = await group.callAll((rpc) => rpc.takePauseMs());
+  const newPausesMs = [await group.get(newId).rpc.takePauseMs()];
+  const copiedBytes = await group.get(newId).rpc.copiedBytes();
+  const terms = await group.get(newId).rpc.terms();
+  await group.get(newId).kill();
+  const [, restartSeconds] = await timed(() => group.start(newId).rpc.counts());
+  const pausesMs = await group.callAll(({ rpc }) => rpc.takePauseMs());
   newPausesMs.push(...pausesMs.splice(newId - 1));
   const load = await client.rpc.stopLoad();
-  terms.push(...(await group.callAll((rpc) => rpc.terms())).flat());
+  terms.push(...(await group.callAll(({ rpc }) => rpc.terms())).flat());
   // The leader starts one term in each configuration. Any other term comes from an election.
   const elections = terms.length - new Set(await leader.rpc.terms()).size;
   const { maxUs, p99Us } = computeStats(load);
@@ -146,7 +150,7 @@ async function measureState(group: ShopGroup, fill: Fill, commandsPerSecond: num
     maxMs: Math.round(maxUs / 1_000),
     elections,
   };
-  const problems = await group.findStateMismatches(fill.customerCount, load.completed);
+  const problems = await findStateMismatches(group, fill.customerCount, load.completed);
   if (copiedBytes < 0.99 * savedBytes)
     problems.push(`the new member copied ${copiedBytes} bytes instead of about ${savedBytes}`);
   if (elections > 0) problems.push(`the group held ${elections} elections`);
@@ -160,55 +164,17 @@ async function timed<T>(work: () => Promise<T>): Promise<[result: T, seconds: nu
   return [result, roundTo((performance.now() - startMs) / 1_000, 2)];
 }
 
-class ShopGroup {
-  /** The addresses of the first members and of the node that joins later. */
-  readonly members: ShopSetup['members'];
-  /** In order of ID. */
-  readonly nodes: ChildRpc<ShopNode>[] = [];
-  readonly client: ChildRpc<ShopClient>;
-  readonly #directory: string;
-  readonly #nodeFlags: readonly string[];
-
-  constructor(directory: string, addresses: readonly string[], stateMb: number) {
-    this.#directory = directory;
-    this.members = Object.fromEntries(addresses.map((address, i) => [i + 1, address]));
-    const heapFlag = `--max-old-space-size=${heapPerStateByte * stateMb}`;
-    this.#nodeFlags = stateMb > defaultHeapStateMbMax ? [heapFlag] : [];
-    for (let id = 1; id < newId; id += 1) this.startNode(id);
-    this.client = new ChildRpc('shop-client', { setup: this.#setupOf(1), nodeFlags: [] });
-  }
-
-  #setupOf(id: number): ShopSetup {
-    const { [newId]: _, ...firstMembers } = this.members;
-    const members = id === newId ? this.members : firstMembers;
-    return { id, members, dataDir: join(this.#directory, `${id}`) };
-  }
-
-  startNode(id: number): ChildRpc<ShopNode> {
-    const options = { setup: this.#setupOf(id), nodeFlags: this.#nodeFlags };
-    return (this.nodes[id - 1] = new ChildRpc('shop-node', options));
-  }
-
-  get newNode(): ChildRpc<ShopNode> {
-    return this.nodes[newId - 1] as ChildRpc<ShopNode>;
-  }
-
-  callAll<T>(call: (rpc: ChildRpc<ShopNode>['rpc']) => Promise<T>): Promise<T[]> {
-    return Promise.all(this.nodes.map(({ rpc }) => call(rpc)));
-  }
-
-  /** Checks every record on every node. Returns a message for each node that is wrong. */
-  async findStateMismatches(customerCount: number, purchaseCount: number): Promise<string[]> {
-    const expected = JSON.stringify({ customerCount, purchaseCount });
-    const counts = await this.callAll(async (rpc) => JSON.stringify(await rpc.counts()));
-    const wrongCounts = await this.callAll((rpc) => rpc.countWrongCustomers(customerCount));
-    return wrongCounts.flatMap((wrongCount, i) => [
-      ...(counts[i] === expected ? [] : [`node ${i + 1} has ${counts[i]}, not ${expected}`]),
-      ...(wrongCount === 0 ? [] : [`node ${i + 1} has ${wrongCount} wrong records`]),
-    ]);
-  }
-
-  async kill(): Promise<void> {
-    await Promise.all([this.client, ...this.nodes].map((child) => child.kill()));
-  }
+/** Checks every record on every node. Returns a message for each node that is wrong. */
+async function findStateMismatches(
+  group: ProcessGroup<ShopNode>,
+  customerCount: number,
+  purchaseCount: number,
+): Promise<string[]> {
+  const expected = JSON.stringify({ customerCount, purchaseCount });
+  const counts = await group.callAll(async ({ rpc }) => JSON.stringify(await rpc.counts()));
+  const wrongCounts = await group.callAll(({ rpc }) => rpc.countWrongCustomers(customerCount));
+  return wrongCounts.flatMap((wrongCount, i) => [
+    ...(counts[i] === expected ? [] : [`node ${i + 1} has ${counts[i]}, not ${expected}`]),
+    ...(wrongCount === 0 ? [] : [`node ${i + 1} has ${wrongCount} wrong records`]),
+  ]);
 }

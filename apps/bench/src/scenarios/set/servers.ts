@@ -1,51 +1,39 @@
-/** Starts the servers that `rsl-bench set` compares, and runs the Redis tools against them. */
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+/** Starts the servers that `bench set` compares, and runs the Redis tools against them. */
+import { execFile, spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { findFreeAddresses, findFreePorts } from '../../free-ports.ts';
+import { type Testbed, withTestbed } from '../../testbed.ts';
 import { waitFor } from '../../wait-for.ts';
 
 const exec = promisify(execFile);
 
 /** Calls `use`. Afterwards, kills the servers that `use` started and deletes their data. */
-export async function withServers<T>(
-  use: (servers: ServerProcesses, signal: AbortSignal) => Promise<T>,
-): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), 'rsl-set-'));
-  const servers = new ServerProcesses(folder);
-  // On SIGINT or SIGTERM, abort the measurement instead of exiting, so that the cleanup below runs.
-  const interrupted = new AbortController();
-  const interrupt = (): void => interrupted.abort();
-  process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
-  try {
-    return await use(servers, interrupted.signal);
-  } finally {
-    await servers.kill();
-    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
-    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
-  }
-}
+export const withServers = <T>(use: (servers: ServerProcesses) => Promise<T>): Promise<T> =>
+  withTestbed((testbed) => use(new ServerProcesses(testbed)));
 
 export class ServerProcesses {
-  readonly #folder: string;
-  readonly #running: { readonly child: ChildProcess; readonly closed: Promise<unknown> }[] = [];
+  readonly #testbed: Testbed;
+  readonly pids: (number | undefined)[] = [];
 
-  constructor(folder: string) {
-    this.#folder = folder;
-  }
-
-  get pids(): number[] {
-    return this.#running.flatMap(({ child }) => child.pid ?? []);
+  constructor(testbed: Testbed) {
+    this.#testbed = testbed;
   }
 
   /** Starts a redis-server that fsyncs every write before it replies. Returns its port. */
   async startRedis(): Promise<number> {
     const [port] = (await findFreePorts(1)) as [number];
-    const locationArgs = ['--bind', '127.0.0.1', '--port', String(port), '--dir', this.#folder];
+    const locationArgs = [
+      '--bind',
+      '127.0.0.1',
+      '--port',
+      String(port),
+      '--dir',
+      this.#testbed.directory,
+    ];
     const durabilityArgs = ['--appendonly', 'yes', '--appendfsync', 'always', '--save', ''];
     await this.#start('redis-server', [...locationArgs, ...durabilityArgs], 'Ready to accept');
     return port;
@@ -60,7 +48,12 @@ export class ServerProcesses {
     await Promise.all(
       ports.map((port, i) => {
         const args = [...startArgs, '--id', String(i + 1), '--members', members];
-        args.push('--data', join(this.#folder, String(i + 1)), '--client', `127.0.0.1:${port}`);
+        args.push(
+          '--data',
+          join(this.#testbed.directory, String(i + 1)),
+          '--client',
+          `127.0.0.1:${port}`,
+        );
         return this.#start(process.execPath, args, '"event":"ready"');
       }),
     );
@@ -69,14 +62,11 @@ export class ServerProcesses {
     return ports;
   }
 
-  async kill(): Promise<void> {
-    for (const { child } of this.#running) child.kill('SIGKILL');
-    await Promise.all(this.#running.map(({ closed }) => closed));
-  }
-
   #start(file: string, args: readonly string[], readyText: string): Promise<void> {
     const child = spawn(file, args, { stdio: ['ignore', 'pipe', 'inherit'] });
-    this.#running.push({ child, closed: new Promise((resolve) => child.on('close', resolve)) });
+    const closed = new Promise((resolve) => child.on('close', resolve));
+    this.#testbed.adopt({ kill: () => Promise.all([child.kill('SIGKILL'), closed]) });
+    this.pids.push(child.pid);
     return new Promise((resolve, reject) => {
       let lastLine = '';
       createInterface(child.stdout).on('line', (line) => {
@@ -114,12 +104,8 @@ export function waitForLeaderPort(ports: readonly number[]): Promise<number> {
 }
 
 /** Runs one test of redis-benchmark and returns its requests per second. */
-export async function redisBenchmark(
-  port: number,
-  args: readonly string[],
-  signal: AbortSignal,
-): Promise<number> {
-  const { stdout } = await exec('redis-benchmark', ['-p', `${port}`, ...args, '--csv'], { signal });
+export async function redisBenchmark(port: number, args: readonly string[]): Promise<number> {
+  const { stdout } = await exec('redis-benchmark', ['-p', `${port}`, ...args, '--csv']);
   const rows = stdout.trim().split('\n').slice(1);
   if (/error/i.test(stdout) || rows.length !== 1) {
     throw new Error(`redis-benchmark failed on port ${port}: ${stdout}`);

@@ -2,9 +2,10 @@
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { tcpPeersOf } from '../../process-group.ts';
 import { waitFor } from '../../wait-for.ts';
 import { standaloneContext } from './standalone-context.ts';
-import { routedTcp } from './routed-tcp.ts';
+import { routedTcp, routingOf } from './routed-tcp.ts';
 import type { LargeStateReplicaOptions } from './types.ts';
 
 const MiB = 1024 * 1024;
@@ -22,8 +23,9 @@ export async function measureLinkBandwidth(
   options: LargeStateReplicaOptions,
   { from, ms, to }: LinkBandwidthOptions,
 ): Promise<number> {
-  const { id, listen, members, routes } = options;
-  const transport = await routedTcp({ listen, routes }).open(standaloneContext);
+  const { id } = options;
+  const members = tcpPeersOf(options.members);
+  const transport = await routedTcp(routingOf(options)).open(standaloneContext);
   const frame = new Uint8Array(frameBytes);
   let [bytes, isConnected, isFinished] = [0, false, false];
   const send = (): void => {

@@ -3,14 +3,15 @@ import { join } from 'node:path';
 import { type Replica, silentLogger, startReplica } from '@rsl/core';
 import { fileLog } from '@rsl/log-file';
 import { fileSnapshots, type Snapshots, snapshots } from '@rsl/snapshot';
+import { tcpPeersOf } from '../../process-group.ts';
 import {
   type LinkBandwidthOptions,
   measureDiskBandwidth,
   measureLinkBandwidth,
 } from './bandwidth.ts';
 import { encodeFill, LargeStateMachine } from './large-state-machine.ts';
-import { measureMaxThroughput, OpenLoopLoad } from './open-loop.ts';
-import { routedTcp } from './routed-tcp.ts';
+import { generateCommands, measureMaxThroughput, OpenLoopLoad } from './open-loop.ts';
+import { routedTcp, routingOf } from './routed-tcp.ts';
 import type {
   LargeStateReplicaOptions,
   LargeStateReplicaStatus,
@@ -33,20 +34,20 @@ export class LargeStateReplica {
   constructor(options: LargeStateReplicaOptions) {
     this.#options = options;
     this.#machine = new LargeStateMachine(options.valueBytes);
-    const store = fileSnapshots(join(options.folder, 'snapshots'), options.store);
+    const store = fileSnapshots(join(options.dataDir, 'snapshots'), options.store);
     this.#snapshots = snapshots({ ...options.snapshots, store });
   }
 
   async open(): Promise<void> {
-    const { folder, id, limits = {}, listen, members, routes } = this.#options;
+    const { dataDir, id, limits = {}, members } = this.#options;
     this.#replica = await startReplica({
       group: 'measured',
       self: id,
       isolation: 'thread',
       stateMachine: this.#machine,
-      log: fileLog(join(folder, 'log'), this.#options.log),
-      transport: routedTcp({ listen, routes }),
-      peers: members.filter((member) => member.id !== id),
+      log: fileLog(join(dataDir, 'log'), this.#options.log),
+      transport: routedTcp(routingOf(this.#options)),
+      peers: tcpPeersOf(members).filter((member) => member.id !== id),
       limits,
       logger: { ...silentLogger, error: (...args) => console.error(`replica ${id}`, ...args) },
       snapshots: this.#snapshots,
@@ -68,14 +69,17 @@ export class LargeStateReplica {
     return { slot, digest, bytes, ms: Math.round(performance.now() - startMs) };
   }
 
+  leader(): number | undefined {
+    return this.#startedReplica.status().leader;
+  }
+
   status(): LargeStateReplicaStatus {
-    const { executedThrough, firstSlot, leader, state } = this.#startedReplica.status();
-    const isLeader = state === 'leader';
-    return { isLeader, leader, executedThrough, firstSlot, valueCount: this.#machine.count };
+    const { executedThrough, firstSlot } = this.#startedReplica.status();
+    return { executedThrough, firstSlot, valueCount: this.#machine.count };
   }
 
   async createGroup(): Promise<void> {
-    await this.#startedReplica.createGroup(this.#options.members);
+    await this.#startedReplica.createGroup(tcpPeersOf(this.#options.members));
   }
 
   /**
@@ -87,12 +91,15 @@ export class LargeStateReplica {
   }
 
   measureDiskBandwidth(bytes: number): Promise<number> {
-    return measureDiskBandwidth(this.#options.folder, bytes);
+    return measureDiskBandwidth(this.#options.dataDir, bytes);
   }
 
   /** The maximum throughput, in commands per second. */
   measureMaxThroughput(load: LoadOptions, ms: number): Promise<number> {
-    return measureMaxThroughput(this.#startedReplica, load, ms);
+    return measureMaxThroughput(this.#startedReplica, generateCommands(load), {
+      callsInFlight: 10,
+      ms,
+    });
   }
 
   startLoad(load: LoadOptions): void {

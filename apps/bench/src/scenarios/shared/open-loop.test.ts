@@ -1,7 +1,7 @@
 /** Tests which commands count toward the maximum throughput. */
 import type { Replica } from '@rsl/core';
 import { expect, test, vi } from 'vitest';
-import { measureMaxThroughput } from './open-loop.ts';
+import { generateCommands, measureMaxThroughput } from './open-loop.ts';
 
 // Replace each sleep with one pass of the event loop, so that the test does not depend on timing.
 vi.mock('node:timers/promises', () => ({
@@ -17,8 +17,11 @@ function measure(outcome: Outcome): Promise<number> {
       for (const _ of commands) listener[outcome]();
     });
   };
-  const load = { commandBytes: 64, keys: 10, perSecond: 0 };
-  return measureMaxThroughput({ proposeMany } as unknown as Replica, load, 20);
+  const commands = generateCommands({ commandBytes: 64, keys: 10, perSecond: 0 });
+  return measureMaxThroughput({ proposeMany } as unknown as Replica, commands, {
+    callsInFlight: 10,
+    ms: 20,
+  });
 }
 
 test('the maximum throughput counts only the commands that succeed', async () => {

@@ -48,7 +48,7 @@ class PhaseRecorder {
   }
 }
 
-function generateCommands({ commandBytes, keys }: LoadOptions): Uint8Array[] {
+export function generateCommands({ commandBytes, keys }: LoadOptions): Uint8Array[] {
   let state = 1;
   return Array.from({ length: commandPoolSize }, () => {
     // A linear congruential generator, so that every run picks the same keys.
@@ -137,17 +137,18 @@ export class OpenLoopLoad {
   }
 }
 
-/** Keeps a fixed, large number of commands in flight, and returns how many succeed per second. */
+/**
+ * Keeps a fixed, large number of commands in flight, and returns how many succeed per second. Each
+ * call takes `commandsPerCall` of the `commands`, so there must be more than that.
+ */
 export async function measureMaxThroughput(
-  replica: Replica,
-  load: LoadOptions,
-  ms: number,
+  replica: Pick<Replica, 'proposeMany'>,
+  commands: readonly Uint8Array[],
+  { callsInFlight, ms }: { readonly callsInFlight: number; readonly ms: number },
 ): Promise<number> {
-  const commands = generateCommands(load);
-  const callsInFlight = 10;
   let [succeeded, isRunning] = [0, true];
   const propose = (call: number): void => {
-    const from = (call * commandsPerCall) % (commandPoolSize - commandsPerCall);
+    const from = (call * commandsPerCall) % (commands.length - commandsPerCall);
     let remaining = commandsPerCall;
     const onCompleted = (): void => {
       remaining -= 1;

@@ -3,6 +3,7 @@ import { resolveWorkerModule } from '@rsl/core/internal';
 import type { Factory } from '@rsl/core';
 import type { ProcessContext } from '@rsl/core/protocol';
 import { type TcpTransport, tcp } from '@rsl/transport-tcp';
+import type { LargeStateReplicaOptions } from './types.ts';
 
 export interface RoutedTcpOptions {
   readonly listen: string;
@@ -12,6 +13,11 @@ export interface RoutedTcpOptions {
 
 /** The replica's worker thread imports this file by URL, so tsup.config.ts lists it as an entry. */
 const entryPoint = resolveWorkerModule('./routed-tcp.js', import.meta.url).href;
+
+export const routingOf = ({ id, members, routes }: LargeStateReplicaOptions): RoutedTcpOptions => ({
+  listen: members[id] as string,
+  routes: routes?.[id] ?? {},
+});
 
 /** Returns a transport factory. The `remote` field tells a worker thread how to recreate it. */
 export function routedTcp(options: RoutedTcpOptions): Factory<TcpTransport, ProcessContext> {

@@ -1,15 +1,12 @@
 /** The data that the snapshot benchmarks exchange with their replica processes. */
-import type { PrimaryLimits, PeerAddress } from '@rsl/core';
+import type { PrimaryLimits } from '@rsl/core';
 import type { FileLogOptions } from '@rsl/log-file';
 import type { FileSnapshotsOptions, SnapshotsOptions } from '@rsl/snapshot';
+import type { MemberSetup, Members } from '../../process-group.ts';
 
-export interface LargeStateReplicaOptions {
-  readonly id: number;
-  readonly folder: string;
-  readonly members: readonly PeerAddress[];
-  readonly listen: string;
-  /** Maps a peer's ID to a proxy address to dial instead of the peer's own. */
-  readonly routes: Readonly<Record<number, string>>;
+export interface LargeStateOptions {
+  /** By a replica's ID, the proxy addresses that it dials instead of its peers' own. */
+  readonly routes?: Readonly<Record<number, Members>>;
   readonly valueBytes: number;
   readonly limits?: Partial<PrimaryLimits>;
   readonly log?: FileLogOptions;
@@ -17,9 +14,9 @@ export interface LargeStateReplicaOptions {
   readonly snapshots: Omit<SnapshotsOptions, 'store' | 'onProgress'>;
 }
 
+export type LargeStateReplicaOptions = LargeStateOptions & MemberSetup;
+
 export interface LargeStateReplicaStatus {
-  readonly isLeader: boolean;
-  readonly leader: number | undefined;
   readonly executedThrough: number;
   readonly firstSlot: number;
   readonly valueCount: number;

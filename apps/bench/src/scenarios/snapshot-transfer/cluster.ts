@@ -1,9 +1,8 @@
 /** Three replica processes, with proxies between the lagging follower and the other two. */
-import { join } from 'node:path';
 import { withInternalOptions } from '@rsl/core/internal';
 import { findFreeAddresses } from '../../free-ports.ts';
-import { ReplicaProcess } from '../shared/replica-process.ts';
-import type { LargeStateReplicaOptions } from '../shared/types.ts';
+import type { Testbed } from '../../testbed.ts';
+import { type LargeStateGroup, startLargeStateGroup } from '../shared/large-state-group.ts';
 import { CountingProxy } from './proxy.ts';
 
 export const followerId = 3;
@@ -11,11 +10,12 @@ export const followerId = 3;
 export const sourceIds = [1, 2];
 export const valueBytes = 1_024;
 
-const ids = [...sourceIds, followerId];
 /** The size of each replica's cache of recent log values. */
 const cacheBytesMax = 64 * 1024;
 /** Saving is not being measured, so replicas save snapshots only on request, at full speed. */
 const manualSaves = { everySlots: 0, everyBytes: 0, everyExecutionMs: 0, saveBytesPerSecondMax: 0 };
+/** The log is truncated as far as possible, so that the follower needs the snapshot. */
+const truncation = { keep: 1, spareSnapshots: 0, retainSlots: 0 };
 
 /** The proxies between the follower and one source. Either side may dial, so there are two. */
 interface ProxyPair {
@@ -24,33 +24,29 @@ interface ProxyPair {
 }
 
 export class ProxiedCluster {
-  readonly #folder: string;
-  readonly #pairs = new Map<number, ProxyPair>();
-  readonly #replicas = new Map<number, ReplicaProcess>();
-  #addresses: readonly string[] = [];
+  readonly group: LargeStateGroup;
+  readonly #pairs: ReadonlyMap<number, ProxyPair>;
 
-  constructor(folder: string) {
-    this.#folder = folder;
+  private constructor(group: LargeStateGroup, pairs: ReadonlyMap<number, ProxyPair>) {
+    this.group = group;
+    this.#pairs = pairs;
   }
 
-  async open(): Promise<void> {
-    this.#addresses = await findFreeAddresses(ids.length);
+  /** The proxies stay open until this process exits. */
+  static async start(testbed: Testbed): Promise<ProxiedCluster> {
+    const addresses = await findFreeAddresses(3);
+    const pairs = new Map<number, ProxyPair>();
+    const routes: Record<number, Record<number, string>> = {};
     for (const id of sourceIds) {
-      const toSource = await CountingProxy.open(this.#addressOf(id));
-      const toFollower = await CountingProxy.open(this.#addressOf(followerId));
-      this.#pairs.set(id, { toSource, toFollower });
+      const toSource = await CountingProxy.open(addresses[id - 1] as string);
+      const toFollower = await CountingProxy.open(addresses[followerId - 1] as string);
+      pairs.set(id, { toSource, toFollower });
+      routes[id] = { [followerId]: toFollower.address };
+      routes[followerId] = { ...routes[followerId], [id]: toSource.address };
     }
-    for (const id of ids) this.start(id);
-  }
-
-  start(id: number): ReplicaProcess {
-    const replica = new ReplicaProcess(this.#optionsFor(id));
-    this.#replicas.set(id, replica);
-    return replica;
-  }
-
-  replica(id: number): ReplicaProcess {
-    return this.#replicas.get(id) as ReplicaProcess;
+    const snapshots = withInternalOptions({ ...manualSaves, ...truncation });
+    const options = { routes, valueBytes, limits: { cacheBytesMax }, snapshots };
+    return new ProxiedCluster(startLargeStateGroup(testbed, addresses, options), pairs);
   }
 
   /** The bytes that the follower has received from replica `id`. */
@@ -64,43 +60,9 @@ export class ProxiedCluster {
   }
 
   resetConnections(): void {
-    for (const proxy of this.#proxies) proxy.resetConnections();
-  }
-
-  async close(): Promise<void> {
-    await Promise.all([...this.#replicas.values()].map((replica) => replica.kill()));
-    for (const proxy of this.#proxies) proxy.close();
-  }
-
-  get #proxies(): CountingProxy[] {
-    return [...this.#pairs.values()].flatMap((pair) => [pair.toFollower, pair.toSource]);
-  }
-
-  #addressOf(id: number): string {
-    return this.#addresses[ids.indexOf(id)] as string;
-  }
-
-  #optionsFor(id: number): LargeStateReplicaOptions {
-    const pair = this.#pairs.get(id); // Undefined for the follower.
-    const routes =
-      pair === undefined
-        ? Object.fromEntries([...this.#pairs].map(([peer, p]) => [peer, p.toSource.address]))
-        : { [followerId]: pair.toFollower.address };
-    return {
-      id,
-      folder: join(this.#folder, String(id)),
-      members: ids.map((peer) => ({ id: peer, addresses: { tcp: this.#addressOf(peer) } })),
-      listen: this.#addressOf(id),
-      routes,
-      valueBytes,
-      limits: { cacheBytesMax },
-      // The log is truncated as far as possible, so that the follower needs the snapshot.
-      snapshots: withInternalOptions({
-        ...manualSaves,
-        keep: 1,
-        spareSnapshots: 0,
-        retainSlots: 0,
-      }),
-    };
+    for (const { toFollower, toSource } of this.#pairs.values()) {
+      toFollower.resetConnections();
+      toSource.resetConnections();
+    }
   }
 }

@@ -1,18 +1,20 @@
 /**
- * `rsl-bench snapshot-transfer`: measures how fast a follower catches up from a snapshot, relative
+ * `bench snapshot-transfer`: measures how fast a follower catches up from a snapshot, relative
  * to the raw network bandwidth. Either of the other two replicas (the *sources*) can send the
  * snapshot. During the transfer the group is under load, the follower's connections are reset, and
  * the source that is sending is killed.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ChildRpc } from '../../child.ts';
 import { roundTo } from '../../math.ts';
+import { readResidentBytes } from '../../resident-bytes.ts';
+import { withTestbed } from '../../testbed.ts';
 import type { Verdict } from '../../verdict.ts';
 import { waitFor } from '../../wait-for.ts';
-import { type ReplicaProcess, waitForCatchUp, waitForLeader } from '../shared/replica-process.ts';
+import {
+  type LargeStateGroup,
+  type ReplicaProcess,
+  waitForCatchUp,
+} from '../shared/large-state-group.ts';
 import type { LoadOptions, SaveResult } from '../shared/types.ts';
 import { followerId, ProxiedCluster, sourceIds, valueBytes } from './cluster.ts';
 
@@ -45,30 +47,35 @@ const lagSlotsMax = 200;
 const pollIntervalMs = 50;
 
 /** Runs the scenario in a child process, which starts with a larger heap to avoid frequent GC. */
-export async function run(options: Options): Promise<Verdict> {
-  const child = new ChildRpc<typeof childFunctions>('snapshot-transfer');
-  try {
-    return await child.rpc.run(options);
-  } finally {
-    await child.kill();
-  }
+export function run(options: Options): Promise<Verdict> {
+  return withTestbed((testbed) =>
+    testbed.start<typeof childFunctions>('snapshot-transfer').rpc.run(options, testbed.directory),
+  );
 }
 
 export const childFunctions = {
-  async run(options: Options): Promise<Verdict> {
-    const folder = mkdtempSync(join(tmpdir(), 'rsl-snapshot-transfer-'));
-    const cluster = new ProxiedCluster(folder);
-    try {
-      await cluster.open();
-      return await measure(cluster, options);
-    } finally {
-      await cluster.close();
-      rmSync(folder, { recursive: true, force: true });
-      // Flush stdout, because the parent kills this process next.
-      await new Promise((resolve) => process.stdout.write('', resolve));
-    }
+  async run(options: Options, directory: string): Promise<Verdict> {
+    const verdict = await withTestbed(
+      async (testbed) => measure(await ProxiedCluster.start(testbed), options),
+      directory,
+    );
+    // Flush stdout, because the parent kills this process next.
+    await new Promise((resolve) => process.stdout.write('', resolve));
+    return verdict;
   },
 };
+
+/** Samples the resident set size. The returned function stops sampling and returns the peak. */
+function trackPeakMemory(replica: ReplicaProcess): () => number {
+  let peak = readResidentBytes(replica.pid);
+  const timer = setInterval(() => {
+    if (!replica.wasKilled) peak = Math.max(peak, readResidentBytes(replica.pid));
+  }, 20);
+  return () => {
+    clearInterval(timer);
+    return peak;
+  };
+}
 
 /**
  * Measures raw network and disk bandwidth. Call it before opening the replicas, while the machine
@@ -77,10 +84,10 @@ export const childFunctions = {
 async function measureBandwidth(cluster: ProxiedCluster, stateMiB: number, ms: number) {
   const [from, to] = [sourceIds[0] as number, followerId];
   const [, link] = await Promise.all(
-    [from, to].map((id) => cluster.replica(id).rpc.measureLinkBandwidth({ from, to, ms })),
+    [from, to].map((id) => cluster.group.get(id).rpc.measureLinkBandwidth({ from, to, ms })),
   );
   const bytes = Math.min(stateMiB, 256) * MiB;
-  const disk = await cluster.replica(to).rpc.measureDiskBandwidth(bytes);
+  const disk = await cluster.group.get(to).rpc.measureDiskBandwidth(bytes);
   return { link: link as number, disk };
 }
 
@@ -88,40 +95,35 @@ async function measureBandwidth(cluster: ProxiedCluster, stateMiB: number, ms: n
  * Stops the follower, then makes its peers save a snapshot and truncate the slots that the follower
  * missed. Returns the snapshot's size.
  */
-async function makeFollowerLag(cluster: ProxiedCluster, load: LoadOptions): Promise<number> {
-  const sources = sourceIds.map((id) => cluster.replica(id));
-  const all = [...sources, cluster.replica(followerId)];
-  await Promise.all(all.map((replica) => replica.rpc.open()));
-  await sources[0]?.rpc.createGroup();
-  await waitForCatchUp([await waitForLeader(all), cluster.replica(followerId)]);
-  const followerSlot = (await cluster.replica(followerId).rpc.status()).executedThrough;
-  await cluster.replica(followerId).rpc.close();
-  await cluster.replica(followerId).kill();
-  const leader = await waitForLeader(sources);
+async function makeFollowerLag(group: LargeStateGroup, load: LoadOptions): Promise<number> {
+  await group.callAll(({ rpc }) => rpc.open());
+  await group.get(1).rpc.createGroup();
+  await waitForCatchUp(group, await group.findLeader());
+  const follower = group.get(followerId);
+  const followerSlot = (await follower.rpc.status()).executedThrough;
+  await follower.rpc.close();
+  await follower.kill();
+  const leader = await group.findLeader();
   await leader.rpc.fill(0, load.keys);
   // A leader can serve truncated slots from its cache, so run more commands to evict those slots.
   await leader.rpc.measureMaxThroughput(load, cacheEvictionLoadMs);
-  await waitForCatchUp([leader, ...sources]);
-  const saved = await saveMatchingSnapshots(sources);
-  await Promise.all(
-    sources.map((replica) =>
-      waitFor(`replica ${replica.id} to truncate its log`, async () => {
-        const { firstSlot } = await replica.rpc.status();
-        return firstSlot > followerSlot + 1;
-      }),
-    ),
+  await waitForCatchUp(group, leader);
+  const saved = await saveMatchingSnapshots(group);
+  await group.callAll((replica) =>
+    waitFor(`replica ${replica.id} to truncate its log`, async () => {
+      const { firstSlot } = await replica.rpc.status();
+      return firstSlot > followerSlot + 1;
+    }),
   );
   return saved[0]?.bytes ?? 0;
 }
 
 /** Saves until both sources have the same snapshot, so that a transfer can resume from either. */
-async function saveMatchingSnapshots(
-  sources: readonly ReplicaProcess[],
-): Promise<readonly SaveResult[]> {
+async function saveMatchingSnapshots(group: LargeStateGroup): Promise<readonly SaveResult[]> {
   for (;;) {
-    const saved = await Promise.all(sources.map((replica) => replica.rpc.save()));
+    const saved = await group.callAll(({ rpc }) => rpc.save());
     if (saved.every(({ digest }) => digest === saved[0]?.digest)) return saved;
-    await waitForCatchUp(sources);
+    await waitForCatchUp(group, group.get(1));
   }
 }
 
@@ -144,21 +146,21 @@ async function killActiveSource(cluster: ProxiedCluster): Promise<number> {
   await sleep(20);
   const sent = sourceIds.map((id, i) => cluster.bytesReceivedFrom(id) - (before[i] as number));
   const id = sourceIds[sent.indexOf(Math.max(...sent))] as number;
-  await cluster.replica(id).kill();
+  await cluster.group.get(id).kill();
   return id;
 }
 
 async function runCatchUp(cluster: ProxiedCluster, workload: LoadOptions, snapshotBytes: number) {
   const { keys, perSecond } = workload;
   const survivor = (killed: number) =>
-    cluster.replica(sourceIds.find((id) => id !== killed) as number);
+    cluster.group.get(sourceIds.find((id) => id !== killed) as number);
   // Both sources generate load, so that some load remains after one of them is killed.
   const load = { perSecond: perSecond / sourceIds.length, commandBytes, keys };
-  await Promise.all(sourceIds.map((id) => cluster.replica(id).rpc.startLoad(load)));
-  const before = sourceIds.map((id) => cluster.replica(id).residentBytes);
-  const sourcePeaks = sourceIds.map((id) => cluster.replica(id).trackPeakMemory());
-  const follower = cluster.start(followerId);
-  const followerPeak = follower.trackPeakMemory();
+  await Promise.all(sourceIds.map((id) => cluster.group.get(id).rpc.startLoad(load)));
+  const before = sourceIds.map((id) => readResidentBytes(cluster.group.get(id).pid));
+  const sourcePeaks = sourceIds.map((id) => trackPeakMemory(cluster.group.get(id)));
+  const follower = cluster.group.start(followerId);
+  const followerPeak = trackPeakMemory(follower);
   const startMs = performance.now();
   const faults = injectFaults(cluster, snapshotBytes);
   faults.catch(() => {}); // Avoids an unhandled rejection. The promise is awaited below.
@@ -192,8 +194,8 @@ async function measure(cluster: ProxiedCluster, options: Options): Promise<Verdi
   const stateMiB = options.stateMib ?? (small ? 48 : 1_024);
   const workload = { perSecond, commandBytes, keys: (stateMiB * MiB) / valueBytes };
   const { disk, link } = await measureBandwidth(cluster, stateMiB, small ? 1_000 : 2_000);
-  const emptyProcessMiB = Math.round(cluster.replica(followerId).residentBytes / MiB);
-  const snapshotBytes = await makeFollowerLag(cluster, workload);
+  const emptyProcessMiB = Math.round(readResidentBytes(cluster.group.get(followerId).pid) / MiB);
+  const snapshotBytes = await makeFollowerLag(cluster.group, workload);
   const result = await runCatchUp(cluster, workload, snapshotBytes);
   const secondsMax = roundTo((slowdownMax * snapshotBytes) / link + overheadSeconds, 1);
   const followerGrowthMiB = result.followerMiB - emptyProcessMiB - Math.round(snapshotBytes / MiB);

@@ -4,13 +4,11 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 
 export class CountingProxy {
   readonly address: string;
-  readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   /** The bytes forwarded in each direction. */
   bytes = { toTarget: 0, fromTarget: 0 };
 
   private constructor(server: Server, target: string) {
-    this.#server = server;
     const address = server.address();
     this.address = `127.0.0.1:${typeof address === 'object' ? address?.port : 0}`;
     server.on('connection', (socket) => this.#connectUpstream(socket, target));
@@ -25,11 +23,6 @@ export class CountingProxy {
   /** Resets all open connections. The proxy continues to accept new connections. */
   resetConnections(): void {
     for (const socket of this.#sockets) socket.resetAndDestroy();
-  }
-
-  close(): void {
-    this.#server.close();
-    this.resetConnections();
   }
 
   #connectUpstream(client: Socket, target: string): void {

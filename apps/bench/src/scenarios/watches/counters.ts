@@ -1,4 +1,4 @@
-/** The state machine of `rsl-bench watches`. */
+/** The state machine of `bench watches`. */
 import { defineMachine } from '@rsl/machine';
 
 /** `view` has no effect, except that it makes the queries of one counter differ. */

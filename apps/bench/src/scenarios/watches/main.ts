@@ -1,16 +1,15 @@
 /**
- * `rsl-bench watches`: measures the time from a write until the watches that it affects have its
+ * `bench watches`: measures the time from a write until the watches that it affects have its
  * result. Three nodes and the watchers are child processes, and this process sends the writes.
  */
 import { randomInt } from 'node:crypto';
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, type RslClient } from '@rsl/node';
-import { ChildRpc } from '../../child.ts';
+import type { ChildRpc } from '../../child.ts';
 import { findFreeAddresses } from '../../free-ports.ts';
 import { startFixedRate } from '../../load/fixed-rate.ts';
-import { withTempDir } from '../../run.ts';
+import { ProcessGroup } from '../../process-group.ts';
+import { withTestbed } from '../../testbed.ts';
 import { clockOffsetMs, nowMs } from './clock.ts';
 import type { Verdict } from '../../verdict.ts';
 import { waitFor } from '../../wait-for.ts';
@@ -78,60 +77,45 @@ async function write(
 }
 
 async function measure(
-  nodes: readonly ChildRpc<WatchedNode>[],
+  nodes: ProcessGroup<WatchedNode>,
   watchers: ChildRpc<Watchers>,
   client: RslClient<Counters>,
   options: Setup & Load & Pick<Options, 'profile'>,
 ) {
   const { profile } = options;
-  await nodes[0]?.rpc.createGroup();
-  const leader = await waitFor('a leader', async () => {
-    const areLeaders = await Promise.all(nodes.map(({ rpc }) => rpc.isLeader()));
-    return nodes[areLeaders.indexOf(true)];
-  });
+  await nodes.get(1).rpc.createGroup();
+  const roles = Object.entries({ ...(await nodes.findRoles()), watchers });
   await watchers.rpc.start();
-  const followers = nodes.filter((node) => node !== leader);
-  const roles = [
-    ['leader', leader.rpc],
-    ...followers.map(({ rpc }, i) => [`follower-${i + 1}`, rpc] as const),
-    ['watchers', watchers.rpc],
-  ] as const;
 
   let beginning: Promise<unknown> | undefined;
   const { errors, writes, ...schedule } = await write(client, options, () => {
-    const calls = roles.map(async ([, rpc]) => {
-      if (profile !== undefined) await rpc.beginProfile();
-      await rpc.beginUsage();
+    const calls = roles.map(async ([, { probe }]) => {
+      if (profile !== undefined) await probe.beginProfile();
+      await probe.resetCpu();
     });
     beginning = Promise.all(calls).catch((error: unknown) => error);
   });
   const failure = await beginning;
   if (failure instanceof Error) throw failure;
   const cores: Record<string, number> = {};
-  for (const [role, rpc] of roles) cores[role] = await rpc.coresUsed();
+  for (const [role, { probe }] of roles) cores[role] = await probe.coresUsed();
 
   const finalValues = schedule.dueMsByCounter.map(({ length }) => length);
   const deadlineMs = nowMs() + drainMs;
   while (nowMs() < deadlineMs && !(await watchers.rpc.haveReached(finalValues))) await sleep(100);
-  if (profile !== undefined) {
-    mkdirSync(profile, { recursive: true });
-    for (const [role, rpc] of roles) await rpc.endProfile(join(profile, `${role}.cpuprofile`));
-  }
+  if (profile !== undefined)
+    for (const [role, { probe }] of roles) await probe.endProfile(profile, role);
   const summary = await watchers.rpc.summarize(schedule);
   return { writes, ...summary, cores, errors: [...errors, ...summary.errors] };
 }
 
 export function run({ small = false, ...given }: Options): Promise<Verdict> {
-  return withTempDir(undefined, async (folder) => {
+  return withTestbed(async (testbed) => {
     const addresses = await findFreeAddresses(3);
-    const members = Object.fromEntries(addresses.map((address, i) => [i + 1, address]));
     const workload = { ...(small ? smallSize : fullSize), ...given };
-    const setup = { ...workload, members };
-    const nodes = [1, 2, 3].map((id) => {
-      const dataDir = join(folder, `${id}`);
-      return new ChildRpc<WatchedNode>('watched-node', { setup: { ...setup, id, dataDir } });
-    });
-    const watchers = new ChildRpc<Watchers>('watchers', { setup });
+    const nodes = new ProcessGroup<WatchedNode>(testbed, 'watched-node', addresses, {});
+    const setup = { ...workload, members: nodes.members };
+    const watchers = testbed.start<Watchers>('watchers', { setup });
     const client = connect<Counters>({ addresses });
     try {
       const { cores, errors, ...results } = await measure(nodes, watchers, client, setup);
@@ -146,7 +130,6 @@ export function run({ small = false, ...given }: Options): Promise<Verdict> {
       return verdict;
     } finally {
       await client.close();
-      await Promise.all([watchers, ...nodes].map((child) => child.kill()));
     }
   });
 }

@@ -1,14 +1,13 @@
-/** The child processes of `rsl-bench watches`: the nodes, and the process with all watchers. */
+/** The child processes of `bench watches`: the nodes, and the process with all watchers. */
 import type { Watch } from '@rsl/machine';
 import { connect, type RslClient, startNode } from '@rsl/node';
-import { coresUsedSince, sampleCpu } from '../../cpu-usage.ts';
-import { profilerFunctions } from '../../processes/profiler.ts';
+import type { MemberSetup, Members } from '../../process-group.ts';
 import { nowMs } from './clock.ts';
 import { machine } from './counters.ts';
 import { type Receipts, type Schedule, summarizeDeliveries } from './deliveries.ts';
 
 export interface Setup {
-  readonly members: Readonly<Record<number, string>>;
+  readonly members: Members;
   readonly counters: number;
   readonly connections: number;
   readonly connectTo: 'leader' | 'any';
@@ -20,23 +19,12 @@ export const callOptions = { timeoutMs: 120_000 };
 
 export type Counters = typeof machine;
 
-function usageFunctions() {
-  let sample = sampleCpu();
-  return {
-    ...profilerFunctions,
-    beginUsage: (): void => void (sample = sampleCpu()),
-    coresUsed: (): number => coresUsedSince(sample),
-  };
-}
-
-export function nodeFunctions(setup: Setup & { readonly id: number; readonly dataDir: string }) {
-  const { dataDir, id, members } = setup;
+export function nodeFunctions({ dataDir, id, members }: MemberSetup) {
   // Disable the development checks, whose overhead would distort the results.
   const node = startNode({ machine, id, members, dataDir, checks: false });
   return {
-    ...usageFunctions(),
     createGroup: async () => (await node).createGroup(),
-    isLeader: async () => (await node).status().state === 'leader',
+    leader: async () => (await node).status().leader,
   };
 }
 
@@ -64,7 +52,6 @@ export function watcherFunctions({ connections, connectTo, counters, members, qu
   }
 
   return {
-    ...usageFunctions(),
     /** Opens one connection after another. Resolves once every watch has its first result. */
     async start(): Promise<void> {
       const all = Object.values(members);

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
 import type { WorkloadSummary } from '../../../src/summary.ts';
-import { parseLastJsonLine, quickRunFlags, runBench, runBenchForJson } from '../program.ts';
+import { parseLastJsonLine, quickRunFlags, runBenchForJson, runScenario } from '../program.ts';
 
 /** Must have space for three logs of 512 MiB. */
 const directory = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
@@ -17,7 +17,7 @@ test('measures NVM logs in a directory that is treated as persistent memory', as
 }, 120_000);
 
 test('scaling compares the NVM log with the file log', async () => {
-  const { stdout } = await runBench('scaling', 'log', '--small');
+  const { stdout } = await runScenario('scaling', 'log', '--small');
   const log = [{ title: 'File' }, { title: 'NVM (emulated)' }];
   expect(parseLastJsonLine(stdout)).toMatchObject({ log, isCorrect: true });
 }, 120_000);

@@ -1,0 +1,35 @@
+/** The entry point of `npm run bench`: `rsl-bench` with the scenarios, which are not published. */
+import { type Roles, roles } from '../child-roles.ts';
+import { reportError, runCommandLine } from '../command-line.ts';
+import { exitCodeOf, type Verdict } from '../verdict.ts';
+
+const scenarioRoles: Roles = {
+  'counted-slots': async (setup) =>
+    (await import('./instructions/slots.ts')).runCountedSlots(setup),
+  'counted-timers': async (setup) =>
+    (await import('./instructions/timers.ts')).runCountedTimers(setup),
+  'large-state-replica': async (setup) =>
+    new (await import('./shared/large-state-replica.ts')).LargeStateReplica(setup),
+  'blocking-replicas': async (setup) =>
+    new (await import('./block/blocking-replicas.ts')).BlockingReplicas(setup),
+  'snapshot-transfer': async () => (await import('./snapshot-transfer/main.ts')).childFunctions,
+  groups: async () => (await import('./groups/main.ts')).childFunctions,
+  'shop-node': async (setup) => (await import('./scaling/processes.ts')).nodeFunctions(setup),
+  'shop-client': async (setup) => (await import('./scaling/processes.ts')).clientFunctions(setup),
+  'watched-node': async (setup) => (await import('./watches/processes.ts')).nodeFunctions(setup),
+  watchers: async (setup) => (await import('./watches/processes.ts')).watcherFunctions(setup),
+};
+
+await runCommandLine({ ...roles, ...scenarioRoles }, async (program) =>
+  (await import('./subcommands.ts')).addScenarios(program, runScenario),
+);
+
+async function runScenario(run: () => Promise<Verdict>): Promise<void> {
+  try {
+    process.exitCode = exitCodeOf(await run());
+  } catch (error) {
+    reportError(error);
+  }
+  // Exit explicitly, because a scenario may leave its load generator running in this process.
+  process.exit();
+}
