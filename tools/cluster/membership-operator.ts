@@ -2,7 +2,6 @@
 import type { MembersChange } from '@rsl/node/internal';
 import type { MembersState } from '@rsl/node/internal';
 import pWaitFor from 'p-wait-for';
-import { connectAndSend } from './connection.ts';
 import { hangTimeoutMs } from './deadline.ts';
 import type { ServerProcess } from './servers.ts';
 
@@ -27,14 +26,6 @@ export class MembershipOperator {
     );
     const known = states.filter((state) => state !== null);
     return known.sort((a, b) => b.number - a.number)[0];
-  }
-
-  /** True if the server answers its clients, whether or not it is a member. */
-  isAnswering({ endpoint }: ServerProcess): Promise<boolean> {
-    return connectAndSend(endpoint, ['PING'], hangTimeoutMs).then(
-      () => true,
-      () => false,
-    );
   }
 
   /** Retries until exactly `to` are the members and the previous members are no longer needed. */

@@ -5,10 +5,9 @@ import { fileURLToPath } from 'node:url';
 import type { ReplicaStatus } from '@rsl/core';
 import { type AdminConnection, connectAdmin } from '@rsl/node';
 import { Redis } from 'ioredis';
-import pWaitFor from 'p-wait-for';
 import { readResidentBytes } from '../../apps/bench/src/resident-bytes.ts';
 import { atMostOnceOptions, type Endpoint } from './connection.ts';
-import { hangTimeoutMs, waitOptions } from './deadline.ts';
+import { hangTimeoutMs, waitUntil } from './deadline.ts';
 import type { ClusterCertificates } from './certificates.ts';
 import type { Host } from './hosts.ts';
 
@@ -32,11 +31,11 @@ export interface ServerProcessOptions {
   /** The path of `rsl-server`. Defaults to the program of `build`. */
   readonly program?: string;
   /** The value of `--lease`. By default, the flag is omitted. */
-  readonly lease?: string;
+  readonly lease?: string | undefined;
   /** The value of `--snapshot-every-slots`. A tenth as many slots are retained in the log. */
   readonly snapshotEverySlots?: number;
   /** If set, every port of the server requires mutual TLS. */
-  readonly certificates?: ClusterCertificates;
+  readonly certificates?: ClusterCertificates | undefined;
   /** More arguments for `rsl-server start`. */
   readonly extraArgs?: readonly string[];
   /** Added to the environment of this process. */
@@ -113,13 +112,8 @@ export class ServerProcess {
     this.#process?.kill(signal);
   }
 
-  /** Sends SIGKILL, which also ends a paused process, and waits for the exit. */
-  async kill(): Promise<void> {
-    const child = this.#process;
-    if (child === undefined || !this.isRunning) return;
-    const exited = new Promise((resolve) => child.once('exit', resolve));
-    this.signal('SIGKILL');
-    await exited;
+  kill(): Promise<void> {
+    return this.stop('SIGKILL');
   }
 
   /** Resumes the process in case it is paused, sends the signal, and waits for the exit. */
@@ -127,7 +121,8 @@ export class ServerProcess {
     const child = this.#process;
     if (child === undefined || !this.isRunning) return;
     const exited = new Promise((resolve) => child.once('exit', resolve));
-    this.signal('SIGCONT');
+    // SIGKILL also ends a paused process, which must not get to run first.
+    if (signal !== 'SIGKILL') this.signal('SIGCONT');
     this.signal(signal);
     await exited;
   }
@@ -169,8 +164,7 @@ export class ServerProcess {
 
   /** This server's entry in a `--members` list. */
   get memberSpec(): string {
-    const { host, id, peerPort } = this.options;
-    return `${id}=${host.address}:${peerPort}`;
+    return `${this.id}=${this.address}`;
   }
 
   get endpoint(): Endpoint {
@@ -214,36 +208,32 @@ export const fetchInfo = async (client: Redis) => parseInfo(await client.call('I
 
 export const portsPerServer = 3;
 
-export interface ClusterOptions {
-  /** The IDs of the servers that bypass the page cache (`--direct`). */
-  readonly directIoIds?: readonly number[];
+export interface ClusterOptions
+  extends Pick<
+    ServerProcessOptions,
+    'build' | 'certificates' | 'environment' | 'lease' | 'program' | 'snapshotEverySlots'
+  > {
   readonly hosts: readonly Host[];
   /** Defaults to all servers. */
   readonly initialMemberIds?: readonly number[];
   readonly directory: string;
   /** The servers use `portsPerServer` consecutive ports each, starting here. */
   readonly firstPort: number;
-  /** More arguments for `rsl-server start`. */
-  readonly extraArgs?: readonly string[];
-  readonly build?: Build;
-  readonly certificates?: ClusterCertificates;
-  readonly lease?: string;
-  readonly snapshotEverySlots?: number;
-  readonly environment?: Readonly<Record<string, string>>;
+  /** More arguments for `rsl-server start`: the same for all servers, or by ID. */
+  readonly extraArgs?: readonly string[] | ((id: number) => readonly string[]);
 }
 
 export function createServers(options: ClusterOptions): ServerProcess[] {
-  const { hosts, directory, firstPort, build = 'production', environment = {} } = options;
-  const { certificates, directIoIds = [], extraArgs = [], lease, snapshotEverySlots } = options;
+  const { hosts, directory, firstPort, extraArgs = [], initialMemberIds, ...shared } = options;
   const peerPort = (i: number): number => firstPort + portsPerServer * i;
-  const { initialMemberIds = hosts.map((_, i) => i + 1) } = options;
   const members = hosts
     .map(({ address }, i) => `${i + 1}=${address}:${peerPort(i)}`)
-    .filter((_, i) => initialMemberIds.includes(i + 1))
+    .filter((_, i) => initialMemberIds?.includes(i + 1) ?? true)
     .join(',');
   return hosts.map(
     (host, i) =>
       new ServerProcess({
+        ...shared,
         id: i + 1,
         host,
         peerPort: peerPort(i),
@@ -251,12 +241,7 @@ export function createServers(options: ClusterOptions): ServerProcess[] {
         directory: `${directory}/${i + 1}`,
         logFile: `${directory}/${i + 1}.log`,
         members,
-        build,
-        environment,
-        extraArgs: directIoIds.includes(i + 1) ? [...extraArgs, '--direct'] : extraArgs,
-        ...(certificates === undefined ? {} : { certificates }),
-        ...(lease === undefined ? {} : { lease }),
-        ...(snapshotEverySlots === undefined ? {} : { snapshotEverySlots }),
+        extraArgs: typeof extraArgs === 'function' ? extraArgs(i + 1) : extraArgs,
       }),
   );
 }
@@ -266,7 +251,7 @@ export async function createGroup(servers: readonly ServerProcess[]): Promise<vo
   const [first] = servers as [ServerProcess];
   const client = first.createClient();
   try {
-    await pWaitFor(() => client.status === 'ready', waitOptions('the first server to listen'));
+    await waitUntil('the first server to listen', () => client.status === 'ready');
     await first.call('group.create');
   } finally {
     client.disconnect();
@@ -284,7 +269,7 @@ export async function waitForLeader(
     leader = statuses[0]?.leader ?? 0;
     return leader !== 0 && statuses.every((status) => status.leader === leader);
   };
-  await pWaitFor(() => agree().catch(() => false), waitOptions('a leader', intervalMs));
+  await waitUntil('a leader', agree, intervalMs);
   return leader;
 }
 

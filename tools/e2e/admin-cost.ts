@@ -5,25 +5,15 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, get } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import type { Redis } from 'ioredis';
-import pWaitFor from 'p-wait-for';
-import { waitOptions } from '../cluster/deadline.ts';
-import { localHosts } from '../cluster/hosts.ts';
+import { waitUntil } from '../cluster/deadline.ts';
 import { freePortRange } from '../cluster/ports.ts';
-import {
-  createGroup,
-  createServers,
-  portsPerServer,
-  ServerProcess,
-  waitForLeader,
-} from '../cluster/servers.ts';
+import type { ServerProcess } from '../cluster/servers.ts';
+import { type TestCluster, withCluster } from '../cluster/test-cluster.ts';
 import * as suite from './suite.ts';
 
 const { values } = parseArgs({
@@ -38,43 +28,33 @@ const periodSeconds = 2;
 const warmUpPeriods = 15;
 const ratioMin = 0.97;
 
-const directory = mkdtempSync(join(tmpdir(), 'rsl-admin-cost-'));
-const firstPort = await freePortRange(3 * portsPerServer + 4);
-const proxyPort = firstPort + 3 * portsPerServer;
+const proxyPort = await freePortRange(4);
 const adminAddressOf = (id: number): string => `127.0.0.1:${proxyPort + id}`;
-const servers = createServers({ hosts: localHosts(3), directory, firstPort }).map(
-  ({ id, options }) =>
-    new ServerProcess({ ...options, extraArgs: ['--admin', adminAddressOf(id)] }),
-);
-for (const server of servers) server.start();
-await createGroup(servers);
-const clients = servers.map((server) => server.createClient());
-const leader = servers[(await waitForLeader(clients)) - 1] as ServerProcess;
-
 /** Counting the page's requests shows that it really works during the measurement. */
 let polls = 0;
-const proxy = createServer(({ url = '' }, response) => {
-  if (url.startsWith('/api/dashboard')) polls++;
-  get(`http://${adminAddressOf(leader.id)}${url}`, (reply) => {
-    reply.pipe(response.writeHead(reply.statusCode ?? 502, reply.headers));
-  }).on('error', () => response.destroy());
-}).listen(proxyPort, '127.0.0.1');
 
-const browserArgs = [
-  ...'--headless --disable-gpu --no-first-run --window-size=1280,1000'.split(' '),
-  ...'--disable-background-networking --disable-component-update --disable-sync'.split(' '),
-  ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
-  `--user-data-dir=${join(directory, 'browser')}`,
-  '--remote-debugging-port=0',
-  `http://127.0.0.1:${proxyPort}/`,
-];
-const browser = spawn('chromium', browserArgs, { detached: true, stdio: 'ignore' });
-const signalBrowser = (signal: NodeJS.Signals) => process.kill(-Number(browser.pid), signal);
-const loadArgs = `-p ${leader.options.clientPort} -t set -P 16 -r 10000 -n 2000000000 -q`;
-const load = spawn('redis-benchmark', loadArgs.split(' '), { stdio: 'ignore' });
+await withCluster({ extraArgs: (id) => ['--admin', adminAddressOf(id)] }, async (cluster) => {
+  const { leader } = await cluster.findRoles();
+  const signalBrowser = openDashboard(cluster, leader);
+  const loadArgs = `-p ${leader.options.clientPort} -t set -P 16 -r 10000 -n 2000000000 -q`;
+  const load = spawn('redis-benchmark', loadArgs.split(' '), { stdio: 'ignore' });
+  cluster.onClose(() => load.kill());
+  const countCommands = async (): Promise<number> =>
+    Number(
+      /total_commands_processed:(\d+)/.exec(await cluster.clientOf(leader).info('stats'))?.[1],
+    );
 
-try {
-  await pWaitFor(() => polls > 0, waitOptions('the dashboard'));
+  /** Returns the commands per second of one period. */
+  async function measure(mode: 'alone' | 'monitored'): Promise<number> {
+    const [commandsBefore, startMs] = [await countCommands(), performance.now()];
+    signalBrowser(mode === 'alone' ? 'SIGSTOP' : 'SIGCONT');
+    for (let second = 0; second < periodSeconds; second++)
+      await Promise.all([sleep(1_000), ...(mode === 'alone' ? [] : cluster.servers.map(scrape))]);
+    if (load.exitCode !== null) throw new Error('redis-benchmark has exited');
+    return (1_000 * ((await countCommands()) - commandsBefore)) / (performance.now() - startMs);
+  }
+
+  await waitUntil('the dashboard', () => polls > 0);
   for (let i = 0; i < warmUpPeriods; i++) await measure('monitored');
   polls = 0;
   const rates = { monitored: [] as number[], alone: [] as number[] };
@@ -85,28 +65,29 @@ try {
       rates[mode].push(await measure(mode));
   }
   report(rates.alone, rates.monitored);
-} finally {
-  signalBrowser('SIGKILL');
-  load.kill();
-  proxy.close().closeAllConnections();
-  for (const client of clients) client.disconnect();
-  await Promise.all(servers.map((server) => server.stop('SIGKILL')));
-  rmSync(directory, { recursive: true, force: true });
-}
+});
 
-/** Returns the commands per second of one period. */
-async function measure(mode: 'alone' | 'monitored'): Promise<number> {
-  const [commandsBefore, startMs] = [await countCommands(), performance.now()];
-  signalBrowser(mode === 'alone' ? 'SIGSTOP' : 'SIGCONT');
-  for (let second = 0; second < periodSeconds; second++)
-    await Promise.all([sleep(1_000), ...(mode === 'alone' ? [] : servers.map(scrape))]);
-  if (load.exitCode !== null) throw new Error('redis-benchmark has exited');
-  return (1_000 * ((await countCommands()) - commandsBefore)) / (performance.now() - startMs);
-}
-
-async function countCommands(): Promise<number> {
-  const info = await (clients[leader.id - 1] as Redis).info('stats');
-  return Number(/total_commands_processed:(\d+)/.exec(info)?.[1]);
+/** Opens the dashboard of `server` in a browser. Returns a function that signals the browser. */
+function openDashboard(cluster: TestCluster, server: ServerProcess) {
+  const proxy = createServer(({ url = '' }, response) => {
+    if (url.startsWith('/api/dashboard')) polls++;
+    get(`http://${adminAddressOf(server.id)}${url}`, (reply) => {
+      reply.pipe(response.writeHead(reply.statusCode ?? 502, reply.headers));
+    }).on('error', () => response.destroy());
+  }).listen(proxyPort, '127.0.0.1');
+  cluster.onClose(() => proxy.close().closeAllConnections());
+  const args = [
+    ...'--headless --disable-gpu --no-first-run --window-size=1280,1000'.split(' '),
+    ...'--disable-background-networking --disable-component-update --disable-sync'.split(' '),
+    ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
+    `--user-data-dir=${join(cluster.directory, 'browser')}`,
+    '--remote-debugging-port=0',
+    `http://127.0.0.1:${proxyPort}/`,
+  ];
+  const browser = spawn('chromium', args, { detached: true, stdio: 'ignore' });
+  const signalBrowser = (signal: NodeJS.Signals) => process.kill(-Number(browser.pid), signal);
+  cluster.onClose(() => signalBrowser('SIGKILL'));
+  return signalBrowser;
 }
 
 async function scrape({ id }: ServerProcess): Promise<void> {

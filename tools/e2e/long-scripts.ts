@@ -2,24 +2,12 @@
  * Runs the longest scripts and transactions that the limits allow on three servers with default
  * settings. Prints the time that each one takes, and how many of them cause an election.
  */
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { Redis } from 'ioredis';
-import pWaitFor from 'p-wait-for';
-import { waitOptions } from '../cluster/deadline.ts';
-import { localHosts } from '../cluster/hosts.ts';
-import { freePortRange } from '../cluster/ports.ts';
-import {
-  createGroup,
-  createServers,
-  median,
-  portsPerServer,
-  type ServerProcess,
-  waitForLeader,
-} from '../cluster/servers.ts';
+import { waitUntil } from '../cluster/deadline.ts';
+import { median } from '../cluster/servers.ts';
+import { withCluster } from '../cluster/test-cluster.ts';
 import {
   checkSpeedOption,
   parseIntegerOption,
@@ -64,22 +52,16 @@ const workloads: readonly [name: string, isStopped: boolean, run: (client: Redis
   ['endless pattern', true, loop(1, "string.find(('a'):rep(99), ('a*'):rep(20) .. 'b')")],
 ];
 
-const directory = mkdtempSync(join(tmpdir(), 'rsl-long-scripts-'));
-const firstPort = await freePortRange(3 * portsPerServer);
-const servers = createServers({ hosts: localHosts(3), directory, firstPort });
-for (const server of servers) {
-  mkdirSync(server.options.directory, { recursive: true });
-  server.start();
-}
-const clients = servers.map((server) => server.createClient());
-try {
-  await createGroup(servers);
+await withCluster({}, async (cluster) => {
   for (const [name, isStopped, run] of workloads) {
     const timesMs: number[] = [];
     let elections = 0;
     for (let round = 0; round < rounds; round++) {
-      const leader = await findEmptyLeader();
-      const ballotBefore = await fetchBallot(leader);
+      const server = (await cluster.findRoles()).leader;
+      const leader = cluster.clientOf(server);
+      await waitUntil('a write to succeed', () => leader.flushall().then(Boolean));
+      const fetchBallot = async () => JSON.stringify((await server.status()).ballot);
+      const ballotBefore = await fetchBallot();
       const startMs = performance.now();
       const outcome = await Promise.resolve(run(leader)).then(() => 'done', String);
       timesMs.push(Math.round(performance.now() - startMs));
@@ -89,28 +71,12 @@ try {
         : outcome === 'done' && keyCount > 0;
       if (!isRight) throw new Error(`${name} left ${keyCount} keys, with the outcome: ${outcome}`);
       await sleep(pauseMs);
-      if ((await fetchBallot(leader)) !== ballotBefore) elections++;
+      if ((await fetchBallot()) !== ballotBefore) elections++;
     }
     const times = `median ${median(timesMs)} ms, longest ${Math.max(...timesMs)} ms`;
     console.log(`${name}: ${times}, ${elections} of ${rounds} caused an election`);
     if (values['check-speed'] && elections > 0)
       reportMissedSpeedTarget(`${name} caused an election`);
   }
-  printCounts({ passed: workloads.length });
-} finally {
-  for (const client of clients) client.disconnect();
-  await Promise.all(servers.map((server) => server.kill()));
-  rmSync(directory, { recursive: true, force: true });
-}
-
-async function findEmptyLeader(): Promise<Redis> {
-  const leader = clients[(await waitForLeader(clients)) - 1] as Redis;
-  const flush = (): Promise<boolean> => leader.flushall().then(Boolean, () => false);
-  await pWaitFor(flush, waitOptions('a write to succeed'));
-  return leader;
-}
-
-async function fetchBallot(client: Redis): Promise<string> {
-  const server = servers[clients.indexOf(client)] as ServerProcess;
-  return JSON.stringify((await server.status()).ballot);
-}
+});
+printCounts({ passed: workloads.length });

@@ -3,22 +3,14 @@
  * that syncs every write. In each round, a producer adds jobs one by one while workers process
  * them. The producer and the workers run in this process. Prints a JSON summary as the last line.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Queue, Worker } from 'bullmq';
 import type { Endpoint } from '../../cluster/connection.ts';
 import { type Host, localHosts } from '../../cluster/hosts.ts';
 import { freePortRange } from '../../cluster/ports.ts';
-import {
-  createGroup,
-  createServers,
-  median,
-  portsPerServer,
-  type ServerProcess,
-  waitForLeader,
-} from '../../cluster/servers.ts';
+import { median } from '../../cluster/servers.ts';
+import { withCluster } from '../../cluster/test-cluster.ts';
 import * as suite from '../suite.ts';
 import { durableSettings, RedisProcess } from './redis-process.ts';
 
@@ -47,44 +39,28 @@ const ratioMin = 0.25;
 const targets = ['redis', 'leader', 'follower'] as const;
 type Target = (typeof targets)[number];
 
-const directory = mkdtempSync(join(tmpdir(), 'rsl-bullmq-speed-'));
-const firstPort = await freePortRange(3 * portsPerServer + 1);
-const hosts = localHosts(3);
-const servers = createServers({ hosts, directory, firstPort });
-const redis = new RedisProcess({
-  host: hosts[0] as Host,
-  port: firstPort + 3 * portsPerServer,
-  directory: join(directory, 'redis'),
-  settings: durableSettings,
-});
-for (const server of servers) server.start();
-const monitors = servers.map((server) => server.createClient());
-
-try {
-  await Promise.all([redis.start(), createGroup(servers)]);
+await withCluster({}, async (cluster) => {
+  const redis = new RedisProcess({
+    host: localHosts(1)[0] as Host,
+    port: await freePortRange(1),
+    directory: join(cluster.directory, 'redis'),
+    settings: durableSettings,
+  });
+  cluster.onClose(() => redis.kill());
+  await redis.start();
   const rates: Record<Target, number[]> = { redis: [], leader: [], follower: [] };
   // Round 0 warms up the compilers, and does not count.
   for (let round = 0; round <= rounds; round++) {
     // The order changes with each round, so that a drift in speed favors no target.
     for (const target of round % 2 === 0 ? targets : targets.toReversed()) {
-      const rate = await measure(await endpointOf(target));
+      const { endpoint } = target === 'redis' ? redis : (await cluster.findRoles())[target];
+      const rate = await measure(endpoint);
       console.log(`${round === 0 ? 'warm-up' : `round ${round}`}: ${target}: ${rate} jobs/s`);
       if (round > 0) rates[target].push(rate);
     }
   }
   report(rates);
-} finally {
-  for (const monitor of monitors) monitor.disconnect();
-  await Promise.all([redis, ...servers].map((server) => server.kill()));
-  rmSync(directory, { recursive: true, force: true });
-}
-
-async function endpointOf(target: Target): Promise<Endpoint> {
-  if (target === 'redis') return redis.endpoint;
-  const leader = await waitForLeader(monitors);
-  const index = target === 'leader' ? leader - 1 : leader % servers.length;
-  return (servers[index] as ServerProcess).endpoint;
-}
+});
 
 /** Returns the jobs per second, from the first `add` to the last completion. */
 async function measure({ host, port }: Endpoint): Promise<number> {

@@ -10,7 +10,7 @@ import pWaitFor from 'p-wait-for';
 import { connectAndSend, type Endpoint, ErrorReply, type Reply } from '../../cluster/connection.ts';
 import { hangTimeoutMs, waitOptions } from '../../cluster/deadline.ts';
 import { deployPath, memberIds, readDeployFile } from '../../cluster/deployments.ts';
-import { FixedRateLoad } from '../replace/load.ts';
+import { FixedRateLoad } from '../faults/fixed-rate-load.ts';
 import { callApi, dnsAddress, list, startControlPlane } from './control-plane.ts';
 import type { Image } from './image.ts';
 import { Kubelet, type PodState } from './kubelet.ts';

@@ -4,24 +4,14 @@
  * of commands that succeed in time, must stay near the peak, and latency must return to normal soon
  * afterwards. Prints a JSON summary as the last line.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
 import { waitOptions } from '../../cluster/deadline.ts';
-import { localHosts } from '../../cluster/hosts.ts';
-import { freePortRange } from '../../cluster/ports.ts';
-import {
-  createGroup,
-  createServers,
-  median,
-  portsPerServer,
-  type ServerProcess,
-  waitForLeader,
-} from '../../cluster/servers.ts';
+import { median, type ServerProcess } from '../../cluster/servers.ts';
+import { withCluster } from '../../cluster/test-cluster.ts';
 import { checkSpeedOption, parseIntegerOption, reportMissedSpeedTarget } from '../suite.ts';
 import { prepareLargeKeys, startMisbehavingClients } from './misbehaving-clients.ts';
 import { type Counts, startClosedLoop, startOpenLoop, Writer } from './writers.ts';
@@ -42,45 +32,32 @@ const targets = { goodputRatioMin: 0.7, recoveryMsMax: 5_000 };
 /** Latency is normal if its median is at most this many times the median before the overload. */
 const normalLatencyFactor = 2;
 
-const directory = mkdtempSync(join(tmpdir(), 'rsl-overload-'));
-const servers = createServers({
-  hosts: localHosts(3),
-  directory,
-  firstPort: await freePortRange(3 * portsPerServer),
-  environment: { NODE_OPTIONS: `--max-old-space-size=${heapMiB}` },
-});
-for (const server of servers) mkdirSync(server.options.directory, { recursive: true });
-for (const server of servers) server.start();
-await createGroup(servers);
-const clients = servers.map((server) => server.createClient());
+let servers: readonly ServerProcess[];
+let clients: readonly Redis[];
+let writers: readonly Writer[];
 const counts: Counts = { offered: 0, succeeded: 0, refused: 0, abandoned: 0 };
-const writers = Array.from({ length: connections }, (_, i) => {
-  const { endpoint } = servers[i % servers.length] as ServerProcess;
-  return new Writer(`writer${i}`, endpoint, counts);
-});
 /** The increments of one counter that succeeded, and those whose outcome is unknown. */
 const increments = { acknowledged: 0, failed: 0 };
 
-try {
-  await waitForLeader(clients);
+const environment = { NODE_OPTIONS: `--max-old-space-size=${heapMiB}` };
+await withCluster({ environment }, async (cluster) => {
+  servers = cluster.servers;
+  clients = servers.map((server) => cluster.clientOf(server));
+  writers = Array.from({ length: connections }, (_, i) => {
+    const { endpoint } = servers[i % servers.length] as ServerProcess;
+    return new Writer(`writer${i}`, endpoint, counts);
+  });
+  cluster.onClose(() => writers.forEach((writer) => writer.reset()));
+  await cluster.findRoles();
   await prepareLargeKeys(clients[0] as Redis);
   const peak = await measurePeak();
   const normalLatencyMs = await measureLatencyMs(200);
   const { endMs, ...overload } = await runOverload(peak);
-  const failures = servers.flatMap((server) => server.unexpectedExits);
+  const failures = cluster.unexpectedExits;
   if (failures.length > 0) throw new Error(`A server stopped: ${failures.join(', ')}.`);
   const recoveryMs = await measureRecoveryMs(normalLatencyMs, endMs);
   await verifyAndReport({ peak, ...overload, normalLatencyMs, recoveryMs });
-} catch (error) {
-  process.exitCode = 1;
-  throw error;
-} finally {
-  for (const writer of writers) writer.reset();
-  for (const client of clients) client.disconnect();
-  await Promise.all(servers.map((server) => server.stop('SIGKILL')));
-  if (process.exitCode) console.error(`The servers' logs are in ${directory}.`);
-  else rmSync(directory, { recursive: true, force: true });
-}
+});
 
 /** Returns the best rate of several pipeline depths. The first run also warms the servers up. */
 async function measurePeak(): Promise<number> {
@@ -178,7 +155,7 @@ async function verifyAndReport(result: Result): Promise<void> {
   const memoryMiB = servers.map(peakMemoryMiB);
   const goodputRatio = goodput / peak;
   const { acknowledged, failed } = increments;
-  const failures = servers.flatMap((server) => server.unexpectedExits);
+  const failures = [];
   if (!(Math.max(...memoryMiB) <= memoryMiBMax))
     failures.push(`a server used ${Math.max(...memoryMiB)} MiB; the bound is ${memoryMiBMax} MiB`);
   if (counted < acknowledged || counted > acknowledged + failed)
@@ -190,7 +167,7 @@ async function verifyAndReport(result: Result): Promise<void> {
   const round = (_: string, value: unknown): unknown =>
     typeof value === 'number' ? Number(value.toFixed(2)) : value;
   console.log(JSON.stringify({ seconds, ...summary, increments, failures }, round));
-  if (failures.length > 0) process.exitCode = 1;
+  if (failures.length > 0) throw new Error(failures.join('; '));
   if (!values['check-speed']) return;
   if (goodputRatio < targets.goodputRatioMin)
     reportMissedSpeedTarget(`goodput was ${goodputRatio.toFixed(2)} of the peak`);

@@ -28,12 +28,9 @@ export class PowerLossCluster implements ClusterUnderTest {
       directory,
       firstPort: 27_900,
       environment,
-      directIoIds: [2],
+      extraArgs: (id) => (id === 2 ? ['--direct'] : []),
     }).map((server, i) => server.withDirectory(`${this.#disks.mountPoints[i]}/data`));
-    this.endpoints = this.#servers.map(({ options: { host, clientPort } }) => ({
-      host: host.address,
-      port: clientPort,
-    }));
+    this.endpoints = this.#servers.map(({ endpoint }) => endpoint);
   }
 
   get admins(): readonly ServerProcess[] {

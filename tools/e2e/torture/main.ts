@@ -10,8 +10,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
 import { namespacesUnavailableReason } from '../../cluster/hosts.ts';
-import { freePortRange } from '../../cluster/ports.ts';
-import { portsPerServer } from '../../cluster/servers.ts';
+import { TestCluster } from '../../cluster/test-cluster.ts';
 import {
   checkSpeedOption,
   parseIntegerOption,
@@ -50,7 +49,6 @@ const snapshotEverySlots = parseIntegerOption(
   values['snapshot-every-slots'],
   1,
 );
-const firstPort = await freePortRange(replicas * portsPerServer);
 const build = values.build === 'development' ? 'development' : 'production';
 if (build !== values.build) {
   exitWithUsageError(`--build must be production or development, got "${values.build}".`);
@@ -74,17 +72,17 @@ console.log(`seed ${seed}: ${replicas} replicas, ${seconds} s, ${build} build, $
 
 const directory = mkdtempSync(join(tmpdir(), 'rsl-torture-'));
 const useNamespaces = !values['no-partitions'] && noPartitionsReason === undefined;
-const { lease } = values;
-const cluster = new ProcessCluster({
-  replicas,
-  directory,
-  firstPort,
+const servers = await TestCluster.create(directory, {
+  size: replicas,
   build,
   useNamespaces,
   useTls: values.tls,
   snapshotEverySlots,
-  ...(lease === undefined ? {} : { lease }),
+  lease: values.lease,
+  // One server bypasses the page cache, so that every run covers direct and buffered writes.
+  extraArgs: (id) => (id === 2 ? ['--direct'] : []),
 });
+const cluster = new ProcessCluster(servers);
 const faults = generateSchedule(createRandom(seed, 'schedule'), {
   replicas,
   durationMs: seconds * 1_000,
@@ -93,7 +91,7 @@ const history = new History();
 let acknowledgedBefore = 0;
 const startMs = performance.now();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-  process.once(signal, () => void cluster.close().then(() => process.exit(130)));
+  process.once(signal, () => void servers.close().then(() => process.exit(130)));
 }
 
 try {
@@ -102,13 +100,13 @@ try {
   const report = await runTorture(cluster, options, history, () =>
     runSchedule(faults, cluster, waitForProgress),
   );
-  await cluster.close();
+  await servers.close();
   console.log(formatIncrementCounts(report.increments));
   if (values['check-speed']) checkSpeed(report);
   summarize('ok', report);
   rmSync(directory, { recursive: true, force: true });
 } catch (error) {
-  await cluster.close();
+  await servers.close();
   const kind = error instanceof TortureFailure ? error.kind : 'contract';
   console.error(`seed ${seed}: ${kind}: ${error instanceof TortureFailure ? error.message : ''}`);
   if (!(error instanceof TortureFailure)) console.error(error);

@@ -1,63 +1,31 @@
 /** A cluster of real server processes, with fault injection by signals and network namespaces. */
-import { mkdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import type { Credentials } from '@rsl/certificates';
-import { ClusterCertificates } from '../../cluster/certificates.ts';
-import { localHosts, NamespaceHosts } from '../../cluster/hosts.ts';
+import type { NamespaceHosts } from '../../cluster/hosts.ts';
 import type { Endpoint } from '../../cluster/connection.ts';
-import {
-  type Build,
-  type ServerProcess,
-  createGroup,
-  createServers,
-} from '../../cluster/servers.ts';
+import type { ServerProcess } from '../../cluster/servers.ts';
+import type { TestCluster } from '../../cluster/test-cluster.ts';
 import type { ClusterUnderTest } from './cluster.ts';
 import { type Fault, type FaultInjector, isPartition } from './fault-schedule.ts';
-
-export interface ProcessClusterOptions {
-  readonly replicas: number;
-  readonly directory: string;
-  readonly firstPort: number;
-  readonly build: Build;
-  /** The value of the server's `--lease` option. Defaults to no lease. */
-  readonly lease?: string;
-  readonly snapshotEverySlots: number;
-  /** Runs each replica in a separate network namespace, which partitions require. */
-  readonly useNamespaces: boolean;
-  /** Peers, Redis clients and session clients use mutual TLS. */
-  readonly useTls: boolean;
-}
 
 export class ProcessCluster implements ClusterUnderTest, FaultInjector {
   readonly endpoints: readonly Endpoint[];
   readonly sessionAddresses: readonly string[];
   readonly sessionTls: Credentials | undefined;
   readonly faultCounts: Record<string, number> = {};
+  readonly #cluster: TestCluster;
   readonly #servers: readonly ServerProcess[];
   readonly #namespaces: NamespaceHosts | undefined;
   /** Reference counts of overlapping faults with the same effect. The last to end reverts it. */
   readonly #refCounts = new Map<string, number>();
 
-  constructor(options: ProcessClusterOptions) {
-    const { replicas, directory, firstPort, build, lease, useNamespaces } = options;
-    const { snapshotEverySlots } = options;
-    this.#namespaces = useNamespaces ? new NamespaceHosts(replicas) : undefined;
-    const hosts = this.#namespaces?.hosts ?? localHosts(replicas);
-    const certificates = options.useTls ? new ClusterCertificates(directory, hosts) : undefined;
-    this.sessionTls = certificates?.application;
-    this.#servers = createServers({
-      hosts,
-      directory,
-      firstPort,
-      build,
-      snapshotEverySlots,
-      directIoIds: [2],
-      ...(certificates === undefined ? {} : { certificates }),
-      ...(lease === undefined ? {} : { lease }),
-    });
-    this.endpoints = this.#servers.map(({ endpoint }) => endpoint);
-    this.sessionAddresses = this.#servers.map(
-      ({ options: { host, peerPort } }) => `${host.address}:${peerPort}`,
-    );
+  constructor(cluster: TestCluster) {
+    this.#cluster = cluster;
+    this.#servers = cluster.servers;
+    this.#namespaces = cluster.network;
+    this.endpoints = cluster.servers.map(({ endpoint }) => endpoint);
+    this.sessionAddresses = cluster.servers.map(({ address }) => address);
+    this.sessionTls = cluster.certificates?.application;
   }
 
   get admins(): readonly ServerProcess[] {
@@ -65,7 +33,7 @@ export class ProcessCluster implements ClusterUnderTest, FaultInjector {
   }
 
   get unexpectedExits(): readonly string[] {
-    return this.#servers.flatMap(({ unexpectedExits }) => unexpectedExits);
+    return this.#cluster.unexpectedExits;
   }
 
   /** Counts the snapshot events in the servers' logs. */
@@ -80,11 +48,7 @@ export class ProcessCluster implements ClusterUnderTest, FaultInjector {
   }
 
   start(): Promise<void> {
-    for (const server of this.#servers) {
-      mkdirSync(server.options.directory, { recursive: true });
-      server.start();
-    }
-    return createGroup(this.#servers);
+    return this.#cluster.start();
   }
 
   inject(fault: Fault): void {
@@ -121,11 +85,6 @@ export class ProcessCluster implements ClusterUnderTest, FaultInjector {
   async heal(): Promise<void> {
     for (const server of this.#servers) server.signal('SIGCONT');
     await Promise.all(this.#servers.map((_, i) => this.#restart(i)));
-  }
-
-  async close(): Promise<void> {
-    await Promise.all(this.#servers.map((server) => server.kill()));
-    this.#namespaces?.remove();
   }
 
   #signal(fault: Fault, signal: NodeJS.Signals): void {

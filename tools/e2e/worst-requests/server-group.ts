@@ -1,21 +1,12 @@
 /** Three rsl-server processes, and the ways to send them raw requests. */
 import { once } from 'node:events';
-import { mkdirSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { connectClient } from '@rsl/client';
 import { tcpConnector } from '@rsl/transport-tcp';
-import type { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
 import { hangTimeoutMs, waitOptions } from '../../cluster/deadline.ts';
-import { localHosts } from '../../cluster/hosts.ts';
-import { freePortRange } from '../../cluster/ports.ts';
-import {
-  createGroup,
-  createServers,
-  portsPerServer,
-  type ServerProcess,
-  waitForLeader,
-} from '../../cluster/servers.ts';
+import type { ServerProcess } from '../../cluster/servers.ts';
+import { TestCluster } from '../../cluster/test-cluster.ts';
 import type { Group, PreparedRequest } from './target.ts';
 
 /** The argument of the PING that follows each request. Its reply marks the end of the replies. */
@@ -23,15 +14,14 @@ const endMarker = 'end-of-replies';
 const replyStartBytes = 64;
 
 export class ServerGroup implements Group {
-  readonly #servers: readonly ServerProcess[];
-  readonly #clients: readonly Redis[];
+  readonly #cluster: TestCluster;
   /** The connections of `leaveWaiting`. */
   readonly #waiting: Socket[] = [];
-  #leaderIndex = 0;
+  #leader: ServerProcess;
 
-  private constructor(servers: readonly ServerProcess[]) {
-    this.#servers = servers;
-    this.#clients = servers.map((server) => server.createClient());
+  private constructor(cluster: TestCluster) {
+    this.#cluster = cluster;
+    this.#leader = cluster.servers[0] as ServerProcess;
   }
 
   static async start(
@@ -39,50 +29,43 @@ export class ServerGroup implements Group {
     directory: string,
     environment: Readonly<Record<string, string>>,
   ): Promise<ServerGroup> {
-    const firstPort = await freePortRange(3 * portsPerServer);
-    const servers = createServers({ hosts: localHosts(3), directory, firstPort, environment });
-    for (const server of servers) {
-      mkdirSync(server.options.directory, { recursive: true });
-      server.start();
-    }
-    const group = new ServerGroup(servers);
-    await createGroup(servers).catch(async (error: unknown) => {
-      await group.close();
+    const cluster = await TestCluster.create(directory, { environment });
+    await cluster.start().catch(async (error: unknown) => {
+      await cluster.close();
       throw error;
     });
-    return group;
+    return new ServerGroup(cluster);
   }
 
   get pids(): readonly number[] {
-    return this.#servers.map(({ pid }) => pid);
+    return this.#cluster.servers.map(({ pid }) => pid);
   }
 
   async reset(): Promise<number> {
     this.#closeWaiting();
-    this.#leaderIndex = (await waitForLeader(this.#clients)) - 1;
+    this.#leader = (await this.#cluster.findRoles()).leader;
     await this.store(['CONFIG', 'SET', 'notify-keyspace-events', '']);
     await this.store(['FLUSHALL']);
-    return this.#leaderIndex;
+    return this.#leader.id - 1;
   }
 
   async fetchBallot(): Promise<string> {
-    const statuses = await Promise.all(this.#servers.map((server) => server.status()));
+    const statuses = await Promise.all(this.#cluster.servers.map((server) => server.status()));
     return JSON.stringify(statuses.map(({ ballot }) => ballot));
   }
 
   ping(index: number): Promise<unknown> {
-    return (this.#clients[index] as Redis).ping();
+    return this.#cluster.clientOf(this.#cluster.servers[index] as ServerProcess).ping();
   }
 
   async close(): Promise<void> {
     this.#closeWaiting();
-    for (const client of this.#clients) client.disconnect();
-    await Promise.all(this.#servers.map((server) => server.kill()));
+    await this.#cluster.close();
   }
 
   /** Runs a write until it succeeds, or until memory is full. */
   async store([name = '', ...args]: readonly string[]): Promise<void> {
-    const client = this.#clients[this.#leaderIndex] as Redis;
+    const client = this.#cluster.clientOf(this.#leader);
     const isSettled = (error: Error): boolean => {
       if (error.message.startsWith('RSL_')) return false;
       if (error.message.startsWith('OOM')) return true;
@@ -99,7 +82,7 @@ export class ServerGroup implements Group {
       const socket = connect(clientPort, host.address).resume();
       this.#waiting.push(socket.on('error', () => {})); // The server may disconnect the client.
       await new Promise((resolve) => socket.write(text, 'latin1', resolve));
-      await this.ping(this.#leaderIndex);
+      await this.ping(this.#leader.id - 1);
     }
   }
 
@@ -126,8 +109,7 @@ export class ServerGroup implements Group {
   /** Prepares to send `count` copies of an encoded bundle of commands as a session client. */
   overSession(method: 'propose' | 'query', bundle: Uint8Array, count = 1): PreparedRequest {
     const send = async (): Promise<string> => {
-      const { host, peerPort } = this.#leader.options;
-      const addresses = [`${host.address}:${peerPort}`];
+      const addresses = [this.#leader.address];
       const client = connectClient({ group: 'default', addresses, connector: tcpConnector() });
       try {
         const calls = Array.from({ length: count }, () => client[method](bundle));
@@ -142,9 +124,5 @@ export class ServerGroup implements Group {
 
   #closeWaiting(): void {
     for (const socket of this.#waiting.splice(0)) socket.destroy();
-  }
-
-  get #leader(): ServerProcess {
-    return this.#servers[this.#leaderIndex] as ServerProcess;
   }
 }

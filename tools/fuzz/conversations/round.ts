@@ -7,7 +7,7 @@ import { hashPassword } from '@rsl/node';
 import { SeededRandom } from '@rsl/testing';
 import { localHosts } from '../../cluster/hosts.ts';
 import { freePortRange } from '../../cluster/ports.ts';
-import { createServers, portsPerServer, ServerProcess } from '../../cluster/servers.ts';
+import { createServers, portsPerServer, type ServerProcess } from '../../cluster/servers.ts';
 import { measureProcess, probeEnvironment } from '../../e2e/soak/measure.ts';
 import { Extremes, keyFamilies } from './extremes.ts';
 import { times } from './requests.ts';
@@ -77,7 +77,8 @@ export class Round {
       firstPort: await freePortRange(this.#memberCount * portsPerServer),
       extraArgs: ['--users-file', usersFile],
       environment: probeEnvironment(directory, `--max-old-space-size=${heapMiB} --import=${probe}`),
-    }).map(({ options }) => new ServerProcess({ ...options, program: this.#subject.program }));
+      program: this.#subject.program,
+    });
     for (const node of this.#nodes) {
       mkdirSync(node.options.directory);
       writeFileSync(node.options.logFile, '');

@@ -1,4 +1,4 @@
-/** Tests SENTINEL and CLUSTER. `npm run e2e -- client-failover` tests the failover itself. */
+/** Tests SENTINEL and CLUSTER. `npm run e2e -- faults client-failover` tests the failover. */
 import { createUsers, hashPassword } from '@rsl/client';
 import { Redis } from 'ioredis';
 import { createCluster, createSentinel } from 'redis';

@@ -1,7 +1,6 @@
-/** The write load of the replace suite, and its throughput and latency statistics. */
-import pWaitFor from 'p-wait-for';
+/** An open-loop load of writes, for tests in which servers come and go. */
 import { type Endpoint, ErrorReply } from '../../cluster/connection.ts';
-import { waitOptions } from '../../cluster/deadline.ts';
+import { waitUntil } from '../../cluster/deadline.ts';
 import { FailoverClient } from '../../cluster/failover-client.ts';
 
 /** Without a limit, a machine too slow for the rate would be overloaded and reject commands. */
@@ -10,16 +9,12 @@ const inFlightMax = 1_000;
 /** Client-side statistics for one measurement interval. */
 export interface LoadStats {
   readonly ms: number;
-  readonly completed: number;
   readonly perSecond: number;
-  /** Throughput in the slowest second. */
-  readonly worstPerSecond: number;
   /** The longest gap between two replies, across all clients. */
   readonly longestPauseMs: number;
-  readonly latencyMsMax: number;
 }
 
-/** Clients that write at a steady rate. Latency counts from the time a command was due. */
+/** Clients that write at a steady rate. */
 export class FixedRateLoad {
   readonly #clients: readonly FailoverClient[];
   readonly #perMs: number;
@@ -27,8 +22,7 @@ export class FixedRateLoad {
   readonly #timer: NodeJS.Timeout;
   #sent = 0;
   #inFlight = 0;
-  #replyTimesMs: number[] = [];
-  #latencyMsMax = 0;
+  readonly #replyTimesMs: number[] = [];
   readonly errors: string[] = [];
   /** The acknowledged keys. Each key holds its own name. */
   readonly acknowledged: string[] = [];
@@ -40,11 +34,7 @@ export class FixedRateLoad {
     this.#timer = setInterval(() => this.#tick(), 1);
   }
 
-  get reconnects(): number {
-    return this.#clients.reduce((sum, { reconnects }) => sum + reconnects, 0);
-  }
-
-  /** Returns the longest gap between replies since `sinceMs`, without resetting the statistics. */
+  /** Returns the longest gap between replies since `sinceMs`. */
   longestPauseSince(sinceMs: number): number {
     let [lastMs, longestMs] = [sinceMs, 0];
     for (const atMs of [...this.#replyTimesMs, performance.now()]) {
@@ -55,34 +45,19 @@ export class FixedRateLoad {
     return Math.round(longestMs);
   }
 
-  /** Returns and resets the statistics. `sinceMs` is the time of the previous reset. */
-  collectStats(sinceMs: number): LoadStats {
-    const untilMs = performance.now();
-    const replyTimesMs = this.#replyTimesMs;
-    const longestPauseMs = this.longestPauseSince(sinceMs);
-    const latencyMsMax = Math.round(this.#latencyMsMax);
-    this.#replyTimesMs = [];
-    this.#latencyMsMax = 0;
-    const ms = untilMs - sinceMs;
-    const bySecond = Array.from({ length: Math.floor(ms / 1_000) }, () => 0);
-    for (const atMs of replyTimesMs) {
-      const second = Math.floor((atMs - sinceMs) / 1_000);
-      if (second < bySecond.length) bySecond[second] = (bySecond[second] ?? 0) + 1;
-    }
-    return {
-      ms: Math.round(ms),
-      completed: replyTimesMs.length,
-      perSecond: Math.round((1_000 * replyTimesMs.length) / ms),
-      worstPerSecond: Math.min(...bySecond),
-      longestPauseMs,
-      latencyMsMax,
-    };
+  /** Returns the statistics of the time that `work` takes. */
+  async measure(work: () => Promise<unknown>): Promise<LoadStats> {
+    const [startMs, repliesBefore] = [performance.now(), this.#replyTimesMs.length];
+    await work();
+    const ms = performance.now() - startMs;
+    const perSecond = Math.round((1_000 * (this.#replyTimesMs.length - repliesBefore)) / ms);
+    return { ms: Math.round(ms), perSecond, longestPauseMs: this.longestPauseSince(startMs) };
   }
 
   /** Resolves once every command has received a reply. */
   async stop(): Promise<void> {
     clearInterval(this.#timer);
-    await pWaitFor(() => this.#inFlight === 0, waitOptions('the last replies'));
+    await waitUntil('the last replies', () => this.#inFlight === 0);
     for (const client of this.#clients) client.close();
   }
 
@@ -94,16 +69,13 @@ export class FixedRateLoad {
   }
 
   async #write(sequence: number): Promise<void> {
-    const dueMs = this.#startMs + sequence / this.#perMs;
     const client = this.#clients[sequence % this.#clients.length] as FailoverClient;
     this.#inFlight += 1;
     const key = `k${sequence}`;
     const reply = await client.call('SET', key, key);
     if (reply instanceof ErrorReply) this.errors.push(reply.text);
     else this.acknowledged.push(key);
-    const nowMs = performance.now();
-    this.#replyTimesMs.push(nowMs);
-    this.#latencyMsMax = Math.max(this.#latencyMsMax, nowMs - dueMs);
+    this.#replyTimesMs.push(performance.now());
     this.#inFlight -= 1;
   }
 }
