@@ -1,4 +1,6 @@
 import { defineConfig } from 'tsup';
 import { createBuildConfig } from '../../tools/repo/build/tsup-preset.ts';
 
-export default defineConfig(createBuildConfig({ entry: { index: 'src/index.ts' } }));
+export default defineConfig(
+  createBuildConfig({ entry: { index: 'src/index.ts', internal: 'src/internal.ts' } }),
+);

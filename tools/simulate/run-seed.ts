@@ -1,10 +1,6 @@
 /** Runs one seed, and captures its report or failure. */
-import {
-  CheckFailedError,
-  type FaultProfile,
-  Simulation,
-  type SimulationReport,
-} from '@rsl/simulator';
+import { CheckFailedError, type FaultProfile, type SimulationReport } from '@rsl/simulator';
+import { Simulation } from '@rsl/simulator/internal';
 import { withSnapshotCoverage, missingCoverage } from './snapshot-coverage.ts';
 import { KeyValueClients, createKeyValueMachine } from './key-value-clients.ts';
 

@@ -1,5 +1,6 @@
 /** Implements `--cover-snapshots`, which makes every seed exercise the snapshot life cycle. */
-import type { FaultProfile, SimulationOptions, SimulationReport } from '@rsl/simulator';
+import type { FaultProfile, SimulationReport } from '@rsl/simulator';
+import type { InternalSimulationOptions } from '@rsl/simulator/internal';
 
 /** The seed still chooses the levels of all other faults. */
 const faults = {
@@ -19,8 +20,8 @@ export function missingCoverage(report: SimulationReport): string[] {
 
 /** Enables the faults above and extends the run until coverage is complete. `options` wins. */
 export const withSnapshotCoverage = (
-  options: Omit<SimulationOptions, 'faults'> & { readonly faults?: Partial<FaultProfile> },
-): SimulationOptions => ({
+  options: Omit<InternalSimulationOptions, 'faults'> & { readonly faults?: Partial<FaultProfile> },
+): InternalSimulationOptions => ({
   safetyOnly: false,
   ...options,
   faults: { ...faults, ...options.faults },

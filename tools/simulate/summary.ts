@@ -1,6 +1,7 @@
 /** Aggregates the reports of many seeds. */
 import { crc32 } from 'node:zlib';
-import { frameFaultKinds, type SimulationReport } from '@rsl/simulator';
+import type { SimulationReport } from '@rsl/simulator';
+import { frameFaultKinds } from '@rsl/simulator/internal';
 import type { SeedResult } from './run-seed.ts';
 
 export interface MinAndMedian {

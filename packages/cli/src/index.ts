@@ -3,9 +3,9 @@
  *
  * @module rsl
  */
-export {
-  addOperatorCommands,
-  createBaseProgram,
-  type OperatorCommandOptions,
-  runProgram,
-} from './program.ts';
+import type { Command } from 'commander';
+import { addOperatorCommands as addCommands } from './program.ts';
+
+/** Adds every subcommand of `rsl` to `root`, and returns `root`. */
+export const addOperatorCommands = (root: Command): Command => addCommands(root);
+export { createBaseProgram, runProgram } from './program.ts';

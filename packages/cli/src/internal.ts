@@ -23,4 +23,5 @@ export {
   parseMemberList,
   peerHostOf,
 } from './members/member-list.ts';
+export { addOperatorCommands } from './program.ts';
 export { parseMemberAddresses } from './status/remote-group.ts';

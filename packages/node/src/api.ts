@@ -82,14 +82,6 @@ export interface NodeSnapshotOptions extends Omit<SnapshotsOptions, 'store'> {
   readonly store?: FileSnapshotsOptions | Factory<SnapshotStore>;
 }
 
-/** Where diagnostic reports are written, and how many are retained. */
-export interface ReportOptions {
-  /** The directory for reports, created with the first report. Defaults to `dataDir/reports`. */
-  readonly directory?: string;
-  /** How many of this node's most recent reports to keep: 1 to 1,000, default 5. */
-  readonly keep?: number;
-}
-
 /** Options for `startNode`. Most programs need only `machine`, `id`, `members` and `dataDir`. */
 export interface NodeOptions<M extends NodeMachine = NodeMachine> extends SharedReplicaOptions {
   /** The result of `defineMachine`, or a byte-level `StateMachine` that no other replica uses. */
@@ -163,11 +155,11 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   /** Options for snapshots, or the result of `snapshots()`. */
   readonly snapshots?: NodeSnapshotOptions | Snapshots;
   /**
-   * Options for failure reports, or `false` to disable them. A node that fails writes a JSON file
-   * with the error, the node's status and the state of the process. The file contains no
-   * environment variables, arguments, keys or application data.
+   * If true (the default), a node that fails writes a JSON file to `dataDir/reports`, with the
+   * error, the node's status and the state of the process. The file contains no environment
+   * variables, arguments, keys or application data.
    */
-  readonly reports?: ReportOptions | false;
+  readonly reports?: boolean;
   /**
    * By default, commands fail with RSL_HEAP_FULL while live objects take over 40% of a voter's
    * heap, unless the machine lists them in `freesMemory`. Pass `false` on every node if the machine

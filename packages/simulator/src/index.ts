@@ -4,6 +4,10 @@
  *
  * @module @rsl/simulator
  */
+import type { SimulationOptions } from './simulation-plan.ts';
+import type { SimulationReport } from './simulation-report.ts';
+import { Simulation as InternalSimulation } from './simulation.ts';
+
 export type { SeededRandom } from '@rsl/testing';
 export { CheckFailedError, type FailureKind } from './checkers/check.ts';
 export {
@@ -26,13 +30,10 @@ export {
   type FaultKind,
   faultKinds,
   type FaultLevel,
-  frameFaultKinds,
   type FaultProfile,
 } from './faults/fault-profile.ts';
-export type { ClockConfig } from './random-config.ts';
 export type { ReleasePair } from './releases.ts';
-export type { ResourceOptions } from './resources/resource-plan.ts';
-export { Simulation, type SimulationOptions } from './simulation.ts';
+export type { SimulationOptions } from './simulation-plan.ts';
 export type { OperatorStep, SimulationReport } from './simulation-report.ts';
 export { type MachineFailureKind, SimulationFailedError } from './user-machine/failure.ts';
 export type {
@@ -42,3 +43,15 @@ export type {
   SimulateMachineOptions,
 } from './user-machine/options.ts';
 export { simulateMachine } from './user-machine/simulate-machine.ts';
+
+/**
+ * Runs a whole group of production replicas on simulated time, network, disks and clients. The same
+ * seed and options always give the same trace.
+ */
+export interface Simulation {
+  /** Runs the simulation to its end. Rejects with a `CheckFailedError` if a check fails. */
+  run(): Promise<SimulationReport>;
+}
+
+/** Creates a simulation, as in `new Simulation({ seed })`. Throws RSL_INVALID_OPTION. */
+export const Simulation: new (options: SimulationOptions) => Simulation = InternalSimulation;

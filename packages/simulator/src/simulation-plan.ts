@@ -21,7 +21,7 @@ import { type ResourceOptions, ResourcePlan } from './resources/resource-plan.ts
 import type { SimulationReport } from './simulation-report.ts';
 
 /** Options for a `Simulation`. Those without a stated default are derived from the seed. */
-export interface SimulationOptions extends ResourceOptions {
+export interface SimulationOptions {
   readonly seed: number;
   /**
    * Creates the state machine each time a replica starts. The default hashes its commands. With
@@ -37,6 +37,20 @@ export interface SimulationOptions extends ResourceOptions {
   readonly workload?: Workload;
   /** Without this, a custom `stateMachine` or `workload` gets no clients that use `connect`. */
   readonly remoteWorkload?: RemoteWorkload;
+  /**
+   * Overrides the intensity (0 to 3) of individual kinds of fault. `'none'` disables them all. The
+   * constructor throws RSL_INVALID_OPTION for an unknown kind, or one that this run cannot inject.
+   */
+  readonly faults?: Partial<FaultProfile> | 'none';
+  /**
+   * The simulated time after which the run ends, once the current round of faults and recovery is
+   * complete. By default, a run lasts for at least 200 commands, 5 fault events and 10 s.
+   */
+  readonly durationMs?: number;
+}
+
+/** The further options that the library's own tests and tools set. */
+export interface InternalSimulationOptions extends SimulationOptions, ResourceOptions {
   /** Whether nodes and remote clients watch queries. Needs the default machine and workload. */
   readonly watches?: boolean;
   /** Overrides some of the snapshot options that the seed chooses for a replica. */
@@ -47,18 +61,8 @@ export interface SimulationOptions extends ResourceOptions {
   readonly replicas?: number;
   /** Additional replicas that membership changes can bring in. Defaults to 4. */
   readonly spares?: number;
-  /**
-   * Overrides the intensity (0 to 3) of individual kinds of fault. `'none'` disables them all. The
-   * constructor throws RSL_INVALID_OPTION for an unknown kind, or one that this run cannot inject.
-   */
-  readonly faults?: Partial<FaultProfile> | 'none';
   /** If true, a majority of the members may lose data or diverge, and liveness is not checked. */
   readonly safetyOnly?: boolean;
-  /**
-   * The simulated time after which the run ends, once the current round of faults and recovery is
-   * complete. By default, a run lasts for at least 200 commands, 5 fault events and 10 s.
-   */
-  readonly durationMs?: number;
   /**
    * Called when the run is about to end. Returning false adds a round, up to 100 rounds in total.
    * Has no effect with `safetyOnly` or `faults: 'none'`.
@@ -81,7 +85,7 @@ export interface SimulationOptions extends ResourceOptions {
 
 /** The settings that hold for a whole run. */
 export interface SimulationPlan {
-  readonly options: SimulationOptions;
+  readonly options: InternalSimulationOptions;
   readonly hasBuiltInMachine: boolean;
   readonly hasWatches: boolean;
   /** True if the built-in machine keeps its timers and effects on disk. */
@@ -100,7 +104,10 @@ export interface SimulationPlan {
 
 const sizeLimitNames = ['commandBytesMax', 'frameBytesMax'];
 
-export function planSimulation(options: SimulationOptions, seed: SeededRandom): SimulationPlan {
+export function planSimulation(
+  options: InternalSimulationOptions,
+  seed: SeededRandom,
+): SimulationPlan {
   const { faults = {}, limits = {}, soakMsMax = 0, stateMachine, workload } = options;
   const hasDeploys = options.releases !== undefined;
   if (hasDeploys && (stateMachine === undefined || options.safetyOnly === true))

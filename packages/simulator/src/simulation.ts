@@ -19,7 +19,7 @@ import { awaitCatchUp, runRecoveryPhase } from './recovery-phase.ts';
 import { crossSlowLinks, runBurstPhase } from './resources/burst-phase.ts';
 import type { ResourceOptions } from './resources/resource-plan.ts';
 import { type Environment, SimGroup } from './sim-group.ts';
-import { planSimulation, type SimulationOptions } from './simulation-plan.ts';
+import { planSimulation, type InternalSimulationOptions } from './simulation-plan.ts';
 import type { SimulationReport } from './simulation-report.ts';
 import { SoakPhase } from './soak-phase.ts';
 import { SimNetwork } from './system/network.ts';
@@ -27,8 +27,6 @@ import { withSimulatedSystem } from './system/system-calls.ts';
 import { SimWorld } from './system/world.ts';
 import { Timeline } from './timeline.ts';
 import { Trace } from './trace.ts';
-
-export type { SimulationOptions };
 
 const durationMsMin = 10_000;
 const commandsMin = 200;
@@ -57,7 +55,7 @@ export class Simulation {
   #rounds = 0;
   #quiescentSamples = 0;
 
-  constructor(options: SimulationOptions) {
+  constructor(options: InternalSimulationOptions) {
     this.#random = new SeededRandom(options.seed);
     const plan = planSimulation(options, this.#random);
     this.faultProfile = plan.faultProfile;

@@ -5,7 +5,7 @@
  *   node --conditions=@rsl/source --import ./tools/repo/build/run-sources.mjs \
  *     tools/repo/contracts/cost.ts
  */
-import { Simulation } from '@rsl/simulator';
+import { Simulation } from '@rsl/simulator/internal';
 import { parseArgs } from 'node:util';
 
 const { values: options } = parseArgs({ options: { seeds: { type: 'string', default: '8' } } });

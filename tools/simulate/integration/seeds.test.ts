@@ -16,7 +16,7 @@ test('a coverSnapshots seed fails if a required event never happens', async () =
 });
 
 test('a seed continues until canStop returns true', async () => {
-  const { Simulation } = await import('@rsl/simulator');
+  const { Simulation } = await import('@rsl/simulator/internal');
   const calls: number[] = [];
   const canStop = ({ rounds }: { readonly rounds: number }): boolean => calls.push(rounds) === 3;
   const { rounds } = await new Simulation({

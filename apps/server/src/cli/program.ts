@@ -2,8 +2,9 @@
 import type { LeaseOptions, PeerAddress } from '@rsl/core';
 import { type HostPort, parseAddress } from '@rsl/transport-tcp';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { addOperatorCommands, createBaseProgram } from 'rsl';
+import { createBaseProgram } from 'rsl';
 import {
+  addOperatorCommands,
   addPasswordOptions,
   collectSkipSlot,
   parseBoundedInteger,

@@ -65,6 +65,8 @@ interface Attempt {
 
 /** One kind of effect. */
 interface Kind extends Effect {
+  /** An internal option, with which tests shorten the longest wait after a failure. */
+  readonly backoffMsMax?: number;
   readonly handler: Handler;
   /** In the order of their timeouts. An aborted attempt stays until it settles or times out. */
   readonly running: Set<Attempt>;
@@ -82,6 +84,7 @@ interface Leadership {
 
 const tickMs = 50;
 const backoffMsMin = 100;
+const defaultBackoffMsMax = 60_000;
 const drainMs = 1_000;
 const reportAbortsMs = 500;
 /** No attempt starts while this many updates are unreported. A crash repeats their effects. */
@@ -389,7 +392,7 @@ export class LeaderEffectRunner implements EffectRunner {
 
   #retry(failed: Attempt, err: unknown, hasHung: boolean): void {
     const { attempt, effect } = failed.job;
-    const { backoffMsMax, running } = this.#kindOf(effect.name);
+    const { backoffMsMax = defaultBackoffMsMax, running } = this.#kindOf(effect.name);
     running.delete(failed);
     failed.queue.release(failed.job);
     const current = this.#work.items.get(effect.id);

@@ -15,8 +15,6 @@ export interface EffectOptions<Payload = unknown> {
   readonly concurrencyMax?: number;
   /** An attempt that takes this long is aborted, and counts as failed. Default: 30,000. */
   readonly timeoutMs?: number;
-  /** The wait after a failed attempt doubles from 100 ms up to this limit. Default: 60,000. */
-  readonly backoffMsMax?: number;
   /**
    * Returns an effect's destination, such as a customer or a host. The effects of one destination
    * take at most a quarter of `concurrencyMax`, rounded up. It runs only on the leader.
@@ -67,7 +65,6 @@ const optionNames: OptionNames<EffectOptions> = {
   backlogMax: true,
   concurrencyMax: true,
   timeoutMs: true,
-  backoffMsMax: true,
   key: true,
 };
 
@@ -78,15 +75,12 @@ const optionNames: OptionNames<EffectOptions> = {
  * transactional outbox pattern. Throws RSL_INVALID_OPTION.
  */
 export function effect<Payload = void>(options: EffectOptions<Payload> = {}): Effect<Payload> {
-  checkOptionNames(options, optionNames);
-  const { backlogMax = 10_000, backoffMsMax = 60_000 } = options;
-  const { concurrencyMax = 16, key, timeoutMs = 30_000 } = options;
+  checkOptionNames(options, optionNames, '', { backoffMsMax: true });
+  const { backlogMax = 10_000, concurrencyMax = 16, key, timeoutMs = 30_000 } = options;
   checkInteger('backlogMax', backlogMax, 1, highestBacklogMax);
   checkInteger('concurrencyMax', concurrencyMax, 1, 10_000);
   checkInteger('timeoutMs', timeoutMs, 1, 2 ** 31 - 1);
-  checkInteger('backoffMsMax', backoffMsMax, 1, 2 ** 31 - 1);
   if (key !== undefined && typeof key !== 'function')
     throw new InvalidOptionError('key', 'expected a function, as in (mail) => mail.customer');
-  const limits = { backlogMax, concurrencyMax, timeoutMs, backoffMsMax };
-  return Object.freeze(key === undefined ? limits : { ...limits, key });
+  return Object.freeze({ ...options, backlogMax, concurrencyMax, timeoutMs }) as Effect<Payload>;
 }

@@ -1,5 +1,6 @@
 /** Side effects: how they are recorded, bounded, saved, and run by the leader. */
 import { ApplicationError, silentLogger } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import {
   defineMachine,
   effect,
@@ -210,7 +211,7 @@ describe('running', () => {
 
   test('retries with backoff and the same ID, without holding up other effects', async () => {
     const { attempts, commands, drained, group, leader } = await startGroup(
-      { backoffMsMax: 400, concurrencyMax: 1 },
+      withInternalOptions({ backoffMsMax: 400, concurrencyMax: 1 }),
       ({ attempt, text }) => {
         if (text === 'bad' && attempt < 6) throw new Error('refused');
       },
@@ -268,7 +269,7 @@ describe('running', () => {
   test('a burst of calls cannot exceed the backlog, which opens again as it drains', async () => {
     let isDown = true;
     const { commands, drained, group } = await startGroup(
-      { backlogMax: 50, backoffMsMax: 100 },
+      withInternalOptions({ backlogMax: 50, backoffMsMax: 100 }),
       () => (isDown ? Promise.reject(new Error('down')) : undefined),
     );
     const calls = await Promise.allSettled(Array.from({ length: 500 }, () => commands.send('x')));

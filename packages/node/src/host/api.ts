@@ -6,13 +6,7 @@ import type { FileSnapshotsOptions } from '@rsl/snapshot';
 import type { RestoredBackup } from '@rsl/snapshot/offline';
 import type { TcpListenerOptions, TcpOptions, TlsControl } from '@rsl/transport-tcp';
 import type { MemberAddresses } from '../addresses.ts';
-import type {
-  NodeMachine,
-  NodeOptions,
-  NodeSnapshotOptions,
-  ReportOptions,
-  RslNode,
-} from '../api.ts';
+import type { NodeMachine, NodeOptions, NodeSnapshotOptions, RslNode } from '../api.ts';
 import type { BackupSource, NewNode } from '../storage/initial-state.ts';
 
 /**
@@ -49,12 +43,7 @@ export interface HostOptions
 export interface HostedNodeOptions<M extends NodeMachine = NodeMachine>
   extends Omit<
     NodeOptions<M>,
-    | Exclude<keyof HostOptions, 'limits'>
-    | 'clock'
-    | 'isolation'
-    | 'random'
-    | 'reports'
-    | 'snapshots'
+    Exclude<keyof HostOptions, 'limits'> | 'clock' | 'isolation' | 'random' | 'snapshots'
   > {
   /** The group's name: any text of 1 to 128 bytes of UTF-8. Names are compared byte by byte. */
   readonly group: string;
@@ -62,8 +51,6 @@ export interface HostedNodeOptions<M extends NodeMachine = NodeMachine>
   readonly members?: MemberAddresses;
   /** Options for snapshots, which are always stored in the group's directory. */
   readonly snapshots?: NodeSnapshotOptions & { readonly store?: FileSnapshotsOptions };
-  /** Options for failure reports, which are always stored in the group's directory. */
-  readonly reports?: Pick<ReportOptions, 'keep'> | false;
 }
 
 /** Options for `RslHost.restoreBackup`. */

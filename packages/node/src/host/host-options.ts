@@ -123,11 +123,10 @@ function checkHostedOptions(host: HostSettings, options: HostedNodeOptions): voi
     if (['clock', 'isolation', 'random'].includes(name))
       throw new InvalidOptionError(name, 'is not supported on a host; remove it');
   }
-  const { limits, members, reports, snapshots } = options;
+  const { limits, members, snapshots } = options;
   const reason = "must stay in the group's directory, so that deleteGroup can delete them";
   if (hasMethod(snapshots, 'saveNow') || hasMethod(snapshots?.store, 'open'))
     throw new InvalidOptionError('snapshots', reason);
-  if (isRecord(reports) && 'directory' in reports) throw new InvalidOptionError('reports', reason);
   // The host's limit determines the size of clients' frames, and the log's reserve of disk space.
   const bytesMax = host.limits?.commandBytesMax ?? defaultLimits.commandBytesMax;
   if ((limits?.commandBytesMax ?? 0) > bytesMax) {

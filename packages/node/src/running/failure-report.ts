@@ -5,11 +5,10 @@
 import fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { InvalidOptionError, type Logger, type Replica, RslError } from '@rsl/core';
-import { checkInteger, checkOptionNames } from '@rsl/core/internal';
 import { messageOf } from '@rsl/core/protocol';
 import { removeFileSync } from '@rsl/platform';
-import { describeValue, isRecord } from '../addresses.ts';
-import type { NodeOptions, ReportOptions } from '../api.ts';
+import { describeValue } from '../addresses.ts';
+import type { NodeOptions } from '../api.ts';
 
 type ReportedReplica = Pick<Replica, 'ended' | 'limits' | 'metrics' | 'status'>;
 
@@ -48,7 +47,7 @@ const safeMessageCodes = new Set([
   'RSL_STORE_ROLLBACK',
 ]);
 
-const defaultKeep = 5;
+const reportsMax = 5;
 const causesMax = 4;
 const stackFramesMax = 50;
 const processSections = [
@@ -75,16 +74,16 @@ const headerFields = [
 
 export class FailureReporter {
   readonly #directory: string | undefined;
-  readonly #keep: number;
   readonly #source: { readonly group: string; readonly id: number };
   readonly #logger: Logger;
 
   /** Validates the `reports` option, without any I/O. Throws RSL_INVALID_OPTION. */
-  constructor({ dataDir, id, reports = {} }: NodeOptions, group: string, logger: Logger) {
-    const { directory = dataDir && join(dataDir, 'reports'), keep = defaultKeep } =
-      checkReportOptions(reports);
-    this.#directory = reports === false || directory === undefined ? undefined : resolve(directory);
-    this.#keep = keep;
+  constructor({ dataDir, id, reports = true }: NodeOptions, group: string, logger: Logger) {
+    if (typeof reports !== 'boolean') {
+      const problem = `expected true or false, got ${describeValue(reports)}`;
+      throw new InvalidOptionError('reports', problem);
+    }
+    this.#directory = reports && dataDir !== undefined ? resolve(dataDir, 'reports') : undefined;
     this.#source = { group, id };
     this.#logger = logger;
   }
@@ -123,31 +122,13 @@ export class FailureReporter {
         .readdirSync(directory)
         .filter((name) => name.startsWith(prefix) && name.endsWith('Z.json'));
       const newestFirst = older.sort().reverse();
-      for (const name of newestFirst.slice(this.#keep - 1)) removeFileSync(join(directory, name));
+      for (const name of newestFirst.slice(reportsMax - 1)) removeFileSync(join(directory, name));
       fs.writeFileSync(file, `${JSON.stringify(report, omitUserData, 2)}\n`, { mode: 0o600 });
       this.#logger.error({ event: 'report', file }, 'wrote a diagnostic report');
     } catch (err) {
       this.#logger.warn({ err, directory }, 'failed to write a diagnostic report');
     }
   }
-}
-
-function checkReportOptions(reports: ReportOptions | false): ReportOptions {
-  if (reports === false) return {};
-  if (!isRecord(reports as unknown))
-    throw new InvalidOptionError(
-      'reports',
-      `expected an object or false, got ${describeValue(reports)}`,
-    );
-  checkOptionNames(reports, { directory: true, keep: true }, 'reports.');
-  const { directory, keep = defaultKeep } = reports;
-  if (directory !== undefined && (typeof directory !== 'string' || directory === ''))
-    throw new InvalidOptionError(
-      'reports.directory',
-      `expected a path, got ${describeValue(directory)}`,
-    );
-  checkInteger('reports.keep', keep, 1, 1_000);
-  return reports;
 }
 
 const isSafeKind = (error: unknown): boolean =>

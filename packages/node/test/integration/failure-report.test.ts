@@ -79,20 +79,20 @@ test("a report omits the message of a store's fault", async () => {
 test('a node that fails at every start retains only the newest reports', async () => {
   const group = await TestGroup.create();
   const directory = join(group.dataDir(1), 'reports');
-  const options = optionsOf(group, { reports: { keep: 2 } });
+  const options = optionsOf(group);
   await fail(options);
   const [first] = readdirSync(directory);
   // The slot fails again, either in the replay or once the node has been elected.
-  for (let i = 0; i < 2; i += 1) await fail(options).catch(() => {});
-  expect(readdirSync(directory)).toHaveLength(2);
+  for (let i = 0; i < 5; i += 1) await fail(options).catch(() => {});
+  expect(readdirSync(directory)).toHaveLength(5);
   expect(readdirSync(directory)).not.toContain(first);
 });
 
 test('a report that cannot be written does not disturb the shutdown', async () => {
   const group = await TestGroup.create();
-  const directory = join(group.folder, 'a-file');
-  writeFileSync(directory, '');
-  await fail(optionsOf(group, { reports: { directory } }));
+  await (await startNode(optionsOf(group))).close();
+  writeFileSync(join(group.dataDir(1), 'reports'), '');
+  await fail(optionsOf(group));
   expect(group.warnings).toContain('1: failed to write a diagnostic report');
 });
 

@@ -175,7 +175,7 @@ test('invalid options are refused, and store nothing', async () => {
     ['isolation', { isolation: 'thread' }],
     ['snapshots', { snapshots: { store: { open() {} } } }],
     ['snapshots.keep', { snapshots: { keep: 0 } }],
-    ['reports', { reports: { directory: 'elsewhere' } }],
+    ['reports', { reports: 'elsewhere' }],
     ['limits.commandBytesMax', { limits: { commandBytesMax: 2 ** 21 } }],
     ['timings.heartbeatMs', { timings: { heartbeatMs: -1, electionTimeoutMsMin: 1, tickMs: 1 } }],
     ['members.1', { members: { 1: '127.0.0.1:1' } }],

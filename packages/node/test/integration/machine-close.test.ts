@@ -55,7 +55,7 @@ test.each(['inline', 'thread'])(
 
 test('a start that fails closes it, if it was created', async () => {
   const { define, expectClosed, group, start } = await setUp();
-  await expect(start(define(), { reports: { keep: 0 } })).rejects.toThrow('keep');
+  await expect(start(define(), { reports: 0 })).rejects.toThrow('reports');
   expectClosed(0);
   await expect(start(define(), { timings: { tickMs: -1 } })).rejects.toThrow('tickMs');
   await expect(start(define({ open: fail }))).rejects.toThrow('failed');

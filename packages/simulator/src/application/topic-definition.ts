@@ -1,6 +1,7 @@
 /** Defines the simulator's typed machine twice: with its state in memory, and with a store. */
 import { deserialize, serialize } from 'node:v8';
 import { ApplicationError, type StoredPosition } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import {
   type CommandContext,
   defineMachine,
@@ -38,7 +39,7 @@ function publish(state: TopicState, publication: Publication, context: Context):
 }
 
 const handlers = {
-  effects: { notify: effect<number>({ ...effectLimits, key: keyOfEffect }) },
+  effects: { notify: effect<number>(withInternalOptions({ ...effectLimits, key: keyOfEffect })) },
   timers: { publish: timer<Publication>() },
   commands: { publish },
   queries: { topic: ({ slots }: TopicState, topic: number) => slots.get(topic) },

@@ -4,7 +4,8 @@ import type { Machine, MachineInstance } from '@rsl/machine';
 import { encodeReport, updateKinds, workOf } from '@rsl/machine/internal';
 import { SeededRandom } from '@rsl/testing';
 import type { ClientTurn, Workload } from '../client-turn.ts';
-import { Simulation, type SimulationOptions } from '../simulation.ts';
+import type { InternalSimulationOptions } from '../simulation-plan.ts';
+import { Simulation } from '../simulation.ts';
 import type { SimulationReport } from '../simulation-report.ts';
 import { CheckFailedError } from '../checkers/check.ts';
 import { CheckedMachine } from './checked-machine.ts';
@@ -173,7 +174,7 @@ const defaultFaults = {
   wrongClock: 0,
 } as const;
 
-function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
+function groupOptionsOf(options: AnyOptions): Omit<InternalSimulationOptions, 'seed'> {
   const { durationMs = 3_000, faults = {}, replicas = 3 } = options;
   const { batchCommandsMax, commandBytesMax, forwardedBytesMax, frameBytesMax, sendQueueBytesMax } =
     defaultLimits;

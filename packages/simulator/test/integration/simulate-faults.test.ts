@@ -1,6 +1,7 @@
 /** Short simulations of wrong clocks, throwing commands, divergence, mixed versions and limits. */
 import type { SlotContext, StateMachine } from '@rsl/core';
-import { Simulation, type SimulationOptions, type SimulationReport } from '@rsl/simulator';
+import type { SimulationReport } from '@rsl/simulator';
+import { type InternalSimulationOptions, Simulation } from '@rsl/simulator/internal';
 import { DigestMachine } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { simulateUntil } from './simulate-until.ts';
@@ -124,5 +125,7 @@ test.each([
   [{ faults: { divergence: 1 }, workload: async () => {} }, /default state machine and workload/],
   [{ faults: { limitsChange: 1 }, limits: { commandBytesMax: 100 } }, /size limits/],
 ])('rejects the options %j', (options, message) => {
-  expect(() => new Simulation({ seed: 1, ...options } as SimulationOptions)).toThrow(message);
+  expect(() => new Simulation({ seed: 1, ...options } as InternalSimulationOptions)).toThrow(
+    message,
+  );
 });

@@ -1,5 +1,6 @@
 /** Checks by simulation that leases are safe if the clock drift bound holds, and only then. */
-import { CheckFailedError, type ClockConfig, type FaultProfile, Simulation } from '@rsl/simulator';
+import { CheckFailedError, type FaultProfile } from '@rsl/simulator';
+import { type ClockConfig, Simulation } from '@rsl/simulator/internal';
 import { expect, test } from 'vitest';
 
 /** Frequent reads and leader partitions expose a lease that lasts too long. */

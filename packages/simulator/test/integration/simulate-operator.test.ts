@@ -1,5 +1,6 @@
 /** Checks that the simulated operator really takes each of its steps. */
-import { type FaultProfile, faultKinds, type OperatorStep, Simulation } from '@rsl/simulator';
+import { faultKinds, type FaultProfile, type OperatorStep } from '@rsl/simulator';
+import { Simulation } from '@rsl/simulator/internal';
 import { expect, test } from 'vitest';
 
 const noFaults = Object.fromEntries(Object.keys(faultKinds).map((kind) => [kind, 0]));

@@ -1,5 +1,5 @@
 /** Short simulations with boundary limits and finite bandwidth. */
-import { Simulation, type SimulationOptions } from '@rsl/simulator';
+import { type InternalSimulationOptions, Simulation } from '@rsl/simulator/internal';
 import { expect, test } from 'vitest';
 
 const noFaults = new Simulation({ seed: 1, faults: 'none' }).faultProfile;
@@ -9,7 +9,7 @@ const shortRun = {
   durationMs: 1,
   safetyOnly: false,
   timings: { tickMs: 25, heartbeatMs: 50, electionTimeoutMsMin: 400, quiesceAfterMs: 0 },
-} satisfies Partial<SimulationOptions>;
+} satisfies Partial<InternalSimulationOptions>;
 
 test('bursts cross slow links without needless resends', async () => {
   for (const seed of [1, 2]) {

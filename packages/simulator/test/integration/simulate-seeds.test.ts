@@ -1,6 +1,7 @@
 /** Multi-seed and long simulations. The smoke tests are in simulate.test.ts. */
 import { crc32 } from 'node:zlib';
-import { type FaultProfile, Simulation } from '@rsl/simulator';
+import type { FaultProfile } from '@rsl/simulator';
+import { Simulation } from '@rsl/simulator/internal';
 import { expect, test } from 'vitest';
 
 const shortRun = { durationMs: 10_000, faultPhaseMs: 4_000 };

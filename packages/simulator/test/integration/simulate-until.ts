@@ -1,10 +1,6 @@
 /** Runs short simulations with chosen faults, until the faults have had the intended effects. */
-import {
-  type FaultProfile,
-  Simulation,
-  type SimulationOptions,
-  type SimulationReport,
-} from '@rsl/simulator';
+import type { FaultProfile, SimulationReport } from '@rsl/simulator';
+import { type InternalSimulationOptions, Simulation } from '@rsl/simulator/internal';
 import { expect } from 'vitest';
 
 const noFaults = new Simulation({ seed: 1, faults: 'none' }).faultProfile;
@@ -17,7 +13,7 @@ const seedsMax = 60;
 export async function simulateUntil(
   faults: Partial<FaultProfile>,
   goals: readonly ((report: SimulationReport) => boolean)[],
-  options: Partial<SimulationOptions> = {},
+  options: Partial<InternalSimulationOptions> = {},
 ): Promise<void> {
   let missing = goals;
   for (let seed = 1; seed <= seedsMax && missing.length > 0; seed += 1) {

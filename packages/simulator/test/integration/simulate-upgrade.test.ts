@@ -1,12 +1,8 @@
 /** Deploys in the simulator: correct ones pass, and a release that cannot take over is found. */
 import { ApplicationError } from '@rsl/core';
 import { defineMachine, type Machine, machineCodec, type Schema } from '@rsl/machine';
-import {
-  type SeededRandom,
-  simulateMachine,
-  Simulation,
-  type SimulationOptions,
-} from '@rsl/simulator';
+import { type SeededRandom, simulateMachine } from '@rsl/simulator';
+import { type InternalSimulationOptions, Simulation } from '@rsl/simulator/internal';
 import { describe, expect, expectTypeOf, test } from 'vitest';
 import { failureOf } from '../buggy-machines.ts';
 import { simulateUntil } from './simulate-until.ts';
@@ -122,7 +118,7 @@ describe('a simulation with releases', () => {
     releases: { previous: first, next: doubling },
     workload: (turn) => turn.proposeMany([command, command]),
     faultPhaseMs: 500,
-  } satisfies Partial<SimulationOptions>;
+  } satisfies Partial<InternalSimulationOptions>;
 
   test('has rollbacks, failing migrations, lost disks and dead members', async () => {
     const steps = [

@@ -1,7 +1,8 @@
 /** Smoke tests of the simulator. Longer runs are in simulate-seeds.test.ts. */
 import { ApplicationError, type Batch, type BatchResults, type StateMachine } from '@rsl/core';
 import { defineMachine, machineCodec } from '@rsl/machine';
-import { CheckFailedError, Simulation } from '@rsl/simulator';
+import { CheckFailedError } from '@rsl/simulator';
+import { Simulation } from '@rsl/simulator/internal';
 import { DigestMachine } from '@rsl/testing';
 import { expect, test } from 'vitest';
 

@@ -102,8 +102,6 @@ export interface TlsOptions {
    * log in with only a password. Defaults to true, or to false if you pass `users` to `startNode`.
    */
   readonly requiresClientCertificate?: boolean | undefined;
-  /** Logs an hourly warning once `cert` or a CA is this close to expiry. Defaults to 30 days. */
-  readonly expiryWarningMs?: number | undefined;
 }
 
 /** The TLS settings in use, without any secrets. */

@@ -24,6 +24,8 @@ export interface TlsEnvironment {
 }
 
 const warningIntervalMs = 3_600_000;
+/** Warnings start this long before a certificate expires. */
+const expiryWarningMs = 30 * 24 * 3_600_000;
 /** The maximum number of connection problems that are logged in any ten seconds. */
 const loggedProblemsMax = 64;
 const intermediatesMax = 6;
@@ -212,7 +214,7 @@ export class TlsContext {
   }
 
   #warn(nowMs: number): void {
-    const { authorities, chain, expiryWarningMs, mode } = this.#settings;
+    const { authorities, chain, mode } = this.#settings;
     const { logger } = this.#environment;
     this.#nextWarningMs = nowMs + warningIntervalMs;
     if (mode !== 'tls-only') {

@@ -2,7 +2,7 @@
 import { constants, createPrivateKey, KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { InvalidOptionError } from '@rsl/core';
-import { checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import type { ClientCertificateMatch, TlsIdentity, TlsMode, TlsOptions, TlsStatus } from './api.ts';
 import {
   checkChain,
@@ -30,7 +30,6 @@ export interface TlsSettings extends Trust {
   readonly hasAuthorizeHook: boolean;
   readonly mode: TlsMode;
   readonly requiresClientCertificate: boolean;
-  readonly expiryWarningMs: number;
 }
 
 /** Who uses the options. A member listens, so it needs a certificate. A client only dials. */
@@ -46,11 +45,9 @@ const optionNames: OptionNames<TlsOptions> = {
   authorize: true,
   mode: true,
   requiresClientCertificate: true,
-  expiryWarningMs: true,
 };
 
 const modes: readonly TlsMode[] = ['dial-plaintext', 'dial-tls', 'tls-only'];
-const defaultExpiryWarningMs = 30 * 24 * 3_600_000;
 
 function check(isValid: boolean, option: string, problem: string): asserts isValid {
   if (!isValid) throw new InvalidOptionError(`tls.${option}`, problem);
@@ -69,21 +66,19 @@ export function parseTlsOptions(
   nowMs: number,
 ): TlsSettings {
   checkTlsOptionNames(options);
-  const { authorize, expiryWarningMs = defaultExpiryWarningMs, mode = 'tls-only' } = options;
+  const { authorize, mode = 'tls-only' } = options;
   const { requiresClientCertificate = true } = options;
   check(modes.includes(mode), 'mode', `expected one of ${modes.join(', ')}`);
   const hasAuthorizeHook = authorize !== undefined;
   check(!hasAuthorizeHook || typeof authorize === 'function', 'authorize', 'expected a function');
   const isBoolean = typeof requiresClientCertificate === 'boolean';
   check(isBoolean, 'requiresClientCertificate', 'expected true or false');
-  checkInteger('tls.expiryWarningMs', expiryWarningMs, 0, Number.MAX_SAFE_INTEGER);
   const settings: TlsSettings = {
     ...parseCredentials(options, usedBy, nowMs),
     ...parseTrust(options, nowMs),
     hasAuthorizeHook,
     mode,
     requiresClientCertificate,
-    expiryWarningMs,
   };
   try {
     createSecureContextFor(settings);
