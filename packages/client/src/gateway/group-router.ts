@@ -20,7 +20,8 @@ import {
 import { toWireError } from '../protocol/wire-error.ts';
 import { AccessControl, type RefusalEvent } from './access/access-control.ts';
 import { budgetOf, type MemoryAccount, type MemoryBudget } from './budgets/memory-budget.ts';
-import { connectionBytes, gatewayTickMs, loginTicksMax } from './connection/gateway-connection.ts';
+import { connectionBytes } from './connection/connection-load.ts';
+import { gatewayTickMs, loginTicksMax } from './connection/gateway-connection.ts';
 
 type Accept = Parameters<ClientListener['serve']>[0];
 

@@ -8,7 +8,7 @@ import type { MachineInstance } from '@rsl/machine';
 export type QueryMachine = Pick<StateMachine, 'query' | 'queryRole'> &
   Partial<Pick<MachineInstance, 'changes'>>;
 
-type Query = (bytes: Uint8Array) => Uint8Array;
+export type Query = (bytes: Uint8Array) => Uint8Array;
 
 /**
  * Logs the exceptions of `runQuery`, because a client receives no stack. An RslError is a refusal,

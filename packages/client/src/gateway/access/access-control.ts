@@ -1,6 +1,6 @@
 /** Authenticates the client of a connection, determines its role, and logs refusals. */
 import { createHash } from 'node:crypto';
-import { type Clock, type Logger, type Role, RslError } from '@rsl/core';
+import { type Clock, isRslError, type Logger, type Role, RslError } from '@rsl/core';
 import type { ClientConnection } from '@rsl/core/protocol';
 import type { Hello } from '../../protocol/client-messages.ts';
 import type { Users } from './users.ts';
@@ -107,6 +107,12 @@ export class AccessControl {
       'RSL_PERMISSION_DENIED',
       `the client's certificate has no role in this group; the replica requires ${requirement}`,
     );
+  }
+
+  /** Logs `error` if it says that the client lacks a role. */
+  logIfDenied(error: unknown, remote: string, principal: Principal | undefined): void {
+    if (isRslError(error, 'RSL_PERMISSION_DENIED'))
+      this.logRefusal('permission-denied', remote, { user: principal?.name, error: error.message });
   }
 
   /**

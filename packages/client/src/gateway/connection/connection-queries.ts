@@ -1,24 +1,13 @@
 /** The replica's end of one client's queries. Each request is a batch behind one read barrier. */
 import { setMaxListeners } from 'node:events';
-import { defaultLimits, type ReadLevel, type Replica, RslError } from '@rsl/core';
+import { defaultLimits, QueryFailedError, type ReadLevel, RslError } from '@rsl/core';
 import type { ClientRequest } from '../../protocol/client-messages.ts';
 import { executeQueryBatch } from '../../protocol/query-batch.ts';
-import type { MemoryAccount, MemoryBudget } from '../budgets/memory-budget.ts';
-import { type WorkLane, workSliceMs } from '../budgets/work-share.ts';
-import type { OutgoingMessage } from './outbox.ts';
-
-export interface ConnectionQueriesOptions {
-  readonly replica: Pick<Replica, 'barrier' | 'executedThrough'>;
-  readonly query: (query: Uint8Array) => Uint8Array;
-  readonly budget: MemoryBudget;
-  readonly account: MemoryAccount;
-  readonly lane: WorkLane;
-  readonly user: unknown;
-  /** While this is false, no query runs, because unsent responses would pile up. See `resume`. */
-  readonly canSend: () => boolean;
-  readonly send: (response: OutgoingMessage & { readonly bytes: Uint8Array }) => void;
-  readonly deny: (number: number, error: unknown) => void;
-}
+import { workSliceMs } from '../budgets/work-share.ts';
+import type { Query } from '../query-machine.ts';
+import { requestOverheadBytes } from './connection-requests.ts';
+import { slowReaderBytes } from './outbox.ts';
+import { checkQueryRole, clampTimeout, type ServedClient } from './served-client.ts';
 
 interface PendingRequest extends Pick<ClientRequest, 'bytes' | 'number'> {
   readonly timeoutMs: number;
@@ -33,26 +22,40 @@ interface AbortGroup {
 }
 
 const groupBarriersMax = 64;
-/** The heap that a request and its barrier take. */
-export const requestOverheadBytes = 4_096;
 
 export class ConnectionQueries {
   /** The requests that are not answered yet. */
   count = 0;
-  readonly #options: ConnectionQueriesOptions;
+  readonly #client: ServedClient;
   /** The requests whose barriers have ended. */
   #ready: PendingRequest[] = [];
   readonly #abortGroups = new Set<AbortGroup>();
   #newestGroup: AbortGroup | undefined;
   #isServing = false;
 
-  constructor(options: ConnectionQueriesOptions) {
-    this.#options = options;
+  constructor(client: ServedClient) {
+    this.#client = client;
   }
 
-  /** Throws RSL_OVERLOADED, or RSL_COMMAND_TOO_LARGE if a retry could not succeed. */
-  add({ bytes, number }: ClientRequest, consistency: ReadLevel, timeoutMs: number): void {
-    const { account, budget } = this.#options;
+  add({ bytes, number, timeoutMs }: ClientRequest, consistency: ReadLevel): void {
+    try {
+      const request = {
+        bytes,
+        number,
+        reservedBytes: this.#reserve(bytes),
+        timeoutMs: clampTimeout(timeoutMs),
+      };
+      this.count += 1;
+      void this.#awaitBarrier(request, consistency);
+    } catch (error) {
+      this.#client.replies.deny(number, error);
+    }
+  }
+
+  /** Returns the reserved bytes. Throws RSL_OVERLOADED, or another code if a retry cannot help. */
+  #reserve(bytes: Uint8Array): number {
+    const { budget, query } = this.#client.context;
+    if (query === undefined) throw new QueryFailedError('this replica does not support queries');
     if (4 * bytes.length > budget.bytesMax)
       throw new RslError(
         'RSL_COMMAND_TOO_LARGE',
@@ -62,17 +65,23 @@ export class ConnectionQueries {
     // At this price, all clients together cannot use even half of a replica's pending reads.
     const readBytes = Math.ceil((2 * budget.bytesMax) / defaultLimits.pendingReadsMax);
     const reservedBytes = Math.max(requestOverheadBytes + bytes.length, readBytes);
-    account.reserveMore(reservedBytes, requestOverheadBytes);
-    this.count += 1;
-    void this.#awaitBarrier({ bytes, number, reservedBytes, timeoutMs }, consistency);
+    this.#client.load.account.reserveMore(reservedBytes, requestOverheadBytes);
+    return reservedBytes;
   }
 
-  /** Call this when `canSend` may have become true. */
+  /** While this is false, no query runs, because unsent responses would pile up. */
+  get #canSend(): boolean {
+    const { context, load, outbox } = this.#client;
+    if (load.isClosed || outbox.hasMessages) return false;
+    return context.connection.queuedBytes <= slowReaderBytes || !load.account.isOverShare();
+  }
+
+  /** Call this when `#canSend` may have become true. */
   resume(): void {
     if (this.#ready.length > 0) void this.#serve({ mayRead: false });
   }
 
-  /** Aborts the barriers, whose timeouts may be days away. `canSend` must stay false. */
+  /** Aborts the barriers, whose timeouts may be days away. */
   *close(): Iterable<undefined> {
     this.#ready = [];
     for (const { controller } of this.#abortGroups) {
@@ -86,7 +95,7 @@ export class ConnectionQueries {
     const barrierOptions = { timeoutMs: request.timeoutMs, signal: group.controller.signal };
     group.barrierCount += 1;
     try {
-      await this.#options.replica.barrier(consistency, barrierOptions);
+      await this.#client.context.replica.barrier(consistency, barrierOptions);
     } catch (error) {
       request.failure = { error };
     }
@@ -110,9 +119,11 @@ export class ConnectionQueries {
   async #serve(start: { readonly mayRead: boolean }): Promise<void> {
     if (this.#isServing) return;
     this.#isServing = true;
-    const { canSend, lane, replica, user } = this.#options;
+    const { replica, share } = this.#client.context;
+    const { user } = this.#client.load;
+    const lane = share.requests;
     let [hasTurn, mayRead] = [false, start.mayRead];
-    for (let next = this.#ready[0]; next !== undefined && canSend(); next = this.#ready[0]) {
+    for (let next = this.#ready[0]; next !== undefined && this.#canSend; next = this.#ready[0]) {
       const request = next;
       if (!hasTurn && lane.mustWait) {
         await lane.turn(user);
@@ -132,19 +143,27 @@ export class ConnectionQueries {
   }
 
   #answer({ bytes: queries, failure, number, reservedBytes }: PendingRequest): void {
-    const { account, deny, lane, query, replica, send, user } = this.#options;
+    const { context, load, replies } = this.#client;
+    const lane = context.share.requests;
     const startMs = lane.clock.nowMs();
     const isTimeUp = (): boolean => lane.clock.nowMs() - startMs >= workSliceMs;
     this.count -= 1;
-    account.release(reservedBytes, requestOverheadBytes);
+    load.account.release(reservedBytes, requestOverheadBytes);
     try {
       if (failure !== undefined) throw failure.error;
-      const bytes = executeQueryBatch(queries, query, isTimeUp);
+      const bytes = executeQueryBatch(queries, this.#runQuery, isTimeUp);
       // Report the current slot, because more slots may have executed since the barrier resolved.
-      send({ kind: 'response', number, slot: replica.executedThrough, bytes, isQueryBatch: true });
+      const slot = context.replica.executedThrough;
+      replies.send({ kind: 'response', number, slot, bytes, isQueryBatch: true });
     } catch (error) {
-      deny(number, error);
+      replies.deny(number, error);
     }
-    lane.charge(startMs, user);
+    load.update();
+    lane.charge(startMs, load.user);
   }
+
+  readonly #runQuery: Query = (bytes) => {
+    checkQueryRole(this.#client, bytes);
+    return (this.#client.context.query as Query)(bytes);
+  };
 }

@@ -27,7 +27,8 @@ import { AccessControl } from '../access/access-control.ts';
 import { createUsers, type Users } from '../access/users.ts';
 import { MemoryBudget } from '../budgets/memory-budget.ts';
 import { WorkShare } from '../budgets/work-share.ts';
-import { connectionBytes, GatewayConnection } from './gateway-connection.ts';
+import { connectionBytes } from './connection-load.ts';
+import { GatewayConnection } from './gateway-connection.ts';
 
 const hint = { kind: 'leader', address: 'there', condition: 'is up' } as const;
 

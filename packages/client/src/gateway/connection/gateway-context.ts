@@ -6,9 +6,8 @@ import type { AccessControl } from '../access/access-control.ts';
 import type { Administer } from '../admin-requests.ts';
 import type { MemoryBudget } from '../budgets/memory-budget.ts';
 import type { WorkShare } from '../budgets/work-share.ts';
+import type { Query } from '../query-machine.ts';
 import type { WatchHub } from '../watches/watch-hub.ts';
-
-export type Query = (query: Uint8Array) => Uint8Array;
 
 export interface GatewayContext {
   readonly replica: Pick<

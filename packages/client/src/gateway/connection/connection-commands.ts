@@ -1,0 +1,124 @@
+/** The replica's end of one client's commands: proposes them in order, and returns the results. */
+import { isRslError, type RslError, sessionLimits } from '@rsl/core';
+import { decodeSubBatch } from '@rsl/core/internal';
+import { frameError } from '@rsl/core/protocol';
+import { type ClientCommands, replicaSideTimeoutMs } from '../../protocol/client-messages.ts';
+import { partAt } from './command-parts.ts';
+import type { FrameSteps } from './inbox.ts';
+import { checkSession, clampTimeout, type ServedClient } from './served-client.ts';
+
+/** The commands of one frame, whose bytes stay in memory while any part of it is pending. */
+type SubBatch = ReturnType<typeof decodeSubBatch> & { pendingPartCount: number };
+
+/** The heap that a pending part of a frame takes, and each command in it. */
+const partOverheadBytes = 2_560;
+const commandOverheadBytes = 160;
+
+export class ConnectionCommands {
+  readonly #client: ServedClient;
+  /** The last slot that `#awaitSlot` waited for. Sessions opened up to this slot need no wait. */
+  #awaitedSlot = 0;
+
+  constructor(client: ServedClient) {
+    this.#client = client;
+  }
+
+  /** Proposes the message's *sub-batch*: consecutively numbered commands of one session. */
+  *propose(message: ClientCommands): FrameSteps {
+    const { context, load, principal } = this.#client;
+    const commands = Object.assign(decodeSubBatch(message.subBatch), { pendingPartCount: 0 });
+    const { header, sessionId: id } = commands;
+    const { count, session } = header;
+    if (!session || !id || header.bytes !== message.subBatch.length || count === 0) {
+      throw frameError('expected one non-empty sub-batch of session commands');
+    }
+    if (count > sessionLimits.sessionWindowMax)
+      throw frameError(`${count} commands are more than a session may have in flight`);
+    if (header.placement === 'last')
+      throw frameError("a client cannot send a command that ends the leader's term");
+    const isAuthenticatedWriter = principal.name !== undefined && principal.role !== 'read-only';
+    const isSessionUnknown =
+      isAuthenticatedWriter &&
+      session.slot > this.#awaitedSlot &&
+      context.replica.relay.lookUp(id) === 'unknown';
+    if (isSessionUnknown) yield this.#awaitSlot(session.slot);
+    for (let from = 0; from < count; ) {
+      if (from > 0) yield;
+      // To pause reading is not enough: one read can hold tens of thousands of calls.
+      if (load.pendingCount >= context.commandsMax) yield load.whenBelowCommandsMax();
+      from = this.#proposePart(commands, from, message.timeoutMs);
+    }
+  }
+
+  /** Waits for the slot that opened a session. Until then, its owner cannot be checked. */
+  async #awaitSlot(slot: number): Promise<void> {
+    const options = { timeoutMs: replicaSideTimeoutMs, signal: this.#client.signal };
+    await this.#client.context.replica.barrier({ atLeast: slot }, options);
+    this.#awaitedSlot = slot;
+  }
+
+  /** Proposes some commands, starting at index `from`. Returns the index of the next one. */
+  #proposePart(commands: SubBatch, from: number, timeoutMs: number): number {
+    const { context, load, principal, replies } = this.#client;
+    const { bytes, header, offsets, sessionId } = commands;
+    const session = header.session as NonNullable<typeof header.session>;
+    const { relay } = context.replica;
+    const { to, weight } = partAt(commands, from, relay, context.commandsMax);
+    load.addPendingCount(weight * (to - from));
+    const onSettled = this.#chargePart(commands, to - from);
+    const firstSequence = session.firstSequence + from;
+    const range = {
+      session: sessionId as string,
+      firstSequence,
+      acknowledged: session.acknowledged,
+      isExclusive: header.placement === 'exclusive',
+    };
+    let overload: unknown;
+    const resultRange = (i: number, result: Uint8Array, start: number, end: number): void => {
+      onSettled();
+      this.#client.replies.sendResult(session, firstSequence + i, weight, result, start, end);
+    };
+    const results = {
+      result: (i: number, result: Uint8Array) => resultRange(i, result, 0, result.length),
+      resultRange,
+      error: (i: number, error: unknown) => {
+        onSettled();
+        if (isRslError(error, 'RSL_OVERLOADED')) overload = error;
+        this.#client.load.addPendingCount(-weight);
+        this.#client.replies.sendFailure(session, firstSequence + i, error);
+      },
+    };
+    const onCallFailed = (i: number, call: number, error: RslError): void =>
+      this.#client.replies.sendFailure(session, firstSequence + i, error, call);
+    try {
+      checkSession(this.#client, range.session);
+      load.account.checkAbandoned();
+      const options = { timeoutMs: clampTimeout(timeoutMs), role: principal.role, onCallFailed };
+      const part = { bytes, offsets: offsets.subarray(from, to + 1) };
+      relay.propose(range, part, results, options);
+    } catch (error) {
+      for (let i = 0; i < to - from; i += 1) results.error(i, error);
+    }
+    if (overload === undefined) return to;
+    // The client will resend this part. Refuse the later ones too, or they would overtake it.
+    for (let i = to; i < header.count; i += 1)
+      replies.sendFailure(session, session.firstSequence + i, overload);
+    return header.count;
+  }
+
+  /** Charges for `count` commands. Returns the function to call when one of them has settled. */
+  #chargePart(commands: SubBatch, count: number): () => void {
+    const heapBytes = partOverheadBytes + commandOverheadBytes * count;
+    const bytesOf = (): number =>
+      heapBytes + (commands.pendingPartCount === 0 ? commands.bytes.length : 0);
+    this.#client.load.addPendingBytes(bytesOf(), heapBytes);
+    commands.pendingPartCount += 1;
+    let pendingCount = count;
+    return () => {
+      pendingCount -= 1;
+      if (pendingCount !== 0) return;
+      commands.pendingPartCount -= 1;
+      this.#client.load.addPendingBytes(-bytesOf(), -heapBytes);
+    };
+  }
+}

@@ -1,0 +1,73 @@
+/** Answers a client's requests other than queries: for its session, the status, and `admin`. */
+import { unreachable } from '@rsl/contracts';
+import { checkRole, encodeSessionId } from '@rsl/core/internal';
+import type { ClientRequest, RequestBody } from '../../protocol/client-messages.ts';
+import { answerAdminRequest } from '../admin-requests.ts';
+import { checkSession, clampTimeout, type ServedClient } from './served-client.ts';
+
+type Body = Exclude<RequestBody, { readonly what: 'queries' }>;
+
+/** The heap that a request takes, including the barrier of a request for queries. */
+export const requestOverheadBytes = 4_096;
+const emptyBytes = new Uint8Array(0);
+
+export async function answerRequest(
+  client: ServedClient,
+  request: ClientRequest,
+  body: Body,
+): Promise<void> {
+  const { load, replies } = client;
+  const { number } = request;
+  const chargedBytes = requestOverheadBytes + request.bytes.length;
+  load.addPendingBytes(chargedBytes, requestOverheadBytes);
+  load.addPendingCount(1);
+  try {
+    // Allow one request at a time regardless, so that the user's sessions stay alive.
+    if (load.pendingCount > 1) load.account.checkAbandoned();
+    const bytes = await runRequest(client, request, body);
+    replies.send({ kind: 'response', number, slot: 0, bytes });
+  } catch (error) {
+    replies.deny(number, error);
+  }
+  load.addPendingBytes(-chargedBytes, -requestOverheadBytes);
+  load.account.update();
+  load.addPendingCount(-1);
+}
+
+async function runRequest(
+  client: ServedClient,
+  { bytes, timeoutMs }: ClientRequest,
+  body: Body,
+): Promise<Uint8Array> {
+  const { context, load, outbox, principal, signal } = client;
+  const { relay } = context.replica;
+  const { memberIds, name: user, owner, role } = principal;
+  const options = { timeoutMs: clampTimeout(timeoutMs) };
+  if ('session' in body) checkSession(client, body.session);
+  switch (body.what) {
+    case 'open': {
+      checkRole(role, 'read-write', 'opening a session');
+      const openOptions = owner === undefined ? options : { ...options, owner };
+      return encodeSessionId(await relay.open(body.ttlMs, openOptions));
+    }
+    case 'use':
+      await relay.keepAlive(body.session, body.acknowledged, options);
+      return emptyBytes;
+    case 'close':
+      await relay.close(body.session, options);
+      // Send the last results first, because the client disconnects when it gets this response.
+      outbox.flush(() => false);
+      return emptyBytes;
+    case 'admin': {
+      const request = { ...options, operation: body.operation, user, role, memberIds, signal };
+      const input = { bytes, pendingCount: load.pendingCount };
+      return await answerAdminRequest(context.administer, request, input);
+    }
+    case 'status':
+      return Buffer.from(JSON.stringify(context.replica.status()));
+    case 'ping':
+      return emptyBytes;
+    default:
+      return unreachable(body);
+  }
+}
