@@ -9,7 +9,7 @@ interface Manifest {
   readonly exports?: Readonly<Record<string, { readonly '@rsl/source'?: string }>>;
 }
 
-export const entryPoints = [...allFiles('packages'), ...allFiles('apps')]
+const published = [...allFiles('packages'), ...allFiles('apps')]
   .filter((path) => /^\w+\/[^/]+\/package\.json$/.test(path))
   .flatMap((path) => {
     const manifest = JSON.parse(readFileSync(join(root, path), 'utf8')) as Manifest;
@@ -20,3 +20,14 @@ export const entryPoints = [...allFiles('packages'), ...allFiles('apps')]
       return [{ name, packageName: manifest.name, page, source: join(root, dirname(path), file) }];
     });
   });
+
+/** The modules that get a page in the API reference. */
+export const entryPoints = [
+  ...published,
+  {
+    name: '@rsl/node/inferred-types',
+    packageName: '@rsl/node',
+    page: 'api/node.inferred-types.md',
+    source: join(root, 'tools/docs/site/inferred-types.ts'),
+  },
+];

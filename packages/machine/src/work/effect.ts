@@ -82,5 +82,5 @@ export function effect<Payload = void>(options: EffectOptions<Payload> = {}): Ef
   checkInteger('timeoutMs', timeoutMs, 1, 2 ** 31 - 1);
   if (key !== undefined && typeof key !== 'function')
     throw new InvalidOptionError('key', 'expected a function, as in (mail) => mail.customer');
-  return Object.freeze({ ...options, backlogMax, concurrencyMax, timeoutMs }) as Effect<Payload>;
+  return Object.freeze({ ...options, backlogMax, concurrencyMax, timeoutMs });
 }

@@ -1,0 +1,20 @@
+/**
+ * The types that the functions of `@rsl/node` take and return, but that it does not export. This is
+ * not an entry point. To name such a type, derive it, as in `RslNode['members']`.
+ *
+ * @module @rsl/node/inferred-types
+ */
+export type { MemberAddress } from '../../../packages/node/src/addresses.ts';
+export type { ConnectAdminOptions } from '../../../packages/node/src/administration/connect-admin.ts';
+export type * from '../../../packages/node/src/api.ts';
+export type * from '../../../packages/node/src/host/api.ts';
+export type {
+  AddOptions,
+  Members,
+  MembersChange,
+  MembersChangeResult,
+  NodeMember,
+} from '../../../packages/node/src/membership/members.ts';
+export type * from '../../../packages/node/src/monitor/overview.ts';
+export type { Backup } from '../../../packages/node/src/storage/backup.ts';
+export type { BackupSource, NewNode } from '../../../packages/node/src/storage/initial-state.ts';
