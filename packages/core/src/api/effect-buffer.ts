@@ -8,6 +8,7 @@ export class EffectBuffer {
   /** The array that was passed to `addAll`. It is copied only if more effects follow. */
   #borrowed: readonly Effect[] | undefined;
 
+  /** Adds one of the wrapper's own effects. */
   add(effect: Effect): void {
     this.#copyBorrowed();
     this.#effects.push(effect);

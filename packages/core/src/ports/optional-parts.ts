@@ -29,12 +29,14 @@ export interface SnapshotsPart {
    */
   findSnapshotSlot(context: OpenContext, group: GroupId): Promise<Slot>;
   readonly wrapper: Factory<ProtocolWrapper>;
+  /** Opens the side that runs on the state machine's thread. */
   openService(context: OpenContext): Promise<SnapshotsService>;
 }
 
 /** The value of the replica option `configChange`. Create it with @rsl/config-change. */
 export interface ConfigChangePart {
   readonly wrapper: Factory<ProtocolWrapper>;
+  /** Opens the side that runs on the state machine's thread. */
   openService(context: OpenContext): ConfigChangeService;
 }
 
@@ -209,6 +211,7 @@ export interface ConfigChangeService {
   start(context: ConfigChangeServiceContext): void;
   /** Handles a notification from the wrapper. They arrive in the order they were sent. */
   onNotification(notification: object): void;
+  /** Called when the replica stops. */
   close(): void;
 }
 
