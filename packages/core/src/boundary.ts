@@ -203,6 +203,8 @@ export interface Engine {
   /** Absent if both sides share a thread, because the application then already has the metrics. */
   metrics?(reset: boolean): EngineMetrics;
   histograms?(): EngineHistograms | undefined;
+  /** Stops the replica because the application cannot continue. */
+  fail(error: RslError): void;
   /** Rejects all pending calls. Nothing is sent or written afterwards. */
   stop(): void;
 }

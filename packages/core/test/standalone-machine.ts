@@ -7,7 +7,8 @@ import {
   type StateMachine,
 } from '@rsl/core';
 import { LocalReplicatedState } from '../src/application/replicated-state.ts';
-import { openStateMachine, replayLog, type SnapshotSource } from '../src/application/restore.ts';
+import { restoreState, replayLog, type SnapshotSource } from '../src/application/restore.ts';
+import { type OpenedPosition, StoredState } from '../src/application/stored-state.ts';
 import { StateMachineRunner } from '../src/application/state-machine-runner.ts';
 import { sealBatch } from '../src/codec/batch.ts';
 import { encodeSubBatch, type SubBatchSession } from '../src/codec/sub-batch.ts';
@@ -79,15 +80,15 @@ export class StandaloneLog {
 export class StandaloneMachine {
   readonly log: StandaloneLog;
   readonly state: ReplicatedState;
-  readonly #machine: StateMachine;
   readonly #runner: StateMachineRunner;
   #snapshots: SnapshotSource | undefined;
 
-  constructor(machine: StateMachine, log = new StandaloneLog()) {
+  /** `position` is the result of `openPosition`, for a machine that keeps its state on disk. */
+  constructor(machine: StateMachine, log = new StandaloneLog(), position?: OpenedPosition) {
     this.log = log;
-    this.#machine = machine;
     const proposals = new ProposalQueue({ self: selfId, runId: 1, limits: defaultLimits });
-    this.#runner = new StateMachineRunner(machine, selfId, proposals);
+    const stored = new StoredState('standalone', position);
+    this.#runner = new StateMachineRunner(machine, selfId, proposals, { stored });
     this.state = new LocalReplicatedState(this.#runner, machine);
   }
 
@@ -98,13 +99,12 @@ export class StandaloneMachine {
     const restored = {
       firstSlot,
       decidedThrough,
-      group: 'standalone',
       store,
       membership,
       logger: silentLogger,
       checksumAt: async (slot: Slot) => (await this.log.read(slot, slot))[0]?.value.checksum,
     };
-    await openStateMachine(restored, this.#machine, this.#runner, snapshots);
+    await restoreState(restored, this.#runner, snapshots);
     if (this.#runner.isAwaitingSnapshot) return;
     await replayLog(this.log, decidedThrough, this.#runner, snapshots);
   }

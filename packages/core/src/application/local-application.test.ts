@@ -1,6 +1,7 @@
 /** Tests reads, proposals and shutdown in `LocalApplication`. */
 import { expect, test } from 'vitest';
 import { DigestMachine } from '@rsl/testing';
+import { fakeEngine } from '../../test/fake-engine.ts';
 import { sealBatch } from '../codec/batch.ts';
 import { defaultLimits, defaultSlowThresholds, defaultTimings } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -23,28 +24,23 @@ class FailingMachine extends DigestMachine {
 }
 
 function setUp(machine = new FailingMachine()) {
-  const engine = {
-    wakes: 0,
-    isBlockedByFullLog: false,
-    describeConnections: () => 'No member is connected',
-    onStateDivergence: () => {},
-    wake: () => void (engine.wakes += 1),
-  };
   const settings = { slow: defaultSlowThresholds, limits: defaultLimits, timings: defaultTimings };
-  const application = new LocalApplication({
-    group: 'tested',
-    self: 1,
-    runId: 1,
-    limits: defaultLimits,
-    skip: new Set<number>(),
-    clock,
-    logger: silentLogger,
-    stateMachine: machine,
-    metrics: createInstrumentation(settings, clock, silentLogger).metrics,
-    emit: () => undefined,
-  });
-  application.engine = engine;
-  return { application, engine, machine };
+  const application = new LocalApplication(
+    {
+      group: 'tested',
+      self: 1,
+      runId: 1,
+      limits: defaultLimits,
+      skip: new Set<number>(),
+      clock,
+      logger: silentLogger,
+      stateMachine: machine,
+      metrics: createInstrumentation(settings, clock, silentLogger).metrics,
+      emit: () => undefined,
+    },
+    fakeEngine,
+  );
+  return { application, engine: application.engine, machine };
 }
 
 test('resolves a read at a slot once that slot has executed (Q3)', async () => {

@@ -58,6 +58,8 @@ import {
   ProposalQueue,
   type ProposalQueueOptions,
 } from '../proposals/proposal-queue.ts';
+import { SlotTimer } from '../proposals/slot-timer.ts';
+import { type OpenedPosition, StoredState } from './stored-state.ts';
 import { LocalReplicatedState } from './replicated-state.ts';
 
 export interface LocalApplicationOptions {
@@ -76,6 +78,10 @@ export interface LocalApplicationOptions {
   /** What the slots in the log produced when this replica first executed them. */
   readonly outcomes?: RecordedOutcomes | undefined;
   readonly acceptMismatchAt?: Slot | undefined;
+  /** What the state machine's `open` has returned, if it has that method. */
+  readonly position?: OpenedPosition | undefined;
+  /** Commands are refused while this heap, or the heap of another voter, is full. */
+  readonly heap?: Heap | undefined;
   readonly snapshots?: SnapshotsService | undefined;
   readonly configChange?: ConfigChangeService | undefined;
   readonly clock: Clock;
@@ -89,7 +95,12 @@ export interface LocalApplicationOptions {
 
 type ApplicationEngine = Pick<
   Engine,
-  'describeConnections' | 'isBlockedByFullLog' | 'onStateDivergence' | 'onSlowExecution' | 'wake'
+  | 'call'
+  | 'describeConnections'
+  | 'isBlockedByFullLog'
+  | 'onStateDivergence'
+  | 'onSlowExecution'
+  | 'wake'
 >;
 
 /** The engine compares the checksums of slots, and @rsl/snapshot the digests of states. */
@@ -97,21 +108,22 @@ type DivergenceSource = 'checksums' | 'digests';
 
 const overloadLogIntervalMs = 10_000;
 
-export class LocalApplication implements Application, ProposalSink {
+export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
+  implements Application, ProposalSink
+{
   readonly emit: EmitEvent;
   readonly leadership: LeadershipTracker;
   readonly metrics: Metrics;
   readonly costs: CommandCosts;
   /** What a snapshot saves and loads. */
   readonly state: LocalReplicatedState;
-  /** Set once the engine, which needs the application, has been created. */
-  engine: ApplicationEngine | undefined;
+  readonly engine: E;
   readonly #options: LocalApplicationOptions;
   readonly #runner: StateMachineRunner;
   readonly #proposals: ProposalQueue;
   readonly #barriers: ReadBarriers;
   #heapGuard: HeapGuard | undefined;
-  #sharedHeap: SharedHeap | undefined;
+  readonly #sharedHeap: SharedHeap | undefined;
   /** The unresolved divergences, keyed by what was compared. */
   readonly #divergences = new Map<DivergenceSource, RslError>();
   /** The alarms of the snapshots service: about peers that have diverged, and all others. */
@@ -132,8 +144,12 @@ export class LocalApplication implements Application, ProposalSink {
   /** Set once the replica has stopped. `failure` is undefined after a normal close. */
   #closed: { readonly failure: RslError | undefined } | undefined;
 
-  constructor(options: LocalApplicationOptions) {
-    const { self, runId, limits, skip, clock, stateMachine, metrics } = options;
+  /** The engine and the application call each other, so `createEngine` is called last. */
+  constructor(
+    options: LocalApplicationOptions,
+    createEngine: (application: LocalApplication) => E,
+  ) {
+    const { self, runId, limits, skip, clock, heap, stateMachine, metrics } = options;
     this.#options = options;
     this.emit = options.emit;
     this.metrics = metrics;
@@ -151,14 +167,20 @@ export class LocalApplication implements Application, ProposalSink {
     });
     this.#barriers = new ReadBarriers(limits, (error) => this.#logOverload(error));
     const instrumented = new InstrumentedStateMachine(stateMachine, clock, metrics);
-    this.#runner = new StateMachineRunner(instrumented, self, this.#proposals, skip, limits);
-    this.#runner.onException((...details) => this.#onException(...details));
-    this.#runner.timeSlots(clock, this.costs, () => this.engine?.onSlowExecution?.());
-    this.#runner.journal = createJournal(options);
-    this.#runner.isVerifyingReplay = true;
-    this.state = new LocalReplicatedState(this.#runner, stateMachine);
+    this.#runner = new StateMachineRunner(instrumented, self, this.#proposals, {
+      skip,
+      limits,
+      stored: new StoredState(options.group, options.position),
+      journal: createJournal(options),
+      startsWithReplay: true,
+      timer: new SlotTimer(clock, this.costs, () => this.engine.onSlowExecution?.()),
+      onException: (...details) => this.#onException(...details),
+    });
+    this.state = new LocalReplicatedState(this.#runner, stateMachine, heap);
+    this.#sharedHeap = heap && SharedHeap.of(heap);
     if (options.recordedDivergence !== undefined)
       this.setDivergence(recordedDivergenceError(options.recordedDivergence));
+    this.engine = createEngine(this);
   }
 
   get progress(): StateMachineRunner {
@@ -218,11 +240,10 @@ export class LocalApplication implements Application, ProposalSink {
     if (this.#releaseError !== undefined) throw this.#releaseError;
     const refusal = this.#heapGuard?.refusal;
     if (refusal !== undefined && !this.#areAllAllowedWhileFull(commands, tag)) throw refusal;
-    if (this.engine?.isBlockedByFullLog === true)
-      throw logFullError(this.#options.snapshots !== undefined);
+    if (this.engine.isBlockedByFullLog) throw logFullError(this.#options.snapshots !== undefined);
     try {
       const first = this.#proposals.add(commands, listener, deadlineMs, tag);
-      this.engine?.wake();
+      this.engine.wake();
       return first;
     } catch (error) {
       if (error instanceof OverloadedError) this.#logOverload(error);
@@ -230,21 +251,20 @@ export class LocalApplication implements Application, ProposalSink {
     }
   }
 
-  /** Starts to refuse commands while `heap`, or the heap of another voter, is full. */
-  guardHeap(heap: Heap, engine: Engine): void {
-    if (this.#closed !== undefined) return;
-    this.state.heap = heap;
-    this.#sharedHeap = SharedHeap.of(heap);
-    this.#sharedHeap.sessionTables.add(this.#runner.sessions);
+  /** Starts to watch the heap, if there is one. Call once the engine runs. */
+  guardHeap(): void {
+    const { heap } = this.#options;
+    if (heap === undefined || this.#closed !== undefined) return;
+    this.#sharedHeap?.sessionTables.add(this.#runner.sessions);
     this.#heapGuard = new HeapGuard({
       ...this.#options,
       heap,
       progress: this.#runner,
       // Ignore errors: the call fails only if the replica has stopped.
-      sendReport: (...args) => void engine.call('setHeapReport', ...args).catch(() => {}),
+      sendReport: (...args) => void this.engine.call('setHeapReport', ...args).catch(() => {}),
       setWindow: (bytes) => {
         this.#proposals.windowBytes = bytes;
-        if (this.#proposals.pending.queuedCount > 0) engine.wake();
+        if (this.#proposals.pending.queuedCount > 0) this.engine.wake();
       },
       onAlarmsChanged: () => {
         this.#reportAlarms();
@@ -331,7 +351,7 @@ export class LocalApplication implements Application, ProposalSink {
   barrier(deadlineMs: number, options: CallOptions): Promise<Slot> {
     this.throwIfClosed();
     const promise = this.#barriers.waitForRead(deadlineMs, options.signal);
-    this.engine?.wake();
+    this.engine.wake();
     return promise;
   }
 
@@ -345,7 +365,7 @@ export class LocalApplication implements Application, ProposalSink {
     const readableAt = Math.max(executedThrough + 1, this.#runner.stored.appliedThrough);
     const target = this.isReadable ? slot : Math.max(slot, readableAt);
     if (executedThrough >= target) return executedThrough;
-    this.engine?.wake();
+    this.engine.wake();
     return this.#barriers.waitForSlot(target, deadlineMs, options.signal);
   }
 
@@ -392,7 +412,7 @@ export class LocalApplication implements Application, ProposalSink {
       verdict: error.verdict,
       others: error.others,
     };
-    this.engine?.onStateDivergence(finding);
+    this.engine.onStateDivergence(finding);
   }
 
   get alarms(): readonly Alarm[] {
@@ -497,7 +517,7 @@ export class LocalApplication implements Application, ProposalSink {
   /** Call before the replica joins its group. */
   async onReplayEnded(): Promise<void> {
     await this.#options.stateMachine.releases?.store();
-    this.#runner.isVerifyingReplay = false;
+    this.#runner.endReplay();
     this.#updateMachineAlarms();
   }
 
@@ -555,7 +575,7 @@ export class LocalApplication implements Application, ProposalSink {
   expire(nowMs: number): readonly ReadId[] {
     // Describe the connections at most once, because thousands of calls may expire together.
     let connections: string | undefined;
-    const explain = (): string | undefined => (connections ??= this.engine?.describeConnections());
+    const explain = (): string => (connections ??= this.engine.describeConnections());
     this.#proposals.pending.expire(nowMs, (mayExecute) => deadlineError(mayExecute, explain()));
     this.#proposals.renewer.onTick(nowMs);
     return this.#barriers.expire(nowMs, explain);

@@ -57,12 +57,12 @@ export class OfflineState {
   ): Promise<OfflineState> {
     const self = 1; // Any ID will do, because nothing is proposed.
     const noProposals = new ProposalQueue({ self, runId: 1, limits: defaultLimits });
-    const runner = new StateMachineRunner(machine, self, noProposals, skip);
-    runner.stored = new StoredState(group, await openEmpty(machine));
+    const stored = new StoredState(group, await openEmpty(machine));
     const collector = new OutcomeCollector();
     for (const record of outcomes) collector.add(record);
     const recorded = collector.outcomes;
-    runner.journal = new OutcomeJournal(machine.releases, { ...journalOptions, recorded });
+    const journal = new OutcomeJournal(machine.releases, { ...journalOptions, recorded });
+    const runner = new StateMachineRunner(machine, self, noProposals, { skip, stored, journal });
     return new OfflineState(machine, runner);
   }
 

@@ -237,8 +237,8 @@ test('loads an image with an earlier replicated time, which a time reset can cau
 test('a machine whose storage was empty at the start refuses an old image later', async () => {
   const machine = new DigestMachine();
   const proposals = new ProposalQueue({ self: 1, runId: 7, limits });
-  const runner = new StateMachineRunner(machine, 1, proposals);
-  runner.stored = new StoredState('g', { slot: 0 });
+  const stored = new StoredState('g', { slot: 0 });
+  const runner = new StateMachineRunner(machine, 1, proposals, { stored });
   const state = new LocalReplicatedState(runner, machine);
   runner.execute(1, sealBatch(1, ballot(1), []), true);
   const image = await collect(state.save());

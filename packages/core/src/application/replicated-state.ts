@@ -26,9 +26,14 @@ export class LocalReplicatedState implements ReplicatedState {
   readonly #openImages = new Set<ImageStream>();
   #isLoading = false;
   /** The heap that the replica watches, if any. */
-  heap: Heap | undefined;
+  readonly #heap: Heap | undefined;
 
-  constructor(runner: StateMachineRunner, machine: Pick<StateMachine, 'load' | 'open' | 'save'>) {
+  constructor(
+    runner: StateMachineRunner,
+    machine: Pick<StateMachine, 'load' | 'open' | 'save'>,
+    heap?: Heap,
+  ) {
+    this.#heap = heap;
     this.#runner = runner;
     this.#machine = machine;
   }
@@ -106,7 +111,7 @@ export class LocalReplicatedState implements ReplicatedState {
     const checksums = omitsChecksums ? undefined : this.#runner.checksums.latest;
     const header = { slot, timeMs, highestBatchBallot, sessions, settings, checksums };
     const encoded = encodeImageHeader(header);
-    const chunks = this.#machine.save(settings.applicationVersion, this.heap);
+    const chunks = this.#machine.save(settings.applicationVersion, this.#heap);
     const image = new ImageStream(encoded, chunks, () => void this.#openImages.delete(image));
     this.#openImages.add(image);
     return image;

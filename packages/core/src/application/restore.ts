@@ -9,9 +9,8 @@ import type { Clock } from '../ports/clock.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { SnapshotsService } from '../ports/optional-parts.ts';
-import type { StateMachine } from '../ports/state-machine.ts';
 import type { StateMachineRunner } from './state-machine-runner.ts';
-import { openPosition, StoredState } from './stored-state.ts';
+import type { StoredState } from './stored-state.ts';
 
 const replayReadBytesMax = 1024 * 1024;
 /** The replay yields at this interval, so that it does not block the event loop. */
@@ -24,8 +23,6 @@ export interface SnapshotSource extends Pick<SnapshotsService, 'onExecuted'> {
 
 /** Describes the replica's log as it was found at startup. */
 export interface StartupLog extends Pick<RestoredState, 'decidedThrough' | 'firstSlot'> {
-  /** The group's name. */
-  readonly group: string;
   readonly store: StoreId;
   /** The newest configuration in the log, or undefined if the replica never joined a group. */
   readonly membership: Membership | undefined;
@@ -35,21 +32,19 @@ export interface StartupLog extends Pick<RestoredState, 'decidedThrough' | 'firs
 }
 
 /**
- * Opens the state machine and positions `runner` after the latest snapshot, or else at the start of
- * the log. Execution waits for a snapshot from a peer if slots are missing between the snapshot and
- * the log, or if the state machine's stored state is untrusted and no local snapshot replaces it.
+ * Positions `runner` after the latest snapshot, or else at the start of the log. Execution waits
+ * for a snapshot from a peer if slots are missing between the snapshot and the log, or if the state
+ * machine's stored state is untrusted and no local snapshot replaces it.
  * If no snapshot can be fetched, throws RSL_LOG_TRUNCATED or RSL_WRONG_STATE.
  */
-export async function openStateMachine(
+export async function restoreState(
   log: StartupLog,
-  stateMachine: StateMachine,
   runner: StateMachineRunner,
   snapshots?: Pick<SnapshotSource, 'startAndLoadSnapshot'>,
 ): Promise<void> {
   const { firstSlot, decidedThrough, logger, membership } = log;
-  const stored = new StoredState(log.group, await openPosition(stateMachine));
+  const { stored } = runner;
   const { position } = stored;
-  runner.stored = stored;
   const checksum = position.slot < firstSlot ? undefined : await log.checksumAt(position.slot);
   if (checksum !== undefined && stored.matches(checksum)) stored.status = 'trusted';
   const wasUntrusted = stored.status === 'untrusted';

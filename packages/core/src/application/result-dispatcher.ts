@@ -54,16 +54,17 @@ export class ResultDispatcher implements BatchResults {
   /** A hash of this slot's errors and, if the slot is sampled, of its other results. */
   outcomesHash = 0;
   /** Called for each unexpected exception that the state machine reports through `recordError`. */
-  onException: (exception: unknown, code: string) => void = () => {};
+  readonly #onException: (exception: unknown, code: string) => void;
 
   constructor(
     self: ReplicaId,
     reader: BatchReader,
     plan: SlotPlan,
     proposals: ProposalQueue,
-    hasSkippedSlots = false,
+    options: { hasSkippedSlots: boolean; onException: (exception: unknown, code: string) => void },
   ) {
-    this.#hasSkippedSlots = hasSkippedSlots;
+    this.#hasSkippedSlots = options.hasSkippedSlots;
+    this.#onException = options.onException;
     this.#self = self;
     this.#reader = reader;
     this.#plan = plan;
@@ -157,7 +158,7 @@ export class ResultDispatcher implements BatchResults {
     else hash = mixHash(hash, part);
     for (let i = 0; i < code.length; i += 1) hash = mixHash(hash, code.charCodeAt(i));
     this.outcomesHash = hash;
-    if (exception !== undefined) this.onException(exception, code);
+    if (exception !== undefined) this.#onException(exception, code);
   }
 
   /** Hashes `summary`, a cheap stand-in for the current command's result, instead of the result. */

@@ -48,8 +48,9 @@ class Machine implements StateMachine {
 function setUp(appliedThrough = 0): { runner: StateMachineRunner; machine: Machine } {
   const machine = new Machine();
   const proposals = new ProposalQueue({ self: 1, runId: 7, limits: defaultLimits });
-  const runner = new StateMachineRunner(machine, 1, proposals);
-  runner.stored = trustedThrough(appliedThrough);
+  const runner = new StateMachineRunner(machine, 1, proposals, {
+    stored: trustedThrough(appliedThrough),
+  });
   return { runner, machine };
 }
 

@@ -91,19 +91,28 @@ export class SlotPlan implements Batch {
   live = false; // False while the log is replayed at startup.
   /** Identifies this slot's batch. Set only for a state machine that persists its own state. */
   history: string | undefined;
-  warnOfSlowExecution: (() => void) | undefined;
-  warnIfSlow: (() => void) | undefined;
-  timer: SlotTimer | undefined;
-  reportProgress: (() => void) | undefined;
+  readonly warnOfSlowExecution: (() => void) | undefined;
+  readonly warnIfSlow: (() => void) | undefined;
+  readonly timer: SlotTimer | undefined;
+  readonly reportProgress: () => void;
   /** The last slot in which the state machine called `requestSnapshot`. */
   snapshotRequestedAt: Slot | undefined;
   readonly requestSnapshot = (): void => {
     this.snapshotRequestedAt = this.slot;
   };
 
-  constructor(reader: BatchReader, sessions: SessionTable) {
+  constructor(
+    reader: BatchReader,
+    sessions: SessionTable,
+    reportProgress: () => void,
+    timer: SlotTimer | undefined,
+  ) {
     this.#reader = reader;
     this.#sessions = sessions;
+    this.reportProgress = reportProgress;
+    this.timer = timer;
+    this.warnIfSlow = timer?.warnIfSlow;
+    this.warnOfSlowExecution = timer?.warn;
   }
 
   // ---- the batch, as the state machine sees it

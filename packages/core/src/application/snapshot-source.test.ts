@@ -5,6 +5,7 @@ import { DigestMachine } from '@rsl/testing';
 import type { Slot } from '../paxos/slot.ts';
 import type { Batch, BatchResults } from '../ports/state-machine.ts';
 import type { SnapshotSource } from './restore.ts';
+import { openPosition } from './stored-state.ts';
 import type { OpenedPosition } from './stored-state.ts';
 
 async function* streamOf(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
@@ -60,7 +61,7 @@ async function startOn(
   machine = new RecordingMachine(),
   loadResult?: 'awaiting-snapshot',
 ) {
-  const standalone = new StandaloneMachine(machine, log);
+  const standalone = new StandaloneMachine(machine, log, await openPosition(machine));
   const notified: Slot[] = [];
   const source: SnapshotSource = {
     startAndLoadSnapshot: async () => {
@@ -168,7 +169,7 @@ test('uses the newer of the snapshot and the state machine’s own durable state
 test('cannot save while the state machine is ahead of the executed slots', async () => {
   const { log } = await history(6, 1);
   const { positions } = (await startOn(log, undefined)).machine;
-  const standalone = new StandaloneMachine(new RecordingMachine(positions[6]), log);
+  const standalone = new StandaloneMachine(new RecordingMachine(positions[6]), log, positions[6]);
   const canSave: boolean[] = [];
   await standalone.start({
     startAndLoadSnapshot: async () => {},

@@ -10,12 +10,11 @@ import { ChecksumHistory, type Checksums, mixHash } from '../codec/checksum-hist
 import { type GroupSettings, releaseStampOf, versionProblemOf } from '../codec/group-settings.ts';
 import { RslError, slotSkippedError, StateMachineFailedError } from '../errors/errors.ts';
 import { defaultLimits, type Limits } from '../limits.ts';
-import { SlotTimer } from '../proposals/slot-timer.ts';
+import type { SlotTimer } from '../proposals/slot-timer.ts';
 import { type Ballot, compareBallots, zeroBallot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { valueKindOf, type Value } from '../paxos/value.ts';
-import type { Clock } from '../ports/clock.ts';
 import type { Releases, SlotContext, StateMachine } from '../ports/state-machine.ts';
 import type { Switch } from '../sessions/control.ts';
 import type { SessionState } from '../sessions/session-state.ts';
@@ -23,7 +22,6 @@ import { SessionTable } from '../sessions/session-table.ts';
 import { ResultDispatcher } from './result-dispatcher.ts';
 import { ExecutedSlots } from './executed-slots.ts';
 import { OutcomeJournal, skippedSlotHash } from './outcome-journal.ts';
-import type { CommandCosts } from '../proposals/command-costs.ts';
 import type { ProposalQueue } from '../proposals/proposal-queue.ts';
 import { SlotPlan } from './slot-plan.ts';
 import { StoredState } from './stored-state.ts';
@@ -54,6 +52,21 @@ export type ExecutingMachine = Pick<
   readonly executionMs?: number;
 };
 
+export interface RunnerOptions {
+  /** The slots whose commands the operator has chosen to skip instead of executing. */
+  readonly skip?: ReadonlySet<Slot> | undefined;
+  readonly limits?: Pick<Limits, 'streamBytesMax' | 'pendingCallsMax'>;
+  /** What is known about the state that the state machine keeps on disk, if any. */
+  readonly stored?: StoredState;
+  /** Verifies and records what the slots produce. */
+  readonly journal?: OutcomeJournal;
+  /** True if the first slots are a starting replica's replay, which `endReplay` ends. */
+  readonly startsWithReplay?: boolean;
+  readonly timer?: SlotTimer;
+  /** Receives the exceptions that the state machine has turned into command errors. */
+  readonly onException?: (exception: unknown, code: string, context: SlotContext) => void;
+}
+
 /** The errors of a state machine that need no advice on how to get past the slot. */
 const selfExplanatoryCodes = [
   'RSL_STATE_MACHINE_FAILED',
@@ -79,12 +92,9 @@ export class StateMachineRunner {
   readonly executedSlots: ExecutedSlots;
   readonly timers: TimerMonitor;
   readonly #slotsToSkip: ReadonlySet<Slot>;
-  /** What is known about the state that the state machine keeps on disk, if any. */
-  stored = new StoredState();
-  /** Verifies and records what the slots produce. Replace it before any slot executes. */
-  journal = new OutcomeJournal(undefined);
-  /** True while a replica replays its log at startup. */
-  isVerifyingReplay = false;
+  readonly stored: StoredState;
+  readonly journal: OutcomeJournal;
+  #isVerifyingReplay: boolean;
   #isAwaitingSnapshot = false;
   /**
    * Slots up to this one were decided before the restart, so executing them counts as log replay.
@@ -107,19 +117,23 @@ export class StateMachineRunner {
     machine: ExecutingMachine,
     self: ReplicaId,
     proposals: ProposalQueue,
-    skip: ReadonlySet<Slot> = new Set(),
-    limits: Pick<Limits, 'streamBytesMax' | 'pendingCallsMax'> = defaultLimits,
+    options: RunnerOptions = {},
   ) {
+    const { limits = defaultLimits, onException, skip = new Set(), timer } = options;
     this.#machine = machine;
     machine.releases?.activate(undefined);
-    this.#plan = new SlotPlan(this.#reader, this.sessions);
+    this.stored = options.stored ?? new StoredState();
+    this.journal = options.journal ?? new OutcomeJournal(undefined);
+    this.#isVerifyingReplay = options.startsWithReplay === true;
+    this.timers = new TimerMonitor(machine);
+    this.#plan = new SlotPlan(this.#reader, this.sessions, this.timers.reportProgress, timer);
     this.#proposals = proposals;
-    const hasSkips = skip.size > 0;
-    this.#dispatcher = new ResultDispatcher(self, this.#reader, this.#plan, proposals, hasSkips);
+    this.#dispatcher = new ResultDispatcher(self, this.#reader, this.#plan, proposals, {
+      hasSkippedSlots: skip.size > 0,
+      onException: (exception, code) => onException?.(exception, code, this.#plan),
+    });
     this.#slotsToSkip = skip;
     this.executedSlots = new ExecutedSlots(limits);
-    this.timers = new TimerMonitor(machine);
-    this.#plan.reportProgress = this.timers.reportProgress;
   }
 
   /** The total time spent executing slots that a restart would have to execute again. */
@@ -147,17 +161,13 @@ export class StateMachineRunner {
     throw new RslError('RSL_INCOMPATIBLE', message);
   }
 
-  /** Sets the listener for exceptions that the state machine has turned into command errors. */
-  onException(listener: (exception: unknown, code: string, context: SlotContext) => void): void {
-    this.#dispatcher.onException = (exception, code) => listener(exception, code, this.#plan);
+  /** True while a replica replays its log at startup. */
+  get isVerifyingReplay(): boolean {
+    return this.#isVerifyingReplay;
   }
 
-  /** Starts to time slots. `warn` handles `Batch.warnOfSlowExecution`. */
-  timeSlots(clock: Clock, costs: CommandCosts, warn: () => void): void {
-    const timer = new SlotTimer(clock, costs, warn);
-    this.#plan.timer = timer;
-    this.#plan.warnIfSlow = timer.warnIfSlow;
-    this.#plan.warnOfSlowExecution = warn;
+  endReplay(): void {
+    this.#isVerifyingReplay = false;
   }
 
   /**
@@ -180,7 +190,7 @@ export class StateMachineRunner {
 
   /** True until the slots that were decided before the restart have executed. */
   get isReplaying(): boolean {
-    return this.isVerifyingReplay || this.executedThrough < this.#replayThrough;
+    return this.#isVerifyingReplay || this.executedThrough < this.#replayThrough;
   }
 
   get isAwaitingSnapshot(): boolean {

@@ -2,9 +2,12 @@
  * Runs the engine (protocol, log and transport) on this thread or on a worker thread. A replica is
  * assembled in the same way in both cases.
  */
-import type { LocalApplication } from '../application/local-application.ts';
+import {
+  LocalApplication,
+  type LocalApplicationOptions,
+} from '../application/local-application.ts';
 import { replayLog } from '../application/restore.ts';
-import type { Engine, ServiceInput } from '../boundary.ts';
+import type { Engine } from '../boundary.ts';
 import type { WriteMonitor } from '../engine/health/write-monitor.ts';
 import {
   checksumAt,
@@ -21,7 +24,7 @@ import type { Limits } from '../limits.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { OpenContext } from '../ports/factory.ts';
-import type { SnapshotsService, SnapshotsServiceContext } from '../ports/optional-parts.ts';
+import type { SnapshotsServiceContext } from '../ports/optional-parts.ts';
 import { EngineProxy } from '../worker/engine-proxy.ts';
 import type { EngineStartupData, MessageToEngine, SharedBuffers } from '../worker/messages.ts';
 import { allocateRing } from '../worker/ring.ts';
@@ -35,21 +38,19 @@ export interface EngineHost {
   readonly log: OpenedLog;
   /** Resolves with the checksum of the slot's newest value, or undefined if the log has none. */
   readonly checksumAt: (slot: Slot) => Promise<number | undefined>;
-  connect(application: LocalApplication, instrumentation: Instrumentation): StartingEngine;
+  /** Creates the application and the engine, which call each other. */
+  connect(options: LocalApplicationOptions, instrumentation: Instrumentation): StartingReplica;
   /** Calls `onStalled` if a write to the log hangs before `close` ends. */
   watchLog(this: void, onStalled: () => void): void;
   /** Closes the log and the transport. */
   close(): Promise<void>;
 }
 
-interface StartingEngine
-  extends Pick<SnapshotsServiceContext, 'fail' | 'setInitialState' | 'setMembership'> {
-  sendToWrapper(input: ServiceInput): void;
-  /**
-   * Replays the log after the saved state, which must be loaded. Then awaits `afterReplay`, and
-   * connects to the peers.
-   */
-  start(snapshots: SnapshotsService | undefined, afterReplay: () => Promise<void>): Promise<Engine>;
+export interface StartingReplica
+  extends Pick<SnapshotsServiceContext, 'setInitialState' | 'setMembership'> {
+  readonly application: LocalApplication<Engine>;
+  /** Replays the log after the saved state, which must be loaded, and connects to the peers. */
+  start(): Promise<void>;
 }
 
 /** The settings for the engine, without those that its host chooses. */
@@ -63,39 +64,31 @@ export async function openInlineHost(
 ): Promise<EngineHost> {
   const resources = await openEngineResources(factories, context, settings.skips);
   const { log, recovered, skipPlan } = resources;
+  const { clock } = context;
   const runId = drawRunId(context);
   let writes: WriteMonitor | undefined;
-  /** Resolves with the last slot that the state included before the replay. */
-  const replay = async ({ metrics, progress }: LocalApplication, snapshots?: SnapshotsService) => {
-    await skipPlan.record();
-    const { isAwaitingSnapshot, stateThrough } = progress;
-    const { decidedThrough } = recovered.restored;
-    if (!isAwaitingSnapshot)
-      await replayLog(
-        metrics.measureReads(log),
-        decidedThrough,
-        progress,
-        snapshots,
-        context.clock,
-      );
-    return stateThrough;
-  };
-  const connect: EngineHost['connect'] = (application, instrumentation) => {
-    const deps = { ...instrumentation, application };
-    const engine = createEngine({ ...settings, runId }, context, resources, deps);
-    application.engine = engine;
+  const connect: EngineHost['connect'] = (options, instrumentation) => {
+    const application = new LocalApplication(options, (created) =>
+      createEngine({ ...settings, runId }, context, resources, {
+        ...instrumentation,
+        application: created,
+      }),
+    );
+    const { engine, metrics, progress } = application;
     writes = engine.writes;
     return {
+      application,
       setInitialState: (initialState) => engine.groupCreator.setInitialState(initialState),
       setMembership: (membership) => engine.groupCreator.setSnapshotMembership(membership),
-      sendToWrapper: (input) => engine.sendToWrapper(input),
-      fail: (error) => engine.fail(asRslError(error)),
-      async start(snapshots, afterReplay) {
-        engine.onStateRestored(await replay(application, snapshots));
-        await afterReplay();
-        const { isAwaitingSnapshot } = application.progress;
+      async start() {
+        await skipPlan.record();
+        const { stateThrough } = progress;
+        const through = progress.isAwaitingSnapshot ? 0 : recovered.restored.decidedThrough;
+        await replayLog(metrics.measureReads(log), through, progress, options.snapshots, clock);
+        engine.onStateRestored(stateThrough);
+        await application.onReplayEnded();
+        const { isAwaitingSnapshot } = progress;
         startEngine(engine, context, resources, { runId, isAwaitingSnapshot });
-        return engine;
       },
     };
   };
@@ -117,7 +110,6 @@ export async function openWorkerHost(
 ): Promise<EngineHost> {
   const data = { ...settings, shared: allocateBuffers(settings.limits), runId: drawRunId(context) };
   const handle = launch(data);
-  handle.findSnapshotSlot = context.findSnapshotSlot;
   const log = await handle.opened.catch(async (error: unknown) => {
     await handle.close();
     throw error;
@@ -125,34 +117,27 @@ export async function openWorkerHost(
   const { clock, logger } = context;
   const send = (request: MessageToEngine): void => handle.send(request);
   const onFailure = (error: RslError): void => handle.failStartup(error);
-  const connect: EngineHost['connect'] = (application, { counters }) => {
-    let engine: EngineProxy | undefined;
-    // Stands in for the proxy while the saved state is loaded, which may reveal a divergence.
-    application.engine = {
-      isBlockedByFullLog: false,
-      wake() {},
-      describeConnections: () => '',
-      onStateDivergence: (finding) => send({ kind: 'state-divergence', finding }),
-    };
+  const connect: EngineHost['connect'] = (options, { counters }) => {
+    const deps = { ...data, clock, logger, counters, send, onFailure };
+    const application = new LocalApplication(
+      options,
+      (created) => new EngineProxy({ ...deps, application: created }),
+    );
+    const { engine } = application;
     return {
+      application,
       setInitialState: (initialState) => send({ kind: 'set-initial-state', initialState }),
       setMembership: (membership) => send({ kind: 'set-membership', membership }),
-      sendToWrapper: send,
-      fail: (error) => (engine ? engine.fail(error) : onFailure(asRslError(error))),
-      async start(_snapshots, afterReplay) {
-        const { executedThrough, isAwaitingSnapshot, stateThrough } = application.progress;
-        send({ kind: 'state-restored', through: stateThrough, isAwaitingSnapshot });
-        const deps = { ...data, application, clock, logger, counters, send, onFailure };
-        application.engine = engine = new EngineProxy(deps, executedThrough);
+      async start() {
+        engine.start();
         handle.attachEngine(engine);
         await handle.replayed;
-        await afterReplay().catch((error: unknown) => {
-          engine?.stopWith(asRslError(error));
+        await application.onReplayEnded().catch((error: unknown) => {
+          engine.stopWith(asRslError(error));
           throw error;
         });
         engine.run();
         await handle.running;
-        return engine;
       },
     };
   };

@@ -9,9 +9,10 @@ import { startInProcess, startThread } from '../worker/start-thread.ts';
 import { ReplicaEventQueue } from '../api/events.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import { DivergedError, type RslError } from '../errors/errors.ts';
-import { LocalApplication } from '../application/local-application.ts';
+import type { LocalApplication } from '../application/local-application.ts';
+import { openPosition } from '../application/stored-state.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
-import { checkSkippedSlotsNotExecuted, openStateMachine } from '../application/restore.ts';
+import { checkSkippedSlotsNotExecuted, restoreState } from '../application/restore.ts';
 import type { GroupId, Membership } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { systemClock } from '../system/system-clock.ts';
@@ -32,6 +33,7 @@ import {
   type EngineSettings,
   openInlineHost,
   openWorkerHost,
+  type StartingReplica,
 } from './engine-host.ts';
 import { closeMachine, closeUnusedMachine, withUnusedMachine } from './machine-use.ts';
 import { rawCodec } from '../proposals/raw-codec.ts';
@@ -64,7 +66,7 @@ export async function startReplica<C = Uint8Array, R = Uint8Array>(
 const startThreadOrInline = <C, R>(options: ReplicaOptions<C, R>): Promise<Replica<C, R>> =>
   startReplicaOn(options, (settings, context) =>
     options.isolation === 'thread'
-      ? openWorkerHost((data) => startThread(options, data, context.logger), settings, context)
+      ? openWorkerHost((data) => startThread(options, data, context), settings, context)
       : openInlineHost(options, settings, context),
   );
 
@@ -125,7 +127,7 @@ async function assemble<C, R>(
   events: ReplicaEventQueue,
 ): Promise<ReplicaParts> {
   const { acceptMismatchAt, heap, stateMachine } = options;
-  const { clock, group, logger } = context;
+  const { clock, logger } = context;
   const host = await opening;
   const { membership, outcomes, recordedDivergence, skips, store } = host.log;
   const opened: Opened = {};
@@ -136,37 +138,42 @@ async function assemble<C, R>(
   try {
     const snapshots = (opened.snapshots = await options.snapshots?.openService(context));
     const configChange = (opened.configChange = options.configChange?.openService(context));
+    const position = await openPosition(stateMachine);
     const instrumentation = createInstrumentation(resolved, clock, logger);
-    const application = new LocalApplication({
+    const applicationOptions = {
       ...context,
       runId: host.runId,
       skip: new Set(skips.slots),
       recordedDivergence,
       outcomes,
       acceptMismatchAt,
+      position,
+      heap,
       snapshots,
       configChange,
       stateMachine,
       metrics: instrumentation.metrics,
       emit: events.emit,
-    });
+    };
+    const starting = host.connect(applicationOptions, instrumentation);
+    const { application } = starting;
+    const { engine } = application;
     opened.application = application;
-    const engine = host.connect(application, instrumentation);
-    const log = { ...host.log, group, logger, checksumAt: host.checksumAt };
-    await openStateMachine(log, stateMachine, application.progress, {
+    const log = { ...host.log, logger, checksumAt: host.checksumAt };
+    await restoreState(log, application.progress, {
       startAndLoadSnapshot: async (firstSlot) =>
-        snapshots?.start(snapshotsContextOf(application, engine, membership), firstSlot),
+        snapshots?.start(snapshotsContextOf(starting, membership), firstSlot),
     });
     configChange?.start({
       state: application.state,
       group: membership?.group,
       submit: (submission) => engine.sendToWrapper({ kind: 'change-submission', submission }),
-      fail: (error) => engine.fail(error),
+      fail: (error) => engine.fail(asRslError(error)),
     });
     checkSkippedSlotsNotExecuted(skips.slotsToCheck, application.progress);
-    const runningEngine = await engine.start(snapshots, () => application.onReplayEnded());
-    if (heap !== undefined) application.guardHeap(heap, runningEngine);
-    return { application, engine: runningEngine, store, close };
+    await starting.start();
+    application.guardHeap();
+    return { application, engine, store, close };
   } catch (error) {
     // A failure to close is logged, and must not hide the reason why the start failed.
     await close(asRslError(error)).catch(() => {});
@@ -175,23 +182,23 @@ async function assemble<C, R>(
 }
 
 function snapshotsContextOf(
-  { snapshotsContext }: LocalApplication,
-  engine: ReturnType<EngineHost['connect']>,
+  { application, setInitialState, setMembership }: StartingReplica,
   membership: Membership | undefined,
 ): SnapshotsServiceContext {
+  const { engine, snapshotsContext } = application;
   return {
     ...snapshotsContext,
     group: membership?.group,
     initialState: membership?.initialState,
     membership,
-    setInitialState: engine.setInitialState,
-    setMembership: engine.setMembership,
+    setInitialState,
+    setMembership,
     sendToEngine: (response) => engine.sendToWrapper({ kind: 'snapshot-response', response }),
     // If this replica has diverged, `setDivergence` persists that fact before stopping it.
     fail: (error) =>
       error instanceof DivergedError && error.verdict === 'this-replica'
         ? snapshotsContext.setDivergence(error)
-        : engine.fail(error),
+        : engine.fail(asRslError(error)),
   };
 }
 

@@ -150,48 +150,51 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     clock,
     silentLogger,
   );
-  const application = new LocalApplication({
-    group: 'tested',
-    self: 1,
-    runId: 1,
-    limits: merged,
-    skip: new Set<number>(),
-    clock,
-    logger: silentLogger,
-    stateMachine: new DigestMachine(),
-    metrics: instrumentation.metrics,
-    emit: (event, payload) => {
-      if (event === 'leading') leaderships.push(payload as Leadership);
+  const application = new LocalApplication(
+    {
+      group: 'tested',
+      self: 1,
+      runId: 1,
+      limits: merged,
+      skip: new Set<number>(),
+      clock,
+      logger: silentLogger,
+      stateMachine: new DigestMachine(),
+      metrics: instrumentation.metrics,
+      emit: (event, payload) => {
+        if (event === 'leading') leaderships.push(payload as Leadership);
+      },
     },
-  });
-  const engine = new LocalEngine({
-    ...instrumentation,
-    application,
-    group: 'tested',
-    self: 1,
-    limits: merged,
-    timings,
-    clock,
-    logger: silentLogger,
-    log: log as unknown as LogStore,
-    recovered,
-    createProtocolFactory: () => () => protocol,
-    codecs: {},
-    peers: [],
-    runId: 1,
-    detectSuspends: true,
-    support: {
-      applicationVersion: 1,
-      groupVersionMax: 1,
-      hasSnapshots: false,
-      hasConfigChange: false,
-      jsRuntime: 'Node',
-      memoryBytesMax: 2 ** 30,
-    },
-    userData: { leaderCookie: undefined, votePayload: 0n },
-    electionState: { policy: resolveElectionPolicy({}, timings), timings: { ...timings } },
-  });
-  application.engine = engine;
+    (created) =>
+      new LocalEngine({
+        ...instrumentation,
+        application: created,
+        group: 'tested',
+        self: 1,
+        limits: merged,
+        timings,
+        clock,
+        logger: silentLogger,
+        log: log as unknown as LogStore,
+        recovered,
+        createProtocolFactory: () => () => protocol,
+        codecs: {},
+        peers: [],
+        runId: 1,
+        detectSuspends: true,
+        support: {
+          applicationVersion: 1,
+          groupVersionMax: 1,
+          hasSnapshots: false,
+          hasConfigChange: false,
+          jsRuntime: 'Node',
+          memoryBytesMax: 2 ** 30,
+        },
+        userData: { leaderCookie: undefined, votePayload: 0n },
+        electionState: { policy: resolveElectionPolicy({}, timings), timings: { ...timings } },
+      }),
+  );
+  const { engine } = application;
   const endpoint = { setPeers() {}, send: () => true, queuedBytes: () => 0, close() {} };
   engine.start(() => endpoint, recovered.restored);
   // A new store may vote once its start record is durable.

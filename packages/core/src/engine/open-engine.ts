@@ -162,7 +162,7 @@ export function createEngine(
     if (configChange !== undefined) makeProtocol = configChange.wrap(makeProtocol, wrapperContext);
     if (snapshots !== undefined) makeProtocol = snapshots.wrap(makeProtocol, wrapperContext);
     // A replica that has diverged may wait for a snapshot by choice. If its stored state is also
-    // untrusted, `openStateMachine` has made this check, because the log belongs to a group.
+    // untrusted, `restoreState` has made this check, because the log belongs to a group.
     if (recovered.recordedDivergence !== undefined) return makeProtocol;
     return withStoredStateCheck(makeProtocol, store);
   };

@@ -14,7 +14,8 @@ const strideMax = 16;
 export class SlotTimer {
   readonly #clock: Clock;
   readonly #costs: CommandCosts;
-  readonly #warn: () => void;
+  /** Handles `Batch.warnOfSlowExecution`. */
+  readonly warn: () => void;
   #stride = 1;
   #callsUntilReading = Infinity;
   #readAtMs = 0;
@@ -25,7 +26,7 @@ export class SlotTimer {
   constructor(clock: Clock, costs: CommandCosts, warn: () => void) {
     this.#clock = clock;
     this.#costs = costs;
-    this.#warn = warn;
+    this.warn = warn;
   }
 
   /** Only a replica that proposes commands needs to learn from them. */
@@ -46,7 +47,7 @@ export class SlotTimer {
     this.#readAtMs = nowMs;
     if (nowMs < this.#warnAtMs) return;
     this.#warnAtMs = nowMs + warningIntervalMs;
-    this.#warn();
+    this.warn();
   };
 
   /**

@@ -10,6 +10,7 @@ import type { Ballot } from '../paxos/ballot.ts';
 import type { Clock } from '../ports/clock.ts';
 import { silentLogger } from '../system/silent-logger.ts';
 import { SharedStatusReader, allocateSharedStatus, SharedStatusWriter } from './shared-status.ts';
+import { fakeEngine } from '../../test/fake-engine.ts';
 import { CommandFeed } from './command-feed.ts';
 import { decodeNumber, decodeProgress, decodeSubBatchRecord } from './ring-records.ts';
 import { RingReader, allocateRing, RingWriter } from './ring.ts';
@@ -31,22 +32,25 @@ function createFixture(overrides: Partial<Limits> = {}) {
   const statusMemory = allocateSharedStatus(3);
   const creditMemory = new SharedArrayBuffer(4);
   const timings = defaultTimings;
-  const application = new LocalApplication({
-    group: 'tested',
-    self: 1,
-    runId: 7,
-    limits,
-    skip: new Set(),
-    clock,
-    logger: silentLogger,
-    stateMachine: new DigestMachine(),
-    metrics: createInstrumentation(
-      { slow: defaultSlowThresholds, limits, timings },
+  const application = new LocalApplication(
+    {
+      group: 'tested',
+      self: 1,
+      runId: 7,
+      limits,
+      skip: new Set(),
       clock,
-      silentLogger,
-    ).metrics,
-    emit: () => undefined,
-  });
+      logger: silentLogger,
+      stateMachine: new DigestMachine(),
+      metrics: createInstrumentation(
+        { slow: defaultSlowThresholds, limits, timings },
+        clock,
+        silentLogger,
+      ).metrics,
+      emit: () => undefined,
+    },
+    fakeEngine,
+  );
   const ring = new RingWriter(memory, () => undefined);
   const credit = new StagingCredit(creditMemory, limits.stagedBytesMax);
   const options = {
@@ -56,7 +60,7 @@ function createFixture(overrides: Partial<Limits> = {}) {
     credit,
     limits,
   };
-  const feed = new CommandFeed(options, 0);
+  const feed = new CommandFeed(options);
   const staged = new StagedSubBatches(7, creditMemory);
   const reader = new RingReader(memory);
   const statusWriter = new SharedStatusWriter(statusMemory);

@@ -35,8 +35,8 @@ export class CommandFeed {
   readonly #options: CommandFeedOptions;
   readonly #commandsMax: number;
   readonly #bytesMax: number;
-  /** The last executed slot reported to the engine. Undefined forces `pump` to send a report. */
-  #reportedThrough: Slot | undefined;
+  /** The last executed slot reported to the engine. */
+  #reportedThrough: Slot = 0;
   #sentSettings: GroupSettings | undefined;
   #checksumsSentThrough: Slot = 0;
   #areChecksumsDue = false;
@@ -45,11 +45,8 @@ export class CommandFeed {
   /** Sub-batches (encoded runs of commands) taken from the queue, waiting for space in the ring. */
   #unsentSubBatches: (readonly Uint8Array[])[] = [];
 
-  /** `executedThrough` is the last slot executed so far, or 0 if there is none. */
-  constructor(options: CommandFeedOptions, executedThrough: Slot) {
+  constructor(options: CommandFeedOptions) {
     this.#options = options;
-    const hasProgressToReport = executedThrough !== 0;
-    this.#reportedThrough = hasProgressToReport ? undefined : 0;
     // Send at most half a batch at a time, so that commands from other replicas fit in the batch
     // too.
     this.#commandsMax = Math.max(1, Math.floor(options.limits.batchCommandsMax / 2));

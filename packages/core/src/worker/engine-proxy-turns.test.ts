@@ -38,41 +38,42 @@ function createFixture() {
   const failures: RslError[] = [];
   const options = { slow: defaultSlowThresholds, limits: defaultLimits, timings: defaultTimings };
   const { counters, metrics } = createInstrumentation(options, clock, silentLogger);
-  const application: LocalApplication = new LocalApplication({
-    group: 'tested',
-    self: 1,
-    runId: 7,
-    limits: defaultLimits,
-    skip: new Set(),
-    clock,
-    logger: silentLogger,
-    stateMachine: machine,
-    metrics,
-    emit: (event) => void events.push(event),
-  });
   const shared = {
     slots: allocateRing(65_536),
     commands: allocateRing(65_536),
     status: allocateSharedStatus(3),
     releasedBytes: new SharedArrayBuffer(4),
   };
-  const slots = new RingWriter(shared.slots, () => engine.onMessage({ kind: 'wake' }));
-  const engine: EngineProxy = new EngineProxy(
+  const application = new LocalApplication(
     {
+      group: 'tested',
       self: 1,
-      application,
-      shared,
+      runId: 7,
       limits: defaultLimits,
-      timings: defaultTimings,
+      skip: new Set(),
       clock,
       logger: silentLogger,
-      counters,
-      send: ({ kind }) => void requests.push(kind),
-      onFailure: (error) => void failures.push(error),
+      stateMachine: machine,
+      metrics,
+      emit: (event) => void events.push(event),
     },
-    0,
+    (created) =>
+      new EngineProxy({
+        self: 1,
+        application: created,
+        shared,
+        limits: defaultLimits,
+        timings: defaultTimings,
+        clock,
+        logger: silentLogger,
+        counters,
+        send: ({ kind }) => void requests.push(kind),
+        onFailure: (error) => void failures.push(error),
+      }),
   );
-  application.engine = engine;
+  const { engine } = application;
+  const slots = new RingWriter(shared.slots, () => engine.onMessage({ kind: 'wake' }));
+  engine.start();
   const decide = (slot: number, value = noOp): boolean =>
     slots.tryWrite(slotRecordKind, encodeSlotRecord({ slot, live: true, value }));
   const deliverEvents = (

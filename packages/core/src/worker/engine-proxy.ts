@@ -23,7 +23,6 @@ import { describeConnections } from '../engine/members/connection-report.ts';
 import type { Limits, Timings } from '../limits.ts';
 import { recordIntervalMsMin } from '../paxos/learning/decided-through-writer.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
-import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import { emptyMetrics, SharedStatusReader, type StatusUpdate } from './shared-status.ts';
@@ -73,7 +72,8 @@ export class EngineProxy implements Engine {
   /** Sends commands and reads to the engine. */
   readonly #commandFeed: CommandFeed;
   readonly #calls = new Map<number, PendingCall>();
-  readonly #stopTicks: () => void;
+  /** Undefined until `start`. */
+  #stopTicks: (() => void) | undefined;
   #lastCallId = 0;
   /**
    * How many metrics resets have been requested. The engine's metrics are stale until the engine
@@ -85,18 +85,24 @@ export class EngineProxy implements Engine {
   #sentCondition: { readonly condition?: object; readonly atMs: number } = { atMs: -Infinity };
   #stopped: { readonly failure: RslError | undefined } | undefined;
 
-  constructor(options: EngineProxyOptions, executedThrough: Slot) {
+  constructor(options: EngineProxyOptions) {
     this.#options = options;
-    const { application, clock, limits, send, shared, timings } = options;
+    const { application, limits, send, shared } = options;
     this.#slotRing = new RingReader(shared.slots);
     this.#sharedStatus = new SharedStatusReader(shared.status);
     const ring = new RingWriter(shared.commands, () => send(wakeMessage));
     // Limits the bytes of commands that are queued on the worker thread.
     const credit = new StagingCredit(shared.releasedBytes, limits.stagedBytesMax);
     const feedOptions = { application, ring, sharedStatus: this.#sharedStatus, credit, limits };
-    this.#commandFeed = new CommandFeed(feedOptions, executedThrough);
+    this.#commandFeed = new CommandFeed(feedOptions);
+  }
+
+  /** Call once the saved state is loaded. The engine then sends the decided slots after it. */
+  start(): void {
+    const { application, clock, send, timings } = this.#options;
+    const { executedThrough, isAwaitingSnapshot, stateThrough } = application.progress;
+    send({ kind: 'state-restored', through: stateThrough, isAwaitingSnapshot });
     this.#stopTicks = clock.everyMs(timings.tickMs, () => this.#tick());
-    // Start the engine, which then sends the decided slots after `executedThrough`.
     send({ kind: 'start', executedThrough });
   }
 
@@ -243,7 +249,7 @@ export class EngineProxy implements Engine {
   stopWith(failure: RslError | undefined): void {
     if (this.#stopped !== undefined) return;
     this.#stopped = { failure };
-    this.#stopTicks();
+    this.#stopTicks?.();
     const { application } = this.#options;
     application.leadership.end();
     application.close(failure);
@@ -303,6 +309,8 @@ export class EngineProxy implements Engine {
   fail(error: unknown): void {
     if (this.#stopped !== undefined) return;
     const failure = asRslError(error);
+    // Before `start`, it is enough to fail the startup, which closes everything.
+    if (this.#stopTicks === undefined) return this.#options.onFailure(failure);
     logStopReason(this.#options.logger, failure);
     this.stopWith(failure);
     this.#options.onFailure(failure);

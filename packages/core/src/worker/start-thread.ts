@@ -4,7 +4,6 @@ import type { ReplicaOptions } from '../api/api.ts';
 import type { EngineFactories } from '../engine/open-engine.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
-import type { Logger } from '../ports/logger.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { FactorySpec } from '../system/factory-spec.ts';
 import { EngineWorker } from './engine-worker.ts';
@@ -23,7 +22,7 @@ const threadFile = resolveWorkerModule('./engine-thread.js', import.meta.url);
 export function startThread<C, R>(
   options: ReplicaOptions<C, R>,
   data: EngineStartupData,
-  logger: Logger,
+  context: OpenContext,
 ): WorkerHandle {
   const log = requireFactorySpec('log', options.log);
   const transport = requireFactorySpec('transport', options.transport);
@@ -34,7 +33,7 @@ export function startThread<C, R>(
   const worker = createWorker({ ...data, log, transport, ...wrappers, port: port2 });
   const post = (request: MessageToEngine): void =>
     port.postMessage(request, transferListOf(request));
-  const handle = new WorkerHandle({ post, terminate: () => void worker.terminate() }, logger);
+  const handle = new WorkerHandle({ post, terminate: () => void worker.terminate() }, context);
   port.on('message', (response: MessageFromEngine) => handle.onMessage(response));
   // Handles queued messages. If this thread was busy, the worker's exit event can arrive before its
   // last messages.
@@ -58,9 +57,10 @@ export function startThread<C, R>(
 export function startInProcess(
   factories: EngineFactories,
   data: EngineStartupData,
-  { clock, logger, random }: OpenContext,
+  context: OpenContext,
   engineClock: Clock,
 ): WorkerHandle {
+  const { clock, random } = context;
   const post = (message: MessageToEngine): void => {
     const cloned = structuredClone(message, { transfer: transferListOf(message) });
     engineClock.defer(() => worker.onMessage(cloned));
@@ -69,7 +69,10 @@ export function startInProcess(
     const cloned = structuredClone(message, { transfer: transferListOf(message) });
     clock.defer(() => handle.onMessage(cloned));
   };
-  const handle: WorkerHandle = new WorkerHandle({ post, terminate: () => handle.onExit() }, logger);
+  const handle: WorkerHandle = new WorkerHandle(
+    { post, terminate: () => handle.onExit() },
+    context,
+  );
   const worker = new EngineWorker({ data, factories, clock: engineClock, random, send });
   void worker.open();
   return handle;

@@ -13,7 +13,7 @@ function createFixture() {
   const logger = { ...silentLogger, error: (_: object, line: string) => void lines.push(line) };
   const handle: WorkerHandle = new WorkerHandle(
     { post: ({ kind }) => void requests.push(kind), terminate: () => handle.onExit() },
-    logger,
+    { logger },
   );
   const engine = {
     isStopped: false,

@@ -6,7 +6,6 @@ import { logStopReason } from '../api/events.ts';
 import type { GroupId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { OpenContext } from '../ports/factory.ts';
-import type { Logger } from '../ports/logger.ts';
 import { deserializeError } from './serialized-error.ts';
 import type { EngineProxy } from './engine-proxy.ts';
 import { writeLogEvent } from './forwarding-logger.ts';
@@ -20,7 +19,7 @@ export interface WorkerConnection {
 
 export class WorkerHandle {
   readonly #connection: WorkerConnection;
-  readonly #logger: Logger;
+  readonly #context: Pick<OpenContext, 'findSnapshotSlot' | 'logger'>;
   /** Resolves when the engine has opened its log and transport. */
   readonly opened: Promise<OpenedLog>;
   /** Resolves when the log has been replayed. The engine then waits for `run`. */
@@ -41,12 +40,13 @@ export class WorkerHandle {
   #failure: RslError | undefined;
   #isClosing = false;
   #hasExited = false;
-  /** Finds the slot of the newest verified snapshot, when the worker thread asks for it. */
-  findSnapshotSlot: OpenContext['findSnapshotSlot'];
 
-  constructor(connection: WorkerConnection, logger: Logger) {
+  constructor(
+    connection: WorkerConnection,
+    context: Pick<OpenContext, 'findSnapshotSlot' | 'logger'>,
+  ) {
     this.#connection = connection;
-    this.#logger = logger;
+    this.#context = context;
     const failed = new Promise<never>((_, reject) => (this.#onFailed = reject));
     const opened = new Promise<OpenedLog>((resolve) => (this.#onOpened = resolve));
     const replayed = new Promise<void>((resolve) => (this.#onReplayed = resolve));
@@ -111,12 +111,12 @@ export class WorkerHandle {
     // Until an engine is attached, only log lines need handling.
     if (response.kind !== 'events') return;
     for (const event of response.events)
-      if (event.kind === 'log') writeLogEvent(this.#logger, event);
+      if (event.kind === 'log') writeLogEvent(this.#context.logger, event);
     this.send({ kind: 'events-ack' });
   }
 
   async #sendSnapshotSlot(group: GroupId): Promise<void> {
-    const slot = await this.findSnapshotSlot?.(group).catch((error: unknown) => {
+    const slot = await this.#context.findSnapshotSlot?.(group).catch((error: unknown) => {
       this.#onFailed(asRslError(error));
     });
     this.send({ kind: 'snapshot-slot', slot: slot ?? 0 });
@@ -133,7 +133,7 @@ export class WorkerHandle {
     this.#failure = engineFailedError(cause);
     this.#onFailed(this.#failure);
     if (this.#engine === undefined || this.#engine.isStopped) return;
-    logStopReason(this.#logger, this.#failure);
+    logStopReason(this.#context.logger, this.#failure);
     this.#engine.stopWith(this.#failure);
   }
 

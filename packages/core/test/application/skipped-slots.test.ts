@@ -5,7 +5,10 @@ import { DigestMachine } from '@rsl/testing';
 import { sealBatch } from '../../src/codec/batch.ts';
 import { encodeSubBatch } from '../../src/codec/sub-batch.ts';
 import { OfflineState } from '../../src/application/offline-state.ts';
-import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
+import {
+  type RunnerOptions,
+  StateMachineRunner,
+} from '../../src/application/state-machine-runner.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { defaultLimits as limits } from '../../src/limits.ts';
 import { encodeControl } from '../../src/sessions/control.ts';
@@ -15,7 +18,7 @@ import { trustedThrough } from '../stored-state-fixture.ts';
 
 const command = (text: string): Uint8Array => Buffer.from(text);
 
-function createFixture(skip: readonly number[]) {
+function createFixture(skip: readonly number[], options: RunnerOptions = {}) {
   const executed: string[] = [];
   const outcomes: string[] = [];
   const machine = new DigestMachine(({ slot, commands }) =>
@@ -30,7 +33,7 @@ function createFixture(skip: readonly number[]) {
       void hooks.push(`slotSkipped ${slot} at ${timeMs}: ${sessions.join(' ')}`),
   } satisfies Partial<StateMachine>);
   const proposals = new ProposalQueue({ self: 1, runId: 7, limits });
-  const runner = new StateMachineRunner(machine, 1, proposals, new Set(skip));
+  const runner = new StateMachineRunner(machine, 1, proposals, { ...options, skip: new Set(skip) });
   const listener = {
     result: (i: number) => outcomes.push(`${i} result`),
     error: (i: number, { code, outcome }: { code: string; outcome: string }) =>
@@ -114,8 +117,7 @@ test.each(['a replica', 'an offline tool'])(
 );
 
 test('does not count a slot as skipped if the state machine has already applied it', () => {
-  const { hooks, runner } = createFixture([1]);
-  runner.stored = trustedThrough(1);
+  const { hooks, runner } = createFixture([1], { stored: trustedThrough(1) });
   runner.execute(1, sealBatch(0, ballot(1, 1), [remoteSubBatch('a')]), false);
   expect(runner.skippedBatches).toBe(0);
   expect(hooks).toEqual([]);

@@ -23,7 +23,7 @@ function executeSwitches(switches: [number, string][], { failing = '', skip = 0 
   const machine = withReleases('a');
   machine.releases.switchTo = (id) => (attempted.push(id), id === failing ? 'it threw' : undefined);
   const proposals = new ProposalQueue({ self: 1, runId: 7, limits });
-  const runner = new StateMachineRunner(machine, 1, proposals, new Set([skip]));
+  const runner = new StateMachineRunner(machine, 1, proposals, { skip: new Set([skip]) });
   for (const [i, [number, id]] of switches.entries())
     runner.execute(i + 1, batchWithSwitch(i, number, id), true);
   return { attempted, release: runner.settings.release, checksums: runner.checksums.latest };

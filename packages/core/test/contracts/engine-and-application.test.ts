@@ -102,8 +102,9 @@ testViolation('executed-5: a snapshot never lowers the session clock or the ball
 });
 
 testViolation('image-1: all parts of an image reflect the same slot (P9)', () => {
-  const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue());
-  runner.stored = trustedThrough(7);
+  const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue(), {
+    stored: trustedThrough(7),
+  });
   new LocalReplicatedState(runner, new DigestMachine()).save();
 });
 

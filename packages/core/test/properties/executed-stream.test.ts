@@ -68,13 +68,10 @@ class StreamTester {
     this.#streamBytesMax = streamBytesMax;
     const proposals = new ProposalQueue({ self: 1, runId: 7, limits: defaultLimits });
     const limits = { streamBytesMax, pendingCallsMax: 100 };
-    this.#runner = new StateMachineRunner(
-      new DigestMachine(),
-      1,
-      proposals,
-      this.#skippedSlots,
+    this.#runner = new StateMachineRunner(new DigestMachine(), 1, proposals, {
+      skip: this.#skippedSlots,
       limits,
-    );
+    });
   }
 
   async run(action: Step): Promise<void> {

@@ -4,7 +4,10 @@ import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { sealBatch } from '../../src/codec/batch.ts';
 import { encodeSubBatch } from '../../src/codec/sub-batch.ts';
-import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
+import {
+  type RunnerOptions,
+  StateMachineRunner,
+} from '../../src/application/state-machine-runner.ts';
 import { streamExecutedSlots } from '../../src/application/executed-stream.ts';
 import { controlMarker } from '../../src/proposals/proposal-ring.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
@@ -150,10 +153,10 @@ interface TestReplica {
   readonly runner: StateMachineRunner;
 }
 
-function createReplica(self: number): TestReplica {
+function createReplica(self: number, options: RunnerOptions = {}): TestReplica {
   const machine = new RecordingMachine();
   const proposals = new ProposalQueue({ self, runId: 7, limits: defaultLimits });
-  return { machine, proposals, runner: new StateMachineRunner(machine, self, proposals) };
+  return { machine, proposals, runner: new StateMachineRunner(machine, self, proposals, options) };
 }
 
 /** How often each case occurred, to prove that the generated runs cover all of them. */
@@ -321,8 +324,7 @@ const sessionsHexOf = ({ runner }: TestReplica): string =>
 
 /** Replays the log on a new replica whose state already reflects the first `reflected` slots. */
 function replay(values: readonly Value[], reflected = 0): TestReplica {
-  const replica = createReplica(3);
-  replica.runner.stored = trustedThrough(reflected);
+  const replica = createReplica(3, { stored: trustedThrough(reflected) });
   for (const [i, value] of values.entries()) replica.runner.execute(i + 1, value, false);
   return replica;
 }

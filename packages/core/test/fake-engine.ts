@@ -1,0 +1,14 @@
+/** An engine for tests of the application alone. It counts how often it is woken. */
+export function fakeEngine() {
+  const engine = {
+    wakes: 0,
+    isBlockedByFullLog: false,
+    call: (): never => {
+      throw new Error('the fake engine takes no calls');
+    },
+    describeConnections: () => 'No member is connected',
+    onStateDivergence: () => {},
+    wake: () => void (engine.wakes += 1),
+  };
+  return engine;
+}
