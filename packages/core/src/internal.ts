@@ -31,6 +31,7 @@ export {
 } from './options/suggest.ts';
 export { SendWindow } from './paxos/links/send-window.ts';
 export { TransferTimer } from './paxos/links/transfer-timer.ts';
+export { membershipAfterStop } from './paxos/membership.ts';
 export { Quorum } from './paxos/quorum.ts';
 export { decodeSubBatch } from './proposals/command-list.ts';
 export { SessionSender } from './proposals/session-sender.ts';

@@ -133,7 +133,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
   },
   {
     name: 'R9: starts the next configuration one slot late',
-    file: 'packages/config-change/src/protocol/configuration-chain.ts',
+    file: 'packages/core/src/paxos/membership.ts',
     find: 'firstSlot: slot + 1,',
     replace: 'firstSlot: slot + 2,',
     killer: 'packages/config-change/test/protocol/transition.test.ts',

@@ -12,7 +12,7 @@
  * IDs such as (R6) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, requires } from '@rsl/contracts';
-import { decodeStopValue } from '@rsl/core/internal';
+import { decodeStopValue, membershipAfterStop } from '@rsl/core/internal';
 import type { Membership, Slot } from '@rsl/core';
 import {
   type Effect,
@@ -173,19 +173,10 @@ export class ConfigurationChain implements Protocol {
   /** Starts the configuration that the stop describes. */
   #onStop({ slot, value, wasLeader }: DispatchedStop, nowMs: number): void {
     const { self } = this.#options.replica;
-    const { cookie, nextLeader, members } = decodeStopValue(value);
-    const { initialState, group, members: previous, number } = this.#membership;
+    const stop = decodeStopValue(value);
+    const { nextLeader } = stop;
     const hasRecentLeader = nowMs - this.#lastHeartbeatMs < this.#timeouts.electionMs;
-    const next: Membership = {
-      group,
-      number: number + 1,
-      firstSlot: slot + 1,
-      members,
-      previous,
-      ...(cookie === undefined ? {} : { cookie }),
-      ...(initialState === undefined ? {} : { initialState }),
-    };
-    this.#startConfiguration(next, slot, nowMs);
+    this.#startConfiguration(membershipAfterStop(this.#membership, slot, stop), slot, nowMs);
     // The stop's `nextLeader` campaigns at once, so that commands resume quickly. But if it has had
     // no recent heartbeat, the stop may be old, and another leader may already have been elected.
     const reachedStopPromptly = wasLeader || hasRecentLeader;

@@ -107,3 +107,24 @@ export function memberOf(
  */
 export const mayPeersReplaceState = ({ members, number }: Membership, store: StoreId): boolean =>
   !members.some((member) => member.store === store) || (number > 1 && members.length > 1);
+
+/** Returns the configuration that follows `current`, which a stop has ended in `slot`. */
+export function membershipAfterStop(
+  current: Membership,
+  slot: Slot,
+  {
+    cookie,
+    members,
+  }: { readonly cookie?: string | undefined; readonly members: readonly Member[] },
+): Membership {
+  const { group, initialState, members: previous, number } = current;
+  return {
+    group,
+    number: number + 1,
+    firstSlot: slot + 1,
+    members,
+    previous,
+    ...(cookie === undefined ? {} : { cookie }),
+    ...(initialState === undefined ? {} : { initialState }),
+  };
+}

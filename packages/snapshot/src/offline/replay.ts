@@ -11,6 +11,7 @@ import {
   checkInteger,
   checkOptionNames,
   decodeStopValue,
+  membershipAfterStop,
   type OfflineState,
   type OptionNames,
 } from '@rsl/core/internal';
@@ -18,7 +19,6 @@ import {
   type DecidedLog,
   emptyMembership,
   type SnapshotMeta,
-  type Value,
   valueKindOf,
 } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
@@ -151,7 +151,7 @@ async function replayOnOpenMachine(
   await executeLog(offline, log, through, options, (slot, value) => {
     if (valueKindOf(value) !== 'stop') return;
     const ending = findMembershipAt(slot, log, membership);
-    membership = ending && membershipAfterStop(ending, slot, value);
+    membership = ending && membershipAfterStop(ending, slot, decodeStopValue(value));
   });
   const { executedThrough: slot, timeMs } = offline.state;
   const saved = to === undefined ? undefined : await saveState(offline, to, membership, options);
@@ -222,19 +222,4 @@ function findMembershipAt(slot: Slot, log: DecidedLog, replayed: Membership | un
     membership !== undefined && membership.firstSlot <= slot ? [membership] : [],
   );
   return begun.sort((a, b) => b.number - a.number)[0];
-}
-
-/** Returns the membership that follows `stop`, the value that ends `current` in `slot`. */
-function membershipAfterStop(current: Membership, slot: Slot, stop: Value): Membership {
-  const { cookie, members } = decodeStopValue(stop);
-  const { group, initialState, members: previous, number } = current;
-  return {
-    group,
-    number: number + 1,
-    firstSlot: slot + 1,
-    members,
-    previous,
-    ...(cookie === undefined ? {} : { cookie }),
-    ...(initialState === undefined ? {} : { initialState }),
-  };
 }
