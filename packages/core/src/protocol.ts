@@ -1,5 +1,6 @@
 /**
- * The types and interfaces needed to implement a store, a transport or a protocol extension.
+ * The types and interfaces needed to implement a store or a transport, and those that
+ * @rsl/snapshot and @rsl/config-change implement.
  * Those that applications also use, such as `Slot` and `Factory`, are in `@rsl/core`.
  *
  * @module @rsl/core/protocol

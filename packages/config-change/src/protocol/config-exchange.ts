@@ -20,7 +20,6 @@ import {
 import type {
   ChangeSubmission,
   ActiveChange,
-  ChangeNotification,
   ConfigMessage,
 } from '../messages.ts';
 import {

@@ -7,7 +7,7 @@
  * to the next configuration only by reaching the stop in its log, or by loading a snapshot that
  * includes the stop. Until then, peers may need the voter's votes to learn what was decided. A
  * non-voter moves as soon as a peer announces the change. So does a voter that lacks a release,
- * once its votes are no longer needed.
+ * once its votes are no longer needed. See "Who is a member" in ARCHITECTURE.md.
  *
  * IDs such as (R6) refer to rules in docs/internals/protocol.md.
  */

@@ -4,7 +4,7 @@
  * - *Leaving* members were removed, but still serve their log and their clients.
  *
  * The *hand-over* from the leaving members is complete once every current member has caught up to
- * the start of the current configuration.
+ * the start of the current configuration. See "Who is a member" in ARCHITECTURE.md.
  */
 import type { Member, Membership, ReplicaId } from '@rsl/core';
 import { type ExtraPeer, memberOf } from '@rsl/core/protocol';

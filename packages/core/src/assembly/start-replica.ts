@@ -129,7 +129,7 @@ async function assemble<C, R>(
   const { acceptMismatchAt, heap, stateMachine } = options;
   const { clock, logger } = context;
   const host = await opening;
-  const { membership, outcomes, recordedDivergence, skips, store } = host.log;
+  const { membership, skips, store } = host.log;
   const opened: Opened = {};
   // Close the machine while the log is still locked, so that the next replica finds it closed.
   const steps = [() => closeApplication(opened, stateMachine, logger), () => host.close()];
@@ -142,10 +142,9 @@ async function assemble<C, R>(
     const instrumentation = createInstrumentation(resolved, clock, logger);
     const applicationOptions = {
       ...context,
+      ...host.log,
       runId: host.runId,
       skip: new Set(skips.slots),
-      recordedDivergence,
-      outcomes,
       acceptMismatchAt,
       position,
       heap,

@@ -5,7 +5,7 @@
  *   offset  bytes
  *        0      1  'R' (0x52)
  *        1      1  version, 1
- *        2      1  channel (message family): see `channels`; 16 and up are for protocol extensions
+ *        2      1  channel (message family): see `channels`
  *        3      1  message kind, within the channel
  *        4      4  CRC-32 of the head, excluding these four bytes
  *        8      8  group ID; zero until the group is created

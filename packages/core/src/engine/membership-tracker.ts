@@ -2,6 +2,8 @@
  * Tracks the replica's configuration and the other replicas that it knows of, and sorts peers into
  * classes (see `PeerClass`). A *seed* is a replica that the operator listed in `peers` or in a
  * `createGroup` call. A *store ID* is the random ID of a replica's log.
+ *
+ * This class only follows the configuration; see "Who is a member" in ARCHITECTURE.md.
  */
 import {
   emptyMembership,

@@ -48,7 +48,7 @@ export const logReaderClasses: PeerClasses = [
 ];
 
 /**
- * A non-member to which a protocol extension grants access. If `store` is undefined, only the
+ * A non-member to which @rsl/config-change grants access. If `store` is undefined, only the
  * replica ID must match.
  */
 export interface ExtraPeer extends PeerAddress {

@@ -1,7 +1,8 @@
 /**
  * Tracks the membership that a snapshot must store: the membership of the next slot to execute. A
  * notification of a new membership may arrive before or after execution reaches the change, so each
- * notification includes the first slot to which it applies.
+ * notification includes the first slot to which it applies. See "Who is a member" in
+ * ARCHITECTURE.md.
  *
  * IDs such as (R8) refer to rules in docs/internals/protocol.md.
  */
