@@ -160,7 +160,8 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
   out.u64(reply.firstSlot);
   out.u64(reply.executedThrough);
   out.big64(reply.votePayload);
-  writeParts(reply, out);
+  out.u8(reply.hasSnapshots ? 1 : 0);
+  out.u8(reply.hasConfigChange ? 1 : 0);
   out.shortText(reply.release ?? '');
   out.shortText(reply.missingRelease ?? '');
   out.u8(reply.checksums === undefined ? 0 : 1);
@@ -172,20 +173,6 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
   out.u8(reply.evidence === undefined ? 0 : 1);
   if (reply.evidence !== undefined) writeEvidence(reply.evidence, out);
   out.shortText(reply.jsRuntime);
-}
-
-function writeParts({ hasConfigChange, hasSnapshots }: InstalledParts, out: ByteWriter): void {
-  out.u8(Number(hasSnapshots) + Number(hasConfigChange));
-  if (hasSnapshots) writeText(Buffer.from('snapshots'), out);
-  if (hasConfigChange) writeText(Buffer.from('config-change'), out);
-}
-
-function readParts(reader: ByteReader): InstalledParts {
-  const names = reader.list(reader.u8(), () => Buffer.from(reader.raw(reader.u16())).toString());
-  return {
-    hasSnapshots: names.includes('snapshots'),
-    hasConfigChange: names.includes('config-change'),
-  };
 }
 
 function writeEvidence(evidence: Evidence, out: ByteWriter): void {
@@ -282,7 +269,8 @@ export function readStatusReply(reader: ByteReader): StatusReply {
     firstSlot: reader.u64(),
     executedThrough: reader.u64(),
     votePayload: reader.big64(),
-    ...readParts(reader),
+    hasSnapshots: reader.u8() === 1,
+    hasConfigChange: reader.u8() === 1,
     release: reader.shortText() || undefined,
     missingRelease: reader.shortText() || undefined,
     checksums: reader.u8() === 1 ? ChecksumHistory.read(reader) : undefined,

@@ -99,7 +99,7 @@ test('stops the replica and closes the engine when the state machine throws', as
   await world.run(world.nowMs + 20);
   expect(failures).toMatchObject([{ code: 'RSL_STATE_MACHINE_FAILED' }]);
   expect(engine.isStopped).toBe(true);
-  expect(requests).toEqual(['start', 'close']);
+  expect(requests).toEqual(['state-restored', 'start', 'close']);
   expect(events).toEqual(['stopped']);
 });
 
