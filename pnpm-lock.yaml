@@ -829,6 +829,9 @@ importers:
       '@rsl/node':
         specifier: workspace:*
         version: link:../node
+      '@rsl/platform':
+        specifier: workspace:*
+        version: link:../platform
       '@types/better-sqlite3':
         specifier: 'catalog:'
         version: 9.6.0

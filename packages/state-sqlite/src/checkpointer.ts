@@ -6,6 +6,7 @@
 import { statfsSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { Worker } from 'node:worker_threads';
+import { freeBytesOf } from '@rsl/platform';
 import type Database from 'better-sqlite3';
 
 /** SQLite's default, which is about 4 MiB. */
@@ -37,7 +38,7 @@ export class Checkpointer {
   /** True if the disk may lack the room to copy the WAL, should the WAL grow any further. */
   get isWalTooLarge(): boolean {
     const walBytes = this.#walBytes;
-    return walBytes > inlineBytesMax && walBytes > freeBytesOf(this.#db.name);
+    return walBytes > inlineBytesMax && walBytes > readFreeBytes(this.#db.name);
   }
 
   get #walBytes(): number {
@@ -65,11 +66,10 @@ export class Checkpointer {
   }
 }
 
-/** Returns Infinity if the file system does not report its space. */
-function freeBytesOf(file: string): number {
+/** Returns Infinity if the file system cannot be asked. */
+function readFreeBytes(file: string): number {
   try {
-    const { bavail, blocks, bsize } = statfsSync(file);
-    return blocks > 0 ? bavail * bsize : Infinity;
+    return freeBytesOf(statfsSync(file));
   } catch {
     return Infinity;
   }

@@ -77,7 +77,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/testing',
     '@rsl/transport-tcp',
   ],
-  'packages/state-sqlite': ['@rsl/core', '@rsl/machine', 'better-sqlite3'],
+  'packages/state-sqlite': ['@rsl/core', '@rsl/machine', '@rsl/platform', 'better-sqlite3'],
   'packages/testing': ['@rsl/bytes', '@rsl/contracts', '@rsl/core', '@rsl/storage'],
   'packages/platform': [],
   'packages/storage': ['@rsl/contracts', '@rsl/core', '@rsl/platform'],

@@ -255,7 +255,7 @@ test('a save sees no later commit, and the file catches up on another thread', a
 
 test('stalled saves fail once the WAL outgrows the free space, and the WAL shrinks', async () => {
   const store = createStore();
-  const space = Object.assign(fs.statfsSync(store.file), { bsize: 1, bavail: 12e6 });
+  const space = Object.assign(fs.statfsSync(store.file), { bsize: 1, frsize: 1, bavail: 12e6 });
   const statfs = vi.spyOn(fs, 'statfsSync').mockReturnValue(space);
   syncBuiltinESMExports();
   onTestFinished(() => {
