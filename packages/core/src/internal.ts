@@ -4,7 +4,6 @@ export type { ReportChannel } from './api/report-channel.ts';
 export { checkRole } from './api/roles.ts';
 export { ImageStream } from './application/image-stream.ts';
 export { createEmptyImage, toInitialStateImage } from './application/image.ts';
-export { ChangeStamp } from './application/late-freeze.ts';
 export { OfflineState } from './application/offline-state.ts';
 export { encodeSessionId } from './application/session-relay.ts';
 export { TimerMonitor } from './application/timer-monitor.ts';

@@ -40,7 +40,6 @@ export type {
 export { testMachine } from './testing/test-machine.ts';
 export type { ChangeFeed, ReadSet } from './state/read-sets.ts';
 export { copyOf } from './state/view.ts';
-export { type FrozenMap, SnapshotMap } from './snapshot-map/snapshot-map.ts';
 export { machineCodec } from './codec/machine-codec.ts';
 export type { EffectReplica, EffectRunner, RunEffectsOptions } from './work/effect-runner.ts';
 export {

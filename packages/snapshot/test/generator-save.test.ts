@@ -1,21 +1,14 @@
 /** A `save()` written as a generator, as in the README, must capture the state of its own slot. */
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
-import { ImageStream } from '@rsl/core/internal';
-import { SnapshotMap } from '@rsl/machine';
 import { stateMachineCases } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 import { StandaloneMachine } from '../../core/test/standalone-machine.ts';
-import { imageLayout } from '../src/image-layout.ts';
-import { inspectSnapshots } from '../src/inspect/index.ts';
-import { writeSnapshot } from '../src/offline/write-snapshot.ts';
-import { membershipOf } from './offline/decided-log.ts';
-import { createTempDirectory } from './store-fixture.ts';
 
-type Counts = SnapshotMap<string, number>;
+type Counts = Map<string, number>;
 type Save = (counts: Counts) => ReturnType<StateMachine['save']>;
 
 /** Counts how often each command was executed, which reveals a command that is applied twice. */
-function createCounter(save: Save, counts: Counts = new SnapshotMap()): StateMachine {
+function createCounter(save: Save, counts: Counts = new Map()): StateMachine {
   return {
     execute(batch: Batch, results: BatchResults) {
       for (let i = 0; i < batch.count; i += 1) {
@@ -37,7 +30,7 @@ function createCounter(save: Save, counts: Counts = new SnapshotMap()): StateMac
 }
 
 function* lines(counts: Counts): Generator<Uint8Array> {
-  for (const [name, count] of counts.freeze()) yield Buffer.from(`${name} ${count}\n`);
+  for (const [name, count] of new Map(counts)) yield Buffer.from(`${name} ${count}\n`);
 }
 
 async function* asyncLines(counts: Counts): AsyncGenerator<Uint8Array> {
@@ -54,7 +47,7 @@ describe.each([
     const image = source.state.save();
     source.execute('alice');
 
-    const restored: Counts = new SnapshotMap();
+    const restored: Counts = new Map();
     await new StandaloneMachine(createCounter(save, restored)).state.load(1, image);
     expect([...restored]).toEqual([['alice', 1]]);
   });
@@ -66,66 +59,15 @@ describe.each([
   });
 });
 
-test('the conformance suite detects a freeze that follows an await', async () => {
-  async function* freezeAfterAwait(counts: Counts): AsyncGenerator<Uint8Array> {
+test('the conformance suite detects a copy that follows an await', async () => {
+  async function* copyAfterAwait(counts: Counts): AsyncGenerator<Uint8Array> {
     await Promise.resolve();
     yield* lines(counts);
   }
   const open = () => ({
-    machine: createCounter(freezeAfterAwait),
+    machine: createCounter(copyAfterAwait),
     commands: [Buffer.from('a'), Buffer.from('b')],
   });
   const frozenView = stateMachineCases.find(({ name }) => name.includes('frozen view'));
   await expect(frozenView?.run(open)).rejects.toThrow(/deep-equal/);
-});
-
-/** Starts a save as a replica does. `ImageStream` must be from the same build as `SnapshotMap`. */
-const startSave = (save: Save, counts: Counts) => new ImageStream(new Uint8Array(0), save(counts));
-
-describe('a map that is frozen after the first chunk', () => {
-  function* headerFirst(counts: Counts): Generator<Uint8Array> {
-    yield Buffer.from('version-1\n');
-    yield* lines(counts);
-  }
-
-  function saveTo(directory: string, duringSave: (counts: Counts) => void) {
-    const counts: Counts = new SnapshotMap();
-    counts.set('alice', 1);
-    const descriptor = {
-      slot: 1,
-      membership: membershipOf('feedfacefeedface'),
-      layout: imageLayout,
-    };
-    const image = () => {
-      const saved = startSave(headerFirst, counts);
-      queueMicrotask(() => duringSave(counts));
-      return saved;
-    };
-    return writeSnapshot({ directory, group: 'tested', descriptor, image });
-  }
-
-  test('fails the save if the map has changed, and leaves no snapshot', async () => {
-    const directory = createTempDirectory();
-    await expect(saveTo(directory, (counts) => counts.set('alice', 2))).rejects.toThrow(
-      /Freeze every map before save\(\) yields its first chunk/,
-    );
-    expect((await inspectSnapshots(directory)).snapshots).toEqual([]);
-  });
-
-  test('is saved if it has not changed', async () => {
-    const { meta } = await saveTo(createTempDirectory(), () => {});
-    expect(meta.slot).toBe(1);
-  });
-});
-
-test('a save that iterates a map without freezing it fails once the map changes', async () => {
-  function* unfrozen(counts: Counts): Generator<Uint8Array> {
-    for (const [name, count] of counts) yield Buffer.from(`${name} ${count}\n`);
-  }
-  const counts: Counts = new SnapshotMap();
-  counts.set('alice', 1);
-  const image = startSave(unfrozen, counts);
-  counts.set('bob', 1);
-  await image.next();
-  await expect(image.next()).rejects.toThrow(/Freeze/);
 });

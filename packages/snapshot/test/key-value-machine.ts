@@ -1,12 +1,11 @@
-/** A key-value state machine for tests, built on `SnapshotMap`. */
+/** A key-value state machine for tests. */
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
-import { SnapshotMap } from '@rsl/machine';
 
 const emptyResult = new Uint8Array(0);
 
 /** Commands have the form `key=value`. */
 export class KeyValueMachine implements StateMachine {
-  readonly map = new SnapshotMap<string, string>();
+  readonly map = new Map<string, string>();
   executed: number[] = [];
   loads = 0;
 
@@ -20,7 +19,7 @@ export class KeyValueMachine implements StateMachine {
   }
 
   save(): Iterable<Uint8Array> {
-    const frozen = this.map.freeze();
+    const frozen = [...this.map].sort(([a], [b]) => (a < b ? -1 : 1));
     return (function* () {
       let lines: string[] = [];
       for (const [key, value] of frozen) {

@@ -4,7 +4,7 @@ import { NameIndex } from './collections/name-index.ts';
 import type { Entry } from './entry.ts';
 
 /**
- * `NameIndex` keeps up to this many keys in one primary Map, and the rest in a sharded map. A
+ * `NameIndex` keeps up to this many keys in one primary Map, and the rest in shards. A
  * single Map is fastest, but growing it beyond this size blocks the event loop for too long.
  */
 const defaultPrimarySizeMax = 2 ** 21;

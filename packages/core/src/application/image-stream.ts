@@ -1,5 +1,4 @@
 /** Streams an image (a snapshot's bytes): the library's header, then the state machine's data. */
-import { withFreezeCheck } from './late-freeze.ts';
 
 /** The size limit of a yielded chunk. Larger chunks from the state machine are split. */
 export const imageChunkBytes = 256 * 1024;
@@ -12,8 +11,6 @@ type Chunks = Iterator<Uint8Array> | AsyncIterator<Uint8Array>;
  */
 export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined, undefined> {
   readonly #chunks: Chunks;
-  /** Throws if the state machine reads an unfrozen `SnapshotMap` that changed during the save. */
-  readonly #requestChunk = withFreezeCheck(() => this.#chunks.next());
   #firstChunk: Promise<IteratorResult<Uint8Array>> | undefined;
   #remainingBytes: Uint8Array;
   #isDone = false;
@@ -32,7 +29,7 @@ export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined,
       Symbol.asyncIterator in chunks ? chunks[Symbol.asyncIterator]() : chunks[Symbol.iterator]();
     // A generator's body does not run until the first `next()`, so call `next()` before another
     // slot executes. Otherwise the generator would capture a later state than the header describes.
-    this.#firstChunk = this.#requestChunkAsync();
+    this.#firstChunk = this.#requestChunk();
     // A failure surfaces later, in `next` or `return`. Prevent an unhandled rejection until then.
     this.#firstChunk?.catch(() => {});
   }
@@ -43,7 +40,7 @@ export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined,
 
   async next(): Promise<IteratorResult<Uint8Array, undefined>> {
     if (this.#remainingBytes.length === 0 && !this.#isDone) {
-      const { done, value } = await (this.#takeFirstChunk() ?? this.#requestChunk());
+      const { done, value } = await (this.#takeFirstChunk() ?? this.#chunks.next());
       if (done === true) this.#isDone = true;
       else this.#remainingBytes = value;
       if (done === true) this.#onReleased();
@@ -72,9 +69,9 @@ export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined,
     if (hasMore) await this.#chunks.return?.();
   }
 
-  /** Like `#requestChunk`, but turns an exception from a synchronous iterator into a rejection. */
-  async #requestChunkAsync(): Promise<IteratorResult<Uint8Array>> {
-    return this.#requestChunk();
+  /** Turns an exception from a synchronous iterator into a rejection. */
+  async #requestChunk(): Promise<IteratorResult<Uint8Array>> {
+    return this.#chunks.next();
   }
 
   #takeFirstChunk(): Promise<IteratorResult<Uint8Array>> | undefined {

@@ -1,5 +1,5 @@
 /** Tests that expensive arguments are refused, and that ordinary ones are within the limits. */
-import { defineMachine, SnapshotMap } from '@rsl/machine';
+import { defineMachine } from '@rsl/machine';
 import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import { packTokens, tags } from '../../src/values/tokens.ts';
@@ -80,7 +80,6 @@ test.each<[string, () => unknown]>([
   ['args[0] has a key of more than', () => [new Map([[longKey, 0]])]],
   ['args is a bigint', () => 1n << 70_000n],
   ['args.a is a bigint', () => ({ a: 1n << 70_000n })],
-  ['args is an instance of SnapshotMap', () => new SnapshotMap()],
 ])('%#: the caller is told: %s', async (message, args) => {
   const error = errorWith('RSL_UNSUPPORTED_VALUE', message);
   expect(() => encode(args())).toThrow(error);

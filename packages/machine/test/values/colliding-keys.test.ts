@@ -1,6 +1,6 @@
 /** Tests that keys which collide in a plain Map do not collide in the tables behind a state. */
 import { describe, expect, test } from 'vitest';
-import { defineMachine, SnapshotMap, testMachine } from '../../src/index.ts';
+import { defineMachine, testMachine } from '../../src/index.ts';
 import { keyLengthMax, v8HashOf } from '../../src/values/argument-limits.ts';
 import { collidingKeys } from './worst-arguments.ts';
 
@@ -90,18 +90,6 @@ describe.each(Object.entries(families))('colliding %s', (_, keys) => {
     });
     expect(fullest).toBeLessThan(bucketKeysMax);
     expect(await queries.keys()).toEqual(keys.slice(192));
-  });
-
-  test('are spread in a SnapshotMap, its views and its iterators', async () => {
-    const map = new SnapshotMap<string | number, number>([['first', 0]]);
-    const usable = keys.map((key) => (typeof key === 'bigint' ? Number(key) : key));
-    const fullest = await fullestBucketOf(() => {
-      const view = map.freeze();
-      for (const key of map.keys()) if (key === 'first') for (const one of usable) map.set(one, 1);
-      view.close();
-    });
-    expect(fullest).toBeLessThan(bucketKeysMax);
-    expect(new Set(map.keys())).toEqual(new Set(['first', ...usable]));
   });
 });
 

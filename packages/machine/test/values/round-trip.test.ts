@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { SnapshotMap } from '../../src/snapshot-map/snapshot-map.ts';
 import { decode, describeValue, encode, load, save, startSave, track } from './fixture.ts';
 
 const saveTracked = (state: object): Buffer => Buffer.concat([...startSave(track(state))]);
@@ -42,7 +41,6 @@ const unsupported: [string, Make][] = [
   [' is an instance of SharedArrayBuffer;', () => new SharedArrayBuffer(1)],
   [' is an instance of List;', () => new (class List extends Array {})()],
   [' is an instance of Bytes;', () => new (class Bytes extends Uint8Array {})(1)],
-  [' is an instance of SnapshotMap;', () => new SnapshotMap()],
   [' is an instance of Other; use plain objects', () => new (class Other {})()],
   [' inherits from another object', () => Object.create({ a: 1 }) as object],
   ...imitated.map(({ name, prototype }): [string, Make] => [

@@ -1,5 +1,5 @@
 /** Tests what callers learn when a command stores a value that the state cannot hold. */
-import { defineMachine, SnapshotMap } from '@rsl/machine';
+import { defineMachine } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { errorWith, MachineGroup } from '../fixture.ts';
 
@@ -18,7 +18,6 @@ const mistakes: [string, (state: State) => unknown][] = [
   ['state.list[0] is a function', ({ list }) => list.push(() => {})],
   ['state.list[0] is a symbol', ({ list }) => list.push(Symbol('s'))],
   ['state.list[0] is an instance of Account', ({ list }) => list.push(new Account())],
-  ['state.list[0] is an instance of SnapshotMap', ({ list }) => list.push(new SnapshotMap())],
   ['state.list.extra is an extra property', ({ list }) => Object.assign(list, { extra: 1 })],
   ['state.list would have holes', ({ list }) => (list[2_000_000] = 1)],
   ['state.users.get("bob").a[0] is a function', ({ users }) => users.set('bob', { a: [() => {}] })],

@@ -3,16 +3,21 @@
  * Cells are copy-on-write: if a view from `freeze` may still read a cell, a write moves the value
  * to a new cell.
  */
-import { SnapshotMap } from '@rsl/machine';
 
 /** Copies one value, as it was when `freeze` was called, into a buffer. */
 export type ValueWriter = (into: Buffer, at: number) => void;
 
 const cellsPerPage = 65_536;
+const keysPerBlock = 4_096;
+const noCell = -1;
 
 export class PagedStore {
   readonly #valueBytes: number;
-  readonly #map = new SnapshotMap<number, number>();
+  /** The cell of each key, in blocks of consecutive keys. */
+  readonly #blocks = new Map<number, Int32Array>();
+  /** The blocks that were created or copied after the last freeze, so no view uses them. */
+  readonly #unsharedBlocks = new Set<Int32Array>();
+  size = 0;
   readonly #pages: Buffer[] = [];
   #cellCount = 0;
   #freeCells: number[] = [];
@@ -26,13 +31,10 @@ export class PagedStore {
     this.#valueBytes = valueBytes;
   }
 
-  get size(): number {
-    return this.#map.size;
-  }
-
   /** Overwrites the start of a value. A new value is padded with zeros. */
   patch(key: number, bytes: Buffer): void {
-    const existing = this.#map.get(key);
+    const stored = this.#blocks.get(Math.floor(key / keysPerBlock))?.[key % keysPerBlock];
+    const existing = stored === noCell ? undefined : stored;
     const isInPlace =
       existing !== undefined && (this.#viewCount === 0 || this.#isUnshared(existing));
     const cell = isInPlace ? existing : this.#assignCell(key, existing);
@@ -43,12 +45,16 @@ export class PagedStore {
   freeze(): Iterable<[number, ValueWriter]> {
     this.#viewCount += 1;
     for (const page of this.#unsharedFlags) page.fill(0);
-    return this.#writersFor(this.#map.freeze());
+    this.#unsharedBlocks.clear();
+    return this.#writersFor([...this.#blocks]);
   }
 
-  *#writersFor(frozen: Iterable<[number, number]>): Generator<[number, ValueWriter]> {
+  *#writersFor(blocks: Iterable<[number, Int32Array]>): Generator<[number, ValueWriter]> {
     try {
-      for (const [key, cell] of frozen) yield [key, (into, at) => this.#copy(cell, into, at)];
+      for (const [number, block] of blocks)
+        for (const [i, cell] of block.entries())
+          if (cell !== noCell)
+            yield [number * keysPerBlock + i, (into, at) => this.#copy(cell, into, at)];
     } finally {
       this.#viewCount -= 1;
       if (this.#viewCount === 0)
@@ -60,13 +66,23 @@ export class PagedStore {
     // Give a new key a cell that has never been used, because its value must start as all zeros.
     const reusedCell = existing === undefined ? undefined : this.#freeCells.pop();
     const cell = reusedCell ?? this.#allocateCell();
-    if (existing !== undefined) {
+    if (existing === undefined) this.size += 1;
+    else {
       this.#copy(existing, this.#pageOf(cell), this.#startOf(cell));
       this.#viewOnlyCells.push(existing);
     }
     this.#unsharedFlagsOf(cell)[cell % cellsPerPage] = 1;
-    this.#map.set(key, cell);
+    this.#writableBlock(Math.floor(key / keysPerBlock))[key % keysPerBlock] = cell;
     return cell;
+  }
+
+  #writableBlock(number: number): Int32Array {
+    const block = this.#blocks.get(number);
+    if (block !== undefined && this.#unsharedBlocks.has(block)) return block;
+    const copy = block?.slice() ?? new Int32Array(keysPerBlock).fill(noCell);
+    this.#blocks.set(number, copy);
+    this.#unsharedBlocks.add(copy);
+    return copy;
   }
 
   #allocateCell(): number {

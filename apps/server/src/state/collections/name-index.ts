@@ -1,12 +1,12 @@
 /** An index of Redis keys, hash fields or set members that avoids the slow cases of V8's Map. */
 import type { IndexKey } from '@rsl/bytes';
-import { SnapshotMap } from '@rsl/machine';
 
 /** A Map below this size needs no tombstones (see `NameIndex`), because V8 rebuilds it often. */
 const tombstoneMapSizeMin = 1_024;
 const tombstoneOverheadBytes = 200;
 /** Tombstones are cleaned up once they exceed this many bytes per key in the Map. */
 const tombstoneBudgetPerKey = 4;
+const shardBits = 10;
 
 /**
  * A map whose keys are the results of `indexKeyOf`.
@@ -18,8 +18,14 @@ const tombstoneBudgetPerKey = 4;
 export class NameIndex<Value = number> {
   readonly #primary = new Map<IndexKey, Value | undefined>();
   readonly #primarySizeMax: number;
-  /** The keys that did not fit in `#primary`. A SnapshotMap is sharded, so it grows cheaply. */
-  #overflow: SnapshotMap<IndexKey, Value> | undefined;
+  /**
+   * The keys that did not fit in `#primary`, divided into shards by hash. A larger Map would block
+   * the thread while it rehashes.
+   */
+  #overflow: NameIndex<Value>[] | undefined;
+  #overflowSize = 0;
+  /** Differs from that of the shards, so that a shard that overflows can divide its keys too. */
+  readonly #seed: number;
   /**
    * The keys deleted since the last cleanup, and their estimated size.
    *
@@ -28,20 +34,26 @@ export class NameIndex<Value = number> {
    */
   #tombstones: { readonly keys: Map<IndexKey, IndexKey>; bytes: number } | undefined;
 
-  constructor(primarySizeMax = 2 ** 19) {
+  constructor(primarySizeMax = 2 ** 19, seed = 0) {
     this.#primarySizeMax = primarySizeMax;
+    this.#seed = seed;
   }
 
   get(key: IndexKey): Value | undefined {
-    return this.#primary.get(key) ?? this.#overflow?.get(key);
+    return this.#primary.get(key) ?? this.#shardOf(key)?.get(key);
+  }
+
+  #shardOf(key: IndexKey): NameIndex<Value> | undefined {
+    return this.#overflow?.[hashOf(key, this.#seed) >>> (32 - shardBits)];
   }
 
   /** Adds a key, which must not be present. */
   add(key: IndexKey, value: Value): void {
     const { size } = this.#primary;
     if (size >= this.#primarySizeMax) {
-      (this.#overflow ??= new SnapshotMap()).set(key, value);
-      return;
+      this.#overflow ??= createShards(this.#seed + 1);
+      this.#overflowSize += 1;
+      return this.#shardOf(key)?.add(key, value);
     }
     this.#primary.set(key, value);
     const hasReusedTombstone = this.#primary.size === size;
@@ -50,18 +62,22 @@ export class NameIndex<Value = number> {
 
   /** Replaces the value of a key, which must be present. */
   replace(key: IndexKey, value: Value): void {
-    if (this.#overflow?.has(key) === true) this.#overflow.set(key, value);
+    const shard = this.#shardOf(key);
+    if (shard?.get(key) !== undefined) shard.replace(key, value);
     else this.#primary.set(key, value);
   }
 
   /** Deletes a key, which must be present. */
   delete(key: IndexKey): void {
-    if (this.#overflow?.has(key) === true) this.#overflow.delete(key);
-    else if (this.#primary.size < tombstoneMapSizeMin) this.#primary.delete(key);
+    const shard = this.#shardOf(key);
+    if (shard?.get(key) !== undefined) {
+      shard.delete(key);
+      this.#overflowSize -= 1;
+    } else if (this.#primary.size < tombstoneMapSizeMin) this.#primary.delete(key);
     else this.#addTombstone(key);
-    // Drop an empty overflow map, unless `#primary` is full and the next `add` would recreate it.
+    // Drop the empty shards, unless `#primary` is full and the next `add` would recreate them.
     const isFull = this.#primary.size >= this.#primarySizeMax;
-    if (!isFull && this.#overflow?.size === 0) this.#overflow = undefined;
+    if (!isFull && this.#overflowSize === 0) this.#overflow = undefined;
   }
 
   #addTombstone(key: IndexKey): void {
@@ -80,4 +96,16 @@ export class NameIndex<Value = number> {
     }
     this.#tombstones = undefined;
   }
+}
+
+const createShards = <Value>(seed: number): NameIndex<Value>[] =>
+  Array.from({ length: 2 ** shardBits }, () => new NameIndex<Value>(undefined, seed));
+
+/** FNV-1a, followed by a multiplication that spreads every bit into the highest ones. */
+function hashOf(key: IndexKey, seed: number): number {
+  let hash = Math.imul(seed + 1, 0x811c9dc5);
+  if (typeof key !== 'string') hash ^= key;
+  else
+    for (let i = 0; i < key.length; i += 1) hash = Math.imul(hash ^ key.charCodeAt(i), 0x1000193);
+  return Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
 }
