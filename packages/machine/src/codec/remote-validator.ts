@@ -2,13 +2,14 @@
  * Validates a remote client's commands before they enter the log. A command is encoded again only
  * if a schema has changed an argument, or if a call was removed from a multicall.
  */
-import { type CallGate, isRslError, RslError } from '@rsl/core';
+import { type CallGate, isRslError, type Role, RslError } from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';
 import type { ActiveRelease } from '../releases/active-release.ts';
-import { handlerOfCall, readCall, unpackCall } from './call-format.ts';
+import { callNameOf, handlerOfCall, readCall, unpackCall } from './call-format.ts';
 import { checkArgument, type Handler } from '../definition/handler-table.ts';
 import {
   type CoalescedCalls,
+  isMulticall,
   multicallHeader,
   readMulticall,
   refusedLabel,
@@ -20,6 +21,7 @@ import { ValidatedCommands } from './validated-commands.ts';
 import { argumentTokensMax, tooManyTokensProblem } from '../values/argument-limits.ts';
 import { packTokens } from '../values/tokens.ts';
 import { tokensOf } from '../values/value-codec.ts';
+import { isFollowUp, isReport } from '../work/work-commands.ts';
 
 type SimilarCalls = CoalescedCalls[number];
 
@@ -82,8 +84,24 @@ export class RemoteValidator {
     return result;
   }
 
+  roleOf(command: Uint8Array): Role | undefined {
+    const { commands, definition } = this.#active;
+    if (definition.roles === undefined) return undefined; // Avoid decoding the name.
+    if (!isMulticall(command, 0, command.length)) return commands.find(callNameOf(command))?.role;
+    const needsAdmin = this.#handlersOf(command).some(({ role }) => role === 'admin');
+    return needsAdmin ? 'admin' : undefined;
+  }
+
+  freesMemory(command: Uint8Array): boolean {
+    if (isMulticall(command, 0, command.length))
+      return this.#handlersOf(command).every(({ freesMemory }) => freesMemory);
+    // These two drain the pending effects.
+    if (isReport(command, 0, command.length) || isFollowUp(command, 0, command.length)) return true;
+    return this.#active.commands.findEncoded(command, 0, command.length)?.freesMemory === true;
+  }
+
   /** Returns the handlers that a multicall's calls need. Throws if that is unknown. */
-  handlersOf(multicall: Uint8Array): readonly Handler[] {
+  #handlersOf(multicall: Uint8Array): readonly Handler[] {
     if (this.#last?.bytes === multicall) return this.#last.handlers;
     const calls = readMulticall(unpackCall(multicall, 0, multicall.length));
     return calls.flatMap(({ label }) =>

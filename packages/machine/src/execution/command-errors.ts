@@ -12,8 +12,9 @@ import {
   type SlotContext,
 } from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';
-import { type MachineCodec, resultKinds } from '../codec/machine-codec.ts';
+import { applicationErrorOf, type MachineCodec, resultKinds } from '../codec/machine-codec.ts';
 import { errorOfRefusal } from '../codec/refusals.ts';
+import type { ActiveRelease } from '../releases/active-release.ts';
 import { StoreFaultError } from '../state/transactions.ts';
 import { UnsupportedValueError } from '../state/view.ts';
 import { backlogFullError } from '../work/limits.ts';
@@ -79,6 +80,11 @@ export function pushException(
   const error = new CommandExceptionError(command, slot, { cause: exception });
   results.recordError(errorNameOf(exception) ?? error.code, error);
   results.push(codec.encodeResult(resultKinds.exception, { command, slot }), error);
+}
+
+/** Maps a stack to the source files, except that of an ApplicationError: nobody reads that one. */
+export function mapStack({ code }: ActiveRelease, exception: unknown): void {
+  if (code.isCopy && applicationErrorOf(exception) === undefined) code.mapStack?.(exception);
 }
 
 export const isStoreFault = (exception: unknown): boolean =>

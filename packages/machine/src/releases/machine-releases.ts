@@ -13,7 +13,8 @@ import type { Tracker } from '../state/tracker.ts';
 import type { TransactionRunner } from '../execution/transaction-runner.ts';
 import type { PendingWork } from '../work/pending-work.ts';
 
-interface MachineParts {
+/** The components of one instance of a machine. */
+export interface MachineParts {
   readonly active: ActiveRelease;
   readonly codec: MachineCodec;
   readonly changes: ReadSets;

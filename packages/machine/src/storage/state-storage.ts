@@ -1,6 +1,6 @@
 /**
  * Saves a running machine's state to snapshots, replaces the state with a snapshot's, and calls the
- * functions through which a store commits and closes a state on disk.
+ * functions through which a store opens, commits and closes a state on disk.
  */
 import { types } from 'node:util';
 import {
@@ -10,6 +10,7 @@ import {
   type StateMachine,
   type StoredPosition,
 } from '@rsl/core';
+import { applicationVersionMax, checkInteger } from '@rsl/core/internal';
 import { cellBuilder } from '../state/cell-builder.ts';
 import { SaveSource } from '../state/save-source.ts';
 import type { Tracker } from '../state/tracker.ts';
@@ -32,7 +33,7 @@ const smallSnapshotBytesMax = 256 * 1024;
 /** A load commits after this many bytes, because one huge commit would block the event loop. */
 const bytesPerLoadCommit = 4 * 1024 * 1024;
 /** The history of a partly loaded state. It matches no log, so the next start loads again. */
-export const incompleteHistory = 'incomplete load';
+const incompleteHistory = 'incomplete load';
 
 /** The library's own fields, with which every snapshot begins. */
 export type SnapshotHeader = Omit<VersionedState, 'state'>;
@@ -58,6 +59,11 @@ export class StateStorage {
   #isIncomplete = false;
   #lastLoad: Promise<unknown> | undefined;
   #closing: Promise<void> | undefined;
+  /**
+   * True while commands or a hook change the state. It stays true if an exception interrupts the
+   * change and stops the replica.
+   */
+  isChanging = false;
   /** Set while the state has changes from a slot for which `commit` has not been called. */
   uncommittedPosition: StoredPosition | undefined;
 
@@ -72,9 +78,23 @@ export class StateStorage {
 
   /** Throws RSL_QUERY_FAILED unless the state is complete and open. */
   checkReadable(): void {
-    if (this.isReadable) return;
-    const problem = this.#closing === undefined ? 'has yet to load a snapshot' : 'has closed';
+    // While a query was waiting to run, a slot may have failed partway through.
+    if (this.isReadable && !this.isChanging) return;
+    let problem = 'has stopped in the middle of a slot';
+    if (this.#closing !== undefined) problem = 'has closed';
+    else if (this.#isIncomplete) problem = 'has yet to load a snapshot';
     throw new QueryFailedError(`the replica ${problem}; use another`);
+  }
+
+  /** Only for a state on disk. Returns its position, and reads its pending work. */
+  async open(): Promise<StoredPosition> {
+    const store = this.#state.store as Store;
+    const { slot, version, history } = { ...(await store.open()) };
+    checkInteger('open().slot', slot, 0, Number.MAX_SAFE_INTEGER);
+    checkInteger('open().version', version, 1, applicationVersionMax);
+    // An interrupted `load` may have deleted any part of the work. The next load replaces it all.
+    if (history !== incompleteHistory) this.#state.work.readFrom(store.work.values());
+    return { slot, version, history };
   }
 
   commit({ history, slot, version }: StoredPosition): void {
@@ -169,7 +189,7 @@ export class StateStorage {
     }
     this.#state.work.replaceWith(work);
     if (slot !== undefined) this.commit({ slot, version });
-    this.#isIncomplete = false;
+    this.#isIncomplete = this.isChanging = false;
     return header;
   }
 

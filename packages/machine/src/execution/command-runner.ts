@@ -1,0 +1,236 @@
+/**
+ * Runs the handlers of one slot: its due timers, its commands and the hook `sessionEnded`. Each
+ * command in a batch is either a single call of a handler or a *multicall*, which holds many calls.
+ */
+import type { Batch, BatchResults, SessionId, SlotContext } from '@rsl/core';
+import {
+  applicationErrorOf,
+  type Invocation,
+  type MachineCodec,
+  resultKinds,
+} from '../codec/machine-codec.ts';
+import { refusalName } from '../codec/refusals.ts';
+import type { ValidatedCommands } from '../codec/validated-commands.ts';
+import type { Handler } from '../definition/handler-table.ts';
+import { checkSynchronous } from '../definition/synchronous.ts';
+import { type CoalescedCalls, refusedLabel } from '../multicalls/multicall-format.ts';
+import { MulticallResults } from '../multicalls/multicall-results.ts';
+import type { ActiveRelease } from '../releases/active-release.ts';
+import type { MachineParts, MachineReleases } from '../releases/machine-releases.ts';
+import { packTokensIntoScratch } from '../values/tokens.ts';
+import { type PendingWork, sessionHook } from '../work/pending-work.ts';
+import type { Origin } from '../work/staged-work.ts';
+import { TimerRunner } from '../work/timer-runner.ts';
+import { FollowUp, Report } from '../work/work-commands.ts';
+import {
+  pushBacklogFull,
+  pushDecodeError,
+  pushException,
+  pushRefusal,
+  pushResultsFull,
+} from './command-errors.ts';
+import { createCommandContext, createHookContext } from './context.ts';
+import { enterHandler } from './determinism.ts';
+import { ResultMeter, slotFull } from './result-meter.ts';
+import type { TransactionRunner } from './transaction-runner.ts';
+
+type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
+
+const callFailed = Symbol('call failed');
+const emptyBytes = new Uint8Array(0);
+
+export class CommandRunner {
+  readonly timers: TimerRunner;
+  readonly #active: ActiveRelease;
+  readonly #codec: MachineCodec;
+  readonly #releases: MachineReleases;
+  readonly #transactions: TransactionRunner;
+  readonly #validated: ValidatedCommands;
+  readonly #work: PendingWork;
+  readonly #meter = new ResultMeter();
+  /** How many calls have run, and how many sessions have ended, in the current slot. */
+  callCount = 0;
+  #endedSessionCount = 0;
+
+  constructor(parts: MachineParts, releases: MachineReleases, validated: ValidatedCommands) {
+    const active = (this.#active = parts.active);
+    this.#codec = parts.codec;
+    this.#releases = releases;
+    this.#transactions = parts.transactions;
+    this.#validated = validated;
+    this.#work = parts.work;
+    this.timers = new TimerRunner(parts.work, parts.transactions, {
+      command: (state, { args, name }, batch) =>
+        checkSynchronous(name, this.#runCommand(active.commands.get(name), state, args, batch)),
+      sessionEnded: (state, session, slot) => this.#callSessionEnded(state, session, slot),
+    });
+  }
+
+  execute(batch: Batch, results: BatchResults): void {
+    this.callCount = this.#endedSessionCount = 0;
+    this.#meter.beginSlot(batch.memoryBytesMax);
+    if (this.#active.isChosen) this.timers.runDue(batch);
+    this.#codec.failures.beginSlot();
+    for (let i = 0, { count } = batch; i < count; i += 1) this.#executeCommand(batch, i, results);
+  }
+
+  endSlot(): void {
+    this.#meter.endSlot();
+    this.#transactions.endSlot();
+  }
+
+  #executeCommand(batch: Batch, i: number, results: BatchResults): void {
+    let decoded: Invocation | CoalescedCalls | Report;
+    try {
+      decoded = this.#decodeCommand(batch.bytes, batch.start(i), batch.end(i));
+    } catch (exception) {
+      return this.#failUndecodable(exception, results);
+    }
+    if (Array.isArray(decoded)) return this.#executeMulticall(decoded, batch, i, results);
+    if (decoded instanceof Report) {
+      this.callCount += 1;
+      const applied = decoded.updates.filter((update) => this.#work.apply(update, batch.timeMs));
+      return results.push(this.#codec.encodeResult(resultKinds.value, applied.length));
+    }
+    const handler = this.#active.commands.find(decoded.name);
+    if (handler === undefined) return this.#refuseCall(decoded, results);
+    const origin = decoded instanceof FollowUp ? 'follow-up' : 'call';
+    const result = this.#executeCall(handler, decoded.args, batch, i, results, origin);
+    if (result === callFailed) return;
+    const { tokens } = this.#meter;
+    if (!results.isWanted(i)) results.push(emptyBytes);
+    else if (tokens !== undefined) results.push(packTokensIntoScratch(tokens));
+    else results.push(this.#codec.encodeResult(resultKinds.value, result));
+  }
+
+  #decodeCommand(bytes: Uint8Array, start: number, end: number) {
+    return this.#validated.take(bytes, start, end) ?? this.#codec.decodeAny(bytes, start, end);
+  }
+
+  #failUndecodable(exception: unknown, results: BatchResults): void {
+    this.callCount += 1;
+    pushDecodeError(exception, this.#codec, results);
+  }
+
+  #executeMulticall(
+    calls: CoalescedCalls,
+    batch: Batch,
+    i: number,
+    batchResults: BatchResults,
+  ): void {
+    const position = { i, slot: batch.slot, offset: this.callCount };
+    const results = new MulticallResults(this.#codec, batchResults, position);
+    for (const { isUndecodable, label, values } of calls) {
+      if (isUndecodable) this.#failUndecodable(values[0], results);
+      else if (label === refusedLabel) {
+        this.callCount += values.length;
+        for (const code of values) results.pushRefusal(typeof code === 'string' ? code : '');
+      } else this.#executeCalls(label, values, batch, i, results);
+    }
+    results.end();
+  }
+
+  /** Runs the command `name` once for each of `values`. */
+  #executeCalls(
+    name: string,
+    values: readonly unknown[],
+    batch: Batch,
+    i: number,
+    results: MulticallResults,
+  ): void {
+    const handler = this.#active.commands.find(name);
+    for (const args of values) {
+      if (handler === undefined) {
+        this.#refuseCall({ name }, results);
+        continue;
+      }
+      const result = this.#executeCall(handler, args, batch, i, results);
+      if (result !== callFailed) results.pushValue(result, this.#meter);
+      batch.warnIfSlow?.();
+    }
+  }
+
+  /** Any other name than that of a refusal was proposed as raw bytes, which nothing checks. */
+  #refuseCall({ args, name }: Invocation, results: BatchResults): void {
+    this.callCount += 1;
+    const message = `the group's release has no command named ${name.slice(0, 100)}`;
+    pushRefusal(name === refusalName ? args : { message }, this.#codec, results);
+  }
+
+  /**
+   * Runs a handler for command `i` of the batch, and returns its result. If the handler throws,
+   * undoes its changes, pushes the error to `results` and returns `callFailed`. So it does if the
+   * result is too large.
+   */
+  #executeCall(
+    handler: Handler,
+    args: unknown,
+    batch: Batch,
+    i: number,
+    results: BatchResults,
+    origin: Origin = 'call',
+  ) {
+    if (this.#meter.isRefused(handler)) {
+      this.callCount += 1;
+      pushResultsFull(batch, this.#codec, results);
+      return callFailed;
+    }
+    const state = this.#transactions.begin(origin, batch);
+    try {
+      const result = checkSynchronous(
+        handler.name,
+        this.#runCommand(handler, state, args, batch, i),
+      );
+      this.#transactions.commit(this.#meter.addResult(handler, result));
+      return result;
+    } catch (exception) {
+      // Encode an ApplicationError first, because its data may be a part of the state.
+      const refusal = this.#encodeApplicationError(handler, exception, results.isWanted(i));
+      this.#transactions.rollBack(exception);
+      const { fullBacklog } = this.#transactions.staged;
+      if (fullBacklog !== undefined) pushBacklogFull(fullBacklog, this.#codec, results);
+      else if (exception === slotFull) pushResultsFull(batch, this.#codec, results);
+      else if (refusal === undefined)
+        pushException(exception, handler.name, batch.slot, this.#codec, results);
+      else {
+        results.recordError(refusal.code);
+        results.push(refusal.bytes);
+      }
+      return callFailed;
+    }
+  }
+
+  /** If `exception` is an ApplicationError, returns its code and the command's result. */
+  #encodeApplicationError(handler: Handler, exception: unknown, isWanted: boolean) {
+    const thrown = applicationErrorOf(exception);
+    if (thrown === undefined) return undefined;
+    const fields = this.#meter.addError(handler, thrown);
+    const kind = resultKinds.applicationError;
+    return {
+      code: fields.code,
+      bytes: isWanted ? this.#codec.encodeResult(kind, fields) : emptyBytes,
+    };
+  }
+
+  /** `i` is the command's index in the batch, or undefined for a timer. */
+  #runCommand(handler: Handler, state: object, args: unknown, batch: Batch, i?: number): unknown {
+    const offset = this.callCount;
+    this.callCount += 1;
+    handler.lastSlot = batch.slot;
+    enterHandler(handler.name, batch, offset);
+    // Do not create an unused context, which often takes longer than running the handler.
+    if (handler.ignoresContext) return (handler.run as ContextFreeHandler)(state, args);
+    const session = i === undefined ? undefined : batch.session(i);
+    const services = this.#transactions.staged.servicesOf(this.#active.definition);
+    return handler.run(state, args, createCommandContext(batch, services, offset, session));
+  }
+
+  #callSessionEnded(state: object, session: SessionId, slot: SlotContext): void {
+    const { definition } = this.#active;
+    const context = createHookContext(slot, this.#transactions.staged.servicesOf(definition));
+    this.#releases.lastSlots.set('the hook sessionEnded', slot.slot);
+    // Commands use the streams from 0 on, and migrations the even negative ones.
+    enterHandler(sessionHook, slot, 1 - 2 * (this.#endedSessionCount += 1));
+    checkSynchronous(sessionHook, definition.sessionEnded?.(state, session, context));
+  }
+}

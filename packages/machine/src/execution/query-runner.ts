@@ -1,0 +1,103 @@
+/** Runs a machine's queries on its current state, for local callers and for remote clients. */
+import { ApplicationError, QueryFailedError, type Replica } from '@rsl/core';
+import { handlerOfCall } from '../codec/call-format.ts';
+import {
+  applicationErrorOf,
+  type ErrorFields,
+  type Invocation,
+  type MachineCodec,
+  resultKinds,
+  withoutErrorData,
+} from '../codec/machine-codec.ts';
+import { callsByName, consistencyOf } from '../definition/calls.ts';
+import type { QueryCallOptions } from '../definition/definition.ts';
+import { checkArgument } from '../definition/handler-table.ts';
+import { checkSynchronous } from '../definition/synchronous.ts';
+import type { ActiveRelease } from '../releases/active-release.ts';
+import type { MachineParts } from '../releases/machine-releases.ts';
+import type { Transactions } from '../state/transactions.ts';
+import type { StateStorage } from '../storage/state-storage.ts';
+import { copyValue } from '../values/value-codec.ts';
+import { mapStack } from './command-errors.ts';
+
+export class QueryRunner {
+  readonly #active: ActiveRelease;
+  readonly #codec: MachineCodec;
+  readonly #state: Transactions;
+  readonly #storage: StateStorage;
+
+  constructor({ active, codec }: MachineParts, state: Transactions, storage: StateStorage) {
+    this.#active = active;
+    this.#codec = codec;
+    this.#state = state;
+    this.#storage = storage;
+  }
+
+  /** Returns one function per query. Each waits until the state of `replica` is recent enough. */
+  functionsFor(replica: Pick<Replica, 'barrier'>): object {
+    const invoke = async ({ name, args }: Invocation, options: QueryCallOptions = {}) => {
+      const level = consistencyOf(options);
+      const { consistency: _, ...callOptions } = options;
+      const handler = this.#active.queries.find(name);
+      if (handler !== undefined) checkArgument(handler, args);
+      const call = { name, args: copyValue(args, 'args') };
+      await replica.barrier(level, callOptions);
+      // The caller gets a copy, so that it can neither change the state nor see it change.
+      return this.#runQuery(call, (result) => copyValue(result, 'result'));
+    };
+    return callsByName(Object.keys(this.#active.own.definition.queries ?? {}), invoke);
+  }
+
+  query(bytes: Uint8Array): Uint8Array {
+    const handler = handlerOfCall(this.#active.queries, bytes);
+    const call = this.#codec.decodeCommand(bytes);
+    checkArgument(handler, call.args);
+    try {
+      return this.#runQuery(call, (result) => this.#codec.encodeResult(resultKinds.value, result));
+    } catch (error) {
+      const fields = applicationErrorOf(error);
+      if (fields === undefined) throw error;
+      return this.#codec.encodeResult(resultKinds.applicationError, fields);
+    }
+  }
+
+  /** `detach` must turn the result into a value that holds no part of the state. */
+  #runQuery<T>({ name, args }: Invocation, detach: (result: unknown) => T): T {
+    const run = this.#active.queries.get(name).run as (state: unknown, args: unknown) => unknown;
+    this.#storage.checkReadable();
+    return this.#state.read((state) => {
+      let result: unknown;
+      try {
+        result = checkSynchronous(name, run(state, args));
+      } catch (cause) {
+        throw this.#queryErrorOf(name, cause);
+      }
+      return detach(result);
+    });
+  }
+
+  #queryErrorOf(query: string, cause: unknown): Error {
+    mapStack(this.#active, cause);
+    const fields = applicationErrorOf(cause);
+    if (fields === undefined)
+      return new QueryFailedError(`the query ${query} threw ${textOf(cause)}`, { cause, query });
+    const { code, message, data } = this.#copyError(fields);
+    return new ApplicationError(code, message, data);
+  }
+
+  #copyError(fields: ErrorFields): ErrorFields {
+    try {
+      return { ...fields, data: copyValue(fields.data, 'error.data') };
+    } catch (error) {
+      return withoutErrorData(fields, (error as Error).message);
+    }
+  }
+}
+
+function textOf(exception: unknown): string {
+  try {
+    return String(exception);
+  } catch {
+    return 'a value that cannot be printed';
+  }
+}
