@@ -1,10 +1,10 @@
 /** Keeps the copies of releases (see copy.ts) in `dataDir/releases`, as one JSON file each. */
 import fs from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type Logger, RslError } from '@rsl/core';
+import type { Logger } from '@rsl/core';
 import { encodeCheckedJson, parseCheckedJson } from '@rsl/core/internal';
 import { removeFileSync, syncDirectorySync } from '@rsl/platform';
-import { createDirectory, replaceFile } from '../storage/replace-file.ts';
+import { createDirectory, replaceFile, withStorageErrors } from '../storage/replace-file.ts';
 import { type Copy, releaseIdOf } from './copy.ts';
 
 const formatVersion = 1;
@@ -74,13 +74,7 @@ export class CopyFiles {
   }
 
   #withStorageErrors<T>(work: () => T): T {
-    try {
-      return work();
-    } catch (cause) {
-      const problem = `cannot use ${this.#directory} (${String(cause)})`;
-      const message = `${problem}; check the directory and the disk`;
-      throw new RslError('RSL_STORAGE_UNUSABLE', message, { cause });
-    }
+    return withStorageErrors(`use ${this.#directory}`, work);
   }
 }
 

@@ -13,7 +13,7 @@ import { isRecord } from '../addresses.ts';
 import type { LocalNodeOptions, NodeOptions } from '../api.ts';
 import { readLocation } from '../storage/log-location.ts';
 import { hasMethod } from './options.ts';
-import { createDirectory, replaceFile } from '../storage/replace-file.ts';
+import { createDirectory, replaceFile, withStorageErrors } from '../storage/replace-file.ts';
 import type { RunningNode } from '../running/running-node.ts';
 
 const address = 'local';
@@ -86,13 +86,10 @@ const memberDataError = (place: string): RslError =>
 export function markLocalDirectory(dataDir: string): () => void {
   const marker = markerOf(dataDir);
   if (fs.existsSync(marker)) return () => {};
-  try {
+  withStorageErrors(`write ${marker}`, () => {
     createDirectory(resolve(dataDir));
     replaceFile(marker, '');
-  } catch (cause) {
-    const message = `cannot write ${marker} (${String(cause)}); check its directory and the disk`;
-    throw new RslError('RSL_STORAGE_UNUSABLE', message, { cause });
-  }
+  });
   return () => {
     if (readLocation(dataDir) === undefined) removeFileSync(marker);
   };

@@ -6,7 +6,7 @@ import fs from 'node:fs';
 import { isAbsolute, join, resolve, sep } from 'node:path';
 import { type Factory, RslError } from '@rsl/core';
 import { createOpenContext, type LogStore, type OpenContext } from '@rsl/core/protocol';
-import { replaceFile } from './replace-file.ts';
+import { replaceFile, withStorageErrors } from './replace-file.ts';
 
 const defaultLocation = 'log'; // Relative to `dataDir`.
 const unknownLocation = 'a custom store';
@@ -73,12 +73,9 @@ async function isEmpty(factory: Factory<LogStore>, context: OpenContext): Promis
 export function recordLogLocation(dataDir: string, log: Factory<LogStore>): void {
   const location = locationOf(dataDir, log);
   const file = locationFileOf(dataDir);
-  try {
+  withStorageErrors(`write ${file}`, () => {
     // If the node keeps its log and snapshots elsewhere, `dataDir` may not exist.
     if (!fs.existsSync(dataDir) || readLocation(dataDir) === location) return;
     replaceFile(file, `${location}\n`);
-  } catch (cause) {
-    const message = `cannot write ${file} (${String(cause)}); check its directory and the disk`;
-    throw new RslError('RSL_STORAGE_UNUSABLE', message, { cause });
-  }
+  });
 }

@@ -1,6 +1,7 @@
 /** Writes the small files in which a node records its settings. */
 import fs from 'node:fs';
 import { dirname } from 'node:path';
+import { RslError } from '@rsl/core';
 import { retryIfOpenSync, syncDirectorySync } from '@rsl/platform';
 
 /** Creates or replaces `file` atomically and durably. */
@@ -16,4 +17,14 @@ export function createDirectory(directory: string): void {
   createDirectory(dirname(directory));
   fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
   syncDirectorySync(dirname(directory));
+}
+
+/** Turns an exception of `work` into RSL_STORAGE_UNUSABLE. `action` follows the word "cannot". */
+export function withStorageErrors<T>(action: string, work: () => T): T {
+  try {
+    return work();
+  } catch (cause) {
+    const message = `cannot ${action} (${String(cause)}); check the directory and the disk`;
+    throw new RslError('RSL_STORAGE_UNUSABLE', message, { cause });
+  }
 }
