@@ -19,9 +19,17 @@ export {
 } from './codec/membership-codec.ts';
 export { SubBatchWriter } from './codec/sub-batch.ts';
 export { checkNoDuplicateCore } from './errors/duplicate-core.ts';
+export { slotNotReachedError } from './errors/errors.ts';
 export { highestLimits } from './limits.ts';
 export { checkInteger } from './options/check-integer.ts';
-export { checkGroup, checkLease, leaseRangeOf, mergeWithDefaults } from './options/options.ts';
+export {
+  callOptionNames,
+  checkGroup,
+  checkLease,
+  leaseRangeOf,
+  mergeWithDefaults,
+  skippedSlotsMax,
+} from './options/options.ts';
 export {
   checkOptionNames,
   type OptionNames,

@@ -46,11 +46,6 @@ export class MemoryClientNetwork {
     this.#listeners.get(address)?.resetAll(new Error(`${address}: connection reset`));
   }
 
-  /** Returns the number of open connections of the listener at `address`. */
-  connectionCountOf(address: string): number {
-    return this.#listeners.get(address)?.connections.size ?? 0;
-  }
-
   /** Frees the listener's address. */
   removeListener(listener: MemoryClientListener): void {
     if (this.#listeners.get(listener.address) === listener) {
@@ -76,7 +71,7 @@ export class MemoryClientNetwork {
 
 class MemoryClientListener implements ClientListener {
   readonly address: string;
-  readonly connections = new Set<MemoryClientConnection>();
+  readonly #connections = new Set<MemoryClientConnection>();
   readonly #network: MemoryClientNetwork;
   readonly #process: ConnectionProcess;
   #acceptHandler: AcceptHandler | undefined;
@@ -103,19 +98,19 @@ class MemoryClientListener implements ClientListener {
     this.#acceptedCount += 1;
     const remote = `client ${this.#acceptedCount} of ${this.address}`;
     const connection = new MemoryClientConnection(remote, this.#process);
-    connection.onClosed = () => this.connections.delete(connection);
-    this.connections.add(connection);
+    connection.onClosed = () => this.#connections.delete(connection);
+    this.#connections.add(connection);
     connection.pairWith(client, onOpen);
     connection.setEventHandlers(accept(connection));
   }
 
   resetAll(error: Error): void {
-    for (const connection of this.connections) connection.reset(error);
+    for (const connection of this.#connections) connection.reset(error);
   }
 
   async close(): Promise<void> {
     this.#acceptHandler = undefined;
     this.#network.removeListener(this);
-    for (const connection of this.connections) connection.close();
+    for (const connection of this.#connections) connection.close();
   }
 }

@@ -46,14 +46,6 @@ export class MemorySnapshotDisk {
       .map(({ meta }) => meta.slot);
   }
 
-  /** Returns a point-in-time copy of the disk, for simulating a restore from backup. */
-  copy(): MemorySnapshotDisk {
-    const copy = new MemorySnapshotDisk();
-    for (const [slot, snapshot] of this.snapshots) copy.snapshots.set(slot, snapshot);
-    copy.partialCopy = this.partialCopy;
-    return copy;
-  }
-
   /** The total size of the snapshots and the partial copy. */
   get bytes(): number {
     let bytes = this.partialCopy?.bytes.length ?? 0;

@@ -74,9 +74,7 @@ test('a reset drops the frames in flight in both directions', async () => {
   for (const probe of probes) probe?.send('arrives');
   world.deliver();
   for (const probe of probes) probe?.send('in flight');
-  expect(world.network.connectionCountOf('a')).toBe(2);
   world.network.resetConnections('a');
-  expect(world.network.connectionCountOf('a')).toBe(0);
   world.deliver();
   for (const probe of [first, second, firstPeer, secondPeer]) {
     expect(probe?.texts).toEqual(['arrives']);

@@ -3,6 +3,7 @@
  * device is removed, the listener releases it and retries with backoff until it can listen again.
  */
 import { isRslError } from '@rsl/core';
+import { messageOf } from '@rsl/core/protocol';
 import {
   Backoff,
   formatAddress,
@@ -105,7 +106,7 @@ export class RdmaListener implements PeerListener {
       this.#removedDeviceCounters = this.counters();
       this.#laneManager = laneManager;
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       log.writeLimited('warn', 'no device', { reason }, 'there is no RDMA device yet; retrying');
       this.#retryAtMs = time.nowMs + this.#backoff.nextDelayMs();
       return;

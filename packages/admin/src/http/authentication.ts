@@ -1,12 +1,12 @@
 /** Identifies the sender of a request, by a password or by the application's hook. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { RslError } from '@rsl/core';
+import { roles } from '@rsl/core/protocol';
 import type { RslNode } from '@rsl/node';
 import type { AdminOptions, AdminTarget, AdminUser } from '../api.ts';
 import { HttpError } from './reply.ts';
 
 const challenge = { 'www-authenticate': 'Basic realm="RSL", charset="UTF-8"' };
-const roles: readonly unknown[] = ['read-only', 'read-write', 'admin'];
 
 /** Returns the sender's name and role. Rejects with an HttpError if authentication fails. */
 export async function authenticateRequest(

@@ -1,8 +1,8 @@
 /** Parsers for options that several subcommands share. Bad input throws InvalidArgumentError. */
+import { skippedSlotsMax } from '@rsl/core/internal';
+import { roles } from '@rsl/core/protocol';
 import { type HostPort, parseAddress } from '@rsl/transport-tcp';
 import { InvalidArgumentError, Option } from 'commander';
-
-const skippedSlotsMax = 1_024;
 
 /** Creates a `--timeout` option, whose value is in seconds. */
 export const timeoutOption = (seconds: number): Option =>
@@ -11,9 +11,7 @@ export const timeoutOption = (seconds: number): Option =>
     .default(seconds);
 
 export const roleOption = (): Option =>
-  new Option('--role <role>', 'what the client may do')
-    .choices(['read-only', 'read-write', 'admin'])
-    .makeOptionMandatory();
+  new Option('--role <role>', 'what the client may do').choices(roles).makeOptionMandatory();
 
 export function parseBoundedInteger(text: string, min: number, max: number, hint = ''): number {
   const value = /^\d+$/.test(text) ? Number(text) : Number.NaN;

@@ -4,6 +4,7 @@
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { InvalidOptionError } from '@rsl/core';
+import { messageOf } from '@rsl/core/protocol';
 import { formatBytes } from './format.ts';
 
 /**
@@ -35,8 +36,9 @@ export function readOptionFile(option: string, path: string, bytesMax = fileByte
       const problem = `cannot read the file (${(error as NodeJS.ErrnoException).code})`;
       throw new InvalidOptionError(option, `${problem}; pass its path, not its contents`);
     }
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new InvalidOptionError(option, `cannot read ${path}: ${reason}`, { cause: error });
+    throw new InvalidOptionError(option, `cannot read ${path}: ${messageOf(error)}`, {
+      cause: error,
+    });
   }
   if (bytes.length <= bytesMax) return bytes.toString();
   throw new InvalidOptionError(option, `${path} exceeds ${formatBytes(bytesMax)}; check the path`);

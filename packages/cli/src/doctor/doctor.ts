@@ -1,6 +1,7 @@
 /** `rsl doctor`: checks whether this machine and its settings are fit to run a member. */
 import { existsSync } from 'node:fs';
 import { isRslError } from '@rsl/core';
+import { messageOf } from '@rsl/core/protocol';
 import { readLocation } from '@rsl/node/internal';
 import { formatTable, toPrintable } from '../common/format.ts';
 import { isHostDirectory, logPathOf, withLogReader } from '../common/offline-log.ts';
@@ -8,7 +9,7 @@ import { printLine } from '../common/output.ts';
 import { showProgress, withProgress } from '../common/progress.ts';
 import { toFlagError } from '../common/tls-files.ts';
 import { checkFreeSpace, checkFsync } from './disk-checks.ts';
-import { type DoctorSettings, type Finding, fail, messageOf, ok, skipped } from './finding.ts';
+import { type DoctorSettings, type Finding, fail, ok, skipped } from './finding.ts';
 import { checkCertificates, checkClock, checkOpenFileLimit } from './host-checks.ts';
 import { checkPorts, checkReachability } from './network-checks.ts';
 import { findRunningServers } from './running-servers.ts';

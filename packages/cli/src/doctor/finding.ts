@@ -54,6 +54,3 @@ export function gradeMeasurement(
   if (!fails && !warns) return { result: 'ok', ...rest };
   return { result: fails ? 'fail' : 'warn', ...rest, advice };
 }
-
-export const messageOf = (error: unknown): string =>
-  error instanceof Error ? error.message : String(error);

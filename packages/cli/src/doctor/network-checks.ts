@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { connect, createServer, isIPv6 } from 'node:net';
 import { isRslError, type PeerAddress, silentLogger } from '@rsl/core';
+import { messageOf } from '@rsl/core/protocol';
 import {
   dialTls,
   formatAddress,
@@ -12,15 +13,7 @@ import {
 import { toDialAddress } from '../common/remote.ts';
 import { formatReplicaAddress } from '../members/member-list.ts';
 import { readTlsFiles, toFlagError, usesTls } from '../common/tls-files.ts';
-import {
-  type DoctorSettings,
-  type Finding,
-  fail,
-  messageOf,
-  ok,
-  skipped,
-  warn,
-} from './finding.ts';
+import { type DoctorSettings, type Finding, fail, ok, skipped, warn } from './finding.ts';
 import { listenAddressOf, networkTimeoutMs, type RunningServers } from './running-servers.ts';
 
 const unprivilegedPortMin = 1_024;

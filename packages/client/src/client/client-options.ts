@@ -12,6 +12,7 @@ import {
 } from '@rsl/core';
 import { type ClientConnector, messageOf } from '@rsl/core/protocol';
 import {
+  callOptionNames,
   checkGroup,
   checkInteger,
   checkOptionNames,
@@ -123,7 +124,6 @@ export interface QueryOptions extends CallOptions {
   readonly consistency?: ReadLevel;
 }
 
-export const callOptionNames: OptionNames<CallOptions> = { timeoutMs: true, signal: true };
 export const queryOptionNames: OptionNames<QueryOptions> = {
   ...callOptionNames,
   consistency: true,

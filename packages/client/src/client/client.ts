@@ -12,6 +12,7 @@ import {
   type Slot,
 } from '@rsl/core';
 import {
+  callOptionNames,
   checkNoDuplicateCore,
   checkOptionNames,
   type MulticallTarget,
@@ -21,12 +22,7 @@ import {
 } from '@rsl/core/internal';
 import type { Watch } from '@rsl/machine';
 import { parseJsonObject } from '../protocol/client-messages.ts';
-import {
-  callOptionNames,
-  type ClientOptions,
-  type QueryOptions,
-  validateClientOptions,
-} from './client-options.ts';
+import { type ClientOptions, type QueryOptions, validateClientOptions } from './client-options.ts';
 import { decodeQueryResult, encodeQuery, QueryApi } from './query-api.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
 import { Watchers } from './watches/watchers.ts';

@@ -11,11 +11,11 @@
  */
 import { ensures } from '@rsl/contracts';
 import { OverloadedError, type ReadLevel, RslError, type Slot } from '@rsl/core';
-import { abortedError } from '@rsl/core/protocol';
 import { plainViewOf } from '@rsl/bytes';
 import type { ClientRequest, ClientResponse, RequestDenied } from '../protocol/client-messages.ts';
 import { encodeQueries, readResponse } from '../protocol/query-batch.ts';
 import { fromWireError } from '../protocol/wire-error.ts';
+import { AbortListeners } from './abort-listeners.ts';
 import type { ClientLimits } from './client-options.ts';
 import { isRetryableDenial, remainingMs, tooLargeError } from './pending-requests.ts';
 
@@ -62,8 +62,7 @@ export class PendingQueries {
   /** The number of the last request with suspects. */
   #suspectRequest = 0;
   readonly #sent = new Map<number, SentBatch>();
-  /** The queries grouped by signal, so that each signal needs only one listener. */
-  readonly #bySignal = new Map<AbortSignal, Set<PendingQuery>>();
+  readonly #aborts = new AbortListeners<PendingQuery>((query, error) => this.#fail(query, error));
   #pendingBytes = 0;
   #nextDeadlineMs = Infinity;
   count = 0;
@@ -92,23 +91,12 @@ export class PendingQueries {
 
   /** Queues a query to be sent. Call `checkSpace` first. */
   add(query: PendingQuery): void {
-    const { signal } = query;
-    if (signal !== undefined) {
-      const queriesWithSignal = this.#bySignal.get(signal);
-      if (queriesWithSignal === undefined) signal.addEventListener('abort', this.#onAbort);
-      this.#bySignal.set(signal, (queriesWithSignal ?? new Set<PendingQuery>()).add(query));
-    }
+    if (query.signal !== undefined) this.#aborts.add(query, query.signal);
     this.count += 1;
     this.#pendingBytes += query.bytes.length;
     if (query.deadlineMs < this.#nextDeadlineMs) this.#nextDeadlineMs = query.deadlineMs;
     this.#enqueue(query);
   }
-
-  readonly #onAbort = ({ target }: Event): void => {
-    const signal = target as AbortSignal;
-    const error = abortedError(signal.reason);
-    for (const query of this.#bySignal.get(signal) ?? []) this.#fail(query, error);
-  };
 
   /** Sends the unsent queries until `send` returns false. `hasLeader` describes the replica. */
   sendQueued(nowMs: number, send: (request: ClientRequest) => boolean, hasLeader = true): void {
@@ -302,21 +290,13 @@ export class PendingQueries {
     if (this.#suspects.size > 0) this.#suspects.delete(query);
     this.count -= 1;
     this.#pendingBytes -= query.bytes.length;
-    if (query.signal !== undefined) this.#forgetSignal(query, query.signal);
+    if (query.signal !== undefined) this.#aborts.delete(query, query.signal);
     ensures(
-      () => this.#unsent.size + this.#sent.size + this.#bySignal.size === 0,
+      () => this.#unsent.size + this.#sent.size + this.#aborts.size === 0,
       'queries-1: no batch or signal is retained when no query is pending',
       () => this.count === 0,
     );
     return true;
-  }
-
-  #forgetSignal(query: PendingQuery, signal: AbortSignal): void {
-    const queriesWithSignal = this.#bySignal.get(signal);
-    queriesWithSignal?.delete(query);
-    if (queriesWithSignal?.size !== 0) return;
-    this.#bySignal.delete(signal);
-    signal.removeEventListener('abort', this.#onAbort);
   }
 }
 

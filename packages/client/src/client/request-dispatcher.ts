@@ -19,6 +19,7 @@ import {
   type MulticallTarget,
   RunningClock,
   SessionSender,
+  slotNotReachedError,
 } from '@rsl/core/internal';
 import type {
   ClientRequest,
@@ -545,8 +546,3 @@ const closedError: ErrorFactory = (mayExecute) =>
   mayExecute
     ? new RslError('RSL_OUTCOME_UNKNOWN', 'the client was closed; the command may still execute')
     : new RslError('RSL_CLOSED', 'the client was closed');
-
-function slotNotReachedError(slot: number): RslError {
-  const advice = 'increase the timeout or read from another replica';
-  return new RslError('RSL_SLOT_NOT_REACHED', `timed out waiting for slot ${slot}; ${advice}`);
-}

@@ -4,7 +4,7 @@
  */
 import type { X509Certificate } from 'node:crypto';
 import type { Role } from '@rsl/core';
-import type { ClientIdentity } from '@rsl/core/protocol';
+import { type ClientIdentity, roles } from '@rsl/core/protocol';
 import type { TlsIdentity } from './api.ts';
 
 /** A certificate's subject, as a map from each attribute type (such as `CN`) to its values. */
@@ -26,8 +26,7 @@ export type IdentityRules = Readonly<
   Record<TlsIdentity['kind'], readonly IdentityRule[] | undefined>
 >;
 
-export const isRole = (value: unknown): value is Role =>
-  value === 'read-only' || value === 'read-write' || value === 'admin';
+export const isRole = (value: unknown): value is Role => roles.includes(value as Role);
 
 export const isMemberId = (value: unknown): value is number =>
   typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= 65_535;

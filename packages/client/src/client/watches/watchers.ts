@@ -3,11 +3,11 @@
  * that one caller reads. It holds only the newest result, so a slow consumer costs no memory.
  */
 import { type CallOptions, type Clock, InvalidOptionError } from '@rsl/core';
-import { checkInteger, checkOptionNames, RunningClock } from '@rsl/core/internal';
+import { callOptionNames, checkInteger, checkOptionNames, RunningClock } from '@rsl/core/internal';
 import { abortedError, StreamEndPacer } from '@rsl/core/protocol';
 import type { Watch } from '@rsl/machine';
 import { confirmIntervalMs } from '../../protocol/client-messages.ts';
-import { callOptionNames } from '../client-options.ts';
+import { AbortListeners } from '../abort-listeners.ts';
 
 /** Receives the results of one watched query. Neither method may throw. */
 export interface Subscriber {
@@ -44,8 +44,7 @@ export class Watchers {
   readonly #pacer: StreamEndPacer;
   /** The subscribed watchers, with the running time at which each one started. */
   readonly #active = new Map<Watcher, number>();
-  /** The watchers grouped by signal, so that each signal needs only one listener. */
-  readonly #bySignal = new Map<AbortSignal, Set<Watcher>>();
+  readonly #aborts = new AbortListeners<Watcher>((watcher, error) => watcher.abandon({ error }));
   readonly #runningClock = new RunningClock(tickGapMsMax);
   #confirmedAtMs = -Infinity;
   #stopTicks: (() => void) | undefined;
@@ -97,11 +96,7 @@ export class Watchers {
     if (this.#closed !== undefined) return watcher.end(this.#closed);
     const cancel = this.#options.subscribe(query, watcher);
     this.#active.set(watcher, this.#runningMs());
-    if (signal !== undefined) {
-      const watchers = this.#bySignal.get(signal);
-      if (watchers === undefined) signal.addEventListener('abort', this.#onAbort);
-      this.#bySignal.set(signal, (watchers ?? new Set<Watcher>()).add(watcher));
-    }
+    if (signal !== undefined) this.#aborts.add(watcher, signal);
     this.#stopTicks ??= this.#options.clock.everyMs(tickMs, () => this.#expire());
     watcher.stop = () => {
       cancel();
@@ -111,23 +106,12 @@ export class Watchers {
 
   #forget(watcher: Watcher, signal: AbortSignal | undefined): void {
     this.#active.delete(watcher);
-    const watchers = signal && this.#bySignal.get(signal);
-    watchers?.delete(watcher);
-    if (signal !== undefined && watchers?.size === 0) {
-      this.#bySignal.delete(signal);
-      signal.removeEventListener('abort', this.#onAbort);
-    }
+    if (signal !== undefined) this.#aborts.delete(watcher, signal);
     if (this.#active.size > 0) return;
     this.#stopTicks?.();
     this.#stopTicks = undefined;
     this.#confirmedAtMs = -Infinity;
   }
-
-  readonly #onAbort = ({ target }: Event): void => {
-    const signal = target as AbortSignal;
-    const error = abortedError(signal.reason);
-    for (const watcher of this.#bySignal.get(signal) ?? []) watcher.abandon({ error });
-  };
 
   #expire(): void {
     const overdueAtMs = this.#confirmedAtMs + confirmationLifeMs;
