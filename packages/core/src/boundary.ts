@@ -10,7 +10,7 @@ import type { ReportMessage } from './codec/engine-codec.ts';
 import type { GroupSettings } from './codec/group-settings.ts';
 import type { ScratchBuffer } from './codec/scratch-buffer.ts';
 import type { Condition, HeapReport } from './codec/status-codec.ts';
-import type { DivergenceFinding, RslError, TransferErrorReason } from './errors/errors.ts';
+import type { RslError, TransferErrorReason } from './errors/errors.ts';
 import type { EmitEvent } from './api/events.ts';
 import type { Ballot } from './paxos/ballot.ts';
 import type { ElectionPolicy } from './paxos/election/policy.ts';
@@ -188,12 +188,6 @@ export interface Engine {
     ...args: Parameters<EngineCalls[Name]>
   ): ReturnType<EngineCalls[Name]>;
   sendToWrapper(input: ServiceInput): void;
-  /**
-   * Records in the log that the digests of the replicas' states differ. If
-   * `finding` is undefined, records that the divergence is resolved. If this replica is the one at
-   * fault, the engine stops once the record is durable.
-   */
-  onStateDivergence(finding: DivergenceFinding | undefined): void;
   /** Handles `Batch.warnOfSlowExecution`. Absent if the engine has a thread of its own. */
   onSlowExecution?(): void;
   status(): EngineStatus;

@@ -72,6 +72,7 @@ export type {
   ConfigChangePart,
   ProtocolWrapper,
   WrapperContext,
+  DivergenceRequest,
   LogUsage,
   WrapperCodec,
   SnapshotAlarm,

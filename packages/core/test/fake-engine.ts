@@ -7,7 +7,6 @@ export function fakeEngine() {
       throw new Error('the fake engine takes no calls');
     },
     describeConnections: () => 'No member is connected',
-    onStateDivergence: () => {},
     wake: () => void (engine.wakes += 1),
   };
   return engine;

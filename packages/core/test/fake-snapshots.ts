@@ -36,7 +36,10 @@ const codec: WrapperCodec = {
   recipientsOf: () => ['member'],
 };
 
-/** The wrapper: broadcasts each response, and reports received messages and connections. */
+/**
+ * The wrapper: broadcasts each response, and reports received messages and connections. If a
+ * response has an `effect`, returns that instead.
+ */
 class GossipProtocol implements Protocol {
   readonly #inner: Protocol;
 
@@ -56,6 +59,7 @@ class GossipProtocol implements Protocol {
     switch (input.kind) {
       case 'snapshot-response': {
         const message = input.response;
+        if ('effect' in message) return [message.effect as Effect];
         return this.view.membership.members.map(({ id: to }) => {
           return { kind: 'snapshot-send', to, message } as const;
         });

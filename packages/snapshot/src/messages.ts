@@ -2,46 +2,14 @@
  * Snapshot messages, as plain objects. Some pass between replicas. The rest pass within a replica,
  * between the protocol (which may run on a worker thread) and the `SnapshotService` that does I/O.
  */
-import type { Membership, ReplicaId, Slot } from '@rsl/core';
-import type { SnapshotFootprint, SnapshotKey, SnapshotMeta } from '@rsl/core/protocol';
-
-/** Identifies the state that a replica reached by executing all slots up to `slot`. */
-export interface StateDigest {
-  readonly slot: Slot;
-  /** The format version of the content. Digests of different versions are not comparable. */
-  readonly layout: number;
-  /** SHA-256 of the snapshot's content, in hex. */
-  readonly digest: string;
-}
-
-/**
- * Which replica's state is wrong. `this-replica`: a quorum agrees on a different state.
- * `other-replica`: a quorum agrees with this replica. `unknown`: no quorum agrees yet.
- */
-export type DivergenceVerdict = 'this-replica' | 'other-replica' | 'unknown';
-
-/** The state after `slot` differs between this replica and the members in `others`. */
-export interface StateDifference {
-  readonly slot: Slot;
-  readonly verdict: DivergenceVerdict;
-  readonly others: readonly ReplicaId[];
-  /** Names the JavaScript runtimes and processors of the members, if those differ. */
-  readonly runtimeDifference?: string | undefined;
-}
-
-/**
- * Announces the sender's digests. They replace all earlier digests from that sender, because a
- * restart may have changed the sender's state.
- */
-export interface DigestsMessage {
-  readonly kind: 'digests';
-  /** The sender's latest digests, oldest first. */
-  readonly digests: readonly StateDigest[];
-  /** The slot whose digest the sender is computing; 0 if none. */
-  readonly hashingSlot: Slot;
-  /** If true, the receiver replies with its own digests. */
-  readonly isRequest: boolean;
-}
+import type { Membership, Slot } from '@rsl/core';
+import type {
+  DivergenceRequest,
+  Effect,
+  SnapshotFootprint,
+  SnapshotKey,
+  SnapshotMeta,
+} from '@rsl/core/protocol';
 
 /** A message between replicas. */
 export type PeerMessage =
@@ -75,8 +43,7 @@ export type PeerMessage =
   /** The sender cannot serve this snapshot. */
   | { readonly kind: 'unavailable'; readonly digest: string }
   /** The sender no longer needs this snapshot, nor the log after it. */
-  | { readonly kind: 'done'; readonly digest: string }
-  | DigestsMessage;
+  | { readonly kind: 'done'; readonly digest: string };
 
 /**
  * The result of `fetchNow`. `no-source` means that no peer served a snapshot within `noSourceMs`.
@@ -135,12 +102,8 @@ export type SnapshotRequest =
    * an older snapshot would need. Response: `verified` on success, and otherwise none.
    */
   | { readonly kind: 'verify-newest' }
-  /** Reports that states differ between members. Sent again if the details change. No response. */
-  | ({ readonly kind: 'diverged' } & StateDifference)
-  /** The `DivergenceVerdict` is still `unknown`, and no more digests are expected. No response. */
-  | { readonly kind: 'divergence-unresolved' }
-  /** No member's state is known to differ from this replica's any more. No response. */
-  | { readonly kind: 'divergence-ended' }
+  /** Sent by core, when the result of comparing the members' states changes. No response. */
+  | DivergenceRequest
   /**
    * No peer has served a snapshot that covers `neededSlot` in time. Response: `wait-cancelled` if
    * the replica can do without one, and otherwise none.
@@ -184,7 +147,7 @@ export type SnapshotResponse =
   /** The digest for `slot` is being computed. `slot` is 0 if hashing ended without a result. */
   | { readonly kind: 'hashing'; readonly slot: Slot }
   /** The digest of this replica's state, at a slot where members compare their states. */
-  | ({ readonly kind: 'state-digest' } & StateDigest)
+  | Omit<Extract<Effect, { kind: 'state-digest' }>, 'waitMs'>
   | { readonly kind: 'read'; readonly requestId: number; readonly bytes: Uint8Array }
   | { readonly kind: 'read-failed'; readonly requestId: number; readonly code: string }
   /** The first `bytes` bytes are already on disk and verified, so the copy continues from there. */

@@ -31,8 +31,6 @@ async function setUp(options: Options = {}) {
       sendToEngine: noop,
       fail: noop,
       setAlarms: noop,
-      setDivergence: noop,
-      setDivergedPeers: noop,
       divergence: () => undefined,
     };
     await standalone.start({

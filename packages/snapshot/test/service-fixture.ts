@@ -118,8 +118,6 @@ export class ServiceFixture<M extends StateMachine> {
       sendToEngine: (response: object) => void this.responses.push(response as SnapshotResponse),
       fail: (error: Error) => void this.failures.push(error),
       setAlarms: () => {},
-      setDivergence: () => {},
-      setDivergedPeers: () => {},
       divergence: () => this.divergence,
     };
     try {

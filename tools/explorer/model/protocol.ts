@@ -68,7 +68,6 @@ export function createProtocol(
     randomInt: nextInt,
     links: () => zeroDelayLinks,
     pollUnfitness: () => undefined,
-    runtimeDifferenceTo: () => undefined,
   });
   return createChain(membership, restored);
 }

@@ -35,7 +35,6 @@ export const snapshotMessages: PeerMessage[] = [
   { kind: 'chunk', digest, offset: 3, bytes: Uint8Array.of(1, 2, 3) },
   { kind: 'unavailable', digest },
   { kind: 'done', digest },
-  { kind: 'digests', isRequest: true, hashingSlot: 5, digests: [{ slot: 4, layout: 1, digest }] },
 ];
 
 export const changeMessages: ConfigMessage[] = [

@@ -40,6 +40,20 @@ export const executionMutants: readonly Mutant[] = [
     killer: 'packages/core/test/integration/divergence/detection.test.ts',
   },
   {
+    name: 'P7: forgets the digest of a member that restarts',
+    file: 'packages/core/src/engine/divergence/divergence-detector.ts',
+    find: 'peer.isOutdated = true;',
+    replace: 'this.#peers.delete(id);',
+    killer: 'packages/core/src/engine/divergence/divergence-monitor.test.ts',
+  },
+  {
+    name: 'P7: counts the digest of a removed member',
+    file: 'packages/core/src/engine/divergence/divergence-monitor.ts',
+    find: 'this.#digestDetector.forget(id);',
+    replace: '',
+    killer: 'packages/core/src/engine/divergence/divergence-monitor.test.ts',
+  },
+  {
     name: 'P7: serves linearizable reads before comparing checksums',
     file: 'packages/core/src/engine/local-engine.ts',
     find: 'this.#components.readGate.onReadReady(',
@@ -112,8 +126,8 @@ export const executionMutants: readonly Mutant[] = [
   {
     name: "P10: timestamps batches with the leader's own clock",
     file: 'packages/core/src/engine/batcher.ts',
-    find: 'const timestampMs = group.timestampMs();',
-    replace: 'const timestampMs = group.timestampMs() && this.#options.clock.wallMs();',
+    find: 'const timestampMs = clocks.takeTimestampMs();',
+    replace: 'const timestampMs = clocks.takeTimestampMs() && this.#options.clock.wallMs();',
     killer: 'packages/core/test/integration/members/clocks.test.ts',
   },
   {

@@ -13,10 +13,9 @@ const { membersMax } = defaultLimits;
 const capabilities = { supported, membersMax, hasSnapshots: false, hasConfigChange: true };
 
 export const allCompatible: CompatibilityContext &
-  Pick<WrapperContext, 'logUsage' | 'runtimeDifferenceTo' | 'pollUnfitness'> = {
+  Pick<WrapperContext, 'logUsage' | 'pollUnfitness'> = {
   capabilitiesOf: () => capabilities,
   groupSettings: () => supported,
   pollUnfitness: () => undefined,
-  runtimeDifferenceTo: () => undefined,
   logUsage: () => ({ bytesUsed: 0, bytesFree: Number.MAX_SAFE_INTEGER }),
 };

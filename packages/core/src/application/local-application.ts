@@ -95,16 +95,8 @@ export interface LocalApplicationOptions {
 
 type ApplicationEngine = Pick<
   Engine,
-  | 'call'
-  | 'describeConnections'
-  | 'isBlockedByFullLog'
-  | 'onStateDivergence'
-  | 'onSlowExecution'
-  | 'wake'
+  'call' | 'describeConnections' | 'isBlockedByFullLog' | 'onSlowExecution' | 'wake'
 >;
-
-/** The engine compares the checksums of slots, and @rsl/snapshot the digests of states. */
-type DivergenceSource = 'checksums' | 'digests';
 
 const overloadLogIntervalMs = 10_000;
 
@@ -124,10 +116,8 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   readonly #barriers: ReadBarriers;
   #heapGuard: HeapGuard | undefined;
   readonly #sharedHeap: SharedHeap | undefined;
-  /** The unresolved divergences, keyed by what was compared. */
-  readonly #divergences = new Map<DivergenceSource, RslError>();
-  /** The alarms of the snapshots service: about peers that have diverged, and all others. */
-  #divergedPeerAlarms: readonly Alarm[] = [];
+  /** The error for all calls, while the engine has found that the state may be wrong. */
+  #divergence: RslError | undefined;
   #snapshotAlarms: readonly Alarm[] = [];
   readonly #counts = { commandExceptions: 0, divergences: 0 };
   readonly #exceptionLogLimit = new ExceptionLogLimit();
@@ -379,19 +369,18 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
    * rejected as well as reads, because their results also expose the state.
    */
   throwIfDiverged(): void {
-    if (this.#divergences.size > 0) throw this.#divergences.values().next().value;
+    if (this.#divergence !== undefined) throw this.#divergence;
     if (this.#releaseError !== undefined) throw this.#releaseError;
   }
 
-  setDivergence(error: RslError | undefined, source: DivergenceSource = 'checksums'): void {
+  setDivergence(error: RslError | undefined): void {
     const { logger, self: member } = this.#options;
+    if ((error === undefined) === (this.#divergence === undefined)) return;
+    this.#divergence = error;
     if (error === undefined) {
-      if (!this.#divergences.delete(source)) return;
       logger.info({ alarm: 'diverged', member }, 'alarm ended');
       return this.#reportAlarms();
     }
-    if (this.#divergences.has(source)) return;
-    this.#divergences.set(source, error);
     this.#counts.divergences += 1;
     logger.error({ alarm: 'diverged', member, code: error.code, err: error }, error.message);
     this.#barriers.rejectAll(error);
@@ -402,49 +391,27 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     this.emit('alarms', { side: 'application', alarms: this.alarms });
   }
 
-  #setStateDivergence(error: DivergedError | undefined): void {
-    if (error === undefined && !this.#divergences.has('digests')) return;
-    this.setDivergence(error, 'digests');
-    // Use a plain object, because an Error loses its custom fields when sent to another thread.
-    const finding = error && {
-      slot: error.slot,
-      subject: error.subject,
-      verdict: error.verdict,
-      others: error.others,
-    };
-    this.engine.onStateDivergence(finding);
-  }
-
   get alarms(): readonly Alarm[] {
-    const [error] = this.#divergences.values();
+    const error = this.#divergence;
     const member = this.#options.self;
-    const otherAlarms = [...this.#divergedPeerAlarms, ...this.#snapshotAlarms];
-    otherAlarms.push(...this.#machineAlarms, ...(this.#heapGuard?.alarms ?? []));
+    const otherAlarms = [...this.#snapshotAlarms, ...this.#machineAlarms];
+    otherAlarms.push(...(this.#heapGuard?.alarms ?? []));
     if (error === undefined) return otherAlarms;
     return [{ kind: 'diverged', member, message: error.message }, ...otherAlarms];
   }
 
   get condition(): Application['condition'] {
-    const refusesCalls = this.#divergences.size > 0 || this.#releaseError !== undefined;
+    const refusesCalls = this.#divergence !== undefined || this.#releaseError !== undefined;
     return { alarms: this.alarms.map(({ kind }) => kind), isBlocked: false, refusesCalls };
   }
 
   /** What the snapshots service needs from the application. */
-  get snapshotsContext(): Pick<
-    SnapshotsServiceContext,
-    'divergence' | 'setAlarms' | 'setDivergedPeers' | 'setDivergence' | 'state'
-  > {
+  get snapshotsContext(): Pick<SnapshotsServiceContext, 'divergence' | 'setAlarms' | 'state'> {
     return {
       state: this.state,
-      divergence: () => this.#divergences.values().next().value,
-      setDivergence: (error) => this.#setStateDivergence(error),
+      divergence: () => this.#divergence,
       setAlarms: (alarms) => {
         this.#snapshotAlarms = alarms;
-        this.#reportAlarms();
-      },
-      setDivergedPeers: (error) => {
-        const { message = '', others = [] } = error ?? {};
-        this.#divergedPeerAlarms = others.map((member) => ({ kind: 'diverged', member, message }));
         this.#reportAlarms();
       },
     };

@@ -8,7 +8,7 @@ import type { Clock } from '../ports/clock.ts';
 import { startInProcess, startThread } from '../worker/start-thread.ts';
 import { ReplicaEventQueue } from '../api/events.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
-import { DivergedError, type RslError } from '../errors/errors.ts';
+import type { RslError } from '../errors/errors.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import { openPosition } from '../application/stored-state.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
@@ -193,11 +193,7 @@ function snapshotsContextOf(
     setInitialState,
     setMembership,
     sendToEngine: (response) => engine.sendToWrapper({ kind: 'snapshot-response', response }),
-    // If this replica has diverged, `setDivergence` persists that fact before stopping it.
-    fail: (error) =>
-      error instanceof DivergedError && error.verdict === 'this-replica'
-        ? snapshotsContext.setDivergence(error)
-        : engine.fail(asRslError(error)),
+    fail: (error) => engine.fail(asRslError(error)),
   };
 }
 

@@ -27,8 +27,15 @@ export interface Comparison {
   readonly comparedAfter: Slot;
   /** The last shared slot up to which no checksum differs. */
   readonly equalThrough: Slot;
-  /** The first shared slot at which a checksum differs. */
-  readonly difference: { readonly slot: Slot; readonly subject: keyof Checksums } | undefined;
+  /** The shared slot that shows a difference. For checksums, the first such slot. */
+  readonly difference:
+    | {
+        readonly slot: Slot;
+        readonly subject: keyof Checksums | 'state';
+        /** The last slot that is not suspect. By default, the last one known to be equal. */
+        readonly suspectAfter?: Slot;
+      }
+    | undefined;
 }
 
 /** The history has one level per stride. A level retains the latest multiples of its stride. */
@@ -121,6 +128,11 @@ export class ChecksumHistory {
     }
     if (comparedAfter === undefined || equalThrough === undefined) return undefined;
     return { comparedAfter, equalThrough, difference: undefined };
+  }
+
+  agreesAt(slot: Slot, other: ChecksumHistory): boolean {
+    const { comparedAfter = slot, equalThrough = 0 } = this.compare(other) ?? {};
+    return comparedAfter < slot && slot <= equalThrough;
   }
 
   #gapAt(offset: number, other: ChecksumHistory): number {

@@ -9,6 +9,7 @@ import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
 import { ChecksumHistory } from './checksum-history.ts';
+import { DigestHistory } from './digest-history.ts';
 import { type GroupSettings, readGroupSettings, writeGroupSettings } from './group-settings.ts';
 import { readCookie, writeCookie } from './message-codec.ts';
 
@@ -44,7 +45,14 @@ export interface StatusRequest {
   readonly heap?: HeapReport | undefined;
   /** Asks the recipient to probe its disk and its links now. A later reply has the results. */
   readonly wantsNewEvidence: boolean;
+  /**
+   * The requester's digests of its state, if it has computed any. Like `heap`, they are part of the
+   * request, so that the peers learn of a digest even if it makes the requester stop.
+   */
+  readonly digests?: DigestHistory | undefined;
 }
+
+const requestFlags = { wantsNewEvidence: 1, hasDigests: 2 } as const;
 
 /** Far more than a replica has members and joining peers. */
 const evidencePeersMax = 2_048;
@@ -136,7 +144,9 @@ export function writeStatusRequest(request: StatusRequest, out: ByteWriter): voi
     out.u64(request.heap.roomBytes);
     out.u8(request.heap.isFull ? 1 : 0);
   }
-  out.u8(request.wantsNewEvidence ? 1 : 0);
+  const evidenceFlag = request.wantsNewEvidence ? requestFlags.wantsNewEvidence : 0;
+  out.u8(evidenceFlag | (request.digests === undefined ? 0 : requestFlags.hasDigests));
+  request.digests?.write(out);
 }
 
 export function readStatusRequest(reader: ByteReader): StatusRequest {
@@ -145,9 +155,11 @@ export function readStatusRequest(reader: ByteReader): StatusRequest {
     reader.u8() === 1
       ? { slot: reader.u64(), roomBytes: reader.u64(), isFull: reader.u8() === 1 }
       : undefined;
-  const wantsNewEvidence = reader.u8() === 1;
+  const flags = reader.u8();
+  const wantsNewEvidence = (flags & requestFlags.wantsNewEvidence) !== 0;
+  const digests = (flags & requestFlags.hasDigests) === 0 ? undefined : DigestHistory.read(reader);
   reader.skip(reader.remaining);
-  return { kind: 'status-request', id, checksumsThrough, heap, wantsNewEvidence };
+  return { kind: 'status-request', id, checksumsThrough, heap, wantsNewEvidence, digests };
 }
 
 export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {

@@ -4,6 +4,8 @@
  * reports to the loop through its return values and the `Inbox`, and stops the engine through the
  * `Lifecycle`.
  */
+import type { ChecksumHistory } from '../codec/checksum-history.ts';
+import { DigestHistory } from '../codec/digest-history.ts';
 import { AddressChooser } from './admission/address-chooser.ts';
 import { Admission } from './admission/admission.ts';
 import { PeerNotifier } from './admission/peer-notifier.ts';
@@ -129,12 +131,13 @@ function createMembership(context: EngineContext, configuredPeers: LocalEngineOp
 
 /** Creates the components that exchange statuses with the members, and act on them. */
 function createMonitors(context: EngineContext, rollbackDetector: RollbackDetector) {
-  const detector = new DivergenceDetector(context.self);
+  const checksumDetector = new DivergenceDetector<ChecksumHistory>(context.self);
+  const histories = { checksumDetector, ownDigests: new DigestHistory() };
   const heapRelay = new HeapRelay(context);
-  const poller = new StatusPoller({ ...context, detector, heapRelay });
+  const poller = new StatusPoller({ ...context, ...histories, heapRelay });
   const deps = { ...context, poller, heapRelay };
   const record = new DivergenceRecord(context.persist, context.recovered.recordedDivergence);
-  const divergence = new DivergenceMonitor({ ...deps, detector, record, rollbackDetector });
+  const divergence = new DivergenceMonitor({ ...deps, ...histories, record, rollbackDetector });
   const readers = {
     divergence,
     readGate: new ReadGate(context.application, poller, divergence),
@@ -158,12 +161,11 @@ function createMonitors(context: EngineContext, rollbackDetector: RollbackDetect
 function protocolServicesOf(
   parts: EngineContext & ReturnType<typeof createMonitors>,
 ): ProtocolServices {
-  const { compatibility, divergence, health, links, logSpace, poller, releases, self } = parts;
+  const { compatibility, health, links, logSpace, poller, releases, self } = parts;
   return {
     capabilitiesOf: (id) =>
       id === self || poller.hasStatusOf(id) ? compatibility.capabilitiesOf(id) : undefined,
     pollUnfitness: (id) => health.pollUnfitness(id),
-    runtimeDifferenceTo: (members) => divergence.runtimeDifferenceTo(members),
     links: () => links,
     gate: releases,
     firstUsableSnapshotSlot: () => releases.firstUsableSnapshotSlot,

@@ -16,12 +16,7 @@ import type { RecoveredState } from './recovery.ts';
 /** What the protocol and its wrappers read from the engine's components. */
 export type ProtocolServices = Pick<
   WrapperContext,
-  | 'capabilitiesOf'
-  | 'firstUsableSnapshotSlot'
-  | 'links'
-  | 'logUsage'
-  | 'runtimeDifferenceTo'
-  | 'pollUnfitness'
+  'capabilitiesOf' | 'firstUsableSnapshotSlot' | 'links' | 'logUsage' | 'pollUnfitness'
 > & { readonly gate: ExecutionGate };
 
 export interface LocalEngineOptions

@@ -5,7 +5,6 @@
 import type { EngineCalls } from '../boundary.ts';
 import type { EngineMessage } from '../codec/engine-codec.ts';
 import type { StatusRequest } from '../codec/status-codec.ts';
-import type { ReplicaId } from '../paxos/membership.ts';
 import type { PeerIdentity } from '../ports/transport.ts';
 import type { EngineComponents } from './components.ts';
 
@@ -67,7 +66,7 @@ export function handleEngineMessage(
       links.onMessage(from.id, message);
       return inbox.scheduleTurn();
     case 'status-request':
-      return lifecycle.runOrFail(() => onStatusRequest(from.id, message, components));
+      return lifecycle.runOrFail(() => onStatusRequest(from, message, components));
     case 'status-reply':
       lifecycle.runOrFail(() => {
         memberMonitor.onReply(from.id, message);
@@ -90,14 +89,15 @@ export function handleEngineMessage(
 }
 
 function onStatusRequest(
-  from: ReplicaId,
+  from: PeerIdentity,
   request: StatusRequest,
   components: EngineComponents,
 ): void {
-  const { health, heapRelay, poller, responder } = components;
+  const { divergence, health, heapRelay, poller, responder } = components;
   if (request.wantsNewEvidence) health.renewOwnEvidence();
   const evidence = health.ownEvidence();
-  if (request.heap !== undefined) heapRelay.onReport(from, request.heap);
-  poller.onRequest(from);
-  responder.reply(from, request, evidence);
+  if (request.heap !== undefined) heapRelay.onReport(from.id, request.heap);
+  poller.onRequest(from.id);
+  responder.reply(from.id, request, evidence);
+  divergence.onRequest(from, request);
 }

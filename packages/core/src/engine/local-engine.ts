@@ -9,7 +9,7 @@ import { requires, unreachable } from '@rsl/contracts';
 import type { Application, Engine, EngineCalls, EngineStatus, ServiceInput } from '../boundary.ts';
 import { createValueAllocator } from '../codec/checksum.ts';
 import { channels, readFrame } from '../codec/frame.ts';
-import { type DivergenceFinding, RslError } from '../errors/errors.ts';
+import { RslError } from '../errors/errors.ts';
 import type { Effect } from '../paxos/effect.ts';
 import type { Input } from '../paxos/input.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -97,11 +97,6 @@ export class LocalEngine implements Engine, TransportEvents {
   /** Call before `start`. `through` is the last slot in the restored state, before log replay. */
   onStateRestored(through: Slot): void {
     this.#components.divergence.onStateRestored(through);
-  }
-
-  onStateDivergence(finding: DivergenceFinding | undefined): void {
-    if (this.#lifecycle.isStopped) return;
-    this.#lifecycle.runOrFail(() => this.#components.divergence.onStateDivergence(finding));
   }
 
   onSlowExecution(): void {
@@ -331,11 +326,11 @@ export class LocalEngine implements Engine, TransportEvents {
         return groupCreator.onReconfigurationComplete();
       case 'set-extra-peers':
         return admission.setExtraPeers(effect.peers);
+      case 'hashing':
+      case 'state-digest':
+        return this.#components.divergence.onOwnDigest(effect);
       case 'truncate-log':
-        // Truncate now, without waiting for pending writes. If a peer's snapshot of slot 100 was
-        // just installed, the log may hold stale votes in slots up to 100. Those votes must be gone
-        // before a later record marks the slots as decided.
-        return log.truncate(effect.before);
+        return this.#truncateLog(effect.before);
       case 'leave-space-for-snapshots':
         return log.leaveSpaceForSnapshots?.(effect.volume, effect.bytes);
       case 'leading':
@@ -361,6 +356,15 @@ export class LocalEngine implements Engine, TransportEvents {
       default:
         return unreachable(effect);
     }
+  }
+
+  /**
+   * Truncates now, without waiting for pending writes. If a peer's snapshot of slot 100 was just
+   * installed, the log may hold stale votes in slots up to 100. Those votes must be gone before a
+   * later record marks the slots as decided.
+   */
+  #truncateLog(before: Slot): void {
+    this.#options.log.truncate(before);
   }
 
   #onSnapshotInstalled(slot: Slot): void {

@@ -67,6 +67,19 @@ export type Effect =
   | { readonly kind: 'leave-space-for-snapshots'; readonly volume: string; readonly bytes: number }
   /** A snapshot of `slot` was loaded into the state machine. Execution continues after it. */
   | { readonly kind: 'installed'; readonly slot: Slot }
+  /** The digest of the state at `slot` is being computed. `slot` is 0 if that has failed. */
+  | { readonly kind: 'hashing'; readonly slot: Slot }
+  /** Compare this digest of the state at `slot` with those of the other members. */
+  | {
+      readonly kind: 'state-digest';
+      readonly slot: Slot;
+      readonly layout: number;
+      readonly digest: string;
+      /** False if a difference is only reported, and neither stops the replica nor fails calls. */
+      readonly isEnforced: boolean;
+      /** How long a difference waits for further digests, before calls are refused. */
+      readonly waitMs: number;
+    }
   /** Send a message of @rsl/snapshot. */
   | { readonly kind: 'snapshot-send'; readonly to: ReplicaId; readonly message: object }
   /** Pass a request to the service that saves and loads snapshots. */

@@ -9,7 +9,7 @@
 import type { Frame, FrameWriter } from '../codec/frame.ts';
 import type { GroupSettings } from '../codec/group-settings.ts';
 import type { Capabilities } from '../codec/status-codec.ts';
-import type { DivergedError, RslError } from '../errors/errors.ts';
+import type { DivergenceFinding, RslError } from '../errors/errors.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { LinkView } from '../paxos/links/link-view.ts';
 import type { PeerClasses } from '../paxos/peer-class.ts';
@@ -77,11 +77,6 @@ export interface WrapperContext {
    * missing, the call asks the peers for it, so call this on ticks and only while it matters.
    */
   readonly pollUnfitness: (id: ReplicaId) => Unfitness | undefined;
-  /**
-   * Returns a sentence that names this replica's JavaScript runtime and processor, and those of the
-   * `members` that last reported different ones. Returns undefined if there is no such member.
-   */
-  readonly runtimeDifferenceTo: (members: readonly ReplicaId[]) => string | undefined;
   /** Returns the state of the connections to peers. */
   readonly links: () => LinkView;
   /**
@@ -152,29 +147,22 @@ export interface SnapshotsServiceContext {
    * may be transferred to another thread, and the caller must not use it again.
    */
   sendToEngine(response: object): void;
-  /**
-   * Stops the replica with a fatal error. If the error shows that this replica has diverged, first
-   * records the divergence in the log.
-   */
+  /** Stops the replica with a fatal error. */
   fail(error: Error): void;
-  /**
-   * Raises the `diverged` alarm, and rejects reads and new commands with `error`. Call it when this
-   * replica's state differs from another member's, and no quorum agrees on one state. Pass
-   * undefined to clear the alarm. The alarm is recorded in the log. After a restart, it
-   * stays raised until the state has been rebuilt.
-   */
-  setDivergence(error: DivergedError | undefined): void;
-  /**
-   * Raises the `diverged` alarm for each of `error.others`. Call it when those members differ from
-   * a quorum that includes this replica. Pass undefined to clear these alarms.
-   */
-  setDivergedPeers(error: DivergedError | undefined): void;
   /**
    * Returns an error if the replica's state may be wrong. The replica then rejects reads with that
    * error, and the service must not share the state.
    */
   divergence(): RslError | undefined;
 }
+
+/**
+ * The result of comparing the members' digests of their states, which core passes to
+ * `SnapshotsService.onRequest` whenever it changes.
+ */
+export type DivergenceRequest =
+  | ({ readonly kind: 'diverged' } & DivergenceFinding)
+  | { readonly kind: 'divergence-ended' };
 
 /** Saves and loads snapshots. Calls to it are ordered relative to slot execution. */
 export interface SnapshotsService {

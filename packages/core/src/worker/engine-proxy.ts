@@ -17,7 +17,7 @@ import type {
   ServiceInput,
 } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
-import { type DivergenceFinding, RslError } from '../errors/errors.ts';
+import { RslError } from '../errors/errors.ts';
 import { logStopReason } from '../api/events.ts';
 import { describeConnections } from '../engine/members/connection-report.ts';
 import type { Limits, Timings } from '../limits.ts';
@@ -185,10 +185,6 @@ export class EngineProxy implements Engine {
 
   sendToWrapper(input: ServiceInput): void {
     this.#options.send(input);
-  }
-
-  onStateDivergence(finding: DivergenceFinding | undefined): void {
-    this.#options.send({ kind: 'state-divergence', finding });
   }
 
   stop(): void {

@@ -174,8 +174,6 @@ export class EngineWorker {
       case 'snapshot-response':
       case 'change-submission':
         return this.#engine?.sendToWrapper(request);
-      case 'state-divergence':
-        return this.#engine?.onStateDivergence(request.finding);
       case 'read-checksum':
         return this.#sendChecksum(request.slot);
       case 'state-restored':

@@ -7,7 +7,6 @@ import type { MessagePort } from 'node:worker_threads';
 import type { ReplicaEvents } from '../api/api.ts';
 import type { Condition } from '../codec/status-codec.ts';
 import type { EngineOptions, OpenedLog } from '../engine/open-engine.ts';
-import type { DivergenceFinding } from '../errors/errors.ts';
 import type { ResolvedOptions } from '../options/options.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { OutcomesRecord } from '../paxos/log-record.ts';
@@ -132,7 +131,6 @@ export type MessageToEngine =
   /** Sent before `start` with the configuration of the restored snapshot. */
   | { readonly kind: 'set-membership'; readonly membership: Membership }
   | ServiceInput
-  | { readonly kind: 'state-divergence'; readonly finding: DivergenceFinding | undefined }
   /** The last `events` message was handled, so the engine may send another. */
   | { readonly kind: 'events-ack' }
   | {

@@ -139,6 +139,8 @@ export class HarnessReplica {
       case 'installed':
         this.events.push(effect);
         break;
+      case 'hashing':
+      case 'state-digest':
       case 'snapshot-send':
       case 'snapshot-request':
       case 'change-send':

@@ -2,6 +2,7 @@
 import fc, { type Arbitrary } from 'fast-check';
 import { sealValue } from '../../src/codec/checksum.ts';
 import { ChecksumHistory } from '../../src/codec/checksum-history.ts';
+import { DigestHistory } from '../../src/codec/digest-history.ts';
 import type { Evidence, StatusReply, StatusRequest } from '../../src/codec/status-codec.ts';
 import type { Ballot } from '../../src/paxos/ballot.ts';
 import type { Message, SlotReport } from '../../src/paxos/messages.ts';
@@ -161,6 +162,16 @@ const evidence: Arbitrary<Evidence> = fc.record({
   lateMembers: fc.option(fc.array(integer(65_535)), { nil: undefined }),
 });
 
+const stateDigest = fc.record({
+  slot: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
+  layout: integer(65_535),
+  digest: fc.stringMatching(/^[0-9a-f]{64}$/),
+});
+
+const digestHistory = fc
+  .record({ from: u64, hashingSlot: u64, digests: fc.array(stateDigest, { maxLength: 4 }) })
+  .map((fields) => Object.assign(new DigestHistory(), fields));
+
 export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
   fc.record({
     kind: kind('status-request'),
@@ -170,6 +181,7 @@ export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
       nil: undefined,
     }),
     wantsNewEvidence: fc.boolean(),
+    digests: fc.option(digestHistory, { nil: undefined }),
   }),
   fc.record({
     kind: kind('status-reply'),

@@ -12,12 +12,10 @@ import {
   type SnapshotMeta,
   trustedSourceClasses as sources,
 } from '@rsl/core/protocol';
-import type { DigestsMessage, PeerMessage, StateDigest } from '../messages.ts';
+import type { PeerMessage } from '../messages.ts';
 import { wireChunkBytesMax } from './protocol-options.ts';
 
 export const offeredSnapshotsMax = 16;
-/** How many recent digests of its state a replica retains and sends. */
-export const recentDigestsMax = 4;
 const sha256Bytes = 32;
 /** The limit on a membership's JSON size. */
 const membershipBytesMax = 256 * 1024;
@@ -30,7 +28,6 @@ export const messageCodes: Readonly<Record<PeerMessage['kind'], number>> = {
   chunk: 4,
   unavailable: 5,
   done: 6,
-  digests: 7,
 };
 
 /**
@@ -44,8 +41,6 @@ const messageAccess: Readonly<Record<PeerMessage['kind'], MessageAccess>> = {
   offer: { from: sources, to: readers },
   chunk: { from: sources, to: readers },
   unavailable: { from: sources, to: readers },
-  // Only members may send digests, because differing digests can make a replica stop itself.
-  digests: { from: ['member'], to: readers },
 };
 
 const kindsByCode = new Map(
@@ -76,7 +71,6 @@ function write(message: PeerMessage, out: FrameWriter): void {
     return fields.u8(message.purpose === 'install' ? 1 : 0);
   }
   if (message.kind === 'offer') return writeOffer(message, out);
-  if (message.kind === 'digests') return writeDigests(message, out);
   fields.raw(Buffer.from(message.digest, 'hex'));
   if (message.kind === 'get') {
     fields.u64(message.offset);
@@ -91,7 +85,6 @@ function read(kind: PeerMessage['kind'], frame: Frame): PeerMessage {
   const { fields, values } = frame;
   if (kind === 'query') return readQuery(frame);
   if (kind === 'offer') return readOffer(frame);
-  if (kind === 'digests') return readDigests(frame);
   const digest = Buffer.from(fields.raw(sha256Bytes)).toString('hex');
   if (kind === 'unavailable' || kind === 'done') return { kind, digest };
   const offset = fields.u64();
@@ -105,31 +98,6 @@ function read(kind: PeerMessage['kind'], frame: Frame): PeerMessage {
     throw frameError(`expected 1 to ${wireChunkBytesMax} chunk bytes, got ${bytes.length}`);
   }
   return { kind, digest, offset, bytes };
-}
-
-function writeDigests(message: DigestsMessage, { fields }: FrameWriter): void {
-  fields.u8(message.isRequest ? 1 : 0);
-  fields.u64(message.hashingSlot); // The slot whose digest is still being computed, or 0.
-  fields.u8(message.digests.length);
-  for (const { digest, layout, slot } of message.digests) {
-    fields.u64(slot);
-    fields.u16(layout); // The format version of the hashed content.
-    fields.raw(Buffer.from(digest, 'hex'));
-  }
-}
-
-function readDigests({ fields }: Frame): DigestsMessage {
-  const [requestFlag, hashingSlot, count] = [fields.u8(), fields.u64(), fields.u8()];
-  if (requestFlag > 1) throw frameError(`invalid isRequest flag ${requestFlag}`);
-  if (count > recentDigestsMax)
-    throw frameError(`expected at most ${recentDigestsMax} digests, got ${count}`);
-  const readDigest = (): StateDigest => ({
-    slot: fields.slot(),
-    layout: fields.u16(),
-    digest: Buffer.from(fields.raw(sha256Bytes)).toString('hex'),
-  });
-  const digests = Array.from({ length: count }, readDigest);
-  return { kind: 'digests', digests, hashingSlot, isRequest: requestFlag === 1 };
 }
 
 function readQuery({ fields }: Frame): PeerMessage {

@@ -11,7 +11,6 @@ import type { Effect, Input, WrapperContext, Protocol, ReplicaView } from '@rsl/
 import { imageLayout } from '../image-layout.ts';
 import { MembershipNotifier } from './membership-notifier.ts';
 import { type FetchOutcome, type SnapshotResponse, type PeerMessage } from '../messages.ts';
-import { DivergenceDetector } from './divergence-detector.ts';
 import { SnapshotFetcher } from './snapshot-fetcher.ts';
 import { InitialCatchUp } from './initial-catch-up.ts';
 import { affectsVotes, InputBuffer } from './input-buffer.ts';
@@ -37,7 +36,6 @@ export class SnapshotProtocol implements Protocol {
   readonly #fetcher: SnapshotFetcher;
   readonly #initialCatchUp: InitialCatchUp;
   readonly #server: SnapshotServer;
-  readonly #divergence: DivergenceDetector;
   readonly #bufferedInputs: InputBuffer;
   readonly #logSizes = new LogSizeIndex();
   readonly #pressure: SpacePressure;
@@ -55,13 +53,6 @@ export class SnapshotProtocol implements Protocol {
     this.#context = context;
     this.#options = options;
     this.#server = new SnapshotServer(options, chunkBytesMaxOf(context.limits));
-    this.#divergence = new DivergenceDetector({
-      self: context.self,
-      options,
-      peers: () => this.#peers(),
-      membership: () => this.#inner.view.membership,
-      runtimeDifferenceTo: context.runtimeDifferenceTo,
-    });
     this.#pressure = new SpacePressure(context);
     this.#bufferedInputs = new InputBuffer(options.bufferedInputsMax);
     this.#fetcher = new SnapshotFetcher({
@@ -89,9 +80,7 @@ export class SnapshotProtocol implements Protocol {
 
   get isIdle(): boolean {
     if (this.#requestedFetch !== undefined) return false;
-    return (
-      this.#inner.isIdle && this.#fetcher.isIdle && this.#server.isIdle && this.#divergence.isIdle
-    );
+    return this.#inner.isIdle && this.#fetcher.isIdle && this.#server.isIdle;
   }
 
   get fetchState(): SnapshotFetcher['state'] {
@@ -224,7 +213,6 @@ export class SnapshotProtocol implements Protocol {
     this.#deliver({ kind: 'tick' }, nowMs);
     this.#server.onTick(nowMs, this.#out);
     this.#fetcher.onTick(nowMs, this.#out);
-    this.#divergence.onTick(nowMs, this.#out);
     this.#endRequestedFetchIfDone(
       this.#requestedFetch?.onTick(this.#otherMembers(), this.#connected, nowMs),
       nowMs,
@@ -253,15 +241,11 @@ export class SnapshotProtocol implements Protocol {
     if (!input.up) this.#initialCatchUp.onDisconnected(input.peer);
     this.#server.onConnection(input.peer, input.up, nowMs, this.#out);
     this.#fetcher.onConnection(input.peer, input.up, nowMs, this.#out);
-    if (input.up) this.#divergence.onConnected(input.peer, this.#out);
     this.#deliver(input, nowMs);
   }
 
   #onMessage(from: ReplicaId, message: PeerMessage, nowMs: number): void {
     if (from === this.#context.self) return;
-    if (message.kind === 'digests') {
-      return this.#divergence.onMessage(from, message, nowMs, this.#out);
-    }
     const { executedThrough, role } = this.#inner.view;
     const local = { executedThrough, isLeader: role === 'phase2' };
     this.#server.onMessage(from, message, local, nowMs, this.#out);
@@ -290,10 +274,8 @@ export class SnapshotProtocol implements Protocol {
   #onResponse(response: SnapshotResponse, nowMs: number): void {
     if (response.kind === 'installed') return this.#onInstalled(response, nowMs);
     if (response.kind === 'wait-cancelled') return this.#onWaitCancelled(nowMs);
-    if (response.kind === 'state-digest') {
-      const { digest, layout, slot } = response;
-      return this.#divergence.onLocalDigest({ slot, layout, digest }, nowMs, this.#out);
-    }
+    if (response.kind === 'state-digest')
+      return this.#out.add({ ...response, waitMs: this.#options.digestWaitMs });
     if (response.kind === 'footprint') return this.#pressure.onFootprint(response);
     if (response.kind === 'manual-save-done') return this.#pressure.onManualSaveDone();
     if (response.kind === 'store-full') {
@@ -301,7 +283,7 @@ export class SnapshotProtocol implements Protocol {
       return this.#server.releaseOlderSnapshots(this.#out);
     }
     if (response.kind === 'verified') return this.#onVerified(response.digest, nowMs);
-    if (response.kind === 'hashing') return this.#divergence.onHashingStarted(response.slot);
+    if (response.kind === 'hashing') return this.#out.add(response);
     if (response.kind === 'replayed') return this.#onReplayed(response);
     if (response.kind === 'fetch-requested') return this.#onFetchRequested(nowMs);
     if (
@@ -367,7 +349,6 @@ export class SnapshotProtocol implements Protocol {
       () => this.#inner.view.dispatchedThrough >= slot,
       'snap-6: the protocol continues after the installed snapshot (R8)',
     );
-    this.#divergence.onInstalled(nowMs, this.#out);
     this.#flushBuffered(nowMs);
     this.#truncateLog(nowMs);
   }

@@ -1,7 +1,6 @@
-/** Acts on the result of comparing state digests: raises alarms, or stops the replica. */
+/** Reports core's comparison of the members' states, and says if this one may be shared. */
 import { DivergedError, type Logger, type RslError } from '@rsl/core';
-import type { SnapshotsServiceContext } from '@rsl/core/protocol';
-import type { StateDifference } from '../messages.ts';
+import type { DivergenceRequest, SnapshotsServiceContext } from '@rsl/core/protocol';
 import type { ProgressReporter } from './progress.ts';
 import type { SaveOptions } from './save-options.ts';
 
@@ -29,32 +28,16 @@ export class DivergenceHandler {
     return this.#unconfirmedStateError ?? this.#context.replica.divergence();
   }
 
-  /** Handles differing digests. `verdict` says which replica has the wrong state, if known. */
-  onDifference({ others, runtimeDifference, slot, verdict }: StateDifference): void {
-    const { logger, onDiverged, replica, reporter } = this.#context;
-    const error = new DivergedError({ slot, subject: 'state', verdict, others, runtimeDifference });
+  onRequest(request: DivergenceRequest): void {
+    const { logger, onDiverged, reporter } = this.#context;
+    this.#unconfirmedStateError = undefined;
+    if (request.kind === 'divergence-ended')
+      return logger.info({}, 'state digests no longer differ');
+    const { others, slot, verdict } = request;
+    const error = new DivergedError(request);
+    if (onDiverged === 'stop' && verdict !== 'other-replica') this.#unconfirmedStateError = error;
     const level = onDiverged === 'stop' && verdict !== 'unknown' ? 'error' : 'warn';
     logger[level]({ err: error, code: error.code, slot, verdict, others }, 'states have diverged');
     reporter.report({ kind: 'diverged', slot, verdict, others, error });
-    if (onDiverged === 'warn') return;
-    const isLocalStateCorrect = verdict === 'other-replica';
-    this.#unconfirmedStateError = isLocalStateCorrect ? undefined : error;
-    // If the peers are wrong, raise the alarm about them, and clear the alarm about this replica.
-    replica.setDivergedPeers(isLocalStateCorrect ? error : undefined);
-    if (isLocalStateCorrect) replica.setDivergence(undefined);
-    if (verdict === 'this-replica') replica.fail(error);
-  }
-
-  /** Raises the alarm, because no quorum agrees and no more digests are expected. */
-  onDifferenceUnresolved(): void {
-    this.#context.replica.setDivergence(this.#unconfirmedStateError);
-  }
-
-  onDifferenceEnded(): void {
-    const { logger, replica } = this.#context;
-    logger.info({}, 'state digests no longer differ');
-    this.#unconfirmedStateError = undefined;
-    replica.setDivergedPeers(undefined);
-    replica.setDivergence(undefined);
   }
 }

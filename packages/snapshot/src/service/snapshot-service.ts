@@ -44,7 +44,6 @@ const immediateKinds = [
   'space-needed',
   'verify-newest',
   'diverged',
-  'divergence-unresolved', // The members' states differ, and no quorum agrees on one.
   'divergence-ended',
 ] as const;
 
@@ -377,12 +376,8 @@ export class SnapshotService implements SnapshotsService {
       case 'verify-newest':
         return space.verifyNewest();
       case 'diverged':
-        divergence.onDifference(request);
-        return saver.saveIfDue();
-      case 'divergence-unresolved':
-        return divergence.onDifferenceUnresolved();
       case 'divergence-ended':
-        divergence.onDifferenceEnded();
+        divergence.onRequest(request);
         return saver.saveIfDue();
       case 'no-source': {
         const { neededSlot } = request;

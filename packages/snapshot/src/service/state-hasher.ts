@@ -14,7 +14,7 @@ export interface StateHasherContext {
   readonly state: ReplicatedState;
   readonly options: Pick<
     SaveOptions,
-    'compareEveryMs' | 'compareEverySlots' | 'saveBytesPerSecondMax'
+    'compareEveryMs' | 'compareEverySlots' | 'onDiverged' | 'saveBytesPerSecondMax'
   >;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -83,7 +83,8 @@ export class StateHasher {
         nowMs: () => clock.nowMs(),
         throttle: (bytes) => waitForThrottle(throttle, bytes, clock, isAborted),
       });
-      respond({ kind: 'state-digest', slot, layout: imageLayout, digest });
+      const isEnforced = options.onDiverged === 'stop';
+      respond({ kind: 'state-digest', slot, layout: imageLayout, digest, isEnforced });
     } catch (err) {
       if (err !== saveAbortedError) logger.warn({ err, slot }, 'failed to compute a state digest');
       respond({ kind: 'hashing', slot: noSlot });

@@ -97,7 +97,6 @@ export class FakeSnapshotService {
       case 'leadership-changed':
       case 'no-source':
       case 'diverged':
-      case 'divergence-unresolved':
       case 'divergence-ended':
       case 'save-needed':
       case 'space-needed':

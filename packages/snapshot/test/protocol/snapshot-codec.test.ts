@@ -53,14 +53,6 @@ const messageArbitrary: fc.Arbitrary<PeerMessage> = fc.oneof(
     bytes: fc.uint8Array({ minLength: 1, maxLength: 2_000 }),
   }),
   fc.record({ kind: fc.constantFrom('unavailable' as const, 'done' as const), digest }),
-  fc.record({
-    kind: fc.constant('digests' as const),
-    digests: fc.array(fc.record({ digest, slot, layout: fc.integer({ min: 1, max: 65_535 }) }), {
-      maxLength: 4,
-    }),
-    hashingSlot: slot,
-    isRequest: fc.boolean(),
-  }),
 );
 
 function frameOf(message: PeerMessage): Uint8Array {

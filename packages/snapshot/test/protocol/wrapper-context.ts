@@ -17,7 +17,6 @@ export const createWrapperContext = (
   links: () => zeroDelayLinks,
   logUsage: () => ({ bytesUsed: 0, bytesFree: Number.MAX_SAFE_INTEGER }),
   pollUnfitness: () => undefined,
-  runtimeDifferenceTo: () => undefined,
   capabilitiesOf: () => undefined,
   groupSettings: () => ({
     protocolVersion: 1,

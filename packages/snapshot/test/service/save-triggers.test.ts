@@ -113,7 +113,7 @@ test('neither saves nor serves snapshots while the state may be wrong', async ()
     await expect(fixture.service.open(meta)).rejects.toMatchObject(diverged);
     expect(fixture.slots).toEqual([5]);
   };
-  const difference = { slot: 7, verdict: 'unknown', others: [2] } as const;
+  const difference = { slot: 7, subject: 'state', verdict: 'unknown', others: [2] } as const;
   fixture.divergence = new DivergedError({ ...difference, subject: 'outcomes' });
   await expectWithheld();
   fixture.sendRequest({ kind: 'diverged', ...difference });

@@ -35,8 +35,8 @@ function history(through: number, { fault, resumed, snapshot }: Past = {}): Chec
 }
 
 /** Creates the detector of replica 1, with the histories of replicas 2, 3 and so on. */
-function detectorWith(...histories: ChecksumHistory[]): DivergenceDetector {
-  const detector = new DivergenceDetector(1);
+function detectorWith(...histories: ChecksumHistory[]): DivergenceDetector<ChecksumHistory> {
+  const detector = new DivergenceDetector<ChecksumHistory>(1);
   for (const [i, peer] of histories.entries()) detector.record(i + 2, 1, peer);
   return detector;
 }
@@ -63,7 +63,7 @@ test('observers neither outvote nor confirm a voter', () => {
 });
 
 test('an observer is outvoted by a quorum of voters', () => {
-  const detector = new DivergenceDetector(2);
+  const detector = new DivergenceDetector<ChecksumHistory>(2);
   detector.record(1, 1, history(9));
   expect(detector.check(history(9, wrong), quorumOf(1, 1))?.verdict).toBe('this-replica');
 });
@@ -112,7 +112,7 @@ test('no order of old, repeated or omitted histories blames a correct replica', 
     isOmitted: fc.boolean(),
   });
   const property = fc.property(fc.array(replies), fc.option(slots), (all, faultSlot) => {
-    const detector = new DivergenceDetector(1);
+    const detector = new DivergenceDetector<ChecksumHistory>(1);
     const local = history(100);
     for (const { id, isOmitted, past, runId, through } of all) {
       const fault = id === 3 && faultSlot !== null ? { fault: [faultSlot, 1] as const } : {};

@@ -1,23 +1,30 @@
 /**
- * Compares this replica's running checksums with those of the other members, and decides which
- * replicas are wrong. Checksums that differ in one slot also differ in every later slot.
+ * Compares this replica's history with those of the other members, and decides which replicas are
+ * wrong: those that differ from a quorum of voters. A *history* holds either the running checksums
+ * of the executed slots, or digests of the whole state.
  */
-import type { ChecksumHistory, Checksums } from '../../codec/checksum-history.ts';
+import type { Comparison } from '../../codec/checksum-history.ts';
+import type { DivergenceFinding } from '../../errors/errors.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Quorum } from '../../paxos/quorum.ts';
 import type { Slot } from '../../paxos/slot.ts';
 
-export interface Divergence {
-  /** Which side disagrees with a quorum. `unknown` if no quorum is known to agree. */
-  readonly verdict: 'this-replica' | 'other-replica' | 'unknown';
-  /** The first slot known to differ. */
-  readonly slot: Slot;
-  /** Which checksum differs in that slot. */
-  readonly subject: keyof Checksums;
+interface History<Other> {
+  /** Increases when a snapshot replaces the replica's state. */
+  readonly from: Slot;
+  readonly through: Slot;
+  /**
+   * True for digests, which exist for few slots, and can become equal again. Checksums that differ
+   * in one slot also differ in every later slot.
+   */
+  readonly isSampled?: boolean;
+  compare(other: Other): Comparison | undefined;
+  agreesAt(slot: Slot, other: Other): boolean;
+}
+
+export interface Divergence extends DivergenceFinding {
   /** The difference arose after this slot, and no later than `slot`. */
   readonly suspectAfter: Slot;
-  /** The members that differ from this replica. */
-  readonly others: readonly ReplicaId[];
 }
 
 /** The slots `(suspectAfter, slot]`, in which this replica and a member began to differ. */
@@ -29,60 +36,70 @@ interface Difference extends Pick<Divergence, 'suspectAfter' | 'subject' | 'slot
   isPeerOutvoted: boolean;
 }
 
-/**
- * The results of comparing checksums with one member. They cannot be recomputed, because a
- * `ChecksumHistory` discards older slots.
- */
-interface Peer {
-  history: ChecksumHistory;
-  /** Identifies the member's current run. A restart changes the ID and invalidates the results. */
+/** The results of comparing with one member. Histories discard older slots, so these are kept. */
+interface Peer<H> {
+  history: H;
+  /** Identifies the member's current run. A restart changes the ID. */
   readonly runId: number;
+  /**
+   * True if the member has restarted or replaced its state, and has nothing to compare yet. The
+   * results still count as its vote meanwhile, so that a restart cannot prevent a verdict.
+   */
+  isOutdated: boolean;
   /** The member is known to agree with this replica in the slots `(equalAfter, equalThrough]`. */
   equalAfter: Slot;
   equalThrough: Slot;
   difference: Difference | undefined;
 }
 
-export class DivergenceDetector {
+export class DivergenceDetector<H extends History<H>> {
   readonly #self: ReplicaId;
-  readonly #peers = new Map<ReplicaId, Peer>();
-  /** Where this replica's checksum history started at the last comparison. */
+  readonly #peers = new Map<ReplicaId, Peer<H>>();
+  /** Where this replica's history started at the last comparison. */
   #localHistoryStart: Slot = 0;
-  /** A difference with no quorum on either side. Kept even if the member restarts or leaves. */
-  #unresolved: { readonly difference: Difference; readonly others: ReplicaId[] } | undefined;
+  /** A difference with no quorum on either side. Kept even if member `id` restarts. */
+  #unresolved:
+    | { readonly id: ReplicaId; readonly difference: Difference; readonly others: ReplicaId[] }
+    | undefined;
 
   constructor(self: ReplicaId) {
     this.#self = self;
   }
 
-  /** Returns the last slot for which the member's checksums are known, or 0 if none are. */
-  knownThrough(id: ReplicaId): Slot {
-    return this.#peers.get(id)?.history.through ?? 0;
+  /** Returns what the member has reported about its current state. */
+  historyOf(id: ReplicaId): H | undefined {
+    const peer = this.#peers.get(id);
+    return peer?.isOutdated === false ? peer.history : undefined;
   }
 
-  /** Records a member's reply. `history` is undefined if nothing is new after `knownThrough`. */
-  record(id: ReplicaId, runId: number, history: ChecksumHistory | undefined): void {
+  /** Records a member's report. `history` is undefined if the member has nothing new. */
+  record(id: ReplicaId, runId: number, history: H | undefined): void {
     const peer = this.#peers.get(id);
+    const isSameRun = peer?.runId === runId && !peer.isOutdated;
     // Keep the earlier results, unless the member has restarted or has begun a new history, as it
     // does when it loads a snapshot.
-    if (peer?.runId === runId && (history === undefined || history.from <= peer.history.from)) {
+    if (isSameRun && (history === undefined || history.from <= peer.history.from)) {
       if (history !== undefined && history.through > peer.history.through) peer.history = history;
-    } else if (history === undefined) {
-      this.#peers.delete(id);
-    } else {
-      this.#peers.set(id, { history, runId, ...notYetCompared });
+    } else if (history !== undefined && history.through > 0) {
+      this.#peers.set(id, { history, runId, isOutdated: false, ...notYetCompared });
+    } else if (peer !== undefined) {
+      peer.isOutdated = true;
     }
   }
 
+  /**
+   * Drops a member that was removed. An unresolved difference of checksums stays, because the other
+   * members soon settle it. One of digests ends, because the next digests may be an hour away.
+   */
   forget(id: ReplicaId): void {
+    if (this.#unresolved?.id === id && this.#peers.get(id)?.history.isSampled === true)
+      this.#unresolved = undefined;
     this.#peers.delete(id);
   }
 
-  /**
-   * Compares `local` with every member's checksums. Returns undefined if none is known to differ.
-   */
-  check(local: ChecksumHistory, quorum: Quorum): Divergence | undefined {
-    this.#compareAll(local);
+  /** Compares `local` with every member's history. Returns undefined if none is known to differ. */
+  check(local: H, quorum: Quorum): Divergence | undefined {
+    this.#compareAll(local, quorum);
     const differing = [...this.#peers].flatMap(([id, { difference, history }]) =>
       difference === undefined ? [] : { id, history, difference },
     );
@@ -92,14 +109,17 @@ export class DivergenceDetector {
       ({ difference }) => !this.#tryOutvotePeer(difference, quorum),
     );
     for (const { difference, history } of notOutvoted) {
-      // This replica is wrong if a quorum has the same checksums as the differing member.
-      const agreeing = differing.filter((other) => agreeOn(difference, history, other.history));
+      // This replica is wrong if a quorum has the same history as the differing member.
+      const agreeing = differing.filter(
+        (other) => other.history === history || history.agreesAt(difference.slot, other.history),
+      );
       if (quorum.isMetBy(new Set(agreeing.map(({ id }) => id)))) {
         return divergenceOf('this-replica', difference, others);
       }
     }
-    if (notOutvoted[0] !== undefined)
-      this.#unresolved = { difference: notOutvoted[0].difference, others };
+    const [first] = notOutvoted;
+    if (first !== undefined)
+      this.#unresolved = { id: first.id, difference: first.difference, others };
     const unresolved = this.#unresolved;
     if (unresolved !== undefined && !this.#tryOutvotePeer(unresolved.difference, quorum)) {
       return divergenceOf('unknown', unresolved.difference, unresolved.others);
@@ -107,14 +127,18 @@ export class DivergenceDetector {
     return differing[0] && divergenceOf('other-replica', differing[0].difference, others);
   }
 
-  #compareAll(local: ChecksumHistory): void {
+  #compareAll(local: H, quorum: Quorum): void {
     if (local.from !== this.#localHistoryStart) {
       // Discard the earlier results, because a snapshot has replaced the local state.
       this.#localHistoryStart = local.from;
       this.#unresolved = undefined;
       for (const peer of this.#peers.values()) Object.assign(peer, notYetCompared);
     }
-    for (const peer of this.#peers.values()) compare(local, peer);
+    for (const peer of this.#peers.values()) if (!peer.isOutdated) compare(local, peer);
+    // Stop reporting a member that was wrong, once it has replaced its state.
+    for (const [id, { difference, isOutdated }] of this.#peers)
+      if (isOutdated && difference && this.#tryOutvotePeer(difference, quorum))
+        this.#peers.delete(id);
   }
 
   /** Like `quorumAgreesOnRange`, but remembers a true result in `difference`. */
@@ -145,23 +169,17 @@ const divergenceOf = (
 
 const notYetCompared = { equalAfter: Infinity, equalThrough: 0, difference: undefined };
 
-function compare(local: ChecksumHistory, peer: Peer): void {
+function compare<H extends History<H>>(local: H, peer: Peer<H>): void {
   const isUpToDate = peer.equalThrough >= Math.min(local.through, peer.history.through);
-  const comparison = isUpToDate || peer.difference ? undefined : local.compare(peer.history);
+  const isFinal = peer.difference !== undefined && local.isSampled !== true;
+  const comparison = isUpToDate || isFinal ? undefined : local.compare(peer.history);
   if (comparison === undefined) return;
   const { comparedAfter, difference, equalThrough } = comparison;
   const extendsRange = comparedAfter <= peer.equalThrough;
   peer.equalAfter = extendsRange ? Math.min(peer.equalAfter, comparedAfter) : comparedAfter;
   peer.equalThrough = Math.max(peer.equalThrough, equalThrough);
-  if (difference === undefined) return;
-  peer.difference = { ...difference, suspectAfter: peer.equalThrough, isPeerOutvoted: false };
-}
-
-/** True if two members have the same checksums in the slot in which a difference was found. */
-function agreeOn({ slot }: Difference, a: ChecksumHistory, b: ChecksumHistory): boolean {
-  if (a === b) return true;
-  const comparison = a.compare(b);
-  return (
-    comparison !== undefined && comparison.comparedAfter < slot && slot <= comparison.equalThrough
-  );
+  if (peer.equalThrough >= (peer.difference?.slot ?? Infinity)) peer.difference = undefined;
+  // A member that was outvoted stays so for as long as it differs.
+  if (difference === undefined || peer.difference?.isPeerOutvoted === true) return;
+  peer.difference = { suspectAfter: peer.equalThrough, ...difference, isPeerOutvoted: false };
 }

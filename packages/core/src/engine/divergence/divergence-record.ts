@@ -12,7 +12,7 @@ import type { Persist } from '../space/append-queue.ts';
  * - `earlier-run`: the log record that was read at startup.
  * - `checksums`: a comparison of checksums with other members.
  * - `verdict`: the conclusion that a quorum disagrees with this replica, which then stops.
- * - `digests`: a comparison of the state's digests, by @rsl/snapshot.
+ * - `digests`: a comparison of digests of the whole state.
  */
 type Source = 'earlier-run' | 'checksums' | 'verdict' | 'digests';
 
@@ -34,6 +34,10 @@ export class DivergenceRecord {
   /** The difference recorded before the last restart, as long as it may still affect the state. */
   get fromEarlierRun(): RecordedDivergence | undefined {
     return this.#differences.get('earlier-run');
+  }
+
+  get isEmpty(): boolean {
+    return this.#differences.size === 0;
   }
 
   has(source: Source): boolean {

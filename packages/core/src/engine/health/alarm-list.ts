@@ -7,18 +7,6 @@ import { isSameAlarm } from '../../api/diagnostics.ts';
 import type { EmitEvent } from '../../api/events.ts';
 import type { Logger } from '../../ports/logger.ts';
 
-/** Alarms are listed in the order of these kinds, with all other kinds in place of the blank. */
-const kindOrder = [
-  'clock-skew',
-  'clocks-disagree',
-  'time-ahead',
-  '',
-  'diverged',
-  'options-differ',
-  'other-group',
-];
-const rankOf = ({ kind }: Alarm): number => kindOrder.indexOf(kindOrder.includes(kind) ? kind : '');
-
 export class AlarmList {
   readonly #logger: Logger;
   readonly #emit: EmitEvent;
@@ -34,7 +22,7 @@ export class AlarmList {
   set(owner: object, own: readonly Alarm[]): void {
     if (own.length + (this.#byOwner.get(owner)?.length ?? 0) === 0) return;
     this.#byOwner.set(owner, own);
-    const alarms = [...this.#byOwner.values()].flat().sort((a, b) => rankOf(a) - rankOf(b));
+    const alarms = [...this.#byOwner.values()].flat();
     const previous = this.active;
     this.active = alarms;
     let hasChanged = false;

@@ -3,6 +3,8 @@
  * decides how often to poll.
  */
 import type { PeerReport } from '../../api/api.ts';
+import type { ChecksumHistory } from '../../codec/checksum-history.ts';
+import type { DigestHistory } from '../../codec/digest-history.ts';
 import type { StatusReply } from '../../codec/status-codec.ts';
 import { emptyMembership, type ReplicaId } from '../../paxos/membership.ts';
 import type { PeerIdentity } from '../../ports/transport.ts';
@@ -14,7 +16,8 @@ import type { HeapRelay } from './heap-relay.ts';
 import { readWallMs } from './quorum-clock.ts';
 
 interface StatusPollerDeps extends EngineContext {
-  readonly detector: Pick<DivergenceDetector, 'knownThrough'>;
+  readonly checksumDetector: DivergenceDetector<ChecksumHistory>;
+  readonly ownDigests: DigestHistory;
   readonly heapRelay: Pick<HeapRelay, 'ownReport'>;
 }
 
@@ -180,16 +183,22 @@ export class StatusPoller implements Component {
   }
 
   #request(to: ReplicaId, poll: Poll, wantsNewEvidence = false): void {
-    const { clock, detector, heapRelay, runId, send, tracker } = this.#deps;
+    const { checksumDetector, clock, heapRelay, ownDigests, runId, send, tracker } = this.#deps;
     if (tracker.membership === emptyMembership) return;
     const [nowMs, sentAtWallMs] = [clock.nowMs(), readWallMs(clock)];
     poll.requestedAtMs = nowMs;
     poll.unansweredSinceMs ??= nowMs;
     const id = { runId, sentAtMs: wholeMs(nowMs), sentAtWallMs };
-    const checksumsThrough =
-      poll.hasReplied && tracker.hasMemberId(to) ? detector.knownThrough(to) : 0;
-    const heap = heapRelay.ownReport;
-    send(to, { kind: 'status-request', id, checksumsThrough, heap, wantsNewEvidence });
+    const known =
+      poll.hasReplied && tracker.hasMemberId(to) ? checksumDetector.historyOf(to) : undefined;
+    send(to, {
+      kind: 'status-request',
+      id,
+      checksumsThrough: known?.through ?? 0,
+      heap: heapRelay.ownReport,
+      wantsNewEvidence,
+      digests: ownDigests.isUnused ? undefined : ownDigests,
+    });
   }
 
   #forgetFormerPeers(): void {

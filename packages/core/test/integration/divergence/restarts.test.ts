@@ -1,6 +1,6 @@
 /** Tests divergence across restarts, snapshots, and state machines that persist their own state. */
 import { Readable } from 'node:stream';
-import { DivergedError, type Replica } from '@rsl/core';
+import type { Replica } from '@rsl/core';
 import { defineMachine, type Invocation, onDisk, type Store } from '@rsl/machine';
 import type { SnapshotsServiceContext, ReplicatedState } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
@@ -295,15 +295,17 @@ test.each([
   };
   const { cluster } = await startPersistent(() => false, { useWorker, snapshots });
   await proposeSome(cluster);
-  const error = new DivergedError({ slot: 2, subject: 'state', verdict, others: [1] });
-  contexts
-    .get(2)
-    ?.setDivergence(
-      new DivergedError({ slot: 2, subject: 'state', verdict: 'unknown', others: [1] }),
-    );
-  contexts.get(2)?.setDivergence(undefined);
-  if (verdict === 'unknown') contexts.get(3)?.setDivergence(error);
-  else contexts.get(3)?.fail(error);
+  const report = (id: number, slot: number, digit: string): void => {
+    const digest = digit.repeat(64);
+    const effect = { kind: 'state-digest', slot, layout: 1, digest, isEnforced: true, waitMs: 0 };
+    contexts.get(id)?.sendToEngine({ effect });
+  };
+  report(2, 2, 'a');
+  report(3, 2, 'b');
+  await reach(cluster, 'serving', 'refusing', 'refusing');
+  // A later slot confirms replica 2, but gives no verdict to replica 3, which has not hashed it.
+  if (verdict === 'unknown') for (const id of [1, 2]) report(id, 3, 'a');
+  else report(1, 2, 'a');
   await reach(cluster, 'serving', 'serving', verdict === 'unknown' ? 'refusing' : diverged);
   for (const id of [2, 3]) await restart(cluster, id);
   expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'refusing']);
