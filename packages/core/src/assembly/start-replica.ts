@@ -4,8 +4,7 @@
  */
 import { checkNoDuplicateCore } from '../errors/duplicate-core.ts';
 import type { Replica, ReplicaOptions } from '../api/api.ts';
-import type { Clock } from '../ports/clock.ts';
-import { startInProcess, startThread } from '../worker/start-thread.ts';
+import { type InProcessThread, startInProcess, startThread } from '../worker/start-thread.ts';
 import { ReplicaEventQueue } from '../api/events.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { RslError } from '../errors/errors.ts';
@@ -73,18 +72,14 @@ const startThreadOrInline = <C, R>(options: ReplicaOptions<C, R>): Promise<Repli
 /**
  * Starts a replica as `isolation: 'thread'` does, but runs its engine (the protocol, log and
  * transport) on the calling thread. Messages to and from the engine are still cloned or
- * transferred, and still arrive asynchronously. `engineClock` defaults to the replica's clock.
+ * transferred, and still arrive asynchronously. By default, both sides use the replica's clock.
  */
 export const startReplicaWithInProcessWorker = <C = Uint8Array, R = Uint8Array>(
   options: ReplicaOptions<C, R>,
-  engineClock: Clock = options.clock ?? systemClock,
+  thread?: InProcessThread,
 ): Promise<Replica<C, R>> =>
   startReplicaOn(options, (settings, context) =>
-    openWorkerHost(
-      (data) => startInProcess(options, data, context, engineClock),
-      settings,
-      context,
-    ),
+    openWorkerHost((data) => startInProcess(options, data, context, thread), settings, context),
   );
 
 async function startReplicaOn<C, R>(

@@ -202,6 +202,21 @@ export class PendingCommands {
     this.#cursor = to;
   }
 
+  /**
+   * Returns the latest deadline among the commands from `from` up to the first queued one, or
+   * Infinity if that range is empty.
+   */
+  lastDeadlineMsOfSent(from: number): number {
+    const to = this.firstQueued;
+    let lastMs = from < to ? -Infinity : Infinity;
+    for (let s = from; s < to; ) {
+      const call = this.isPending(s) ? this.ring.callOf(s) : undefined;
+      lastMs = Math.max(lastMs, call?.deadlineMs ?? lastMs);
+      s = call?.to ?? s + 1;
+    }
+    return lastMs;
+  }
+
   /** Replaces the bytes of a queued command. */
   replace(sequence: number, command: Uint8Array): void {
     this.#bytes += command.length - this.ring.byteLengthAt(this.ring.indexOf(sequence));

@@ -59,6 +59,7 @@ function createFixture(overrides: Partial<Limits> = {}) {
     sharedStatus: new SharedStatusReader(statusMemory),
     credit,
     limits,
+    clock,
   };
   const feed = new CommandFeed(options);
   const staged = new StagedSubBatches(7, creditMemory);

@@ -103,6 +103,7 @@ export class EngineWorker {
     this.#sharedStatus = new SharedStatusWriter(shared.status);
     this.#application = new ApplicationProxy({
       runId: data.runId,
+      clock,
       inputRing: new RingReader(shared.commands),
       releasedBytes: shared.releasedBytes, // Flow control for the commands buffered on this thread.
       slotFeed: () => this.#slotFeed as SlotFeed,
@@ -305,7 +306,7 @@ export class EngineWorker {
     const counters = {
       ...status.counters,
       slotFeedLogReads: this.#slotFeed?.logReadCount ?? 0,
-      subBatchesDropped: this.#application.commands.droppedCount, // Commands sent to an old leader.
+      subBatchesDropped: this.#application.commands.droppedCount,
       logLinesDropped: this.#events.logLinesDropped,
     };
     const resetCount = this.#metricsResetCount;

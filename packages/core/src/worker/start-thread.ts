@@ -53,28 +53,41 @@ export function startThread<C, R>(
   return handle;
 }
 
-/** Runs the worker on this thread instead, so that a test can control its `engineClock`. */
+/** Stands in for the engine's thread. Each function must keep the order of its callbacks. */
+export interface InProcessThread {
+  readonly clock: Clock;
+  /** Calls `run` later, on the engine's side. */
+  toEngine(run: () => void): void;
+  /** Calls `run` later, on the application's side. */
+  toApplication(run: () => void): void;
+}
+
+/** Runs the worker on this thread instead, so that a test or the simulator can schedule it. */
 export function startInProcess(
   factories: EngineFactories,
   data: EngineStartupData,
   context: OpenContext,
-  engineClock: Clock,
+  thread: InProcessThread = {
+    clock: context.clock,
+    toEngine: (run) => context.clock.defer(run),
+    toApplication: (run) => context.clock.defer(run),
+  },
 ): WorkerHandle {
-  const { clock, random } = context;
+  const { random } = context;
   const post = (message: MessageToEngine): void => {
     const cloned = structuredClone(message, { transfer: transferListOf(message) });
-    engineClock.defer(() => worker.onMessage(cloned));
+    thread.toEngine(() => worker.onMessage(cloned));
   };
   const send = (message: MessageFromEngine): void => {
     const cloned = structuredClone(message, { transfer: transferListOf(message) });
-    clock.defer(() => handle.onMessage(cloned));
+    thread.toApplication(() => handle.onMessage(cloned));
   };
   const handle: WorkerHandle = new WorkerHandle(
     { post, terminate: () => handle.onExit() },
     context,
   );
-  const worker = new EngineWorker({ data, factories, clock: engineClock, random, send });
-  void worker.open();
+  const worker = new EngineWorker({ data, factories, clock: thread.clock, random, send });
+  thread.toEngine(() => void worker.open());
   return handle;
 }
 
