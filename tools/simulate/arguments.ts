@@ -44,7 +44,8 @@ const usage = `usage: npm run simulate -- [options]
   --long               simulate an hour or so per round (see docs/internals/simulator.md)
   --cover-snapshots    fail a seed unless it exercises every part of the snapshot life cycle
   --scarce-resources   give every seed boundary limits and finite bandwidth, for one round
-  --with JSON          override what the seed chooses (see docs/internals/simulator.md)
+  --with JSON          override what the seed chooses, as in '{"mode":"host"}'
+                       (see docs/internals/simulator.md)
   --trace              print every frame, execution and fault (requires --seed)
   --shrink             search for a smaller case that fails the same way (requires --seed)
   --keep-going         report failing seeds and continue

@@ -20,6 +20,8 @@ for (let seed = 1; seed <= 12; seed += 1) {
       seed,
       faults,
       machine: 'digest',
+      mode: 'inline',
+      stateOnDisk: false,
       durationMs: 10_000,
       safetyOnly: false,
       // Bursts of large commands would take most of the time.

@@ -1,11 +1,11 @@
 /** Runs one seed, and captures its report or failure. */
 import { CheckFailedError, type FaultProfile, type SimulationReport } from '@rsl/simulator';
-import { Simulation } from '@rsl/simulator/internal';
+import { type InternalSimulationOptions, Simulation } from '@rsl/simulator/internal';
 import { withSnapshotCoverage, missingCoverage } from './snapshot-coverage.ts';
 import { KeyValueClients, createKeyValueMachine } from './key-value-clients.ts';
 
 /** A seed and its overrides. Serializable as JSON, for workers and replay commands. */
-export interface SeedCase {
+export interface SeedCase extends Pick<InternalSimulationOptions, 'mode' | 'stateOnDisk'> {
   readonly seed: number;
   readonly machine?: 'digest' | 'key-value';
   readonly replicas?: number;
@@ -33,7 +33,7 @@ export interface SeedResult {
   readonly case: SeedCase;
   /** The settings in effect, whether overridden or chosen by the seed. */
   readonly resolved: Required<Pick<SeedCase, 'replicas' | 'faults' | 'machine' | 'safetyOnly'>> &
-    Pick<SeedCase, 'boundaryLimits' | 'finiteBandwidth'>;
+    Pick<SeedCase, 'boundaryLimits' | 'finiteBandwidth' | 'mode' | 'stateOnDisk'>;
   readonly report?: SimulationReport;
   readonly operations: number;
   readonly inconclusive: number;
@@ -43,11 +43,12 @@ export interface SeedResult {
 /**
  * Every third seed runs the server's state machine. Long runs do not: keys are rotated, so after
  * hours there would be so many that saving them would dominate the run time. Neither do runs
- * that ask for scarce resources, whose bursts are not Redis commands, or for watches.
+ * that ask for scarce resources, whose bursts are not Redis commands, for watches or for a store.
  */
 function machineOf(seedCase: SeedCase): 'digest' | 'key-value' {
-  const { seed, machine, soakMsMax = 0, boundaryLimits, finiteBandwidth, watches } = seedCase;
-  const needsDigest = soakMsMax > 0 || [boundaryLimits, finiteBandwidth, watches].includes(true);
+  const { seed, machine, soakMsMax = 0 } = seedCase;
+  const features = ['boundaryLimits', 'finiteBandwidth', 'watches', 'stateOnDisk'] as const;
+  const needsDigest = soakMsMax > 0 || features.some((name) => seedCase[name]);
   return machine ?? (seed % 3 === 0 && !needsDigest ? 'key-value' : 'digest');
 }
 
@@ -72,6 +73,7 @@ export async function runSeed(
     machine,
     safetyOnly,
     ...simulation.resources,
+    ...simulation.modes,
   };
   const baseResult = (): Omit<SeedResult, 'report'> => {
     const { operations, inconclusive } = clients;

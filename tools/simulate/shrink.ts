@@ -50,6 +50,8 @@ function* candidatesOf({ case: seedCase, resolved, failure }: SeedResult): Gener
   const base: SeedCase = { ...seedCase, ...resolved, clients };
   const kinds = Object.entries(faults).filter(([, level]) => level > 0);
   for (const [kind] of kinds) yield { ...base, faults: { ...faults, [kind]: 0 } };
+  if ((resolved.mode ?? 'inline') !== 'inline') yield { ...base, mode: 'inline' };
+  if (resolved.stateOnDisk) yield { ...base, stateOnDisk: false };
   if (replicas > 3) yield { ...base, replicas: 3 };
   if (clients > 1) yield { ...base, clients: clients - 1 };
   if (endMs < (durationMs ?? Infinity) / 2) yield { ...base, durationMs: endMs };

@@ -23,6 +23,9 @@ type SnapshotEvent = (typeof snapshotEvents)[number];
 export interface RunSummary {
   readonly seeds: number;
   readonly safetyOnly: number;
+  /** The number of seeds in each mode, and with `stateOnDisk`. */
+  readonly modes: Readonly<Record<string, number>>;
+  readonly neighborSlots: number;
   readonly simulatedSeconds: number;
   readonly commands: number;
   readonly acknowledged: number;
@@ -64,6 +67,13 @@ export function summarize(results: readonly SeedResult[]): RunSummary {
   return {
     seeds: reports.length,
     safetyOnly: reports.length - liveReports.length,
+    modes: mergeCounts(
+      results.map(({ resolved: { mode = 'inline', stateOnDisk } }) => ({
+        [mode]: 1,
+        stateOnDisk: Number(stateOnDisk === true),
+      })),
+    ),
+    neighborSlots: sum(reports.map((r) => r.neighborSlots)),
     simulatedSeconds: Math.round(sum(reports.map((r) => r.simulatedMs)) / 1_000),
     commands: sum(reports.map((r) => r.executed)),
     acknowledged: sum(reports.map((r) => r.acknowledged)),

@@ -10,6 +10,8 @@ export { fromTaggedJson, toTaggedJson } from './administration/tagged-json.ts';
 export type { NodeMachine, NodeSnapshotOptions } from './api.ts';
 export { writeBackup } from './storage/backup.ts';
 export { groupDirectoryOf, markRecovered, writeGroupDirectory } from './host/group-storage.ts';
+export { openHost } from './host/start-host.ts';
+export { assembleNode } from './startup/start-node.ts';
 export { readLocation } from './storage/log-location.ts';
 export { loadStoredMachine } from './releases/release-copies.ts';
 export type {

@@ -229,12 +229,16 @@ export class ClientTurn {
 
   /** Leaves a failed command to be resent, unless it was refused or its session has expired. */
   #onSessionError(id: SessionId, { commandId, sequence }: UnansweredCommand, code: string): void {
-    const { session, checkers } = this.#options;
+    const { session, checkers, process } = this.#options;
     if (session.id !== id) return;
     const isUnanswered = session.unanswered.some((other) => other.sequence === sequence);
     const isGone = code === 'RSL_RESULT_GONE' && isUnanswered;
-    check(!isGone, () => `the result of command ${commandId} was evicted before it was delivered`);
-    if (refusalCodes.includes(code)) session.remove(sequence);
+    // A state on disk does not execute its slots again after a restart, so it loses their results.
+    check(!isGone || process.stateMachine?.open !== undefined, () => {
+      return `the result of command ${commandId} was evicted before it was delivered`;
+    });
+    if (isGone) checkers.reads.onAcknowledged(checkers.outcomes.onResult(commandId).slot);
+    if (isGone || refusalCodes.includes(code)) session.remove(sequence);
     if (code !== 'RSL_SESSION_EXPIRED') return;
     for (const remaining of session.unanswered)
       checkers.outcomes.onError(remaining.commandId, { outcome: 'unknown' });

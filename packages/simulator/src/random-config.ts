@@ -2,6 +2,7 @@
 import { defaultTimings, type LeaseOptions, type Limits, type Timings } from '@rsl/core';
 import { leaseRangeOf, withInternalOptions } from '@rsl/core/internal';
 import type { SeededRandom } from '@rsl/testing';
+import type { NodeMode } from './nodes/modes.ts';
 import type { FixedNodeOptions } from './nodes/process.ts';
 import { canSimulateZlib } from './system/system-calls.ts';
 
@@ -45,10 +46,20 @@ export function randomTimings(random: SeededRandom, isSoak: boolean): Partial<Ti
   };
 }
 
-/** Returns the idle time after which heartbeats stop. Two thirds of seeds get 0, meaning never. */
-export function randomQuiescenceDelayMs(random: SeededRandom, timings: Partial<Timings>): number {
+/** Returns a mode that suits `timings`: a replica with an engine thread cannot quiesce. */
+export function randomMode(random: SeededRandom, { quiesceAfterMs }: Partial<Timings>): NodeMode {
+  return random.pick(['inline', 'inline', quiesceAfterMs ? 'inline' : 'thread', 'host'] as const);
+}
+
+/** Returns the idle time after which heartbeats stop, or 0 for never. On a host, they always do. */
+export function randomQuiescenceDelayMs(
+  random: SeededRandom,
+  timings: Partial<Timings>,
+  mode: NodeMode,
+): number {
   const { electionTimeoutMsMin } = { ...defaultTimings, ...timings };
-  return random.pick([0, 0, electionTimeoutMsMin + random.nextInt(1_500)]);
+  const delayMs = electionTimeoutMsMin + random.nextInt(1_500);
+  return { inline: random.pick([0, 0, delayMs]), thread: 0, host: delayMs }[mode];
 }
 
 /**
@@ -59,7 +70,7 @@ export function randomQuiescenceDelayMs(random: SeededRandom, timings: Partial<T
 export function randomStorageOptions(
   groupRandom: SeededRandom,
   id: number,
-  isSoak: boolean,
+  { isSoak, mode }: { readonly isSoak: boolean; readonly mode: NodeMode },
 ): Required<Pick<FixedNodeOptions, 'log' | 'snapshots'>> {
   const random = groupRandom.fork(`replica ${id}`);
   const store = withInternalOptions({
@@ -102,7 +113,8 @@ export function randomStorageOptions(
   };
   if (!groupRandom.chance(25)) return { log: () => log, snapshots };
   // Close to the smallest log that is allowed. It is full until a snapshot makes room.
-  const segmentsMax = random.pick([3, 4, 8]);
+  // A shared log needs another segment to compact into.
+  const segmentsMax = random.pick([3, 4, 8]) + Number(mode === 'host');
   const smallLog = ({ logReserveBytes }: Limits) => ({
     ...log,
     storeBytesMax: 2 * logReserveBytes + segmentsMax * log.segmentBytes,

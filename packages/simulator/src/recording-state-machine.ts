@@ -118,12 +118,14 @@ export class RecordingStateMachine implements StateMachine {
   readonly commandVersion?: NonNullable<StateMachine['commandVersion']>;
   declare readonly open?: NonNullable<StateMachine['open']>;
   declare readonly close?: NonNullable<StateMachine['close']>;
+  /** For a machine with `open`: where this run or an earlier one stood after each slot. */
+  readonly #positions: Map<number, Pick<RecordingStateMachine, 'digest' | 'groupVersion' | 'slot'>>;
   #timeResetSlot = 0;
   #activeRelease: string | undefined;
 
   /**
    * `previous` is the recorder of the process's previous run. If `machine` persists its own state,
-   * and opens at the slot that `previous` reached, the digest continues from there.
+   * the digest continues from the slot at which it opens.
    */
   constructor(
     machine: StateMachine & Partial<Pick<MachineInstance, 'changes' | 'codec'>>,
@@ -134,6 +136,7 @@ export class RecordingStateMachine implements StateMachine {
     this.#machine = machine;
     this.#onExecuted = onExecuted;
     this.#onState = onState;
+    this.#positions = previous === undefined ? new Map() : previous.#positions;
     this.version = machine.version ?? 1;
     if (machine.releases !== undefined) {
       this.releases = this.#observe(machine.releases);
@@ -148,11 +151,10 @@ export class RecordingStateMachine implements StateMachine {
     this.changes = machine.changes;
     const open = machine.open?.bind(machine);
     if (open !== undefined) {
-      const { digest = 0, slot = 0 } = previous ?? {};
       this.open = async () => {
         const position = await open();
         const openedSlot = typeof position === 'number' ? position : position.slot;
-        if (openedSlot === slot) Object.assign(this, { digest, slot });
+        Object.assign(this, this.#positions.get(openedSlot));
         return position;
       };
     }
@@ -204,7 +206,13 @@ export class RecordingStateMachine implements StateMachine {
   }
 
   endSlot(context: SlotContext): void {
+    this.#rememberPosition();
     this.#machine.endSlot?.(context);
+  }
+
+  #rememberPosition(): void {
+    const { digest, groupVersion, slot } = this;
+    if (this.open !== undefined) this.#positions.set(slot, { digest, groupVersion, slot });
   }
 
   timeReset(previousTimeMs: number, context: SlotContext): void {
@@ -268,6 +276,7 @@ export class RecordingStateMachine implements StateMachine {
     this.groupVersion = version;
     this.slot = head.readDoubleLE();
     this.digest = head.readUInt32LE(8);
+    this.#rememberPosition();
     this.#onState('loaded', { slot: this.slot, digest: this.digest, stateChecksum });
   }
 }

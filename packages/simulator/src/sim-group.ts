@@ -8,7 +8,7 @@ import { withInternalOptions } from '@rsl/core/internal';
 import type { Lane } from '@rsl/core/protocol';
 import type { SeededRandom } from '@rsl/testing';
 import { NodeApplication } from './application/node-application.ts';
-import { createStoreFile } from './application/topic-definition.ts';
+import { createStoreDirectory, StoreFile } from './application/store-file.ts';
 import type { TopicObserver } from './application/topic-machine.ts';
 import { checkBounds } from './checkers/bounds.ts';
 import { CheckFailedError } from './checkers/check.ts';
@@ -20,6 +20,7 @@ import { FaultSet } from './faults/fault-set.ts';
 import { admitFrame } from './faults/frame-faults.ts';
 import { LossBudget } from './faults/loss-budget.ts';
 import { LocalClients } from './local-clients.ts';
+import { NeighborGroup } from './nodes/neighbor-group.ts';
 import { SimProcess, type SimProcessEvents } from './nodes/process.ts';
 import { nameOf, unusedIpOf } from './operator/address-changes.ts';
 import { Operator } from './operator/operator.ts';
@@ -27,7 +28,6 @@ import { randomStorageOptions } from './random-config.ts';
 import { type Deviation, injectedDeviationOf, SimMachine } from './sim-machine.ts';
 import type { SimulationPlan } from './simulation-plan.ts';
 import { Host, type HostProcess } from './system/host.ts';
-import type { RegularFile } from './system/inodes.ts';
 import type { SimNetwork } from './system/network.ts';
 import type { Timeline } from './timeline.ts';
 import type { Trace } from './trace.ts';
@@ -51,6 +51,8 @@ export class SimGroup {
   readonly faults: FaultSet;
   readonly operator: Operator;
   readonly clients: LocalClients;
+  /** Has no nodes unless the mode is `host`. */
+  readonly neighbor: NeighborGroup;
   #isRunning = true;
 
   constructor(environment: Environment, random: SeededRandom) {
@@ -64,6 +66,7 @@ export class SimGroup {
     const allProcesses = Array.from({ length }, (_, i) => this.#createProcess(i + 1));
     this.allProcesses = allProcesses;
     const processes = (this.processes = allProcesses.slice(0, replicas));
+    this.neighbor = new NeighborGroup([...processes], random.fork('neighbor'));
     const context = new FaultContext({
       world,
       network,
@@ -90,6 +93,8 @@ export class SimGroup {
     timeline.outstandingTransferMs = () => faults.bandwidth.outstandingTransferMs();
     timeline.describeNodes = () => this.processes.map((process) => process.describe());
     this.#repeatEvery(faultIntervalMs, () => this.#injectFaults());
+    if (plan.mode === 'host')
+      this.#repeatEvery(200, () => this.neighbor.tick(faults.context.isFaultPhase));
     this.#repeatEvery(10, () => faults.leaderChurn.tick());
     this.#repeatEvery(500, () => this.#checkReplicas());
     faults.context.isFaultPhase = this.#random.fork('forming').chance(50);
@@ -140,17 +145,18 @@ export class SimGroup {
 
   #createProcess(id: number): SimProcess {
     const { network, plan } = this.environment;
-    const { clocks, isSoak, options, renewsLostStores, resources, timings, usesNames } = plan;
+    const { clocks, mode, options, renewsLostStores, resources, timings, usesNames } = plan;
     const { initialRates, lease } = clocks;
     const random = this.#random.fork(`process ${id}`);
-    const storage = randomStorageOptions(this.#random.fork('storage'), id, isSoak);
+    const storage = randomStorageOptions(this.#random.fork('storage'), id, plan);
     const host = new Host(network, unusedIpOf(network), random, random.pick(initialRates));
     if (random.fork('platform').chance(25)) host.platform = 'freebsd';
     network.ipsByName.set(nameOf(id), host.ip);
-    const storeFile = plan.hasStore ? createStoreFile(host.disk) : undefined;
+    if (plan.stateOnDisk) createStoreDirectory(host.disk);
     const process: SimProcess = new SimProcess({
       id,
       host,
+      mode,
       address: `${usesNames ? nameOf(id) : host.ip}:7000`,
       peers: {},
       limits: resources.pickLimits(random),
@@ -162,7 +168,7 @@ export class SimGroup {
         renewsLostStores,
         ...(lease === undefined ? {} : { lease }),
       },
-      stateMachine: (version) => this.#createMachine(process, version, storeFile),
+      stateMachine: (version, running) => this.#createMachine(process, version, running),
       application: (replica, running) => this.#startApplication(process, replica, running),
       on: this.#eventsOf(() => process),
     });
@@ -194,6 +200,7 @@ export class SimGroup {
         !this.faults.election.shouldDropFrame(from.id, self().id, frame) &&
         admitFrame(this.faults.context, from, self(), frame),
       starting: () => this.faults.network.beforeStart(self()),
+      hostOpened: (host) => this.neighbor.start(self(), host),
       started: () => {
         checkers.wastedBytes.onRestart();
         if (self().replica?.ended.aborted === false) checkIsUnchanged('start');
@@ -210,7 +217,7 @@ export class SimGroup {
     };
   }
 
-  #createMachine(process: SimProcess, version: number, storeFile?: RegularFile): StateMachine {
+  #createMachine(process: SimProcess, version: number, running: HostProcess): StateMachine {
     const { id } = process;
     const onDeviation = (deviation: Deviation): void =>
       this.faults.divergence.onDeviation(id, deviation);
@@ -222,7 +229,8 @@ export class SimGroup {
       onSetAside: (label) => this.checkers.runGuarded(() => effects.onSetAside(label)),
       onRemoved: (label, how) => this.checkers.runGuarded(() => effects.onRemoved(label, how)),
     };
-    const { hasStore, options } = this.environment.plan;
+    const { options, stateOnDisk: hasStore } = this.environment.plan;
+    const storeFile = hasStore ? new StoreFile(running) : undefined;
     const machine: StateMachine =
       options.stateMachine?.(id, this.operator.deploys.machineOf(process)) ??
       new SimMachine({ id, version, onDeviation, isEdited, observer, hasStore, storeFile });

@@ -4,7 +4,15 @@
  * an *instruction*, which makes the command throw, require a version, or behave differently on
  * some replicas. An inner `TopicMachine` adds timers, side effects and tracked state.
  */
-import type { Batch, BatchResults, ReplicaId, Slot, SlotContext, StateMachine } from '@rsl/core';
+import type {
+  Batch,
+  BatchResults,
+  ReplicaId,
+  Slot,
+  SlotContext,
+  StateMachine,
+  StoredPosition,
+} from '@rsl/core';
 import type { ChangeFeed, ReadSet } from '@rsl/machine';
 import {
   callNameOf,
@@ -14,12 +22,15 @@ import {
   resultKinds,
 } from '@rsl/machine/internal';
 import { DigestMachine } from '@rsl/testing';
+import type { StoreFile } from './application/store-file.ts';
+import type { StoreContents } from './application/topic-definition.ts';
 import {
   type SavedTopics,
   slotQuery,
   TopicMachine,
   type TopicMachineOptions,
 } from './application/topic-machine.ts';
+import type { ModelData } from './application/topic-model.ts';
 import { check } from './checkers/check.ts';
 
 export type Instruction =
@@ -74,6 +85,8 @@ export interface SimMachineOptions extends TopicMachineOptions {
   readonly onDeviation: (deviation: Deviation) => void;
   /** True if a careless edit of the code changes the outcomes of this slot. */
   readonly isEdited?: (slot: Slot) => boolean;
+  /** The file in which the whole state outlives the process. Requires `hasStore`. */
+  readonly storeFile?: StoreFile | undefined;
 }
 
 export class SimMachine implements StateMachine {
@@ -83,17 +96,51 @@ export class SimMachine implements StateMachine {
     createReadSet: (onChange) => this.#createReadSet(onChange),
     notifyChanged: () => this.topics.instance.changes.notifyChanged(),
   };
+  /** Defined only if the machine has a `storeFile`. */
+  declare readonly open?: () => Promise<StoredPosition>;
   readonly #options: SimMachineOptions;
   readonly #digest = new DigestMachine();
   #slotQueryCount = 0;
+  #groupVersion = 1;
   deviation: Deviation | undefined;
+  /** The last slot of the state that was opened or loaded. */
+  resumedAfter: Slot = 0;
   /** The first slot whose outcomes `isEdited` has changed. */
   editedSlot: Slot | undefined;
 
   constructor(options: SimMachineOptions) {
     this.#options = options;
     this.version = options.version;
-    this.topics = new TopicMachine(options);
+    const { storeFile } = options;
+    const stored = storeFile?.read() as StoredState | undefined;
+    // The inner machine decides when to commit, so that the library's code for stores is tested.
+    const commit = (contents: StoreContents): void => {
+      const { editedSlot, topics } = this;
+      storeFile?.commit({ ...this.#ownState, editedSlot, model: topics.model.data, contents });
+    };
+    this.topics = new TopicMachine(options, { contents: stored?.contents, commit });
+    if (storeFile !== undefined) this.open = () => this.#open(stored);
+  }
+
+  async #open(stored: StoredState | undefined): Promise<StoredPosition> {
+    const position = (await this.topics.instance.open?.()) as StoredPosition;
+    if (stored === undefined) return position;
+    this.#ownState = stored;
+    this.editedSlot = stored.editedSlot;
+    this.topics.model.load(stored.model);
+    return { ...position, version: stored.version };
+  }
+
+  get #ownState(): OwnState {
+    const { digest, slot } = this.#digest;
+    return { version: this.#groupVersion, slot, digest, deviation: this.deviation };
+  }
+
+  set #ownState({ deviation, digest, slot, version }: OwnState) {
+    Object.assign(this.#digest, { digest, slot });
+    this.resumedAfter = slot;
+    this.#groupVersion = version;
+    this.deviation = deviation;
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
@@ -110,6 +157,7 @@ export class SimMachine implements StateMachine {
         return `a command of version ${required} executed at version ${batch.version}`;
       });
     }
+    this.#groupVersion = batch.version;
     this.#digest.execute(batch, discardedResults);
     this.#options.observer?.onValue(slotQuery, this.#digest.slot);
     const topicOutcomes = this.topics.execute(batch);
@@ -119,6 +167,10 @@ export class SimMachine implements StateMachine {
       if (outcome === undefined) this.#executeCommand(batch, i, results);
       else results.push(outcome.result, outcome.failure);
     }
+  }
+
+  endSlot(): void {
+    this.topics.endSlot();
   }
 
   #executeCommand(batch: Batch, offset: number, results: BatchResults): void {
@@ -209,9 +261,7 @@ export class SimMachine implements StateMachine {
 
   /** Captures the state when the first chunk is pulled, as `DigestMachine` does. */
   *save(version: number): Iterable<Uint8Array> {
-    const { digest, slot } = this.#digest;
-    const state = { version, slot, digest, deviation: this.deviation };
-    yield Buffer.from(JSON.stringify({ ...state, topics: this.topics.save() }));
+    yield Buffer.from(JSON.stringify({ ...this.#ownState, version, topics: this.topics.save() }));
   }
 
   async load(chunks: AsyncIterable<Uint8Array>, version: number): Promise<void> {
@@ -222,20 +272,29 @@ export class SimMachine implements StateMachine {
       const state = `a state saved at version ${saved.version} was loaded as version ${version}`;
       return `${state}; the machine supports up to version ${this.version}`;
     });
+    this.#ownState = saved;
     await this.topics.load(saved.topics);
     this.#options.observer?.onValue(slotQuery, saved.slot);
-    this.#digest.slot = saved.slot;
-    this.#digest.digest = saved.digest;
-    this.deviation = saved.deviation;
   }
 }
 
-interface SavedState {
+/** The state without that of the inner machine. */
+interface OwnState {
   readonly version: number;
   readonly slot: Slot;
   readonly digest: number;
-  readonly deviation?: Deviation;
+  readonly deviation?: Deviation | undefined;
+}
+
+interface SavedState extends OwnState {
   readonly topics: SavedTopics;
+}
+
+interface StoredState extends OwnState {
+  /** Lets the checkers see a restart that resumes after a slot with changed outcomes. */
+  readonly editedSlot: Slot | undefined;
+  readonly model: ModelData;
+  readonly contents: StoreContents;
 }
 
 /** Returns how a state differs from the correct one, if an injected fault has made it differ. */

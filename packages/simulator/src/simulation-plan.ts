@@ -10,9 +10,11 @@ import {
   type FaultProfile,
   hasDataLossFaults,
 } from './faults/fault-profile.ts';
+import { type NodeMode, nodeModes } from './nodes/modes.ts';
 import {
   type ClockConfig,
   randomClockConfig,
+  randomMode,
   randomQuiescenceDelayMs,
   randomTimings,
 } from './random-config.ts';
@@ -53,6 +55,10 @@ export interface SimulationOptions {
 export interface InternalSimulationOptions extends SimulationOptions, ResourceOptions {
   /** Whether nodes and remote clients watch queries. Needs the default machine and workload. */
   readonly watches?: boolean;
+  /** How each process runs its node. `thread` cannot be combined with `timings.quiesceAfterMs`. */
+  readonly mode?: NodeMode;
+  /** Whether the state is in a store on disk. Needs the default machine and workload. */
+  readonly stateOnDisk?: boolean;
   /** Overrides some of the snapshot options that the seed chooses for a replica. */
   readonly snapshots?: (replica: number) => Omit<SnapshotsOptions, 'store'>;
   /** The number of in-process clients. Defaults to 4. */
@@ -88,8 +94,8 @@ export interface SimulationPlan {
   readonly options: InternalSimulationOptions;
   readonly hasBuiltInMachine: boolean;
   readonly hasWatches: boolean;
-  /** True if the built-in machine keeps its timers and effects on disk. */
-  readonly hasStore: boolean;
+  readonly mode: NodeMode;
+  readonly stateOnDisk: boolean;
   readonly resources: ResourcePlan;
   readonly faultProfile: FaultProfile;
   readonly replicas: number;
@@ -115,8 +121,9 @@ export function planSimulation(
   // The labels passed to `fork` are arbitrary. They only seed independent random streams.
   const random = seed.fork('group');
   const hasBuiltInMachine = stateMachine === undefined && workload === undefined;
-  if (options.watches === true && !hasBuiltInMachine)
-    throw new InvalidOptionError('watches', 'needs the default state machine and workload');
+  for (const name of ['watches', 'stateOnDisk'] as const)
+    if (options[name] === true && !hasBuiltInMachine)
+      throw new InvalidOptionError(name, 'needs the default state machine and workload');
   const resources = new ResourcePlan(options, hasBuiltInMachine, seed);
   const faultProfile = chooseFaultProfile(seed.fork('mix'), faults, {
     builtInMachine: hasBuiltInMachine,
@@ -127,7 +134,10 @@ export function planSimulation(
   const safetyOnly = options.safetyOnly ?? (canLoseMajority && !hasDeploys && random.chance(15));
   const isSoak = soakMsMax > 0;
   const chosen = { ...randomTimings(random, isSoak), ...options.timings };
-  chosen.quiesceAfterMs ??= randomQuiescenceDelayMs(seed.fork('sleep'), chosen);
+  const mode = options.mode ?? randomMode(seed.fork('mode'), chosen);
+  if (!nodeModes.includes(mode))
+    throw new InvalidOptionError('mode', `expected one of ${nodeModes.join(', ')}, got ${mode}`);
+  chosen.quiesceAfterMs ??= randomQuiescenceDelayMs(seed.fork('sleep'), chosen, mode);
   const timings = { ...defaultTimings, ...chosen };
   // A watch makes a follower execute each slot at once, so some runs must have none.
   const hasWatches = hasBuiltInMachine && (options.watches ?? seed.fork('watches').chance(50));
@@ -135,8 +145,8 @@ export function planSimulation(
     options,
     hasBuiltInMachine,
     hasWatches,
-    // The reads of a store are not tracked, so watches would test less with one.
-    hasStore: hasBuiltInMachine && !hasWatches,
+    mode,
+    stateOnDisk: hasBuiltInMachine && (options.stateOnDisk ?? seed.fork('store').chance(33)),
     resources,
     faultProfile,
     replicas,

@@ -83,6 +83,8 @@ export interface SimulationReport {
   readonly timeResets: number;
   /** How many replicas diverged, and in what way. All zero without the `divergence` fault. */
   readonly divergence: DivergenceCounts;
+  /** In the mode `host`, the slots that the second group on the hosts executed. */
+  readonly neighborSlots: number;
   readonly frames: number;
   /**
    * The payload bytes that replicas sent during fault-free bursts of commands. `sentBytes` includes

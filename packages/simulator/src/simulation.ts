@@ -103,6 +103,12 @@ export class Simulation {
     return { boundaryLimits, finiteBandwidth };
   }
 
+  /** The values of the `mode` and `stateOnDisk` options in this run. */
+  get modes(): Required<Pick<InternalSimulationOptions, 'mode' | 'stateOnDisk'>> {
+    const { mode, stateOnDisk } = this.#environment.plan;
+    return { mode, stateOnDisk };
+  }
+
   /** Runs the simulation to its end. Rejects with a `CheckFailedError` if a check fails. */
   run(): Promise<SimulationReport> {
     return withSimulatedSystem(() => this.#run());
@@ -263,6 +269,7 @@ export class Simulation {
       replayMismatches: sum(({ faults }) => faults.carelessDeploy.refusedCount),
       timeResets: sum(({ faults }) => faults.clock.timeResets),
       divergence: this.#group.faults.divergence.counts,
+      neighborSlots: sum(({ neighbor }) => neighbor.slotCount),
       frames: trace.frameCount,
       burst: addCounts(groups.map(({ checkers }) => checkers.wastedBytes.totals)),
       faults: addCounts(groups.map(({ faults }) => faults.context.counts)),

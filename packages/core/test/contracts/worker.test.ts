@@ -13,6 +13,7 @@ import { StagedSubBatches } from '../../src/worker/staged-sub-batches.ts';
 import { progressRecordKind } from '../../src/worker/messages.ts';
 import { zeroBallot } from '../../src/paxos/ballot.ts';
 import { noOp } from '../../src/paxos/value.ts';
+import { systemClock } from '../../src/system/system-clock.ts';
 import { testViolation } from './test-violation.ts';
 
 const noop = (): void => undefined;
@@ -87,6 +88,7 @@ function reportProgress(...executedThrough: readonly number[]): void {
   const feed = createFeed();
   feed.start(5, 5);
   const application = new ApplicationProxy({
+    clock: systemClock,
     runId: 7,
     inputRing: new RingReader(memory),
     releasedBytes: new SharedArrayBuffer(4),

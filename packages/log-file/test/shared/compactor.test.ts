@@ -33,6 +33,7 @@ async function openLogWith(records: readonly LogRecord[]) {
     context: createContext(),
     files,
     lock: await lockDirectory(directory),
+    usesThread: false,
     createState: (store) => new SharedLogState(store),
   });
   const { appender, state } = components;

@@ -23,6 +23,7 @@ async function openComponents(directory: string) {
     context: createContext(),
     files,
     lock,
+    usesThread: false,
     createState: (store) => new SharedLogState(store),
   }).catch(async (error: unknown) => {
     await lock.release();

@@ -152,20 +152,27 @@ export class GroupStorage {
 
   /** Returns the groups that have a directory with this suffix. */
   #findGroups(suffix: string): string[] {
-    return fs
-      .readdirSync(this.#parent)
-      .filter((name) => name.endsWith(suffix))
-      .flatMap((name) => groupOf(name.slice(0, name.length - suffix.length)) ?? []);
+    try {
+      return fs
+        .readdirSync(this.#parent)
+        .filter((name) => name.endsWith(suffix))
+        .flatMap((name) => groupOf(name.slice(0, name.length - suffix.length)) ?? []);
+    } catch (cause) {
+      throw this.#storageErrorOf(cause);
+    }
   }
 
   async #withStorageErrors<T>(work: () => Promise<T>): Promise<T> {
     try {
       return await work();
     } catch (cause) {
-      if (cause instanceof RslError) throw cause;
-      const problem = `cannot change ${this.#parent} (${String(cause)})`;
-      const message = `${problem}; check the directory and the disk, then try again`;
-      throw new RslError('RSL_STORAGE_UNUSABLE', message, { cause });
+      throw cause instanceof RslError ? cause : this.#storageErrorOf(cause);
     }
+  }
+
+  #storageErrorOf(cause: unknown): RslError {
+    const problem = `cannot use ${this.#parent} (${String(cause)})`;
+    const message = `${problem}; check the directory and the disk, then try again`;
+    return new RslError('RSL_STORAGE_UNUSABLE', message, { cause });
   }
 }

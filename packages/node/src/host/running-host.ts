@@ -24,6 +24,7 @@ export interface HostParts {
   readonly storage: GroupStorage;
   /** Closes the port and the log. */
   readonly close: () => Promise<void>;
+  readonly startReplica?: Parameters<typeof assembleNode>[2];
 }
 
 const closedError = (): RslError => new RslError('RSL_CLOSED', 'the host was closed');
@@ -55,7 +56,7 @@ export class RunningHost extends EventEmitter<HostEvents> implements RslHost {
 
   startNode<M extends NodeMachine>(options: HostedNodeOptions<M>): Promise<RslNode<M>>;
   async startNode(options: HostedNodeOptions): Promise<unknown> {
-    const { log, settings, shared, storage } = this.#parts;
+    const { log, settings, shared, startReplica, storage } = this.#parts;
     const nodeOptions = { ...combineOptions(settings, options), log };
     const { group } = options;
     return this.#runInOrder(group, async () => {
@@ -68,7 +69,7 @@ export class RunningHost extends EventEmitter<HostEvents> implements RslHost {
       if (previous !== undefined) await closeNode(previous);
       await storage.finishDeletion(group);
       storage.checkNotRecovered(group);
-      const node = await assembleNode(nodeOptions, shared).catch((error: unknown) => {
+      const node = await assembleNode(nodeOptions, shared, startReplica).catch((error: unknown) => {
         this.#closeIfLogFailed(error);
         throw error;
       });

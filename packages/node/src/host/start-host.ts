@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { type Factory, type Logger, openRuntime, RslError } from '@rsl/core';
 import { GroupRouter } from '@rsl/client/internal';
-import { checkNoDuplicateCore, resolveLogger } from '@rsl/core/internal';
+import { checkNoDuplicateCore, resolveLogger, systemClock, systemRandom } from '@rsl/core/internal';
 import { createOpenContext, type ProcessContext, type Transport } from '@rsl/core/protocol';
 import { type OpenSharedLog, sharedFileLog } from '@rsl/log-file';
 import { warnOfFileSystem } from '../storage/file-system-warnings.ts';
@@ -12,7 +12,7 @@ import { withOptionPrefix } from '../startup/options.ts';
 import type { HostOptions, RslHost } from './api.ts';
 import { GroupStorage } from './group-storage.ts';
 import { type HostSettings, resolveHostOptions } from './host-options.ts';
-import { RunningHost } from './running-host.ts';
+import { type HostParts, RunningHost } from './running-host.ts';
 
 /**
  * Starts a host, which runs the nodes of up to 4,096 groups on one port and one log. It finishes
@@ -26,12 +26,21 @@ import { RunningHost } from './running-host.ts';
  * - RSL_STORAGE_LOCKED if `dataDir` is in use.
  * - RSL_LISTEN_FAILED if the host cannot listen on its address.
  */
-export async function startHost(options: HostOptions): Promise<RslHost> {
+export function startHost(options: HostOptions): Promise<RslHost> {
+  return openHost(options, { clock: systemClock, random: systemRandom });
+}
+
+/** Implements `startHost`. The simulator passes its own `environment`. */
+export async function openHost(
+  options: HostOptions,
+  environment: Pick<ProcessContext, 'clock' | 'random'> & Pick<HostParts, 'startReplica'>,
+): Promise<RslHost> {
+  const { clock, random, startReplica } = environment;
   const settings = resolveHostOptions(options);
   checkNoDuplicateCore({ ...options });
   const { dataDir, id, limits = {} } = settings;
   const logger = resolveLogger(settings.logger);
-  const context = { ...createOpenContext({ group: '', self: id, limits }), logger };
+  const context = { ...createOpenContext({ group: '', self: id, limits }), clock, random, logger };
   const network = resolveNetwork(settings, settings.ownMember);
   const log = withOptionPrefix('log', () => sharedFileLog(join(dataDir, 'log'), settings.log));
   checkNotSingleNode(dataDir);
@@ -51,13 +60,15 @@ export async function startHost(options: HostOptions): Promise<RslHost> {
     await storage.recover(logger);
     // The built-in transport, unlike a custom one, needs no group in its context.
     const transport = network.transport as Factory<Transport, ProcessContext>;
-    const runtime = await openRuntime({ transport, logger: withoutMissingGroupWarnings(logger) });
+    const runtimeLogger = withoutMissingGroupWarnings(logger);
+    const runtime = await openRuntime({ transport, clock, random, logger: runtimeLogger });
     opened.unshift(runtime);
     const isStored = (group: string): boolean => storage.hasDirectory(group);
     const router = network.clients && (await GroupRouter.open(network.clients, context, isStored));
     if (router !== undefined) opened.unshift(router);
     const shared = { runtime, dataDir, network: { ...network, clients: router?.listen } };
-    return new RunningHost({ settings, shared, log: log.group(), openLog, storage, close });
+    const parts = { settings, shared, log: log.group(), openLog, storage, close };
+    return new RunningHost({ ...parts, startReplica });
   } catch (error) {
     // A failure to close must not hide the reason why the start failed.
     await close().catch(() => {});

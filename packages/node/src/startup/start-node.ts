@@ -73,10 +73,14 @@ export interface SharedParts {
   readonly dataDir: string;
 }
 
-/** Starts a node. Without `shared`, the node has its own port, and its own log in `dataDir`. */
+/**
+ * Starts a node. Without `shared`, the node has its own port, and its own log in `dataDir`. The
+ * simulator replaces `start`.
+ */
 export async function assembleNode(
   options: NodeOptions,
   shared?: SharedParts,
+  start = startReplica,
 ): Promise<RunningNode> {
   const members = checkNodeOptions(options);
   checkNoDuplicateCore({ ...options }); // All options must use the same copy of @rsl/core.
@@ -95,7 +99,7 @@ export async function assembleNode(
   const unmark = ownsLog ? await claimDirectory(options, dataDir, log, logger) : undefined;
   // Create the machine last. It may open a database, which only `startReplica` would close.
   const { instance, stateMachine } = resolveMachine({ ...options, machine });
-  const replica = await startReplica<Invocation, unknown>({
+  const replica = await start<Invocation, unknown>({
     ...forwardedOptionsOf(options),
     logger,
     group,

@@ -114,3 +114,18 @@ test('a deletion that ends at any step is undone, or finished by the next start'
   }
   expect([...outcomes]).toEqual(['undone', 'finished later', 'completed']);
 });
+
+test('a host that cannot list its groups fails with RSL_STORAGE_UNUSABLE', async () => {
+  const hosts = await TestHosts.start(1);
+  const { readdirSync } = fs;
+  let callsLeft = 0;
+  onTestFinished(() => void vi.restoreAllMocks());
+  vi.spyOn(fs, 'readdirSync').mockImplementation(((path: string, options: never) => {
+    if (path.endsWith('groups') && callsLeft-- <= 0) throw new Error('EIO');
+    return readdirSync(path, options);
+  }) as never);
+  expect(() => hosts.host(1).listGroups()).toThrow(/cannot use .*groups/);
+  await hosts.host(1).close();
+  callsLeft = 1; // The search for unfinished restores comes first.
+  await expect(hosts.startHost(1)).rejects.toMatchObject({ code: 'RSL_STORAGE_UNUSABLE' });
+});

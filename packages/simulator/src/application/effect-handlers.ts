@@ -58,8 +58,8 @@ export class EffectHandlers {
     const { checkers, machine, process, replica } = options;
     this.#options = options;
     const wrapped = this.#wrapReplica();
-    this.setAside = machine.effectInstance.setAside(wrapped);
-    this.runner = machine.effectInstance.runEffects(wrapped, {
+    this.setAside = machine.instance.setAside(wrapped);
+    this.runner = machine.instance.runEffects(wrapped, {
       handlers: { notify: (label: number, context: Context) => this.#run(label, context) },
       clock: process,
       logger: silentLogger,

@@ -1,5 +1,4 @@
 /** Defines the simulator's typed machine twice: with its state in memory, and with a store. */
-import { deserialize, serialize } from 'node:v8';
 import { ApplicationError, type StoredPosition } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
 import {
@@ -11,8 +10,6 @@ import {
   type Store,
   timer,
 } from '@rsl/machine';
-import { type Disk, mountPoint } from '../system/disk.ts';
-import { RegularFile } from '../system/inodes.ts';
 import {
   effectLimits,
   initialState,
@@ -50,12 +47,18 @@ const machineOnDisk = defineMachine({ ...handlers, state: onDisk<Store & TopicSt
 
 export const createInMemory = (): MachineInstance => machineInMemory.create({ checks: false });
 
-export const createOnDisk = (file?: RegularFile): MachineInstance =>
+export const createOnDisk = (file?: TopicFile): MachineInstance =>
   machineOnDisk.create({ checks: false, store: () => createStore(file) });
 
-interface StoreContents extends TopicState {
+export interface StoreContents extends TopicState {
   readonly work: Map<string, Uint8Array>;
   readonly position: StoredPosition;
+}
+
+/** Where a store keeps its contents while its process is down. */
+export interface TopicFile {
+  readonly contents: StoreContents | undefined;
+  commit(contents: StoreContents): void;
 }
 
 export const copyOfState = ({ digest, slots, timerIds }: TopicState): TopicState => ({
@@ -64,12 +67,9 @@ export const copyOfState = ({ digest, slots, timerIds }: TopicState): TopicState
   digest,
 });
 
-/** Each commit replaces the contents of `file`, atomically and durably. */
-function createStore(file?: RegularFile): Store & TopicState {
-  const contents: StoreContents =
-    file === undefined || file.size === 0
-      ? { ...initialState(), work: new Map(), position: { slot: 0, version: 1 } }
-      : (deserialize(file.readAll()) as StoreContents);
+function createStore(file?: TopicFile): Store & TopicState {
+  const empty = { ...initialState(), work: new Map(), position: { slot: 0, version: 1 } };
+  const contents: StoreContents = file?.contents ?? empty;
   let savepoint: TopicState;
   const store: Store & TopicState = {
     ...contents,
@@ -78,23 +78,11 @@ function createStore(file?: RegularFile): Store & TopicState {
     release() {},
     rollBack: () => void Object.assign(store, savepoint),
     isStoreFault: () => false,
-    commit(position) {
-      if (file === undefined) return;
-      file.write(serialize({ ...copyOfState(store), work: contents.work, position }), 0);
-      file.sync();
-    },
+    commit: (position) => file?.commit({ ...copyOfState(store), work: contents.work, position }),
     save: () => [copyOfState(store)],
     async load(items: AsyncIterable<TopicState>) {
       for await (const state of items) Object.assign(store, state);
     },
   };
   return store;
-}
-
-/** Creates the file of a store on a new disk. It is outside the data directory. */
-export function createStoreFile(disk: Disk): RegularFile {
-  const path = `${mountPoint}/topics`;
-  const file = disk.link(path, 'open', RegularFile) as RegularFile;
-  disk.parentOf(path, 'fsync')[0].sync();
-  return file;
 }

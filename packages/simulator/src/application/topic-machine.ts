@@ -3,13 +3,12 @@
  * run uses the library's transactions, timers, side effects and tracking of reads. Compares it with
  * a model after each slot.
  */
-import type { Batch, BatchResults, Slot, SlotContext, StoredPosition } from '@rsl/core';
+import type { Batch, BatchResults, Slot, SlotContext } from '@rsl/core';
 import type { Invocation, MachineInstance } from '@rsl/machine';
 import { isSetAside, workOf } from '@rsl/machine/internal';
 import { check } from '../checkers/check.ts';
-import type { RegularFile } from '../system/inodes.ts';
 import { topicMarker, topics, type TopicState } from './publication.ts';
-import { copyOfState, createInMemory, createOnDisk } from './topic-definition.ts';
+import { copyOfState, createInMemory, createOnDisk, type TopicFile } from './topic-definition.ts';
 import { type EffectObserver, type ModelData, TopicModel } from './topic-model.ts';
 
 /** The outer machine answers this query with the slot of its last batch. */
@@ -26,8 +25,6 @@ export interface TopicObserver extends EffectObserver {
 export interface TopicMachineOptions {
   /** Must be the same on all replicas, because it changes the format of snapshots. */
   readonly hasStore: boolean;
-  /** The file in which the store outlives the process. */
-  readonly storeFile?: RegularFile | undefined;
   readonly observer?: TopicObserver;
 }
 
@@ -45,44 +42,32 @@ interface Outcome {
 }
 
 export class TopicMachine {
-  /** Starts empty, and executes every slot that the outer machine executes. */
   readonly instance: MachineInstance;
-  /**
-   * With a `storeFile`, a second instance, which resumes from that file and runs the effects. It
-   * cannot replace the first, because the outer machine replays slots that the file already holds.
-   */
-  readonly #stored: { readonly instance: MachineInstance; slot: Slot } | undefined;
+  readonly #hasStore: boolean;
   readonly #observer: TopicObserver | undefined;
-  readonly #model: TopicModel;
+  readonly model: TopicModel;
+  /** The batch that `instance` has executed, until `endSlot`. */
+  #batch: Batch | undefined;
   /** The replicated time before a reset in the slot that is about to execute. */
   #previousTimeMs: number | undefined;
 
-  constructor({ hasStore, observer, storeFile }: TopicMachineOptions) {
+  constructor({ hasStore, observer }: TopicMachineOptions, file?: TopicFile) {
     this.#observer = observer;
-    this.#model = new TopicModel(observer);
-    this.instance = hasStore ? createOnDisk() : createInMemory();
-    if (storeFile === undefined) return;
-    const stored = { instance: createOnDisk(storeFile), slot: 0 };
-    this.#stored = stored;
-    // This takes no simulated time, so it ends before the node has started.
-    const opening = stored.instance.open?.() as Promise<StoredPosition>;
-    void opening.then(({ slot }) => (stored.slot = slot));
-  }
-
-  get effectInstance(): MachineInstance {
-    return this.#stored?.instance ?? this.instance;
+    this.#hasStore = hasStore;
+    this.model = new TopicModel(observer);
+    this.instance = hasStore ? createOnDisk(file) : createInMemory();
   }
 
   get hasWorkSetAside(): boolean {
-    return this.#model.data.items.some((item) => item.isSetAside);
+    return this.model.data.items.some((item) => item.isSetAside);
   }
 
   labelOf(id: number): number | undefined {
-    return this.#model.data.items.find((item) => item.id === id)?.label;
+    return this.model.data.items.find((item) => item.id === id)?.label;
   }
 
   timeReset(previousTimeMs: number, { timeMs }: SlotContext): void {
-    this.#model.shiftTimers(timeMs - previousTimeMs);
+    this.model.shiftTimers(timeMs - previousTimeMs);
     this.#previousTimeMs = previousTimeMs;
   }
 
@@ -91,10 +76,13 @@ export class TopicMachine {
     const { bytes, live, memoryBytesMax, reportProgress, requestSnapshot, slot, timeMs } = batch;
     const offsets: number[] = [];
     for (let i = 0; i < batch.count; i += 1) if (isTopicCommand(batch, i)) offsets.push(i);
-    const isDue = (this.#model.nextTimer?.dueAtMs ?? Infinity) <= timeMs;
-    if (offsets.length === 0 && !isDue && this.#previousTimeMs === undefined) return new Map();
+    const isDue = (this.model.nextTimer?.dueAtMs ?? Infinity) <= timeMs;
+    // A store commits its position after every slot.
+    const isAffected = offsets.length > 0 || isDue || this.#previousTimeMs !== undefined;
+    if (!isAffected && !this.#hasStore) return new Map();
     const inner: Batch = {
       bytes,
+      history: batch.history,
       live,
       memoryBytesMax,
       reportProgress,
@@ -107,18 +95,23 @@ export class TopicMachine {
       end: (i) => batch.end(offsets[i] as number),
       session: (i) => batch.session(offsets[i] as number),
     };
-    const errorCodes = this.#model.execute(inner);
-    const outcomes = this.#executeOn(this.instance, inner, errorCodes);
-    if (this.#stored !== undefined && this.#stored.slot < slot) {
-      this.#executeOn(this.#stored.instance, inner, errorCodes);
-      this.#stored.slot = slot;
-    }
+    const errorCodes = this.model.execute(inner);
+    const outcomes = this.#executeInner(inner, errorCodes);
     this.#previousTimeMs = undefined;
-    this.#checkAndReport(`slot ${slot}`);
+    this.#batch = inner;
     return new Map(offsets.map((offset, i) => [offset, outcomes[i] as Outcome]));
   }
 
-  #executeOn(instance: MachineInstance, batch: Batch, expected: readonly unknown[]): Outcome[] {
+  endSlot(): void {
+    const batch = this.#batch;
+    if (batch === undefined) return;
+    this.#batch = undefined;
+    this.instance.endSlot?.(batch);
+    this.#checkAndReport(`slot ${batch.slot}`);
+  }
+
+  #executeInner(batch: Batch, expected: readonly unknown[]): Outcome[] {
+    const { instance } = this;
     const outcomes: Outcome[] = [];
     let error: Outcome['error'];
     if (this.#previousTimeMs !== undefined) instance.timeReset?.(this.#previousTimeMs, batch);
@@ -130,23 +123,21 @@ export class TopicMachine {
         error = undefined;
       },
     });
-    instance.endSlot?.(batch);
     const codes = outcomes.map((outcome) => outcome.error?.[0]);
     checkEqual(`in slot ${batch.slot}, the errors of the commands are`, codes, expected);
     return outcomes;
   }
 
   #checkAndReport(after: string): void {
-    const { slot, state } = this.#model.data;
-    this.#compare(this.instance, `after ${after},`);
-    if (this.#stored?.slot === slot)
-      this.#compare(this.#stored.instance, `after ${after} on disk,`);
+    const { state } = this.model.data;
+    this.#compare(`after ${after},`);
     for (const [topic, query] of topicQueries.entries())
       this.#observer?.onValue(query, state.slots.get(topic) as Slot);
   }
 
-  #compare(instance: MachineInstance, prefix: string): void {
-    const { data, nextTimer } = this.#model;
+  #compare(prefix: string): void {
+    const { instance } = this;
+    const { data, nextTimer } = this.model;
     checkEqual(
       `${prefix} the pending work [ID, time, is set aside] is`,
       Array.from(workOf(instance).items.values(), (i) => [i.id, i.dueAtMs, isSetAside(i)]),
@@ -158,14 +149,14 @@ export class TopicMachine {
     checkEqual(`${prefix} the alarm work-set-aside is`, hasAlarm, this.hasWorkSetAside);
     if (
       nextTimer?.publication === undefined ||
-      this.#model.hasRoomFor(nextTimer.publication, 'timer')
+      this.model.hasRoomFor(nextTimer.publication, 'timer')
     )
       checkEqual(`${prefix} the next timer is due at`, instance.wakeAtMs?.(), nextTimer?.dueAtMs);
   }
 
   save(): SavedTopics {
     const chunks = Array.from(this.instance.save(1) as Iterable<Uint8Array>);
-    const model = this.#model.data;
+    const model = this.model.data;
     return {
       base64: Buffer.concat(chunks).toString('base64'),
       model,
@@ -177,12 +168,9 @@ export class TopicMachine {
     async function* chunks(): AsyncGenerator<Uint8Array> {
       yield Buffer.from(base64, 'base64');
     }
+    // The store commits at the end of the load, together with the model.
+    this.model.load({ ...model, state: { ...model.state, slots: new Map(slots) } });
     await this.instance.load(chunks(), 1);
-    if (this.#stored !== undefined && this.#stored.slot < model.slot) {
-      await this.#stored.instance.load(chunks(), 1);
-      this.#stored.slot = model.slot;
-    }
-    this.#model.load({ ...model, state: { ...model.state, slots: new Map(slots) } });
     this.#checkAndReport('a snapshot was loaded');
   }
 }

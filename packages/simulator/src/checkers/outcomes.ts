@@ -47,6 +47,11 @@ export class OutcomeChecker {
     return this.#executed.size - this.#inheritedCount;
   }
 
+  /** Counts the executed commands that were created before the one with this ID. */
+  countExecutedBefore(commandId: number): number {
+    return [...this.#executed.keys()].filter((id) => id < commandId).length;
+  }
+
   commandsThrough(slot: number): Map<number, CommandPosition> {
     return new Map([...this.#executed].filter(([, position]) => position.slot <= slot));
   }

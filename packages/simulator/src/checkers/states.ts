@@ -5,8 +5,10 @@ import { check } from './check.ts';
 
 export async function checkStates(processes: readonly SimProcess[]): Promise<void> {
   const stateByHistory = new Map<string, string>();
-  for (const { id, stateMachine, recorder } of processes) {
+  for (const { id, node, stateMachine, recorder } of processes) {
     if (stateMachine === undefined || recorder === undefined) continue;
+    // The history of a state on disk is unknown until its node has opened it.
+    if (stateMachine.open !== undefined && node === undefined) continue;
     let stateChecksum = 0;
     for await (const chunk of stateMachine.save(recorder.groupVersion))
       stateChecksum = crc32(chunk, stateChecksum);

@@ -1,5 +1,6 @@
 /** Destroys data that was synced. The context's `lossBudget` limits how many members lose data. */
 import type { SeededRandom } from '@rsl/testing';
+import { eraseStore } from '../application/store-file.ts';
 import type { DataCopy, SegmentWrite } from '../nodes/data-directory.ts';
 import { contentsOf, coversTruncatedSlots } from '../nodes/data-directory.ts';
 import { logDirectory, slotOfSnapshot } from '../nodes/data-directory.ts';
@@ -114,6 +115,7 @@ export class DataLossFaults {
     lossBudget.recordWipe(victim.id);
     victim.kill();
     victim.data.wipe();
+    if (victim.host.random.chance(50)) eraseStore(victim.host.disk);
     this.#context.scheduleRestart(victim, 20 + this.#random.nextInt(2_000));
   }
 

@@ -1,5 +1,5 @@
 /** Makes disks slow, full or failing. None of these faults destroys data that was synced. */
-import { dataDir, logDirectory, snapshotDirectory } from '../nodes/data-directory.ts';
+import { dataDir, logDirectory } from '../nodes/data-directory.ts';
 import type { SimProcess } from '../nodes/process.ts';
 import type { DiskAccess } from '../system/disk.ts';
 import type { FaultContext } from './fault-context.ts';
@@ -149,9 +149,9 @@ export class DiskFaults {
    * rename of a snapshot. The nth access of a kind therefore has a weight of 1 / n. Its kind
    * includes the previous access to the same directory, which roughly identifies the calling code.
    */
-  #rarityOf({ id }: SimProcess, syscall: string, path: string): number {
+  #rarityOf({ data, id }: SimProcess, syscall: string, path: string): number {
     const name = `${syscall} ${path.replace(/lock\..*|copy-.*|\d+/g, '')}`;
-    const directory = `${id} ${path.startsWith(snapshotDirectory)}`;
+    const directory = `${id} ${path.startsWith(data.snapshotDirectory)}`;
     const kind = `${this.#previousAccesses.get(directory)}, ${name}`;
     const count = (this.#accessCounts.get(kind) ?? 0) + 1;
     this.#previousAccesses.set(directory, name);
@@ -162,7 +162,7 @@ export class DiskFaults {
   #startOutage(kind: ErrorFault): void {
     const { random, world } = this.#context;
     const victim = this.#context.pickVictim();
-    const directory = random.pick([dataDir, logDirectory, snapshotDirectory]);
+    const directory = random.pick([dataDir, logDirectory, victim.data.snapshotDirectory]);
     const untilMs = world.nowMs + 50 + random.nextInt(random.pick([500, 3_000]));
     this.#recordError(kind, victim);
     this.#outages.set(victim, { kind, directory, untilMs, percent: random.pick([10, 100]) });

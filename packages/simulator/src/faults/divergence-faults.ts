@@ -4,17 +4,18 @@
  * replica stops only if a quorum has the same deviation. The group may be unusable afterwards, so
  * these faults are injected in a separate round at the end of a run.
  */
-import type { ReplicaId } from '@rsl/core';
+import type { ReplicaId, Slot, StateMachine } from '@rsl/core';
 import { crc32 } from '@rsl/bytes';
 import { Quorum } from '@rsl/core/internal';
 import type { StoredValue } from '@rsl/core/protocol';
 import type { SeededRandom } from '@rsl/testing';
+import { eraseStore } from '../application/store-file.ts';
 import { check } from '../checkers/check.ts';
 import type { CheckerSet } from '../checkers/checker-set.ts';
 import type { Workload } from '../client-turn.ts';
 import type { ObservedLog } from '../nodes/observed-log.ts';
 import type { SimProcess } from '../nodes/process.ts';
-import { type Deviation, injectedDeviationOf, encodeInstruction } from '../sim-machine.ts';
+import { type Deviation, injectedDeviationOf, encodeInstruction, SimMachine } from '../sim-machine.ts';
 import type { FaultContext, RunUntil } from './fault-context.ts';
 
 export interface DivergenceFaultsOptions {
@@ -55,6 +56,10 @@ const deviationKeyOf = (deviation: Deviation | undefined): string =>
 const refusesReads = ({ id, replica }: SimProcess): boolean =>
   replica?.status().alarms.some(({ kind, member }) => kind === 'diverged' && member === id) ??
   false;
+
+/** A state on disk has no checksums of the slots before its last restart or load (decision 42). */
+const hasChecksumOf = (machine: StateMachine | undefined, slot: Slot): boolean =>
+  !(machine instanceof SimMachine && machine.open !== undefined && slot <= machine.resumedAfter);
 
 export class DivergenceFaults {
   readonly #options: DivergenceFaultsOptions;
@@ -185,6 +190,7 @@ export class DivergenceFaults {
       faultContext.crash(victim, downMs);
       const stored = findDecided(victim.log, command);
       if (stored === undefined) continue;
+      eraseStore(victim.host.disk); // A state on disk would not execute the slot again.
       // Give each victim its own version of the command. A single digit keeps the length the same.
       const digit = 1 + ((victim.id - 1) % 9);
       const changed = encodeInstruction({ kind: 'value', copy: digit });
@@ -204,10 +210,12 @@ export class DivergenceFaults {
     const serving = this.#members.filter((process) => process.replica && !refusesReads(process));
     for (const a of serving) {
       const deviation = injectedDeviationOf(a.stateMachine);
+      if (deviation === undefined || !hasChecksumOf(a.stateMachine, deviation.slot)) continue;
       // Find a replica that has executed the slot in which `a` deviated, with a different outcome.
       const b = serving.find(
         ({ recorder, stateMachine }) =>
-          (recorder?.slot ?? 0) >= (deviation?.slot ?? Infinity) &&
+          (recorder?.slot ?? 0) >= deviation.slot &&
+          hasChecksumOf(stateMachine, deviation.slot) &&
           deviationKeyOf(injectedDeviationOf(stateMachine)) !== deviationKeyOf(deviation),
       );
       if (b !== undefined) return `${a.id} and ${b.id}`;
@@ -231,6 +239,8 @@ export class DivergenceFaults {
     const correct = this.#members
       .filter((process) => !deviating.includes(process.id) && !this.stopped.has(process))
       .filter((process) => !this.#needsDisputedSnapshot(process))
+      // A state on disk that restarts during a dispute can never prove that it was right.
+      .filter((process) => process.stateMachine?.open === undefined || !refusesReads(process))
       .map(({ id }) => id)
       .filter((id) => faultContext.lossBudget.isIntact(id));
     const latestSlot = Infinity;

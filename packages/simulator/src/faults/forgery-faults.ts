@@ -16,7 +16,8 @@ import {
 import type { SeededRandom } from '@rsl/testing';
 import { tcp } from '@rsl/transport-tcp';
 import { check } from '../checkers/check.ts';
-import { groupName, type SimProcess } from '../nodes/process.ts';
+import { groupName } from '../nodes/data-directory.ts';
+import type { SimProcess } from '../nodes/process.ts';
 import { Host } from '../system/host.ts';
 import type { FaultContext } from './fault-context.ts';
 

@@ -148,7 +148,7 @@ export class GrayFailures {
   }
 
   async #checkStop(stopped: SimProcess): Promise<void> {
-    const { clients, environment, operator, processes } = this.#group;
+    const { checkers, clients, environment, operator, processes } = this.#group;
     const { timeline } = environment;
     operator.context.count('checkedStops');
     stopped.isDisabled = true;
@@ -170,7 +170,14 @@ export class GrayFailures {
       for (const process of processes) if (process.node && !calling.has(process)) propose(process);
       return isAcknowledged;
     };
-    await timeline.runUntil('a command', isWritable, 20_000 + 40 * this.#voteMs);
+    // A leader with slow writes and small batches may first have to work off a long queue of older
+    // commands. Wait again only if some of those were decided, which also shows a working quorum.
+    const newCommandId = environment.nextCommandId();
+    const countOlder = (): number => checkers.outcomes.countExecutedBefore(newCommandId);
+    for (let before = -1; !isAcknowledged && before < countOlder(); ) {
+      before = countOlder();
+      await timeline.runUntil('a command', isWritable, 20_000 + 40 * this.#voteMs);
+    }
     const problem = `member ${stopped.id} was called safe to stop, but the group is not writable`;
     if (!isAcknowledged)
       throw new CheckFailedError('liveness', [problem, ...timeline.describeNodes()].join('\n  '));

@@ -50,7 +50,7 @@ export class ProcessFaults {
       this.#context.crash(process, 1 + random.nextInt(random.pick([30, 800])));
     } else if (canBlock && random.nextInt(1_000) < 2 * blockEventLoop) {
       this.#context.recordFault('blockEventLoop', process.id);
-      process.pause(process.blockedMs + 20 + random.nextInt(random.pick([100, 1_000])));
+      process.block(20 + random.nextInt(random.pick([100, 1_000])));
     }
   }
 

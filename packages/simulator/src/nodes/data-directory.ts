@@ -5,9 +5,12 @@ import { type Disk, type DiskImage, mountPoint } from '../system/disk.ts';
 import { Directory, type Inode, pageBytes, RegularFile } from '../system/inodes.ts';
 import { ObservedLog } from './observed-log.ts';
 
+export const groupName = 'simulated';
 export const dataDir = `${mountPoint}/data`;
 export const logDirectory = `${dataDir}/log`;
 export const snapshotDirectory = `${dataDir}/snapshots`;
+/** On a host, this takes the place of `dataDir` for everything but the log. */
+export const groupDirectory = `${dataDir}/groups/${groupName}`;
 
 /** A write to one of the log's segments. */
 export interface SegmentWrite {
@@ -48,6 +51,7 @@ export const coversTruncatedSlots = (snapshots: readonly Slot[], firstSlot: Slot
 
 export class DataDirectory {
   readonly #disk: Disk;
+  readonly snapshotDirectory: string;
   log = new ObservedLog();
   /** The releases of which the directory has a copy. They stand in for the files with the code. */
   releaseCopies = new Set<string>();
@@ -60,10 +64,13 @@ export class DataDirectory {
   #lastDamagedSegment = '';
   /** True if a fault or a divergence may leave no snapshot for the truncated slots. */
   isSnapshotLossExpected = false;
+  /** True if the files were ever replaced with an older copy. */
+  wasRolledBack = false;
   onSnapshotUnlinking: (path: string, to: string | undefined) => void = () => {};
 
-  constructor(disk: Disk) {
+  constructor(disk: Disk, { isHost = false } = {}) {
     this.#disk = disk;
+    this.snapshotDirectory = isHost ? `${groupDirectory}/snapshots` : snapshotDirectory;
     disk.hooks.onWritten = (file, path, position, length) => {
       if (path.startsWith(`${logDirectory}/end.`)) this.#markerCount += 1;
       if (!path.endsWith('.log') || isProbe({ file, position, length })) return;
@@ -74,7 +81,7 @@ export class DataDirectory {
       if (writes.length > 2 * writesRetained) writes.splice(0, writesRetained);
     };
     disk.hooks.beforeUnlink = (path, to) => {
-      if (path.startsWith(snapshotDirectory)) return this.onSnapshotUnlinking(path, to);
+      if (path.startsWith(this.snapshotDirectory)) return this.onSnapshotUnlinking(path, to);
       const inode = disk.find(path);
       this.#writes = this.#writes.filter(({ file }) => file !== inode);
     };
@@ -194,6 +201,7 @@ export class DataDirectory {
   restore(copy: DataCopy, method: 'revert' | 'copy'): void {
     this.#disk.restoreImage(dataDir, copy.image, method);
     this.#reset(copy.log.copy());
+    this.wasRolledBack = true;
     this.releaseCopies = new Set(copy.releaseCopies);
     for (const [slot, bit] of copy.flippedSnapshotBits)
       this.#flippedSnapshotBits.set(this.#keyOf(slot), bit);
@@ -215,7 +223,7 @@ export class DataDirectory {
   }
 
   get #snapshotDirectory(): Directory | undefined {
-    const inode = this.#disk.find(snapshotDirectory);
+    const inode = this.#disk.find(this.snapshotDirectory);
     return inode instanceof Directory ? inode : undefined;
   }
 

@@ -160,6 +160,7 @@ export class ObservedLog {
           ...(log.ioProgress && { ioProgress: log.ioProgress.bind(log) }),
           read: async (...range) => (await log.read(...range)).map((stored) => this.#alter(stored)),
           changeStoreId: () => this.#changeStoreId(log, on),
+          ...(log.hasDiscardedStore && { hasDiscardedStore: log.hasDiscardedStore.bind(log) }),
           truncate: (before) => {
             if (on.isAlive()) this.#truncate(before, on);
             log.truncate(before);

@@ -1,4 +1,4 @@
-/** A member's process: `startNode` on a simulated host, watched by the checkers. */
+/** A member's process: a node on a simulated machine, watched by the checkers. */
 import { inspect } from 'node:util';
 import {
   type CloseOptions,
@@ -16,20 +16,18 @@ import {
 } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
 import type { Lane, LogRecord, PeerIdentity } from '@rsl/core/protocol';
-import { type FileLogOptions, fileLog } from '@rsl/log-file';
-import { type MemberAddresses, type NodeOptions, type RslNode, startNode } from '@rsl/node';
-import { tcpEndpoint } from '@rsl/transport-tcp';
+import type { FileLogOptions } from '@rsl/log-file';
+import type { MemberAddresses, RslHost, RslNode } from '@rsl/node';
 import { exceededLogBound, type LogBounds } from '../checkers/bounds.ts';
 import { MonotonicityChecker } from '../checkers/monotonicity.ts';
 import type { OnExecuted, OnState } from '../recording-state-machine.ts';
 import { RecordingStateMachine } from '../recording-state-machine.ts';
 import type { Host, HostProcess } from '../system/host.ts';
 import type { HostClock } from '../system/world.ts';
-import { DataDirectory, dataDir, logDirectory } from './data-directory.ts';
+import { DataDirectory, dataDir, groupName } from './data-directory.ts';
+import { type Launch, launchers, type NodeMode } from './modes.ts';
 import type { ObservedLog } from './observed-log.ts';
 import { ObservedTransport } from './observed-transport.ts';
-
-export const groupName = 'simulated';
 
 /** An action of a process. The simulator may kill the process just before the action. */
 export type CrashPoint = 'append' | 'send' | 'execute';
@@ -43,6 +41,8 @@ export interface SimProcessEvents {
   /** A frame has arrived. Returns false to withhold it; see `SimProcess.deliver`. */
   readonly admit: (from: PeerIdentity, frame: Uint8Array) => boolean;
   readonly starting?: () => void;
+  /** In the mode `host`, called inside the process before the node starts. */
+  readonly hostOpened?: (host: RslHost) => void;
   /** The node has started and accepts calls. */
   readonly started?: () => void;
   /** The process is about to append, send or execute. The callback may kill or pause it. */
@@ -67,7 +67,7 @@ export interface Application {
 
 /** The options of `startNode` that stay the same for a whole simulation. */
 export type FixedNodeOptions = Pick<
-  NodeOptions,
+  Launch['node'],
   'lease' | 'renewsLostStores' | 'snapshots' | 'timings'
 > & {
   /** Returns the log's options, which must suit the node's limits. */
@@ -78,6 +78,8 @@ export type FixedNodeOptions = Pick<
 export interface SimProcessOptions {
   readonly id: ReplicaId;
   readonly host: Host;
+  /** Defaults to `inline`. */
+  readonly mode?: NodeMode;
   /** The `host:port` of this node. */
   readonly address: string;
   readonly peers: MemberAddresses;
@@ -86,10 +88,16 @@ export interface SimProcessOptions {
   readonly logBounds?: LogBounds;
   readonly node: FixedNodeOptions;
   /** Creates the state machine for an application version. Called each time the process starts. */
-  readonly stateMachine: (version: number) => StateMachine;
+  readonly stateMachine: (version: number, running: HostProcess) => StateMachine;
   /** Called each time the node has started. */
   readonly application?: (replica: Replica, running: HostProcess) => Application | undefined;
   readonly on: SimProcessEvents;
+}
+
+interface LoggedFields {
+  readonly err?: unknown;
+  readonly group?: string;
+  readonly what?: string;
 }
 
 /** A process that can be paused, killed and restarted. Its host survives, with disk and clock. */
@@ -139,13 +147,14 @@ export class SimProcess {
   /** Each listener is called once when the process exits, and is then removed. */
   readonly exitListeners = new Set<(wasClosed: boolean) => void>();
   #running: HostProcess | undefined;
+  #rslHost: RslHost | undefined;
   /** Why the node last stopped or failed to start. */
   #lastError: unknown;
 
   constructor(options: SimProcessOptions) {
     this.id = options.id;
     this.host = options.host;
-    this.data = new DataDirectory(options.host.disk);
+    this.data = new DataDirectory(options.host.disk, { isHost: options.mode === 'host' });
     this.options = options;
     this.address = options.address;
     this.peers = options.peers;
@@ -176,7 +185,11 @@ export class SimProcess {
 
   /** The paths of the files that the process has open. */
   get openPaths(): readonly string[] {
-    return this.#running?.files.paths ?? [];
+    return this.#threads.flatMap(({ files }) => files.paths);
+  }
+
+  get #threads(): readonly HostProcess[] {
+    return this.#running === undefined ? [] : [this.#running, ...this.#running.threads];
   }
 
   /** Returns one line about the node's state, for a failure's message. */
@@ -201,7 +214,7 @@ export class SimProcess {
 
   /** Starts or restarts the process on its current disk. */
   start(): void {
-    const { on } = this.options;
+    const { mode = 'inline', on } = this.options;
     if (this.isDisabled) return;
     on.starting?.();
     const running = this.host.spawn();
@@ -212,7 +225,7 @@ export class SimProcess {
     this.startCount += 1;
     this.monotonicityChecker = new MonotonicityChecker();
     this.transport = new ObservedTransport();
-    this.stateMachine = this.options.stateMachine(this.nextVersion);
+    this.stateMachine = this.options.stateMachine(this.nextVersion, running);
     const executed: OnExecuted = (batch, commands) => {
       if (!running.isKilled) on.beforeEffect('execute');
       on.executed(batch, commands);
@@ -222,9 +235,9 @@ export class SimProcess {
     recorder.memoryBytesMax = this.nextMemoryBytesMax ?? this.stateMachine.memoryBytesMax;
     this.recorder = recorder;
     running
-      .call(() => startNode<StateMachine>({ ...this.#nodeOptionsOf(running), machine: recorder }))
+      .call(() => launchers[mode](this.#launchOf(running, recorder)))
       .then(
-        (node) => this.#onStarted(running, node),
+        (node) => this.#onStarted(running, node as RslNode<StateMachine>),
         (error: unknown) => {
           if (running.isKilled) return;
           this.#checkNothingIsOpen(`a start that failed with ${String(error)}`);
@@ -236,35 +249,43 @@ export class SimProcess {
       );
   }
 
-  #nodeOptionsOf(running: HostProcess): Omit<NodeOptions, 'machine'> {
-    const { node, on } = this.options;
-    const endpoint = tcpEndpoint({ listen: this.address, allowPlaintext: true });
+  #launchOf(running: HostProcess, machine: StateMachine): Launch {
+    const { address, id, outdatedAddress } = this;
+    const { on } = this.options;
+    const { log, ...node } = this.options.node;
     const isAlive = (): boolean => !running.isKilled;
     return {
-      ...node,
-      ...this.electionOptions,
-      id: this.id,
-      group: groupName,
-      members: { ...this.startedPeers, [this.id]: this.outdatedAddress ?? this.address },
-      ...(this.outdatedAddress === undefined ? {} : { listen: this.address }),
-      dataDir,
-      limits: withInternalOptions(this.limits),
-      clock: running,
-      random: this.host.random,
-      logger: this.#createLogger(running),
-      reports: false,
-      clients: endpoint.clients,
-      transport: this.transport.observe(endpoint.transport, {
-        beforeSend: () => isAlive() && on.beforeEffect('send'),
-        sent: (to, lane, frame) => isAlive() && on.sent(to, lane, frame),
-        admit: on.admit,
-      }),
-      log: this.log.observe(fileLog(logDirectory, node.log?.(this.limits)), {
-        ...on,
-        isAlive,
-        enter: (run) => running.enter(run),
-        beforeAppend: (records) => this.#beforeAppend(records),
-      }),
+      running,
+      address,
+      shared: {
+        id,
+        members: { ...this.startedPeers, [id]: outdatedAddress ?? address },
+        ...(outdatedAddress === undefined ? {} : { listen: address }),
+        limits: withInternalOptions(this.limits),
+        logger: this.#createLogger(running),
+      },
+      node: { ...node, ...this.electionOptions, machine, reports: false },
+      log: log?.(this.limits) ?? {},
+      observeTransport: (transport) =>
+        this.transport.observe(transport, {
+          beforeSend: () => isAlive() && on.beforeEffect('send'),
+          sent: (to, lane, frame) => isAlive() && on.sent(to, lane, frame),
+          admit: on.admit,
+        }),
+      observeLog: (factory, thread) =>
+        this.log.observe(factory, {
+          ...on,
+          isAlive,
+          enter: (run) => thread.enter(run),
+          beforeAppend: (records) => this.#beforeAppend(records),
+        }),
+      onHostOpened: (host) => {
+        if (!isAlive()) return;
+        this.#rslHost = host;
+        on.hostOpened?.(host);
+      },
+      // A node that is still starting reports the failure itself.
+      onHostFailed: (error) => isAlive() && this.node && !this.isClosing && this.#onStopped(error),
     };
   }
 
@@ -299,12 +320,17 @@ export class SimProcess {
   /** Delivers a withheld frame after a delay, unless the process exits first. */
   deliver(from: PeerIdentity, frame: Uint8Array, delayMs = 0): void {
     const { transport } = this;
-    this.#running?.schedule(delayMs, () => transport.deliver(from, frame));
+    this.#threads.at(-1)?.schedule(delayMs, () => transport.deliver(from, frame));
   }
 
   /** Pauses the whole process, like SIGSTOP or a long garbage collection. */
   pause(forMs: number): void {
-    this.#running?.pause(forMs);
+    for (const thread of this.#threads) thread.pause(forMs);
+  }
+
+  /** Keeps the main thread busy for a further `forMs`. An engine on another thread goes on. */
+  block(forMs: number): void {
+    this.#running?.pause(this.blockedMs + forMs);
   }
 
   /** Ends any pause, and any suspension of the host. */
@@ -322,7 +348,7 @@ export class SimProcess {
       const { application } = this;
       const draining = application?.drain();
       if (draining !== undefined && transfer) await draining;
-      await node.close({ transfer }).catch((error: unknown) => {
+      await (this.#rslHost ?? node).close({ transfer }).catch((error: unknown) => {
         isHung = isRslError(error, 'RSL_STORAGE_STALLED') && this.isExpected(error);
         if (!isHung) throw error;
       });
@@ -341,13 +367,15 @@ export class SimProcess {
    * sockets outside the data directory belong to the application, such as the lock of a backup.
    */
   #checkNothingIsOpen(after: string): void {
-    const { kernelObjects = [], threadWakers = [] } = this.#running ?? {};
-    const timerCount = (this.#running?.timerCount ?? 0) + (this.#running?.intervalCount ?? 0);
-    const sockets = [...kernelObjects]
+    const threads = this.#threads;
+    const timerCount = threads.reduce((sum, t) => sum + t.timerCount + t.intervalCount, 0);
+    const writers = threads.flatMap(({ threadWakers }) => [...threadWakers].map(() => 'a thread'));
+    const sockets = threads
+      .flatMap(({ kernelObjects }) => [...kernelObjects])
       .filter(({ path }) => path === undefined || path.startsWith(dataDir))
       .map(() => 'a socket');
     const files = this.openPaths.filter((path) => path.startsWith(dataDir));
-    const open = [...files, ...sockets, ...[...threadWakers].map(() => 'a thread')];
+    const open = [...files, ...sockets, ...writers];
     if (timerCount > 0) open.push(`${timerCount} timers`);
     if (open.length > 0) this.options.on.unexpectedError(`${after} left open: ${open.join(', ')}`);
   }
@@ -370,6 +398,7 @@ export class SimProcess {
     if (this.#running === undefined) return;
     this.#running.kill();
     this.#running = undefined;
+    this.#rslHost = undefined;
     this.node = undefined;
     this.isLeader = false;
     for (const listener of this.exitListeners) listener(wasClosed);
@@ -386,26 +415,39 @@ export class SimProcess {
     return (code === 'RSL_LOG_CORRUPT' && isLogCorrupt) || this.expectedErrorCodes.has(code);
   }
 
+  isExpectedAtStart(error: RslError): boolean {
+    return this.isExpected(error) || this.expectedStartErrorCodes.has(error.code);
+  }
+
+  /** The operator does not repair the second group on a host, so it may notice a loss late. */
+  isExpectedOfNeighbor(error: RslError): boolean {
+    if (error.code === 'RSL_LOG_CORRUPT' && this.log.wasDamaged) return true;
+    if (error.code === 'RSL_STORE_ROLLBACK' && this.data.wasRolledBack) return true;
+    return this.isExpectedAtStart(error);
+  }
+
+  #onStopped(error: unknown): void {
+    this.#lastError = error;
+    this.options.on.stopped(error);
+    void this.close();
+  }
+
   #createLogger(running: HostProcess): Logger {
     const { on } = this.options;
-    const onStopped = (error: unknown): void => {
-      this.#lastError = error;
-      on.stopped(error);
-      void this.close();
-    };
     return {
       ...silentLogger,
       warn: (fields, message) => {
         const { alarm, code, err } = fields as Readonly<Record<string, unknown>>;
         if (running.isKilled) return;
-        if (code === 'RSL_RETIRED') return onStopped(err);
+        if (code === 'RSL_RETIRED') return this.#onStopped(err);
         if (alarm !== 'diverged') return;
         if (!this.expectedErrorCodes.has('RSL_DIVERGED')) on.unexpectedError(message);
       },
       error: (fields, message) => {
-        const { err, what } = fields as { readonly err?: unknown; readonly what?: string };
+        const { err, group = groupName, what } = fields as LoggedFields;
         if (running.isKilled) return;
-        if (message === 'replica failed') onStopped(err);
+        if (group !== groupName && this.isExpectedOfNeighbor((err ?? fields) as RslError)) return;
+        if (message === 'replica failed' && group === groupName) this.#onStopped(err);
         else if (!this.isExpected(err ?? fields))
           on.unexpectedError(`${message}: ${what ?? inspect(err ?? fields)}`);
       },

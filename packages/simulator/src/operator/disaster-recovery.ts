@@ -3,17 +3,20 @@
  * majority. Later brings back some nodes of the old group, which must not disturb the new one.
  */
 import { basename } from 'node:path';
+import { silentLogger } from '@rsl/core';
 import { Quorum } from '@rsl/core/internal';
 import { votersOf } from '@rsl/core/protocol';
 import { restoreBackup } from '@rsl/node';
 import type { SeededRandom } from '@rsl/testing';
 import { check } from '../checkers/check.ts';
 import type { InheritedState } from '../checkers/checker-set.ts';
-import { dataDir } from '../nodes/data-directory.ts';
-import { groupName, type SimProcess } from '../nodes/process.ts';
+import { dataDir, groupName } from '../nodes/data-directory.ts';
+import { openSimulatedHost } from '../nodes/modes.ts';
+import type { SimProcess } from '../nodes/process.ts';
 import { SimGroup } from '../sim-group.ts';
 import type { DiskImage } from '../system/disk.ts';
 import { mountPoint } from '../system/disk.ts';
+import type { HostProcess } from '../system/host.ts';
 import { setIp } from './address-changes.ts';
 import { backupDirectory } from './backups.ts';
 import { runTool } from './offline-tool.ts';
@@ -145,7 +148,11 @@ export class DisasterRecovery {
   /** Repeats the restore until it succeeds, and sometimes after that. */
   async #restore({ operator }: SimGroup, process: SimProcess, source: Source): Promise<void> {
     const options = { interruptPercent: 30, random: this.#random };
-    const program = () => restoreBackup({ backup: source.backup, dataDir, group: groupName });
+    const restore = { backup: source.backup, group: groupName };
+    const program = (tool: HostProcess): Promise<unknown> =>
+      process.options.mode === 'host'
+        ? restoreOnHost(tool, process, restore)
+        : restoreBackup({ ...restore, dataDir });
     process.host.disk.restoreImage(copyDirectory, source.image, 'copy');
     for (;;) {
       const { error, value } = await runTool(operator.context, process, options, program);
@@ -196,4 +203,20 @@ export class DisasterRecovery {
     for (const process of returning) await operator.context.stop(process, { isGraceful: false });
     allowLosses();
   }
+}
+
+/** A host refuses to repeat a restore, so this first checks whether the host has the group. */
+async function restoreOnHost(
+  tool: HostProcess,
+  { address, id }: SimProcess,
+  restore: { readonly backup: string; readonly group: string },
+): Promise<true> {
+  const options = { id, members: { [id]: address }, logger: silentLogger };
+  const host = await openSimulatedHost(tool, { ...options, log: { segmentBytes: 64 * 1024 } });
+  try {
+    if (!host.listGroups().includes(restore.group)) await host.restoreBackup(restore);
+  } finally {
+    await host.close();
+  }
+  return true;
 }

@@ -2,6 +2,7 @@
 import { RslError } from '@rsl/core';
 import type { SeededRandom } from '@rsl/testing';
 import type { SimProcess } from '../nodes/process.ts';
+import type { HostProcess } from '../system/host.ts';
 import type { CallOutcome, OperatorContext } from './operator-context.ts';
 
 /** Longer than any tool needs, even on a slow disk. */
@@ -15,14 +16,16 @@ export async function runTool<T>(
   context: OperatorContext,
   { host }: SimProcess,
   { interruptPercent, random }: { interruptPercent: number; random: SeededRandom },
-  program: () => Promise<T>,
+  program: (tool: HostProcess) => Promise<T>,
 ): Promise<CallOutcome<T>> {
   const tool = host.spawn();
   let outcome: { value: T } | { failure: unknown } | undefined;
-  tool.call(program).then(
-    (value) => (outcome = { value }),
-    (failure: unknown) => (outcome = { failure }),
-  );
+  tool
+    .call(() => program(tool))
+    .then(
+      (value) => (outcome = { value }),
+      (failure: unknown) => (outcome = { failure }),
+    );
   if (random.chance(interruptPercent)) {
     await context.sleep(random.nextInt(random.pick([100, 300])) / 10);
     if (random.chance(50)) host.losePower();

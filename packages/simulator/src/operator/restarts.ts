@@ -3,8 +3,9 @@ import { type RslError, silentLogger } from '@rsl/core';
 import { startNode } from '@rsl/node';
 import { DigestMachine, type SeededRandom } from '@rsl/testing';
 import { check } from '../checkers/check.ts';
-import { dataDir } from '../nodes/data-directory.ts';
-import { groupName, type SimProcess } from '../nodes/process.ts';
+import { dataDir, groupName } from '../nodes/data-directory.ts';
+import { openSimulatedHost } from '../nodes/modes.ts';
+import type { SimProcess } from '../nodes/process.ts';
 import type { OperatorContext } from './operator-context.ts';
 
 export class Restarts {
@@ -56,19 +57,20 @@ export class Restarts {
     context.faults.recordFault('duplicateStart', id);
     const second = host.spawn();
     const address = this.#random.pick([process.address, `${host.ip}:6999`]);
+    const options = { id, members: { ...peers, [id]: address }, logger: silentLogger };
     const start = (): Promise<unknown> =>
-      startNode({
-        machine: new DigestMachine(),
-        id,
-        group: groupName,
-        members: { ...peers, [id]: address },
-        dataDir,
-        allowPlaintext: true,
-        logger: silentLogger,
-        reports: false,
-        clock: second,
-        random: host.random,
-      });
+      context.plan.mode === 'host'
+        ? openSimulatedHost(second, options)
+        : startNode({
+            ...options,
+            machine: new DigestMachine(),
+            group: groupName,
+            dataDir,
+            allowPlaintext: true,
+            reports: false,
+            clock: second,
+            random: host.random,
+          });
     const outcome = await new Promise<RslError | 'started' | 'interrupted'>((resolve) => {
       // Once the first process lets go of the directory, the second one would rightly get it.
       const interrupt = (): void => {
@@ -84,7 +86,7 @@ export class Restarts {
     check(outcome !== 'started', () => `node ${id} was started twice on the same directory`);
     const { code } = outcome as RslError;
     if (code === 'RSL_STORAGE_LOCKED') return context.count('duplicateStartsRefused');
-    check(process.isExpected(outcome) || process.expectedStartErrorCodes.has(code), () => {
+    check(process.isExpectedAtStart(outcome as RslError), () => {
       return `a second start of node ${id} failed with ${String(outcome)}`;
     });
   }

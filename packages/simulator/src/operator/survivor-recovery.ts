@@ -2,13 +2,14 @@
 import type { RslError } from '@rsl/core';
 import { lockLog } from '@rsl/log-file';
 import { openSurvivorLog } from '@rsl/log-file/inspect';
+import { markRecovered } from '@rsl/node/internal';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
 import { replay } from '@rsl/snapshot/offline';
 import type { SeededRandom } from '@rsl/testing';
 import { check, CheckFailedError } from '../checkers/check.ts';
 import type { InheritedState } from '../checkers/checker-set.ts';
 import { keyOf } from '../checkers/snapshots.ts';
-import { logDirectory, snapshotDirectory } from '../nodes/data-directory.ts';
+import { groupDirectory, groupName, logDirectory } from '../nodes/data-directory.ts';
 import type { SimProcess } from '../nodes/process.ts';
 import { type OnExecuted, RecordingStateMachine } from '../recording-state-machine.ts';
 import { SimMachine } from '../sim-machine.ts';
@@ -43,6 +44,8 @@ export async function recoverFromSurvivors(
   for (let attempt = 1; ; attempt += 1) {
     const onWritten = (state: InheritedState): unknown =>
       (written = { survivor, directory, state });
+    // On a host, `rsl recover` itself looks for this mark.
+    if (survivor.host.disk.find(`${groupDirectory}/recovered`) && written) return written;
     const { error } = await runTool(context, survivor, { interruptPercent: 60, random }, () =>
       runProgram(context, survivor, { directory, onWritten }),
     );
@@ -59,7 +62,7 @@ const failureOf = ({ id }: SimProcess, cause: RslError | undefined): Error =>
 /** Returns the slot that the survivor reached. Without a `target`, writes nothing. */
 async function runProgram(
   { checkers, plan }: OperatorContext,
-  { id, log: { decidedThrough } }: SimProcess,
+  { data: { snapshotDirectory }, id, log: { decidedThrough } }: SimProcess,
   target?: { readonly directory: string; onWritten(state: InheritedState): unknown },
 ): Promise<number> {
   const replayed = new Map<number, readonly number[]>();
@@ -70,7 +73,7 @@ async function runProgram(
   };
   const checksums = new Map<string, number>();
   const version = checkers.versions.highestSupported;
-  const machine = new SimMachine({ id, version, hasStore: plan.hasStore, onDeviation() {} });
+  const machine = new SimMachine({ id, version, hasStore: plan.stateOnDisk, onDeviation() {} });
   const stateMachine = new RecordingStateMachine(machine, onExecuted, (event, summary) => {
     if (event === 'saved') checksums.set(keyOf(summary), summary.stateChecksum);
   });
@@ -78,7 +81,7 @@ async function runProgram(
   try {
     const { snapshots } = await inspectSnapshots(snapshotDirectory);
     const snapshot = snapshots.find(({ meta }) => meta !== undefined)?.meta;
-    const log = await openSurvivorLog(logDirectory, { snapshot });
+    const log = await openSurvivorLog(logDirectory, { group: groupName, snapshot });
     const result = await replay({ stateMachine, log, snapshots: snapshotDirectory });
     check(result.slot >= decidedThrough, () => {
       return `recovery ends at slot ${result.slot}, but node ${id} knew of ${decidedThrough}`;
@@ -91,7 +94,8 @@ async function runProgram(
       for (const [offset, id] of ids.entries()) commands.set(id, { slot: replayedSlot, offset });
     const last = { slot: stateMachine.slot, timeMs: result.timeMs };
     target.onWritten({ ...last, version: stateMachine.groupVersion, commands, checksums });
-    lock.abandon({ slot, digest, where: to });
+    if (plan.mode === 'host') markRecovered(groupDirectory, to);
+    else lock.abandon({ slot, digest, where: to });
     return result.slot;
   } finally {
     await lock.release();

@@ -62,6 +62,8 @@ export class HostProcess extends ProcessClock {
   readonly kernelObjects = new Set<KernelObject>();
   /** Wakes each of the process's sleeping threads. */
   readonly threadWakers = new Set<() => void>();
+  /** The threads that `spawnThread` has started. */
+  readonly threads: HostProcess[] = [];
   /** The number of timers from `setInterval` that have not been cleared. */
   intervalCount = 0;
   /** True while a thread other than the main one runs, so that slow calls block no callbacks. */
@@ -78,9 +80,17 @@ export class HostProcess extends ProcessClock {
     return new Promise<void>((resolve) => this.defer(resolve)).then(run);
   }
 
+  /** Starts a thread with an event loop of its own, which is blocked and paused separately. */
+  spawnThread(): HostProcess {
+    const thread = new HostProcess(this.host);
+    this.threads.push(thread);
+    return thread;
+  }
+
   /** Like SIGKILL: files and sockets are closed, and the page cache survives. */
   override kill(): void {
     super.kill();
+    for (const thread of this.threads) thread.kill();
     this.host.processes.delete(this);
     // A blocked process reserves bandwidth for when it resumes, which it now never will.
     if (this.blockedMs > 0) this.host.network.cancelReservations(this.host);

@@ -182,6 +182,8 @@ function groupOptionsOf(options: AnyOptions): Omit<InternalSimulationOptions, 's
     durationMs,
     replicas,
     clients: 3,
+    // The other modes cost more, and make no difference to the machine.
+    mode: 'inline',
     // Deploys add phases of its own.
     faultPhaseMs: options.previous === undefined ? 3_000 : 1_000,
     safetyOnly: false,

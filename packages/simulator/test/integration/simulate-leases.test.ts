@@ -8,6 +8,7 @@ function createSimulation(seed: number, clocks: ClockConfig): Simulation {
   return new Simulation({
     seed,
     clocks,
+    mode: 'inline',
     replicas: 3,
     clients: 12,
     durationMs: 1,

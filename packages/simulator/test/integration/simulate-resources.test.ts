@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 
 const noFaults = new Simulation({ seed: 1, faults: 'none' }).faultProfile;
 const shortRun = {
+  mode: 'inline',
   replicas: 3,
   clients: 1,
   durationMs: 1,

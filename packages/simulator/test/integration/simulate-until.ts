@@ -19,6 +19,8 @@ export async function simulateUntil(
   for (let seed = 1; seed <= seedsMax && missing.length > 0; seed += 1) {
     const report = await new Simulation({
       seed,
+      mode: 'inline',
+      stateOnDisk: false,
       replicas: 3,
       clients: 1,
       durationMs: 1,

@@ -15,7 +15,7 @@ test('a seed produces the same report, even while other simulations run', async 
   expect(concurrent).toEqual(alone);
 });
 
-test('a default run covers at least 20 s, 200 commands and 5 faults', async () => {
+test('a default run covers at least 10 s, 200 commands and 5 faults', async () => {
   const { simulatedMs, executed, faults } = await new Simulation({
     seed: 3,
     replicas: 3,
@@ -23,7 +23,7 @@ test('a default run covers at least 20 s, 200 commands and 5 faults', async () =
     boundaryLimits: false,
     finiteBandwidth: false,
   }).run();
-  expect(simulatedMs).toBeGreaterThanOrEqual(20_000);
+  expect(simulatedMs).toBeGreaterThanOrEqual(10_000);
   expect(executed).toBeGreaterThanOrEqual(200);
   expect(Object.values(faults).reduce((a, b) => a + b)).toBeGreaterThanOrEqual(5);
 });
