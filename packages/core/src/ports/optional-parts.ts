@@ -185,7 +185,7 @@ export interface SnapshotsService {
 /** The replica, as the service for membership changes sees it. */
 export interface ConfigChangeServiceContext {
   readonly state: Pick<ReplicatedState, 'executedThrough'>;
-  /** The group that the log belonged to at startup; undefined if not yet bootstrapped. */
+  /** The group that the log belonged to at startup; undefined if it had no group. */
   readonly group: GroupId | undefined;
   /** Passes a request for a change to the wrapper. */
   submit(submission: object): void;
