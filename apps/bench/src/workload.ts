@@ -1,3 +1,4 @@
+/** Types shared by all benchmark processes: a workload and the result of measuring it. */
 import { sessionLimits } from '@rsl/core';
 
 /** With `at-least`, any replica may reply, but not with older data than the client last read. */
