@@ -65,7 +65,12 @@ export class ServerProcesses {
   #start(file: string, args: readonly string[], readyText: string): Promise<void> {
     const child = spawn(file, args, { stdio: ['ignore', 'pipe', 'inherit'] });
     const closed = new Promise((resolve) => child.on('close', resolve));
-    this.#testbed.adopt({ kill: () => Promise.all([child.kill('SIGKILL'), closed]) });
+    this.#testbed.adopt({
+      kill() {
+        child.kill('SIGKILL');
+        return closed;
+      },
+    });
     this.pids.push(child.pid);
     return new Promise((resolve, reject) => {
       let lastLine = '';
