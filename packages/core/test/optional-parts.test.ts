@@ -78,3 +78,17 @@ test('a service failure stops the replica, which closes the service', async () =
   expect(cluster.replica(2).status().reason?.message).toMatch('injected service failure');
   await until('the service to close', () => serviceOf(2).isClosed);
 });
+
+test('the log is closed even if the service fails to close', async () => {
+  await startCluster();
+  serviceOf(3).close = () => Promise.reject(new Error('EIO'));
+  await cluster.stop(3);
+  // The restart would fail if the log were still locked.
+  await cluster.start(3);
+  expect(cluster.replica(3).status().state).not.toBe('stopped');
+});
+
+test('refuses a `snapshots` option that snapshots() did not create', async () => {
+  cluster = new Cluster({ snapshots: () => ({ everySlots: 10 }) as never });
+  await expect(cluster.start(1)).rejects.toThrow('expected the result of snapshots()');
+});

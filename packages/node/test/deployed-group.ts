@@ -1,4 +1,4 @@
-/** Three members with both optional parts, in simulated time, that keep their releases in memory. */
+/** Three members with both parts, in simulated time, that keep their releases in memory. */
 import { machineCalls, serveClients, connectClient, type ClientServer } from '@rsl/client';
 import { type ConfigChange, configChange } from '@rsl/config-change';
 import { type Replica, type ReplicaStatus, silentLogger, startReplica } from '@rsl/core';

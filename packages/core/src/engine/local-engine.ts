@@ -30,6 +30,8 @@ import type { Lifecycle } from './lifecycle.ts';
 import { performLeadershipEffect } from './leadership/leadership-effects.ts';
 import { describeConnections } from './members/connection-report.ts';
 
+type WrapperSend = Effect & { kind: 'snapshot-send' | 'change-send' | 'change-send-durable' };
+
 export class LocalEngine implements Engine, TransportEvents {
   readonly #options: LocalEngineOptions;
   readonly #clock: Clock;
@@ -295,8 +297,8 @@ export class LocalEngine implements Engine, TransportEvents {
   // ---- the protocol's effects
 
   #perform(effect: Effect): void {
-    const { application, counters, log, logger, metrics } = this.#options;
-    const { admission, groupCreator, groupCommit, outbound, outcomeWriter } = this.#components;
+    const { counters, log, logger, metrics } = this.#options;
+    const { admission, groupCommit, outbound, outcomeWriter } = this.#components;
     switch (effect.kind) {
       case 'persist':
         outcomeWriter.onPersist(effect.records);
@@ -322,8 +324,7 @@ export class LocalEngine implements Engine, TransportEvents {
         this.#configurationEndSlot = undefined;
         return this.#components.starter.onConfigured(effect.membership);
       case 'reconfiguration-complete':
-        admission.onReconfigurationComplete(this.#components.tracker.membership.number);
-        return groupCreator.onReconfigurationComplete();
+        return this.#onReconfigurationComplete();
       case 'set-extra-peers':
         return admission.setExtraPeers(effect.peers);
       case 'hashing':
@@ -345,14 +346,12 @@ export class LocalEngine implements Engine, TransportEvents {
       case 'installed':
         return this.#onSnapshotInstalled(effect.slot);
       case 'snapshot-send':
-        return this.#sendWrapperMessage('snapshots', effect.to, effect.message);
       case 'change-send':
-        return this.#sendWrapperMessage('configChange', effect.to, effect.message);
       case 'change-send-durable':
-        return this.#afterDurable(() => this.#routeChangeMessage(effect));
+        return this.#performWrapperSend(effect);
       case 'snapshot-request':
       case 'change-notification':
-        return application.sendToService(effect);
+        return this.#application.sendToService(effect);
       default:
         return unreachable(effect);
     }
@@ -367,6 +366,12 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#options.log.truncate(before);
   }
 
+  #onReconfigurationComplete(): void {
+    const { admission, groupCreator, tracker } = this.#components;
+    admission.onReconfigurationComplete(tracker.membership.number);
+    groupCreator.onReconfigurationComplete();
+  }
+
   #onSnapshotInstalled(slot: Slot): void {
     this.#components.all.onSnapshotInstalled(slot);
     this.#application.onSnapshotInstalled(slot);
@@ -379,17 +384,21 @@ export class LocalEngine implements Engine, TransportEvents {
     });
   }
 
+  #performWrapperSend({ kind, message, to }: WrapperSend): void {
+    const part = kind === 'snapshot-send' ? 'snapshots' : 'configChange';
+    if (kind !== 'change-send-durable') return this.#sendWrapperMessage(part, to, message);
+    this.#afterDurable(() => {
+      if (to !== this.#options.self) return this.#sendWrapperMessage(part, to, message);
+      // The wrapper addresses its own replica to learn when its writes are durable.
+      this.#components.quiescence.wake({ kind: 'change-message', from: to, message });
+    });
+  }
+
   #sendWrapperMessage(part: 'snapshots' | 'configChange', to: ReplicaId, message: object): void {
     const codec = this.#options.codecs[part];
     requires(() => codec !== undefined, 'effect-1: only a part that the replica has sends');
     if (codec !== undefined)
       this.#components.outbound.sendWrapperMessage(to, channels[part], codec, message);
-  }
-
-  /** The wrapper may address its own replica, to learn when its writes are durable. */
-  #routeChangeMessage({ message, to }: Effect & { kind: 'change-send-durable' }): void {
-    if (to !== this.#options.self) return this.#sendWrapperMessage('configChange', to, message);
-    this.#components.quiescence.wake({ kind: 'change-message', from: to, message });
   }
 
   // ---- shutdown

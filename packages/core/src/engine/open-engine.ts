@@ -132,8 +132,8 @@ export function createEngine(
     services: ProtocolServices,
   ) => {
     // Fail if the log's first slots are gone and no snapshot replaces them, because a replica that
-    // started from an empty state would diverge. If the replica has snapshots, their wrapper handles
-    // this case and clears `isAwaitingSnapshot`.
+    // started from an empty state would diverge. If the replica has snapshots, their wrapper
+    // handles this case and clears `isAwaitingSnapshot`.
     if (restored.isAwaitingSnapshot) throw missingSnapshotsError(/* slot */ 1, restored.firstSlot);
     checkLostVotes(membership, restored, store, context);
     const views = {

@@ -161,8 +161,7 @@ export class MultiPaxos implements Protocol {
       case 'cancel-read':
         return this.#readIndex.cancel(input.read);
       case 'executed':
-        this.#executionGrace.onExecuted(this.#settings.timings.electionTimeoutMsMin, nowMs);
-        return this.executor.onExecuted(input.through);
+        return this.#onExecuted(input.through, nowMs);
       case 'slow-execution':
         return this.#onSlowExecution(input.tookMs, nowMs);
       case 'storage':
@@ -194,8 +193,7 @@ export class MultiPaxos implements Protocol {
       case 'loading':
         return this.#onLoading(input.isLoading, nowMs);
       case 'snapshot-installed':
-        this.#onSnapshotInstalled(input.slot, nowMs);
-        return this.executor.onSnapshotMembership(input.membership, this.#out);
+        return this.#onSnapshotInstalled(input, nowMs);
       case 'truncate':
         return truncateLog(this, input.before, this.#out);
       case 'decided-hint':
@@ -636,10 +634,17 @@ export class MultiPaxos implements Protocol {
     if (isLast === true) this.#transfer.endBallot(nowMs, this.#out);
   }
 
-  #onSnapshotInstalled(slot: Slot, nowMs: number): void {
-    if (slot <= this.executor.dispatchedThrough) return;
-    this.election.onSteppedDown(nowMs);
-    this.#follow(this.#leader);
-    installSnapshot(this, slot, this.#out);
+  #onExecuted(through: Slot, nowMs: number): void {
+    this.#executionGrace.onExecuted(this.#settings.timings.electionTimeoutMsMin, nowMs);
+    this.executor.onExecuted(through);
+  }
+
+  #onSnapshotInstalled(input: Input & { kind: 'snapshot-installed' }, nowMs: number): void {
+    if (input.slot > this.executor.dispatchedThrough) {
+      this.election.onSteppedDown(nowMs);
+      this.#follow(this.#leader);
+      installSnapshot(this, input.slot, this.#out);
+    }
+    this.executor.onSnapshotMembership(input.membership, this.#out);
   }
 }

@@ -226,7 +226,7 @@ export interface ReplicatedState {
   readonly canSave: boolean;
   /**
    * Describes, during `SnapshotsService.start`, the state that the state machine keeps on disk:
-   * - `empty`: it reflects no slot. The service can save it, to reset the state machine with it later.
+   * - `empty`: it reflects no slot. The service can save it, to reset the state machine later.
    * - `untrusted`: it may come from another log, and `load` must replace it.
    * - Undefined: there is no such state, or it can be used.
    */
