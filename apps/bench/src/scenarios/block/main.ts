@@ -68,6 +68,9 @@ async function startBystander(processes: Processes): Promise<Member<BlockingRepl
   for (let attempt = 1; attempt <= creationAttemptsMax; attempt += 1) {
     const creator = await processes.findLeader('blocked');
     await createGroup(processes, 'bystander', { addresses: await findFreeAddresses(3), creator });
+    // A new leader must execute the group's settings before it proposes commands, and could not do
+    // so while blocked. A command that blocks for no time waits for that.
+    await creator.rpc.block('bystander', 0);
     const leaders = [
       await processes.findLeader('bystander'),
       await processes.findLeader('blocked'),
