@@ -6,8 +6,19 @@
  */
 export type { MemberAddress } from '../../../packages/node/src/addresses.ts';
 export type { ConnectAdminOptions } from '../../../packages/node/src/administration/connect-admin.ts';
-export type * from '../../../packages/node/src/api.ts';
-export type * from '../../../packages/node/src/host/api.ts';
+export type {
+  LocalNodeOptions,
+  NodeEvents,
+  NodeMachine,
+  NodeSession,
+  NodeSnapshotOptions,
+  SharedReplicaOptions,
+} from '../../../packages/node/src/api.ts';
+export type {
+  HostEvents,
+  HostedNodeOptions,
+  HostedRestoreOptions,
+} from '../../../packages/node/src/host/api.ts';
 export type {
   AddOptions,
   Members,
