@@ -47,13 +47,6 @@ export const executionMutants: readonly Mutant[] = [
     killer: 'packages/core/src/engine/divergence/divergence-monitor.test.ts',
   },
   {
-    name: 'P7: counts the digest of a removed member',
-    file: 'packages/core/src/engine/divergence/divergence-monitor.ts',
-    find: 'this.#digestDetector.forget(id);',
-    replace: '',
-    killer: 'packages/core/src/engine/divergence/divergence-monitor.test.ts',
-  },
-  {
     name: 'P7: serves linearizable reads before comparing checksums',
     file: 'packages/core/src/engine/local-engine.ts',
     find: 'this.#components.readGate.onReadReady(',

@@ -3,21 +3,11 @@
  * replica also sends such requests to itself, to read slots that it has logged but not executed.
  */
 import { RslError } from '../errors/errors.ts';
-import type { Instrumentation } from '../metrics/instrumentation.ts';
 import type { Effect } from '../paxos/effect.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { Clock } from '../ports/clock.ts';
-import type { LogStore, StoredValue } from '../ports/log-store.ts';
-import type { Logger } from '../ports/logger.ts';
-import type { Outbound } from './outbound.ts';
-
-interface CatchUpDeps extends Instrumentation {
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly log: LogStore;
-  readonly outbound: Pick<Outbound, 'deliver'>;
-}
+import type { StoredValue } from '../ports/log-store.ts';
+import type { EngineContext } from './engine-context.ts';
 
 type ServeEffect = Extract<Effect, { kind: 'serve' }>;
 
@@ -25,13 +15,13 @@ type ServeEffect = Extract<Effect, { kind: 'serve' }>;
 const rereadDelayMs = 5_000;
 
 export class CatchUpServer {
-  readonly #deps: CatchUpDeps;
+  readonly #deps: EngineContext;
   /** Replicas for which a log read is in progress. Further requests from them are dropped. */
   readonly #replicasBeingServed = new Set<ReplicaId>();
   /** The slots that could not be read recently, and when. */
   readonly #unreadableSinceMs = new Map<Slot, number>();
 
-  constructor(deps: CatchUpDeps) {
+  constructor(deps: EngineContext) {
     this.#deps = deps;
   }
 

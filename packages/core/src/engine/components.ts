@@ -87,7 +87,7 @@ export function createComponents(options: LocalEngineOptions) {
   const batcher = new Batcher({ ...monitors, limits, clock, execution, proposals, send, links });
   const bytesMax = limits.logQueueBytesMax;
   const executionQueue = new ExecutionQueue({ application, clock, inbox, lifecycle, bytesMax });
-  const election = new ElectionControl(context, options.electionState);
+  const election = new ElectionControl(context);
   return {
     ...parts,
     batcher,

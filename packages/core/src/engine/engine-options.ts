@@ -3,6 +3,7 @@ import type { Application } from '../boundary.ts';
 import type { Timings } from '../limits.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import type { Support } from '../options/options.ts';
+import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
 import type { ExecutionGate } from '../paxos/settings.ts';
 import type { OpenContext } from '../ports/factory.ts';
@@ -10,7 +11,6 @@ import type { WrapperContext } from '../ports/optional-parts.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import type { WrapperCodecs } from './inbound.ts';
-import type { ElectionState } from './leadership/election-control.ts';
 import type { RecoveredState } from './recovery.ts';
 
 /** What the protocol and its wrappers read from the engine's components. */
@@ -18,6 +18,13 @@ export type ProtocolServices = Pick<
   WrapperContext,
   'capabilitiesOf' | 'firstUsableSnapshotSlot' | 'links' | 'logUsage' | 'pollUnfitness'
 > & { readonly gate: ExecutionGate };
+
+/** The current settings. Each configuration has a new protocol instance, which starts from them. */
+export interface ElectionState {
+  policy: ElectionPolicy;
+  /** Shared with the engine's components and with the protocol's wrappers. */
+  readonly timings: Timings & { electionTimeoutMsMin: number };
+}
 
 export interface LocalEngineOptions
   extends Instrumentation,

@@ -1,9 +1,8 @@
 /**
  * The event loop of the engine, the part of a replica that runs the protocol, log and transport.
  * Each *turn* of the loop feeds queued inputs to the protocol and performs the resulting effects.
- * Everything else is done by the components, which `components.ts` lists.
- *
- * - The *application* runs the state machine.
+ * Everything else is done by the components, which `components.ts` lists. The *application* is the
+ * other part of the replica, which runs the state machine.
  */
 import { requires, unreachable } from '@rsl/contracts';
 import type { Application, Engine, EngineCalls, EngineStatus, ServiceInput } from '../boundary.ts';

@@ -21,7 +21,7 @@ test.each([
   const { record } = open({ suspectAfter: 16, slot: 32, subject: row.subject }, row.restored);
   record.onSnapshotInstalled(row.installed);
   record.clearIfResolved((suspectAfter) => row.agreedAfter <= suspectAfter);
-  expect(record.fromEarlierRun !== undefined).toBe(row.remains);
+  expect(record.has('earlier-run')).toBe(row.remains);
 });
 
 test('the record covers every finding that has not ended', () => {
@@ -38,7 +38,7 @@ test('the record covers every finding that has not ended', () => {
 test('a rebuilt state keeps the difference until it has been compared', () => {
   const { record } = open({ suspectAfter: 16, slot: 32, subject: 'outcomes' }, 0);
   record.clearIfResolved(() => false);
-  expect(record.fromEarlierRun).toBeDefined();
+  expect(record.has('earlier-run')).toBe(true);
 });
 
 test('the caller continues only when the record is durable', () => {

@@ -31,11 +31,6 @@ export class DivergenceRecord {
     if (fromEarlierRun !== undefined) this.#differences.set('earlier-run', fromEarlierRun);
   }
 
-  /** The difference recorded before the last restart, as long as it may still affect the state. */
-  get fromEarlierRun(): RecordedDivergence | undefined {
-    return this.#differences.get('earlier-run');
-  }
-
   get isEmpty(): boolean {
     return this.#differences.size === 0;
   }
@@ -57,13 +52,14 @@ export class DivergenceRecord {
   }
 
   /**
-   * Clears `fromEarlierRun` once the current state is known to be unaffected. `isConfirmed`
-   * tells whether a quorum agrees with this replica's checksums over a range of slots that starts
-   * no later than `latestStart` and reaches `slot`.
+   * Clears the earlier run's difference once the current state is known to be unaffected.
+   * `isConfirmed` tells whether a quorum agrees with this replica's checksums over a range of slots
+   * that starts no later than `latestStart` and reaches `slot`.
    */
   clearIfResolved(isConfirmed: (latestStart: Slot, slot: Slot) => boolean): void {
-    if (this.fromEarlierRun === undefined) return;
-    const { suspectAfter, subject, slot } = this.fromEarlierRun;
+    const difference = this.#differences.get('earlier-run');
+    if (difference === undefined) return;
+    const { suspectAfter, subject, slot } = difference;
     // For example, suppose that slots 17 to 32 are suspect. A replica that restored its state
     // through slot 10 executes them again, which rebuilds the state. A replica that restored it
     // through slot 40 still has their old effects.

@@ -2,38 +2,15 @@
  * Passes changes of a replica's election settings to the protocol. Also tells the protocol when log
  * writes have stalled, so that the leader can learn why this replica's votes are late.
  */
-import type { Timings } from '../../limits.ts';
-import type { Counters } from '../../metrics/counters.ts';
 import { canLead, type ElectionPolicy } from '../../paxos/election/policy.ts';
 import type { Input } from '../../paxos/input.ts';
-import type { LinkView } from '../../paxos/links/link-view.ts';
 import { stallTimeoutOf } from '../../paxos/links/timeouts.ts';
-import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Slot } from '../../paxos/slot.ts';
-import type { Clock } from '../../ports/clock.ts';
-import type { Logger } from '../../ports/logger.ts';
-import type { WriteMonitor } from '../health/write-monitor.ts';
-import type { Inbox } from '../inbox.ts';
-
-/** The current settings. Each configuration has a new protocol instance, which starts from them. */
-export interface ElectionState {
-  policy: ElectionPolicy;
-  /** Shared with the engine's other components and with the protocol's wrappers. */
-  readonly timings: Timings & { electionTimeoutMsMin: number };
-}
-
-interface ElectionControlDeps {
-  readonly self: ReplicaId;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly counters: Counters;
-  readonly inbox: Pick<Inbox, 'push'>;
-  readonly links: Pick<LinkView, 'delays'>;
-  readonly writes: Pick<WriteMonitor, 'pendingMs'>;
-}
+import type { EngineContext } from '../engine-context.ts';
+import type { ElectionState } from '../engine-options.ts';
 
 export class ElectionControl {
-  readonly #deps: ElectionControlDeps;
+  readonly #deps: EngineContext;
   readonly #state: ElectionState;
   /** The resolve functions of the `setPolicy` calls that the protocol has not processed yet. */
   readonly #pendingChanges: (() => void)[] = [];
@@ -42,9 +19,9 @@ export class ElectionControl {
   #notifyOfRequest: (() => void) | undefined;
   #heldRequest: { readonly input: Input; readonly untilMs: number } | undefined;
 
-  constructor(deps: ElectionControlDeps, state: ElectionState) {
+  constructor(deps: EngineContext) {
     this.#deps = deps;
-    this.#state = state;
+    this.#state = deps.electionState;
   }
 
   get canLead(): boolean {

@@ -5,31 +5,19 @@
  */
 import type { TransferCall, TransferOutcome } from '../../boundary.ts';
 import { OverloadedError, RslError } from '../../errors/errors.ts';
-import { defaultLimits, type Timings } from '../../limits.ts';
+import { defaultLimits } from '../../limits.ts';
 import { type Ballot, type LeaderView, sameBallot } from '../../paxos/ballot.ts';
-import {
-  electionTimeoutOf,
-  type TimeoutSources,
-  voteTimeoutOf,
-} from '../../paxos/links/timeouts.ts';
+import { electionTimeoutOf, voteTimeoutOf } from '../../paxos/links/timeouts.ts';
 import { memberOf, type ReplicaId } from '../../paxos/membership.ts';
 import type { TransferFailure, TransferReply } from '../../paxos/messages.ts';
 import type { ReplicaView } from '../../paxos/protocol.ts';
 import { Quorum } from '../../paxos/quorum.ts';
-import type { Clock } from '../../ports/clock.ts';
 import type { PeerIdentity } from '../../ports/transport.ts';
-import type { PeerTable } from '../admission/peer-table.ts';
-import type { Inbox } from '../inbox.ts';
-import type { Lifecycle } from '../lifecycle.ts';
+import type { EngineContext } from '../engine-context.ts';
 import type { ElectionControl } from './election-control.ts';
 
-interface TransferCallsDeps extends TimeoutSources {
+interface TransferCallsDeps extends Omit<EngineContext, 'self'> {
   readonly self: PeerIdentity;
-  readonly clock: Clock;
-  readonly timings: Pick<Timings, 'electionTimeoutMsMin' | 'heartbeatMs'>;
-  readonly lifecycle: Pick<Lifecycle, 'protocol'>;
-  readonly inbox: Pick<Inbox, 'push'>;
-  readonly peers: Pick<PeerTable, 'authorized'>;
   readonly election: Pick<ElectionControl, 'canLead'>;
 }
 
