@@ -10,6 +10,7 @@ import type {
   StateMachine,
 } from '@rsl/core';
 import type { SnapshotMeta, SnapshotStore, Value } from '@rsl/core/protocol';
+import type { OpenedPosition } from '../../core/src/application/stored-state.ts';
 import { StandaloneLog, StandaloneMachine } from '../../core/test/standalone-machine.ts';
 import { type MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { SnapshotService } from '../src/service/snapshot-service.ts';
@@ -84,10 +85,10 @@ export class ServiceFixture<M extends StateMachine> {
   /** The result of the service's `start`. */
   startResult: 'awaiting-snapshot' | void = undefined;
 
-  constructor(machine: M, log = new StandaloneLog()) {
+  constructor(machine: M, log = new StandaloneLog(), position?: OpenedPosition) {
     this.machine = machine;
     this.log = log;
-    this.standalone = new StandaloneMachine(machine, log);
+    this.standalone = new StandaloneMachine(machine, log, position);
   }
 
   get service(): SnapshotService {

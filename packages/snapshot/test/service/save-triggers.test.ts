@@ -61,7 +61,8 @@ test('stops offering the newest snapshot if it disappears, and saves a replaceme
 
 test('reports the digest of its own state at comparison slots, even during a save', async () => {
   // Like the digest, the snapshot of a persistent state machine omits the running checksums.
-  const fixture = new ServiceFixture(Object.assign(new KeyValueMachine(), { open: async () => 0 }));
+  const persistent = Object.assign(new KeyValueMachine(), { open: async () => 0 });
+  const fixture = new ServiceFixture(persistent, undefined, { slot: 0 });
   await fixture.start(new MemorySnapshotDisk(), { compareEverySlots: 10 });
   await fixture.run(9);
   const running = fixture.service.saveNow();
@@ -130,7 +131,8 @@ test('reports no digest while it lacks session results that other replicas have'
   let position: SlotContext | undefined;
   const endSlot = (context: SlotContext): void => void (position = context);
   const persistent = Object.assign(new KeyValueMachine(), { open: async () => 0, endSlot });
-  const source = await new ServiceFixture(persistent).start(new MemorySnapshotDisk(), options);
+  const source = new ServiceFixture(persistent, undefined, { slot: 0 });
+  await source.start(new MemorySnapshotDisk(), options);
   source.setMembership(source.membership);
   const session = source.standalone.openSession(60_000);
   source.standalone.executeInSession({ ...session, firstSequence: 1, acknowledged: 0 }, 'a=1');
@@ -138,7 +140,8 @@ test('reports no digest while it lacks session results that other replicas have'
   const log = source.log.copy();
   const machine = Object.assign(new KeyValueMachine(), { open: async () => position ?? 0 });
   machine.map.set('a', '1');
-  const other = await new ServiceFixture(machine, log).start(new MemorySnapshotDisk(), options);
+  const other = new ServiceFixture(machine, log, position);
+  await other.start(new MemorySnapshotDisk(), options);
   await source.run(4);
   source.standalone.executeInSession({ ...session, firstSequence: 2, acknowledged: 1 }, 'b=2');
   await source.run(4);
