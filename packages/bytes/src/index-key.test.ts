@@ -1,4 +1,4 @@
-/** Tests that index keys stay distinct. machine/test/values/colliding-keys.test.ts tests their hashes. */
+/** Tests that index keys stay distinct. @rsl/machine's colliding-keys.test.ts tests the hashes. */
 import { expect, test } from 'vitest';
 import { indexKeyOf, SeededMap } from './index-key.ts';
 

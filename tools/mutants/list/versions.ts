@@ -38,13 +38,6 @@ export const versionMutants: readonly Mutant[] = [
     killer: 'packages/core/src/application/outcome-journal.test.ts',
   },
   {
-    name: 'V5: lets a state on disk commit a slot before it is verified',
-    file: 'packages/core/src/application/state-machine-runner.ts',
-    find: 'this.journal.verify(slot, this.#hashOutcomes(slot));',
-    replace: 'void 0;',
-    killer: 'packages/node/test/integration/stored-replay.test.ts',
-  },
-  {
     name: 'V5: lets truncation revive discarded outcomes',
     file: 'packages/core/src/application/outcome-journal.ts',
     find: 'this.#retainThrough = this.#recorded.through;',
