@@ -137,6 +137,8 @@ export function planSimulation(
   const mode = options.mode ?? randomMode(seed.fork('mode'), chosen);
   if (!nodeModes.includes(mode))
     throw new InvalidOptionError('mode', `expected one of ${nodeModes.join(', ')}, got ${mode}`);
+  // Two threads tick, and the engine publishes its whole status, so short ticks would be slow.
+  if (mode === 'thread') chosen.tickMs = options.timings?.tickMs ?? (isSoak ? 100 : 25);
   chosen.quiesceAfterMs ??= randomQuiescenceDelayMs(seed.fork('sleep'), chosen, mode);
   const timings = { ...defaultTimings, ...chosen };
   // A watch makes a follower execute each slot at once, so some runs must have none.

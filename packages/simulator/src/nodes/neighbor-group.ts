@@ -36,12 +36,13 @@ export class NeighborGroup {
 
   /** Call inside `process`, once its host is open. */
   start(process: SimProcess, host: RslHost): void {
-    const { id, options } = process;
+    const { id, options, startCount } = process;
     if (!this.#members.includes(process)) return;
     const machine = new RecordingStateMachine(new DigestMachine(), (executed) =>
       options.on.guard(() => this.#agreement.onExecuted(id, executed)),
     );
     const members = Object.fromEntries(this.#members.map((other) => [other.id, other.address]));
+    const isAlive = (): boolean => process.isUp && process.startCount === startCount;
     process.exitListeners.add(() => this.#nodes.delete(process));
     host
       .startNode<StateMachine>({
@@ -54,8 +55,9 @@ export class NeighborGroup {
         reports: false,
       })
       .then(
-        (node) => this.#nodes.set(process, node),
+        (node) => isAlive() && this.#nodes.set(process, node),
         (error: RslError) => {
+          if (!isAlive()) return;
           const isExpected = error.code === 'RSL_CLOSED' || process.isExpectedOfNeighbor(error);
           if (!isExpected) options.on.unexpectedError(`${this.#name}: ${error.stack}`);
         },
