@@ -2,7 +2,7 @@
  * Creates the components that the engine's event loop drives, and lists them in the order in which
  * their hooks run. A component receives only components that already exist, and never the loop. It
  * reports to the loop through its return values and the `Inbox`, and stops the engine through the
- * `Lifecycle`.
+ * `Lifecycle`. The components that the others share are created in `engine-context.ts`.
  */
 import type { ChecksumHistory } from '../codec/checksum-history.ts';
 import { DigestHistory } from '../codec/digest-history.ts';

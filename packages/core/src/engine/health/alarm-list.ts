@@ -1,6 +1,6 @@
 /**
- * Holds the engine's active alarms, and logs each one when it is raised and when it ends. To add an
- * alarm, add its kind to `ports/alarm.ts`, and call `set` from the component that detects it.
+ * Holds the engine's active alarms, and logs each one when it is raised and when it ends. See
+ * "Adding an alarm" in ARCHITECTURE.md.
  */
 import type { Alarm } from '../../ports/alarm.ts';
 import { isSameAlarm } from '../../api/diagnostics.ts';
