@@ -8,6 +8,7 @@
  */
 import type { ReplayMismatchError, Slot } from '@rsl/core';
 import type { SeededRandom } from '@rsl/testing';
+import { eraseStore } from '../application/store-file.ts';
 import { check } from '../checkers/check.ts';
 import type { SimProcess } from '../nodes/process.ts';
 import { editedSlotOf } from '../sim-machine.ts';
@@ -51,6 +52,8 @@ export class CarelessDeployFaults {
   takeEdit(process: SimProcess): (slot: Slot) => boolean {
     const first = this.#edits.get(process) ?? Infinity;
     if (first < Infinity && !this.#random.chance(retryPercent)) this.#edits.delete(process);
+    // A state on disk replays only the slots that it has lost.
+    if (first < Infinity && process.host.random.chance(50)) eraseStore(process.host.disk);
     return (slot) => slot >= first && process.log.hasOutcomesOf(slot);
   }
 

@@ -30,8 +30,8 @@ test('on a host, the group quiesces and a second group executes commands', () =>
     { mode: 'host', timings: { tickMs: 25, heartbeatMs: 100, electionTimeoutMsMin: 400 } },
   ));
 
-test('a state on disk loses slots with the power, and commits none that replay differently', () =>
-  // Edited code can change only the slots that the store has lost.
-  simulateUntil({ carelessDeploy: 3, powerLoss: 2 }, [(report) => report.replayMismatches > 1], {
+test('a state on disk commits no slot that replays differently', () =>
+  // A restart after such a commit would resume from it, which the fault's checker detects.
+  simulateUntil({ carelessDeploy: 3 }, [(report) => report.replayMismatches > 1], {
     stateOnDisk: true,
   }));
