@@ -2,6 +2,7 @@
  * Bundles each guest program into one file. An emulated CPU takes minutes to compile the sources,
  * and 20 seconds just to resolve the modules of a server.
  */
+import { readFileSync } from 'node:fs';
 import { defineConfig } from 'tsup';
 import { embedLua } from '../../../../apps/server/embed-lua.ts';
 
@@ -11,6 +12,18 @@ const embedPromClient: typeof embedLua = {
   setup(build) {
     const contents = "export const loadPromClient = () => require('prom-client');";
     build.onLoad({ filter: /load-prom-client\.ts$/ }, () => ({ contents }));
+  },
+};
+
+/** Nor can the bundle of rsl-server find the package.json that holds its version. */
+const embedServerManifest: typeof embedLua = {
+  name: 'embed-server-manifest',
+  setup(build) {
+    build.onLoad({ filter: /server\/src\/version\.ts$/ }, ({ path }) => {
+      const lookup = "createRequire(import.meta.url)('@rsl/server/package.json')";
+      const contents = readFileSync(path, 'utf8').replace(lookup, "require('../package.json')");
+      return { contents, loader: 'ts' };
+    });
   },
 };
 
@@ -37,7 +50,7 @@ export default defineConfig({
       'const require = requireFrom(import.meta.url);',
     ].join('\n'),
   },
-  esbuildPlugins: [embedLua, embedPromClient],
+  esbuildPlugins: [embedLua, embedPromClient, embedServerManifest],
   esbuildOptions(options) {
     options.conditions = ['@rsl/source'];
     options.minifyWhitespace = true;
