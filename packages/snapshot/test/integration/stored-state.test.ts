@@ -233,7 +233,7 @@ describe.each(storedMachineKinds)('$name', (kind) => {
   });
 
   test.each([true, false])(
-    'recovers from a lost log tail; has the protocol: %s',
+    'recovers from a lost log tail; has the snapshots option: %s',
     async (hasOption) => {
       const group = await new StoredGroup(kind, { hasOption }).createGroup();
       await group.append('a', 6);
