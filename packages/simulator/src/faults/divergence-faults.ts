@@ -15,7 +15,12 @@ import type { CheckerSet } from '../checkers/checker-set.ts';
 import type { Workload } from '../client-turn.ts';
 import type { ObservedLog } from '../nodes/observed-log.ts';
 import type { SimProcess } from '../nodes/process.ts';
-import { type Deviation, injectedDeviationOf, encodeInstruction, SimMachine } from '../sim-machine.ts';
+import {
+  type Deviation,
+  injectedDeviationOf,
+  encodeInstruction,
+  SimMachine,
+} from '../sim-machine.ts';
 import type { FaultContext, RunUntil } from './fault-context.ts';
 
 export interface DivergenceFaultsOptions {
