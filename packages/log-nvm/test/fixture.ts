@@ -62,5 +62,9 @@ export async function inspectLog(
   options?: Parameters<LockedNvmLog['inspectLog']>[0],
 ): ReturnType<LockedNvmLog['inspectLog']> {
   const locked = await lockNvmLog(file);
-  return locked.inspectLog(options).finally(() => locked.release());
+  try {
+    return await locked.inspectLog(options);
+  } finally {
+    await locked.release();
+  }
 }

@@ -46,7 +46,7 @@ test('an inspection reports damage and visits every readable record', async () =
   // Corrupt a vote's header, which also makes the 79 cache lines of its value unreadable.
   flipBit(file, findValueOffset(file, 7) - layout.lineBytes + layout.slotAt);
   await expect(openLog(file)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
-  const [, { offset = 0, problem = '' } = {}] = (await inspectLog(file)).damage;
+  const { offset, problem } = (await inspectLog(file)).damage[1] ?? expect.unreachable();
   expect(problem).toBe(`unreadable up to position ${offset + 80 * layout.lineBytes}`);
   expect(await readableSlots(file)).toEqual([1, 2, 3, 5, 6, 8, 9]);
 });

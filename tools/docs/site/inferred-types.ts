@@ -5,7 +5,10 @@
  * @module @rsl/node/inferred-types
  */
 export type { MemberAddress } from '../../../packages/node/src/addresses.ts';
-export type { ConnectAdminOptions } from '../../../packages/node/src/administration/connect-admin.ts';
+export type {
+  ConnectAdminOptions,
+  OperationName,
+} from '../../../packages/node/src/administration/connect-admin.ts';
 export type {
   LocalNodeOptions,
   NodeEvents,

@@ -17,11 +17,7 @@ import {
   peerIdsOf,
   type ReplicaView,
 } from '@rsl/core/protocol';
-import type {
-  ChangeSubmission,
-  ActiveChange,
-  ConfigMessage,
-} from '../messages.ts';
+import type { ChangeSubmission, ActiveChange, ConfigMessage } from '../messages.ts';
 import {
   applyEdit,
   changesOnlyStoreIdOf,
