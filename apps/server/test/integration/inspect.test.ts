@@ -64,12 +64,14 @@ async function appendRecords(
   port: Factory<LogStore>,
   group: string,
   records: readonly LogRecord[],
+  beforeClose?: () => Promise<void>,
 ) {
   const log = await port.open(contextOf(group));
   await log.recover(() => undefined);
   await new Promise<void>((resolve, reject) => {
     log.append(records, (error) => (error === undefined ? resolve() : reject(error)));
   });
+  await beforeClose?.();
   await log.close();
 }
 
@@ -79,12 +81,16 @@ const values = texts.map((text) => Buffer.from(text));
 
 async function createLog(): Promise<string> {
   const directory = temporaryDirectory();
-  await appendRecords(fileLog(directory, smallSegments), 'g', [
+  const records: LogRecord[] = [
     { kind: 'start', count: 1, nonce: 9 },
     { kind: 'configuration', membership },
     ...values.map((bytes, i) => vote(i + 1, bytes)),
     { kind: 'decided-through', slot: 2 },
-  ]);
+  ];
+  // The log prepares its spare file in the background, and closing it cancels that.
+  const waitForSpare = (): Promise<void> =>
+    expect.poll(() => fs.readdirSync(directory)).toContainEqual(expect.stringMatching(/^spare-/));
+  await appendRecords(fileLog(directory, smallSegments), 'g', records, waitForSpare);
   return directory;
 }
 

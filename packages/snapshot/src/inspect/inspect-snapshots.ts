@@ -42,7 +42,7 @@ export async function inspectSnapshots(
   return withDirectoryErrors(directory, async () => {
     const usedBy = await findLockHolder(directory);
     const names = [...(await nodeFileSystem.list(directory))].sort();
-    if (!names.some(isSnapshotStoreFile) && !names.every(isLockFile)) {
+    if (!names.some(isSnapshotStoreFile) && !names.every(isTemporaryFile)) {
       const problem = `${directory} contains no snapshots; specify a snapshot directory`;
       throw new InvalidOptionError('directory', problem);
     }
@@ -65,10 +65,11 @@ export async function inspectSnapshots(
 }
 
 const isSnapshotStoreFile = (name: string): boolean =>
-  [isCommittedFileName, isCopyFileName, isDraftFileName, isQuarantined].some((test) => test(name));
+  [isCommittedFileName, isCopyFileName, isQuarantined].some((test) => test(name));
 
-/** The directory of an empty snapshot store contains only lock files. */
-const isLockFile = (name: string): boolean => name.startsWith('lock.');
+/** An empty snapshot store contains only these files. A log has files with the same names. */
+const isTemporaryFile = (name: string): boolean =>
+  name.startsWith('lock.') || isDraftFileName(name);
 
 const isQuarantined = (name: string): boolean => name === quarantineFileName;
 

@@ -207,4 +207,11 @@ describe('a path that is not a snapshot directory', () => {
       code: 'RSL_INVALID_OPTION',
     });
   });
+
+  test('is rejected if it is a log with a temporary file', async () => {
+    const directory = createTempDirectory();
+    for (const name of ['0000000001.log', 'draft-2'])
+      fs.writeFileSync(path.join(directory, name), '');
+    await expect(inspectSnapshots(directory)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
+  });
 });
