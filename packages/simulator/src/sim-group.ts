@@ -226,6 +226,7 @@ export class SimGroup {
     const observer: TopicObserver = {
       onValue: (query, value) => watches.onValue(query, value),
       onRecorded: (label) => effects.onRecorded(label),
+      onLoaded: (label) => effects.onLoaded(label),
       onSetAside: (label) => this.checkers.runGuarded(() => effects.onSetAside(label)),
       onRemoved: (label, how) => this.checkers.runGuarded(() => effects.onRemoved(label, how)),
     };

@@ -35,7 +35,10 @@ export interface ModelData {
 }
 
 /** Every replica reports these events, and reports them again when it replays or loads a state. */
-export type EffectObserver = Pick<EffectChecker, 'onRecorded' | 'onSetAside' | 'onRemoved'>;
+export type EffectObserver = Pick<
+  EffectChecker,
+  'onRecorded' | 'onLoaded' | 'onSetAside' | 'onRemoved'
+>;
 
 type Origin = 'call' | 'follow-up' | 'timer';
 
@@ -51,7 +54,7 @@ export class TopicModel {
 
   load(data: ModelData): void {
     this.data = data;
-    for (const { label } of data.items) if (label !== undefined) this.#observer?.onRecorded(label);
+    for (const { label } of data.items) if (label !== undefined) this.#observer?.onLoaded(label);
   }
 
   get nextTimer(): Item | undefined {

@@ -36,7 +36,13 @@ export class EffectChecker {
     this.#labelsById = predecessor.#labelsById;
   }
 
+  /** A timer in a backup runs again after a restore, and then records an effect with a new ID. */
   onRecorded(label: number): void {
+    if (!this.isRecorded(label)) this.#idsByLabel.delete(label);
+    this.onLoaded(label);
+  }
+
+  onLoaded(label: number): void {
     if (this.isRecorded(label)) return;
     this.#histories.set(label, { attempts: [], soloLeaderships: new Set() });
     this.pendingCount += 1;
