@@ -110,7 +110,8 @@ test('a node that fails stops alone, even without a listener', async () => {
 
 test('a failure of the shared log closes the host with an error', async () => {
   const hosts = await TestHosts.start(1, async () => ({
-    log: { segmentBytes: 256 * 1024 },
+    // Without syncs, the log writes on this thread, where the mock below applies.
+    log: { segmentBytes: 256 * 1024, sync: 'none' },
   }));
   const node = await hosts.createGroup('bank', 5n);
   const failure = new Promise((resolve) => hosts.host(1).once('error', resolve));
