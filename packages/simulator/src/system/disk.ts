@@ -79,7 +79,8 @@ export class Disk {
 
   /** How many of `length` bytes can be written at `position` before the disk is full. */
   bytesThatFit(file: RegularFile, position: number, length: number): number {
-    if (this.isCopyOnWrite) return Math.min(length, this.freeBytes);
+    // A copy takes whole pages, even if the write changes only a few bytes.
+    if (this.isCopyOnWrite) return Math.min(length, this.freeBytes - (this.freeBytes % pageBytes));
     const allocated = allocatedBytesOf(file.size);
     if (position + length <= allocated) return length;
     return Math.max(0, Math.min(length, allocated + this.freeBytes - position));
