@@ -75,7 +75,7 @@ test.each([
     expect(group.node(id).status().configuration).toBe(0);
     await expect(group.node(id).commands.open('bob', { timeoutMs: 100 })).rejects.toMatchObject({
       outcome: 'not-executed',
-      message: expect.stringContaining('node.createGroup()'),
+      message: expect.stringContaining('createGroup()'),
     });
   }
 
