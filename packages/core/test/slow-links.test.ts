@@ -2,7 +2,7 @@
 import { type Logger, type Replica, silentLogger } from '@rsl/core';
 import { SimulatedLinks } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
-import { clock, Cluster, type ClusterOptions, until } from './cluster.ts';
+import { clock, Cluster, type ClusterOptions, until, wait } from './cluster.ts';
 
 const KiB = 1024;
 /** A value of 100 KiB takes a second. */
@@ -207,4 +207,20 @@ test('a candidate that receives no promises does not suppress elections forever'
   const before = round();
   await waitMs(12_000);
   expect(round()).toBeGreaterThan(before);
+});
+
+test('polls do not speed up when replies are too late to serve as clock readings', async () => {
+  const { leader, links, first } = await setUp({ timings: { statusIntervalMs: 500 } });
+  const requestBytesIn = async (ms: number): Promise<number> => {
+    const filter = { from: leader.id, to: first, kind: 'status-request' } as const;
+    const before = links.sentBytes(filter);
+    await wait(ms);
+    return links.sentBytes(filter) - before;
+  };
+  const usualBytes = await requestBytesIn(5_000);
+  // A reading is used for ten status intervals, which is less than this round trip.
+  cluster.latencyMs = 3_000;
+  await wait(10_000);
+  expect(usualBytes).toBeGreaterThan(0);
+  expect(await requestBytesIn(5_000)).toBeLessThan(2 * usualBytes);
 });

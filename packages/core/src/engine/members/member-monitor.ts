@@ -37,6 +37,10 @@ export class MemberMonitor implements Component {
     const wallMs = readWallMs(clock);
     const slowdown = divergence.hasUnresolvedDifference ? 1 : timer.slowdown;
     poller.requestIfDue(nowMs, (id) => {
+      // If replies are this late, more polls would only queue behind them. On a congested link they
+      // would keep every clock reading too old, so the urgency would never end.
+      const roundTripMs = poller.contactWith(id)?.roundTripMs ?? 0;
+      if (roundTripMs >= statusIntervalMs) return slowdown * statusIntervalMs;
       const isUpToDate = poller.hasStatusOf(id) && !clocks.needsReading(id, nowMs, wallMs);
       const isUrgent = !isUpToDate || logSpace.hasReportedFullLog(id);
       return slowdown * (isUrgent ? Math.min(heartbeatMs, statusIntervalMs) : statusIntervalMs);
