@@ -28,8 +28,9 @@ const needsOwnProcess = /^vi\.mock\(|\bmemoryUsage\(/m;
 const isolated = tests.filter((file) => needsOwnProcess.test(readFileSync(pathOf(file), 'utf8')));
 const native = tests.filter((file) => addonsNeededBy(file).length > 0);
 const sqlite = tests.filter((file) => file.startsWith('packages/state-sqlite/'));
+const golden = tests.filter((file) => file.endsWith('/simulate-seeds.test.ts'));
 const others = tests.filter(
-  (file) => ![isolated, native, sqlite].some((one) => one.includes(file)),
+  (file) => ![isolated, native, sqlite, golden].some((one) => one.includes(file)),
 );
 
 /** Built code is included: if Vite loaded it too, a test would see two copies of each class. */
@@ -85,6 +86,8 @@ export default defineConfig({
       // vi.mock works only on modules that pass through Vite, and lasts as long as the process.
       // A measurement of memory would be distorted when an earlier file's garbage is freed.
       { extends: true, test: { name: 'isolated', include: isolated } },
+      // A replay of a seed starts in a new process, so the golden traces are taken in one too.
+      { extends: true, test: { name: 'golden', include: golden, ...shared, isolate: true } },
       {
         extends: true,
         test: {
