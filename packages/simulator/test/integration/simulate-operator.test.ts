@@ -29,7 +29,10 @@ const cases: [Partial<FaultProfile>, number, OperatorStep[]][] = [
   [{ majorityLoss: 1 }, 1, ['recoveries', 'toolsInterrupted', 'oldNodesReturned']],
 ];
 
-test.each(cases)('takes every step of %o', async (enabled, faultPhaseMs, steps) => {
+/** The search for a rare step can take a minute of CPU time. */
+const slow = { timeout: 600_000 };
+
+test.each(cases)('takes every step of %o', slow, async (enabled, faultPhaseMs, steps) => {
   const missing = new Set<string>(steps);
   for (let seed = 1; seed <= seedsMax && missing.size > 0; seed += 1) {
     const report = await new Simulation({
