@@ -224,11 +224,13 @@ export class ClientTurn {
   #onSessionResult(id: SessionId, pending: UnansweredCommand, result: Uint8Array): void {
     const { session, checkers } = this.#options;
     if (!this.#isReplicaAlive || session.id !== id || !session.onResult(pending, result)) return;
+    if (pending.wasGone) return; // It was counted as acknowledged then.
     checkers.reads.onAcknowledged(checkers.outcomes.onResult(pending.commandId).slot);
   }
 
   /** Leaves a failed command to be resent, unless it was refused or its session has expired. */
-  #onSessionError(id: SessionId, { commandId, sequence }: UnansweredCommand, code: string): void {
+  #onSessionError(id: SessionId, pending: UnansweredCommand, code: string): void {
+    const { commandId, sequence } = pending;
     const { session, checkers, process } = this.#options;
     if (session.id !== id) return;
     const isUnanswered = session.unanswered.some((other) => other.sequence === sequence);
@@ -237,7 +239,10 @@ export class ClientTurn {
     check(!isGone || process.stateMachine?.open !== undefined, () => {
       return `the result of command ${commandId} was evicted before it was delivered`;
     });
-    if (isGone) checkers.reads.onAcknowledged(checkers.outcomes.onResult(commandId).slot);
+    if (isGone) {
+      pending.wasGone = true;
+      checkers.reads.onAcknowledged(checkers.outcomes.onResult(commandId).slot);
+    }
     if (isGone || refusalCodes.includes(code)) session.remove(sequence);
     if (code !== 'RSL_SESSION_EXPIRED') return;
     for (const remaining of session.unanswered)

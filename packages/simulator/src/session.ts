@@ -7,6 +7,8 @@ export interface UnansweredCommand {
   readonly commandId: number;
   readonly bytes: Uint8Array;
   attempts: number;
+  /** An attempt has failed with RSL_RESULT_GONE. Another may still return the result. */
+  wasGone?: true;
 }
 
 export class SimSession {
