@@ -1,5 +1,6 @@
 /** Fixtures for the Transport conformance suite. */
 import assert from 'node:assert/strict';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Addresses, Limits, ReplicaId, StoreId } from '@rsl/core';
 import type {
   ConnectedPeer,
@@ -52,6 +53,11 @@ export interface TestPeerOptions {
 }
 
 const timeoutMs = 20_000;
+/**
+ * After this many turns, `waitUntil` lets the process block. A process that spins on a busy machine
+ * takes a whole time slice from the threads that carry its traffic, at every round trip.
+ */
+const busyTurnsMax = 20;
 
 export const yieldToEventLoop = (): Promise<void> =>
   new Promise((resolve) => setImmediate(resolve));
@@ -59,9 +65,9 @@ export const yieldToEventLoop = (): Promise<void> =>
 /** Polls until `condition` holds. The deadline is long enough that only a bug exceeds it. */
 export async function waitUntil(condition: () => boolean, description: string): Promise<void> {
   const deadlineMs = performance.now() + timeoutMs;
-  while (!condition()) {
+  for (let turns = 0; !condition(); turns += 1) {
     assert.ok(performance.now() < deadlineMs, `timed out after ${timeoutMs} ms: ${description}`);
-    await yieldToEventLoop();
+    await (turns < busyTurnsMax ? yieldToEventLoop() : delay(1));
   }
 }
 
