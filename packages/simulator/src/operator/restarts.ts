@@ -71,9 +71,10 @@ export class Restarts {
             clock: second,
             random: host.random,
           });
+    let interrupt = (): void => {};
     const outcome = await new Promise<RslError | 'started' | 'interrupted'>((resolve) => {
       // Once the first process lets go of the directory, the second one would rightly get it.
-      const interrupt = (): void => {
+      interrupt = (): void => {
         second.kill();
         resolve('interrupted');
       };
@@ -81,6 +82,8 @@ export class Restarts {
       replica.ended.addEventListener('abort', interrupt, { once: true });
       second.call(start).then(() => resolve('started'), resolve);
     });
+    process.exitListeners.delete(interrupt);
+    replica.ended.removeEventListener('abort', interrupt);
     second.kill();
     if (outcome === 'interrupted') return;
     check(outcome !== 'started', () => `node ${id} was started twice on the same directory`);
