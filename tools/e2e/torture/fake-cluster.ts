@@ -21,7 +21,7 @@ export type InjectedBug =
   | 'executes a rejected write'
   | 'has a different state on one replica'
   | 'has a different snapshot on one replica'
-  | 'raises an alarm'
+  | 'reports a violation'
   | 'hangs after the faults'
   | 'serves a stale read and hangs'
   | 'sends a malformed reply'
@@ -127,8 +127,8 @@ export class FakeCluster implements ClusterUnderTest {
     const hasDiverged = replica === 2 && this.#bug === 'has a different snapshot on one replica';
     if (operation === 'snapshot.save')
       return { meta: { slot: 1, digest: hasDiverged ? 'b' : 'a' } };
-    const alarms = this.#bug === 'raises an alarm' ? 1 : 0;
-    return { self: 1, pendingCommands: 0, executedThrough: 1, counters: { alarms } };
+    const violations = this.#bug === 'reports a violation' ? 1 : 0;
+    return { self: 1, pendingCommands: 0, executedThrough: 1, counters: { violations } };
   }
 }
 

@@ -98,7 +98,7 @@ export async function fetchValues(
 /** Returns the last executed slot if all replicas are idle at that slot, or else undefined. */
 async function fetchIdleSlot({ admins }: ClusterUnderTest): Promise<number | undefined> {
   const statuses = await Promise.all(admins.map((admin) => admin.call('node.status')));
-  for (const status of statuses) assertNoAlarm(status);
+  for (const status of statuses) assertNoViolation(status);
   const [first] = statuses;
   const areIdle = statuses.every(
     (status) => status.pendingCommands === 0 && status.executedThrough === first?.executedThrough,
@@ -106,9 +106,9 @@ async function fetchIdleSlot({ admins }: ClusterUnderTest): Promise<number | und
   return areIdle ? first?.executedThrough : undefined;
 }
 
-function assertNoAlarm({ self, counters, reason }: ReplicaStatus): void {
-  if ((counters['alarms'] ?? 0) > 0) {
-    throw new TortureFailure('safety', `replica ${self} has raised an alarm; see its log`);
+function assertNoViolation({ self, counters, reason }: ReplicaStatus): void {
+  if ((counters['violations'] ?? 0) > 0) {
+    throw new TortureFailure('safety', `replica ${self} has reported a violation; see its log`);
   }
   if (reason !== undefined) {
     throw new TortureFailure('contract', `replica ${self} has stopped: ${reason.message}`);

@@ -53,7 +53,7 @@ const verdicts: Readonly<Record<InjectedBug, FailureKind | 'ok'>> = {
   'executes a rejected write': 'safety',
   'has a different state on one replica': 'safety',
   'has a different snapshot on one replica': 'safety',
-  'raises an alarm': 'safety',
+  'reports a violation': 'safety',
   'hangs after the faults': 'liveness',
   'serves a stale read and hangs': 'safety',
   'returns an unexpected error': 'contract',

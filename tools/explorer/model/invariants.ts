@@ -18,7 +18,7 @@ export const invariants = {
   order: 'a replica executes each slot once, in order, and can do so again after a restart',
   configuration: 'a replica uses only configurations that follow from the decided log',
   read: 'a read sees every slot that any replica had executed when the read began',
-  alarm: 'the protocol raises no alarm',
+  violation: 'the protocol reports no violation',
   contract: 'the contracts in the code hold',
   exception: 'the code does not throw',
 } as const;

@@ -298,8 +298,8 @@ export class ModelReplica {
         return;
       case 'truncate-log':
         return this.#truncate(effect.before);
-      case 'alarm':
-        throw new Violation('alarm', `replica ${this.id} ${effect.reason}`);
+      case 'violation':
+        throw new Violation('violation', `replica ${this.id} ${effect.reason}`);
       default:
         return; // The other effects only inform the application or manage connections.
     }

@@ -234,8 +234,8 @@ export class ChainNode {
         return this.#options.onNotification(effect.notification as ChangeNotification);
       case 'read-ready':
         return this.#onReadReady(effect.read);
-      case 'alarm':
-        throw new Error(`replica ${this.id} raised an alarm: ${effect.reason}`);
+      case 'violation':
+        throw new Error(`replica ${this.id} reported a violation: ${effect.reason}`);
       default:
         this.events.push(effect);
     }

@@ -339,9 +339,9 @@ export class LocalEngine implements Engine, TransportEvents {
       case 'transfer-reply':
       case 'stalled':
         return performLeadershipEffect(effect, this.#components);
-      case 'alarm':
-        counters.increment('alarms');
-        return logger.error({ what: effect.reason }, 'alarm');
+      case 'violation':
+        counters.increment('violations');
+        return logger.error({ what: effect.reason }, 'ignored a message that would violate safety');
       case 'installed':
         return this.#onSnapshotInstalled(effect.slot);
       case 'snapshot-send':

@@ -6,7 +6,7 @@ import { Executor } from './executor.ts';
 import { Learner } from './learner.ts';
 import { Outbox } from './outbox.ts';
 import {
-  alarmsOf,
+  violationsOf,
   ballot,
   batch,
   decided,
@@ -116,13 +116,13 @@ test('ignores a 2a that is too far ahead', () => {
   expect(acceptor.votes.has(16)).toBe(true);
 });
 
-test('raises an alarm for a second value in the same ballot and retains the first', () => {
+test('reports a violation for a second value in the same ballot and retains the first', () => {
   const { acceptor, out } = createFixture();
   acceptor.on2a(1, phase2a(ballot(1, 1), 1, 'x'), out);
   out.drain();
   acceptor.on2a(1, phase2a(ballot(1, 1), 1, 'y'), out);
   const effects = out.drain();
-  expect(alarmsOf(effects)).toHaveLength(1);
+  expect(violationsOf(effects)).toHaveLength(1);
   expect([recordsOf(effects), durableMessagesOf(effects)]).toEqual([[], []]);
   expect(acceptor.votes.get(1)?.value).toEqual(batch('x'));
 });

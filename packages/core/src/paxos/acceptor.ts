@@ -217,7 +217,7 @@ export class Acceptor {
     if (previousVote !== undefined && sameBallot(previousVote.ballot, ballot)) {
       if (sameValue(previousVote.value, value)) return this.acknowledge(ballot, base, out);
       const reason = `rejected a second value for slot ${slot} in the same ballot`;
-      return out.add({ kind: 'alarm', reason });
+      return out.add({ kind: 'violation', reason });
     }
     // Record the vote and raise the promise, so that no lower ballot can be promised later.
     const vote: Vote = { ballot, value };

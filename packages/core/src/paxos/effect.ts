@@ -108,8 +108,5 @@ export type Effect =
   | TransferReply
   /** The leader is stepping down, because it could not get this slot decided. */
   | { readonly kind: 'stalled'; readonly slot: Slot }
-  /**
-   * The protocol ignored a message that would violate safety. The engine only counts and logs this:
-   * it is not an `Alarm`, and does not appear in `status().alarms`.
-   */
-  | { readonly kind: 'alarm'; readonly reason: string };
+  /** The protocol ignored a message that would violate safety. The engine counts and logs this. */
+  | { readonly kind: 'violation'; readonly reason: string };

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Input } from './input.ts';
 import type { Message } from './messages.ts';
 import {
-  alarmsOf,
+  violationsOf,
   ballot,
   batch,
   executedOf,
@@ -138,7 +138,7 @@ test('ignores a pre-vote grant for another round', () => {
   expect(paxos.view.role).toBe('pre-candidate');
 });
 
-test('raises an alarm for a conflicting decided value and retains the first', () => {
+test('reports a violation for a conflicting decided value and retains the first', () => {
   const { paxos, receive } = createReplica(2);
   receive(1, learnReply(1, ['a']));
   receive(1, learnReply(3, ['c']));
@@ -146,7 +146,7 @@ test('raises an alarm for a conflicting decided value and retains the first', ()
     [1, 'x'],
     [3, 'y'],
   ] as const) {
-    expect(alarmsOf(receive(3, learnReply(slot, [text])))).toHaveLength(1);
+    expect(violationsOf(receive(3, learnReply(slot, [text])))).toHaveLength(1);
   }
   expect(paxos.learner.decidedValue(3)).toEqual(batch('c'));
 });

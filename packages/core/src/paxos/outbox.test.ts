@@ -4,10 +4,10 @@ import { Outbox } from './outbox.ts';
 
 test('returns effects in the order they were added, in full or since a mark', () => {
   const out = new Outbox();
-  out.add({ kind: 'alarm', reason: 'first' });
+  out.add({ kind: 'violation', reason: 'first' });
   const mark = out.length;
-  out.add({ kind: 'alarm', reason: 'second' });
-  expect(out.effectsSince(mark)).toEqual([{ kind: 'alarm', reason: 'second' }]);
+  out.add({ kind: 'violation', reason: 'second' });
+  expect(out.effectsSince(mark)).toEqual([{ kind: 'violation', reason: 'second' }]);
   expect(out.drain()).toHaveLength(2);
   expect(out.drain()).toEqual([]);
 });

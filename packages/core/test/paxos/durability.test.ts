@@ -154,7 +154,7 @@ test('a vote raises the promise', () => {
   expect(harness.replica(2).view.promised).toEqual(ballot(5, 1));
 });
 
-test('rejects a second value for the same slot and ballot, and raises an alarm', () => {
+test('rejects a second value for the same slot and ballot, and reports a violation', () => {
   // The sender has violated the protocol. A quorum may already hold the first value.
   const harness = setUpAcceptor();
   harness.inject(1, 2, phase2a(ballot(1, 1), 1, 'x'));
@@ -163,7 +163,7 @@ test('rejects a second value for the same slot and ballot, and raises an alarm',
   harness.inject(1, 2, phase2a(ballot(1, 1), 1, 'y'));
   harness.sync(2);
   expect(harness.findMessages('2b')).toEqual([]);
-  expect(harness.replica(2).events).toContainEqual(expect.objectContaining({ kind: 'alarm' }));
+  expect(harness.replica(2).events).toContainEqual(expect.objectContaining({ kind: 'violation' }));
   const votes = harness.replica(2).disk.filter((r) => r.kind === 'vote');
   expect(votes).toEqual([
     { kind: 'vote', slot: 1, vote: { ballot: ballot(1, 1), value: batch('x') } },

@@ -181,8 +181,8 @@ export const durableMessagesOf = (effects: readonly Effect[], to?: ReplicaId): r
 export const executedOf = (effects: readonly Effect[]): readonly string[] =>
   effects.flatMap((e) => (e.kind === 'execute' ? [textOf(e.value)] : []));
 
-export const alarmsOf = (effects: readonly Effect[]): readonly string[] =>
-  effects.flatMap((e) => (e.kind === 'alarm' ? [e.reason] : []));
+export const violationsOf = (effects: readonly Effect[]): readonly string[] =>
+  effects.flatMap((e) => (e.kind === 'violation' ? [e.reason] : []));
 
 export const kindsOf = (messages: readonly Message[]): readonly string[] =>
   messages.map((m) => m.kind);

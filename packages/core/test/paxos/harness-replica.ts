@@ -30,7 +30,7 @@ export class HarnessReplica {
   writes: PersistEffect[] = [];
   /** The text of every value dispatched to the state machine, in slot order. */
   executed: string[] = [];
-  /** Effects that only notify the engine, such as `leading`, `reject` and `alarm`. */
+  /** Effects that only notify the engine, such as `leading`, `reject` and `violation`. */
   events: Effect[] = [];
   /** The reads for which `read-ready` was emitted. */
   readyReads: number[] = [];
@@ -129,7 +129,7 @@ export class HarnessReplica {
       case 'following':
       case 'transfer-reply':
       case 'stalled':
-      case 'alarm':
+      case 'violation':
         this.events.push(effect);
         break;
       case 'configured':

@@ -1,7 +1,7 @@
 /** Tests edge cases of leadership transfer and of learning decided values. */
 import { expect, test } from 'vitest';
 import { PaxosHarness } from './harness.ts';
-import { alarmsOf, ballot, learnReply, phase1b, recordsOf } from './fixture.ts';
+import { violationsOf, ballot, learnReply, phase1b, recordsOf } from './fixture.ts';
 
 /** Makes replica 1 of three the leader. The other members are scripted. */
 function setUpLeader(): PaxosHarness {
@@ -46,12 +46,12 @@ test('a replica with a full disk ignores a timeout-now (S5)', () => {
   expect(harness.replica(2).view.role).toBe('phase1');
 });
 
-test('raises an alarm if two different values are reported as decided in one slot (P5)', () => {
+test('reports a violation if two different values are reported as decided in one slot (P5)', () => {
   const harness = new PaxosHarness({ scripted: [1, 3] });
   const first = harness.inject(1, 2, learnReply(1, ['a']));
-  expect(alarmsOf(first)).toEqual([]);
+  expect(violationsOf(first)).toEqual([]);
   const second = harness.inject(3, 2, learnReply(1, ['b']));
-  expect(alarmsOf(second)).toHaveLength(1);
+  expect(violationsOf(second)).toHaveLength(1);
   expect(recordsOf(second)).toEqual([]);
 });
 

@@ -8,7 +8,13 @@ import { sameValue, type Value } from '../../src/paxos/value.ts';
 type VoteRecord = Extract<LogRecord, { kind: 'vote' }>;
 
 /** The response that the protocol requires for a 2a. */
-export type ExpectedResponse = 'nack' | 'nothing' | 'alarm' | 'learn-reply' | '2b' | 'vote and 2b';
+export type ExpectedResponse =
+  | 'nack'
+  | 'nothing'
+  | 'violation'
+  | 'learn-reply'
+  | '2b'
+  | 'vote and 2b';
 
 export class AcceptorModel {
   readonly records: LogRecord[] = [];
@@ -51,7 +57,7 @@ export class AcceptorModel {
     if (slot > Math.max(this.dispatched, provenThrough) + this.#voteAheadSlotsMax) return 'nothing';
     const previous = this.votesIn(slot).find((r) => sameBallot(r.vote.ballot, ballot));
     if (previous === undefined) return 'vote and 2b';
-    return sameValue(previous.vote.value, value) ? '2b' : 'alarm';
+    return sameValue(previous.vote.value, value) ? '2b' : 'violation';
   }
 
   /** The highest slot such that every slot from `base` to it is decided or voted in `ballot`. */

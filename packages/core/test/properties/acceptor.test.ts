@@ -245,7 +245,7 @@ const bytesOf = (reports: readonly SlotReport[]): number =>
   reports.reduce((sum, r) => sum + ('value' in r ? r.value.bytes.length : 0), 0);
 
 function responseOf(effects: readonly Effect[]): ExpectedResponse {
-  if (fixture.alarmsOf(effects).length > 0) return 'alarm';
+  if (fixture.violationsOf(effects).length > 0) return 'violation';
   const messages = [...fixture.sentMessagesOf(effects), ...fixture.durableMessagesOf(effects)];
   expect(messages.length).toBeLessThanOrEqual(1);
   const [message] = messages;

@@ -190,8 +190,8 @@ export class ModelCluster {
           `Q1: replica ${id} served a read at slot ${executed}, but ${requiredSlot} was executed`,
       );
       node.reads.delete(effect.read);
-    } else if (effect.kind === 'alarm') {
-      throw new Error(`replica ${id} raised an alarm: ${effect.reason}`);
+    } else if (effect.kind === 'violation') {
+      throw new Error(`replica ${id} reported a violation: ${effect.reason}`);
     }
   }
 

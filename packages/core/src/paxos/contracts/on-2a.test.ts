@@ -53,9 +53,9 @@ const below = (overrides: Partial<Step2a>): Step2a =>
 const repeated = (overrides: Partial<Step2a>): Step2a =>
   step({ before: voted, after: voted, effects: [ack(1)], ...overrides });
 const other = phase2a(newBallot, 1, 'y');
-const alarm: Effect = { kind: 'alarm', reason: 'two values' };
+const violation: Effect = { kind: 'violation', reason: 'two values' };
 const secondValue = (overrides: Partial<Step2a>): Step2a =>
-  step({ message: other, before: voted, after: voted, effects: [alarm], ...overrides });
+  step({ message: other, before: voted, after: voted, effects: [violation], ...overrides });
 const dispatched = state({ dispatchedThrough: 1 });
 const decided = (overrides: Partial<Step2a>): Step2a =>
   step({
@@ -123,9 +123,9 @@ const broken = {
   }),
   '2a-10: a second value in the same ballot changes nothing and is not acknowledged (P3)':
     secondValue({
-      effects: [alarm, ack(1)],
+      effects: [violation, ack(1)],
     }),
-  '2a-11: a second value in the same ballot raises an alarm (P3)': secondValue({ effects: [] }),
+  '2a-11: a second value in the same ballot reports a violation (P3)': secondValue({ effects: [] }),
   '2a-12: no vote is recorded in a decided slot (P1)': decided({
     after: { ...dispatched, votes: new Map([[1, vote]]) },
   }),

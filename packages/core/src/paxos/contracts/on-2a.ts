@@ -125,9 +125,9 @@ export const on2aClauses = {
     when: conflictsWithVote,
     holds: (step) => isUnchanged(step) && durableSendsIn(step.effects).length === 0,
   },
-  '2a-11: a second value in the same ballot raises an alarm (P3)': {
+  '2a-11: a second value in the same ballot reports a violation (P3)': {
     when: conflictsWithVote,
-    holds: ({ effects }) => effects.some(({ kind }) => kind === 'alarm'),
+    holds: ({ effects }) => effects.some(({ kind }) => kind === 'violation'),
   },
   '2a-12: no vote is recorded in a decided slot (P1)': {
     when: isForDecidedSlot,

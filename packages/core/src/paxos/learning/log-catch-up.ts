@@ -193,7 +193,7 @@ export class LogCatchUp {
     const knownValue = learner.decidedValue(slot);
     if (knownValue !== undefined && !sameValue(knownValue, value)) {
       const reason = `received a conflicting decided value for slot ${slot}`;
-      return out.add({ kind: 'alarm', reason });
+      return out.add({ kind: 'violation', reason });
     }
     if (slot <= learner.dispatchedThrough || knownValue !== undefined) return;
     if (slot > learner.dispatchedThrough + this.#settings.limits.voteAheadSlotsMax) return;
