@@ -1,6 +1,6 @@
 /**
  * What a fuzz target is, and helpers for writing one. A target is a module in targets/ that exports
- * `target`. It does not depend on the fuzzer, so `npm test` can run it too.
+ * `target`. It does not depend on the fuzzer, so the tests can run it too.
  */
 import { deepStrictEqual } from 'node:assert';
 

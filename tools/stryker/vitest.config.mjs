@@ -8,7 +8,7 @@ export default {
   test: {
     include: [
       'packages/core/{src,test}/paxos/**/*.test.ts',
-      'packages/{config-change,snapshot}/{src,test}/protocol/**/*.test.ts',
+      'packages/{config-change,snapshot}/{src,test,test/integration}/protocol/**/*.test.ts',
     ],
     // Loading the modules again for each file would take longer than the tests.
     isolate: false,

@@ -19,7 +19,7 @@ interface ClusterNode {
   readonly server: RespServer;
 }
 
-/** Applies to every cluster in a test file. `integration/threads.test.ts` overrides it. */
+/** Applies to every cluster in a test file. `integration/threads.long.test.ts` overrides it. */
 export const clusterOptions: { isolation: 'inline' | 'thread' } = { isolation: 'inline' };
 
 /** The replica IDs are 1, 2 and 3. */

@@ -40,7 +40,7 @@ export const samples: Readonly<Record<string, string>> = {
   publish: 'a b',
   spublish: 'a b',
   pubsub: 'CHANNELS * | SHARDCHANNELS | NUMSUB a b c | NUMPAT | HELP',
-  // A script is charged while it runs, which test/scripts checks.
+  // A script is charged while it runs, which the tests of scripts check.
   eval: 'return 1 $',
   eval_ro: 'return 0',
   evalsha: 'a 0',

@@ -100,7 +100,7 @@ export const executionMutants: readonly Mutant[] = [
     file: 'packages/core/src/application/slot-plan.ts',
     find: 'const session = this.#sessions.touch(header);',
     replace: 'const session = this.#sessions.touch(header) ?? this.#sessions.open(header, 1_000);',
-    killer: 'packages/core/test/properties/slot-plan.test.ts',
+    killer: 'packages/core/test/integration/properties/slot-plan.test.ts',
   },
   {
     name: 'P9: treats commands resent after reconnecting as never sent',

@@ -21,14 +21,14 @@ export const healthMutants: readonly Mutant[] = [
     file: 'packages/core/src/engine/health/health-monitor.ts',
     find: 'evidence.writeAgeMs <= ageMsMax + slackMs;',
     replace: 'evidence.writeAgeMs <= ageMsMax + slackMs + 2_000;',
-    killer: 'packages/core/test/health.test.ts',
+    killer: 'packages/core/test/integration/health.test.ts',
   },
   {
     name: 'H2: uses a status reply of any age',
     file: 'packages/core/src/engine/health/health-monitor.ts',
     find: ' || requestId.sentAtMs < oldestMs',
     replace: '',
-    killer: 'packages/core/test/health.test.ts',
+    killer: 'packages/core/test/integration/health.test.ts',
   },
   {
     name: 'H3: takes a pause of the process for a hung disk',

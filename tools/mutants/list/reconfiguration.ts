@@ -29,14 +29,14 @@ export const reconfigurationMutants: readonly Mutant[] = [
     file: 'packages/config-change/src/protocol/config-exchange.ts',
     find: 'if (this.#mayAdopt(next)) context.adoptConfiguration(next, nowMs);',
     replace: 'context.adoptConfiguration(next, nowMs);',
-    killer: 'packages/config-change/test/protocol/announcements.test.ts',
+    killer: 'packages/config-change/test/integration/protocol/announcements.test.ts',
   },
   {
     name: 'R3: adds a voter before it has caught up',
     file: 'packages/config-change/src/protocol/membership-change.ts',
     find: "if (role === 'observer' || this.isForced) return true;",
     replace: "if (role === 'observer' || role === 'voter') return true;",
-    killer: 'packages/config-change/test/protocol/pending-changes.test.ts',
+    killer: 'packages/config-change/test/integration/protocol/pending-changes.test.ts',
     unexplored: 'the changes in the model are forced, and so do not wait',
   },
   {
@@ -44,21 +44,21 @@ export const reconfigurationMutants: readonly Mutant[] = [
     file: 'packages/config-change/src/protocol/configuration-chain.ts',
     find: "const records = [...decided, { kind: 'configuration', membership: next } as const];",
     replace: 'const records = decided;',
-    killer: 'packages/config-change/test/protocol/announcements.test.ts',
+    killer: 'packages/config-change/test/integration/protocol/announcements.test.ts',
   },
   {
     name: 'R4: announces a configuration before it is durable',
     file: 'packages/config-change/src/protocol/config-exchange.ts',
     find: "this.#context.outbox.sendWhenDurable(to, { kind: 'announce'",
     replace: "this.#context.outbox.send(to, { kind: 'announce'",
-    killer: 'packages/config-change/test/protocol/announcements.test.ts',
+    killer: 'packages/config-change/test/integration/protocol/announcements.test.ts',
   },
   {
     name: 'R5: releases old members before the new ones have caught up',
     file: 'packages/config-change/src/protocol/config-announcer.ts',
     find: 'hasReachedConfiguration && availableThrough >= firstSlot - 1;',
     replace: 'hasReachedConfiguration;',
-    killer: 'packages/config-change/test/protocol/announcements.test.ts',
+    killer: 'packages/config-change/test/integration/protocol/announcements.test.ts',
     unexplored: 'removed members never shut down in the model',
   },
   {
@@ -99,7 +99,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
       await this.#openFile.write([footer]`,
     replace: `void withStorageErrors(tempFile, async () => {
       await this.#openFile.write([footer]`,
-    killer: 'packages/snapshot/test/store/crash.test.ts',
+    killer: 'packages/snapshot/test/integration/store/crash.test.ts',
   },
   {
     name: 'R8: lets a read run during a snapshot install',

@@ -51,7 +51,7 @@ export const storageMutants: readonly Mutant[] = [
     file: 'packages/log-file/src/write/store-id-change.ts',
     find: 'const store = generateStoreId(context.random);',
     replace: 'const { store } = catalog;',
-    killer: 'packages/log-file/test/change-store-id.test.ts',
+    killer: 'packages/log-file/test/integration/change-store-id.test.ts',
   },
   {
     name: 'S2a: never detects a store rollback',
@@ -74,7 +74,7 @@ export const storageMutants: readonly Mutant[] = [
       'if (differ(recorded.inode, actual.inode) || ' +
       'birthTimesDiffer(recorded.birthNs, actual.birthNs))',
     replace: 'if (differ(recorded.birthNs, recorded.birthNs))',
-    killer: 'packages/log-file/test/copy-detection.test.ts',
+    killer: 'packages/log-file/test/integration/copy-detection.test.ts',
   },
   {
     name: 'S3: omits lost votes from a 1b',
@@ -147,7 +147,7 @@ export const storageMutants: readonly Mutant[] = [
     find: `await this.#openFile.sync();
       await this.#close();`,
     replace: 'await this.#close();',
-    killer: 'packages/snapshot/test/store/crash.test.ts',
+    killer: 'packages/snapshot/test/integration/store/crash.test.ts',
   },
   {
     name: 'S7: ignores the directory lock',

@@ -7,20 +7,20 @@ export const watchAndEffectMutants: readonly Mutant[] = [
     file: 'packages/client/src/gateway/watches/watch-hub.ts',
     find: "replica.barrier('linearizable',",
     replace: "replica.barrier('local',",
-    killer: 'packages/client/test/watches.test.ts',
+    killer: 'packages/client/test/integration/watches.test.ts',
   },
   {
     name: 'P13: starts an effect without a linearizable barrier',
     file: 'packages/machine/src/work/effect-runner.ts',
     find: "replica.barrier('linearizable')",
     replace: "replica.barrier('local')",
-    killer: 'packages/machine/test/work/effects.test.ts',
+    killer: 'packages/machine/test/integration/work/effects.test.ts',
   },
   {
     name: 'P13: completes an effect before its function has resolved',
     file: 'packages/machine/src/work/effect-runner.ts',
     find: 'await run();',
     replace: 'run().catch(() => {});',
-    killer: 'packages/machine/test/work/effects.test.ts',
+    killer: 'packages/machine/test/integration/work/effects.test.ts',
   },
 ];

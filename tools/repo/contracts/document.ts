@@ -64,7 +64,7 @@ function renderRow(contract: Contract, evidence: ContractEvidence): string {
   return `| ${cells.map(escapeCell).join(' | ')} |`;
 }
 
-const isProperty = ({ file }: TestCoverage): boolean => file.includes('/test/properties/');
+const isProperty = ({ file }: TestCoverage): boolean => file.includes('/properties/');
 const isSimulation = ({ file }: TestCoverage): boolean =>
   /\/simulate(-seeds)?\.test\.ts$/.test(file);
 

@@ -3,6 +3,7 @@ import { test } from 'vitest';
 import { runFullHeapScenario, type Scenario } from '../full-heap-scenario.ts';
 
 test.each<Scenario>([
+  { load: 'large', writer: 'node', heapMiB: 128 },
   { load: 'small', writer: 'node', heapMiB: 128 },
   { load: 'small', writer: 'client', heapMiB: 1_024 },
   { load: 'large', writer: 'node', heapMiB: 1_024 },

@@ -1,0 +1,5 @@
+/** Reruns ../election-controls.test.ts with each engine in an in-process worker. */
+import { clusterMode } from '../../cluster.ts';
+
+clusterMode.useWorker = true;
+await import('../election-controls.test.ts');

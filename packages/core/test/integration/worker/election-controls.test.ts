@@ -1,5 +1,0 @@
-/** Reruns ../../election-controls.test.ts with each engine in an in-process worker. */
-import { clusterMode } from '../../cluster.ts';
-
-clusterMode.useWorker = true;
-await import('../../election-controls.test.ts');

@@ -1,5 +1,0 @@
-/** Reruns ../../skipped-slot.test.ts with each engine in an in-process worker. */
-import { clusterMode } from '../../cluster.ts';
-
-clusterMode.useWorker = true;
-await import('../../skipped-slot.test.ts');

@@ -1,0 +1,5 @@
+/** Reruns ../timers.test.ts with each engine in an in-process worker. */
+import { clusterMode } from '../../cluster.ts';
+
+clusterMode.useWorker = true;
+await import('../timers.test.ts');

@@ -1,5 +1,0 @@
-/** Reruns ../../timers.test.ts with each engine in an in-process worker. */
-import { clusterMode } from '../../cluster.ts';
-
-clusterMode.useWorker = true;
-await import('../../timers.test.ts');

@@ -1,5 +1,0 @@
-/** Reruns ../../transfer.test.ts with each engine in an in-process worker. */
-import { clusterMode } from '../../cluster.ts';
-
-clusterMode.useWorker = true;
-await import('../../transfer.test.ts');
