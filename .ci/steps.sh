@@ -48,15 +48,15 @@ use_pinned_pnpm() {
 
 # step <name> <command...>
 step() {
-  local name=$1 start=$SECONDS code=0 result=ok p=0 f=0 s=0
+  local name=$1 start=$SECONDS code=0 result=ok p=0 f=0 s=0 output=$work/output-$BASHPID
   shift
   if grep -qxF "$name" <(cut -f 1 "$results/table"); then return; fi
   printf '\n=== %s: %s\n' "$name" "$*"
-  "$@" 2>&1 </dev/null | tee "$work/output" || code=$?
+  "$@" 2>&1 </dev/null | tee "$output" || code=$?
   if [ "$code" = 3 ] && [ -n "${is_benchmark-}" ]; then code=0 result='ok, missed a speed target'; fi
 
   local counts='^([0-9]+) passed, ([0-9]+) failed, ([0-9]+) skipped$'
-  if [[ "$(grep -aE "$counts" "$work/output" | tail -n 1)" =~ $counts ]]; then
+  if [[ "$(grep -aE "$counts" "$output" | tail -n 1)" =~ $counts ]]; then
     p=${BASH_REMATCH[1]} f=${BASH_REMATCH[2]} s=${BASH_REMATCH[3]}
   elif [ "$code" = 0 ]; then
     p=1
@@ -65,7 +65,7 @@ step() {
   if [ "$f" = 0 ] && { [ "$code" != 0 ] || [ $((p + s)) = 0 ]; }; then f=1; fi
   if [ "$f" != 0 ]; then
     result="FAILED (exit code $code)"
-    remember_failure "$name"
+    remember_failure "$name" "$output"
   fi
   printf '%s\t%s\t%s\t%s\t%s\t%s\n' "$name" $((SECONDS - start)) "$p" "$f" "$s" "$result" \
     >>"$results/table"
@@ -76,27 +76,49 @@ step() {
 # the machine, so the table reports it and the run does not fail.
 benchmark() { is_benchmark=1 step "$@"; }
 
+# start_background <function>
+# Runs the steps of the function at the lowest priority, on the CPU time that the next steps leave
+# while they wait for timers and disks. So a background step must have no time limit. Until
+# `finish_background`, no script installs or builds, which would replace files that are in use.
+start_background() {
+  export RSL_SKIP_SETUP=1
+  (
+    trap 'exit 130' INT
+    renice --priority 19 --pid "$BASHPID" >/dev/null
+    "$1"
+  ) >"$work/background" 2>&1 &
+  background_pid=$!
+}
+
+# Waits for the background steps, and prints their output.
+finish_background() {
+  wait "$background_pid"
+  cat "$work/background"
+  unset RSL_SKIP_SETUP
+}
+
 row() { printf '%-44s %7s %7s %7s %7s  %s\n' "$@"; }
 
+# remember_failure <name> <output file>
 # Failures are repeated at the end, because CI services often keep only the end of a long log.
 remember_failure() {
   {
     printf '\n!!! %s\n' "$1"
-    grep -aE -A 14 '^ *FAIL ' "$work/output" | head -n 60 || true
-    tail -n 15 "$work/output"
+    grep -aE -A 14 '^ *FAIL ' "$2" | head -n 60 || true
+    tail -n 15 "$2"
   } | cut -c 1-300 >>"$results/failures"
 }
 
 finish() {
-  local seconds=0 passed=0 failed=0 skipped=0 name t p f s result
+  local passed=0 failed=0 skipped=0 name t p f s result
   cat "$results/failures"
   echo
   row step seconds passed failed skipped result
   while IFS=$'\t' read -r name t p f s result; do
     row "$name" "$t" "$p" "$f" "$s" "$result"
-    seconds=$((seconds + t)) passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
+    passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
   done <"$results/table"
-  row total "$seconds" "$passed" "$failed" "$skipped" ''
+  row 'total, and elapsed time' "$SECONDS" "$passed" "$failed" "$skipped" ''
   echo
   echo "$passed passed, $failed failed, $skipped skipped"
   [ "$failed" = 0 ] && [ "$passed" != 0 ]

@@ -23,17 +23,23 @@ env.TURBO_TELEMETRY_DISABLED = '1';
 // npm describes its own run in these variables, and they would mislead pnpm.
 const setByNpm = /^npm_(config_(?!registry$)|package_|lifecycle_)/;
 for (const name of Object.keys(env)) if (setByNpm.test(name)) delete env[name];
+// CI sets this while two scripts run at once, after it has installed and built everything.
+const skipsSetUp = env.RSL_SKIP_SETUP === '1';
+// A script may run npm in another checkout, which needs its own set-up.
+delete env.RSL_SKIP_SETUP;
 
 const filter = installFilterFor(process.argv[2]).map((selector) => `--filter=${selector}`);
 const install = ['pnpm', 'install', '--frozen-lockfile'];
 // Only a full install can replace a node_modules folder that was laid out with other settings.
 const isLayoutOutdated = ({ stderr, stdout }) => /ERR_PNPM_\w+_DIFF/.test(stdout + stderr);
-await setUp('Installing dependencies', [...install, ...filter], {
-  fallbackFor: (failure) => (isLayoutOutdated(failure) ? install : undefined),
-});
+if (!skipsSetUp) {
+  await setUp('Installing dependencies', [...install, ...filter], {
+    fallbackFor: (failure) => (isLayoutOutdated(failure) ? install : undefined),
+  });
+}
 for (const { setup, command, env: extraEnv } of steps) {
-  if (setup !== undefined) await setUp(setup, command, { extraEnv });
-  else exitOnFailure(await run(command, 'inherit', extraEnv));
+  if (setup === undefined) exitOnFailure(await run(command, 'inherit', extraEnv));
+  else if (!skipsSetUp) await setUp(setup, command, { extraEnv });
 }
 
 function parseCommandLine() {

@@ -1,7 +1,10 @@
-/** Runs the supported RDMA combinations in a virtual machine, or with `--smoke` two of them. */
+/**
+ * Runs the supported RDMA combinations in a virtual machine. `--pairs` runs only enough of them to
+ * cover every pair of choices, and `--smoke` only two.
+ */
 import { withInternalOptions } from '@rsl/core/internal';
 import { portsPerGroup } from './group.ts';
-import { type Combination, combinations, isSupported, needsRdma } from './list.ts';
+import { type Combination, combinations, coverPairs, isSupported, needsRdma } from './list.ts';
 import { checkCombination } from './scenario.ts';
 
 /** The smoke test runs from a bundle, which has neither an engine thread nor the NVM addon. */
@@ -25,8 +28,8 @@ const timings = withInternalOptions({
 const rankOf = ({ entry, isolation }: Combination): number =>
   (entry === 'startNode' ? 0 : 2) + (isolation === 'inline' ? 0 : 1);
 
-const selected = combinations
-  .filter((one) => needsRdma(one) && isSupported(one))
+const supported = combinations.filter((one) => needsRdma(one) && isSupported(one));
+const selected = (process.argv.includes('--pairs') ? coverPairs(supported) : supported)
   .filter((one) => !process.argv.includes('--smoke') || isSmokeTest(one))
   .sort((a, b) => rankOf(a) - rankOf(b));
 

@@ -71,3 +71,22 @@ function* combine(store: Store | 'mixed', transport: TransportName): Generator<C
 export const combinations: readonly Combination[] = [...stores, 'mixed' as const].flatMap((store) =>
   transports.flatMap((transport) => [...combine(store, transport)]),
 );
+
+/** Returns a few of `all`, such that any two choices that occur together in `all` still do. */
+export function coverPairs(all: readonly Combination[]): Combination[] {
+  const uncovered = new Set(all.flatMap(pairsOf));
+  const gainOf = (one: Combination): number =>
+    pairsOf(one).filter((pair) => uncovered.has(pair)).length;
+  const selected: Combination[] = [];
+  while (uncovered.size > 0) {
+    const best = all.reduce((a, b) => (gainOf(b) > gainOf(a) ? b : a));
+    for (const pair of pairsOf(best)) uncovered.delete(pair);
+    selected.push(best);
+  }
+  return selected;
+}
+
+function pairsOf({ entry, isolation, parts, store, transport }: Combination): string[] {
+  const choices = [entry, `${store} log`, transport, parts.join(), isolation];
+  return choices.flatMap((first, i) => choices.slice(i + 1).map((second) => `${first}|${second}`));
+}

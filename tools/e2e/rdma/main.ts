@@ -6,6 +6,8 @@
  *     --smoke      only two of the `combinations` of RDMA with the log stores and optional parts
  *     --all        every test except bench
  *     <test>...    the named tests
+ *
+ * Unless `combinations` is named, it runs only enough of them to cover every pair of choices.
  */
 import { execFileSync } from 'node:child_process';
 import { rmSync, symlinkSync } from 'node:fs';
@@ -96,8 +98,9 @@ async function runTests(testNames: readonly string[]): Promise<void> {
     await runInVm('', [guestProgram, ...singleMachineTests]);
   }
   if (testNames.length === 0 || testNames.includes('combinations')) {
+    const sample = testNames.length === 0 ? ['--pairs'] : [];
     // Under emulation, the loader needs --liftoff-only; see virtual-machine.ts.
-    await runInVm('', ['--liftoff-only', combinationsProgram, 'guest.ts']);
+    await runInVm('', ['--liftoff-only', combinationsProgram, 'guest.ts', ...sample]);
   }
   if (testNames.includes('servers')) await runInVm('', [serversProgram]);
   if (!testNames.includes('partition')) return;

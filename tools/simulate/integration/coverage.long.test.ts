@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { runSeed } from '../run-seed.ts';
 
-const seeds = Array.from({ length: 100 }, (_, i) => i + 1);
+const seedCount = Number(process.env['RSL_COVERAGE_SEEDS'] ?? 100);
+const seeds = Array.from({ length: seedCount }, (_, i) => i + 1);
 
 test.each(seeds)('seed %i passes', async (seed) => {
   const { failure } = await runSeed({ seed });
