@@ -161,7 +161,7 @@ export const storageMutants: readonly Mutant[] = [
     file: 'packages/log-file/src/format/directory.ts',
     find: "check('replica', self);",
     replace: '',
-    killer: 'packages/log-file/test/directory.test.ts',
+    killer: 'packages/log-file/test/integration/directory.test.ts',
   },
   {
     name: 'S9: opens an abandoned store',

@@ -1,5 +1,5 @@
-/** Reruns ../../monitoring.test.ts with each engine in an in-process worker. */
+/** Reruns ../monitoring.test.ts with each engine in an in-process worker. */
 import { clusterMode } from '../../cluster.ts';
 
 clusterMode.useWorker = true;
-await import('../../monitoring.test.ts');
+await import('../monitoring.test.ts');

@@ -1,5 +1,5 @@
-/** Reruns ../../store-rollback.test.ts with each engine in an in-process worker. */
+/** Reruns ../store-rollback.test.ts with each engine in an in-process worker. */
 import { clusterMode } from '../../cluster.ts';
 
 clusterMode.useWorker = true;
-await import('../../store-rollback.test.ts');
+await import('../store-rollback.test.ts');
