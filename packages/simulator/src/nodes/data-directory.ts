@@ -40,6 +40,17 @@ function isProbe({ file, position, length }: SegmentWrite): boolean {
   return magic.every((byte) => byte === 0);
 }
 
+/** True if a write group in `file` records that no segment below `sequence` is needed. */
+function releasesSegmentsBelow(file: RegularFile, sequence: number): boolean {
+  const bytes = contentsOf({ file, position: 0, length: file.size });
+  // A write group's header has 64 bytes, is aligned to them, and has `oldestNeededSegment` at 48.
+  for (let at = pageBytes; at + 64 <= bytes.length; at += 64) {
+    const isHeader = bytes.toString('latin1', at, at + 4) === 'RSLg';
+    if (isHeader && bytes.readUInt32LE(at + 48) >= sequence) return true;
+  }
+  return false;
+}
+
 export const slotOfSnapshot = (name: string): Slot | undefined =>
   name.endsWith('.snapshot') ? Number(name.slice(-25, -9)) : undefined;
 
@@ -51,6 +62,7 @@ export const coversTruncatedSlots = (snapshots: readonly Slot[], firstSlot: Slot
 
 export class DataDirectory {
   readonly #disk: Disk;
+  readonly #isLogShared: boolean;
   readonly snapshotDirectory: string;
   log = new ObservedLog();
   /** The releases of which the directory has a copy. They stand in for the files with the code. */
@@ -70,6 +82,7 @@ export class DataDirectory {
 
   constructor(disk: Disk, { isHost = false } = {}) {
     this.#disk = disk;
+    this.#isLogShared = isHost;
     this.snapshotDirectory = isHost ? `${groupDirectory}/snapshots` : snapshotDirectory;
     disk.hooks.onWritten = (file, path, position, length) => {
       if (path.startsWith(`${logDirectory}/end.`)) this.#markerCount += 1;
@@ -168,11 +181,17 @@ export class DataDirectory {
   /** Zeroes the newest `count` writes, as a disk does that only claimed to have synced them. */
   loseWrites(count: number): void {
     const lastSegment = this.#disk.find(`${logDirectory}/${this.#segmentNames.at(-1)}`);
+    const wasSegmentMissing = this.#isNeededSegmentMissing;
     for (const { file, length, position } of this.#writes.splice(-count)) {
       file.corrupt(new Uint8Array(length), position);
       // That leaves a segment without its header, or a hole before the next segment.
       this.log.mayBeBeyondRepair ||= position === 0 || file !== lastSegment;
     }
+    // A shared log does not open if the lost writes released a segment that is now deleted, because
+    // they may have held the only copies of its records. A segment that was deleted without such a
+    // write is a bug in the log.
+    if (this.#isLogShared && !wasSegmentMissing && this.#isNeededSegmentMissing)
+      this.log.mayBeBeyondRepair = true;
     this.recordLogDamage();
   }
 
@@ -220,6 +239,14 @@ export class DataDirectory {
   get #segmentNames(): string[] {
     const names = [...this.#disk.walk(logDirectory)].map(([name]) => name);
     return names.filter((name) => name.endsWith('.log')).sort();
+  }
+
+  /** True if segments were deleted, but no write in the remaining segments releases all of them. */
+  get #isNeededSegmentMissing(): boolean {
+    const names = this.#segmentNames;
+    const oldest = Number.parseInt(names[0] ?? '1', 10);
+    const files = names.map((name) => this.#disk.find(`${logDirectory}/${name}`) as RegularFile);
+    return oldest > 1 && !files.some((file) => releasesSegmentsBelow(file, oldest));
   }
 
   get #snapshotDirectory(): Directory | undefined {

@@ -74,7 +74,7 @@ export class ObservedLog {
   #isChangingStore = false;
   #damageCount = 0;
   #damageCountAtLastStart = 0;
-  /** True if a fault has hit more than values or the newest records, which a log must repair. */
+  /** True if a fault has done damage that the log is not required to repair. */
   mayBeBeyondRepair = false;
   /** The values that a fault makes the log return in place of the real ones. */
   readonly alteredValues = new Map<Slot, StoredValue['value']>();
