@@ -1,9 +1,12 @@
-/** Tests the check that a closed node has left nothing open. */
+/** Tests the checks that a closed node has left nothing open, and that a fault explains a stop. */
 import fs from 'node:fs';
 import net from 'node:net';
+import { RslError } from '@rsl/core';
 import { expect, test } from 'vitest';
 import { dataDir } from '../src/nodes/data-directory.ts';
 import { backupDirectory } from '../src/operator/backups.ts';
+import { systemError } from '../src/system/errors.ts';
+import { mountPoint } from '../src/system/disk.ts';
 import { withSimulatedSystem } from '../src/system/system-calls.ts';
 import { ScriptFixture } from './scripts/fixture.ts';
 
@@ -38,4 +41,22 @@ test('reports TCP sockets', async () => {
       net.createServer(() => {}).listen({ host: '0.0.0.0', port: 0 }, resolve),
     );
   await expect(closeAfter(listen)).rejects.toThrow(/close left open: a socket/);
+});
+
+test('a write error explains a failed load only if a write of the stored state failed', () => {
+  const process = new ScriptFixture(1, { limits: {}, timings: {} }).process(1);
+  const loadError = (cause: Error) => new RslError('RSL_LOAD_FAILED', 'failed', { cause });
+  const storageError = (cause: Error) => new RslError('RSL_STORAGE_FAILED', 'failed', { cause });
+  const writeError = systemError('EIO', 'write', `${mountPoint}/store/state`);
+  expect(process.isExpected(loadError(storageError(writeError)))).toBe(false);
+
+  process.expectedErrorCodes.add('RSL_STORAGE_FAILED');
+  expect(process.isExpected(loadError(storageError(writeError)))).toBe(true);
+  for (const cause of [
+    writeError,
+    new TypeError('a bug in load'),
+    storageError(new TypeError('a bug in commit')),
+    storageError(systemError('EIO', 'read', `${dataDir}/snapshots/1`)),
+  ])
+    expect(process.isExpected(loadError(cause))).toBe(false);
 });

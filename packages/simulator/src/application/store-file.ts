@@ -50,6 +50,10 @@ export class StoreFile {
   }
 }
 
+/** True for the error with which `commit` reports a fault, or a copy from another thread. */
+export const isStoreWriteError = (error: unknown): boolean =>
+  error instanceof Error && error.message === systemError('EIO', 'write', path).message;
+
 /** Prepares a new disk for a store. */
 export function createStoreDirectory(disk: Disk): void {
   disk.link(directoryPath, 'mkdir', Directory);

@@ -18,6 +18,7 @@ import { withInternalOptions } from '@rsl/core/internal';
 import type { Lane, LogRecord, PeerIdentity } from '@rsl/core/protocol';
 import type { FileLogOptions } from '@rsl/log-file';
 import type { MemberAddresses, RslHost, RslNode } from '@rsl/node';
+import { isStoreWriteError } from '../application/store-file.ts';
 import { exceededLogBound, type LogBounds } from '../checkers/bounds.ts';
 import { MonotonicityChecker } from '../checkers/monotonicity.ts';
 import type { OnExecuted, OnState } from '../recording-state-machine.ts';
@@ -407,7 +408,10 @@ export class SimProcess {
 
   /** Returns true if an injected fault explains the error. */
   isExpected(error: unknown): boolean {
-    const { code = '' } = (error ?? {}) as { readonly code?: string };
+    const { cause, code = '' } = (error ?? {}) as Partial<RslError>;
+    // A load commits the state on disk, and reports the failure of that commit as its own.
+    const isStoreFault = isRslError(cause, 'RSL_STORAGE_FAILED') && isStoreWriteError(cause.cause);
+    if (code === 'RSL_LOAD_FAILED' && isStoreFault) return this.isExpected(cause);
     if (this.node === undefined && this.expectedStartErrorCodes.has(code)) return true;
     const isSnapshotError = code === 'RSL_SNAPSHOT_CORRUPT' || code === 'RSL_LOAD_FAILED';
     if (isSnapshotError && this.data.wasSnapshotDamaged) return true;
