@@ -11,6 +11,7 @@ import {
 import {
   type SnapshotsServiceContext,
   emptyMembership,
+  messageOf,
   type ReplicatedState,
   sameInitialState,
   type SnapshotMeta,
@@ -55,6 +56,8 @@ export class SnapshotLoader {
    * - With RSL_WRONG_STORE if a snapshot and the log belong to different groups.
    * - With RSL_WRONG_STATE if the snapshot would erase the last copy of a stored state.
    * - With RSL_INCOMPATIBLE if the snapshot needs newer software.
+   * - With RSL_LOAD_FAILED if the state machine fails to load the snapshot.
+   * - With RSL_STORAGE_FAILED if the state machine has an empty stored state, and fails to save it.
    * - With the last attempt's I/O error if no snapshot loads, and the log alone is not enough.
    */
   async loadNewest(firstSlot: Slot, log: LogIdentity): Promise<LoadResult> {
@@ -108,11 +111,19 @@ export class SnapshotLoader {
 
   async #saveEmptyState(): Promise<void> {
     const { catalog, clock, state } = this.#context;
-    await saveImage(catalog.store, emptyStateDescriptor, state.save(), {
-      isAborted: () => false,
-      onWritten: () => {},
-      throttle: () => new Promise((resolve) => clock.defer(resolve)),
-    });
+    try {
+      await saveImage(catalog.store, emptyStateDescriptor, state.save(), {
+        isAborted: () => false,
+        onWritten: () => {},
+        throttle: () => new Promise((resolve) => clock.defer(resolve)),
+      });
+    } catch (cause) {
+      // The library's own errors, including contract violations, already have a code.
+      if (String((cause as Partial<RslError> | undefined)?.code).startsWith('RSL_')) throw cause;
+      const problem = `the state machine failed to save its empty state: ${messageOf(cause)}`;
+      const advice = 'check its store and its `save`, and restart the replica';
+      throw new RslError('RSL_STORAGE_FAILED', `${problem}; ${advice}`, { cause });
+    }
   }
 
   #handleLostState(firstSlot: Slot, log: LogIdentity, lastError: Error | undefined): LoadResult {
@@ -142,7 +153,13 @@ export class SnapshotLoader {
       await state.load(meta.slot, paceChunks(streamContent(reader, onProgress), clock));
     } finally {
       reporter.end('loading');
-      await reader.close();
+      // Only log a failure to close. If it replaced the outcome of the load, the caller would
+      // assume that the state is unchanged, and go on with a state that is partly or fully loaded.
+      try {
+        await reader.close();
+      } catch (err) {
+        logger.warn({ err, slot: meta.slot }, 'failed to close a snapshot');
+      }
     }
     const { bytes, slot } = meta;
     logger.info({ slot, bytes }, 'snapshot loaded');
@@ -156,6 +173,8 @@ export const isCorrupt = (error: unknown): boolean => errorCodeOf(error) === 'RS
  * Returns true if a failed load must stop the replica: the state machine is partially loaded, its
  * stored state must not be replaced, or the snapshot needs newer software. In the last case, an
  * older snapshot would not help, because the slots after it would also need the newer software.
+ * Even a fault of the state machine's own store is RSL_LOAD_FAILED during a load, because
+ * RSL_STORAGE_FAILED here means that the snapshot was unreadable and the state is unchanged.
  */
 export const isFatal = (error: unknown): boolean =>
   ['RSL_LOAD_FAILED', 'RSL_WRONG_STATE', 'RSL_INCOMPATIBLE'].includes(errorCodeOf(error) ?? '');

@@ -210,10 +210,13 @@ describe('copy', () => {
 });
 
 describe('install', () => {
-  async function copySnapshot(machine: StateMachine = new KeyValueMachine()) {
+  async function copySnapshot(
+    machine: StateMachine = new KeyValueMachine(),
+    storeOf: (disk: MemorySnapshotDisk) => Factory<SnapshotStore> = memorySnapshots,
+  ) {
     const { fixture: source, meta } = await startWithSnapshot();
     const disk = new MemorySnapshotDisk();
-    const receiver = await new ServiceFixture(machine).start(disk);
+    const receiver = await new ServiceFixture(machine).start(disk, { store: storeOf(disk) });
     await receiver.copyFrom(source, meta);
     await source.close();
     return { source, receiver, disk, meta };
@@ -264,6 +267,24 @@ describe('install', () => {
     expect(receiver.failures).toMatchObject([{ code: 'RSL_LOAD_FAILED' }]);
     expect(receiver.responsesOf('installed')).toEqual([]);
     expect(receiver.responsesOf('install-failed')).toEqual([]);
+    await receiver.close();
+  });
+
+  test('stops the replica after a failed load even if the snapshot fails to close', async () => {
+    // The error of the close alone would let the replica go on, with a partly loaded state.
+    const { receiver, meta } = await copySnapshot(new DigestMachine(), unclosableStore);
+    receiver.sendRequest({ kind: 'install', meta });
+    const responses = () => receiver.responsesOf('install-failed');
+    await receiver.until('failed', () => receiver.failures.length + responses().length > 0);
+    expect(responses()).toEqual([]);
+    expect(receiver.failures).toMatchObject([{ code: 'RSL_LOAD_FAILED' }]);
+    await receiver.close();
+  });
+
+  test('reports a loaded snapshot as installed even if it fails to close', async () => {
+    const { receiver, meta } = await copySnapshot(new KeyValueMachine(), unclosableStore);
+    await receiver.request({ kind: 'install', meta }, 'installed');
+    expect(receiver.warnings).toContain('failed to close a snapshot');
     await receiver.close();
   });
 
@@ -398,3 +419,16 @@ test('a progress listener that throws does not affect the save', async () => {
   expect(fixture.warnings.length).toBeGreaterThan(0);
   await fixture.close();
 });
+
+/** Returns a store whose readers fail to close. */
+function unclosableStore(disk: MemorySnapshotDisk): Factory<SnapshotStore> {
+  const close = () => Promise.reject(new RslError('RSL_STORAGE_FAILED', 'close EIO'));
+  return {
+    async open(context) {
+      const store = await memorySnapshots(disk).open(context);
+      const open = store.open.bind(store);
+      store.open = async (meta) => Object.assign(await open(meta), { close });
+      return store;
+    },
+  };
+}
