@@ -16,7 +16,7 @@ import type { Effect, EffectContext, Effects } from './effect.ts';
 import { type Job, JobQueue } from './job-queue.ts';
 import type { PendingWork } from './pending-work.ts';
 import { pause, Reporter } from './reporter.ts';
-import { isGuilty, isSuspect, Trials } from './suspects.ts';
+import { isAttemptOpen, isGuilty, isSuspect, Trials } from './suspects.ts';
 import { updateKinds } from './work-commands.ts';
 import { effectIdsOf, isSetAside, payloadOf, type WorkItem } from './work-item.ts';
 
@@ -328,14 +328,18 @@ export class LeaderEffectRunner implements EffectRunner {
     for (const job of jobs) {
       const { attempt, effect } = job;
       const queue = leadership.queues.get(effect.name) as JobQueue;
-      const mayStart = isLeading() && this.#draining === undefined;
-      if (mayStart && this.#isPendingEffect(this.#work.items.get(effect.id))) {
+      const current = this.#work.items.get(effect.id);
+      const mayStart =
+        isLeading() && this.#draining === undefined && this.#isPendingEffect(current);
+      if (mayStart && (!isReported(job) || isAttemptOpen(current as WorkItem, attempt))) {
         if (isSolo) this.#warnOfSuspect(effect, attempt);
         void this.#attempt(job, queue);
         continue;
       }
       queue.release(job);
       if (isReported(job)) this.#reporter.add([updateKinds.failed, effect.id, attempt]);
+      // A former leader has used this number, so the log would not count a death in the attempt.
+      if (mayStart) this.#enqueue([current as WorkItem]);
     }
     leadership.phase = phase;
     this.#update();

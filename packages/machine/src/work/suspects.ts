@@ -18,6 +18,9 @@ const pauseFactor = 4;
 const deathsOf = ({ status }: WorkItem): number => status.started - status.ended;
 export const isSuspect = (effect: WorkItem): boolean => deathsOf(effect) >= 2;
 export const isGuilty = ({ status }: WorkItem): boolean => status.soloAttempts >= 2;
+/** True if `attempt` is the last that the log knows to have started, and has not ended. */
+export const isAttemptOpen = ({ status }: WorkItem, attempt: number): boolean =>
+  status.started === attempt && status.ended < attempt;
 
 export class Trials {
   readonly #trials: Job[][] = [];

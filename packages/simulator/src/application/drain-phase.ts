@@ -9,7 +9,10 @@ import type { SimGroup } from '../sim-group.ts';
 import { NodeApplication } from './node-application.ts';
 import { encodePublication, plainPublication, type Publication } from './publication.ts';
 
-/** Five suffice: one in an uncounted attempt, two that make a suspect, and two that prove guilt. */
+/**
+ * Limits the deaths in a row, which a leader that is deposed but survives its attempt interrupts.
+ * Five suffice: one in an uncounted attempt, two that make a suspect, and two that prove guilt.
+ */
 const deathsMax = 10;
 
 const applicationsOf = ({ operator }: SimGroup): NodeApplication[] =>
@@ -58,7 +61,9 @@ export async function runKillerEffect(group: SimGroup, random: SeededRandom): Pr
   const history = checkers.effects.historyOf(label);
   while (!history.wasSetAside) {
     const { length } = history.attempts;
-    check(length <= deathsMax, () => `effect ${label} has killed ${length} leaders`);
+    const { abandonedAttempt = 0 } = history;
+    const deaths = history.attempts.filter(({ attempt }) => attempt > abandonedAttempt).length;
+    check(deaths <= deathsMax, () => `effect ${label} has killed ${deaths} leaders in a row`);
     const hasMoved = (): boolean => history.wasSetAside || history.attempts.length > length;
     await environment.timeline.runUntil(`effect ${label} to run or be set aside`, hasMoved);
   }

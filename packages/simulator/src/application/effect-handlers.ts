@@ -103,13 +103,16 @@ export class EffectHandlers {
 
   /** Returns the function to call when the report has executed. */
   #onReport({ updates }: Report): () => void {
-    const { checkers, machine } = this.#options;
+    const { checkers, machine, replica } = this.#options;
     const [{ time }, leadership] = [checkers.effects, this.#leadership];
     const ended = new Set<Set<object>>();
     for (const [kind, id, attempt] of updates) {
       const label = machine.labelOf(id);
       if (label === undefined) continue;
-      const { soloLeaderships } = checkers.effects.historyOf(label);
+      const history = checkers.effects.historyOf(label);
+      const { abandonedAttempt = 0, soloLeaderships } = history;
+      if (kind === updateKinds.failed && replica.status().state !== 'leader')
+        history.abandonedAttempt = Math.max(abandonedAttempt, attempt as number);
       if (kind === updateKinds.startedSolo) {
         this.#soloAttempts.set(label, attempt);
         soloLeaderships.add(leadership);
@@ -151,11 +154,17 @@ export class EffectHandlers {
   }
 
   #checkStart(attempt: Attempt, context: Context): void {
-    const { checkers, process, replica } = this.#options;
+    const { checkers, machine, process, replica } = this.#options;
     // Only a barrier or report that has just ended excuses what happened while it ran.
     const { since, step } = this.#confirmed;
     const knownUntil = step === process.host.world.steps ? since : checkers.effects.time;
     checkers.effects.onAttempt(replica.id, attempt.label, context, knownUntil);
+    const { ended = 0 } = machine.model.data.items.find((i) => i.label === attempt.label) ?? {};
+    // Only a first attempt may go uncounted.
+    check(context.attempt === 1 || context.attempt > ended, () => {
+      const subject = `attempt ${context.attempt} at effect ${attempt.label}`;
+      return `replica ${replica.id} began ${subject}, after attempt ${ended} had ended`;
+    });
     for (const other of this.#running)
       if (other.signal.aborted && other.timeoutAtMs <= process.nowMs()) this.#running.delete(other);
     const all = [...this.#running, attempt];

@@ -23,6 +23,11 @@ interface Item {
   readonly isFromTimer?: boolean;
   dueAtMs: number;
   isSetAside?: boolean;
+  /** The last attempts at an effect that were reported to have started, and to have ended. */
+  started?: number;
+  ended?: number;
+  /** How many of the attempts after `ended` ran alone. */
+  soloAttempts?: number;
 }
 
 export interface ModelData {
@@ -83,7 +88,7 @@ export class TopicModel {
     return Array.from({ length: batch.count }, (_, i) => {
       const command = codec.decodeAny(batch.bytes, batch.start(i), batch.end(i));
       if (command instanceof Report) {
-        for (const [kind, id] of command.updates) this.#update(kind, id);
+        for (const [kind, id, value] of command.updates) this.#update(kind, id, value as number);
         return undefined;
       }
       const publication = (command as Invocation).args as Publication;
@@ -123,22 +128,42 @@ export class TopicModel {
     data.items.push({ id: data.nextId++, ...fields, dueAtMs: Math.ceil(timeMs + delayMs) });
   }
 
-  #update(kind: number, id: number): void {
+  #update(kind: number, id: number, attempt: number): void {
     const item = this.data.items.find((other) => other.id === id);
     if (item === undefined) return;
     const { isSetAside, label } = item;
     const isDropped = kind === updateKinds.dropped && isSetAside === true;
-    if (kind === updateKinds.retried) item.isSetAside = false;
-    else if (kind === updateKinds.setAside && label !== undefined) {
-      item.isSetAside = true;
-      this.#observer?.onSetAside(label);
-    } else if (isDropped || kind === updateKinds.succeeded) {
+    if (isDropped || kind === updateKinds.succeeded) {
       this.#remove(id);
       if (label !== undefined) this.#observer?.onRemoved(label, { isDropped });
+    } else if (kind === updateKinds.retried && isSetAside) {
+      item.isSetAside = false;
+      delete item.soloAttempts;
+    } else if (label !== undefined) {
+      updateAttempts(item, kind, attempt);
+      if (item.isSetAside && !isSetAside) this.#observer?.onSetAside(label);
     }
   }
 
   #remove(id: number): void {
     this.data.items = this.data.items.filter((item) => item.id !== id);
+  }
+}
+
+/** The end of an attempt clears an effect, even if a new leader has already judged it guilty. */
+function updateAttempts(effect: Item, kind: number, attempt: number): void {
+  const { ended = 0, isSetAside, soloAttempts = 0, started = 0 } = effect;
+  if (kind === updateKinds.failed && (isSetAside ? attempt === started : attempt > ended)) {
+    effect.started = Math.max(started, attempt);
+    effect.ended = attempt;
+    effect.isSetAside = false;
+    delete effect.soloAttempts;
+  }
+  if (isSetAside) return;
+  if (kind === updateKinds.setAside) effect.isSetAside = soloAttempts >= 2;
+  const isSolo = kind === updateKinds.startedSolo;
+  if ((isSolo || kind === updateKinds.started) && attempt > started) {
+    effect.started = attempt;
+    if (isSolo) effect.soloAttempts = soloAttempts + 1;
   }
 }

@@ -12,6 +12,8 @@ interface History {
   readonly attempts: { readonly attempt: number; readonly time: number }[];
   /** Identifies the periods of leadership that began to run the effect alone, and saw no end. */
   readonly soloLeaderships: Set<object>;
+  /** The last attempt that a leader gave up because it was deposed, which clears the effect. */
+  abandonedAttempt?: number;
   hasSucceeded?: boolean;
   wasSetAside?: boolean;
   removalTime?: number;

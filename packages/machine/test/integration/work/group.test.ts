@@ -10,6 +10,7 @@ import {
 } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { clock, until, wait } from '../../../../core/test/cluster.ts';
+import { proposeReport, updateKinds } from '../../../src/work/work-commands.ts';
 import { errorWith, MachineGroup } from '../../fixture.ts';
 
 type Send = (to: string, context: EffectContext, node: number) => unknown;
@@ -192,6 +193,23 @@ test('a leader that returns counts the attempts that others have made meanwhile'
   await group.replica(second).transferLeadership(first);
   await until('the attempt after the timeout', () => attempts.length === 5);
   expect(attempts).toEqual([1, 2, 3, 4, 5]);
+});
+
+test('a leader does not run an attempt whose number a former leader has used up', async () => {
+  // The log ignores the start of an attempt that has ended, so it would not count a death in it.
+  const attempts: number[] = [];
+  const { group, leader } = await startGroup((_, { attempt }) =>
+    attempts.push(attempt) === 1 ? Promise.reject(new Error('down')) : never(),
+  );
+  const id = await leader();
+  await group.commands(id).send({ to: 'ann' });
+  await until('the first attempt', () => attempts.length === 1);
+  await proposeReport(group.replica(id), [
+    [updateKinds.started, /* id */ 1, /* attempt */ 2],
+    [updateKinds.failed, /* id */ 1, /* attempt */ 2],
+  ]);
+  await until('the retry', () => attempts.length === 2);
+  expect(attempts).toEqual([1, 3]);
 });
 
 test('one key takes a quarter of the concurrency, and all of its effects still run', async () => {
