@@ -237,8 +237,13 @@ export class PendingWork {
   }
 
   #applyToSetAside(item: WorkItem, kind: number, value: Update[2], timeMs: number): boolean {
-    // The leader that made the last attempt at an effect was replaced, but has not died.
-    const isCleared = kind === updateKinds.failed && value === item.status.started;
+    // The leader that made the last attempt at an effect was replaced, but has not died. That
+    // overturns a verdict, but neither undoes a deploy nor revives what the release lacks.
+    const isCleared =
+      kind === updateKinds.failed &&
+      value === item.status.started &&
+      item.status.error === 'leader-died' &&
+      this.#isDefined(this.effects, item.name);
     if (kind === updateKinds.retried || isCleared) {
       const times = item.kind === 'effect' ? {} : { timeMs };
       const ended = isCleared ? item.status.started : item.status.ended;

@@ -5,7 +5,7 @@ import { SeededRandom } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { workOf } from '../../../src/work/pending-work.ts';
 import { FollowUp, type Update, updateKinds } from '../../../src/work/work-commands.ts';
-import { errorWith, Solo } from '../../fixture.ts';
+import { errorWith, Solo, withReleases } from '../../fixture.ts';
 import { createDisk, storedMailer, storeOn } from '../../stored-mailer.ts';
 
 interface Plan {
@@ -321,6 +321,26 @@ test.each(['before', 'after'])('an attempt that ends %s the verdict clears it', 
   expect(work.items.get(1)?.status).toMatchObject({ ended: 2, error: null, soloAttempts: 0 });
   expect(added).toEqual([1]);
 });
+
+test.each([
+  { error: 'RSL_VERSION_NOT_ACTIVE', release: 'lacks' },
+  { error: 'RSL_VERSION_NOT_ACTIVE', release: 'has' },
+  { error: 'leader-died', release: 'lacks' },
+])(
+  'a late failure leaves $error if the release $release the effect',
+  async ({ error, release }) => {
+    const silent = defineMachine({ state: () => ({}), commands: {} });
+    const solo = new Solo(withReleases(silent, machine).create());
+    await solo.commands.mail(0);
+    const work = workOf(solo.machine);
+    for (const attempt of [1, 2]) work.apply([updateKinds.startedSolo, 1, attempt], solo.timeMs);
+    if (error === 'leader-died') work.apply([updateKinds.setAside, 1, 'guilty'], solo.timeMs);
+    solo.switchTo(0);
+    if (release === 'has') solo.switchTo(1);
+    work.apply([updateKinds.failed, 1, 2], solo.timeMs);
+    expect(work.items.get(1)?.status.error).toBe(error);
+  },
+);
 
 test('a partly loaded store opens, whatever remains of its work', async () => {
   const disk = createDisk();
