@@ -6,6 +6,7 @@ export { ImageStream } from './application/image-stream.ts';
 export { createEmptyImage, toInitialStateImage } from './application/image.ts';
 export { OfflineState } from './application/offline-state.ts';
 export { encodeSessionId } from './application/session-relay.ts';
+export { incompleteResetHistory } from './application/stored-state.ts';
 export { TimerMonitor } from './application/timer-monitor.ts';
 export { startReplicaWithInProcessWorker } from './assembly/start-replica.ts';
 export { decodeMessage, encodeMessage, wireCodes } from './codec/any-message.ts';

@@ -10,7 +10,7 @@ import type { LogStore } from '../ports/log-store.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { SnapshotsService } from '../ports/optional-parts.ts';
 import type { StateMachineRunner } from './state-machine-runner.ts';
-import type { StoredState } from './stored-state.ts';
+import { incompleteResetHistory, type StoredState } from './stored-state.ts';
 
 const replayReadBytesMax = 1024 * 1024;
 /** The replay yields at this interval, so that it does not block the event loop. */
@@ -48,7 +48,9 @@ export async function restoreState(
   const checksum = position.slot < firstSlot ? undefined : await log.checksumAt(position.slot);
   if (checksum !== undefined && stored.matches(checksum)) stored.status = 'trusted';
   const wasUntrusted = stored.status === 'untrusted';
-  if (wasUntrusted && membership?.members.length === 1)
+  // A state that was being emptied is not a copy of any slot, whatever slot it reports.
+  const mayBeLastCopy = wasUntrusted && position.history !== incompleteResetHistory;
+  if (mayBeLastCopy && membership?.members.length === 1)
     stored.lastLostSlot = await findLastMissingSlot(log, position.slot);
   const willFetch = (await snapshots?.startAndLoadSnapshot(firstSlot)) === 'awaiting-snapshot';
   // A snapshot must include every truncated slot, even if the state machine persists its own state,

@@ -13,6 +13,12 @@ import { checkInteger } from '../options/check-integer.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { StateMachine, StoredPosition } from '../ports/state-machine.ts';
 
+/**
+ * The history that a machine stores while it loads the empty state, which is the snapshot of slot
+ * 0. It stores slot 1 with it, so as not to pass for empty, although that slot may not exist yet.
+ */
+export const incompleteResetHistory = 'incomplete reset';
+
 /** A position as a byte-level `StateMachine` may report it. */
 export type OpenedPosition = Partial<StoredPosition> & { readonly slot: Slot };
 

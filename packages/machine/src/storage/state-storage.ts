@@ -10,7 +10,7 @@ import {
   type StateMachine,
   type StoredPosition,
 } from '@rsl/core';
-import { applicationVersionMax, checkInteger } from '@rsl/core/internal';
+import { applicationVersionMax, checkInteger, incompleteResetHistory } from '@rsl/core/internal';
 import { cellBuilder } from '../state/cell-builder.ts';
 import { SaveSource } from '../state/save-source.ts';
 import type { Tracker } from '../state/tracker.ts';
@@ -93,7 +93,8 @@ export class StateStorage {
     checkInteger('open().slot', slot, 0, Number.MAX_SAFE_INTEGER);
     checkInteger('open().version', version, 1, applicationVersionMax);
     // An interrupted `load` may have deleted any part of the work. The next load replaces it all.
-    if (history !== incompleteHistory) this.#state.work.readFrom(store.work.values());
+    if (history !== incompleteHistory && history !== incompleteResetHistory)
+      this.#state.work.readFrom(store.work.values());
     return { slot, version, history };
   }
 
@@ -182,7 +183,10 @@ export class StateStorage {
       this.#isIncomplete = true;
       await this.#interruptSaves();
       // Slot 0 would claim that the stored state is empty, whatever its history.
-      const incomplete = { slot: Math.max(1, slot), version, history: incompleteHistory };
+      const incomplete =
+        slot === 0
+          ? { slot: 1, version, history: incompleteResetHistory }
+          : { slot, version, history: incompleteHistory };
       this.commit(incomplete);
       const onProgress = (): void => this.commit(incomplete);
       await this.#callLoad(readItems(state as CustomState, loader, chunks, onProgress), version);

@@ -339,6 +339,20 @@ describe.each(storedMachineKinds)('$name', (kind) => {
   });
 });
 
+test('a sole member with no slots starts after a crash in a load of the empty state', async () => {
+  const kind = storedMachineKinds.find(({ name }) => name === 'a defined machine with a history');
+  const group = new StoredGroup(kind as StoredMachineKind, { size: 1 });
+  await group.start(1);
+  // Stop before the replica is elected, and so before it proposes anything.
+  await group.replica(1).createGroup([{ id: 1, addresses: { memory: 'memory:1' } }]);
+  await group.stop(1);
+  group.file(1).interruptsLoad = true;
+  await expect(group.start(1)).rejects.toMatchObject({ code: 'RSL_LOAD_FAILED' });
+  expect(group.file(1).position.slot).toBe(1);
+  await group.start(1);
+  await group.append('a', 2);
+});
+
 test("refuses a stored version that differs from the group's version at that slot", async () => {
   const [kind] = storedMachineKinds as [StoredMachineKind];
   const group = await new StoredGroup(kind, { size: 1 }).createGroup();
