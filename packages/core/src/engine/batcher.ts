@@ -67,7 +67,7 @@ export class Batcher {
   #deferred: Uint8Array[][] = [];
   /** The ballot of the last batch created by this replica. */
   #lastBallot: Ballot = zeroBallot;
-  /** Alternates, so that local and forwarded commands take turns if `batchCommandsMax` is 1. */
+  /** True if local commands left no room for forwarded ones, which then get the next batch. */
   #preferForwarded = false;
   #leaderTimeMs = 0; // The leader time accumulated since the last batch.
   #lastTickMs = 0;
@@ -283,9 +283,9 @@ export class Batcher {
   #takeSubBatches(ballot: Ballot): Uint8Array[] {
     const { batchCommandsMax } = this.#options.limits;
     const batchBytesMax = this.#batchBytesMax();
-    this.#preferForwarded = !this.#preferForwarded;
-    if (batchCommandsMax === 1 && this.#preferForwarded && !this.#forwardedToUs.isEmpty) {
-      return this.#forwardedToUs.take(1, batchBytesMax);
+    if (this.#preferForwarded && !this.#forwardedToUs.isEmpty) {
+      this.#preferForwarded = false;
+      return this.#forwardedToUs.take(batchCommandsMax, batchBytesMax);
     }
     const sourceCount = this.#forwardedToUs.isEmpty ? 1 : 2;
     this.#scratch.clear();
@@ -298,7 +298,8 @@ export class Batcher {
     if (this.#forwardedToUs.isEmpty) return local;
     if (local.length === 0) return this.#forwardedToUs.take(batchCommandsMax, batchBytesMax);
     const bytesLeft = batchBytesMax - local.reduce((sum, { length }) => sum + length, 0);
-    if (batchCommandsMax === 1 || bytesLeft <= 0) return local;
+    this.#preferForwarded = batchCommandsMax === 1 || bytesLeft <= 0;
+    if (this.#preferForwarded) return local;
     return [
       ...local,
       ...this.#forwardedToUs.take(Math.floor(batchCommandsMax / sourceCount), bytesLeft),

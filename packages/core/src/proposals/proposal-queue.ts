@@ -53,6 +53,8 @@ export class ProposalQueue {
   readonly #sizeLimit: CommandSizeLimit;
   readonly #onSize: ProposalQueueOptions['onSize'];
   #sent = new SentBallots();
+  /** True if renewals have gone ahead of the queue since it was last served. */
+  #isQueuesTurn = false;
 
   constructor(options: ProposalQueueOptions) {
     this.runId = options.runId;
@@ -132,8 +134,8 @@ export class ProposalQueue {
   }
 
   /**
-   * Encodes queued commands until `commandsMax`, `bytesMax` or `batchMsMax` is reached. Returns
-   * several sub-batches if the commands cannot share one, as when their sessions differ.
+   * Encodes the renewals of sessions that are due, or else queued commands. The two take turns: if
+   * slots are slow, a renewal is due for each, and the commands would otherwise wait forever.
    */
   takeSubBatches(
     ballot: Ballot,
@@ -141,7 +143,26 @@ export class ProposalQueue {
     bytesMax: number,
     scratch?: ScratchBuffer,
   ): Uint8Array[] {
-    if (this.renewer.due.size > 0) return [this.renewer.takeSubBatch(commandsMax, bytesMax)];
+    const { renewer } = this;
+    if (this.#isQueuesTurn || renewer.due.size === 0) {
+      const subBatches = this.#takeQueued(ballot, commandsMax, bytesMax, scratch);
+      if (subBatches.length > 0) this.#isQueuesTurn = false;
+      if (subBatches.length > 0 || renewer.due.size === 0) return subBatches;
+    }
+    this.#isQueuesTurn = this.hasQueued;
+    return [renewer.takeSubBatch(commandsMax, bytesMax)];
+  }
+
+  /**
+   * Encodes queued commands until `commandsMax`, `bytesMax` or `batchMsMax` is reached. Returns
+   * several sub-batches if the commands cannot share one, as when their sessions differ.
+   */
+  #takeQueued(
+    ballot: Ballot,
+    commandsMax: number,
+    bytesMax: number,
+    scratch?: ScratchBuffer,
+  ): Uint8Array[] {
     const subBatches: Uint8Array[] = [];
     const queuedBefore = this.pending.queuedCount;
     let msLeft = batchMsMax;
