@@ -46,7 +46,7 @@ export interface ServeClientsOptions {
   /** Runs the operations of the `rsl` command. `startNode` supplies it. */
   readonly administer?: Administer;
   readonly logger?: Logger;
-  readonly clock?: Clock;
+  readonly clock?: Clock | undefined;
 }
 
 /** A listener that serves the clients of one replica. */
@@ -119,6 +119,7 @@ export async function serveClients<C, R>(
 type GatewayOptions = ServeClientsOptions &
   typeof internalOptions &
   Required<Omit<ServeClientsOptions, 'administer' | 'stateMachine'>> & {
+    readonly clock: Clock;
     readonly users: Users | undefined;
   };
 

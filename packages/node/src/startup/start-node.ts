@@ -1,6 +1,6 @@
 /** `startNode`: assembles a replica with a log, a transport, snapshots and membership changes. */
 import { configChange } from '@rsl/config-change';
-import { type Logger, RslError, type Runtime, startReplica } from '@rsl/core';
+import { type Clock, type Logger, RslError, type Runtime, startReplica } from '@rsl/core';
 import type { Invocation } from '@rsl/machine';
 import { resolveUsers } from '@rsl/client/internal';
 import { checkNoDuplicateCore, resolveLogger } from '@rsl/core/internal';
@@ -68,6 +68,8 @@ export async function startNode(options: NodeOptions | LocalNodeOptions): Promis
 /** What a node shares with the nodes of other groups in its process, apart from its options. */
 export interface SharedParts {
   readonly runtime: Runtime;
+  /** The runtime's clock. Nodes with the same clock share the budgets for their clients. */
+  readonly clock: Clock;
   readonly network: Network;
   /** The directory that holds the shared log and the directories of all groups. */
   readonly dataDir: string;
@@ -84,7 +86,7 @@ export async function assembleNode(
 ): Promise<RunningNode> {
   const members = checkNodeOptions(options);
   checkNoDuplicateCore({ ...options }); // All options must use the same copy of @rsl/core.
-  const { clock, dataDir, effects, group = defaultGroup, id, listen } = options;
+  const { clock = shared?.clock, dataDir, effects, group = defaultGroup, id, listen } = options;
   const logger = resolveLogger(options.logger, group, id);
   const ownMember = members.find((member) => member.id === id);
   const users = resolveUsers(options.users);
@@ -129,8 +131,8 @@ export async function assembleNode(
     if (ownsLog) recordLogLocation(dataDir, log);
     if (ownsLog) warnOfFileSystem(dataDir, logger);
     if (isLocal) await startLocalGroup(node, logger);
-    const administer = createAdministration(node, members, logger);
-    node.clients = await serve(replica, network, { stateMachine, users, administer, logger });
+    const gateway = { administer: createAdministration(node, members, logger), clock, logger };
+    node.clients = await serve(replica, network, { ...gateway, stateMachine, users });
   });
   logWhileWaiting(replica, logger);
   if (!isLocal)

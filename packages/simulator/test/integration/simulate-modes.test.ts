@@ -1,6 +1,7 @@
 /** Checks that each mode really runs the code that it names, under the faults that concern it. */
+import { budgetOf, shareOf } from '@rsl/client/internal';
 import { Simulation } from '@rsl/simulator/internal';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { simulateUntil } from './simulate-until.ts';
 
 test('the seeds choose every mode, with a state in memory and on disk', () => {
@@ -22,6 +23,22 @@ test.each([
   expect(status?.counters['slotFeedLogReads'] !== undefined).toBe(hasThread);
   expect(status?.log.mode).toMatch(logMode);
 });
+
+test.each(['inline', 'thread', 'host'] as const)(
+  "the mode %s leaves the real process's budgets for clients alone",
+  async (mode) => {
+    // These outlive a run, so whatever a killed node left in them would change the next run.
+    const { background, requests } = shareOf();
+    const spies = [
+      vi.spyOn(budgetOf(), 'open'),
+      vi.spyOn(background, 'charge'),
+      vi.spyOn(requests, 'charge'),
+    ];
+    const options = { seed: 1, mode, faults: 'none', replicas: 3, watches: true } as const;
+    await new Simulation({ ...options, durationMs: 1, faultPhaseMs: 100 }).run();
+    expect(spies.map(({ mock }) => mock.calls.length)).toEqual([0, 0, 0]);
+  },
+);
 
 test('on a host, the group quiesces and a second group executes commands', () =>
   simulateUntil(
