@@ -1,7 +1,7 @@
 /** The callers that generate the load of `rsl-bench --api typed --load transfers`. */
 import type { Commands, Queries } from '@rsl/machine';
 import type { Measurement } from '../workload.ts';
-import { type Callers, measureCallers } from './callers.ts';
+import { type Callers, callOptions, measureCallers, type OptionsKind } from './callers.ts';
 import { accountCount, accountsPerQuery, type bank, idOf } from './machines/bank.ts';
 
 const amountMax = 997;
@@ -43,14 +43,15 @@ export class BankCallers implements Callers {
     return this.#ids.map((id, n) => [id, this.#balances[n] as number]);
   }
 
-  measureWrites(ms: number): Promise<Measurement> {
+  measureWrites(ms: number, options: OptionsKind = 'none'): Promise<Measurement> {
+    const createOptions = callOptions[options];
     return measureCallers(this.#targets, ms, ({ commands }) => {
       const payer = randomBelow(accountCount);
       const payee = (payer + 1 + randomBelow(accountCount - 1)) % accountCount;
       const amount = 1 + randomBelow(amountMax);
       const from = this.#addToBalance(payer, -amount);
       const to = this.#addToBalance(payee, amount);
-      return commands.transfer({ from, to, amount });
+      return commands.transfer({ from, to, amount }, createOptions());
     });
   }
 

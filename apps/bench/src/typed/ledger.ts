@@ -1,7 +1,7 @@
 /** The callers that generate the load of `rsl-bench --api typed`. */
 import type { Commands, Queries } from '@rsl/machine';
 import type { Measurement } from '../workload.ts';
-import { type Callers, measureCallers } from './callers.ts';
+import { type Callers, callOptions, measureCallers, type OptionsKind } from './callers.ts';
 import type { ledger } from './machines/ledger.ts';
 
 /** The ledger's API, as provided by a node or a remote client. */
@@ -37,11 +37,12 @@ export class LedgerCallers implements Callers {
     return this.#accounts.flatMap(({ id, balance }) => (balance === 0 ? [] : [[id, balance]]));
   }
 
-  measureWrites(ms: number): Promise<Measurement> {
+  measureWrites(ms: number, options: OptionsKind = 'none'): Promise<Measurement> {
+    const createOptions = callOptions[options];
     return this.#measure(ms, (account) => {
       const amount = 1 + (account.balance % depositMax); // An arbitrary, varying amount.
       account.balance += amount;
-      return account.calls.commands.deposit({ id: account.id, amount });
+      return account.calls.commands.deposit({ id: account.id, amount }, createOptions());
     });
   }
 

@@ -6,6 +6,7 @@ import { findFreeAddresses } from '../free-ports.ts';
 import { ProcessGroup } from '../process-group.ts';
 import type { Testbed } from '../testbed.ts';
 import type { Measurement, Workload } from '../workload.ts';
+import type { OptionsKind } from './callers.ts';
 import type { ClientProcess, NodeProcess } from './processes.ts';
 
 export type LoadMeasurement = Measurement & CoresUsed;
@@ -37,14 +38,18 @@ export class NodeGroup {
   }
 
   /** Runs a load for `ms`. The commands come from the leader's process or from the client's. */
-  async measure(load: 'leader' | 'client' | 'queries', ms: number): Promise<LoadMeasurement> {
+  async measure(
+    load: 'leader' | 'client' | 'queries',
+    ms: number,
+    options: OptionsKind = 'none',
+  ): Promise<LoadMeasurement> {
     const roles = await this.nodes.findRoles();
     const probes = Object.values(roles).map(({ probe }) => probe);
     await Promise.all(probes.map((probe) => probe.resetCpu()));
     const { rpc: source } = load === 'leader' ? roles.leader : this.client;
     const measurement = await (load === 'queries'
       ? this.client.rpc.measureQueries(ms)
-      : source.measureWrites(ms));
+      : source.measureWrites(ms, options));
     const cpuMs = await Promise.all(probes.map((probe) => probe.cpuMs()));
     return {
       ...measurement,

@@ -13,7 +13,7 @@ import { RandomCommands } from '../load/random-commands.ts';
 import type { MemberSetup } from '../process-group.ts';
 import type { Measurement, Workload } from '../workload.ts';
 import { BankCallers, readBalances } from './bank.ts';
-import type { Callers } from './callers.ts';
+import type { Callers, OptionsKind } from './callers.ts';
 import { LedgerCallers } from './ledger.ts';
 import { bank } from './machines/bank.ts';
 import { ledger } from './machines/ledger.ts';
@@ -31,7 +31,7 @@ interface ClientSetup {
 
 /** The RPC functions of every process that can generate load. */
 interface LoadSource {
-  measureWrites(ms: number): Promise<Measurement>;
+  measureWrites(ms: number, options?: OptionsKind): Promise<Measurement>;
   /** What this process's acknowledged commands have added to the `totals` of the state. */
   acknowledgedTotals(): Promise<[name: string, total: number][]>;
 }
@@ -122,7 +122,7 @@ export function typedNodeFunctions(setup: NodeSetup): NodeProcess {
   const started = startTypedNode(setup);
   return {
     leader: async () => (await started).node.status().leader,
-    measureWrites: async (ms) => (await started).callers.measureWrites(ms),
+    measureWrites: async (ms, options) => (await started).callers.measureWrites(ms, options),
     acknowledgedTotals: async () => (await started).callers.balances,
     state: async () => ({ totals: await (await started).balances() }),
   };
@@ -160,7 +160,7 @@ async function connectCallers({ addresses, workload }: ClientSetup): Promise<Cal
 export function typedClientFunctions(setup: ClientSetup): ClientProcess {
   const callers = connectCallers(setup);
   return {
-    measureWrites: async (ms) => (await callers).measureWrites(ms),
+    measureWrites: async (ms, options) => (await callers).measureWrites(ms, options),
     measureQueries: async (ms) => (await callers).measureQueries(ms),
     acknowledgedTotals: async () => (await callers).balances,
   };

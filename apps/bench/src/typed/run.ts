@@ -41,8 +41,8 @@ export function measureTypedApi(options: RunOptions): Promise<TypedSummary> {
 async function runLoads(groups: Groups, ms: number): Promise<ByLoad<LoadMeasurement>> {
   const entries = [];
   for (const name of typedLoadNames) {
-    const { api, load } = typedLoads[name];
-    entries.push([name, await groups[api].measure(load, ms)]);
+    const { api, load, options } = typedLoads[name];
+    entries.push([name, await groups[api].measure(load, ms, options)]);
   }
   return Object.fromEntries(entries) as ByLoad<LoadMeasurement>;
 }
@@ -51,12 +51,14 @@ async function runLoads(groups: Groups, ms: number): Promise<ByLoad<LoadMeasurem
 async function profileLoads(groups: Groups, directory: string, ms: number) {
   const measurements = [];
   for (const name of typedLoadNames) {
-    const { api, load } = typedLoads[name];
+    const { api, load, options } = typedLoads[name];
     const group = groups[api];
     const roles = await group.nodes.findRoles();
     const processes = load === 'leader' ? roles : { ...roles, client: group.client };
     const files = { directory, prefix: `${name}-` };
-    measurements.push(await profileDuring(processes, files, () => group.measure(load, ms)));
+    measurements.push(
+      await profileDuring(processes, files, () => group.measure(load, ms, options)),
+    );
   }
   return measurements;
 }

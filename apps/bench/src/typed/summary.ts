@@ -8,16 +8,30 @@ import {
 } from '../summary.ts';
 import type { Verdict } from '../verdict.ts';
 import type { Measurement, Workload } from '../workload.ts';
+import type { OptionsKind } from './callers.ts';
 import type { LoadMeasurement } from './node-group.ts';
+
+const loadOf = (
+  title: string,
+  api: 'bytes' | 'typed',
+  load: 'leader' | 'client' | 'queries',
+  options: OptionsKind = 'none',
+) => ({ title, api, load, options });
 
 /** The kinds of calls that are measured, in the order of a run. */
 export const typedLoads = {
-  bytes: { title: 'proposeMany with bytes', api: 'bytes', load: 'leader' },
-  typed: { title: 'typed commands', api: 'typed', load: 'leader' },
-  remoteBytes: { title: 'remote bytes', api: 'bytes', load: 'client' },
-  remoteWrites: { title: 'remote writes', api: 'typed', load: 'client' },
-  remoteQueries: { title: 'remote queries', api: 'typed', load: 'queries' },
-} as const;
+  bytes: loadOf('proposeMany with bytes', 'bytes', 'leader'),
+  typed: loadOf('typed commands', 'typed', 'leader'),
+  timeout: loadOf('with timeoutMs', 'typed', 'leader', 'timeout'),
+  unusedSignal: loadOf('with an unused signal', 'typed', 'leader', 'unusedSignal'),
+  signal: loadOf('with signal', 'typed', 'leader', 'signal'),
+  remoteBytes: loadOf('remote bytes', 'bytes', 'client'),
+  remoteWrites: loadOf('remote writes', 'typed', 'client'),
+  remoteTimeout: loadOf('remote, timeoutMs', 'typed', 'client', 'timeout'),
+  remoteUnusedSignal: loadOf('remote, unused signal', 'typed', 'client', 'unusedSignal'),
+  remoteSignal: loadOf('remote, signal', 'typed', 'client', 'signal'),
+  remoteQueries: loadOf('remote queries', 'typed', 'queries'),
+};
 type LoadName = keyof typeof typedLoads;
 export const typedLoadNames = Object.keys(typedLoads) as readonly LoadName[];
 export type ByLoad<T> = Readonly<Record<LoadName, T>>;
@@ -57,6 +71,18 @@ export function summarizeTypedRuns(
     spreadOf(runs.map((run) => roundTo(run[a].commandsPerSecond / run[b].commandsPerSecond, 3)));
   const ratios: Ratio[] = [
     { name: 'typed / proposeMany', ...ratioOf('typed', 'bytes'), min: 0.7 },
+    { name: 'timeoutMs / no options', ...ratioOf('timeout', 'typed'), min: 0.9 },
+    { name: 'signal / unused signal', ...ratioOf('signal', 'unusedSignal'), min: 0.75 },
+    {
+      name: 'remote timeoutMs / no options',
+      ...ratioOf('remoteTimeout', 'remoteWrites'),
+      min: 0.9,
+    },
+    {
+      name: 'remote signal / unused signal',
+      ...ratioOf('remoteSignal', 'remoteUnusedSignal'),
+      min: 0.75,
+    },
     { name: 'remote writes / remote bytes', ...ratioOf('remoteWrites', 'remoteBytes') },
     { name: 'remote queries / writes', ...ratioOf('remoteQueries', 'remoteWrites') },
   ];

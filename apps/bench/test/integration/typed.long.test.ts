@@ -16,7 +16,7 @@ test.each(['deposits', 'transfers'])(
       expect(leaderCpuUs?.median).toBeGreaterThan(0);
       expect(clientCpuUs !== undefined).toBe(name.startsWith('remote'));
     }
-    expect(summary.ratios.flatMap(({ min }) => min ?? [])).toEqual([0.7]);
+    expect(summary.ratios.flatMap(({ min }) => min ?? [])).toEqual([0.7, 0.9, 0.75, 0.9, 0.75]);
     expect(code).toBe(summary.isFast ? 0 : 3);
   },
   120_000,
