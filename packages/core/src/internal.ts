@@ -1,5 +1,5 @@
 /** Helpers for the other `@rsl` packages. Applications and adapters must not import them. */
-export type { MulticallTarget } from './api/multicall-target.ts';
+export type { Multicall, MulticallTarget } from './api/multicall-target.ts';
 export type { ReportChannel } from './api/report-channel.ts';
 export { checkRole } from './api/roles.ts';
 export { ImageStream } from './application/image-stream.ts';
@@ -44,6 +44,7 @@ export { Quorum } from './paxos/quorum.ts';
 export { decodeSubBatch } from './proposals/command-list.ts';
 export { SessionSender } from './proposals/session-sender.ts';
 export { slotResultBytesMaxOf, smallResultBytes } from './sessions/session-limits.ts';
+export { AbortListeners } from './system/abort-listeners.ts';
 export { callListener } from './system/guarded-logger.ts';
 export { jsRuntime } from './system/js-runtime.ts';
 export { RunningClock } from './system/running-clock.ts';

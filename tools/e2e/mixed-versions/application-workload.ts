@@ -23,7 +23,6 @@ export function createApplicationWriter({ name: writer, ...options }: WriterOpti
   const runBurst = async (round: number): Promise<void> => {
     const before = await client.status(callOptions);
     const counts = Array.from({ length: burstCalls }, (_, i) => (round - 1) * burstCalls + i + 1);
-    // The client bundles only calls without options.
     assert.deepEqual(await Promise.all(counts.map(() => commands.increment(writer))), counts);
     const { counters, self } = await client.status(callOptions);
     const logged = Number(counters['commands']) - Number(before.counters['commands']);

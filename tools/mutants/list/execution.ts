@@ -82,6 +82,20 @@ export const executionMutants: readonly Mutant[] = [
     killer: 'packages/core/src/proposals/proposal-queue.test.ts',
   },
   {
+    name: 'P9: sends a call of a multicall that was reported as not executed',
+    file: 'packages/core/src/proposals/sub-batch-packer.ts',
+    find: 'this.#pending.removeGivenUpCalls();',
+    replace: '',
+    killer: 'packages/machine/test/integration/multicalls/call-options.test.ts',
+  },
+  {
+    name: 'P9: removes calls from a multicall that may have executed',
+    file: 'packages/core/src/proposals/pending-commands.ts',
+    find: 'if (!this.isUnsent(s)) continue;',
+    replace: '',
+    killer: 'packages/machine/test/integration/multicalls/call-options.test.ts',
+  },
+  {
     name: 'P9: accepts a duplicate forwarded frame',
     file: 'packages/core/src/engine/forwarding.ts',
     find: 'if (number !== source.received + 1) return;',

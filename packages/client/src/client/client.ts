@@ -155,7 +155,7 @@ export class RunningClient<C, R> implements Client<C, R> {
   }
 
   get multicallTarget(): MulticallTarget {
-    return this.#dispatcher.multicallTarget;
+    return { ...this.#dispatcher.multicallTarget, propose: this.propose.bind(this) };
   }
 
   get connectedTo(): string | undefined {

@@ -21,10 +21,7 @@ export function machineCalls<M extends Machine>(
 
 /** Returns a function like `client.propose` that packs a burst of calls into multicalls. */
 function proposerOf(client: Client<Invocation, unknown>) {
-  const coalescer =
-    client instanceof RunningClient && client.codec instanceof MachineCodec
-      ? new CallCoalescer(client.multicallTarget, client.codec)
-      : undefined;
-  return (call: Invocation, options?: ProposeOptions): Promise<unknown> =>
-    (options === undefined ? coalescer?.add(call) : undefined) ?? client.propose(call, options);
+  return client instanceof RunningClient && client.codec instanceof MachineCodec
+    ? new CallCoalescer(client.multicallTarget, client.codec).propose
+    : (call: Invocation, options?: ProposeOptions) => client.propose(call, options);
 }

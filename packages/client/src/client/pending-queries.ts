@@ -11,11 +11,11 @@
  */
 import { ensures } from '@rsl/contracts';
 import { OverloadedError, type ReadLevel, RslError, type Slot } from '@rsl/core';
+import { AbortListeners } from '@rsl/core/internal';
 import { plainViewOf } from '@rsl/bytes';
 import type { ClientRequest, ClientResponse, RequestDenied } from '../protocol/client-messages.ts';
 import { encodeQueries, readResponse } from '../protocol/query-batch.ts';
 import { fromWireError } from '../protocol/wire-error.ts';
-import { AbortListeners } from './abort-listeners.ts';
 import type { ClientLimits } from './client-options.ts';
 import { isRetryableDenial, remainingMs, tooLargeError } from './pending-requests.ts';
 
@@ -91,7 +91,7 @@ export class PendingQueries {
 
   /** Queues a query to be sent. Call `checkSpace` first. */
   add(query: PendingQuery): void {
-    if (query.signal !== undefined) this.#aborts.add(query, query.signal);
+    this.#aborts.add(query, query.signal);
     this.count += 1;
     this.#pendingBytes += query.bytes.length;
     if (query.deadlineMs < this.#nextDeadlineMs) this.#nextDeadlineMs = query.deadlineMs;
@@ -290,7 +290,7 @@ export class PendingQueries {
     if (this.#suspects.size > 0) this.#suspects.delete(query);
     this.count -= 1;
     this.#pendingBytes -= query.bytes.length;
-    if (query.signal !== undefined) this.#aborts.delete(query, query.signal);
+    this.#aborts.delete(query, query.signal);
     ensures(
       () => this.#unsent.size + this.#sent.size + this.#aborts.size === 0,
       'queries-1: no batch or signal is retained when no query is pending',

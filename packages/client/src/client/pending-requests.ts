@@ -1,5 +1,6 @@
 /** Resends a client's session and status requests until they are answered or time out. */
 import { OverloadedError, RslError } from '@rsl/core';
+import { AbortListeners } from '@rsl/core/internal';
 import { abortedError } from '@rsl/core/protocol';
 import type {
   ClientResponse,
@@ -15,7 +16,7 @@ interface PendingRequest {
   readonly deadlineMs: number;
   readonly resolve: (response: ClientResponse) => void;
   readonly reject: (error: RslError) => void;
-  readonly cleanUp: () => void;
+  readonly signal: AbortSignal | undefined;
   isSent: boolean;
 }
 
@@ -36,6 +37,9 @@ export function tooLargeError(what: 'command' | 'query' | 'request', cause: Erro
 export class PendingRequests {
   readonly #pendingMax: number;
   readonly #pending = new Map<number, PendingRequest>();
+  readonly #aborts = new AbortListeners<PendingRequest>(({ request }, error) =>
+    this.#fail(request.number, error),
+  );
   #lastRequestNumber = 0;
 
   constructor(pendingMax: number) {
@@ -65,11 +69,10 @@ export class PendingRequests {
         throw new OverloadedError('pendingCallsMax', `${message}; retry with backoff`);
       }
       const number = this.nextNumber();
-      const onAbort = (): void => this.#fail(number, abortedError(signal?.reason));
-      signal?.addEventListener('abort', onAbort, { once: true });
-      const cleanUp = (): void => signal?.removeEventListener('abort', onAbort);
       const request = { kind: 'request', number, body, bytes: emptyBytes } as const;
-      this.#pending.set(number, { request, deadlineMs, resolve, reject, cleanUp, isSent: false });
+      const pending = { request, deadlineMs, resolve, reject, signal, isSent: false };
+      this.#pending.set(number, pending);
+      this.#aborts.add(pending, signal);
     });
   }
 
@@ -127,7 +130,7 @@ export class PendingRequests {
   #remove(number: number): PendingRequest | undefined {
     const pending = this.#pending.get(number);
     this.#pending.delete(number);
-    pending?.cleanUp();
+    if (pending !== undefined) this.#aborts.delete(pending, pending.signal);
     return pending;
   }
 }

@@ -142,7 +142,7 @@ export class RequestDispatcher<C, R> {
     return this.#sender.session;
   }
 
-  get multicallTarget(): MulticallTarget {
+  get multicallTarget(): Omit<MulticallTarget, 'propose'> {
     return this.#sender.multicallTarget;
   }
 

@@ -333,8 +333,8 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     logger.warn({ event: 'overloaded', limit }, `refused a call: ${message}`);
   }
 
-  cancel(sequence: number, reason: unknown): void {
-    this.#proposals.pending.cancel(sequence, reason);
+  cancel(sequence: number, reason: unknown, call?: number): void {
+    this.#proposals.pending.cancel(sequence, reason, call);
   }
 
   /** Resolves when reading the local state machine is linearizable. */

@@ -8,6 +8,7 @@ import { abortedError, OverloadedError, RslError, slotNotReachedError } from '..
 import type { Limits } from '../limits.ts';
 import type { ReadId } from '../paxos/input.ts';
 import type { Slot } from '../paxos/slot.ts';
+import { AbortListeners } from '../system/abort-listeners.ts';
 
 interface Waiter {
   readonly deadlineMs: number;
@@ -15,8 +16,8 @@ interface Waiter {
   readonly awaitedSlot: Slot | undefined;
   readonly resolve: (slot: Slot) => void;
   readonly reject: (error: RslError) => void;
+  readonly signal: AbortSignal | undefined;
   settled: boolean;
-  cleanUp: () => void; // Removes the abort listener.
 }
 
 /** Returns the possible reasons why no leader answered, as text for an error message. */
@@ -29,6 +30,7 @@ export class ReadBarriers {
   readonly #waitersBySlot = new SeededMap<Slot, Set<Waiter>>();
   /** Reads that are ready, but must wait for the state to be valid, as after a snapshot load. */
   readonly #deferredReads: ReadId[] = [];
+  readonly #aborts = new AbortListeners<Waiter>((waiter, error) => this.#fail(waiter, error));
   #lastReadId: ReadId = 0;
   #waiterCount = 0;
   #nextDeadlineMs = Infinity;
@@ -147,15 +149,11 @@ export class ReadBarriers {
     }
     if (signal?.aborted) return Promise.reject(abortedError(signal.reason));
     return new Promise((resolve, reject) => {
-      const cleanUp = (): void => {};
-      const waiter: Waiter = { deadlineMs, awaitedSlot, resolve, reject, settled: false, cleanUp };
+      const waiter: Waiter = { deadlineMs, awaitedSlot, resolve, reject, signal, settled: false };
       enqueue(waiter);
       this.#waiterCount += 1;
       this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, deadlineMs);
-      if (signal === undefined) return;
-      const onAbort = (): void => this.#fail(waiter, abortedError(signal.reason));
-      signal.addEventListener('abort', onAbort, { once: true });
-      waiter.cleanUp = () => signal.removeEventListener('abort', onAbort);
+      this.#aborts.add(waiter, signal);
     });
   }
 
@@ -173,7 +171,7 @@ export class ReadBarriers {
 
   #settle(waiter: Waiter): void {
     waiter.settled = true;
-    waiter.cleanUp();
+    this.#aborts.delete(waiter, waiter.signal);
     this.#waiterCount -= 1;
     if (waiter.awaitedSlot !== undefined) this.#removeFromSlot(waiter.awaitedSlot, waiter);
   }

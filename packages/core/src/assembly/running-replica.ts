@@ -148,6 +148,10 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#proposalApi.proposeMany(commands, results, options);
   }
 
+  get proposals(): MulticallTarget['proposals'] {
+    return this.#proposalApi;
+  }
+
   get singleCallsPerBurst(): number {
     return singleCallsPerBurst;
   }
@@ -174,14 +178,6 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   get #commandBytesMax(): number {
     const { payloadBytesMax } = this.#context.application.progress.settings;
     return Math.min(this.limits.commandBytesMax, payloadBytesMax);
-  }
-
-  proposeMulticall(bytes: Uint8Array, weight: number, listener: ResultListener): void {
-    this.#proposalApi.proposeMany([bytes], listener, /* options */ undefined, { weight });
-  }
-
-  beforeNextProposal(flush: () => void): void {
-    this.#proposalApi.beforeNextProposal(flush);
   }
 
   async openSession(sessionOptions: SessionOptions = {}): Promise<Session<C, R>> {

@@ -1,7 +1,9 @@
 /** Settles the promise of one proposed command. */
 import { copyBytes } from '@rsl/bytes';
 import type { ResultListener } from '../api/api.ts';
+import type { Cancelable } from '../api/multicall-target.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
+import type { AbortListeners } from '../system/abort-listeners.ts';
 import type { LatencySampler } from './guarded-results.ts';
 
 type ResultDecoder<R> = Pick<CommandCodec<never, R>, 'decodeResult' | 'decodeResultRange'>;
@@ -25,15 +27,10 @@ export class AwaitedResult<R> implements ResultListener {
     this.#reject = reject;
   }
 
-  /** Cancels the command numbered `sequence` if `signal` aborts before the command has ended. */
-  cancelOn(
-    signal: AbortSignal,
-    target: { cancel(sequence: number, reason: unknown): void },
-    sequence: number,
-  ): void {
-    const onAbort = (): void => target.cancel(sequence, signal.reason);
-    signal.addEventListener('abort', onAbort, { once: true });
-    this.#removeAbortListener = () => signal.removeEventListener('abort', onAbort);
+  /** Cancels `call` if `signal` aborts before the command has ended. */
+  cancelOn(signal: AbortSignal, aborts: AbortListeners<Cancelable>, call: Cancelable): void {
+    aborts.add(call, signal);
+    this.#removeAbortListener = () => aborts.delete(call, signal);
   }
 
   result(i: number, result: Uint8Array): void {

@@ -2,7 +2,8 @@
  * Chooses how many calls a remote client puts into a *multicall*, a command that holds many calls.
  * A replica cannot split a multicall, so it must neither take long nor have large results.
  */
-import type { MulticallListener } from '../api/multicall-target.ts';
+import type { ResultListener } from '../api/api.ts';
+import type { Multicall } from '../api/multicall-target.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { ForEachCall } from './command-costs.ts';
 
@@ -37,11 +38,12 @@ export class MulticallSizer {
     return Math.max(timeShare, resultBytes / multicallResultBytes);
   }
 
-  /** Returns the listener for a multicall of `weight` calls that is about to be sent. */
-  observe(multicall: Uint8Array, weight: number, listener: MulticallListener): MulticallListener {
+  /** Returns the listener for a multicall that is about to be sent. */
+  observe(command: Uint8Array, multicall: Multicall): ResultListener {
+    const weight = multicall.pendingCount;
     const startMs = this.#clock.nowMs();
     const parts = new Map<KindRecord, { readonly finishedBefore: number; calls: number }>();
-    this.#forEachCall?.(multicall, 0, multicall.length, (kind, calls) => {
+    this.#forEachCall?.(command, 0, command.length, (kind, calls) => {
       this.#records[kind] ??= { finishedCalls: 0, callMsMax: Infinity, resultBytes: 0 };
       const record = this.#records[kind];
       const part = parts.get(record);
@@ -49,6 +51,8 @@ export class MulticallSizer {
       else part.calls += calls;
     });
     const result = (i: number, bytes: Uint8Array): void => {
+      // Calls that were given up may not have executed, and would make the others look faster.
+      if (multicall.pendingCount < weight) parts.clear();
       const tookMs = this.#clock.nowMs() - startMs;
       for (const [record, { calls, finishedBefore }] of parts) {
         record.finishedCalls += calls;
@@ -56,8 +60,8 @@ export class MulticallSizer {
         record.callMsMax = Math.min(record.callMsMax, callMs);
         record.resultBytes = bytes.length / weight;
       }
-      listener.result(i, bytes);
+      multicall.result(i, bytes);
     };
-    return { ...listener, result };
+    return { result, error: (i, error) => multicall.error(i, error) };
   }
 }

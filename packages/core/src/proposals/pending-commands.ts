@@ -8,6 +8,7 @@
 import { copyBytes } from '@rsl/bytes';
 import { ensures, requires } from '@rsl/contracts';
 import type { CommandList, PackedCommands, ResultListener } from '../api/api.ts';
+import type { Multicall } from '../api/multicall-target.ts';
 import { abortedError, OverloadedError, RslError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import { commandCountOf, isPacked } from './command-list.ts';
@@ -54,6 +55,8 @@ export class PendingCommands {
    * still execute.
    */
   readonly #possiblyExecuted = new Set<number>();
+  /** The multicalls whose bytes still hold calls that have timed out or were aborted. */
+  readonly #withGivenUpCalls = new Set<number>();
 
   constructor(options: PendingCommandsOptions) {
     this.#options = options;
@@ -133,6 +136,7 @@ export class PendingCommands {
       placement: tag?.placement ?? 'shared',
       recheck: tag?.recheck,
       extraWeight: weight - count,
+      multicall: tag?.multicall,
       packed: isPacked(commands) ? commands.bytes : undefined,
       pendingCount: count,
     };
@@ -144,7 +148,7 @@ export class PendingCommands {
     this.#count += count;
     this.#bytes += bytes;
     this.#extraWeight += call.extraWeight;
-    this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, deadlineMs);
+    this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, nextDeadlineMsOf(call));
     return first;
   }
 
@@ -327,24 +331,56 @@ export class PendingCommands {
   /** Fails overdue commands. `errorFor` is told whether the command may execute. */
   expire(nowMs: number, errorFor: (mayExecute: boolean) => RslError): void {
     if (nowMs < this.#nextDeadlineMs) return;
-    let next = Infinity;
-    const expired: number[] = [];
-    for (let s = this.#head; s < this.#tail; s += 1) {
+    this.#nextDeadlineMs = Infinity;
+    for (let s = this.#head, end = this.#tail; s < end; s += 1) {
       if (!this.isPending(s)) continue;
-      const { deadlineMs } = this.ring.callOf(s);
-      if (deadlineMs <= nowMs) expired.push(s);
-      else next = Math.min(next, deadlineMs);
+      const call = this.ring.callOf(s);
+      if (call.deadlineMs <= nowMs) this.#fail(s, errorFor(!this.isUnsent(s)));
+      else {
+        let error: RslError | undefined;
+        for (const i of call.multicall?.takeOverdue(nowMs) ?? [])
+          this.#giveUp(s, i, (error ??= errorFor(!this.isUnsent(s))));
+        this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, nextDeadlineMsOf(call));
+      }
     }
-    this.#nextDeadlineMs = next;
-    // A listener may synchronously cancel other commands, so check each one again.
-    for (const s of expired) if (this.isPending(s)) this.#fail(s, errorFor(!this.isUnsent(s)));
   }
 
-  cancel(sequence: number, reason: unknown): void {
+  /** Fails a command whose signal has aborted, or only the given `call` of a multicall. */
+  cancel(sequence: number, reason: unknown, call?: number): void {
     if (!this.isPending(sequence)) return;
     const message = 'aborted after the command was proposed; it may still execute';
-    if (this.isUnsent(sequence)) this.#fail(sequence, abortedError(reason));
-    else this.#fail(sequence, new RslError('RSL_OUTCOME_UNKNOWN', message, { cause: reason }));
+    const error = this.isUnsent(sequence)
+      ? abortedError(reason)
+      : new RslError('RSL_OUTCOME_UNKNOWN', message, { cause: reason });
+    if (call === undefined) this.#fail(sequence, error);
+    else this.#giveUp(sequence, call, error);
+  }
+
+  /** Fails call `i` of a multicall. The multicall ends with its last call. */
+  #giveUp(sequence: number, i: number, error: RslError): void {
+    const call = this.ring.callOf(sequence);
+    const multicall = call.multicall as Multicall;
+    multicall.giveUp(i, error);
+    if (multicall.pendingCount === 0) return this.#fail(sequence, error);
+    this.#withGivenUpCalls.add(sequence);
+    if (!this.isUnsent(sequence)) return;
+    call.extraWeight -= 1;
+    this.#extraWeight -= 1;
+  }
+
+  /**
+   * Removes the calls that were given up from the unsent multicalls. Call it before commands are
+   * sent. A multicall that may have executed must stay as it is: its result may come from any
+   * attempt, and lists the calls by position. The calls that it gives up have unknown outcomes.
+   */
+  removeGivenUpCalls(): void {
+    if (this.#withGivenUpCalls.size === 0) return;
+    for (const s of this.#withGivenUpCalls) {
+      if (!this.isUnsent(s)) continue;
+      this.#withGivenUpCalls.delete(s);
+      const multicall = this.ring.callOf(s).multicall as Multicall;
+      this.replace(s, multicall.removeGivenUp(this.ring.commandAt(s)));
+    }
   }
 
   /** Fails each pending command for which `errorFor` returns an error. */
@@ -367,6 +403,7 @@ export class PendingCommands {
     this.#bytes -= this.ring.release(call, from, to, stateDone);
     this.#count -= to - from;
     this.#extraWeight -= call.extraWeight;
+    if (call.multicall !== undefined) this.#withGivenUpCalls.delete(from);
     for (let s = from; s < to && this.#possiblyExecuted.size > 0; s += 1)
       this.#possiblyExecuted.delete(s);
     if (this.#head === from) this.#head = to;
@@ -380,6 +417,9 @@ export class PendingCommands {
     );
   }
 }
+
+const nextDeadlineMsOf = ({ deadlineMs, multicall }: Call): number =>
+  multicall?.nextDeadlineMs ?? deadlineMs;
 
 function deliver(
   listener: ResultListener,

@@ -1,6 +1,7 @@
 /** Adds promises, abort signals, deadlines and encoding on top of a `ProposalSink`. */
 import type { CallOptions, CommandList, ProposeOptions, ResultListener } from '../api/api.ts';
 import { commandChannel, type DiagnosticSource } from '../api/diagnostics.ts';
+import type { Cancelable, Multicall, MulticallProposals } from '../api/multicall-target.ts';
 import { abortedError } from '../errors/errors.ts';
 import { checkInteger } from '../options/check-integer.ts';
 import {
@@ -12,6 +13,7 @@ import {
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
+import { AbortListeners } from '../system/abort-listeners.ts';
 import { AwaitedResult } from './awaited-result.ts';
 import { checkCommandList, commandCountOf } from './command-list.ts';
 import { GuardedResultListener, type LatencySampler } from './guarded-results.ts';
@@ -35,7 +37,8 @@ export interface ProposalSink {
     deadlineMs: number,
     tag?: ProposalTag,
   ): number;
-  cancel(sequence: number, reason: unknown): void;
+  /** With `call`, cancels only that call of a multicall. */
+  cancel(sequence: number, reason: unknown, call?: number): void;
 }
 
 export interface ProposalApiOptions<C, R> {
@@ -48,7 +51,8 @@ export interface ProposalApiOptions<C, R> {
   readonly startSample?: (count: number) => LatencySampler | undefined;
 }
 
-export class ProposalApi<C, R> {
+export class ProposalApi<C, R> implements MulticallProposals {
+  readonly aborts = new AbortListeners<Cancelable>((call, { cause }) => call.cancel(cause));
   readonly #options: ProposalApiOptions<C, R>;
   #flushHeldCommands: (() => void) | undefined;
 
@@ -100,15 +104,36 @@ export class ProposalApi<C, R> {
   ): Promise<T> {
     return new Promise((resolve, reject) => {
       const placement = placementFromOptions(options);
-      const { signal, timeoutMs } = options;
-      if (signal?.aborted) throw abortedError(signal.reason);
-      const deadlineMs = this.computeDeadline(timeoutMs);
+      const deadlineMs = this.#deadlineUnlessAborted(options);
       const bytes = codec.encodeCommand(command);
       const listener = new AwaitedResult(codec, this.#options.startSample?.(1), resolve, reject);
       const fullTag = placement === undefined ? tag?.() : { ...tag?.(), placement };
       const sequence = this.#propose([bytes], listener, deadlineMs, fullTag);
-      if (signal) listener.cancelOn(signal, this.#options.target, sequence);
+      if (options.signal === undefined) return;
+      const cancel = (reason: unknown): void => this.cancel(sequence, reason);
+      listener.cancelOn(options.signal, this.aborts, { cancel });
     });
+  }
+
+  checkCall(options: ProposeOptions): number {
+    placementFromOptions(options);
+    return this.#deadlineUnlessAborted(options);
+  }
+
+  #deadlineUnlessAborted({ signal, timeoutMs }: CallOptions): number {
+    if (signal?.aborted) throw abortedError(signal.reason);
+    return this.computeDeadline(timeoutMs);
+  }
+
+  cancel(sequence: number, reason: unknown, call?: number): void {
+    this.#options.target.cancel(sequence, reason, call);
+  }
+
+  proposeMulticall(command: Uint8Array, multicall: Multicall, deadlineMs: number): number {
+    const { logger, startSample } = this.#options;
+    const listener = new GuardedResultListener(multicall, startSample?.(1), logger);
+    const tag = { multicall, weight: multicall.pendingCount };
+    return this.#propose([command], listener, deadlineMs, tag);
   }
 
   proposeMany(

@@ -3,6 +3,7 @@
  * share one `Call` object. Per-command data is in parallel arrays, so no command needs an object.
  */
 import type { CommandList, ResultListener } from '../api/api.ts';
+import type { Multicall } from '../api/multicall-target.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import { type Placement, type SubBatchFields, SubBatchWriter } from '../codec/sub-batch.ts';
 import { isPacked } from './command-list.ts';
@@ -32,6 +33,8 @@ export interface ProposalTag {
   readonly recheck?: Recheck | undefined;
   /** Set if the call is a single multicall. It counts as this many commands towards the limit. */
   readonly weight?: number | undefined;
+  /** Set if the callers of that multicall are in this process. */
+  readonly multicall?: Multicall | undefined;
 }
 
 /** The commands that were added together, which have the sequence numbers [from, to). */
@@ -46,7 +49,8 @@ export interface Call {
   readonly placement: Placement;
   readonly recheck: Recheck | undefined;
   /** By how much the weight of a multicall exceeds 1. Otherwise 0. */
-  readonly extraWeight: number;
+  extraWeight: number;
+  readonly multicall: Multicall | undefined;
   /** The buffer that holds all the commands, if the caller passed them in a single buffer. */
   readonly packed: Uint8Array | undefined;
   pendingCount: number;

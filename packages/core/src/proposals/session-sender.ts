@@ -4,7 +4,7 @@
  * command executes at most once. @rsl/client does the I/O, and decides when to retry.
  */
 import type { CommandList, ResultListener } from '../api/api.ts';
-import type { MulticallListener, MulticallTarget } from '../api/multicall-target.ts';
+import type { MulticallTarget } from '../api/multicall-target.ts';
 import { commandTooLargeError, type RslError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -13,7 +13,7 @@ import type { CommandCodec } from '../ports/state-machine.ts';
 import { decodeSessionKey } from '../sessions/control.ts';
 import { type SessionId, sessionIdOf, type SessionKey } from '../sessions/session-key.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
-import { commandSizesOf } from './command-list.ts';
+import { commandAt, commandSizesOf } from './command-list.ts';
 import { MulticallSizer } from './multicall-sizer.ts';
 import { PendingCommands } from './pending-commands.ts';
 import { ProposalApi, type ProposalSink } from './proposal-api.ts';
@@ -46,7 +46,8 @@ export class SessionSender<C, R> implements ProposalSink {
   readonly #commandBytesMax: number;
   readonly #hooks: SessionSenderHooks;
   readonly #packer: SubBatchPacker;
-  readonly multicallTarget: MulticallTarget;
+  readonly #sizer: MulticallSizer;
+  readonly multicallTarget: Omit<MulticallTarget, 'propose'>;
   /** Shared by all calls, so unsent commands move to the next session. `slot` is 0 if none. */
   readonly #tag = { session: { slot: 0, offset: 0, acknowledged: 0 } };
   /** The limits of the replica that the client last connected to. */
@@ -64,19 +65,14 @@ export class SessionSender<C, R> implements ProposalSink {
     this.#packer = new SubBatchPacker(this.pending, /* origin */ 0, /* runId */ 0);
     const source = { group, replica: undefined };
     this.api = new ProposalApi({ target: this, codec, clock, logger, source });
-    const sizer = new MulticallSizer(clock, codec.forEachCall?.bind(codec));
+    this.#sizer = new MulticallSizer(clock, codec.forEachCall?.bind(codec));
     this.multicallTarget = {
+      proposals: this.api,
       // Nothing is sent before the event loop's next pass, so a burst lasts until then.
       singleCallsPerBurst: 1,
       afterBurst: (run) => clock.defer(run),
       multicallCapacity: () => this.#multicallCapacity(limits),
-      callShareOf: (kind) => sizer.callShareOf(kind),
-      propose: (call) => this.api.propose(call as C),
-      proposeMulticall: (bytes, weight, listener) => {
-        const observed = sizer.observe(bytes, weight, listener);
-        this.propose([bytes], observed, this.api.computeDeadline(), { weight });
-      },
-      beforeNextProposal: (flush) => this.api.beforeNextProposal(flush),
+      callShareOf: (kind) => this.#sizer.callShareOf(kind),
     };
   }
 
@@ -91,8 +87,7 @@ export class SessionSender<C, R> implements ProposalSink {
   /** Passes on the error of one call in the multicall numbered `sequence`. */
   onCallFailed(sequence: number, call: number, error: RslError): void {
     if (!this.pending.isPending(sequence)) return;
-    const listener: Partial<MulticallListener> = this.pending.ring.callOf(sequence).listener;
-    listener.callFailed?.(call, error);
+    this.pending.ring.callOf(sequence).multicall?.onCallFailed(call, error);
   }
 
   get session(): SessionId | undefined {
@@ -114,13 +109,14 @@ export class SessionSender<C, R> implements ProposalSink {
     const bytesMax = Math.min(this.#commandBytesMax, this.#replicaLimits.commandBytesMax);
     if (largest > bytesMax) throw commandTooLargeError(largest, bytesMax);
     const sessionTag = tag === undefined ? this.#tag : { ...tag, ...this.#tag };
-    const first = this.pending.add(commands, bytes, listener, deadlineMs, sessionTag);
+    const observed = tag?.multicall && this.#sizer.observe(commandAt(commands, 0), tag.multicall);
+    const first = this.pending.add(commands, bytes, observed ?? listener, deadlineMs, sessionTag);
     this.#hooks.onQueued();
     return first;
   }
 
-  cancel(sequence: number, reason: unknown): void {
-    this.pending.cancel(sequence, reason);
+  cancel(sequence: number, reason: unknown, call?: number): void {
+    this.pending.cancel(sequence, reason, call);
   }
 
   /** Requeues the commands that were sent on earlier connections, where they may have executed. */

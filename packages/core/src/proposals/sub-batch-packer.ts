@@ -37,6 +37,7 @@ export class SubBatchPacker {
    * within the limits, except that the first command is taken whatever its size.
    */
   pack(commandsMax: number, bytesMax: number, scratch?: ScratchBuffer, msMax = 0): Uint8Array {
+    this.#pending.removeGivenUpCalls();
     const from = this.#pending.firstQueued;
     const header = this.#headerAt(from);
     const countMax = header.placement === 'shared' ? commandsMax : 1;

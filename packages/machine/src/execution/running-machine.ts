@@ -150,15 +150,15 @@ export class RunningMachine implements StateMachine {
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): object {
     if (typeof proposer !== 'object' || proposer === null)
       throw new InvalidOptionError('proposer', 'expected a replica or a session');
+    const names = Object.keys(this.#active.own.definition.commands);
     // Calls are coalesced only if `proposer` is a replica, and not if it is a session.
-    const coalescer =
-      'proposeMulticall' in proposer
-        ? new CallCoalescer(proposer as unknown as MulticallTarget, this.codec, this.#active)
-        : undefined;
-    return callsByName(Object.keys(this.#active.own.definition.commands), (call, options) => {
-      if (options === undefined) return coalescer?.add(call) ?? proposer.propose(call);
+    if ('multicallCapacity' in proposer) {
+      const target = proposer as unknown as MulticallTarget;
+      return callsByName(names, new CallCoalescer(target, this.codec, this.#active).propose);
+    }
+    return callsByName(names, (call, options) => {
       try {
-        checkCommandOptions(options);
+        if (options !== undefined) checkCommandOptions(options);
       } catch (error) {
         return Promise.reject(error);
       }

@@ -1,18 +1,19 @@
 /**
  * Proposes a burst of calls as *multicalls*: commands that hold many calls. The overhead of
  * MessagePack encoding, of the proposal queue and of a session is then paid once per multicall.
- * Each call still has its own validation, context, result and error. See docs/decisions/0046.
+ * Each call still has its own validation, timeout, signal, context, result and error. See
+ * docs/decisions/0046.
  *
  * Before it is encoded, a call is flattened into *tokens*: primitive values and byte arrays.
  */
 import { tracingChannel } from 'node:diagnostics_channel';
-import { isRslError, RslError } from '@rsl/core';
+import { isRslError, type ProposeOptions, RslError } from '@rsl/core';
 import type { MulticallTarget } from '@rsl/core/internal';
 import type { ActiveRelease } from '../releases/active-release.ts';
 import type { Invocation } from '../definition/definition.ts';
+import type { Handler } from '../definition/handler-table.ts';
 import { type MachineCodec, ValidatedCall } from '../codec/machine-codec.ts';
 import { validateArgument } from '../codec/schemas.ts';
-import { packTokens } from '../values/tokens.ts';
 import { kindOf, multicallHeader } from './multicall-format.ts';
 import { PendingMulticall } from './pending-multicall.ts';
 import { bytesMaxOfEntry, ValueListWriter } from './value-lists.ts';
@@ -57,41 +58,52 @@ export class CallCoalescer {
     this.#singleCallsMax = target.singleCallsPerBurst;
   }
 
-  /** Returns a promise of the call's result, or undefined if the caller must propose the call. */
-  add({ args, name }: Invocation): Promise<unknown> | undefined {
-    if (this.#callsInBurst === 0) this.#target.afterBurst(this.#endBurst);
+  /** Like `Replica.propose`. Every call passes through here, even if it then travels alone. */
+  readonly propose = (call: Invocation, options?: ProposeOptions): Promise<unknown> => {
+    const target = this.#target;
+    if (this.#callsInBurst === 0) target.afterBurst(this.#endBurst);
     this.#callsInBurst += 1;
-    if (this.#callsInBurst <= this.#singleCallsMax || this.#isDisabled) return undefined;
-    // Calls are not coalesced while they are traced through the diagnostics channel.
-    if (commandChannel.hasSubscribers) return undefined;
-    // The codec keeps only single calls for a check by the next release.
-    if (this.#active?.awaitsSwitch === true) return undefined;
     try {
-      const handler = this.#active?.commands.get(name);
-      if (handler === undefined) return this.#addValid(name, args);
-      // A replica accepts or rejects its own multicall as a whole. So do not coalesce a call that
-      // frees memory, which may be accepted alone.
-      if (handler.freesMemory) return undefined;
-      return this.#addValid(name, validateArgument(handler, args));
+      const { args, name } = call;
+      const handler = this.#active?.commands.find(name);
+      if (this.#mustGoAlone(handler, options)) return target.propose(call, options);
+      const deadlineMs = options === undefined ? undefined : target.proposals.checkCall(options);
+      const validArgs = handler === undefined ? args : validateArgument(handler, args);
+      const multicall = this.#write(name, validArgs);
+      if (multicall === undefined)
+        return target.propose(new ValidatedCall(name, validArgs), options);
+      const promise = multicall.calls.add(deadlineMs, options?.signal);
+      if (multicall.writer.count >= multicall.callsMax) this.#flush();
+      return promise;
     } catch (error) {
       return Promise.reject(error);
     }
+  };
+
+  #mustGoAlone(handler: Handler | undefined, options: ProposeOptions | undefined): boolean {
+    if (this.#callsInBurst <= this.#singleCallsMax || this.#isDisabled) return true;
+    if (options?.exclusive === true || options?.last === true) return true;
+    // Calls are not coalesced while they are traced through the diagnostics channel.
+    if (commandChannel.hasSubscribers) return true;
+    if (this.#active === undefined) return false;
+    // The codec keeps only single calls for a check by the next release. And a replica accepts or
+    // rejects its own multicall as a whole, while a call that frees memory may be accepted alone.
+    return handler === undefined || this.#active.awaitsSwitch || handler.freesMemory;
   }
 
-  #addValid(name: string, args: unknown): Promise<unknown> {
+  /** Writes a call into a multicall and returns that, or undefined if the call should go alone. */
+  #write(name: string, args: unknown): OpenMulticall | undefined {
     const share = name === this.#lastName ? this.#lastShare : this.#lookUpShare(name);
     if (this.#open !== undefined && this.#open.share + share > 1) this.#flush();
     let multicall = this.#open;
     if (multicall?.writer.tryAddToRun(name, args) !== true) {
       const tokens = this.#codec.tokenizeCall(name, args);
       multicall = this.#multicallFor(bytesMaxOfEntry(tokens));
-      if (multicall === undefined) return this.#target.propose(new ValidatedCall(name, args));
+      if (multicall === undefined) return undefined;
       multicall.writer.add(tokens);
     }
     multicall.share += share;
-    const promise = new Promise(multicall.calls.addCall);
-    if (multicall.writer.count >= multicall.callsMax) this.#flush();
-    return promise;
+    return multicall;
   }
 
   #lookUpShare(name: string): number {
@@ -107,11 +119,11 @@ export class CallCoalescer {
     if (open !== undefined && bytes > open.bytesMax / 2) return undefined;
     if (open !== undefined && bytes <= open.writer.freeBytes) return open;
     this.#flush();
-    this.#target.beforeNextProposal(this.#flush);
+    this.#target.proposals.beforeNextProposal(this.#flush);
     const { bytes: bytesMax, calls: callsMax } = this.#target.multicallCapacity();
     const writer = new ValueListWriter(multicallHeader, bytesMax);
     if (callsMax === 0 || bytes > Math.min(bytesMax / 2, writer.freeBytes)) return undefined;
-    const calls = new PendingMulticall(this.#codec);
+    const calls = new PendingMulticall(this.#codec, this.#target.proposals, this.#explainFailure);
     return (this.#open = { writer, calls, callsMax, bytesMax, share: 0 });
   }
 
@@ -129,25 +141,16 @@ export class CallCoalescer {
     if (this.#open === undefined) return;
     const { calls, writer } = this.#open;
     this.#open = undefined;
-    const fail = (error: unknown): void => calls.reject(this.#explainFailure(error, writer.count));
-    try {
-      this.#target.proposeMulticall(packTokens(writer.end()), writer.count, {
-        result: (_, bytes) => calls.resolve(bytes),
-        error: (_, error) => fail(error),
-        callFailed: (call, error) => calls.onCallFailed(call, error),
-      });
-    } catch (error) {
-      fail(error);
-    }
+    calls.propose(writer.end());
   };
 
   /** Returns the error for each call of a multicall that has failed as a whole. */
-  #explainFailure(error: unknown, count: number): unknown {
+  readonly #explainFailure = (error: unknown, count: number): unknown => {
     if (count === 1 || !isRslError(error, 'RSL_COMMAND_TOO_LARGE')) return error;
     // A schema has enlarged the calls enormously, or a limit has been lowered.
     this.#isDisabled = true;
     const problem = `the call was too large together with the ${count - 1} that were sent with it`;
     const advice = 'retry the call, which is sent alone from now on';
     return new RslError(error.code, `${problem}; ${advice}`, { cause: error });
-  }
+  };
 }

@@ -14,7 +14,7 @@
  */
 import { flatObjectKeys, flatObjectValues } from '../values/flat-object.ts';
 import { isSingleToken, tags } from '../values/tokens.ts';
-import { readValue } from '../values/value-codec.ts';
+import { readValue, tokensOf } from '../values/value-codec.ts';
 
 const runMarker = true;
 const noEntry = [undefined];
@@ -167,6 +167,22 @@ export function readValueList(tokens: readonly unknown[], isArgument = false): L
   }
   if (count !== tokens[1]) throw malformed();
   return list;
+}
+
+/** Returns a list of arguments without those at the `removed` indexes. It is never larger. */
+export function removeValues(tokens: readonly unknown[], removed: ReadonlySet<number>): unknown[] {
+  const writer = new ValueListWriter(tokens[0], /* bytesMax */ Infinity);
+  let index = 0;
+  for (const { entry, label, values } of readValueList(tokens)) {
+    for (const [i, value] of values.entries()) {
+      if (removed.has(index + i)) continue;
+      if (i === 0) writer.add(entry);
+      else if (!writer.tryAddToRun(label, value))
+        writer.add(tokensOf(label as string, value, 'args'));
+    }
+    index += values.length;
+  }
+  return writer.end();
 }
 
 function readEntry(entry: unknown[], isArgument: boolean): LabeledValues {

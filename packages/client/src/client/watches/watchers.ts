@@ -3,11 +3,16 @@
  * that one caller reads. It holds only the newest result, so a slow consumer costs no memory.
  */
 import { type CallOptions, type Clock, InvalidOptionError } from '@rsl/core';
-import { callOptionNames, checkInteger, checkOptionNames, RunningClock } from '@rsl/core/internal';
+import {
+  AbortListeners,
+  callOptionNames,
+  checkInteger,
+  checkOptionNames,
+  RunningClock,
+} from '@rsl/core/internal';
 import { abortedError, StreamEndPacer } from '@rsl/core/protocol';
 import type { Watch } from '@rsl/machine';
 import { confirmIntervalMs } from '../../protocol/client-messages.ts';
-import { AbortListeners } from '../abort-listeners.ts';
 
 /** Receives the results of one watched query. Neither method may throw. */
 export interface Subscriber {
@@ -96,7 +101,7 @@ export class Watchers {
     if (this.#closed !== undefined) return watcher.end(this.#closed);
     const cancel = this.#options.subscribe(query, watcher);
     this.#active.set(watcher, this.#runningMs());
-    if (signal !== undefined) this.#aborts.add(watcher, signal);
+    this.#aborts.add(watcher, signal);
     this.#stopTicks ??= this.#options.clock.everyMs(tickMs, () => this.#expire());
     watcher.stop = () => {
       cancel();
@@ -106,7 +111,7 @@ export class Watchers {
 
   #forget(watcher: Watcher, signal: AbortSignal | undefined): void {
     this.#active.delete(watcher);
-    if (signal !== undefined) this.#aborts.delete(watcher, signal);
+    this.#aborts.delete(watcher, signal);
     if (this.#active.size > 0) return;
     this.#stopTicks?.();
     this.#stopTicks = undefined;

@@ -42,9 +42,9 @@ test.each([1, 2])('a burst on replica %i executes in order, in few commands', as
     (i: number) => (i % 100 === 0 ? 'large'.repeat(3_000) : undefined),
   ];
   const values = times(600, (i) => shapes[Math.floor(i / 7) % 3]?.(i));
-  // A call with options is not coalesced, and must not overtake the calls before it.
+  // An exclusive call is not coalesced, and must not overtake the calls before it.
   const calls = values.map((value, i) =>
-    commands.echo(value, i === 333 ? { timeoutMs: 10_000 } : undefined),
+    commands.echo(value, i === 333 ? { exclusive: true } : undefined),
   );
   expect(group.replica(id).status().pendingCommands).toBeLessThan(50);
   expect(await Promise.all(calls)).toStrictEqual(values);

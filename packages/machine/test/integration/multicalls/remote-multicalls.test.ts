@@ -81,8 +81,10 @@ test('a burst executes in order, in few commands, and in the session', async () 
     (i: number) => (i % 100 === 0 ? 'large'.repeat(3_000) : undefined),
   ];
   const values = times(600, (i) => shapes[Math.floor(i / 7) % 3]?.(i));
-  // A call with options is not coalesced, and must not overtake the calls before it.
-  const calls = values.map((value, i) => commands.echo(value, i === 333 ? {} : undefined));
+  // An exclusive call is not coalesced, and must not overtake the calls before it.
+  const calls = values.map((value, i) =>
+    commands.echo(value, i === 333 ? { exclusive: true } : undefined),
+  );
   const session = commands.session();
   expect(await Promise.all(calls)).toStrictEqual(values);
   expect(await session).toBe(client.session);
