@@ -40,6 +40,8 @@ export class BatchPacer {
   #measuredProposal: Proposal | undefined;
   #decidedThrough: Slot = 0;
   #fastDecisionAtMs = -Infinity;
+  /** The last measured time from a proposal to its decision. */
+  roundTripMs = 0;
 
   /** Records a proposal. `isOnlyBatch` is true if this one batch held all queued commands. */
   onProposed(slot: Slot, batch: BatchSize, isOnlyBatch: boolean, nowMs: number): void {
@@ -54,7 +56,8 @@ export class BatchPacer {
     this.#decidedThrough = through;
     const measured = this.#measuredProposal;
     if (measured === undefined || through < measured.slot) return;
-    if (nowMs - measured.atMs < shortRoundTripMs) this.#fastDecisionAtMs = nowMs;
+    this.roundTripMs = nowMs - measured.atMs;
+    if (this.roundTripMs < shortRoundTripMs) this.#fastDecisionAtMs = nowMs;
     this.#measuredProposal = undefined;
   }
 

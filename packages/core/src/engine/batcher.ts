@@ -1,8 +1,8 @@
 /**
  * On the leader, combines pending commands into batches; on a follower, forwards them to the
- * leader. A batch is built from the queued commands when a slot is free and `BatchPacer` allows it.
- * A batch consists of *sub-batches*, which are encoded lists of commands. Most sub-batches can
- * share a batch, but an *exclusive* sub-batch must be alone in its batch.
+ * leader. A batch is built from the queued commands when a slot is free, and `BatchPacer` and
+ * `WindowSpacer` allow it. A batch consists of *sub-batches*, which are encoded lists of commands.
+ * Most sub-batches can share a batch, but an *exclusive* sub-batch must be alone in its batch.
  *
  * Client sessions expire by *leader time*, a clock that runs only while a leader can propose. Each
  * batch carries the leader time that has elapsed since the previous batch.
@@ -13,7 +13,7 @@ import { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import type { ForwardMessage, ForwardAck } from '../codec/engine-codec.ts';
 import { encodeSubBatch, placementOf } from '../codec/sub-batch.ts';
 import type { Limits } from '../limits.ts';
-import { type Ballot, sameBallot, zeroBallot } from '../paxos/ballot.ts';
+import { type Ballot, type LeaderView, sameBallot, zeroBallot } from '../paxos/ballot.ts';
 import type { LinkView } from '../paxos/links/link-view.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Protocol, ReplicaView } from '../paxos/protocol.ts';
@@ -28,6 +28,8 @@ import type { Compatibility } from './members/compatibility.ts';
 import type { ReleaseMonitor } from './members/release-monitor.ts';
 import type { StatusPoller } from './members/status-poller.ts';
 import type { CommandSource, ExecutionProgress } from '../boundary.ts';
+import type { Inbox } from './inbox.ts';
+import { WindowSpacer } from './window-spacer.ts';
 
 export interface BatcherOptions {
   readonly clocks: Pick<ClockMonitor, 'estimateTimeMs' | 'isTimeDisputed' | 'takeTimestampMs'>;
@@ -36,6 +38,7 @@ export interface BatcherOptions {
   readonly releases: Pick<ReleaseMonitor, 'nextSwitch'>;
   readonly limits: Limits;
   readonly clock: Clock;
+  readonly inbox: Pick<Inbox, 'scheduleTurn'>;
   readonly execution: ExecutionProgress;
   readonly proposals: CommandSource;
   readonly send: SendEngineMessage;
@@ -61,6 +64,7 @@ export class Batcher {
   readonly #forwarder: Forwarder;
   readonly #forwardedToUs: ForwardQueue;
   readonly #pacer = new BatchPacer();
+  readonly #spacer: WindowSpacer;
   /** Holds sub-batches until they are copied into a batch. */
   readonly #scratch = new ScratchBuffer();
   /** Batches, each a list of sub-batches, that are waiting to be proposed in `#lastBallot`. */
@@ -95,6 +99,11 @@ export class Batcher {
       options.links,
     );
     this.#forwardedToUs = new ForwardQueue(limits);
+    this.#spacer = new WindowSpacer(options.clock, () => options.inbox.scheduleTurn());
+  }
+
+  close(): void {
+    this.#spacer.cancelRetry();
   }
 
   /** Accumulates leader time, so that sessions age only while their clients can use them. */
@@ -120,16 +129,20 @@ export class Batcher {
       this.#forwardedToUs.setBallot(undefined);
       if (leader === undefined || !poller.hasStatusOf(leader.id)) return;
       if (!proposals.hasQueued && this.#forwarder.isIdle) this.#forwarder.setBallot(leader.ballot);
-      else this.#forwarder.sendFrames(leader, clock.nowMs());
+      else this.#forward(leader, clock.nowMs());
       return;
     }
     this.#forwardedToUs.setBallot(ballot);
     this.#forwarder.setBallot(ballot);
     const nowMs = clock.nowMs();
     this.#pacer.onDecided(view.dispatchedThrough, nowMs);
-    if (this.#pacer.shouldWait(nowMs)) return;
+    if (this.#pacer.shouldWait(nowMs) || view.freeSlots === 0 || !this.#mayNeedBatch(view)) return;
+    const { roundTripMs } = this.#pacer;
+    const inFlightMax = this.#options.limits.slotsInFlightMax;
+    const inFlight = inFlightMax - view.freeSlots;
+    if (!this.#spacer.tryAdmit({ inFlight, inFlightMax, roundTripMs }, nowMs)) return;
     let current = view;
-    for (let count = 1; current.freeSlots > 0 && this.#mayNeedBatch(current); count += 1) {
+    for (let count = 1; ; count += 1) {
       const batch = this.#createBatch(current, nowMs);
       if (batch === undefined) return;
       const { isLast, value } = batch;
@@ -137,7 +150,14 @@ export class Batcher {
       const size = { bytes: value.bytes.length, commands: batchCommandCountOf(value) };
       const isOnlyBatch = count === 1 && current.freeSlots > 0;
       this.#pacer.onProposed(current.proposedThrough, size, isOnlyBatch, nowMs);
+      if (current.freeSlots === 0 || !this.#mayNeedBatch(current)) return;
     }
+  }
+
+  #forward(leader: LeaderView, nowMs: number): void {
+    const { hasQueued } = this.#options.proposals;
+    const onlyResends = hasQueued && !this.#spacer.tryAdmit(this.#forwarder.usage, nowMs);
+    this.#forwarder.sendFrames(leader, nowMs, { onlyResends });
   }
 
   /** False if `#createBatch` would find nothing to propose, whatever the batch's timestamp. */

@@ -82,9 +82,9 @@ export function createComponents(options: LocalEngineOptions) {
   const membership = createMembership(context, options.peers);
   const monitors = createMonitors(context, membership.rollbackDetector);
   const parts = { ...context, ...membership, ...monitors };
-  const { application, clock, identity, inbox, lifecycle, limits, links, send, timings } = parts;
+  const { application, clock, identity, inbox, lifecycle, limits, timings } = parts;
   const { commands: proposals, progress: execution } = application;
-  const batcher = new Batcher({ ...monitors, limits, clock, execution, proposals, send, links });
+  const batcher = new Batcher({ ...parts, execution, proposals });
   const bytesMax = limits.logQueueBytesMax;
   const executionQueue = new ExecutionQueue({ application, clock, inbox, lifecycle, bytesMax });
   const election = new ElectionControl(context);

@@ -25,6 +25,7 @@ import { TransferTimer } from '../paxos/links/transfer-timer.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import { decodeControl } from '../sessions/control.ts';
 import type { CommandSource } from '../boundary.ts';
+import type { WindowUsage } from './window-spacer.ts';
 
 export type SendEngineMessage = (to: ReplicaId, message: EngineMessage) => void;
 
@@ -76,8 +77,14 @@ export class Forwarder {
     this.#resendTimer = new TransferTimer(links, 'outbound');
   }
 
+  get usage(): WindowUsage {
+    const inFlightMax = this.#limits.forwardsInFlightMax;
+    const { roundTripMs } = this.#window;
+    return { inFlight: this.#unacknowledged.length, inFlightMax, roundTripMs };
+  }
+
   /** Resends overdue frames, then sends new ones, as far as the room and the send window allow. */
-  sendFrames(leader: LeaderView, nowMs: number): void {
+  sendFrames(leader: LeaderView, nowMs: number, { onlyResends = false } = {}): void {
     this.setBallot(leader.ballot);
     if (this.#sentCount > 0 && this.#pollResendTimer(leader.id, nowMs)) {
       this.#resendCount += 1;
@@ -88,7 +95,8 @@ export class Forwarder {
     // byte of room, which lets the loop below send one frame.
     if (this.#roomBytes === 0 && nowMs - this.#roomAtMs >= roomWaitMsMax) this.#roomBytes = 1;
     while (this.#sentBytes < this.#roomBytes) {
-      const forward = this.#unacknowledged[this.#sentCount] ?? this.#createFrame(nowMs);
+      let forward = this.#unacknowledged[this.#sentCount];
+      if (!onlyResends) forward ??= this.#createFrame(nowMs);
       if (forward === undefined) return;
       if (this.#sentCount === 0) this.#resendTimer.start(nowMs);
       this.#lastSentAtMs = nowMs;

@@ -27,6 +27,7 @@ function createFixture(stateMachine: StateMachine = new DigestMachine()) {
   const group = {
     clocks: { takeTimestampMs: () => wallMs, estimateTimeMs: () => wallMs, isTimeDisputed: false },
     compatibility: { hasUnknownLimits: false, targetSettings: <T>(current: T) => current },
+    inbox: { scheduleTurn() {} },
     poller: { hasStatusOf: () => true },
     releases: { nextSwitch: (): Switch | undefined => undefined },
   };

@@ -41,6 +41,10 @@ export class SendWindow {
     this.#bytesMax = bytesMax;
   }
 
+  get roundTripMs(): number {
+    return this.#lastRoundTripMs;
+  }
+
   /** Whether a message of this size may be sent now. An empty window has room for any message. */
   hasRoomFor(bytes: number): boolean {
     const count = this.#sizes.length;
