@@ -1,7 +1,7 @@
 /** The callers that generate the load of `rsl-bench --api typed --load transfers`. */
 import type { Commands, Queries } from '@rsl/machine';
 import type { Measurement } from '../workload.ts';
-import { type Callers, callOptions, measureCallers, type OptionsKind } from './callers.ts';
+import { type Callers, measureCallers, optionsFactory, type OptionsKind } from './callers.ts';
 import { accountCount, accountsPerQuery, type bank, idOf } from './machines/bank.ts';
 
 const amountMax = 997;
@@ -44,7 +44,7 @@ export class BankCallers implements Callers {
   }
 
   measureWrites(ms: number, options: OptionsKind = 'none'): Promise<Measurement> {
-    const createOptions = callOptions[options];
+    const createOptions = optionsFactory(options, this.#targets.length);
     return measureCallers(this.#targets, ms, ({ commands }) => {
       const payer = randomBelow(accountCount);
       const payee = (payer + 1 + randomBelow(accountCount - 1)) % accountCount;

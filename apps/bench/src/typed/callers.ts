@@ -3,18 +3,25 @@ import type { CallOptions } from '@rsl/core';
 import { LoadStats } from '../load/load-generator.ts';
 import type { Measurement } from '../workload.ts';
 
-/** Keeps the compiler from optimizing away the signals of the control. */
-const unused: { signal?: AbortSignal } = {};
+export type OptionsKind = 'none' | 'timeout' | 'signal' | 'unusedSignal';
 
-/** Each function returns the options of one call. */
-export const callOptions = {
-  none: () => undefined,
-  timeout: () => ({ timeoutMs: 5_000 }),
-  signal: () => ({ signal: new AbortController().signal }),
-  /** The control for `signal`: creating a signal can take longer than a whole call. */
-  unusedSignal: () => void (unused.signal = new AbortController().signal),
-} satisfies Record<string, () => CallOptions | undefined>;
-export type OptionsKind = keyof typeof callOptions;
+/** Returns a function that creates the options of each call that `callerCount` callers make. */
+export function optionsFactory(
+  kind: OptionsKind,
+  callerCount: number,
+): () => CallOptions | undefined {
+  if (kind === 'none') return () => undefined;
+  if (kind === 'timeout') return () => ({ timeoutMs: 5_000 });
+  // Creating and collecting a signal can take longer than a call. So the control, `unusedSignal`,
+  // creates one too. Both keep the controller during the call, as any caller that may abort does.
+  const controllers: AbortController[] = [];
+  let count = 0;
+  return () => {
+    const { signal } = (controllers[count % callerCount] = new AbortController());
+    count += 1;
+    return kind === 'signal' ? { signal } : undefined;
+  };
+}
 
 export interface Callers {
   /** What the commands of these callers have added to the balance of each account. */

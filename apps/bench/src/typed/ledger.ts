@@ -1,7 +1,7 @@
 /** The callers that generate the load of `rsl-bench --api typed`. */
 import type { Commands, Queries } from '@rsl/machine';
 import type { Measurement } from '../workload.ts';
-import { type Callers, callOptions, measureCallers, type OptionsKind } from './callers.ts';
+import { type Callers, measureCallers, optionsFactory, type OptionsKind } from './callers.ts';
 import type { ledger } from './machines/ledger.ts';
 
 /** The ledger's API, as provided by a node or a remote client. */
@@ -38,7 +38,7 @@ export class LedgerCallers implements Callers {
   }
 
   measureWrites(ms: number, options: OptionsKind = 'none'): Promise<Measurement> {
-    const createOptions = callOptions[options];
+    const createOptions = optionsFactory(options, this.#accounts.length);
     return this.#measure(ms, (account) => {
       const amount = 1 + (account.balance % depositMax); // An arbitrary, varying amount.
       account.balance += amount;
