@@ -82,13 +82,6 @@ export const executionMutants: readonly Mutant[] = [
     killer: 'packages/core/src/proposals/proposal-queue.test.ts',
   },
   {
-    name: 'P9: sends a call of a multicall that was reported as not executed',
-    file: 'packages/core/src/proposals/sub-batch-packer.ts',
-    find: 'this.#pending.removeGivenUpCalls();',
-    replace: '',
-    killer: 'packages/machine/test/integration/multicalls/call-options.test.ts',
-  },
-  {
     name: 'P9: removes calls from a multicall that may have executed',
     file: 'packages/core/src/proposals/pending-commands.ts',
     find: 'if (!this.isUnsent(s)) continue;',

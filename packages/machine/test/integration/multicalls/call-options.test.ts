@@ -107,8 +107,9 @@ describe.each(cases)('a call on a $place, $way', ({ place, way }) => {
     const { burst, call, readLog, stopGroup } = await start();
     const restart = when === 'at once' ? undefined : await stopGroup();
     const controllers = times(3, () => new AbortController());
-    const calls = burst(200, (n) => controllers[n % 7] && { signal: controllers[n % 7]?.signal });
-    const last = call(200, { signal: controllers[0]?.signal }).catch((error: unknown) => error);
+    const options = controllers.map(({ signal }) => ({ signal }));
+    const calls = burst(200, (n) => options[n % 7]);
+    const last = call(200, options[0]).catch((error: unknown) => error);
     for (const controller of controllers.slice(0, 2)) {
       if (restart !== undefined) await wait(50);
       controller.abort('why');
@@ -187,15 +188,16 @@ describe.each(cases)('a call on a $place, $way', ({ place, way }) => {
     expect(getEventListeners(signal, 'abort')).toEqual([]);
   });
 
-  test.runIf(place === 'client')('fails if its session expires after it was sent', async () => {
-    const { burst, group, id, readLog, target } = await start();
-    await group.replica(id).relay.close(Reflect.get(target, 'session'));
-    const { signal } = new AbortController();
-    const outcomes = await burst(50, () => ({ signal, timeoutMs: 60_000 }));
-    expect(outcomes).toEqual(times(50, () => 'RSL_SESSION_EXPIRED unknown'));
-    expect(getEventListeners(signal, 'abort')).toEqual([]);
-    expect(await readLog()).toEqual([]);
-  });
+  if (place === 'client')
+    test('fails if its session expires after it was sent', async () => {
+      const { burst, group, id, readLog, target } = await start();
+      await group.replica(id).relay.close(Reflect.get(target, 'session'));
+      const { signal } = new AbortController();
+      const outcomes = await burst(50, () => ({ signal, timeoutMs: 60_000 }));
+      expect(outcomes).toEqual(times(50, () => 'RSL_SESSION_EXPIRED unknown'));
+      expect(getEventListeners(signal, 'abort')).toEqual([]);
+      expect(await readLog()).toEqual([]);
+    });
 
   test.each([1, 2, 3, 4])('has a true outcome while leaders fail (seed %i)', async (seed) => {
     const { call, group, hangDisks, id, others, readLog } = await start();
