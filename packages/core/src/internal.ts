@@ -29,6 +29,7 @@ export {
   checkLease,
   leaseRangeOf,
   mergeWithDefaults,
+  proposeOptionNames,
   skippedSlotsMax,
 } from './options/options.ts';
 export {

@@ -7,7 +7,12 @@ import {
   type ProposeOptions,
   type ReadLevel,
 } from '@rsl/core';
-import { checkOptionNames, type OptionNames, suggestName } from '@rsl/core/internal';
+import {
+  callOptionNames,
+  checkOptionNames,
+  type OptionNames,
+  suggestName,
+} from '@rsl/core/internal';
 import type { Invocation, QueryCallOptions, Watch } from './definition.ts';
 
 export type Invoke = (
@@ -18,19 +23,10 @@ export type Invoke = (
 /** A function of kind `watch` reports its errors through the watch, and never returns a promise. */
 type CallKind = 'call' | 'watch';
 
-const callOptionNames: OptionNames<CallOptions> = { timeoutMs: true, signal: true };
-const proposeOptionNames: OptionNames<ProposeOptions> = {
-  ...callOptionNames,
-  exclusive: true,
-  last: true,
-};
 export const queryOptionNames: OptionNames<QueryCallOptions> = {
   ...callOptionNames,
   consistency: true,
 };
-
-export const checkCommandOptions = (options: ProposeOptions): void =>
-  checkOptionNames(options, proposeOptionNames);
 
 /** Returns the consistency level of a query. Throws RSL_INVALID_OPTION if any option is invalid. */
 export function consistencyOf(options: QueryCallOptions): ReadLevel {

@@ -20,12 +20,12 @@ import {
   type StateMachine,
   type StoredPosition,
 } from '@rsl/core';
-import type { MulticallTarget } from '@rsl/core/internal';
+import { checkOptionNames, type MulticallTarget, proposeOptionNames } from '@rsl/core/internal';
 import { coreModuleUrl } from '@rsl/core/protocol';
 import { callNameOf } from '../codec/call-format.ts';
 import { type Invocation, MachineCodec } from '../codec/machine-codec.ts';
 import type { RemoteValidator } from '../codec/remote-validator.ts';
-import { callsByName, checkCommandOptions } from '../definition/calls.ts';
+import { callsByName } from '../definition/calls.ts';
 import { CallCoalescer } from '../multicalls/call-coalescer.ts';
 import { ActiveRelease } from '../releases/active-release.ts';
 import { MachineReleases, noState } from '../releases/machine-releases.ts';
@@ -158,7 +158,7 @@ export class RunningMachine implements StateMachine {
     }
     return callsByName(names, (call, options) => {
       try {
-        if (options !== undefined) checkCommandOptions(options);
+        if (options !== undefined) checkOptionNames(options, proposeOptionNames);
       } catch (error) {
         return Promise.reject(error);
       }
