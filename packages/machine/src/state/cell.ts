@@ -26,14 +26,18 @@ export class Cell {
    * date, or a binary value that is replaced but never changed.
    */
   data: unknown;
-  /** The view through which calls currently reach the cell, if any. */
-  view: unknown;
+  /**
+   * The index of the cell's view among the views of the slot. If no view of this cell is at that
+   * index, the cell has none. A pointer would cost more: the end of the slot would have to clear
+   * it, and V8 records every pointer from an old object to a new one.
+   */
+  viewIndex: number;
   /** Holds the tag, the flags and the generation in one field, because there are many cells. */
   bits: number;
 
   constructor(tag: number, data: unknown) {
     this.data = data;
-    this.view = undefined;
+    this.viewIndex = 0;
     this.bits = tag;
   }
 

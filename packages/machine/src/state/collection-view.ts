@@ -61,13 +61,19 @@ export class CollectionView extends View {
   valueAt(position: number): unknown {
     const { items } = this.table;
     const value = items[position + 1];
-    return value instanceof Cell ? this.owner.reach(this, placeOf(items[position]), value) : value;
+    return value instanceof Cell
+      ? this.owner.reach(this, this.#placeOf(items[position]), value)
+      : value;
+  }
+
+  #placeOf(key: unknown): unknown {
+    return key instanceof Cell ? new EntryKey('values', this.owner.idOf(key)) : key;
   }
 
   put(key: unknown, value: unknown): object {
     const { owner, table } = this;
     const keyItem = toKey(owner.prepare(this, storedKey, key === 0 ? 0 : key));
-    const item = owner.prepare(this, placeOf(keyItem), value);
+    const item = owner.prepare(this, this.#placeOf(keyItem), value);
     const position = table.find(keyItem);
     if (position >= 0 && table.width === 1) return this.value;
     owner.beginWrite(this, keyItem);
@@ -110,9 +116,6 @@ export class CollectionView extends View {
     }
   }
 }
-
-const placeOf = (key: unknown): unknown =>
-  key instanceof Cell ? new EntryKey('values', (key.view as View | undefined)?.id ?? 0) : key;
 
 /** Like the iterators of a `Map`, it sees the changes that are made while it is open. */
 class TableIterator extends ViewIterator {

@@ -20,6 +20,10 @@ export abstract class ProxyView extends View implements ProxyHandler<object> {
   constructor(owner: ViewOwner, cell: Cell, target: object) {
     super(owner, cell, target);
     this.value = new Proxy(target, this);
+    // V8 searches for a trap at every access, without a cache, and finds an own property sooner.
+    const traps: Pick<ProxyView, 'get' | 'set'> = new.target.prototype;
+    this.get = traps.get;
+    this.set = traps.set;
   }
 
   override get isCopy(): boolean {

@@ -21,6 +21,8 @@ export class Table {
   readonly width: number;
   items: unknown[] = [];
   size = 0;
+  /** The view of a large map or set, which the tracker keeps from slot to slot. */
+  keptView: unknown = undefined;
   /**
    * Maps `indexKeyOf(key)`, which clients cannot make collide, to the key's *position*. That is its
    * index in `items`, or was until a deletion.
@@ -46,8 +48,11 @@ export class Table {
     }
     const indexKey = indexKeyOf(key);
     for (let i = 0; i < index.length; i += 1) {
-      const position = (index[i] as Map<unknown, number>).get(indexKey);
+      const map = index[i] as Map<unknown, number>;
+      const position = map.get(indexKey);
       if (position === undefined) continue;
+      // The index has every present key. If it has no others, it has no outdated position.
+      if (index.length === 1 && map.size === this.size) return position;
       return position < items.length && isSameKey(items[position], key) ? position : -1;
     }
     return -1;

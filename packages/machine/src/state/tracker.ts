@@ -24,7 +24,7 @@ import { ObjectView } from './object-view.ts';
 import { bytesOf, hasItems, Originals } from './originals.ts';
 import type { ReadSets } from './read-sets.ts';
 import { OpenSaves } from './save-source.ts';
-import { Table } from './table.ts';
+import type { Table } from './table.ts';
 import type { Transactions } from './transactions.ts';
 import { allKeys, EntryKey, UnsupportedValueError, View, viewOf, type ViewOwner } from './view.ts';
 
@@ -45,7 +45,7 @@ export class Tracker implements Transactions, ViewOwner {
   /** The number of the current or the latest call. */
   #call = 1;
   #checksum = 0;
-  /** The views that were reached since the last `endSlot`. */
+  /** The views that were reached since the last `endSlot`; see `Cell.viewIndex`. */
   #views: View[] = [];
   /** The views of this call that are copies, by their values, in the order of their creation. */
   #copies: Map<object, View> | undefined;
@@ -137,11 +137,10 @@ export class Tracker implements Transactions, ViewOwner {
 
   endSlot(): void {
     for (const view of this.#views) {
-      const { cell } = view;
       view.parent = view.key = undefined;
       view.field = allKeys;
-      const isKept = !view.isCopy && cell.data instanceof Table;
-      if (!isKept || (cell.data as Table).size < keptViewEntriesMin) cell.view = undefined;
+      if (view instanceof CollectionView)
+        view.table.keptView = view.table.size < keptViewEntriesMin ? undefined : view;
     }
     this.#views = [];
     this.#copies = undefined;
@@ -159,12 +158,11 @@ export class Tracker implements Transactions, ViewOwner {
     const isKept = parent !== undefined && parent.call !== this.#call;
     if (isKept && this.#mode !== 'idle' && !this.#isPeeking) this.#checkMayWrite(parent);
     const cell = item as Cell;
-    let view = cell.view as View | undefined;
+    let view = this.#viewOf(cell);
     if (view?.call === this.#call) return view.value;
     const isNew = view === undefined || (view.isCopy && this.#copies?.get(view.value) !== view);
     if (view === undefined && parent !== undefined && this.#mayReceiveData(cell)) return cell.data;
-    if (view === undefined || isNew) cell.view = view = this.#createView(cell);
-    if (isNew || view.parent === undefined) this.#views.push(view);
+    if (view === undefined || isNew) view = this.#addView(this.#createView(cell));
     view.parent = parent;
     view.key = key;
     if (view.isCopy) this.onRead(view, allKeys);
@@ -173,15 +171,32 @@ export class Tracker implements Transactions, ViewOwner {
     view.call = this.#call;
     view.onReached();
     if (this.#mode === 'read') return view.value;
-    view.id = parent === undefined ? 0 : mixKey(parent.id, parent.originalKeyOf(key));
+    updateId(view, parent?.id, parent?.originalKeyOf(key));
     const field = parent?.parent === undefined ? key : parent.field;
     const isUnderOneField = !cell.has(cellFlags.shared) && typeof field === 'string';
     view.field = isUnderOneField && this.#root.tag >= tags.object ? field : allKeys;
     return view.value;
   }
 
+  #viewOf(cell: Cell): View | undefined {
+    const views = this.#views;
+    const view = cell.viewIndex < views.length ? views[cell.viewIndex] : undefined;
+    return view?.cell === cell ? view : undefined;
+  }
+
+  #addView(view: View): View {
+    const views = this.#views;
+    view.cell.viewIndex = views.length;
+    views[views.length] = view; // V8 does not inline `push` here.
+    return view;
+  }
+
+  idOf(cell: Cell): number {
+    return this.#viewOf(cell)?.id ?? 0;
+  }
+
   frozenDataOf(parent: View, item: unknown): unknown {
-    if (!(item instanceof Cell) || item.view !== undefined) return undefined;
+    if (!(item instanceof Cell) || this.#viewOf(item) !== undefined) return undefined;
     return parent.call === this.#call && this.#mayReceiveData(item) ? item.data : undefined;
   }
 
@@ -207,7 +222,8 @@ export class Tracker implements Transactions, ViewOwner {
     const { data, tag } = cell;
     if (tag >= tags.object) return new ObjectView(this, cell);
     if (tag === tags.array) return new ArrayView(this, cell);
-    if (tag > tags.array) return new CollectionView(this, cell);
+    if (tag > tags.array)
+      return ((data as Table).keptView as View | undefined) ?? new CollectionView(this, cell);
     if (tag === tags.date) return this.#addCopy(cell, new Date(data as number));
     const { name } = typeOf(data as object) as ObjectType;
     return this.#addCopy(cell, toBinary(name, bytesOf(data as object).slice()));
@@ -251,7 +267,7 @@ export class Tracker implements Transactions, ViewOwner {
   addToChecksum(item: unknown): void {
     this.#checksum =
       item instanceof Cell
-        ? mix(mix(this.#checksum, 0), (item.view as View | undefined)?.id ?? 0)
+        ? mix(mix(this.#checksum, 0), this.idOf(item))
         : mixPrimitive(this.#checksum, item);
   }
 
@@ -279,12 +295,11 @@ export class Tracker implements Transactions, ViewOwner {
       throw new UnsupportedValueError((parent?.pathOf(key) ?? 'state') + type);
     const cell = new Cell(type.tag, undefined);
     cell.generation = this.saves.generation;
-    const view = (cell.view = this.#addCopy(cell, value));
+    const view = this.#addView(this.#addCopy(cell, value));
     view.call = this.#call;
     view.parent = parent;
     view.key = key;
     view.id = this.#newCellCount += 1;
-    this.#views.push(view);
     return cell;
   }
 
@@ -345,6 +360,14 @@ export class Tracker implements Transactions, ViewOwner {
 }
 
 const newKey = new EntryKey('keys', 0);
+
+/** Successive calls mostly reach a view by the same path, whose key need not be hashed again. */
+function updateId(view: View, parentId: number | undefined, key: unknown): void {
+  if (typeof key === 'string' && key === view.idKey && parentId === view.idOfParent) return;
+  view.id = parentId === undefined ? 0 : mixKey(parentId, key);
+  view.idOfParent = parentId;
+  view.idKey = key;
+}
 
 const mixKey = (id: number, key: unknown): number =>
   key instanceof EntryKey

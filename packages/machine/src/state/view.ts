@@ -31,6 +31,8 @@ export interface ViewOwner {
   lookUp(value: unknown): unknown;
   /** Like `lookUp`, for a value that is about to be stored at `key`. Throws if it cannot be. */
   prepare(parent: View, key: unknown, value: unknown): unknown;
+  /** Returns the `id` of the cell's view, or 0 if it has none. */
+  idOf(cell: Cell): number;
   onRead(view: View, key: unknown): void;
   /** Must precede each change of a cell. `key` is `allKeys` or the changed key. */
   beginWrite(view: View, key: unknown): void;
@@ -66,6 +68,9 @@ export class View implements ReadableView {
   id = 0;
   /** The field of the root under which the cell is, or `allKeys` if it may be under others too. */
   field: unknown = allKeys;
+  /** What `id` was computed from. */
+  idOfParent: number | undefined = undefined;
+  idKey: unknown = undefined;
 
   constructor(owner: ViewOwner, cell: Cell, value: object) {
     this.owner = owner;
