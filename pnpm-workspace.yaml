@@ -31,6 +31,7 @@ allowBuilds:
   better-sqlite3: false
   esbuild: true
   msgpackr-extract: false
+  protobufjs: false
 
 # Checking every entry of the lockfile against the registry takes over a minute, so only .ci/run does
 # it. Every install still checks each download against the hash in the lockfile.
@@ -59,6 +60,7 @@ catalog:
   '@types/functional-red-black-tree': 1.0.6
   '@types/markdown-it': 14.2.0
   '@types/node': 20.19.43
+  '@types/pg': 8.23.1
   '@types/redlock': 4.0.8
   '@types/shell-quote': 1.7.5
   '@vitest/coverage-v8': 4.1.12
@@ -72,6 +74,7 @@ catalog:
   commander: 14.0.3
   connect-redis: 9.0.0
   esbuild: 0.27.7
+  etcd3: 1.1.2
   express-session: 1.19.0
   fast-check: 4.10.2
   fastest-levenshtein: 1.0.16
@@ -93,6 +96,7 @@ catalog:
   oxlint-tsgolint: 7.0.2007
   p-map: 7.1.2
   p-wait-for: 5.0.2
+  pg: 8.23.1
   pino: 10.4.0
   playwright-core: 1.66.1
   preact: 11.3.0

@@ -24,6 +24,8 @@ function configureScenarios(commandLine: Options): Options {
   return {
     ...options,
     clean: ['!*'],
+    // tsup would bundle these, because they are only development dependencies.
+    external: ['etcd3', 'pg'],
     esbuildOptions(esbuild, context) {
       options.esbuildOptions?.(esbuild, context);
       esbuild.chunkNames = 'scenarios/[name]-[hash]';

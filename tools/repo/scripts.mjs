@@ -116,7 +116,13 @@ function bench(args) {
     const program = 'packages/transport-rdma/test/message-cost/messages.ts';
     return [buildCode, onBuild(program, ...args.slice(1))];
   }
-  return [buildCode, node('apps/bench/dist/production/scenarios/main.js', ...args)];
+  const scenario = node('apps/bench/dist/production/scenarios/main.js', ...args);
+  if (args[0] !== 'compare') return [buildCode, scenario];
+  const folder = 'dist/databases';
+  const { command } = onSources('tools/repo/runtimes/link-databases.ts', folder);
+  const PATH = `${folder}/postgresql/bin:${folder}/etcd/bin:${process.env.PATH}`;
+  const install = { setup: 'Installing PostgreSQL and etcd', command };
+  return [buildCode, install, { ...scenario, env: { PATH } }];
 }
 
 function stryker(args) {

@@ -24,6 +24,8 @@ export interface ChildOptions {
   readonly env?: NodeJS.ProcessEnv;
   /** The path of the script to run. Defaults to this program. */
   readonly program?: string;
+  /** A program and its arguments, such as `nsenter`, that replaces itself with the child. */
+  readonly launcher?: readonly string[];
 }
 
 /** A child process that serves the functions `F` over RPC. See child-roles.ts for the roles. */
@@ -39,9 +41,11 @@ export class ChildRpc<F extends object> {
 
   constructor(role: string, options: ChildOptions = {}) {
     const { env, nodeFlags = [largeOldSpaceFlag], program = programPath(), setup = {} } = options;
+    const [execPath, ...launcherArgs] = [...(options.launcher ?? []), process.execPath];
     const child = fork(program, [childCommand, role, JSON.stringify(setup)], {
       env,
-      execArgv: [...process.execArgv, ...nodeFlags],
+      execPath,
+      execArgv: [...launcherArgs, ...process.execArgv, ...nodeFlags],
       serialization: 'advanced',
     });
     this.#process = child;

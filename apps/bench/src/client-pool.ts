@@ -20,10 +20,6 @@ export class ClientPool {
     await this.#callAll((child, i) => child.rpc.start({ addresses, workload, index: i }));
   }
 
-  async setPaused(isPaused: boolean): Promise<void> {
-    await this.#callAll((child) => (isPaused ? child.rpc.pause() : child.rpc.resume()));
-  }
-
   async resetStats(): Promise<void> {
     await this.#callAll((child) => child.rpc.resetStats());
   }

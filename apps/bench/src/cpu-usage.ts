@@ -9,9 +9,9 @@ export interface CpuSample {
 export const sampleCpu = (): CpuSample => ({ atMs: performance.now(), usage: process.cpuUsage() });
 
 /** Returns the average number of busy cores: CPU time divided by elapsed time. */
-export function coresUsedSince({ atMs, usage }: CpuSample, decimals = 4): number {
+export function coresUsedSince({ atMs, usage }: CpuSample): number {
   const { system, user } = process.cpuUsage(usage);
-  return roundTo((system + user) / 1_000 / (performance.now() - atMs), decimals);
+  return roundTo((system + user) / 1_000 / (performance.now() - atMs), 4);
 }
 
 /** CPU time per command in each kind of process. A field is absent if there is no such process. */

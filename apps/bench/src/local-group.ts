@@ -50,11 +50,6 @@ export class LocalGroup {
     return new LocalGroup(workload, replicas, clients);
   }
 
-  /** Pauses or resumes the load. The processes keep running, so their code stays JIT-optimized. */
-  async setPaused(isPaused: boolean): Promise<void> {
-    await this.#clients.setPaused(isPaused);
-  }
-
   async measure(): Promise<GroupMeasurement> {
     await this.#replicas.callAll(({ probe, rpc }) =>
       Promise.all([probe.resetCpu(), rpc.resetMetrics()]),

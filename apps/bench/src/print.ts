@@ -37,7 +37,7 @@ function printLeaderMetrics(leader: ReplicaMetrics): void {
 export const formatNumber = (value: number): string =>
   value.toLocaleString('en', { maximumSignificantDigits: 3 });
 
-function formatSpread({ highest, lowest, median }: Spread): string {
+export function formatSpread({ highest, lowest, median }: Spread): string {
   const range = lowest === highest ? '' : ` (${formatNumber(lowest)}–${formatNumber(highest)})`;
   return formatNumber(median) + range;
 }
@@ -54,7 +54,7 @@ function printSpreads<K extends string>(
 }
 
 /** Prints the speed and the CPU time per command of several loads. */
-export function printCosts(rows: readonly (readonly [string, Spreads<CostStats>])[]): void {
+function printCosts(rows: readonly (readonly [string, Spreads<CostStats>])[]): void {
   printSpreads(rows, ['commandsPerSecond', 'p50Us', 'p99Us']);
   printSpreads(rows, ['leaderCpuUs', 'followerCpuUs', 'clientCpuUs']);
 }

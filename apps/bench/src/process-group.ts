@@ -22,6 +22,11 @@ interface MemberFunctions {
   leader(group: string): number | undefined | Promise<number | undefined>;
 }
 
+interface GroupOptions extends ChildOptions {
+  /** The `launcher` of each member, in order of ID. */
+  readonly launchers?: readonly (readonly string[])[];
+}
+
 export type Member<F extends object> = ChildRpc<F> & { readonly id: number };
 
 /** Assigns the IDs, which count from 1. */
@@ -35,12 +40,12 @@ export class ProcessGroup<F extends MemberFunctions> {
   readonly members: Record<number, string>;
   readonly #testbed: Testbed;
   readonly #role: string;
-  readonly #options: ChildOptions;
+  readonly #options: GroupOptions;
   readonly #directory: string;
   readonly #processes = new Map<number, Member<F>>();
 
   /** Starts a process for each address. */
-  constructor(testbed: Testbed, role: string, addresses: readonly string[], options: ChildOptions) {
+  constructor(testbed: Testbed, role: string, addresses: readonly string[], options: GroupOptions) {
     this.members = membersOf(addresses);
     this.#testbed = testbed;
     this.#role = role;
@@ -54,7 +59,8 @@ export class ProcessGroup<F extends MemberFunctions> {
     const dataDir = join(this.#directory, `${id}`);
     mkdirSync(dataDir, { recursive: true });
     const setup = { ...this.#options.setup, id, members: this.members, dataDir };
-    const child = this.#testbed.start<F>(this.#role, { ...this.#options, setup });
+    const launcher = this.#options.launchers?.[id - 1] ?? [];
+    const child = this.#testbed.start<F>(this.#role, { ...this.#options, launcher, setup });
     const member = Object.assign(child, { id });
     this.#processes.set(id, member);
     return member;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type ChildOptions, ChildRpc } from './child.ts';
 
 interface Killable {
-  /** Sends SIGKILL before it returns, and resolves at the exit. */
+  /** Sends a fatal signal before it returns, and resolves at the exit. */
   kill(): Promise<unknown>;
 }
 
@@ -43,7 +43,7 @@ export async function withTestbed<T>(
 ): Promise<T> {
   const testbed = new Testbed(parentDir);
   const onSignal = (signal: NodeJS.Signals): void => {
-    void testbed.close(); // Sends SIGKILL to every process, but there is no time to wait for them.
+    void testbed.close(); // Signals every process, but there is no time to wait for them.
     rmSync(testbed.directory, { recursive: true, force: true, maxRetries: 5 });
     // Exit only after the handlers of any other testbeds have run.
     process.nextTick(() => process.exit(128 + constants.signals[signal]));

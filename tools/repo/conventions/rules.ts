@@ -100,9 +100,11 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/transport-tcp',
     'birpc',
     'commander',
+    'etcd3', // Only in the scenarios, which are not published.
     'get-port',
     'hdr-histogram-js',
     'p-wait-for',
+    'pg', // Only in the scenarios.
     'uplot',
   ],
   'apps/server': [

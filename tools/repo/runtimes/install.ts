@@ -42,8 +42,8 @@ export function describeMissingMicromamba(): string | undefined {
 /** Installs a package of conda-forge. Returns the folder that contains its `bin`. */
 export const installFromCondaForge = (name: string, version: string): string =>
   cachedFolder(`${name}-${version}`, (folder) => {
-    const args = ['create', '-q', '-y', '-p', folder, '-c', 'conda-forge', `${name}=${version}`];
-    run('micromamba', args, cache);
+    const args = ['create', '-q', '-y', '-p', folder, '--override-channels', '-c', 'conda-forge'];
+    run('micromamba', [...args, `${name}=${version}`], cache);
   });
 
 const installFromNpm = (name: string, version: string): string =>

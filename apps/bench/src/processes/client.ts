@@ -40,16 +40,10 @@ export const clientFunctions = {
     startLoad(senders, workload, index);
   },
 
-  /** Stops sending, and resolves once no command is in flight. */
-  pause: async (): Promise<void> => {
-    schedule?.stop();
-    await Promise.all(generators.map((generator) => generator.drain()));
-  },
-  resume: async (): Promise<void> => startSending(),
-
   /** Stops the load and deletes the keys it used. Returns how many keys had a wrong value. */
   finish: async (): Promise<number> => {
-    await clientFunctions.pause();
+    schedule?.stop();
+    await Promise.all(generators.map((generator) => generator.drain()));
     const mismatches = await Promise.all(
       keySets.map((keys) => keys.verifyAndDeleteKeys(timeoutMs)),
     );

@@ -4,6 +4,8 @@ import { reportError, runCommandLine } from '../command-line.ts';
 import { exitCodeOf, type Verdict } from '../verdict.ts';
 
 const scenarioRoles: Roles = {
+  'compared-node': async (setup) => (await import('./compare/rsl.ts')).nodeFunctions(setup),
+  'compared-client': async () => new (await import('./compare/client.ts')).ComparedClient(),
   'counted-slots': async (setup) =>
     (await import('./instructions/slots.ts')).runCountedSlots(setup),
   'counted-timers': async (setup) =>
@@ -13,7 +15,6 @@ const scenarioRoles: Roles = {
   'blocking-replicas': async (setup) =>
     new (await import('./block/blocking-replicas.ts')).BlockingReplicas(setup),
   'snapshot-transfer': async () => (await import('./snapshot-transfer/main.ts')).childFunctions,
-  groups: async () => (await import('./groups/main.ts')).childFunctions,
   'shop-node': async (setup) => (await import('./scaling/processes.ts')).nodeFunctions(setup),
   'shop-client': async (setup) => (await import('./scaling/processes.ts')).clientFunctions(setup),
   'watched-node': async (setup) => (await import('./watches/processes.ts')).nodeFunctions(setup),

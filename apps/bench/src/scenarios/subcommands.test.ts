@@ -14,13 +14,11 @@ function createCommandLine() {
 const names = [
   'allocations',
   'block',
-  'efficiency',
-  'groups',
+  'compare',
   'instructions',
   'pipelining',
   'restart',
   'scaling',
-  'set',
   'snapshot-save',
   'snapshot-transfer',
   'tracking',
@@ -39,9 +37,9 @@ test.each([
   ['block --seconds 601', /an integer from 1 to 600/],
   ['snapshot-save --quiet-seconds 0.5', /a number from 1 to/],
   ['scaling --state-mb 10,0', /an integer from 1/],
-  ['groups --backend disk', /memory, shared/],
+  ['watches --queries some', /distinct, equal/],
   ['allocations --in-flight many', /an integer from 1/],
-  ['scaling disks', /state, replicas/],
+  ['compare --round-trip-ms 0,0.5', /an integer from 0 to 100/],
 ])('%s is rejected before anything runs', async (line, message) => {
   const { parse, runScenario } = createCommandLine();
   await expect(parse(line)).rejects.toThrow(message);

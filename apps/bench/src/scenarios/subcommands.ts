@@ -1,5 +1,5 @@
 /** Declares the subcommand of each scenario. A scenario's code is loaded only when it runs. */
-import { Argument, type Command, Option } from 'commander';
+import { type Command, Option } from 'commander';
 import { choiceOption, decimalParser, integerParser } from '../option-parsers.ts';
 import type { Verdict } from '../verdict.ts';
 
@@ -7,18 +7,14 @@ import type { Verdict } from '../verdict.ts';
 export type RunScenario = (scenario: () => Promise<Verdict>) => Promise<void>;
 
 interface Scenario {
-  /**
-   * Receives the parsed options and any positional arguments. `never` lets each scenario declare
-   * its own type of options.
-   */
-  run(options: never, names: string[]): Promise<Verdict>;
+  /** Receives the parsed options. `never` lets each scenario declare its own type of options. */
+  run(options: never): Promise<Verdict>;
 }
 
 const loaders = {
-  efficiency: () => import('./efficiency/main.ts'),
-  'system-calls': () => import('./efficiency/system-calls.ts'),
+  compare: () => import('./compare/main.ts'),
+  'system-calls': () => import('./system-calls/main.ts'),
   scaling: () => import('./scaling/main.ts'),
-  set: () => import('./set/main.ts'),
   allocations: () => import('./allocations.ts'),
   instructions: () => import('./instructions/main.ts'),
   pipelining: () => import('./pipelining.ts'),
@@ -26,7 +22,6 @@ const loaders = {
   'snapshot-save': () => import('./snapshot-save.ts'),
   'snapshot-transfer': () => import('./snapshot-transfer/main.ts'),
   block: () => import('./block/main.ts'),
-  groups: () => import('./groups/main.ts'),
   tracking: () => import('./tracking.ts'),
   watches: () => import('./watches/main.ts'),
 } satisfies Record<string, () => Promise<Scenario>>;
@@ -44,7 +39,7 @@ export function addScenarios(bench: Command, runScenario: RunScenario): void {
   const add: AddScenario = (name, description) => {
     const command = bench.command(name).description(description).helpGroup('Scenarios:');
     return command.action(() =>
-      runScenario(async () => (await loaders[name]()).run(command.opts() as never, command.args)),
+      runScenario(async () => (await loaders[name]()).run(command.opts() as never)),
     );
   };
   addThroughputScenarios(add);
@@ -54,18 +49,23 @@ export function addScenarios(bench: Command, runScenario: RunScenario): void {
 }
 
 function addThroughputScenarios(add: AddScenario): void {
-  const measurements = ['system-calls', 'baseline', 'sessions', 'redis', 'cpu'];
-  add('efficiency', 'Checks the targets for latency, CPU use and serving many clients.')
-    .addArgument(new Argument('[names...]', 'default: all').choices(measurements))
-    .option('--rounds <n>', 'how often to repeat each measurement', integerParser(1, 101), 5)
+  add('compare', 'Compares transfers between accounts in RSL, PostgreSQL and etcd.')
+    .option(
+      '--round-trip-ms <numbers>',
+      'round trips between replicas; 0 is loopback, and any other needs root',
+      (text) => text.split(',').map(integerParser(0, 100)),
+      [0],
+    )
+    .option('--rounds <n>', 'how often to measure each system (default: 3)', integerParser(1, 101))
+    .option('--chart <file>', 'write an SVG chart')
+    .option('--save <file>', 'write the samples as JSON')
+    .option('--load <file>', 'read saved samples instead of measuring')
     .option(...smallOption);
   add('tracking', 'Compares handlers on a tracked state and on ordinary objects.').option(
     ...smallOption,
   );
   add('system-calls', 'Checks the number of system calls per command.');
-  const dimensions = ['state', 'replicas', 'connections', 'log'];
-  add('scaling', 'Measures how costs grow with the state, the replicas and the connections.')
-    .addArgument(new Argument('[names...]', 'default: all').choices(dimensions))
+  add('scaling', 'Measures how saving, catching up and restarting grow with the state.')
     .option('--state-mb <numbers>', 'sizes of the state (default: 10,100,1000)', (text) =>
       text.split(',').map(integerParser(1, 100_000)),
     )
@@ -74,9 +74,7 @@ function addThroughputScenarios(add: AddScenario): void {
         .argParser(integerParser(1, 100_000_000))
         .conflicts('stateMb'),
     )
-    .option('--charts <directory>', 'write an SVG chart of each dimension')
     .option(...smallOption);
-  add('set', 'Compares SET on rsl-server and redis-server.').option(...smallOption);
   add('allocations', 'Measures CPU time and memory allocation per command.')
     .option('--in-flight <n>', 'commands in flight', integerParser(1, 65_536), 4_096)
     .option(
@@ -126,15 +124,6 @@ function addSnapshotScenarios(add: AddScenario): void {
 function addRuntimeScenarios(add: AddScenario): void {
   const block = add('block', 'Measures the effect of a blocked state machine.');
   block.option('--seconds <n>', 'how long the state machine blocks', integerParser(1, 600), 30);
-  const backendHelp = 'in-memory logs and transports, or shared TCP transports and log files';
-  add('groups', 'Measures many groups in one process.')
-    .option('--groups <n>', 'number of idle groups', integerParser(1, 100_000), 1_000)
-    .option('--seconds <n>', 'how long the idle groups are observed', parseSeconds, 10)
-    .option('--loaded <n>', 'number of groups under full load', integerParser(1, 10_000), 100)
-    .option('--rounds <n>', 'how many times to measure under load', integerParser(1, 101), 5)
-    .addOption(
-      choiceOption('--backend <kind>', backendHelp, ['memory', 'shared']).default('shared'),
-    );
 }
 
 function addWatchScenario(add: AddScenario): void {

@@ -34,11 +34,11 @@ export interface Callers {
  * Runs all callers for `ms`. Each caller makes sequential calls, and makes at least one call. A
  * caller stops with an error if a call or `checkResult` throws.
  */
-export async function measureCallers<C>(
+export async function measureCallers<C, R>(
   callers: readonly C[],
   ms: number,
-  call: (caller: C) => Promise<number>,
-  checkResult?: (caller: C, result: number) => void,
+  call: (caller: C) => Promise<R>,
+  checkResult?: (caller: C, result: R) => void,
 ): Promise<Measurement> {
   const stats = new LoadStats();
   const endMs = performance.now() + ms;

@@ -1,8 +1,5 @@
 /** Tests a scenario subcommand of the built program. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { exitCodeOf, type Verdict } from '../../src/verdict.ts';
 import { parseLastJsonLine, runScenario } from './program.ts';
 
@@ -16,32 +13,17 @@ test('a scenario prints its report, and its exit code matches its verdict', asyn
   expect(code).toBe(report.isFast ? 0 : 3);
 }, 60_000);
 
-test('scaling measures states, replicas and connections, and draws their charts', async () => {
-  const charts = mkdtempSync(join(tmpdir(), 'rsl-charts-'));
-  onTestFinished(() => rmSync(charts, { recursive: true }));
-  const names = ['state', 'replicas', 'connections'];
-  const { code, stdout } = await runScenario('scaling', ...names, '--small', '--charts', charts);
+test('scaling measures a state', async () => {
+  const { code, stdout } = await runScenario('scaling', '--small');
   const report = parseLastJsonLine(stdout) as Verdict & { problems: string[] };
-  expect(report).toMatchObject({
-    state: [{ snapshotMb: 1, maxMs: expect.any(Number) }],
-    replicas: [{ title: '3' }, { title: '5' }, { title: '7' }],
-    connections: [{ title: '1' }, { title: '10' }],
-  });
+  expect(report).toMatchObject({ state: [{ snapshotMb: 1, maxMs: expect.any(Number) }] });
   // A busy machine may cause an election, but no other problem.
   expect(report.problems.filter((problem) => !problem.endsWith('elections'))).toEqual([]);
   expect(code).toBe(exitCodeOf(report));
-  for (const name of names)
-    expect(readFileSync(join(charts, `scaling-${name}.svg`), 'utf8')).toMatch(/^<svg (?!.*NaN)/s);
 }, 300_000);
 
 test('scaling measures the longest pause in a save of small entries', async () => {
-  const { code, stdout } = await runScenario(
-    'scaling',
-    'state',
-    '--small',
-    '--small-entries',
-    '2500',
-  );
+  const { code, stdout } = await runScenario('scaling', '--small', '--small-entries', '2500');
   const report = parseLastJsonLine(stdout) as Verdict & { problems: string[] };
   expect(report).toMatchObject({ state: [{ savePauseMs: expect.any(Number) }] });
   expect(report.problems.filter((problem) => !problem.endsWith('elections'))).toEqual([]);

@@ -1,5 +1,5 @@
 /**
- * The state machine of `bench scaling state`: customer records in a `Map`. Records and
+ * The state machine of `bench scaling`: customer records in a `Map`. Records and
  * purchases are derived from their sequence numbers, so the expected state can be recomputed.
  */
 import { defineMachine } from '@rsl/machine';

@@ -1,4 +1,4 @@
-/** The child processes of `bench scaling state`: the nodes, and a client that loads them. */
+/** The child processes of `bench scaling`: the nodes, and a client that loads them. */
 import { subscribe } from 'node:diagnostics_channel';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';

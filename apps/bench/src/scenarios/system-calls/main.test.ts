@@ -1,6 +1,6 @@
 /** Tests that the check of system calls can fail. */
 import { expect, test } from 'vitest';
-import { findExceededLimits, parseCounts } from './system-calls.ts';
+import { findExceededLimits, parseCounts } from './main.ts';
 
 const outputWith = (writes: number | string): string =>
   `94000,,raw_syscalls:sys_enter,1,100.00

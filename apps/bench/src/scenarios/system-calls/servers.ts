@@ -1,4 +1,4 @@
-/** Starts the servers that `bench set` compares, and runs the Redis tools against them. */
+/** Starts three rsl-server replicas, and runs the Redis tools against them. */
 import { execFile, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,22 +21,6 @@ export class ServerProcesses {
 
   constructor(testbed: Testbed) {
     this.#testbed = testbed;
-  }
-
-  /** Starts a redis-server that fsyncs every write before it replies. Returns its port. */
-  async startRedis(): Promise<number> {
-    const [port] = (await findFreePorts(1)) as [number];
-    const locationArgs = [
-      '--bind',
-      '127.0.0.1',
-      '--port',
-      String(port),
-      '--dir',
-      this.#testbed.directory,
-    ];
-    const durabilityArgs = ['--appendonly', 'yes', '--appendfsync', 'always', '--save', ''];
-    await this.#start('redis-server', [...locationArgs, ...durabilityArgs], 'Ready to accept');
-    return port;
   }
 
   /** Starts three durable replicas of rsl-server. Returns their Redis ports, in order of ID. */
@@ -95,7 +79,7 @@ function serverProgramPath(): string {
   return fileURLToPath(new URL(bin['rsl-server'], manifest));
 }
 
-export async function redisCli(port: number, ...args: string[]): Promise<string> {
+async function redisCli(port: number, ...args: string[]): Promise<string> {
   return (await exec('redis-cli', ['-p', String(port), ...args])).stdout.trim();
 }
 
@@ -108,13 +92,11 @@ export function waitForLeaderPort(ports: readonly number[]): Promise<number> {
   });
 }
 
-/** Runs one test of redis-benchmark and returns its requests per second. */
-export async function redisBenchmark(port: number, args: readonly string[]): Promise<number> {
+/** Runs one test of redis-benchmark, and throws if a request fails. */
+export async function redisBenchmark(port: number, args: readonly string[]): Promise<void> {
   const { stdout } = await exec('redis-benchmark', ['-p', `${port}`, ...args, '--csv']);
   const rows = stdout.trim().split('\n').slice(1);
   if (/error/i.test(stdout) || rows.length !== 1) {
     throw new Error(`redis-benchmark failed on port ${port}: ${stdout}`);
   }
-  const quotedRate = rows[0]?.split(',')[1]; // A row starts like "SET","81234.50".
-  return Math.round(Number(quotedRate?.replaceAll('"', '')));
 }

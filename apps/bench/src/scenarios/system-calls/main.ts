@@ -7,12 +7,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { median, roundTo } from '../../math.ts';
 import type { Verdict } from '../../verdict.ts';
-import {
-  redisBenchmark,
-  type ServerProcesses,
-  waitForLeaderPort,
-  withServers,
-} from '../set/servers.ts';
+import { redisBenchmark, type ServerProcesses, waitForLeaderPort, withServers } from './servers.ts';
 
 const events = {
   total: 'raw_syscalls:sys_enter',
@@ -45,7 +40,7 @@ const load = ['-t', 'set', '-c', '1', '-d', '64', '-n', String(commandCount)];
 
 export async function run(): Promise<Verdict> {
   const rounds = await withServers(async (servers) =>
-    countSystemCalls(servers, await servers.startReplicas(), roundCount),
+    countSystemCalls(servers, await servers.startReplicas()),
   );
   console.table(rounds);
   const excesses = findExceededLimits(rounds);
@@ -67,15 +62,14 @@ export function findExceededLimits(rounds: readonly SystemCallCounts[]): string[
  * Returns the system calls per command for each round. Every process in `servers` is counted, so
  * `servers` must contain only the replicas.
  */
-export async function countSystemCalls(
+async function countSystemCalls(
   servers: ServerProcesses,
   ports: readonly number[],
-  rounds: number,
 ): Promise<SystemCallCounts[]> {
   // Warm up first, because V8's compiler threads make many system calls after startup.
   for (let i = 0; i < 3; i += 1) await redisBenchmark(await waitForLeaderPort(ports), load);
   const counts: SystemCallCounts[] = [];
-  for (let i = 0; i < rounds; i += 1) {
+  for (let i = 0; i < roundCount; i += 1) {
     const client = ['redis-benchmark', '-p', String(await waitForLeaderPort(ports)), '-q', ...load];
     const args = ['stat', '-x,', '-e', Object.values(events).join(), '-p', servers.pids.join()];
     const startMs = performance.now();
