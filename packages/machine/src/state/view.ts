@@ -55,27 +55,31 @@ export class UnsupportedValueError extends RslError {
   }
 }
 
+/** The fields are only declared, because field initializers make a view slower to create. */
 export class View implements ReadableView {
-  readonly owner: ViewOwner;
-  readonly cell: Cell;
+  declare readonly owner: ViewOwner;
+  declare readonly cell: Cell;
   /** What handlers see. */
-  value: object;
+  declare value: object;
   /** The call in which a handler last reached the view. The next four fields say how it did. */
-  call = 0;
-  parent: View | undefined = undefined;
-  key: unknown = undefined;
+  declare call: number;
+  declare parent: View | undefined;
+  declare key: unknown;
   /** A hash of the path, by which the checksum says which object was written. */
-  id = 0;
+  declare id: number;
   /** The field of the root under which the cell is, or `allKeys` if it may be under others too. */
-  field: unknown = allKeys;
+  declare field: unknown;
   /** What `id` was computed from. */
-  idOfParent: number | undefined = undefined;
-  idKey: unknown = undefined;
+  declare idOfParent: number | undefined;
+  declare idKey: unknown;
 
   constructor(owner: ViewOwner, cell: Cell, value: object) {
     this.owner = owner;
     this.cell = cell;
     this.value = value;
+    this.call = this.id = 0;
+    this.parent = this.key = this.idOfParent = this.idKey = undefined;
+    this.field = allKeys;
   }
 
   /** True if `value` is an ordinary object, whose changes reach the cell only at the commit. */
