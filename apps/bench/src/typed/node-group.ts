@@ -14,8 +14,6 @@ export type LoadMeasurement = Measurement & CoresUsed;
 interface NodeGroupOptions {
   readonly api: 'bytes' | 'typed';
   readonly workload: Workload;
-  /** The flags of Node.js, as in `ChildOptions`. */
-  readonly nodeFlags?: readonly string[];
 }
 
 export class NodeGroup {
@@ -24,13 +22,10 @@ export class NodeGroup {
   readonly #api: NodeGroupOptions['api'];
 
   private constructor(testbed: Testbed, addresses: readonly string[], options: NodeGroupOptions) {
-    const { api, workload, ...flags } = options;
+    const { api, workload } = options;
     this.#api = api;
-    this.nodes = new ProcessGroup(testbed, `${api}-node`, addresses, {
-      ...flags,
-      setup: { workload },
-    });
-    this.client = testbed.start(`${api}-client`, { ...flags, setup: { addresses, workload } });
+    this.nodes = new ProcessGroup(testbed, `${api}-node`, addresses, { setup: { workload } });
+    this.client = testbed.start(`${api}-client`, { setup: { addresses, workload } });
   }
 
   static async start(testbed: Testbed, options: NodeGroupOptions): Promise<NodeGroup> {

@@ -108,7 +108,7 @@ export function drawChart({ machine, samples }: Results): string {
   const tables = shown.map(([roundTripMs, all]) => ({
     title:
       roundTripMs === 0
-        ? 'On one machine'
+        ? 'Over loopback'
         : `With a round trip of ${roundTripMs} ms between replicas`,
     headings: callerCounts.map(
       (n) => `${headingOf(n)} (${n === 1 ? 'lower' : 'higher'} is better)`,
