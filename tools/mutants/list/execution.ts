@@ -84,8 +84,8 @@ export const executionMutants: readonly Mutant[] = [
   {
     name: 'P9: removes calls from a multicall that may have executed',
     file: 'packages/core/src/proposals/pending-commands.ts',
-    find: 'if (!this.isUnsent(s)) continue;',
-    replace: '',
+    find: 'multicall.givenUpCount > 0 && this.isUnsent(sequence)',
+    replace: 'multicall.givenUpCount > 0',
     killer: 'packages/machine/test/integration/multicalls/call-options.test.ts',
   },
   {

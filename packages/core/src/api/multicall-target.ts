@@ -15,6 +15,8 @@ export interface Cancelable {
 export interface Multicall extends ResultListener {
   /** How many calls have not been given up. */
   readonly pendingCount: number;
+  /** How many calls have been given up, but are still in the command's bytes. */
+  readonly givenUpCount: number;
   /** No pending call has an earlier deadline. */
   readonly nextDeadlineMs: number;
   /** Returns the pending calls whose deadlines have passed, and advances `nextDeadlineMs`. */

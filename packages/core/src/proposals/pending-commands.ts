@@ -55,8 +55,6 @@ export class PendingCommands {
    * still execute.
    */
   readonly #possiblyExecuted = new Set<number>();
-  /** The multicalls whose bytes still hold calls that have timed out or were aborted. */
-  readonly #withGivenUpCalls = new Set<number>();
 
   constructor(options: PendingCommandsOptions) {
     this.#options = options;
@@ -337,9 +335,8 @@ export class PendingCommands {
       const call = this.ring.callOf(s);
       if (call.deadlineMs <= nowMs) this.#fail(s, errorFor(!this.isUnsent(s)));
       else {
-        let error: RslError | undefined;
-        for (const i of call.multicall?.takeOverdue(nowMs) ?? [])
-          this.#giveUp(s, i, (error ??= errorFor(!this.isUnsent(s))));
+        const overdue = call.multicall?.takeOverdue(nowMs);
+        if (overdue?.length) this.#giveUp(s, overdue, errorFor(!this.isUnsent(s)));
         this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, nextDeadlineMsOf(call));
       }
     }
@@ -353,34 +350,31 @@ export class PendingCommands {
       ? abortedError(reason)
       : new RslError('RSL_OUTCOME_UNKNOWN', message, { cause: reason });
     if (call === undefined) this.#fail(sequence, error);
-    else this.#giveUp(sequence, call, error);
+    else this.#giveUp(sequence, [call], error);
   }
 
-  /** Fails call `i` of a multicall. The multicall ends with its last call. */
-  #giveUp(sequence: number, i: number, error: RslError): void {
+  /** Fails some calls of a multicall. The multicall ends with its last call. */
+  #giveUp(sequence: number, indexes: readonly number[], error: RslError): void {
     const call = this.ring.callOf(sequence);
     const multicall = call.multicall as Multicall;
-    multicall.giveUp(i, error);
+    for (const i of indexes) multicall.giveUp(i, error);
     if (multicall.pendingCount === 0) return this.#fail(sequence, error);
-    this.#withGivenUpCalls.add(sequence);
     if (!this.isUnsent(sequence)) return;
-    call.extraWeight -= 1;
-    this.#extraWeight -= 1;
+    call.extraWeight -= indexes.length;
+    this.#extraWeight -= indexes.length;
+    // Free the bytes only once half of the calls are given up, so that the total cost is linear.
+    if (multicall.givenUpCount >= multicall.pendingCount) this.removeGivenUpCalls(sequence);
   }
 
   /**
-   * Removes the calls that were given up from the unsent multicalls. Call it before commands are
+   * Removes the calls that were given up from an unsent multicall. Call it before the multicall is
    * sent. A multicall that may have executed must stay as it is: its result may come from any
    * attempt, and lists the calls by position. The calls that it gives up have unknown outcomes.
    */
-  removeGivenUpCalls(): void {
-    if (this.#withGivenUpCalls.size === 0) return;
-    for (const s of this.#withGivenUpCalls) {
-      if (!this.isUnsent(s)) continue;
-      this.#withGivenUpCalls.delete(s);
-      const multicall = this.ring.callOf(s).multicall as Multicall;
-      this.replace(s, multicall.removeGivenUp(this.ring.commandAt(s)));
-    }
+  removeGivenUpCalls(sequence: number): void {
+    const multicall = this.ring.callOf(sequence).multicall as Multicall;
+    if (multicall.givenUpCount > 0 && this.isUnsent(sequence))
+      this.replace(sequence, multicall.removeGivenUp(this.ring.commandAt(sequence)));
   }
 
   /** Fails each pending command for which `errorFor` returns an error. */
@@ -403,7 +397,6 @@ export class PendingCommands {
     this.#bytes -= this.ring.release(call, from, to, stateDone);
     this.#count -= to - from;
     this.#extraWeight -= call.extraWeight;
-    if (call.multicall !== undefined) this.#withGivenUpCalls.delete(from);
     for (let s = from; s < to && this.#possiblyExecuted.size > 0; s += 1)
       this.#possiblyExecuted.delete(s);
     if (this.#head === from) this.#head = to;

@@ -37,7 +37,6 @@ export class SubBatchPacker {
    * within the limits, except that the first command is taken whatever its size.
    */
   pack(commandsMax: number, bytesMax: number, scratch?: ScratchBuffer, msMax = 0): Uint8Array {
-    this.#pending.removeGivenUpCalls();
     const from = this.#pending.firstQueued;
     const header = this.#headerAt(from);
     const countMax = header.placement === 'shared' ? commandsMax : 1;
@@ -67,7 +66,10 @@ export class SubBatchPacker {
     };
   }
 
-  /** Returns the first sequence that cannot join the sub-batch of `from`, or `end` if all can. */
+  /**
+   * Returns the first sequence that cannot join the sub-batch of `from`, or `end` if all can. On
+   * the way, removes from each multicall the calls that have timed out or were aborted.
+   */
   #endOfRun(from: number, end: number, bytesMax: number, msMax: number): number {
     const { ring } = this.#pending;
     const version = ring.versions[ring.indexOf(from)];
@@ -82,6 +84,7 @@ export class SubBatchPacker {
         if (!canShareSubBatch(call, ring.callOf(s))) return s;
         call = ring.callOf(s);
       }
+      if (call.multicall !== undefined) this.#pending.removeGivenUpCalls(s);
       bytes += encodedCommandBytesOf(ring.byteLengthAt(index));
       if (s > from && bytes > bytesMax) return s;
       if (costs === undefined) continue;

@@ -59,6 +59,10 @@ export class PendingMulticall implements Multicall {
     return this.#rejects.length - this.#givenUp.size;
   }
 
+  get givenUpCount(): number {
+    return this.#givenUp.size;
+  }
+
   /** Returns the promise of the next call. `deadlineMs` is undefined if it has no options. */
   add(deadlineMs: number | undefined, signal: AbortSignal | undefined): Promise<unknown> {
     if (deadlineMs !== undefined) {
