@@ -4,20 +4,20 @@
  */
 import { abortedError, type RslError } from '../errors/errors.ts';
 
-export class AbortListeners<Call extends object> {
+interface Entry<Call> {
   /** Most signals belong to one call, which is stored without a set. */
-  readonly #bySignal = new Map<AbortSignal, Call | Set<Call>>();
-  readonly #onAbort: (event: Event) => void;
+  calls: Call | Set<Call>;
+  /** Each signal has its own, because the event's target differs from a signal that is a proxy. */
+  readonly onAbort: () => void;
+}
+
+export class AbortListeners<Call extends object> {
+  readonly #bySignal = new Map<AbortSignal, Entry<Call>>();
+  readonly #abort: (call: Call, error: RslError) => void;
 
   /** `abort` is called for each call of a signal that aborts. The error's cause is the reason. */
   constructor(abort: (call: Call, error: RslError) => void) {
-    this.#onAbort = ({ target }) => {
-      const signal = target as AbortSignal;
-      const error = abortedError(signal.reason);
-      const calls = this.#bySignal.get(signal);
-      if (calls instanceof Set) for (const call of calls) abort(call, error);
-      else if (calls !== undefined) abort(calls, error);
-    };
+    this.#abort = abort;
   }
 
   get size(): number {
@@ -26,18 +26,31 @@ export class AbortListeners<Call extends object> {
 
   add(call: Call, signal: AbortSignal | undefined): void {
     if (signal === undefined) return;
-    const calls = this.#bySignal.get(signal);
-    if (calls === undefined) signal.addEventListener('abort', this.#onAbort);
-    if (calls instanceof Set) calls.add(call);
-    else this.#bySignal.set(signal, calls === undefined ? call : new Set([calls, call]));
+    const entry = this.#bySignal.get(signal);
+    if (entry === undefined) this.#listen(call, signal);
+    else if (entry.calls instanceof Set) entry.calls.add(call);
+    else entry.calls = new Set([entry.calls, call]);
+  }
+
+  #listen(first: Call, signal: AbortSignal): void {
+    const onAbort = (): void => {
+      const error = abortedError(signal.reason);
+      const { calls } = entry;
+      for (const call of calls instanceof Set ? calls : [calls]) this.#abort(call, error);
+    };
+    const entry: Entry<Call> = { calls: first, onAbort };
+    signal.addEventListener('abort', onAbort);
+    this.#bySignal.set(signal, entry);
   }
 
   delete(call: Call, signal: AbortSignal | undefined): void {
     if (signal === undefined) return;
-    const calls = this.#bySignal.get(signal);
+    const entry = this.#bySignal.get(signal);
+    if (entry === undefined) return;
+    const { calls, onAbort } = entry;
     const wasLast = calls instanceof Set ? calls.delete(call) && calls.size === 0 : calls === call;
     if (!wasLast) return;
     this.#bySignal.delete(signal);
-    signal.removeEventListener('abort', this.#onAbort);
+    signal.removeEventListener('abort', onAbort);
   }
 }
