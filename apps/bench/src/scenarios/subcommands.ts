@@ -56,7 +56,7 @@ function addThroughputScenarios(add: AddScenario): void {
       (text) => text.split(',').map(integerParser(0, 100)),
       [0],
     )
-    .option('--rounds <n>', 'how often to measure each system (default: 3)', integerParser(1, 101))
+    .option('--rounds <n>', 'how often to measure each system (default: 5)', integerParser(1, 101))
     .option('--chart <file>', 'write an SVG chart')
     .option('--save <file>', 'write the samples as JSON')
     .option('--load <file>', 'read saved samples instead of measuring')

@@ -20,9 +20,13 @@ interface Settings {
   readonly load?: string;
 }
 
-/** A system warms up once. Each load then runs for `settleMs` before it is measured. */
-const fullTiming = { warmUpMs: 3_000, settleMs: 200, measureMs: 1_000, rounds: 3 };
-const smallTiming = { warmUpMs: 0, settleMs: 0, measureMs: 200, rounds: 1, allowsElection: true };
+/**
+ * Each load first runs for `warmUpMs`, because V8 needs about 20 s to optimize a node on two cores.
+ * In each round, it then runs for `settleMs` before it is measured.
+ */
+const fullTiming = { warmUpMs: 3_000, settleMs: 200, measureMs: 1_000, rounds: 5 };
+const smallTiming = { warmUpMs: 1, settleMs: 0, measureMs: 200, rounds: 1, allowsElection: true };
+type Load = (ms: number) => Promise<Measurement>;
 type Timing = typeof fullTiming & { readonly allowsElection?: boolean };
 
 export async function run(settings: Settings): Promise<Verdict> {
@@ -44,24 +48,36 @@ function writeFile(path: string, text: string): void {
   writeFileSync(path, text);
 }
 
-/** Only one system runs at a time, and each round starts it with new data. */
 async function measure(settings: Settings): Promise<Results> {
   if (settings.roundTripMs.some((ms) => ms > 0)) await checkCanDelay();
-  const timing = settings.small ? smallTiming : fullTiming;
+  const defaults = settings.small ? smallTiming : fullTiming;
+  const timing = { ...defaults, rounds: settings.rounds ?? defaults.rounds };
   const samples: Sample[] = [];
   const problems: string[] = [];
   for (const roundTripMs of settings.roundTripMs) {
-    for (let round = 1; round <= (settings.rounds ?? timing.rounds); round += 1) {
-      for (const name of Object.keys(systems) as SystemName[]) {
-        const title = `${name} with a delay of ${roundTripMs} ms, round ${round}`;
-        console.log(`Measuring ${title}...`);
-        await withTestbed(async (testbed) => {
-          samples.push(...(await measureSystem(testbed, name, roundTripMs, timing)));
-        }).catch((error: unknown) => problems.push(`${title}: ${String(error)}`));
-      }
-    }
+    console.log(`Measuring with a delay of ${roundTripMs} ms...`);
+    await withTestbed(async (testbed) => {
+      samples.push(...(await measureSystems(testbed, roundTripMs, timing)));
+    }).catch((error: unknown) => problems.push(`delay of ${roundTripMs} ms: ${String(error)}`));
   }
   return { samples, problems, machine: describeMachine() };
+}
+
+/** Only one system has load at a time. Throws if a transfer fails or a check at the end does. */
+async function measureSystems(testbed: Testbed, roundTripMs: number, timing: Timing) {
+  const all = [];
+  for (const name of Object.keys(systems) as SystemName[])
+    all.push(await startSystem(testbed, name, roundTripMs));
+  // Finish writing the files of the setup, which would otherwise compete for the disk.
+  await runProgram(['sync', '--file-system', testbed.directory]);
+  for (const system of all) await system.runLoads(/* settleMs */ 0, timing.warmUpMs);
+  const samples: Sample[] = [];
+  for (let round = 0; round < timing.rounds; round += 1) {
+    for (const system of all)
+      samples.push(...(await system.runLoads(timing.settleMs, timing.measureMs)));
+  }
+  for (const system of all) await system.verify(timing);
+  return samples;
 }
 
 async function checkCanDelay(): Promise<void> {
@@ -72,13 +88,7 @@ async function checkCanDelay(): Promise<void> {
   });
 }
 
-/** Throws if a transfer fails, the leader changes or a balance is wrong. */
-async function measureSystem(
-  testbed: Testbed,
-  name: SystemName,
-  roundTripMs: number,
-  { allowsElection, measureMs, settleMs, warmUpMs }: Timing,
-): Promise<Sample[]> {
+async function startSystem(testbed: Testbed, name: SystemName, roundTripMs: number) {
   const { forms, start } = systems[name];
   const hosts = await createHosts(testbed, roundTripMs);
   const ping = async (from: Host, ms: number) =>
@@ -90,35 +100,36 @@ async function measureSystem(
   const options = { launcher: leader.launcher, nodeFlags: [] };
   const { rpc: client } = testbed.start<ComparedClient>('compared-client', options);
   await client.open(name, leader, secret);
-  // Finish writing the files of the setup, which would otherwise compete for the disk.
-  await runProgram(['sync', '--file-system', testbed.directory]);
 
-  const samples: Sample[] = [];
   const labels = { system: `${name} ${running.version}`.trim(), roundTripMs, idlePingMs };
   const statsOf = (measurement: Measurement) => {
     if (measurement.errors === 0) return computeStats(measurement);
     throw new Error(`${measurement.errors} transfers failed in ${name}: ${measurement.firstError}`);
   };
-  const sample = async (
-    form: string,
-    callers: number,
-    load: (ms: number) => Promise<Measurement>,
-  ) => {
-    statsOf(await load(samples.length === 0 ? warmUpMs : settleMs));
-    const [measurement, pingMs] = await Promise.all([load(measureMs), ping(leader, measureMs)]);
-    const { commandsPerSecond: perSecond, p50Us } = statsOf(measurement);
-    samples.push({ ...labels, form, callers, perSecond, p50Ms: p50Us / 1_000, pingMs });
-  };
-  for (const form of forms) {
-    await client.useForm(form);
-    for (const callers of form.callerCounts)
-      await sample(form.name, callers, (ms) => client.measure(callers, ms));
-  }
   const { leaderBalances, measureOnLeader } = running;
-  if (measureOnLeader !== undefined)
-    await sample(onLeader.form, 0, (ms) => measureOnLeader(onLeader.perSecond, ms));
-  await client.verify(await leaderBalances?.());
-  if (!allowsElection && (await running.findLeader()) !== leader)
-    throw new Error(`the leader of ${name} changed`);
-  return samples;
+  return {
+    async runLoads(settleMs: number, measureMs: number): Promise<Sample[]> {
+      const samples: Sample[] = [];
+      const sample = async (form: string, callers: number, load: Load): Promise<void> => {
+        statsOf(await load(settleMs));
+        const [measurement, pingMs] = await Promise.all([load(measureMs), ping(leader, measureMs)]);
+        const { commandsPerSecond: perSecond, p50Us } = statsOf(measurement);
+        samples.push({ ...labels, form, callers, perSecond, p50Ms: p50Us / 1_000, pingMs });
+      };
+      for (const form of forms) {
+        await client.useForm(form);
+        for (const callers of form.callerCounts)
+          await sample(form.name, callers, (ms) => client.measure(callers, ms));
+      }
+      if (measureOnLeader !== undefined)
+        await sample(onLeader.form, 0, (ms) => measureOnLeader(onLeader.perSecond, ms));
+      return samples;
+    },
+    /** Throws if a balance is wrong or the leader has changed. */
+    async verify({ allowsElection }: Timing): Promise<void> {
+      await client.verify(await leaderBalances?.());
+      if (!allowsElection && (await running.findLeader()) !== leader)
+        throw new Error(`the leader of ${name} changed`);
+    },
+  };
 }

@@ -9,7 +9,7 @@ export type Transfer = (payer: number, payee: number, amount: number) => Promise
 /** One way to use a system's client. */
 export interface Form {
   readonly name: string;
-  /** The numbers of concurrent callers. The first one of a system also warms it up. */
+  /** The numbers of concurrent callers. */
   readonly callerCounts: readonly number[];
   /** The callers are spread evenly over the connections. */
   readonly connections: number;
