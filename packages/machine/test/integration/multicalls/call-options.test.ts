@@ -217,7 +217,7 @@ describe.each(cases)('a call on a $place, $way', ({ place, way }) => {
       pendingCount -= 1;
     };
     const faults = [
-      () => group.clientNetwork.resetConnections(`client:${random.pick(group.cluster.ids)}`),
+      async () => group.clientNetwork.resetConnections(`client:${random.pick(group.cluster.ids)}`),
       () => group.restart(random.pick(place === 'client' ? [id, ...others] : others)),
       async () => void (await group.cluster.leader()).transferLeadership().catch(() => {}),
       () => wait(random.nextInt(1_500)).then(hangDisks()),
