@@ -20,7 +20,7 @@ have further fields. \`@rsl/core\` exports every class.
 
 The one exception is \`ApplicationError\`, which a state machine throws to reject a call. The caller
 gets it with the application's own \`code\`, \`message\` and \`data\`. A command that fails with it
-has executed, and changes made before the throw are not rolled back.
+has executed. With \`defineMachine\`, the changes that it made before the throw are undone.
 
 `;
 
