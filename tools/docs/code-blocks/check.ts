@@ -38,6 +38,10 @@ export async function checkFiles(
     for (const block of scripts) {
       save(join(folder, block.page, block.file), code.sourceOf(block), code.locate(block));
     }
+    for (const page of pages.keys()) {
+      for (const block of findSharedBlocks(page, files))
+        writeFileSync(join(folder, page, block.file), block.code);
+    }
     problems.push(...blocks.flatMap(checkText), ...compile(folder, scripts));
     const machines = await checkMachines(locations);
     const runs = await pMap(pages, ([page, own]) => runPage(join(folder, page), own), {
@@ -50,6 +54,16 @@ export async function checkFiles(
   } finally {
     rmSync(folder, { recursive: true });
   }
+}
+
+/** Returns the files that `page` takes from the page that its `files` comment names. */
+function findSharedBlocks(page: string, files: ReadonlyMap<string, string>): code.Block[] {
+  const link = /^<!-- files: (\S+) -->$/m.exec(files.get(page) ?? '')?.[1];
+  if (link === undefined) return [];
+  const other = join(dirname(page), link);
+  const text = files.get(other);
+  if (text === undefined) throw new Error(`Check ${other} too, because ${page} uses its files.`);
+  return code.findBlocks(other, text).filter(({ file }) => !file.startsWith('line-'));
 }
 
 async function useFreePorts(text: string): Promise<string> {

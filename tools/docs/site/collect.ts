@@ -55,7 +55,7 @@ function createHome(): string {
   if (install < 0) throw new Error('The home page needs the install line of README.md.');
   return [
     `---\n${read('tools/docs/site/home.yaml')}---\n`,
-    '## A complete service\n',
+    '## A transaction and a live query\n',
     ...blocks.slice(install, install + 3).map(({ code, language }) => fence(language, code)),
   ].join('\n');
 }

@@ -23,7 +23,7 @@ features:
     link: /guide/locks
   - title: Tools for operators
     details: Mutual TLS, metrics, a dashboard, backups, membership changes and rolling upgrades.
-    link: /guide/operations
+    link: /guide/production
   - title: Replaceable parts
     details: Keep the log in files or persistent memory, connect over TCP or RDMA, or write your own adapter.
     link: /guide/custom-adapters

@@ -10,9 +10,11 @@ import { markdownFolder, pages, sitePathOf } from './pages.ts';
  * names, so a new page appears without an entry here.
  */
 const sections = {
-  'Getting started': 'overview tutorial comparison contents',
-  Concepts: 'concepts/state-machines concepts/consensus concepts/calls concepts/storage concepts/',
-  'Building a service': `guide/machines guide/watches guide/effects guide/locks guide/queues
+  'From nothing to production': 'overview tutorial guide/machines guide/production',
+  Reference: 'contents comparison reference/glossary reference/errors reference/limits reference/',
+  'Reference: concepts': `concepts/state-machines concepts/consensus concepts/calls
+    concepts/storage concepts/`,
+  'Reference: building': `reference/machines guide/effects guide/locks guide/queues
     guide/large-state guide/many-groups guide/testing
     guide/redis-clients
     guide/bullmq
@@ -20,17 +22,16 @@ const sections = {
     guide/redis-streams
     guide/redis-scripts
     guide/redis-pubsub
-    guide/simulation guide/tls`,
-  'Running in production': `guide/deployment guide/security security guide/monitoring
+    guide/simulation`,
+  'Reference: operating': `guide/deployment guide/security security guide/monitoring
     guide/health guide/dashboard guide/operations guide/backup guide/reconfiguration
     guide/leadership guide/upgrades guide/performance guide/ deploy/`,
-  'Stores and transports': 'guide/custom-adapters guide/nvm guide/rdma',
+  'Reference: stores and transports': 'guide/custom-adapters guide/nvm guide/rdma',
   Packages: 'packages/node/index packages/core/index packages/ apps/server/index apps/',
   Examples: 'examples/index examples/quick-start/index examples/',
-  Reference: 'reference/glossary reference/errors reference/limits reference/',
   Internals: 'architecture internals/protocol internals/ decisions/index contributing',
 };
-const openSectionCount = 3;
+const openSectionCount = 1;
 
 const titles: Readonly<Record<string, string>> = {
   overview: 'What is RSL?',

@@ -34,13 +34,14 @@ async function save(cwd: string, files: ReadonlyMap<string, string>): Promise<vo
 
 /** Returns the code blocks of a page that begin with the name of their file. */
 function programsOf(page: string): Map<string, string> {
-  const blocks = read(page).matchAll(/^```ts\n(\/\/ (\S+\.ts):[^]*?)^```$/gm);
+  const blocks = read(page).matchAll(/^```[jt]s\n(\/\/ (\S+\.(?:ts|mjs)):[^]*?)^```$/gm);
   return new Map([...blocks].map(([, code = '', name = '']) => [name, code]));
 }
 
 const checkReadme: Check = async (wine, cwd) => {
   await save(cwd, programsOf('README.md'));
-  for (const total of [5, 10]) assert.equal(await wine.run(cwd, 'main.ts'), `${total}\n`);
+  const output = /^```text\n([^]*?)^```$/m.exec(read('README.md'))?.[1];
+  assert.equal(await wine.run(cwd, 'bank.mjs'), output);
 };
 
 const checkTutorial: Check = async (wine, cwd) => {

@@ -29,7 +29,9 @@ export default defineConfig({
     logo,
     nav: [
       { text: 'Tutorial', link: '/tutorial' },
-      { text: 'Guides', link: '/guide/machines', activeMatch: '^/guide/' },
+      { text: 'Machines', link: '/guide/machines' },
+      { text: 'Production', link: '/guide/production' },
+      { text: 'Reference', link: '/contents' },
       { text: 'Packages', link: '/packages/node/', activeMatch: '^/(packages|apps)/' },
       { text: 'Examples', link: '/examples/', activeMatch: '^/examples/' },
       { text: 'API', link: '/api/', activeMatch: '^/api/' },
