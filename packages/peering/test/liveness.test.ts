@@ -27,7 +27,8 @@ class SlowSocket extends EventEmitter implements SocketLike {
   destroy(): void {}
 }
 
-test('keeps a connection open while a slow write makes progress', () => {
+/** `advance` lets 100 ms pass, and returns the reason if the connection has closed. */
+function connect() {
   let nowMs = 0;
   const clock: Clock = {
     nowMs: () => nowMs,
@@ -57,18 +58,35 @@ test('keeps a connection open while a slow write makes progress', () => {
     owner,
   );
   connection.startFraming(defaultLimits.frameBytesMax, { control() {} });
-  connection.createQueue(1, () => {}).send([new Uint8Array(1 << 20)]);
-  expect(socket.writableLength).toBeGreaterThan(1 << 20);
-  const advance = (): void => {
+  const advance = (): string => {
     nowMs += 100;
     context.time.tick();
     connection.tick();
+    return closeReason;
   };
+  return { advance, connection, socket };
+}
+
+test('keeps a connection open while a slow write makes progress', () => {
+  const { advance, connection, socket } = connect();
+  connection.createQueue(1, () => {}).send([new Uint8Array(1 << 20)]);
+  expect(socket.writableLength).toBeGreaterThan(1 << 20);
   for (let i = 0; i < 100; i++) {
     socket.writableLength -= 5_000;
-    advance();
+    expect(advance()).toBe('');
   }
-  expect(closeReason).toBe('');
-  for (let i = 0; i < 31; i++) advance();
-  expect(closeReason).toBe('silent for 3000 ms');
+  for (let i = 0; i < 30; i++) advance();
+  expect(advance()).toBe('silent for 3000 ms');
+});
+
+test.each([0, 100, 10_000])('pauses of %i ms neither count as silence nor end it', (pauseMs) => {
+  const { advance, connection } = connect();
+  for (let silentMs = 100; silentMs < 3_000; silentMs += 100) {
+    expect(advance()).toBe('');
+    if (silentMs % 1_000 !== 0) continue;
+    connection.pause();
+    for (let ms = 0; ms < pauseMs; ms += 100) expect(advance()).toBe('');
+    connection.resume();
+  }
+  expect(advance()).toBe('silent for 3000 ms');
 });

@@ -90,7 +90,8 @@ export class Connection<Hello = Handshake> {
   #hasReceivedHandshake = false;
   #hasSentHandshake = false;
   #closed = false;
-  #paused = false;
+  /** When reading was paused. Undefined while the socket is read. */
+  #pausedAtMs: number | undefined;
   /** The write in progress, which the kernel has not fully accepted yet. */
   #writing: WriteBatch | undefined;
   #writesStarted = 0;
@@ -309,14 +310,14 @@ export class Connection<Hello = Handshake> {
    */
   pause(): void {
     if (this.#closed) return;
-    this.#paused = true;
+    this.#pausedAtMs ??= this.#context.time.nowMs;
     this.#socket.pause();
   }
 
   resume(): void {
-    if (this.#closed || !this.#paused) return;
-    this.#paused = false;
-    this.recordActivity();
+    if (this.#closed || this.#pausedAtMs === undefined) return;
+    this.#liveness.excludePause(this.#pausedAtMs, this.#context.time.nowMs);
+    this.#pausedAtMs = undefined;
     this.#socket.resume();
   }
 
@@ -341,7 +342,8 @@ export class Connection<Hello = Handshake> {
     this.#ticksSinceWrite += 1;
     this.#unsentBytes = unsentBytes;
     this.#isMidFrame = false;
-    const status = this.#paused ? this.#checkPausedWrite(nowMs) : this.#liveness.check(nowMs);
+    const isPaused = this.#pausedAtMs !== undefined;
+    const status = isPaused ? this.#checkPausedWrite(nowMs) : this.#liveness.check(nowMs);
     if (status === 'ping') this.#sendPing(this.#liveness.startPing(nowMs));
     else if (status !== 'alive') this.#abort(status.dead, new Error(status.dead));
     // Write something in every ping interval, without waiting for a ping. The peer's pings may be

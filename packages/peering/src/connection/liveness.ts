@@ -29,6 +29,14 @@ export class LivenessMonitor {
     this.#lastActivityMs = nowMs;
   }
 
+  /**
+   * Keeps a pause in reading from counting as silence. The silence before it still counts, or a
+   * dead peer would stay connected for as long as its output causes short pauses.
+   */
+  excludePause(fromMs: number, nowMs: number): void {
+    this.#lastActivityMs = Math.min(nowMs, this.#lastActivityMs + nowMs - fromMs);
+  }
+
   /** Returns `{ dead: reason }` if the peer timed out, 'ping' if a ping is due, or else 'alive'. */
   check(nowMs: number): 'alive' | 'ping' | { readonly dead: string } {
     const { deadAfterMs } = this.#settings;
