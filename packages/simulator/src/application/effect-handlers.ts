@@ -33,7 +33,8 @@ type Context = EffectContext<{ publish(publication: Publication): Promise<unknow
 
 interface Attempt {
   readonly label: number;
-  readonly isSolo: boolean;
+  /** False once the log has recorded its abort, after which no death is blamed on it. */
+  isSolo: boolean;
   readonly signal: AbortSignal;
   readonly timeoutAtMs: number;
 }
@@ -106,6 +107,7 @@ export class EffectHandlers {
     const { checkers, machine, replica } = this.#options;
     const [{ time }, leadership] = [checkers.effects, this.#leadership];
     const ended = new Set<Set<object>>();
+    const aborted: Attempt[] = [];
     for (const [kind, id, attempt] of updates) {
       const label = machine.labelOf(id);
       if (label === undefined) continue;
@@ -117,10 +119,14 @@ export class EffectHandlers {
         this.#soloAttempts.set(label, attempt);
         soloLeaderships.add(leadership);
         ended.delete(soloLeaderships);
-      } else if (kind === updateKinds.failed) ended.add(soloLeaderships);
+      } else if (kind === updateKinds.failed) {
+        ended.add(soloLeaderships);
+        aborted.push(...[...this.#running].filter((a) => a.label === label && a.signal.aborted));
+      }
     }
     return () => {
       this.#onConfirmed(time);
+      for (const attempt of aborted) attempt.isSolo = false;
       if (leadership === this.#leadership) for (const set of ended) set.delete(leadership);
     };
   }
