@@ -65,7 +65,7 @@ const checks = {
     steps: (args) => [onSources('tools/docs/site/main.ts', '--check', ...args)],
   },
   contracts: {
-    description: 'the tests reach every contract; --write updates docs/internals/contracts.md',
+    description: 'the tests reach every contract',
     steps: (args) => [onSources('tools/repo/contracts/main.ts', ...args)],
   },
   api: {

@@ -4,7 +4,7 @@
  * option or a frame length.
  *
  * Each contract has a description that starts with an ID, such as `peering-14: a frame is not
- * empty`. A violation prints the description, and docs/internals/contracts.md lists them all.
+ * empty`. A violation prints the description.
  *
  * This package is inlined as source into every other package, so that the bundler can remove the
  * calls along with their predicates. Each package therefore has its own `ContractViolation` class,

@@ -1,19 +1,16 @@
 /**
- * `npm run check -- contracts`: fails if a contract is not reached by any test, or if
- * docs/internals/contracts.md is out of date.
+ * `npm run check -- contracts`: fails if no test reaches a contract, or meets its condition.
  *
- *   --write            updates docs/internals/contracts.md instead of comparing it
  *   --reports FOLDER   uses what both test tiers wrote under RSL_CONTRACT_REPORTS=FOLDER,
  *                      instead of running the tests
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { ContractReport } from '../test/record-contracts.ts';
 import * as source from '../conventions/source-files.ts';
-import { renderContractsDocument, parseDocumentedTests } from './document.ts';
 import {
   collectTestCoverage,
   readReports,
@@ -22,11 +19,7 @@ import {
 } from './test-coverage.ts';
 import { scanContracts, shippedFiles } from './scan.ts';
 
-const document = 'docs/internals/contracts.md';
-
-const { values: options } = parseArgs({
-  options: { write: { type: 'boolean', default: false }, reports: { type: 'string' } },
-});
+const { values: options } = parseArgs({ options: { reports: { type: 'string' } } });
 
 const { contracts, problems: scanProblems } = scanContracts(shippedFiles().map(source.parse));
 const tests = collectTestCoverage(
@@ -37,15 +30,6 @@ const problems = [
   ...findUncoveredContracts(contracts, tests),
   ...findUnknownContracts(contracts, tests),
 ];
-const path = join(source.root, document);
-const currentText = existsSync(path) ? readFileSync(path, 'utf8') : '';
-const expectedText = renderContractsDocument(contracts, {
-  tests,
-  previous: parseDocumentedTests(currentText),
-});
-
-if (options.write) writeFileSync(path, expectedText);
-else problems.push(...describeDifference(expectedText));
 for (const problem of problems) console.error(problem);
 console.log(`${contracts.length} contracts in ${tests.length} tests, ${problems.length} problems`);
 process.exitCode = problems.length === 0 && contracts.length > 0 ? 0 : 1;
@@ -65,14 +49,4 @@ function runTestsWithReports(): readonly ContractReport[] {
     process.exit(1);
   }
   return reports;
-}
-
-/** Describes the first line of the document that is out of date, if any. */
-function describeDifference(expected: string): readonly string[] {
-  if (expected === currentText) return [];
-  const [expectedLines, currentLines] = [expected.split('\n'), currentText.split('\n')];
-  const index = expectedLines.findIndex((line, i) => line !== currentLines[i]);
-  const message = `${document} is out of date (run \`npm run check -- contracts --write\`)`;
-  if (index === -1) return [`${message}: it has extra lines at the end`];
-  return [`${message}: line ${index + 1} should be ${expectedLines[index]}`];
 }

@@ -8,7 +8,7 @@ const parse = (text: string, name = 'a.ts'): ts.SourceFile =>
 
 const findProblems = (text: string): readonly string[] => scanContracts([parse(text)]).problems;
 
-test('extracts the ID, sentence, kind and scope of a contract', () => {
+test('extracts the ID, sentence and scope of a contract', () => {
   const result = scanContracts([
     parse(`
       class Acceptor {
@@ -20,31 +20,18 @@ test('extracts the ID, sentence, kind and scope of a contract', () => {
       function createRoles() { invariant(() => true, 'I3: so'); }
     `),
   ]);
-  const common = { file: 'a.ts', isConditional: false };
+  const file = 'a.ts';
   expect(result).toEqual({
     problems: [],
     contracts: [
-      {
-        ...common,
-        id: 'vote-1',
-        sentence: 'vote-1: not too low (P1)',
-        kind: 'requires',
-        scope: 'Acceptor.vote',
-      },
-      {
-        ...common,
-        id: 'vote-2',
-        sentence: 'vote-2: kept',
-        kind: 'ensures',
-        scope: 'Acceptor.vote',
-        isConditional: true,
-      },
-      { ...common, id: 'I3', sentence: 'I3: so', kind: 'invariant', scope: 'createRoles' },
+      { file, id: 'vote-1', sentence: 'vote-1: not too low (P1)', scope: 'Acceptor.vote' },
+      { file, id: 'vote-2', sentence: 'vote-2: kept', scope: 'Acceptor.vote' },
+      { file, id: 'I3', sentence: 'I3: so', scope: 'createRoles' },
     ],
   });
 });
 
-test('takes the kind of a clause table from the call that checks it, in any file', () => {
+test('requires a call that checks a clause table, in any file', () => {
   const table = `export const clauses = {
     '2a-1: always': (s) => s.ok,
     '2a-2: at times': { when: (s) => s.now, holds: (s) => s.ok },
@@ -52,10 +39,7 @@ test('takes the kind of a clause table from the call that checks it, in any file
   const use = 'invariantAll(clauses, () => step);';
   const { contracts, problems } = scanContracts([parse(table), parse(use, 'b.ts')]);
   expect(problems).toEqual([]);
-  expect(contracts.map(({ id, isConditional, kind }) => [id, kind, isConditional])).toEqual([
-    ['2a-1', 'invariant', false],
-    ['2a-2', 'invariant', true],
-  ]);
+  expect(contracts.map(({ id }) => id)).toEqual(['2a-1', '2a-2']);
   expect(findProblems(table)).toEqual(['a.ts:1 the table clauses is never checked']);
 });
 

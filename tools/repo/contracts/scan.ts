@@ -1,5 +1,4 @@
 /** Finds every contract by parsing the sources, without running them. */
-import type { ContractKind } from '@rsl/contracts';
 import ts from 'typescript';
 import * as source from '../conventions/source-files.ts';
 
@@ -8,12 +7,9 @@ export interface Contract {
   readonly id: string;
   /** The full sentence including the ID, as a violation prints it. */
   readonly sentence: string;
-  readonly kind: ContractKind;
   readonly file: string;
   /** The name of the enclosing function or clause table. */
   readonly scope: string;
-  /** Whether the contract has a `when` condition. */
-  readonly isConditional: boolean;
 }
 
 export interface ScanResult {
@@ -24,11 +20,8 @@ export interface ScanResult {
 
 const sentencePattern = /^(?<id>[a-z0-9]+(?:-[a-z]+)*-[1-9]\d*|I[1-9]\d*): \S/;
 
-const inlineKinds = ['requires', 'ensures', 'invariant'] as const;
-const tableKinds: Readonly<Record<string, ContractKind>> = {
-  ensuresAll: 'ensures',
-  invariantAll: 'invariant',
-};
+const inlineChecks = new Set(['requires', 'ensures', 'invariant']);
+const tableChecks = new Set(['ensuresAll', 'invariantAll']);
 
 /** Returns the product source files, except those of @rsl/contracts itself. */
 export function shippedFiles(): readonly string[] {
@@ -41,10 +34,10 @@ export function shippedFiles(): readonly string[] {
 
 export function scanContracts(files: readonly ts.SourceFile[]): ScanResult {
   const allNodes = files.flatMap((file) => source.nodes(file).map((node) => ({ file, node })));
-  const kinds = new Map(allNodes.flatMap(({ node }) => parseTableCheck(node)));
+  const checkedTables = new Set(allNodes.flatMap(({ node }) => parseTableCheck(node)));
   const results = allNodes.flatMap(({ file, node }) => [
     ...parseInlineContract(file, node),
-    ...parseTableContracts(file, node, kinds),
+    ...parseTableContracts(file, node, checkedTables),
   ]);
   const contracts = results.filter((result) => typeof result !== 'string');
   const problems = results.filter((result) => typeof result === 'string');
@@ -69,27 +62,23 @@ function calledName(node: ts.Node): string | undefined {
 
 /** Parses a call such as `requires(() => …, 'sentence', () => …)`. */
 function parseInlineContract(file: ts.SourceFile, node: ts.Node): readonly (Contract | string)[] {
-  const name = calledName(node);
-  const kind = inlineKinds.find((candidate) => candidate === name);
-  if (kind === undefined || !ts.isCallExpression(node)) return [];
-  const [, sentence, when] = node.arguments;
-  const [scope, isConditional] = [findEnclosingScope(node), when !== undefined];
-  return [createContract(file, { node, sentence, kind, scope, isConditional })];
+  if (!inlineChecks.has(calledName(node) ?? '') || !ts.isCallExpression(node)) return [];
+  const [, sentence] = node.arguments;
+  return [createContract(file, { node, sentence, scope: findEnclosingScope(node) })];
 }
 
-/** For a call that checks a clause table, returns the table's name and contract kind. */
-function parseTableCheck(node: ts.Node): readonly (readonly [string, ContractKind])[] {
-  const kind = tableKinds[calledName(node) ?? ''];
-  if (kind === undefined || !ts.isCallExpression(node)) return [];
+/** For a call that checks a clause table, returns the table's name. */
+function parseTableCheck(node: ts.Node): readonly string[] {
+  if (!tableChecks.has(calledName(node) ?? '') || !ts.isCallExpression(node)) return [];
   const [table] = node.arguments;
-  return table !== undefined && ts.isIdentifier(table) ? [[table.text, kind]] : [];
+  return table !== undefined && ts.isIdentifier(table) ? [table.text] : [];
 }
 
 /** Parses a declaration such as `const table = { 'sentence': clause } satisfies Clauses<…>`. */
 function parseTableContracts(
   file: ts.SourceFile,
   node: ts.Node,
-  kinds: ReadonlyMap<string, ContractKind>,
+  checkedTables: ReadonlySet<string>,
 ): readonly (Contract | string)[] {
   if (!ts.isVariableDeclaration(node) || !ts.isIdentifier(node.name)) return [];
   const { initializer } = node;
@@ -97,38 +86,26 @@ function parseTableContracts(
   const type = usesSatisfies ? initializer.type : node.type;
   if (type === undefined || !type.getText(file).startsWith('Clauses<')) return [];
   const scope = node.name.text;
-  const kind = kinds.get(scope);
-  if (kind === undefined) return [`${locationOf(file, node)} the table ${scope} is never checked`];
+  if (!checkedTables.has(scope)) {
+    return [`${locationOf(file, node)} the table ${scope} is never checked`];
+  }
   const clauses = usesSatisfies ? initializer.expression : initializer;
   if (clauses === undefined || !ts.isObjectLiteralExpression(clauses)) {
     return [`${locationOf(file, node)} the table ${scope} is not an object literal`];
   }
-  return clauses.properties.map((clause) => {
-    const isConditional = hasWhenCondition(clause);
-    return createContract(file, {
-      node: clause,
-      sentence: clause.name,
-      kind,
-      scope,
-      isConditional,
-    });
-  });
+  return clauses.properties.map((clause) =>
+    createContract(file, { node: clause, sentence: clause.name, scope }),
+  );
 }
 
-function hasWhenCondition(clause: ts.ObjectLiteralElementLike): boolean {
-  if (!ts.isPropertyAssignment(clause)) return false;
-  const { initializer } = clause;
-  if (!ts.isObjectLiteralExpression(initializer)) return false;
-  return initializer.properties.some(({ name }) => name?.getText() === 'when');
-}
-
-interface ContractSyntax extends Pick<Contract, 'kind' | 'scope' | 'isConditional'> {
+interface ContractSyntax {
+  readonly scope: string;
   readonly node: ts.Node;
   readonly sentence: ts.Node | undefined;
 }
 
 function createContract(file: ts.SourceFile, syntax: ContractSyntax): Contract | string {
-  const { node, sentence, ...rest } = syntax;
+  const { node, sentence, scope } = syntax;
   if (sentence === undefined) return `${locationOf(file, node)} a contract has no sentence`;
   if (!ts.isStringLiteral(sentence)) {
     return `${locationOf(file, node)} the sentence is not a string literal`;
@@ -137,7 +114,7 @@ function createContract(file: ts.SourceFile, syntax: ContractSyntax): Contract |
   if (id === undefined) {
     return `${locationOf(file, node)} "${sentence.text}" does not begin with an ID`;
   }
-  return { id, sentence: sentence.text, file: file.fileName, ...rest };
+  return { id, sentence: sentence.text, file: file.fileName, scope };
 }
 
 function locationOf(file: ts.SourceFile, node: ts.Node): string {

@@ -12,10 +12,8 @@ import type { Contract } from './scan.ts';
 const contract: Contract = {
   id: 'x-1',
   sentence: 'x-1: small numbers are even',
-  kind: 'requires',
   file: 'x.ts',
   scope: 'X.add',
-  isConditional: true,
 };
 
 const createCoverage = (

@@ -12,15 +12,12 @@ export interface TestCoverage {
   readonly checked: ReadonlySet<string>;
 }
 
-/** Returns the tests of packages and then of apps, sorted by file and title. */
+/** Returns the tests of the packages and apps. */
 export function collectTestCoverage(reports: readonly ContractReport[]): readonly TestCoverage[] {
   const productReports = reports.filter(({ file }) => /^(packages|apps)\//.test(file));
-  const tests = productReports.flatMap(({ file, tests }) =>
+  return productReports.flatMap(({ file, tests }) =>
     tests.map((test) => toTestCoverage(file, test)),
   );
-  const rankOf = (file: string): string => (file.startsWith('apps/') ? '1' : '0');
-  const sortKey = ({ file, title }: TestCoverage): string => `${rankOf(file)} ${file}\n${title}`;
-  return tests.toSorted((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
 }
 
 function toTestCoverage(file: string, { title, contracts }: TestContractCounts): TestCoverage {
@@ -37,7 +34,7 @@ export function readReports(folder: string): readonly ContractReport[] {
 }
 
 /** Whether the test's title shows that it violates this contract on purpose. */
-export function targetsContract({ title }: TestCoverage, { id, sentence }: Contract): boolean {
+function targetsContract({ title }: TestCoverage, { id, sentence }: Contract): boolean {
   const ownTitle = title.split(' > ').at(-1) ?? '';
   return ownTitle === sentence || ownTitle.startsWith(`${id}: `);
 }

@@ -10,9 +10,6 @@ const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 24 24" fill="
 </svg>`;
 const logo = `data:image/svg+xml,${encodeURIComponent(icon)}`;
 
-/** Generated lists that mention almost every term. */
-const unsearchable = ['internals/contracts.md'];
-
 export default defineConfig({
   title: 'RSL',
   description: 'Replicated state machines for Node.js, with multi-Paxos.',
@@ -42,8 +39,6 @@ export default defineConfig({
     search: {
       provider: 'local',
       options: {
-        _render: (text, env, markdown) =>
-          unsearchable.includes(env.relativePath) ? '' : markdown.render(text, env),
         miniSearch: {
           searchOptions: {
             combineWith: 'AND',
