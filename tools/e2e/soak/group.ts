@@ -59,7 +59,7 @@ export class Group {
   async start(): Promise<void> {
     const first = await freePortRange(roles.length * portsPerMember);
     const ports = roles.map((_, i) => first + i * portsPerMember);
-    const specs = ports.map((port, i) => `${i + 1}=127.0.0.1:${port}/127.0.0.1:${port + 1}`);
+    const specs = ports.map((port, i) => `${i + 1}=127.0.0.1:${port}`);
     await Promise.all(ports.map((port) => this.#startMember(port, specs)));
     await this.program.create(this.member('survivor'));
     await this.restoreLeader();

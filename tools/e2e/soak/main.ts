@@ -68,6 +68,10 @@ process.on('uncaughtException', (error) => {
   console.error(error);
   finish(groups.flatMap(findUnexpectedExits).concat(error.message));
 });
+setInterval(() => {
+  const exits = groups.flatMap(findUnexpectedExits);
+  if (exits.length > 0) finish(exits);
+}, 1_000);
 
 console.log(`Soak test of ${minutes} min with seed ${seed}. The samples go to ${values.samples}.`);
 writeFileSync(values.samples, '');
@@ -135,8 +139,6 @@ function count(group: Group, activity: string, hasHappened: boolean): void {
 }
 
 async function takeSample(phase: Phase): Promise<void> {
-  const exits = groups.flatMap(findUnexpectedExits);
-  if (exits.length > 0) finish(exits);
   clients.send(currentPorts());
   const usage: Sample['usage'] = { clients: await measureProcess(directory, clients.pid ?? 0) };
   await Promise.all(groups.map((group) => measureGroup(group, phase, usage)));
