@@ -6,8 +6,10 @@ import { addWaiterHeader, headerFlags } from '../../../apps/server/src/bundle/wa
 import { snapshotEntryKinds } from '../../../apps/server/src/state/save.ts';
 import { stateCommandById } from '../../../apps/server/src/state-commands/state-commands.ts';
 import { bundleOf, Database } from '../../../apps/server/test/database.ts';
+import * as stored from '../../../packages/core/src/application/stored-state.ts';
 import { MachineCodec, resultKinds } from '../../../packages/machine/src/codec/machine-codec.ts';
 import * as multicalls from '../../../packages/machine/src/multicalls/multicall-format.ts';
+import { callOutcomes } from '../../../packages/machine/src/multicalls/multicall-results.ts';
 import { ValueListWriter } from '../../../packages/machine/src/multicalls/value-lists.ts';
 import { refusalName } from '../../../packages/machine/src/codec/refusals.ts';
 import { packTokens, tags } from '../../../packages/machine/src/values/tokens.ts';
@@ -18,17 +20,20 @@ import {
 } from '../../../packages/machine/src/work/work-commands.ts';
 import {
   createItem,
+  effectIdsOf,
   encodeRecord,
   initialStatus,
   toPayload,
   type WorkFields,
 } from '../../../packages/machine/src/work/work-item.ts';
+import { markRecovered } from '../../../packages/node/src/host/group-storage.ts';
 import { CopyFiles } from '../../../packages/node/src/releases/copy-files.ts';
 import { metaNames, releaseIdOf, requestOf } from '../../../packages/node/src/releases/copy.ts';
 import { readFiles } from '../archive.ts';
 import { wordsOf, writes } from '../server-fixtures.ts';
 import { plainValues } from '../values.ts';
 import { mapValues, type Samples, samplesOf } from './sample.ts';
+import { transactionSamples } from './transactions.ts';
 
 function machineSamples(): Samples {
   const codec = new MachineCodec();
@@ -45,6 +50,7 @@ function machineSamples(): Samples {
   return {
     ...samplesOf('value tag', tags),
     ...samplesOf('result kind', resultKinds),
+    ...samplesOf('multicall outcome', callOutcomes),
     ...samplesOf('call and result', mapValues(plainValues, encodeValue)),
     ...samplesOf('command', {
       multicall: packTokens(multicall.end()),
@@ -59,11 +65,11 @@ function machineSamples(): Samples {
 }
 
 function workSamples(): Samples {
-  const encodeItem = (fields: Pick<WorkFields, 'kind'> & Partial<WorkFields>): Uint8Array => {
-    const call = { id: 5, name: 'add', payload: toPayload({ amount: 1 }), status: initialStatus };
-    const times = { timeMs: 1_700_000_000_000, dueAtMs: 1_700_000_000_001, isRelative: false };
-    return encodeRecord(createItem({ ...call, ...times, isFromTimer: false, ...fields }));
-  };
+  const call = { id: 5, name: 'add', payload: toPayload({ amount: 1 }), status: initialStatus };
+  const times = { timeMs: 1_700_000_000_000, dueAtMs: 1_700_000_000_001, isRelative: false };
+  const effect: WorkFields = { ...call, ...times, kind: 'effect', isFromTimer: false };
+  const encodeItem = (fields: Partial<WorkFields>): Uint8Array =>
+    encodeRecord(createItem({ ...effect, ...fields }));
   const attempts = { ...initialStatus, started: 3, ended: 2, soloAttempts: 1 };
   const failure = { ...initialStatus, error: 'TypeError', message: 'text' };
   return {
@@ -73,25 +79,39 @@ function workSamples(): Samples {
       timer: encodeItem({ kind: 'timer', isRelative: true }),
       'waiting timer': encodeItem({ kind: 'timer', status: { ...initialStatus, waitsFor: 'a' } }),
       session: encodeItem({ kind: 'session', status: failure }),
-      effect: encodeItem({ kind: 'effect', isFromTimer: true, status: attempts }),
+      effect: encodeItem({ isFromTimer: true, status: attempts }),
+    }),
+    // Other systems deduplicate by this ID, so a retry after an upgrade must have the same one.
+    ...samplesOf('effect', { ID: effectIdsOf('g')(effect) }),
+    ...samplesOf('history of a state on disk', {
+      batch: new stored.StoredState('g').historyOf(2 ** 33, -2),
+      'incomplete reset': stored.incompleteResetHistory,
     }),
   };
 }
 
-/** The fixtures of nodes have real copies of releases, whose code depends on the bundler. */
-function copySamples(): Samples {
-  const copy = { code: 'code', index: 1, map: '{}' };
-  const dataDir = fs.mkdtempSync(join(tmpdir(), 'rsl-sample-'));
+/** Returns the names and bytes of the files that `write` creates in an empty directory. */
+function filesOf(write: (directory: string) => void): string {
+  const directory = fs.mkdtempSync(join(tmpdir(), 'rsl-sample-'));
   try {
-    new CopyFiles(dataDir).save(releaseIdOf(copy), copy);
-    return samplesOf('release copy', {
-      file: JSON.stringify(readFiles(join(dataDir, 'releases'))),
+    write(directory);
+    return JSON.stringify(readFiles(directory));
+  } finally {
+    fs.rmSync(directory, { recursive: true });
+  }
+}
+
+/** The fixtures of nodes have real copies of releases, whose code depends on the bundler. */
+function fileSamples(): Samples {
+  const copy = { code: 'code', index: 1, map: '{}' };
+  return {
+    ...samplesOf('release copy', {
+      file: filesOf((dataDir) => new CopyFiles(dataDir).save(releaseIdOf(copy), copy)),
       'package import': requestOf({ kind: 'import', folder: '../a b', specifier: '@c/d' }),
       ...metaNames,
-    });
-  } finally {
-    fs.rmSync(dataDir, { recursive: true });
-  }
+    }),
+    ...samplesOf('marker', { recovered: filesOf((dataDir) => markRecovered(dataDir, 'there')) }),
+  };
 }
 
 function serverSamples(): Samples {
@@ -117,6 +137,7 @@ function serverSamples(): Samples {
 export const commandSamples = (): Samples => ({
   ...machineSamples(),
   ...workSamples(),
-  ...copySamples(),
+  ...transactionSamples(),
+  ...fileSamples(),
   ...serverSamples(),
 });

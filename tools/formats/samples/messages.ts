@@ -59,6 +59,7 @@ const bodies: RequestBody[] = [
   { what: 'queries', consistency: { atLeast: 9 } },
   { what: 'status' },
   { what: 'ping' },
+  { what: 'admin', operation: 'node.status' },
 ];
 const hint = { condition: 'is the leader', groupId: 'ab'.repeat(8), restoredFrom: undefined };
 const members = { configuration: 3, ids: [1, 258] };
@@ -77,6 +78,7 @@ export const clientMessages: ClientMessage[] = [
   { kind: 'hello', version: 1, group: 'bank' },
   { kind: 'hello', version: 1, group: 'bank', auth },
   { kind: 'hello', version: 1, group: 'bank', auth: { ...auth, ticket } },
+  { kind: 'hello', version: 1, group: 'bank', isForAdmin: true },
   { kind: 'commands', timeoutMs: 5, subBatch },
   ...bodies.map(
     (body) => ({ kind: 'request', number: 1, timeoutMs: 5, body, bytes: queries }) as const,
