@@ -15,7 +15,7 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
   'admin-cost': ['admin-cost.ts', 'an open dashboard and scrapes barely lower the throughput'],
   combinations: ['combinations/main.ts', 'all stores, transports and optional parts work together'],
   demo: ['demo/main.ts', '`npm start` serves redis-cli, redis-benchmark, ioredis and node-redis'],
-  deploy: ['deploy/main.ts', 'the image builds, and runs as the Compose and Kubernetes files say'],
+  deploy: ['deploy/main.ts', 'the images build, and run as the Compose and Kubernetes files say'],
   prometheus: ['prometheus/main.ts', 'the alerts and panels in deploy/ work with Prometheus'],
   windows: ['windows/main.ts', 'the README, the tutorial and rsl-server work under Wine'],
   'power-loss': ['power-loss/main.ts', 'acknowledged writes survive power cuts (VM)'],

@@ -5,30 +5,22 @@ import { join } from 'node:path';
 import { deployPath } from '../../cluster/deployments.ts';
 import { printCounts } from '../suite.ts';
 import { checkCompose } from './compose.ts';
-import { readImage } from './image.ts';
-import { KubernetesChecks } from './kubernetes.ts';
+import { startControlPlane } from './control-plane.ts';
+import { Images } from './image.ts';
+import { Kubelet } from './kubelet.ts';
+import type { Checks } from './kubernetes.ts';
 import { run, runToEnd } from './programs.ts';
+import { SeatChecks } from './seat-checks.ts';
+import { seatProjectIn } from './seat-images.ts';
+import { ServerChecks } from './server-checks.ts';
 
 const [imageDirectory = ''] = process.argv.slice(2);
-const image = readImage(imageDirectory);
+const images = new Images(imageDirectory);
+const serverImage = await images.mount('rsl-server:local');
 const directory = mkdtempSync(join(imageDirectory, 'checks-'));
 await run(['ip', 'link', 'set', 'lo', 'up']);
 // `ip netns` keeps its names here. Other users of the machine may have the same names.
 await run(['mount', '--mkdir', '-t', 'tmpfs', 'tmpfs', '/run/netns']);
-
-const kubernetes = new KubernetesChecks(image, directory);
-const checks = {
-  'systemd accepts the unit': checkUnit,
-  'the image runs a group as the Compose file says': () => checkCompose(image, directory),
-  'Kubernetes admits the manifest and its pods': () => kubernetes.apply(),
-  'Kubernetes refuses a misspelt field and a privileged pod': () => kubernetes.refuseMistakes(),
-  'the pods become ready only after create-group': () => kubernetes.createGroup(),
-  'the Services and the disruption budget select the pods': () => kubernetes.checkSelectors(),
-  'a pod reloads its certificates': () => kubernetes.reloadCertificates(),
-  'a rolling restart stops one member at a time': () => kubernetes.restart(),
-  'a member that lost its volume votes only once it is renewed': () => kubernetes.loseVolume(),
-  'every member has every acknowledged write': () => kubernetes.checkWrites(),
-};
 
 let passed = 0;
 // The simulated kubelet and the control plane report their faults as uncaught errors.
@@ -38,14 +30,33 @@ process.on('uncaughtException', (error) => {
   printCounts({ passed, failed: 1 });
   process.exit(1);
 });
-for (const [title, check] of Object.entries(checks)) {
-  const startMs = performance.now();
-  await check();
-  console.log(`ok: ${title} (${Math.round((performance.now() - startMs) / 1_000)} s)`);
-  passed += 1;
-}
+await Promise.all([
+  runInOrder('rsl-server', {
+    'systemd accepts the unit': checkUnit,
+    'the image runs a group as the Compose file says': () => checkCompose(serverImage, directory),
+  }),
+  startControlPlane(directory),
+]);
+const kubelet = new Kubelet(images, directory);
+void kubelet.run();
+// The two scenarios share the cluster. They run at once, because they mostly wait for Kubernetes.
+await Promise.all([
+  runInOrder('rsl-server', new ServerChecks(kubelet, serverImage, directory).list()),
+  runInOrder('seats', new SeatChecks(kubelet, seatProjectIn(imageDirectory)).list()),
+]);
 printCounts({ passed });
 process.exit(0);
+
+async function runInOrder(subject: string, checks: Checks): Promise<void> {
+  for (const [title, check] of Object.entries(checks)) {
+    const startMs = performance.now();
+    await check();
+    console.log(
+      `ok: ${subject}: ${title} (${Math.round((performance.now() - startMs) / 1_000)} s)`,
+    );
+    passed += 1;
+  }
+}
 
 async function checkUnit(): Promise<void> {
   // systemd requires that the program exists.

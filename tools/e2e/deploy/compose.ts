@@ -36,7 +36,7 @@ export async function checkCompose(image: Image, directory: string): Promise<voi
         host,
         hostname: name,
         etc: { hosts: `127.0.0.1 localhost\n${hosts}`, 'resolv.conf': '' },
-        args: service.command ?? image.config.Cmd,
+        args: service.command ?? undefined,
         env: service.environment,
         user: image.config.User,
         mounts: await Promise.all(

@@ -26,8 +26,8 @@ export interface ContainerSpec {
   readonly hostname: string;
   /** The contents of /etc/hosts and /etc/resolv.conf. */
   readonly etc: Readonly<Record<'hosts' | 'resolv.conf', string>>;
-  /** The arguments of the image's entry point. */
-  readonly args: readonly string[];
+  /** The arguments of the image's entry point. Defaults to the image's own. */
+  readonly args: readonly string[] | undefined;
   readonly env: Readonly<Record<string, string>>;
   /** UID:GID. */
   readonly user: string;
@@ -54,7 +54,7 @@ export async function startContainer(spec: ContainerSpec): Promise<Container> {
   const namespaces = ['--unshare-pid', '--as-pid-1', '--unshare-ipc', '--unshare-uts'];
   const sandbox = ['bwrap', '--info-fd', '3', ...namespaces, '--hostname', spec.hostname];
   const files = [...prepareMounts(spec), '--chdir', config.WorkingDir || '/'];
-  const command = [...asUser, ...config.Entrypoint, ...spec.args];
+  const command = [...asUser, ...config.Entrypoint, ...(spec.args ?? config.Cmd ?? [])];
   const [program = '', ...args] = [...spec.host.commandPrefix, ...sandbox, ...files, ...command];
   const child = spawn(program, args, { env, stdio: ['ignore', 'pipe', 'pipe', 'pipe'] });
   for (const stream of [child.stdout, child.stderr]) {

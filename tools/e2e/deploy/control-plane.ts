@@ -8,9 +8,12 @@ import { mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pWaitFor from 'p-wait-for';
 import { waitOptions } from '../../cluster/deadline.ts';
+import { run } from './programs.ts';
 
 /** The address of `kubectl proxy`, which adds the credentials. */
 const apiUrl = 'http://127.0.0.1:8001';
+/** The pods can reach every port of this process's network namespace at this address. */
+export const apiServerAddress = '10.96.0.1';
 export const dnsAddress = '10.96.0.10';
 
 /** The node controllers are left out, because the simulated nodes send no heartbeats. */
@@ -34,8 +37,24 @@ export async function callApi<T>(method: string, path: string, body?: object): P
 export const list = async <T>(path: string): Promise<T[]> =>
   (await callApi<{ items: T[] }>('GET', path)).items;
 
-/** Returns the path of the configuration for kubectl. `dnsAddress` must be a local address. */
-export async function startControlPlane(directory: string): Promise<string> {
+/** Returns the values in base64, by key. */
+export const readSecret = async (
+  namespace: string,
+  name: string,
+): Promise<Record<string, string>> =>
+  (
+    await callApi<{ data: Record<string, string> }>(
+      'GET',
+      `/api/v1/namespaces/${namespace}/secrets/${name}`,
+    )
+  ).data;
+
+export const addLocalAddress = (address: string): Promise<string> =>
+  run(['ip', 'address', 'add', address, 'dev', 'lo']);
+
+/** Also points the kubectl commands of this process at the control plane. */
+export async function startControlPlane(directory: string): Promise<void> {
+  for (const address of [apiServerAddress, dnsAddress]) await addLocalAddress(address);
   const write = (name: string, contents: string | object): string => {
     const text = typeof contents === 'string' ? contents : JSON.stringify(contents);
     writeFileSync(join(directory, name), text);
@@ -58,7 +77,7 @@ export async function startControlPlane(directory: string): Promise<string> {
     'kube-apiserver',
     '--etcd-servers=http://127.0.0.1:2379',
     '--cert-dir=.',
-    '--advertise-address=10.96.0.1',
+    `--advertise-address=${apiServerAddress}`,
     '--service-cluster-ip-range=10.96.0.0/16',
     '--service-account-issuer=test',
     `--service-account-key-file=${key}`,
@@ -78,7 +97,8 @@ export async function startControlPlane(directory: string): Promise<string> {
   start('kube-scheduler', ...common);
   const zone = `kubernetes cluster.local {\n endpoint ${apiUrl}\n}`;
   start('coredns', '-conf', write('Corefile', `. {\n bind ${dnsAddress}\n ${zone}\n}`));
-  return kubeconfig;
+  process.env['KUBECACHEDIR'] = join(directory, 'kubectl-cache');
+  process.env['KUBECONFIG'] = kubeconfig;
 }
 
 const kubeconfigFor = (token: string): object => ({

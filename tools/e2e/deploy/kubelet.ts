@@ -5,20 +5,21 @@
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import http from 'node:http';
 import https from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Host, NamespaceHosts } from '../../cluster/hosts.ts';
 import { type Container, startContainer } from './container.ts';
-import { callApi, dnsAddress, list } from './control-plane.ts';
-import type { Image } from './image.ts';
+import { callApi, dnsAddress, list, readSecret } from './control-plane.ts';
+import type { Images } from './image.ts';
 import { type Pod, type Probe, podSchema } from './pod-schema.ts';
 import { outputOf, run } from './programs.ts';
 import { Volumes } from './volumes.ts';
 
 /** Each pod gets an address that no pod has had before. */
-const podsMax = 8;
+const podsMax = 14;
 const syncIntervalMs = 250;
 
 export interface PodState {
@@ -39,14 +40,14 @@ export class Kubelet {
   readonly network = new NamespaceHosts(podsMax);
   /** Every pod that has been assigned to a node, in order. */
   readonly pods: PodState[] = [];
-  /** Called just before a container starts, and just before it gets SIGTERM. */
-  onChange: (state: PodState) => void = () => undefined;
-  readonly #image: Image;
+  /** By namespace. Called just before a container starts, and just before it gets SIGTERM. */
+  readonly onChange = new Map<string, (state: PodState) => void>();
+  readonly #images: Images;
   readonly #directory: string;
   readonly #volumes: Volumes;
 
-  constructor(image: Image, directory: string) {
-    this.#image = image;
+  constructor(images: Images, directory: string) {
+    this.#images = images;
     this.#directory = directory;
     this.#volumes = new Volumes(directory);
   }
@@ -95,10 +96,11 @@ export class Kubelet {
     const directory = this.#directoryOf(state);
     const mounts = await this.#volumes.mount(pod, directory);
     const search = `${namespace}.svc.cluster.local svc.cluster.local cluster.local`;
-    const env = environmentOf(pod);
-    this.onChange(state);
+    const env = await environmentOf(pod);
+    const image = await this.#images.mount(containers[0].image);
+    this.onChange.get(namespace)?.(state);
     state.container = await startContainer({
-      image: this.#image,
+      image,
       directory,
       host,
       hostname,
@@ -106,7 +108,7 @@ export class Kubelet {
         hosts: `127.0.0.1 localhost\n${address} ${hostname}\n`,
         'resolv.conf': `search ${search}\nnameserver ${dnsAddress}\noptions ndots:5\n`,
       },
-      args: containers[0].args.map((arg) => expand(arg, env)),
+      args: containers[0].args?.map((arg) => expand(arg, env)),
       env,
       user: `${securityContext.runAsUser}:${securityContext.runAsGroup}`,
       supplementaryGroup: securityContext.fsGroup,
@@ -129,7 +131,7 @@ export class Kubelet {
     // Kubernetes would only record the failure of a hook, and stop the member regardless.
     outputOf(await container.exec(pod.spec.containers[0].lifecycle.preStop.exec.command));
     state.phase = 'stopping';
-    this.onChange(state);
+    this.onChange.get(pod.metadata.namespace)?.(state);
     container.kill('SIGTERM');
     await container.exited;
     clearTimeout(timer);
@@ -155,8 +157,12 @@ const pathOf = ({ metadata }: Pod): string =>
 const expand = (value: string, env: Readonly<Record<string, string>>): string =>
   value.replaceAll(/\$\((\w+)\)/g, (reference, name: string) => env[name] ?? reference);
 
-function environmentOf({ metadata, spec }: Pod): Record<string, string> {
+async function environmentOf({ metadata, spec }: Pod): Promise<Record<string, string>> {
   const env: Record<string, string> = {};
+  for (const { secretRef } of spec.containers[0].envFrom) {
+    const data = await readSecret(metadata.namespace, secretRef.name);
+    for (const [name, base64] of Object.entries(data)) env[name] = atob(base64);
+  }
   for (const variable of spec.containers[0].env) {
     if ('value' in variable) env[variable.name] = expand(variable.value, env);
     else {
@@ -223,8 +229,9 @@ async function requestProbe({ address, pod }: PodState, probe: Probe): Promise<s
   const signal = AbortSignal.timeout(1_000 * timeoutSeconds);
   try {
     // A kubelet has no client certificate, and does not verify the server's.
-    const url = `https://${address}:${port.containerPort}${httpGet.path}`;
-    const request = https.get(url, { agent: false, rejectUnauthorized: false, signal });
+    const url = `${httpGet.scheme}://${address}:${port.containerPort}${httpGet.path}`;
+    const { get } = httpGet.scheme === 'HTTPS' ? https : http;
+    const request = get(url, { agent: false, rejectUnauthorized: false, signal });
     const [response] = await once(
       request.on('error', () => undefined),
       'response',

@@ -9,7 +9,7 @@ const ignored = (...names: string[]): Record<never, never> =>
   Object.fromEntries(names.map((name) => [name, z.unknown().optional()]));
 
 const probe = z.strictObject({
-  httpGet: z.strictObject({ path: z.string(), port: z.string(), scheme: z.literal('HTTPS') }),
+  httpGet: z.strictObject({ path: z.string(), port: z.string(), scheme: z.string() }),
   periodSeconds: z.number(),
   timeoutSeconds: z.number(),
   failureThreshold: z.number(),
@@ -19,8 +19,9 @@ const probe = z.strictObject({
 const container = z.strictObject({
   ...ignored('name', 'imagePullPolicy', 'resources'),
   ...ignored('terminationMessagePath', 'terminationMessagePolicy'),
-  image: z.literal('rsl-server:local'),
-  args: z.array(z.string()),
+  image: z.string(),
+  args: z.array(z.string()).optional(),
+  envFrom: z.array(z.strictObject({ secretRef: z.strictObject({ name: z.string() }) })).default([]),
   env: z.array(
     z.union([
       z.strictObject({ name: z.string(), value: z.string() }),

@@ -25,12 +25,12 @@ export interface Outcome {
   readonly stderr: string;
 }
 
-type Options = Pick<ExecFileOptions, 'cwd' | 'env'> & { readonly input?: string };
+type Options = Pick<ExecFileOptions, 'cwd' | 'env' | 'timeout'> & { readonly input?: string };
 
 export function runToEnd(command: readonly string[], options: Options = {}): Promise<Outcome> {
   const [program = '', ...args] = command;
   return new Promise((resolve) => {
-    const limited = { ...options, timeout: hangTimeoutMs };
+    const limited = { timeout: hangTimeoutMs, ...options };
     const child = execFile(program, args, limited, (error, stdout, stderr) =>
       resolve({ isSuccess: error === null, stdout, stderr: error?.message ?? stderr }),
     );

@@ -2,7 +2,7 @@
 import { chownSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Mount } from './container.ts';
-import { callApi, list } from './control-plane.ts';
+import { callApi, list, readSecret } from './control-plane.ts';
 import type { Pod } from './pod-schema.ts';
 import { run } from './programs.ts';
 
@@ -49,7 +49,7 @@ export class Volumes {
       mkdirSync(folder, { recursive: true });
       if ('secret' in volume) {
         const { defaultMode, secretName } = volume.secret;
-        const { data } = await callApi<{ data: object }>('GET', `${api}/secrets/${secretName}`);
+        const data = await readSecret(metadata.namespace, secretName);
         for (const [name, base64] of Object.entries(data)) {
           writeFileSync(join(folder, name), base64, { encoding: 'base64', mode: defaultMode });
           chownSync(join(folder, name), 0, fsGroup);

@@ -22,9 +22,9 @@ export class FakeMailService {
   });
 
   /** Resolves with the URL. */
-  async listen(): Promise<string> {
-    await once(this.#server.listen(0, '127.0.0.1'), 'listening');
-    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+  async listen(host = '127.0.0.1'): Promise<string> {
+    await once(this.#server.listen(0, host), 'listening');
+    return `http://${host}:${(this.#server.address() as AddressInfo).port}`;
   }
 
   close(): void {

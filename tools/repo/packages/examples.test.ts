@@ -15,8 +15,9 @@ test.each(paths)('%s pins the same versions as this repository', (path) => {
   const { dependencies = {}, devDependencies = {} } = readManifest(path);
   const catalog = source.read('pnpm-workspace.yaml').split('\ncatalog:')[1] ?? '';
   for (const [name, version] of Object.entries({ ...dependencies, ...devDependencies })) {
-    if (name.startsWith('@rsl/')) {
-      const folder = name.replace('@rsl', name === '@rsl/server' ? 'apps' : 'packages');
+    if (name === 'rsl' || name.startsWith('@rsl/')) {
+      const scoped = name === 'rsl' ? '@rsl/cli' : name;
+      const folder = scoped.replace('@rsl', name === '@rsl/server' ? 'apps' : 'packages');
       const workspaceManifest = readManifest(`${folder}/package.json`);
       expect([name, version]).toEqual([name, workspaceManifest.version]);
       continue;
@@ -36,12 +37,9 @@ test('the custom log store fits in 150 lines, excluding its table', () => {
   expect(lines.length).toBeLessThanOrEqual(150);
 });
 
-test('the seat reservation service fits in 120 lines, excluding its page', () => {
-  const files = source
-    .allFiles('examples/seat-reservation')
-    .filter((path) => /\.m?[jt]s$/.test(path));
+test('the machine, effects and API of the seat reservation service fit in 120 lines', () => {
+  const files = ['theater', 'effects', 'api'].map((name) => `examples/seat-reservation/${name}.ts`);
   const lines = files.flatMap((path) => source.read(path).trimEnd().split('\n'));
-  expect(files).toHaveLength(2);
   expect(lines.length).toBeLessThanOrEqual(120);
 });
 

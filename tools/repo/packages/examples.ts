@@ -3,13 +3,10 @@
  * would, and compiles all published type declarations. Prints a JSON summary as the last line.
  * With `--large`, runs each named example's script `large` instead of `start`.
  */
-import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import getPort from 'get-port';
 import {
+  copyExample,
   npmNameOf,
   withTempDir,
   packages,
@@ -26,41 +23,21 @@ const names = readdirSync(join(root, 'examples'))
   .filter((name) => existsSync(join(root, 'examples', name, 'package.json')))
   .filter((name) => requestedNames.length === 0 || requestedNames.includes(name));
 
-/** Skips the output of local builds. */
-const filter = (path: string): boolean => !/[/\\](node_modules|dist)$/.test(path);
-
-await withTempDir('examples', async (folder) => {
+await withTempDir('examples', (folder) => {
   const timer = new StepTimer();
   timer.time('install', () => install(folder, packTarballs(folder, ['server'])));
   timer.time('types', () => checkTypes(folder));
   for (const name of names) {
     const cwd = join(folder, name);
-    cpSync(join(root, 'examples', name), cwd, { recursive: true, filter });
+    copyExample(name, cwd);
     console.log(`--- ${name}`);
-    // A service runs until it is stopped, so it has a separate script that only compiles it.
-    const isService = 'build' in readManifest(name).scripts;
-    const args = ['run', isLarge ? 'large' : isService ? 'build' : 'start', '--silent'];
+    // A service runs until it is stopped, so its tests run instead.
+    const script = isLarge ? 'large' : 'test' in readManifest(name).scripts ? 'test' : 'start';
+    const args = ['run', script, '--silent'];
     console.log(timer.time(name, () => run('npm', args, cwd, { timeoutMs })).trim());
-    if (isService) await checkService(cwd);
   }
   console.log(JSON.stringify({ examples: names, seconds: timer.secondsByStep }));
 });
-
-/** Starts a compiled service as a group of one, loads its page, and stops it. */
-async function checkService(cwd: string): Promise<void> {
-  const PORT = `${await getPort()}`;
-  const env = { PORT, MEMBERS: JSON.stringify({ 1: `127.0.0.1:${await getPort()}` }) };
-  const args = ['dist/server.js', '1', 'create-group'];
-  const server = spawn(process.execPath, args, { cwd, env, stdio: ['ignore', 'pipe', 'inherit'] });
-  const exit = once(server, 'exit');
-  try {
-    await Promise.race([once(server.stdout, 'data'), exit]);
-    assert.match(await (await fetch(`http://127.0.0.1:${PORT}`)).text(), /^<!doctype html>/);
-  } finally {
-    server.kill('SIGTERM');
-  }
-  assert.deepEqual(await exit, [0, null]);
-}
 
 /** Installs the dependencies of all examples at once, with the tarballs replacing @rsl packages. */
 function install(cwd: string, tarballs: ReadonlyMap<string, string>): void {

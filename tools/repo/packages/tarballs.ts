@@ -1,6 +1,6 @@
 /** Helpers for testing the packed tarballs that users install. */
 import { type ExecFileSyncOptionsWithStringEncoding, execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -42,6 +42,12 @@ export async function withTempDir(
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** Copies an example to `folder`, without what a local run has left in it. */
+export function copyExample(name: string, folder: string): void {
+  const filter = (path: string): boolean => !/[/\\](node_modules|dist|data|certs)$/.test(path);
+  cpSync(join(root, 'examples', name), folder, { recursive: true, filter });
 }
 
 /** Packs `libraries` and `apps`. Returns a map from package name to tarball path. */

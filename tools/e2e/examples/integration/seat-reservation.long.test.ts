@@ -5,6 +5,7 @@ import { connect, defineMachine } from '@rsl/node';
 import pWaitFor from 'p-wait-for';
 import { expect, onTestFinished, test } from 'vitest';
 import { createPage } from '../../../cluster/integration/browser.ts';
+import { Customers, post, seatsPerRound } from '../customers.ts';
 import { FakeMailService } from '../fake-mail-service.ts';
 import { type SeatServer, startSeatServers } from '../seat-servers.ts';
 
@@ -21,7 +22,6 @@ const theater = defineMachine({
 });
 
 const neverMs = 3_600_000;
-const seatsPerRound = 16;
 const sorted = (seats: Iterable<number>): number[] => [...seats].sort((a, b) => a - b);
 
 /** Tasks that run in the background. The failure of one, or of a server, ends every wait. */
@@ -49,58 +49,6 @@ class Background {
       return condition();
     };
     await pWaitFor(isDone, { interval: 5 });
-  }
-}
-
-/** Customers who compete for the seats from 1 to `onSale`, each request through a random server. */
-class Customers {
-  /** The acknowledged bookings, by seat. */
-  readonly bookings = new Map<number, { seat: number; token: string; email: string }>();
-  /** The seats that were held by a customer who then left. */
-  readonly abandoned = new Set<number>();
-  onSale = 0;
-  isOpen = true;
-  readonly #servers: readonly SeatServer[];
-  readonly #background: Background;
-
-  constructor(servers: readonly SeatServer[], background: Background) {
-    this.#servers = servers;
-    this.#background = background;
-  }
-
-  /** Repeats a request until its outcome is known. */
-  async post(path: string, args: object): ReturnType<SeatServer['post']> {
-    for (;;) {
-      this.#background.check();
-      const running = this.#servers.filter(({ isUp }) => isUp);
-      const reply = await running[randomInt(running.length)]?.post(path, args).catch(() => {});
-      if (reply !== undefined && reply.status !== 503) return reply;
-    }
-  }
-
-  async shop(): Promise<void> {
-    while (this.isOpen) {
-      // Pausing while all is sold leaves CPU time for the server that is starting.
-      await this.#background.until(() => this.bookings.size < this.onSale || !this.isOpen);
-      // Among the newest seats, so that customers often want the same one.
-      const seat = this.onSale - randomInt(seatsPerRound);
-      const token = randomUUID();
-      const hold = await this.post('holds', { seat, token });
-      if (hold.status !== 200) expect(hold).toMatchObject({ status: 409, body: { code: 'taken' } });
-      else if (seat % 7 === 0 && !this.abandoned.has(seat)) {
-        this.abandoned.add(seat);
-        continue;
-      }
-      // Those who were refused the hold try to book too.
-      const booking = { seat, token, email: `${token}@example.com` };
-      const reply = await this.post('bookings', booking);
-      if (reply.status !== 200) {
-        expect(reply).toMatchObject({ status: 409, body: { code: 'not-held' } });
-        continue;
-      }
-      expect(this.bookings.get(seat), `an earlier booking of seat ${seat}`).toBeUndefined();
-      this.bookings.set(seat, booking);
-    }
   }
 }
 
@@ -171,7 +119,12 @@ test('seats, emails and watches stay correct while the leader is killed three ti
   const client = connectClient(servers, 'leader');
   const status = () => client.status({ timeoutMs: neverMs });
   const watchers = startWatchers(servers, background);
-  const customers = new Customers(servers, background);
+  const customers = new Customers(() => {
+    background.check();
+    const running = servers.filter(({ isUp }) => isUp);
+    return running[randomInt(running.length)]?.url ?? '';
+  });
+  onTestFinished(() => void (customers.isOpen = false));
   const { bookings } = customers;
   const untilSoldOut = (): Promise<void> =>
     background.until(
@@ -204,20 +157,12 @@ test('seats, emails and watches stay correct while the leader is killed three ti
   expect(customers.abandoned.size).toBeGreaterThan(0); // Their holds expired, for all were sold.
 
   // Each acknowledged booking is in the state, and repeating it changes nothing.
-  const repeats = [...bookings.values()].map(async ({ email, seat, token }) => {
-    const reply = await customers.post('bookings', { seat, token, email: 'other@example.com' });
-    expect(reply).toEqual({ status: 200, body: { seat, email } });
-  });
-  await Promise.all(repeats);
+  await Promise.all([...bookings.values()].map((booking) => customers.repeat(booking)));
   await background.until(async () => {
     await client.queries.seats(undefined, { timeoutMs: neverMs });
     return (await status()).effects.every(({ pending }) => pending === 0);
   });
-  const expectedEmails = [...bookings.values()].map(
-    ({ email, seat }) => `${email}: Seat ${seat} is yours. Enjoy the show!`,
-  );
-  const emails = [...mail.sent.values()].map(({ text, to }) => `${to}: ${text}`);
-  expect(emails.sort()).toEqual(expectedEmails.sort());
+  customers.checkEmails(mail.sent.values());
   for (const key of interruptedKeys) expect(mail.attempts.get(key)).toBeGreaterThan(1);
 
   // A hold also expires when no command follows it.
@@ -232,7 +177,7 @@ test('seats, emails and watches stay correct while the leader is killed three ti
   await background.until(() => watchers.every(({ latest }) => latest.held.length === 0));
   for (const { latest } of watchers) expect(latest).toEqual(final);
 
-  // The open streams do not delay a shutdown.
+  // The open streams do not prevent a shutdown.
   background.check();
   expect(await Promise.all(servers.map((server) => server.stop('SIGTERM')))).toEqual([0, 0, 0]);
 }, 600_000); // Only detects a hang. The test starts six processes, which is slow on a busy machine.
@@ -259,7 +204,7 @@ test('a bad request gets a client error, and changes nothing', async () => {
     [413, 'holds', { seat: 1, token, padding: 'x'.repeat(1_000) }],
   ];
   for (const [status, path, args] of requests) {
-    const reply = await server.post(path, args);
+    const reply = await post(server.url, path, args);
     expect(reply, JSON.stringify([args, reply])).toMatchObject({ status });
   }
   expect((await readEvents(server).next()).value).toEqual({ held: [], sold: [] });
@@ -272,11 +217,11 @@ test('the page shows changes, and books a seat although a response is lost', asy
   await page.goto(server.url);
   await page.getByText('120 of 120 seats are free.').waitFor();
   const other = { seat: 3, token: randomUUID(), email: 'other@example.com' };
-  await server.post('holds', other);
+  await post(server.url, 'holds', other);
   await browser.button('Seat 3, held').waitFor();
-  await server.post('bookings', other);
+  await post(server.url, 'bookings', other);
   await browser.button('Seat 3, sold').waitFor();
-  await server.post('holds', { ...other, seat: 4 });
+  await post(server.url, 'holds', { ...other, seat: 4 });
 
   await browser.button('Seat 17, free').click();
   await browser.button('Seat 17, yours').waitFor();

@@ -1,0 +1,26 @@
+# Run `npm install` first, which writes package-lock.json.
+FROM node:24-bookworm-slim AS build
+WORKDIR /app
+# The tarballs are those of RSL, until its first release.
+COPY package.json package-lock.json *.tgz ./
+RUN npm ci --ignore-scripts
+COPY . .
+# Keep the optional dependencies: a node needs esbuild's binary to copy the machine's code.
+RUN npm run build && npm prune --omit=dev --ignore-scripts
+
+FROM node:24-bookworm-slim
+WORKDIR /app
+COPY --from=build /app/node_modules node_modules
+COPY --from=build /app/dist dist
+COPY --from=build /app/package.json /app/index.html ./
+RUN install -d -o 10001 -g 10001 -m 0700 /var/lib/seats
+ENV DATA_DIR=/var/lib/seats LISTEN=0.0.0.0:7001 HTTP_HOST=0.0.0.0 HTTP_PORT=8000
+# For the `rsl` command.
+ENV PATH=/app/node_modules/.bin:$PATH
+
+# Kubernetes can enforce runAsNonRoot only for a numeric user.
+USER 10001:10001
+VOLUME /var/lib/seats
+EXPOSE 7001 8000
+# Start Node itself, because npm or a shell in between could keep SIGTERM from it.
+ENTRYPOINT ["node", "dist/server.js"]
