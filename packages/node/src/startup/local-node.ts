@@ -97,10 +97,12 @@ export function markLocalDirectory(dataDir: string): () => void {
 
 /** Creates the group if needed, and waits until it runs this node's release, or never will. */
 export async function startLocalGroup(node: RunningNode, logger: Logger): Promise<void> {
-  const { members } = node.status();
+  const { members, store } = node.status();
   // A custom log is outside `dataDir`, so the marker does not vouch for it.
   if (members.some(({ addresses }) => addresses['local'] !== address))
     throw memberDataError('the log');
+  // A copied log gets a new store ID, and cannot vote until a majority has admitted that ID.
+  if (members.some((member) => member.store !== store)) throw copiedDataError();
   if (members.length === 0) await node.createGroup();
   // This only saves an election timeout. The loop below finds out why a node cannot lead.
   node.campaign().catch(() => {});
@@ -119,6 +121,13 @@ export async function startLocalGroup(node: RunningNode, logger: Logger): Promis
     return logger.warn({ release: own, active }, message);
   }
 }
+
+const copiedDataError = (): RslError =>
+  new RslError(
+    'RSL_WRONG_STORE',
+    'dataDir is a copy, which a single local node cannot use; start with the original. ' +
+      'To keep the data of the copy, run `rsl recover --data COPY --to NEW`, and start with NEW',
+  );
 
 /** A local node has no peer to catch up from. */
 const missingCopyError = (id: string): RslError =>

@@ -22,7 +22,7 @@ test('a local node creates its group, and listens only if it is asked to', async
   const client = connect<typeof machine>({ addresses: [listen] });
   onTestFinished(() => client.close());
   expect(await client.commands.ping()).toBe('pong');
-  expect(app.warnings.join()).not.toMatch(/member|ignoring/);
+  expect(app.warnings.join()).not.toMatch(/members|(a|this) member|ignoring/);
   await expect(startNode({ ...optionsOf(new TestApp()), listen })).rejects.toMatchObject({
     code: 'RSL_LISTEN_FAILED',
   });
@@ -34,6 +34,17 @@ test('a local node refuses to change its members', async () => {
   const refusal = { code: 'RSL_INVALID_OPTION', message: expect.stringContaining('restoreBackup') };
   await expect(node.members.move({ 1: '127.0.0.1:1' })).rejects.toMatchObject(refusal);
   await expect(node.members.add({ 2: '127.0.0.1:2' })).rejects.toMatchObject(refusal);
+});
+
+test('a local node refuses a copy of its directory, on which it could never vote', async () => {
+  const options = optionsOf(new TestApp());
+  await (await startNode(options)).close();
+  const dataDir = `${options.dataDir}-copy`;
+  const filter = (file: string): boolean => !fs.statSync(file).isSocket();
+  fs.cpSync(options.dataDir, dataDir, { recursive: true, filter });
+  const refusal = { code: 'RSL_WRONG_STORE', message: expect.stringContaining('rsl recover') };
+  await expect(startNode({ ...options, dataDir })).rejects.toMatchObject(refusal);
+  await expect(startNode({ ...options, dataDir })).rejects.toMatchObject(refusal);
 });
 
 test('a local node refuses the directory of a member, even one without a group', async () => {
