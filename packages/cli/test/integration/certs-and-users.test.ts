@@ -48,6 +48,20 @@ test('later certificates inherit the group, and nothing is overwritten unasked',
   expect(namesIn('client-report.crt')).toContain('/admin/report');
 });
 
+test('certificates last 365 days, and `renew` starts that time again under the same CA', async () => {
+  const daysLeft = (name: string): number =>
+    Math.round((Date.parse(new X509Certificate(read(`${name}.crt`)).validTo) - Date.now()) / 864e5);
+  await certs('init', '--days', '1');
+  await certs('member', '4');
+  const names = ['member-1', 'client-app', 'member-4'];
+  expect(names.map(daysLeft)).toEqual([1, 1, 365]);
+  const ca = read('ca.crt');
+  await certs('renew');
+  expect(names.map(daysLeft)).toEqual([365, 365, 365]);
+  expect(read('ca.crt')).toBe(ca);
+  expect(daysLeft('ca')).toBeGreaterThan(5 * 365);
+});
+
 test('a CA rotation keeps all names, and refuses to skip a step', async () => {
   await certs('init', '--group', "it's");
   const [oldCa, names] = [read('ca.crt'), namesIn('member-1.crt')];

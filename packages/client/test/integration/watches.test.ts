@@ -161,15 +161,18 @@ describe.each(['a follower', 'a client'])('a watch on %s', (place) => {
     expect(consumer.values.slice(-2)).toEqual([1, 2]);
   });
 
-  test('fails within its timeout once no quorum is left', async () => {
+  test.each([
+    [3_000, { timeoutMs: 3_000 }],
+    [10_000, {}],
+  ])('fails %i ms after no quorum is left, with the options %o', async (timeoutMs, options) => {
     const { group, watch } = await setUp(place);
-    const consumer = new Consumer(watch.get('a', { timeoutMs: 3_000 }));
+    const consumer = new Consumer(watch.get('a', options));
     await consumer.reach(0);
     group.cluster.shouldDeliver = () => false;
     const startMs = clock.nowMs();
     expect(await consumer.ended()).toBe('RSL_NOT_LEADER');
-    expect(clock.nowMs() - startMs).toBeGreaterThanOrEqual(3_000);
-    expect(clock.nowMs() - startMs).toBeLessThan(4_300);
+    expect(clock.nowMs() - startMs).toBeGreaterThanOrEqual(timeoutMs);
+    expect(clock.nowMs() - startMs).toBeLessThan(timeoutMs + 1_300);
   });
 
   test.each([

@@ -46,9 +46,11 @@ export function spawnApp(app: TestApp, args: readonly string[], options: object)
   return { started, stop };
 }
 
+/** A client of a single address stays with that node, instead of moving to the leader. */
 export function connectTo(...addresses: string[]): PayingClient {
   const quickRetries = withInternalOptions({ timings: { retryMsMax: 100 } });
-  const client = connect({ addresses, ...quickRetries, logger: silentLogger });
+  const place = addresses.length === 1 ? 'any' : 'leader';
+  const client = connect({ addresses, connectTo: place, ...quickRetries, logger: silentLogger });
   onTestFinished(() => client.close());
   return client as unknown as PayingClient;
 }

@@ -60,5 +60,6 @@ export async function deployEdits(edits: readonly Edit[], way: 'rolling' | 'at o
     await check(payer.pay, payer.client);
     await stopLoad();
   }
-  for (const client of clients) await payer.expectReceipts(client);
+  // Use new clients, because the others may have left their nodes during the restarts.
+  for (const address of addresses) await payer.expectReceipts(connectTo(address));
 }

@@ -37,6 +37,7 @@ test("a follower's backup restores every command that the leader has acknowledge
   const { directory, group } = await setUp([1, 2, 3]);
   const leader = group.node(group.node(1).status().leader ?? 1);
   const follower = group.node((leader.id % 3) + 1);
+  const older = await follower.backup(directory, patiently);
   await leader.commands.deposit({ id: 'alice', amount: 2n }, patiently);
   const acknowledged = leader.status().executedThrough;
   const { bytes, digest, location, slot } = await follower.backup(directory, patiently);
@@ -44,6 +45,7 @@ test("a follower's backup restores every command that the leader has acknowledge
   const { snapshots } = await inspectSnapshots(directory, { verify: true });
   expect(snapshots).toMatchObject([
     { file: location, meta: { bytes, digest, slot }, verified: true },
+    { file: older.location, verified: true },
   ]);
 
   await group.stop(1, 2, 3);

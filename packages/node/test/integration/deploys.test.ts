@@ -18,6 +18,15 @@ const withSchema = (fee: number, transform: (n: number) => number) => {
   const charge: Schema<number, number> = { '~standard': { validate } };
   return defineMachine({ ...base(fee), schemas: { charge } });
 };
+const withTimer = (fee: number) =>
+  defineMachine({
+    ...base(fee),
+    timers: { charge: timer<number>() },
+    commands: {
+      ...base(fee).commands,
+      plan: (_, n: number, { timers }) => timers.after(5_000).charge(n),
+    },
+  });
 const withSeeds = (seeds: Record<string, number>) =>
   defineMachine({
     state: () => seeds,
@@ -228,6 +237,14 @@ describe.each([false, true])('with a worker: %s', (usesWorker) => {
       expect.objectContaining({ name: 'renamed', pending: 1 }),
     );
   });
+});
+
+test('a timer that was pending during a deploy runs with the new code', async () => {
+  const group = await new DeployedGroup({ old: withTimer(1), new: withTimer(2) }).create('old');
+  await group.member(1).commands['plan']?.(7);
+  await group.deploy('new');
+  await wait(6_000);
+  expect(await group.member(1).queries['log']?.()).toEqual([[7, 2]]);
 });
 
 test('a switch does not bring back a top-level field that a command has deleted', async () => {
