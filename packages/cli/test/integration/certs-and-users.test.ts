@@ -48,7 +48,7 @@ test('later certificates inherit the group, and nothing is overwritten unasked',
   expect(namesIn('client-report.crt')).toContain('/admin/report');
 });
 
-test('certificates last 365 days, and `renew` starts that time again under the same CA', async () => {
+test('certificates last 365 days, and can be renewed under the same CA', async () => {
   const daysLeft = (name: string): number =>
     Math.round((Date.parse(new X509Certificate(read(`${name}.crt`)).validTo) - Date.now()) / 864e5);
   await certs('init', '--days', '1');
