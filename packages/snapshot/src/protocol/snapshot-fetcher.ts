@@ -61,7 +61,7 @@ export class SnapshotFetcher {
   #state: State = { kind: 'idle' };
   /** The digest of a snapshot that failed to install, and so must be downloaded again. */
   #failedDigest: string | undefined;
-  /** The last completed copy, while its sources retain the log after it for this replica. */
+  /** The last completed or paused copy, while its sources retain the log for this replica. */
   #pinned: { readonly digest: string; readonly sources: readonly ReplicaId[] } | undefined;
   /** The digest in the last `done` to each source. It is resent, as a broken link may lose it. */
   readonly #lastDone = new Map<ReplicaId, string>();
@@ -136,11 +136,12 @@ export class SnapshotFetcher {
     this.#reset();
   }
 
-  #suspendCopy({ usedSources, meta }: SnapshotDownload, nowMs: number, out: SnapshotOutbox): void {
+  #suspendCopy(copy: SnapshotDownload, nowMs: number, out: SnapshotOutbox): void {
+    const { meta, usedSources } = copy;
     out.sendToApplication({ kind: 'suspend-copy' });
     this.#target.rememberPartialCopy(meta, nowMs);
     if (this.#target.goal?.purpose === 'store') return;
-    if (meta.slot > this.#context.dispatchedThrough()) return;
+    if (meta.slot > this.#context.dispatchedThrough()) return this.#keepPinUntilCaughtUp(copy);
     // The state machine is already past this snapshot, so the copy will never be resumed.
     this.#target.clearPartialCopy();
     for (const peer of usedSources) this.#sendDone(peer, meta.digest, out);
@@ -193,7 +194,7 @@ export class SnapshotFetcher {
   }
 
   #startCopy(meta: SnapshotMeta, nowMs: number, out: SnapshotOutbox): void {
-    this.#unpin(out);
+    if (this.#pinned?.digest !== meta.digest) this.#unpin(out);
     for (const [peer, done] of this.#lastDone)
       if (done === meta.digest) this.#lastDone.delete(peer);
     this.#requestId += 1;
@@ -216,6 +217,13 @@ export class SnapshotFetcher {
     if (state.kind === 'discovering') return this.#chooseIfDue(nowMs, out);
     if (this.#trySwitchSnapshot(state.copy, nowMs, out)) return;
     state.copy.onTick(nowMs, out);
+  }
+
+  #keepPinUntilCaughtUp({ meta, usedSources }: SnapshotDownload): void {
+    // A resumed copy may use other sources than it did before its pause.
+    const sources = new Set([...(this.#pinned?.sources ?? []), ...usedSources]);
+    this.#pinned = { digest: meta.digest, sources: [...sources] };
+    this.#catchUpTarget.untilMs = -Infinity;
   }
 
   #pollCatchUp(nowMs: number): boolean {
@@ -336,8 +344,7 @@ export class SnapshotFetcher {
   }
 
   #onCopied(copy: SnapshotDownload, meta: SnapshotMeta, out: SnapshotOutbox): void {
-    this.#pinned = { digest: meta.digest, sources: [...copy.usedSources] };
-    this.#catchUpTarget.untilMs = -Infinity;
+    this.#keepPinUntilCaughtUp(copy);
     this.#target.clearPartialCopy();
     this.#failedDigest = undefined;
     const shouldInstall =

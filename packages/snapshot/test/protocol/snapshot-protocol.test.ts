@@ -281,8 +281,8 @@ test('truncates the log as soon as the peer that copied a snapshot is done', () 
   expect(fixture.inner.firstSlot).toBe(401);
 });
 
-/** Copies and installs `meta` from replica 1. A tick of 100 ms then learns up to 50 slots. */
-function installFromPeer() {
+/** Starts to copy `meta` from replica 1. A tick of 100 ms learns up to 50 slots after `meta`. */
+function copyFromPeer() {
   const fixture = new Fixture();
   const tick = (): void => {
     fixture.nowMs += 100;
@@ -292,12 +292,6 @@ function installFromPeer() {
   fixture.receive(1, { kind: 'offer', snapshots: [meta], isLeader: true });
   for (let i = 0; i < 3; i += 1) tick();
   fixture.respond({ kind: 'copying', requestId: 1, bytes: 0 });
-  const bytes = new Uint8Array(meta.bytes);
-  fixture.receive(1, { kind: 'chunk', digest: meta.digest, offset: 0, bytes });
-  fixture.respond({ kind: 'written', requestId: 1, bytes: meta.bytes });
-  fixture.respond({ kind: 'copied', requestId: 1, meta });
-  tick();
-  fixture.respond(installed);
   const isDone = (): boolean =>
     fixture.effects.some(
       (effect) =>
@@ -305,6 +299,46 @@ function installFromPeer() {
     );
   return { fixture, isDone, tick };
 }
+
+function installFromPeer() {
+  const { fixture, isDone, tick } = copyFromPeer();
+  const bytes = new Uint8Array(meta.bytes);
+  fixture.receive(1, { kind: 'chunk', digest: meta.digest, offset: 0, bytes });
+  fixture.respond({ kind: 'written', requestId: 1, bytes: meta.bytes });
+  fixture.respond({ kind: 'copied', requestId: 1, meta });
+  tick();
+  fixture.respond(installed);
+  return { fixture, isDone, tick };
+}
+
+/** The copy pauses, because another peer's log has the needed slot after all. */
+function pauseCopy() {
+  const { fixture, isDone, tick } = copyFromPeer();
+  fixture.inner.decide(1);
+  tick();
+  expect(fixture.requests.at(-1)).toEqual({ kind: 'suspend-copy' });
+  fixture.decidedThrough = 200;
+  return { fixture, isDone, tick };
+}
+
+test('releases the pin of a paused copy once it has caught up from a log', () => {
+  const { fixture, isDone, tick } = pauseCopy();
+  fixture.inner.decide(meta.slot - fixture.inner.dispatchedThrough);
+  tick();
+  expect(isDone()).toBe(false);
+  tick();
+  expect(isDone()).toBe(true);
+  expect(fixture.wrapper.isIdle).toBe(true);
+});
+
+test('keeps the pin of a paused copy that it resumes', () => {
+  const { fixture, isDone, tick } = pauseCopy();
+  tick();
+  fixture.receive(1, { kind: 'offer', snapshots: [meta], isLeader: true });
+  for (let i = 0; i < 3; i += 1) tick();
+  expect(fixture.requests.at(-1)).toEqual({ kind: 'copy', meta, requestId: 2 });
+  expect(isDone()).toBe(false);
+});
 
 test('keeps its pin until it has caught up with a group that goes on deciding', () => {
   const { fixture, isDone, tick } = installFromPeer();
