@@ -2,6 +2,7 @@
 import { faults, type Role } from './group.ts';
 import { keptRising, measureGrowth, valuesMin } from './growth.ts';
 import type { Usage } from './measure.ts';
+import { tolerances } from './tolerances.ts';
 
 /**
  * Some state lasts only as long as a leader or a configuration does, so faults would hide its
@@ -19,36 +20,10 @@ export interface Sample {
   readonly counts: Readonly<Record<string, number>>;
 }
 
-const MiB = 1024 * 1024;
-
-/** How much each measurement may rise. */
-const tolerances: Usage = {
-  heap: 2 * MiB,
-  external: 4 * MiB,
-  rss: 32 * MiB,
-  descriptors: 6,
-  threads: 0,
-  log: 2 * MiB,
-  other: MiB / 4,
-  files: 3,
-};
-const metrics = Object.keys(tolerances) as (keyof Usage)[];
+const metrics = Object.keys(tolerances.machine) as (keyof Usage)[];
 
 export const format = (metric: keyof Usage, value: number): string =>
-  ['descriptors', 'threads', 'files'].includes(metric) ? `${value}` : (value / MiB).toFixed(1);
-
-/** The server's caches and snapshots vary more with the load, and its log files have 64 MiB. */
-const serverTolerances: Usage = { ...tolerances, heap: 3 * MiB, log: 65 * MiB, other: 3 * MiB };
-/**
- * After a peer has copied a snapshot, a server keeps its log for ten minutes, which is about four
- * more files. The application limits that with `retainSlotsMax`, but the server has no such flag.
- */
-const serverFaultTolerances: Usage = { ...serverTolerances, log: 5 * 64 * MiB, files: 6 };
-
-function tolerancesOf(subject: Subject, phase: Phase): Usage {
-  if (!subject.startsWith('server')) return tolerances;
-  return phase === 'faults' ? serverFaultTolerances : serverTolerances;
-}
+  ['descriptors', 'threads', 'files'].includes(metric) ? `${value}` : (value / 2 ** 20).toFixed(2);
 
 /** Returns a table of each measurement's early and late floor, and describes those that grow. */
 export function judgeGrowth(samples: readonly Sample[]): { table: string; problems: string[] } {
@@ -64,7 +39,7 @@ export function judgeGrowth(samples: readonly Sample[]): { table: string; proble
       const cells = metrics.map((metric) => {
         const values = usages.flatMap((usage) => usage[subject]?.[metric] ?? []);
         if (values.length === 0) return '';
-        const tolerance = tolerancesOf(subject, phase)[metric];
+        const tolerance = tolerances[subject.split(' ')[0] as keyof typeof tolerances][metric];
         const { early, isGrowing, late } = measureGrowth(values, tolerance);
         const change = (edge: 'floor' | 'peak'): string =>
           `${format(metric, early[edge])}→${format(metric, late[edge])}`;
@@ -92,8 +67,7 @@ export function findStalledActivities(samples: readonly Sample[]): string[] {
   const problems: string[] = [];
   for (const [activity, total] of Object.entries(samples.at(-1)?.counts ?? {})) {
     const isFault = faults.some((fault) => activity.endsWith(fault));
-    // A copy of a snapshot delays truncation by ten minutes.
-    const parts = activity.endsWith('log truncations') ? 1 : isFault ? 2 : 4;
+    const parts = isFault ? 2 : 4;
     for (const phase of isFault ? ['faults'] : ['faults', 'calm']) {
       const counts = samples.filter((s) => s.phase === phase).map((s) => s.counts[activity] ?? 0);
       if (!keptRising(counts, parts)) problems.push(`${activity} stalled in the ${phase} phase.`);
