@@ -125,8 +125,9 @@ export async function startLocalGroup(node: RunningNode, logger: Logger): Promis
 const copiedDataError = (): RslError =>
   new RslError(
     'RSL_WRONG_STORE',
-    'dataDir is a copy, which a single local node cannot use; start with the original. ' +
-      'To keep the data of the copy, run `rsl recover --data COPY --to NEW`, and start with NEW',
+    'dataDir is a copy, which a single local node cannot use. Start with the original, or make a ' +
+      'new copy and start with `log: { moved: true }`. If only this copy is left, run ' +
+      '`rsl recover --data COPY --to NEW`, and start with NEW',
   );
 
 /** A local node has no peer to catch up from. */
