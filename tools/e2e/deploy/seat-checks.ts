@@ -27,7 +27,8 @@ export class SeatChecks extends KubernetesChecks {
 
   protected override async apply(): Promise<void> {
     const MAIL_URL = await this.#mail.listen(apiServerAddress);
-    Object.assign(process.env, { MAIL_URL, MAIL_KEY: 'secret', HOLD_MS: '1000' });
+    // Each sale waits for abandoned holds to expire. A hold must still outlast a slow request.
+    Object.assign(process.env, { MAIL_URL, MAIL_KEY: 'secret', HOLD_MS: '5000' });
     await super.apply();
   }
 
