@@ -141,8 +141,9 @@ const descriptions = {
     outcome: 'not-executed',
     meaning:
       'A value in the state, in an argument or in a query result is not plain data. A command ' +
-      'that stores such a value, or whose result is too large, is undone.',
-    action: 'Replace the value at the path in the message; see docs/guide/machines.md.',
+      'that stores such a value, or changes or returns too much, is undone.',
+    action:
+      'Replace the value that the message names, or split the command; see docs/guide/machines.md.',
   },
   RSL_INVALID_MACHINE: {
     outcome: 'none',

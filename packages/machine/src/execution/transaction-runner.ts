@@ -22,8 +22,8 @@ export class TransactionRunner {
   }
 
   /** Returns the state for the handler. */
-  begin(origin: Origin, { timeMs }: SlotContext): object {
-    const state = this.#state.begin();
+  begin(origin: Origin, { memoryBytesMax, timeMs }: SlotContext): object {
+    const state = this.#state.begin(memoryBytesMax);
     this.staged.begin(origin, timeMs);
     return state;
   }

@@ -6,6 +6,7 @@
 import { type Contents, hole, isObject, readContents } from '../values/contents.ts';
 import { tags } from '../values/tokens.ts';
 import { setProperty } from '../values/value-reader.ts';
+import { changeBytes, type ChangeMeter } from './change-meter.ts';
 import { viewOf } from './view.ts';
 
 interface Original {
@@ -15,6 +16,11 @@ interface Original {
 
 export class Originals {
   readonly #originals = new Map<object, Original>();
+  readonly #meter: ChangeMeter;
+
+  constructor(meter: ChangeMeter) {
+    this.#meter = meter;
+  }
 
   /** Notes the contents of `root` and of the objects in it, except for parts of the state. */
   keep(root: object): void {
@@ -23,6 +29,8 @@ export class Originals {
       if (this.#originals.has(object) || viewOf(object) !== undefined) continue;
       const contents = readContents(object);
       if (contents.problem !== undefined) continue;
+      // The object and its original each hold the items.
+      this.#meter.add(changeBytes.object + 2 * changeBytes.item * contents.items.length);
       this.#originals.set(object, { contents, prototype: Reflect.getPrototypeOf(object) });
       if (contents.tag < tags.array) continue;
       for (const item of contents.items) if (isObject(item)) pending.push(item);

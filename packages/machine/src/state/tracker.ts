@@ -18,6 +18,7 @@ import { tags } from '../values/tokens.ts';
 import { addProperty, createStateArray, createStateObject } from '../values/value-reader.ts';
 import { ArrayView } from './array-view.ts';
 import { Cell, cellFlags, createTable, type Fields, toKey } from './cell.ts';
+import { changeBytes, ChangeMeter } from './change-meter.ts';
 import { mix, mixLeaf, mixPrimitive } from './checksum.ts';
 import { CollectionView } from './collection-view.ts';
 import { ObjectView } from './object-view.ts';
@@ -38,7 +39,8 @@ export class Tracker implements Transactions, ViewOwner {
   readonly undoSteps: (() => void)[] = [];
   readonly commitSteps: (() => void)[] = [];
   readonly #readSets: ReadSets;
-  readonly #originals = new Originals();
+  readonly #meter = new ChangeMeter();
+  readonly #originals = new Originals(this.#meter);
   #root: Cell;
   #mode: 'idle' | 'read' | 'write' = 'idle';
   #isPeeking = false;
@@ -71,6 +73,7 @@ export class Tracker implements Transactions, ViewOwner {
 
   #copyState(state: object): Cell {
     this.#startCall('write');
+    this.#meter.begin(Infinity);
     try {
       const cell = this.#createCell(undefined, undefined, state);
       this.commit();
@@ -92,12 +95,14 @@ export class Tracker implements Transactions, ViewOwner {
     this.#originals.restore();
   }
 
-  begin(): object {
+  begin(memoryBytesMax = Infinity): object {
     this.#startCall('write');
+    this.#meter.begin(memoryBytesMax);
     return this.reach(undefined, undefined, this.#root) as object;
   }
 
   commit(): number {
+    this.#meter.add(0);
     // This loop also visits the new objects that are found in other new objects.
     if (this.#copies !== undefined) for (const view of this.#copies.values()) this.#copyIn(view);
     this.#mode = 'idle';
@@ -249,8 +254,13 @@ export class Tracker implements Transactions, ViewOwner {
     if (key !== allKeys) this.addToChecksum(key);
   }
 
+  onItemsKept(count: number): void {
+    this.#meter.add(count * changeBytes.item);
+  }
+
   #announceWrite(view: View, key: unknown): void {
     this.#checkMayWrite(view);
+    this.#meter.add(changeBytes.write);
     this.saves.preserve(view.cell);
     this.#readSets.onWrite(view, key);
   }
@@ -293,6 +303,7 @@ export class Tracker implements Transactions, ViewOwner {
     const type = typeOf(value);
     if (typeof type === 'string')
       throw new UnsupportedValueError((parent?.pathOf(key) ?? 'state') + type);
+    this.#meter.add(changeBytes.object);
     const cell = new Cell(type.tag, undefined);
     cell.generation = this.saves.generation;
     const view = this.#addView(this.#addCopy(cell, value));

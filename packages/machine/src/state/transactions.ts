@@ -5,8 +5,8 @@ import type { Store } from '../storage/store.ts';
 import { checkSynchronous } from '../definition/synchronous.ts';
 
 export interface Transactions {
-  /** Starts a transaction, and returns the state for its handler. */
-  begin(): object;
+  /** Starts a transaction under the group's limit, and returns the state for its handler. */
+  begin(memoryBytesMax: number): object;
   /** Keeps the changes, and returns their checksum. If this throws, the caller must roll back. */
   commit(): number;
   /** Discards the changes of a handler that has thrown `exception`. May throw StoreFaultError. */

@@ -1,0 +1,69 @@
+/** Tests the limit on what one transaction may change, which keeps its undo within the heap. */
+import { defineMachine } from '@rsl/machine';
+import { expect, test } from 'vitest';
+import { errorWith, Solo } from '../../fixture.ts';
+
+const MiB = 1024 * 1024;
+const indexes = (length: number): number[] => Array.from({ length }, (_, i) => i);
+const createState = () => ({
+  count: 0,
+  list: indexes(10_000),
+  rows: new Map<number, object>(),
+  dates: [] as Date[],
+});
+type State = ReturnType<typeof createState>;
+
+/** Each makes `n` changes of one kind. All versions must agree on how many fit into 64 MiB. */
+const cases: Record<string, [fits: number, run: (state: State, n: number) => void]> = {
+  'writes to a field': [131_072, (state, n) => indexes(n).forEach(() => (state.count += 1))],
+  'entries of a map': [63_550, ({ rows }, n) => indexes(n).forEach((i) => rows.set(i, { i }))],
+  'objects in a new tree': [
+    119_835,
+    ({ rows }, n) =>
+      rows.set(
+        0,
+        indexes(n).map((i) => ({ i })),
+      ),
+  ],
+  'objects in a new array': [
+    262_140,
+    (state, n) => {
+      state.dates = [];
+      for (let i = 0; i < n; i += 1) state.dates.push(new Date(i));
+    },
+  ],
+  'copies of an array': [
+    408,
+    (state, n) => indexes(n).forEach(() => (state.list = [...state.list, 0])),
+  ],
+  'reversals of an array': [418, ({ list }, n) => indexes(n).forEach(() => list.reverse())],
+  'writes whose error is caught': [
+    131_072,
+    (state, n) => {
+      try {
+        for (let i = 0; i < n; i += 1) state.count += 1;
+      } catch {
+        // The transaction must fail all the same.
+      }
+    },
+  ],
+};
+
+test.each(Object.entries(cases))('undoes a command with too many %s', (_, [fits, run]) => {
+  const change = (state: State, n: number): void => void run(state, n);
+  const solo = new Solo(defineMachine({ state: createState, commands: { change } }).create());
+  const { codec } = solo.machine;
+  const execute = (args: number): unknown => {
+    const [result] = solo.executeBytes([codec.encodeCommand({ name: 'change', args })]);
+    return codec.decodeResult(result?.bytes as Uint8Array);
+  };
+  solo.memoryBytesMax = 64 * MiB;
+  const error = errorWith('RSL_UNSUPPORTED_VALUE', `memoryBytesMax = ${64 * MiB}`);
+  expect(() => execute(fits + 1)).toThrow(error);
+  const model = createState();
+  expect(solo.machine.state).toEqual(model);
+  execute(fits);
+  run(model, fits);
+  expect(JSON.stringify(solo.machine.state)).toBe(JSON.stringify(model));
+  expect(solo.machine.state.rows.size).toBe(model.rows.size);
+});

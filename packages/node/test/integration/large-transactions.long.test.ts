@@ -1,0 +1,77 @@
+/** Runs transactions whose undo would not fit beside the state, in a real heap of 128 MiB. */
+import { expect, test } from 'vitest';
+import { log, TestApp } from '../test-app.ts';
+
+const machine = (migrate: string): string => `
+import { defineMachine } from '@rsl/node';
+const changes = {
+  restructure({ rows }) {
+    for (const row of rows.values()) {
+      row.place = { x: row.x, y: row.y };
+      delete row.x;
+      delete row.y;
+    }
+  },
+  setField({ rows }) {
+    for (const row of rows.values()) row.x += 1;
+  },
+  replaceAll(state) {
+    const rows = new Map();
+    for (const key of state.rows.keys()) rows.set(key, { z: key });
+    state.rows = rows;
+  },
+  sortOften({ list }) {
+    for (let i = 0; i < 5_000; i += 1) list.reverse();
+  },
+};
+export const machine = defineMachine({
+  module: import.meta.url,
+  state: () => ({ rows: new Map(), list: Array.from({ length: 5_000 }, (_, i) => i) }),
+  commands: {
+    ...changes,
+    fill({ rows }) {
+      for (let i = 0; i < 5_000; i += 1) rows.set(rows.size, { x: i, y: i });
+      return rows.size;
+    },
+  },
+  queries: { sample: ({ rows }) => [rows.size, rows.get(1)] },
+  migrate: { ${migrate} },
+});`;
+
+const main = (body: string): string => `
+import { getHeapStatistics } from 'node:v8';
+import { silentLogger as logger, startNode } from '@rsl/node';
+import { machine } from './machine.js';
+const node = await startNode({ machine, dataDir: 'data', log: ${JSON.stringify(log)}, logger });
+const patiently = { timeoutMs: 120_000 };
+${body}
+console.log(JSON.stringify(await node.queries.sample(undefined, patiently)));
+await node.close();`;
+
+const fillAndChange = `
+const usedShare = () => (gc(), getHeapStatistics().used_heap_size / 2 ** 27);
+while (usedShare() < 0.35) await node.commands.fill(undefined, patiently);
+for (const name of ['restructure', 'setField', 'replaceAll', 'sortOften'])
+  console.log(await node.commands[name](undefined, patiently).catch(({ code }) => code));`;
+
+const awaitAlarm = `
+while (node.status().alarms.every(({ kind }) => kind !== 'release-failed'))
+  await new Promise((resolve) => setTimeout(resolve, 50));
+console.log(node.status().alarms.map(({ message }) => message).join());`;
+
+test('a command or a migration that changes more than the heap can undo is refused', async () => {
+  const app = new TestApp();
+  const run = async (migrate: string, body: string): Promise<string[]> => {
+    app.write({ 'machine.js': machine(migrate), 'main.js': main(body) });
+    const { stdout } = await app.exec('--max-old-space-size=128', '--expose-gc', 'main.js');
+    return stdout.trim().split('\n');
+  };
+  const lines = await run('', fillAndChange);
+  const sample = lines.pop() as string;
+  expect(lines).toEqual(Array(4).fill('RSL_UNSUPPORTED_VALUE'));
+  expect(JSON.parse(sample)).toEqual([expect.toSatisfy((size) => size > 100_000), { x: 1, y: 1 }]);
+  expect(await run('2: changes.restructure', awaitAlarm)).toEqual([
+    expect.stringContaining('migration 2 failed: the transaction takes more memory'),
+    sample,
+  ]);
+});
