@@ -117,7 +117,7 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   /** The group's name, 1 to 128 bytes, the same on all nodes and clients. Default: `default`. */
   readonly group?: string;
   /** The address to bind, such as `0.0.0.0:7001`. Defaults to this node's entry in `members`. */
-  readonly listen?: string;
+  readonly listen?: string | undefined;
   /**
    * Encrypts and authenticates the connections of peers and clients, as in `{ key, cert, ca }`. Not
    * allowed if `transport` or `clients` is a custom factory. In that case, set TLS on the one that
@@ -180,7 +180,7 @@ export interface LocalNodeOptions<M extends NodeMachine = NodeMachine>
   /** The directory of the node's data, created if it is missing. */
   readonly dataDir: string;
   /** The address on which to serve clients, such as `127.0.0.1:7001`. By default, there is none. */
-  readonly listen?: string;
+  readonly listen?: string | undefined;
 }
 
 /**
