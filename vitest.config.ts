@@ -68,7 +68,7 @@ export default defineConfig({
   test: {
     pool: 'forks',
     // These limits only detect a hang. No test may depend on the speed of the machine.
-    testTimeout: 120_000,
+    testTimeout: isLong ? 600_000 : 120_000,
     hookTimeout: 120_000,
     expect: { poll: { timeout: 20_000 } },
     // The default would leave one of two cores idle.

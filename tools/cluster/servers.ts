@@ -150,6 +150,9 @@ export class ServerProcess {
     const node = await connectAdmin({
       address: this.address,
       tls: this.options.certificates?.admin,
+      // An emulated server can be silent for longer than the defaults allow.
+      transport: { handshakeTimeoutMs: hangTimeoutMs },
+      timeoutMs: hangTimeoutMs,
       ...options,
     });
     return node
