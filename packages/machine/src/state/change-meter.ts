@@ -20,6 +20,8 @@ const limitBytesMin = 32 * 1024 * 1024;
 export class ChangeMeter {
   #memoryBytesMax = 0;
   #freeBytes = Infinity;
+  /** What the views of the slot's calls may keep alive. It does not decide any call's outcome. */
+  retainedBytes = 0;
 
   begin(memoryBytesMax: number): void {
     this.#memoryBytesMax = memoryBytesMax;
@@ -28,6 +30,7 @@ export class ChangeMeter {
 
   /** Throws RSL_UNSUPPORTED_VALUE beyond the limit, and from then on, in case it is caught. */
   add(bytes: number): void {
+    this.retainedBytes += bytes;
     if ((this.#freeBytes -= bytes) < 0) throw this.#error();
   }
 

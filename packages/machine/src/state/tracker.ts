@@ -33,6 +33,8 @@ import { allKeys, EntryKey, UnsupportedValueError, View, viewOf, type ViewOwner 
 const frozenFieldsMax = 32;
 /** The view of a map or a set takes microseconds to create, so that of a large one is kept. */
 const keptViewEntriesMin = 64;
+/** Views keep alive what later calls replace or undo, so a slot drops them after this much. */
+const retainedBytesMax = 8 * 1024 * 1024;
 
 export class Tracker implements Transactions, ViewOwner {
   readonly saves = new OpenSaves();
@@ -96,6 +98,7 @@ export class Tracker implements Transactions, ViewOwner {
   }
 
   begin(memoryBytesMax = Infinity): object {
+    if (this.#meter.retainedBytes > retainedBytesMax) this.endSlot();
     this.#startCall('write');
     this.#meter.begin(memoryBytesMax);
     return this.reach(undefined, undefined, this.#root) as object;
@@ -148,6 +151,7 @@ export class Tracker implements Transactions, ViewOwner {
         view.table.keptView = view.table.size < keptViewEntriesMin ? undefined : view;
     }
     this.#views = [];
+    this.#meter.retainedBytes = 0;
     this.#copies = undefined;
     this.#originals.restore();
     this.#call += 1;
@@ -231,7 +235,7 @@ export class Tracker implements Transactions, ViewOwner {
       return ((data as Table).keptView as View | undefined) ?? new CollectionView(this, cell);
     if (tag === tags.date) return this.#addCopy(cell, new Date(data as number));
     const { name } = typeOf(data as object) as ObjectType;
-    return this.#addCopy(cell, toBinary(name, bytesOf(data as object).slice()));
+    return this.#addCopy(cell, this.#toBinary(name, bytesOf(data as object).slice()));
   }
 
   #addCopy(cell: Cell, value: object): View {
@@ -333,11 +337,18 @@ export class Tracker implements Transactions, ViewOwner {
       this.undoSteps.push(() => void (cell.data = old));
       this.#leavesChecksum = (this.#leavesChecksum + mixLeaf(view.id, name, items[0])) | 0;
     }
-    cell.data = tag === tags.date ? items[0] : toBinary(name, items[0] as Uint8Array);
+    cell.data = tag === tags.date ? items[0] : this.#toBinary(name, items[0] as Uint8Array);
+  }
+
+  /** `bytes` must be a copy that fills its buffer. */
+  #toBinary(name: string, bytes: Uint8Array): object {
+    this.#meter.retainedBytes += bytes.length;
+    return binaryTypes.get(name)?.(bytes.buffer as ArrayBuffer) as object;
   }
 
   #createData(view: View, { items, tag }: Contents): object {
     const copy = (key: unknown, value: unknown): unknown => {
+      if (typeof value === 'string') this.#meter.retainedBytes += value.length;
       const item = value === hole ? hole : this.#toItem(view, key, value);
       this.addToChecksum(item);
       return item;
@@ -384,7 +395,3 @@ const mixKey = (id: number, key: unknown): number =>
   key instanceof EntryKey
     ? mix(mix(id, key.part === 'keys' ? -1 : -2), key.number)
     : mix(mixPrimitive(id, key), 0);
-
-/** `bytes` must be a copy that fills its buffer. */
-const toBinary = (name: string, bytes: Uint8Array): object =>
-  binaryTypes.get(name)?.(bytes.buffer as ArrayBuffer) as object;

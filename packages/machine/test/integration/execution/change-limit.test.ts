@@ -1,4 +1,6 @@
 /** Tests the limit on what one transaction may change, which keeps its undo within the heap. */
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { defineMachine } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { errorWith, Solo } from '../../fixture.ts';
@@ -66,4 +68,40 @@ test.each(Object.entries(cases))('undoes a command with too many %s', (_, [fits,
   run(model, fits);
   expect(JSON.stringify(solo.machine.state)).toBe(JSON.stringify(model));
   expect(solo.machine.state.rows.size).toBe(model.rows.size);
+});
+
+/** Each uses about 1 MiB, which is garbage by the end of the next call. */
+const wasteful: Record<string, (state: { blob: Uint8Array; value: unknown }) => unknown> = {
+  'replace an array': (state) => (state.value = indexes(50_000)),
+  'replace an object with a long string': (state) =>
+    (state.value = { text: Buffer.alloc(MiB / 2).toString('hex') }),
+  'replace a binary value': (state) => (state.value = new Uint8Array(MiB / 2)),
+  'read a binary value': (state) => state.blob[0],
+  'are undone': (state) => {
+    state.value = indexes(100_000);
+    throw new Error('undone');
+  },
+};
+
+test.each(Object.entries(wasteful))('a slot frees the garbage of calls that %s', (_, run) => {
+  setFlagsFromString('--expose-gc');
+  const collectGarbage = runInNewContext('gc') as () => void;
+  const machine = defineMachine({
+    state: () => ({ blob: new Uint8Array(MiB), value: undefined as unknown }),
+    commands: {
+      waste: (state) => void run(state),
+      measure() {
+        collectGarbage();
+        collectGarbage(); // This one waits until the first has freed its buffers.
+        const { external, heapUsed } = process.memoryUsage();
+        return external + heapUsed;
+      },
+    },
+  });
+  const solo = new Solo(machine.create());
+  const { codec } = solo.machine;
+  const names = ['measure', ...indexes(48).map(() => 'waste'), 'measure'];
+  const results = solo.executeBytes(names.map((name) => codec.encodeCommand({ name })));
+  const bytesAt = (i: number) => codec.decodeResult(results.at(i)?.bytes as Uint8Array) as number;
+  expect(bytesAt(-1) - bytesAt(0)).toBeLessThan(24 * MiB);
 });
