@@ -61,7 +61,7 @@ export class SnapshotFetcher {
   #state: State = { kind: 'idle' };
   /** The digest of a snapshot that failed to install, and so must be downloaded again. */
   #failedDigest: string | undefined;
-  /** The last completed or paused copy, while its sources retain the log for this replica. */
+  /** The last copy that has ended or paused, while its sources retain the log for this replica. */
   #pinned: { readonly digest: string; readonly sources: readonly ReplicaId[] } | undefined;
   /** The digest in the last `done` to each source. It is resent, as a broken link may lose it. */
   readonly #lastDone = new Map<ReplicaId, string>();
@@ -354,6 +354,7 @@ export class SnapshotFetcher {
   }
 
   #onCopyFailed(copy: SnapshotDownload, code: string, nowMs: number, out: SnapshotOutbox): void {
+    if (this.#target.goal?.purpose === 'install') this.#keepPinUntilCaughtUp(copy);
     if (code !== 'RSL_SNAPSHOT_CORRUPT') {
       // The disk is full or temporarily failing. Remember the partial copy, to resume it later.
       this.#target.rememberPartialCopy(copy.meta, nowMs);

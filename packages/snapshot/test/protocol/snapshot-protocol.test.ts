@@ -331,6 +331,20 @@ test('releases the pin of a paused copy once it has caught up from a log', () =>
   expect(fixture.wrapper.isIdle).toBe(true);
 });
 
+test.each(['RSL_STORAGE_FAILED', 'RSL_SNAPSHOT_CORRUPT'])(
+  'releases the pin of a copy that failed with %s once it has caught up from a log',
+  (code) => {
+    const { fixture, isDone, tick } = copyFromPeer();
+    fixture.respond({ kind: 'copy-failed', requestId: 1, code });
+    expect(isDone()).toBe(false);
+    fixture.decidedThrough = 200;
+    fixture.inner.decide(200);
+    for (let i = 0; i < 3; i += 1) tick();
+    expect(isDone()).toBe(true);
+    expect(fixture.wrapper.isIdle).toBe(true);
+  },
+);
+
 test('keeps the pin of a paused copy that it resumes', () => {
   const { fixture, isDone, tick } = pauseCopy();
   tick();
