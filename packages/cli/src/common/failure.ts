@@ -41,7 +41,8 @@ const addressAdvice =
 /** Replaces the library's advice, which names options instead of flags, or repeats the message. */
 const adviceByCode: Readonly<Partial<Record<RslErrorCode, string>>> = {
   RSL_AUTH_FAILED: 'Check --tls-cert, or --user and --password-file or RSL_PASSWORD.',
-  RSL_PERMISSION_DENIED: 'Pass the --tls-cert, or the --user and --password-file, of an admin.',
+  RSL_PERMISSION_DENIED:
+    'If a role is missing, pass the --tls-cert, or the --user and --password-file, of an admin.',
   RSL_CLIENT_REFUSED: addressAdvice,
   RSL_UNREACHABLE: addressAdvice,
   RSL_INVALID_OPTION: '',
