@@ -557,7 +557,7 @@ export class GroupCreator {
     } else if (this.#deps.admission.mayGroupAlreadyExist) {
       problem = 'unlisted replicas claim that the group exists; if it does, list them as members';
     } else if (missing.length > 0)
-      problem = `members ${idsOf(missing)} are unreachable; start them, then try again`;
+      problem = `cannot reach ${idsOf(missing)}; start every member, then try again`;
     const message = `${problem}. The members are:${listConnections(members, self)}`;
     return new RslError('RSL_CREATION_INCOMPLETE', message);
   }
