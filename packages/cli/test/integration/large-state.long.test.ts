@@ -47,7 +47,8 @@ test('the group serves while a wiped node, and then a new one, copies the data',
   await group.expectProgressDuringDownload(async () => {
     await expect(replace(1)).rejects.toMatchObject({ code: 'RSL_CHANGE_UNFINISHED' });
     await group.start(4, [wiped, last, 4]);
-    expect(await replace(120)).toMatchObject({ members: [wiped, last, 4].sort(), waitingFor: [] });
+    const members = [wiped, last, 4].sort((a, b) => a - b);
+    expect(await replace(120)).toMatchObject({ members, waitingFor: [] });
   });
   await group.stopSafely(last); // This leaves only the two nodes that have copied the data.
   await group.expectProgress();

@@ -16,7 +16,7 @@ const createState = () => ({
 type State = ReturnType<typeof createState>;
 
 /** Each makes `n` changes of one kind. All versions must agree on how many fit into 64 MiB. */
-const cases: Record<string, [fits: number, run: (state: State, n: number) => void]> = {
+const cases: Record<string, [fits: number, run: (state: State, n: number) => unknown]> = {
   'writes to a field': [131_072, (state, n) => indexes(n).forEach(() => (state.count += 1))],
   'entries of a map': [63_550, ({ rows }, n) => indexes(n).forEach((i) => rows.set(i, { i }))],
   'objects in a new tree': [
