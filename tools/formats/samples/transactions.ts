@@ -44,7 +44,7 @@ const writes: Record<string, (state: State) => unknown> = {
 
 function checksumOf(write: (state: State) => unknown): number {
   const tracker = new Tracker(createState(), new ReadSets({ isTracked: true }));
-  write(tracker.begin() as State);
+  write(tracker.begin(Infinity) as State);
   return tracker.commit();
 }
 

@@ -141,7 +141,7 @@ const descriptions = {
     outcome: 'not-executed',
     meaning:
       'A value in the state, in an argument or in a query result is not plain data. A command ' +
-      'that stores such a value, or changes or returns too much, is undone.',
+      'that stores such a value, or reads, changes or returns too much, is undone.',
     action:
       'Replace the value that the message names, or split the command; see docs/guide/machines.md.',
   },

@@ -1,5 +1,5 @@
 /** Runs a machine's queries on its current state, for local callers and for remote clients. */
-import { ApplicationError, QueryFailedError, type Replica } from '@rsl/core';
+import { ApplicationError, processHeap, QueryFailedError, type Replica } from '@rsl/core';
 import { handlerOfCall } from '../codec/call-format.ts';
 import {
   applicationErrorOf,
@@ -25,6 +25,8 @@ export class QueryRunner {
   readonly #codec: MachineCodec;
   readonly #state: Transactions;
   readonly #storage: StateStorage;
+  /** A query runs only here, so its limit is this node's share of its heap, and not the group's. */
+  readonly #memoryBytesMax = (processHeap()?.sizeBytes ?? 2 ** 32) / 4;
 
   constructor({ active, codec }: MachineParts, state: Transactions, storage: StateStorage) {
     this.#active = active;
@@ -73,7 +75,7 @@ export class QueryRunner {
         throw this.#queryErrorOf(name, cause);
       }
       return detach(result);
-    });
+    }, this.#memoryBytesMax);
   }
 
   #queryErrorOf(query: string, cause: unknown): Error {

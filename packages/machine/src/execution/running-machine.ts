@@ -123,7 +123,7 @@ export class RunningMachine implements StateMachine {
   }
 
   get state(): unknown {
-    return this.#store ?? this.#state.read(copyOf);
+    return this.#store ?? this.#state.read(copyOf, /* memoryBytesMax */ Infinity);
   }
 
   async editOffline(edit: (state: unknown) => unknown): Promise<void> {

@@ -171,7 +171,7 @@ export class ArrayView extends ProxyView {
       removed = [start === 0 ? data.shift() : data.pop()];
     else removed = replaceRange(data, start, count, items);
     owner.undoSteps.push(() => void replaceRange(data, start, items.length, removed));
-    owner.onItemsKept(items.length + removed.length);
+    owner.chargeUndoItems(items.length + removed.length);
     const result = isWanted ? removed.map((item, i) => this.reach(item, start + i)) : [];
     if (movesElements) this.#addMove(start, count, items.length);
     return result;
@@ -199,7 +199,7 @@ export class ArrayView extends ProxyView {
     const count = Math.min(items.length, data.length); // The comparison may have removed some.
     const removed = replaceRange(data, 0, count, items);
     owner.undoSteps.push(() => void replaceRange(data, 0, items.length, removed));
-    owner.onItemsKept(items.length + removed.length);
+    owner.chargeUndoItems(items.length + removed.length);
     return this.value;
   }
 }

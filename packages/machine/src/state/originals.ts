@@ -6,7 +6,7 @@
 import { type Contents, hole, isObject, readContents } from '../values/contents.ts';
 import { tags } from '../values/tokens.ts';
 import { setProperty } from '../values/value-reader.ts';
-import { changeBytes, type ChangeMeter } from './change-meter.ts';
+import { type CallMeter, costBytes } from './call-meter.ts';
 import { viewOf } from './view.ts';
 
 interface Original {
@@ -16,9 +16,9 @@ interface Original {
 
 export class Originals {
   readonly #originals = new Map<object, Original>();
-  readonly #meter: ChangeMeter;
+  readonly #meter: CallMeter;
 
-  constructor(meter: ChangeMeter) {
+  constructor(meter: CallMeter) {
     this.#meter = meter;
   }
 
@@ -30,7 +30,7 @@ export class Originals {
       const contents = readContents(object);
       if (contents.problem !== undefined) continue;
       // The object and its original each hold the items.
-      this.#meter.add(changeBytes.object + 2 * changeBytes.item * contents.items.length);
+      this.#meter.add(costBytes.object + 2 * costBytes.item * contents.items.length);
       this.#originals.set(object, { contents, prototype: Reflect.getPrototypeOf(object) });
       if (contents.tag < tags.array) continue;
       for (const item of contents.items) if (isObject(item)) pending.push(item);

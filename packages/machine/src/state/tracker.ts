@@ -17,8 +17,8 @@ import { binaryTypes, type ObjectType, typeOf } from '../values/object-types.ts'
 import { tags } from '../values/tokens.ts';
 import { addProperty, createStateArray, createStateObject } from '../values/value-reader.ts';
 import { ArrayView } from './array-view.ts';
+import { CallMeter, costBytes } from './call-meter.ts';
 import { Cell, cellFlags, createTable, type Fields, toKey } from './cell.ts';
-import { changeBytes, ChangeMeter } from './change-meter.ts';
 import { mix, mixLeaf, mixPrimitive } from './checksum.ts';
 import { CollectionView } from './collection-view.ts';
 import { ObjectView } from './object-view.ts';
@@ -41,7 +41,7 @@ export class Tracker implements Transactions, ViewOwner {
   readonly undoSteps: (() => void)[] = [];
   readonly commitSteps: (() => void)[] = [];
   readonly #readSets: ReadSets;
-  readonly #meter = new ChangeMeter();
+  readonly #meter = new CallMeter();
   readonly #originals = new Originals(this.#meter);
   #root: Cell;
   #mode: 'idle' | 'read' | 'write' = 'idle';
@@ -49,7 +49,7 @@ export class Tracker implements Transactions, ViewOwner {
   /** The number of the current or the latest call. */
   #call = 1;
   #checksum = 0;
-  /** The views that were reached since the last `endSlot`; see `Cell.viewIndex`. */
+  /** The views that were reached since the last `#dropViews`; see `Cell.viewIndex`. */
   #views: View[] = [];
   /** The views of this call that are copies, by their values, in the order of their creation. */
   #copies: Map<object, View> | undefined;
@@ -74,22 +74,22 @@ export class Tracker implements Transactions, ViewOwner {
   }
 
   #copyState(state: object): Cell {
-    this.#startCall('write');
-    this.#meter.begin(Infinity);
+    this.#startCall('write', Infinity);
     try {
       const cell = this.#createCell(undefined, undefined, state);
       this.commit();
       return cell;
     } finally {
       this.#mode = 'idle';
-      this.endSlot();
+      this.#dropViews();
     }
   }
 
   // ---- calls
 
-  #startCall(mode: 'read' | 'write'): void {
+  #startCall(mode: 'read' | 'write', memoryBytesMax: number): void {
     this.#mode = mode;
+    this.#meter.begin(mode, memoryBytesMax);
     this.#call += 1;
     this.#checksum = this.#leavesChecksum = this.#newCellCount = 0;
     this.#copies = undefined;
@@ -97,15 +97,14 @@ export class Tracker implements Transactions, ViewOwner {
     this.#originals.restore();
   }
 
-  begin(memoryBytesMax = Infinity): object {
-    if (this.#meter.retainedBytes > retainedBytesMax) this.endSlot();
-    this.#startCall('write');
-    this.#meter.begin(memoryBytesMax);
+  begin(memoryBytesMax: number): object {
+    if (this.#meter.retainedBytes > retainedBytesMax) this.#dropViews();
+    this.#startCall('write', memoryBytesMax);
     return this.reach(undefined, undefined, this.#root) as object;
   }
 
   commit(): number {
-    this.#meter.add(0);
+    this.#meter.check();
     // This loop also visits the new objects that are found in other new objects.
     if (this.#copies !== undefined) for (const view of this.#copies.values()) this.#copyIn(view);
     this.#mode = 'idle';
@@ -121,29 +120,40 @@ export class Tracker implements Transactions, ViewOwner {
     this.commitSteps.length = 0;
   }
 
-  read<T>(query: (state: object) => T): T {
+  read<T>(query: (state: object) => T, memoryBytesMax: number): T {
     // Application code may look at the state in the middle of a call.
     if (this.#mode !== 'idle') return query(this.reach(undefined, undefined, this.#root) as object);
-    this.#startCall('read');
+    this.#startCall('read', memoryBytesMax);
     try {
       return query(this.reach(undefined, undefined, this.#root) as object);
     } finally {
       this.#mode = 'idle';
-      this.endSlot();
+      this.#dropViews();
+      this.#meter.check();
     }
   }
 
   peek<T>(read: () => T): T {
     const wasPeeking = this.#isPeeking;
+    const { freeBytes } = this.#meter;
     this.#isPeeking = true;
     try {
       return read();
+    } catch (error) {
+      if (this.#mode !== 'idle') this.#meter.check();
+      throw error;
     } finally {
       this.#isPeeking = wasPeeking;
+      // A replica that logs a part of the state must commit what the others do.
+      this.#meter.freeBytes = freeBytes;
     }
   }
 
   endSlot(): void {
+    this.#dropViews();
+  }
+
+  #dropViews(): void {
     for (const view of this.#views) {
       view.parent = view.key = undefined;
       view.field = allKeys;
@@ -171,6 +181,10 @@ export class Tracker implements Transactions, ViewOwner {
     if (view?.call === this.#call) return view.value;
     const isNew = view === undefined || (view.isCopy && this.#copies?.get(view.value) !== view);
     if (view === undefined && parent !== undefined && this.#mayReceiveData(cell)) return cell.data;
+    const isCollection = cell.tag === tags.map || cell.tag === tags.set;
+    // Between calls, only a committed result or a kept part of the state is read.
+    if (this.#mode !== 'idle')
+      this.#meter.add(isCollection ? costBytes.collection : costBytes.object);
     if (view === undefined || isNew) view = this.#addView(this.#createView(cell));
     view.parent = parent;
     view.key = key;
@@ -258,13 +272,13 @@ export class Tracker implements Transactions, ViewOwner {
     if (key !== allKeys) this.addToChecksum(key);
   }
 
-  onItemsKept(count: number): void {
-    this.#meter.add(count * changeBytes.item);
+  chargeUndoItems(count: number): void {
+    this.#meter.add(count * costBytes.item);
   }
 
   #announceWrite(view: View, key: unknown): void {
     this.#checkMayWrite(view);
-    this.#meter.add(changeBytes.write);
+    this.#meter.add(costBytes.write);
     this.saves.preserve(view.cell);
     this.#readSets.onWrite(view, key);
   }
@@ -307,7 +321,7 @@ export class Tracker implements Transactions, ViewOwner {
     const type = typeOf(value);
     if (typeof type === 'string')
       throw new UnsupportedValueError((parent?.pathOf(key) ?? 'state') + type);
-    this.#meter.add(changeBytes.object);
+    this.#meter.add(costBytes.object);
     const cell = new Cell(type.tag, undefined);
     cell.generation = this.saves.generation;
     const view = this.#addView(this.#addCopy(cell, value));

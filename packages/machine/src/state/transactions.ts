@@ -12,7 +12,7 @@ export interface Transactions {
   /** Discards the changes of a handler that has thrown `exception`. May throw StoreFaultError. */
   rollBack(exception: unknown): void;
   /** Runs `query`, which cannot change the state. Its result must not hold parts of the state. */
-  read<T>(query: (state: object) => T): T;
+  read<T>(query: (state: object) => T, memoryBytesMax: number): T;
   /** Frees what the transactions of a slot have used, once their results are encoded. */
   endSlot(): void;
 }

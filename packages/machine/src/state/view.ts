@@ -36,8 +36,8 @@ export interface ViewOwner {
   onRead(view: View, key: unknown): void;
   /** Must precede each change of a cell. `key` is `allKeys` or the changed key. */
   beginWrite(view: View, key: unknown): void;
-  /** Follows an undo step that holds `count` elements of an array. */
-  onItemsKept(count: number): void;
+  /** Counts the array elements that the latest undo step holds towards the call's limit. */
+  chargeUndoItems(count: number): void;
   /** Adds a primitive or a cell that describes the change to the checksum. */
   addToChecksum(item: unknown): void;
   /**

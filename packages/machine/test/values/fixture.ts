@@ -23,7 +23,7 @@ export const track = (state: object): Tracker =>
 
 /** Runs `command` on the tracked state, in a slot of its own. */
 export function runCommand<S>(tracker: Tracker, command: (state: S) => unknown): void {
-  command(tracker.begin() as S);
+  command(tracker.begin(Infinity) as S);
   tracker.commit();
   tracker.endSlot();
 }

@@ -30,7 +30,7 @@ test('a call that timed out can be repeated, also on several nodes at once', asy
   const first = await group.start(1, three);
   await expect(first.createGroup({ timeoutMs: 100 })).rejects.toMatchObject({
     code: 'RSL_CREATION_INCOMPLETE',
-    message: expect.stringContaining('cannot reach 2, 3; start every member'),
+    message: expect.stringContaining('cannot reach members 2, 3; start every member'),
   });
   for (const id of [2, 3]) await group.start(id, three);
   const outcomes = await Promise.all(three.map((id) => group.node(id).createGroup()));

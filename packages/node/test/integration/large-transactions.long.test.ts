@@ -1,9 +1,9 @@
-/** Runs transactions whose undo would not fit beside the state, in a real heap of 128 MiB. */
+/** Runs calls whose views or undo would not fit beside the state, in a real heap of 128 MiB. */
 import { expect, test } from 'vitest';
 import { log, TestApp } from '../test-app.ts';
 
 const machine = (migrate: string): string => `
-import { defineMachine } from '@rsl/node';
+import { copyOf, defineMachine } from '@rsl/node';
 const changes = {
   restructure({ rows }) {
     for (const row of rows.values()) {
@@ -20,6 +20,10 @@ const changes = {
     for (const key of state.rows.keys()) rows.set(key, { z: key });
     state.rows = rows;
   },
+  readAll({ rows }) {
+    for (const row of rows.values()) if (row.at.z < 0) row.x = 0;
+  },
+  copyAll: (state) => void copyOf(state),
   sortOften({ list }) {
     for (let i = 0; i < 5_000; i += 1) list.reverse();
   },
@@ -30,11 +34,14 @@ export const machine = defineMachine({
   commands: {
     ...changes,
     fill({ rows }) {
-      for (let i = 0; i < 5_000; i += 1) rows.set(rows.size, { x: i, y: i });
+      for (let i = 0; i < 5_000; i += 1) rows.set(rows.size, { x: i, y: i, at: { z: i } });
       return rows.size;
     },
   },
-  queries: { sample: ({ rows }) => [rows.size, rows.get(1)] },
+  queries: {
+    sample: ({ rows }) => [rows.size, rows.get(1)],
+    scan: ({ rows }) => [...rows.values()].length,
+  },
   migrate: { ${migrate} },
 });`;
 
@@ -51,15 +58,16 @@ await node.close();`;
 const fillAndChange = `
 const usedShare = () => (gc(), getHeapStatistics().used_heap_size / 2 ** 27);
 while (usedShare() < 0.35) await node.commands.fill(undefined, patiently);
-for (const name of ['restructure', 'setField', 'replaceAll', 'sortOften'])
-  console.log(await node.commands[name](undefined, patiently).catch(({ code }) => code));`;
+for (const name of ['restructure', 'setField', 'replaceAll', 'readAll', 'copyAll', 'sortOften'])
+  console.log(await node.commands[name](undefined, patiently).catch(({ code }) => code));
+console.log(await node.queries.scan(undefined, patiently).catch(({ code }) => code));`;
 
 const awaitAlarm = `
 while (node.status().alarms.every(({ kind }) => kind !== 'release-failed'))
   await new Promise((resolve) => setTimeout(resolve, 50));
 console.log(node.status().alarms.map(({ message }) => message).join());`;
 
-test('a command or a migration that changes more than the heap can undo is refused', async () => {
+test('a call or a migration that reads or changes more than the heap can track fails', async () => {
   const app = new TestApp();
   const run = async (migrate: string, body: string): Promise<string[]> => {
     app.write({ 'machine.js': machine(migrate), 'main.js': main(body) });
@@ -68,10 +76,12 @@ test('a command or a migration that changes more than the heap can undo is refus
   };
   const lines = await run('', fillAndChange);
   const sample = lines.pop() as string;
-  expect(lines).toEqual(Array(4).fill('RSL_UNSUPPORTED_VALUE'));
-  expect(JSON.parse(sample)).toEqual([expect.toSatisfy((size) => size > 100_000), { x: 1, y: 1 }]);
-  expect(await run('2: changes.restructure', awaitAlarm)).toEqual([
-    expect.stringContaining('migration 2 failed: the transaction takes more memory'),
-    sample,
-  ]);
+  expect(lines).toEqual(Array(7).fill('RSL_UNSUPPORTED_VALUE'));
+  const row = { x: 1, y: 1, at: { z: 1 } };
+  expect(JSON.parse(sample)).toEqual([expect.toSatisfy((size) => size > 100_000), row]);
+  for (const name of ['restructure', 'readAll'])
+    expect(await run(`2: changes.${name}`, awaitAlarm)).toEqual([
+      expect.stringContaining('migration 2 failed: the transaction takes more memory'),
+      sample,
+    ]);
 });

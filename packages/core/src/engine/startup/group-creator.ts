@@ -556,8 +556,10 @@ export class GroupCreator {
       problem = `${unlisted}, and none of them reported a group; create it on one of them first`;
     } else if (this.#deps.admission.mayGroupAlreadyExist) {
       problem = 'unlisted replicas claim that the group exists; if it does, list them as members';
-    } else if (missing.length > 0)
-      problem = `cannot reach ${idsOf(missing)}; start every member, then try again`;
+    } else if (missing.length > 0) {
+      const noun = missing.length === 1 ? 'member' : 'members';
+      problem = `cannot reach ${noun} ${idsOf(missing)}; start every member, then try again`;
+    }
     const message = `${problem}. The members are:${listConnections(members, self)}`;
     return new RslError('RSL_CREATION_INCOMPLETE', message);
   }

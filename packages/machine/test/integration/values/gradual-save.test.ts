@@ -160,7 +160,7 @@ function checkSteps(seed: number, steps: readonly Step[], stepWeight?: number): 
     }
   }
   while (saves.length > 0) advance(saves[0]);
-  assert.equal(describeValue((live.read(copyOf) as Root).top), describeValue(model.top));
+  assert.equal(describeValue((live.read(copyOf, Infinity) as Root).top), describeValue(model.top));
 }
 
 const stepsOf = (...others: Step[]) => {
@@ -217,7 +217,7 @@ test.each<[string, (map: Map<string, Nested>) => Nested | undefined]>([
     rest[0]?.push(2);
   });
   expect(Buffer.concat([first, ...parts]).equals(expected)).toBe(true);
-  expect(tracker.read(copyOf)).toMatchObject({ rest: [[1, 2]] });
+  expect(tracker.read(copyOf, Infinity)).toMatchObject({ rest: [[1, 2]] });
 });
 
 test('a save of a machine holds the state of its own slot, while commands run', async () => {

@@ -1,7 +1,8 @@
-/** Tests the limit on what one transaction may change, which keeps its undo within the heap. */
+/** Tests the limit on what one call may read and change, which keeps its views and undo in the heap. */
 import { setFlagsFromString } from 'node:v8';
+import { inspect } from 'node:util';
 import { runInNewContext } from 'node:vm';
-import { defineMachine } from '@rsl/machine';
+import { copyOf, defineMachine } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { errorWith, Solo } from '../../fixture.ts';
 
@@ -17,10 +18,10 @@ type State = ReturnType<typeof createState>;
 
 /** Each makes `n` changes of one kind. All versions must agree on how many fit into 64 MiB. */
 const cases: Record<string, [fits: number, run: (state: State, n: number) => unknown]> = {
-  'writes to a field': [131_072, (state, n) => indexes(n).forEach(() => (state.count += 1))],
-  'entries of a map': [63_550, ({ rows }, n) => indexes(n).forEach((i) => rows.set(i, { i }))],
+  'writes to a field': [262_143, (state, n) => indexes(n).forEach(() => (state.count += 1))],
+  'entries of a map': [83_885, ({ rows }, n) => indexes(n).forEach((i) => rows.set(i, { i }))],
   'objects in a new tree': [
-    119_835,
+    119_834,
     ({ rows }, n) =>
       rows.set(
         0,
@@ -35,12 +36,12 @@ const cases: Record<string, [fits: number, run: (state: State, n: number) => unk
     },
   ],
   'copies of an array': [
-    408,
+    409,
     (state, n) => indexes(n).forEach(() => (state.list = [...state.list, 0])),
   ],
   'reversals of an array': [418, ({ list }, n) => indexes(n).forEach(() => list.reverse())],
   'writes whose error is caught': [
-    131_072,
+    262_143,
     (state, n) => {
       try {
         for (let i = 0; i < n; i += 1) state.count += 1;
@@ -68,6 +69,46 @@ test.each(Object.entries(cases))('undoes a command with too many %s', (_, [fits,
   run(model, fits);
   expect(JSON.stringify(solo.machine.state)).toBe(JSON.stringify(model));
   expect(solo.machine.state.rows.size).toBe(model.rows.size);
+});
+
+/** Each creates an item of one kind. All versions must agree on how many can be read in 32 MiB. */
+const items: Record<string, [fits: number, create: () => object]> = {
+  objects: [131_070, () => ({ i: 0 })],
+  arrays: [131_070, () => [0]],
+  dates: [131_070, () => new Date(0)],
+  sets: [65_535, () => new Set([0])],
+};
+
+test.each(Object.entries(items))('undoes a command that reads too many %s', (_, [fits, create]) => {
+  type Items = { list: object[] };
+  const read = ({ list }: Items, n: number): void => indexes(n).forEach((i) => list[i]);
+  const machine = defineMachine({
+    state: (): Items => ({ list: indexes(fits + 1).map(create) }),
+    commands: {
+      read,
+      readTwice: (state, n: number) => void [read(state, n), read(state, n)],
+      logAndRead: (state, n: number) => void [inspect(state), read(state, n)],
+      copy: ({ list }) => copyOf(list).length,
+    },
+  });
+  const solo = new Solo(machine.create());
+  solo.memoryBytesMax = 32 * MiB;
+  const { codec } = solo.machine;
+  const execute = (name: string, args: number): unknown => {
+    // The first call leaves views behind, which another replica may not have.
+    const calls = [
+      { name: 'read', args: 100 },
+      { name, args },
+    ];
+    const results = solo.executeBytes(calls.map((call) => codec.encodeCommand(call)));
+    return codec.decodeResult(results[1]?.bytes as Uint8Array);
+  };
+  const error = errorWith('RSL_UNSUPPORTED_VALUE', `memoryBytesMax = ${32 * MiB}`);
+  for (const name of ['read', 'readTwice', 'logAndRead']) {
+    expect(execute(name, fits)).toBeUndefined();
+    expect(() => execute(name, fits + 1)).toThrow(error);
+  }
+  expect(() => execute('copy', 0)).toThrow(error);
 });
 
 /** Each uses about 1 MiB, which is garbage by the end of the next call. */
