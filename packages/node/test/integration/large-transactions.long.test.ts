@@ -21,7 +21,7 @@ const changes = {
     state.rows = rows;
   },
   readAll({ rows }) {
-    for (const row of rows.values()) if (row.at.z < 0) row.x = 0;
+    for (const row of rows.values()) if (row.at[0] < 0) row.x = 0;
   },
   copyAll: (state) => void copyOf(state),
   sortOften({ list }) {
@@ -34,13 +34,13 @@ export const machine = defineMachine({
   commands: {
     ...changes,
     fill({ rows }) {
-      for (let i = 0; i < 5_000; i += 1) rows.set(rows.size, { x: i, y: i, at: { z: i } });
+      for (let i = 0; i < 5_000; i += 1) rows.set(rows.size, { x: i, y: i, at: [i] });
       return rows.size;
     },
   },
   queries: {
     sample: ({ rows }) => [rows.size, rows.get(1)],
-    scan: ({ rows }) => [...rows.values()].length,
+    scan: ({ rows }) => [...rows.values()].findIndex(({ at }) => at[0] < 0),
   },
   migrate: { ${migrate} },
 });`;
@@ -77,7 +77,7 @@ test('a call or a migration that reads or changes more than the heap can track f
   const lines = await run('', fillAndChange);
   const sample = lines.pop() as string;
   expect(lines).toEqual(Array(7).fill('RSL_UNSUPPORTED_VALUE'));
-  const row = { x: 1, y: 1, at: { z: 1 } };
+  const row = { x: 1, y: 1, at: [1] };
   expect(JSON.parse(sample)).toEqual([expect.toSatisfy((size) => size > 100_000), row]);
   for (const name of ['restructure', 'readAll'])
     expect(await run(`2: changes.${name}`, awaitAlarm)).toEqual([

@@ -3,12 +3,14 @@ import { expect, test } from 'vitest';
 import { systemClock } from '../../system/system-clock.ts';
 import { HeapGauge } from './heap-gauge.ts';
 
-test('does not count what clients release during a collection, which cannot free it', async () => {
+const holders = ['clientBytes', 'saveBytes'] as const;
+
+test.each(holders)('does not count %s that are released during a collection', async (key) => {
   const heap = {
     sizeBytes: 1_000,
-    clientBytes: 100,
+    [key]: 100,
     measure: () => ({ oldBytes: 490, youngBytes: 0 }),
-    collectGarbage: async () => void (heap.clientBytes = 0),
+    collectGarbage: async () => void (heap[key] = 0),
   };
   const gauge = new HeapGauge(heap, systemClock, () => {});
   await gauge.collect();

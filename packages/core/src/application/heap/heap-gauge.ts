@@ -43,8 +43,8 @@ export class HeapGauge {
   #hasExecutedSinceCollection = false;
   /** Doubles while slots leave the heap full, so that collections do not hold up a drain. */
   #waitFactor = 1;
-  /** The most that clients have held during the running collection, which cannot free it. */
-  #clientBytes = 0;
+  /** The most that clients and saves have held during the running collection, which keeps it. */
+  #uncountedBytes = 0;
 
   constructor(heap: Heap, clock: Clock, onCollected: () => void) {
     this.#heap = heap;
@@ -73,10 +73,14 @@ export class HeapGauge {
   }
 
   #countedBytesOf({ oldBytes }: HeapUsage): number {
+    this.#updateUncountedBytes();
+    return Math.max(0, oldBytes - this.#uncountedBytes);
+  }
+
+  #updateUncountedBytes(): void {
     const { clientBytes = 0, saveBytes = 0, sizeBytes } = this.#heap;
-    this.#clientBytes = Math.max(clientBytes, this.#isCollecting ? this.#clientBytes : 0);
-    const uncountedBytes = this.#clientBytes + Math.min(saveBytes, saveShareMax * sizeBytes);
-    return Math.max(0, oldBytes - Math.floor(uncountedBytes));
+    const bytes = Math.floor(clientBytes + Math.min(saveBytes, saveShareMax * sizeBytes));
+    this.#uncountedBytes = Math.max(bytes, this.#isCollecting ? this.#uncountedBytes : 0);
   }
 
   #isCollectionDue(): boolean {
@@ -96,9 +100,9 @@ export class HeapGauge {
     const startMs = this.#clock.nowMs();
     const isRepeat = this.state === 'full' && this.#hasExecutedSinceCollection;
     this.#waitFactor = isRepeat ? Math.min(waitFactorMax, 2 * this.#waitFactor) : 1;
+    this.#updateUncountedBytes();
     this.#isCollecting = true;
     this.#hasExecutedSinceCollection = false;
-    this.#clientBytes = this.#heap.clientBytes ?? 0;
     await this.#heap.collectGarbage();
     this.#collectedAtMs = this.#clock.nowMs();
     this.#collectionMs = this.#collectedAtMs - startMs;
