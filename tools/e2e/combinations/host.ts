@@ -6,16 +6,23 @@ import { freePortRange } from '../../cluster/ports.ts';
 import { ensureAddonBuilt } from '../../repo/native/ensure-addon.ts';
 import { exitWithUsageError, printCounts, skipSuite } from '../suite.ts';
 import { firstMembers, groupName, joiner, portsPerGroup } from './group.ts';
-import { combinations, isSupported, nameOf, needsRdma } from './list.ts';
+import { combinations, coverPairs, isSupported, nameOf, needsRdma } from './list.ts';
 import { checkCombination } from './scenario.ts';
 
 /** A group spends much of its time waiting for an election, so several run at once. */
 const groupsAtOnce = 4;
 
-const [text = ''] = parseArgs({ allowPositionals: true }).positionals;
-const queue = combinations.filter(
-  (one) => !(needsRdma(one) && isSupported(one)) && nameOf(one).includes(text),
-);
+const { positionals, values } = parseArgs({
+  allowPositionals: true,
+  options: { pairs: { type: 'boolean', default: false } },
+});
+const [text = ''] = positionals;
+const named = combinations.filter((one) => nameOf(one).includes(text));
+const supported = named.filter((one) => isSupported(one) && !needsRdma(one));
+const queue = [
+  ...(values.pairs ? coverPairs(supported) : supported),
+  ...named.filter((one) => !isSupported(one)),
+];
 if (queue.length === 0) exitWithUsageError(`No combination has "${text}" in its name.`);
 
 const skipReason = ensureAddonBuilt(

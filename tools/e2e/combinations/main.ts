@@ -1,6 +1,6 @@
 /**
- * `npm run e2e -- combinations [text]`: checks every combination of parts that needs no RDMA
- * device, or those whose name contains `text`. `npm run e2e -- rdma` runs the others.
+ * `npm run e2e -- combinations [text] [--pairs]`: checks every combination of parts that needs no
+ * RDMA device, or those whose name contains `text`. `npm run e2e -- rdma` runs the others.
  */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

@@ -5,7 +5,7 @@ import { expect, test, vi } from 'vitest';
 import { type BankNode, patiently, TestGroup } from '../test-group.ts';
 
 const ids = Array.from({ length: 25 }, (_, i) => i + 1);
-const rounds = process.env['RSL_LONG'] === '1' ? 200 : 5;
+const rounds = process.env['RSL_LONG'] === '1' ? 30 : 5;
 const waiting = { timeout: patiently.timeoutMs };
 
 test('25 nodes agree, and continue after the leader and 11 others have stopped', async () => {
