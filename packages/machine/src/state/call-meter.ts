@@ -52,8 +52,8 @@ export class CallMeter {
         ? `the query takes more memory than reading ${count} objects, the limit for this ` +
             "node's heap; read them in pages, or give the node a larger heap"
         : `the transaction takes more memory than ${count} reads of objects or writes, the limit ` +
-            `for memoryBytesMax = ${this.#memoryBytesMax}, so it was undone; spread the work ` +
-            'over several commands, or give every member a larger heap',
+            `for memoryBytesMax = ${this.#memoryBytesMax}; spread the work over ` +
+            'several commands, or give every member a larger heap',
     );
   }
 }

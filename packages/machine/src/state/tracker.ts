@@ -133,19 +133,22 @@ export class Tracker implements Transactions, ViewOwner {
     }
   }
 
+  /** Leaves no trace, so a replica that prints a view commits what the others do. */
   peek<T>(read: () => T): T {
     const wasPeeking = this.#isPeeking;
-    const { freeBytes } = this.#meter;
+    const viewCount = this.#views.length;
+    const { freeBytes, retainedBytes } = this.#meter;
     this.#isPeeking = true;
     try {
       return read();
-    } catch (error) {
-      if (this.#mode !== 'idle') this.#meter.check();
-      throw error;
     } finally {
       this.#isPeeking = wasPeeking;
-      // A replica that logs a part of the state must commit what the others do.
       this.#meter.freeBytes = freeBytes;
+      this.#meter.retainedBytes = retainedBytes;
+      for (const view of this.#views.splice(viewCount)) {
+        this.#copies?.delete(view.value);
+        detach(view);
+      }
     }
   }
 
@@ -154,12 +157,7 @@ export class Tracker implements Transactions, ViewOwner {
   }
 
   #dropViews(): void {
-    for (const view of this.#views) {
-      view.parent = view.key = undefined;
-      view.field = allKeys;
-      if (view instanceof CollectionView)
-        view.table.keptView = view.table.size < keptViewEntriesMin ? undefined : view;
-    }
+    for (const view of this.#views) detach(view);
     this.#views = [];
     this.#meter.retainedBytes = 0;
     this.#copies = undefined;
@@ -396,6 +394,14 @@ export class Tracker implements Transactions, ViewOwner {
 }
 
 const newKey = new EntryKey('keys', 0);
+
+/** Keeps a dropped view from holding others alive. */
+function detach(view: View): void {
+  view.parent = view.key = undefined;
+  view.field = allKeys;
+  if (view instanceof CollectionView)
+    view.table.keptView = view.table.size < keptViewEntriesMin ? undefined : view;
+}
 
 /** Successive calls mostly reach a view by the same path, whose key need not be hashed again. */
 function updateId(view: View, parentId: number | undefined, key: unknown): void {

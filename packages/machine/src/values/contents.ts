@@ -2,6 +2,7 @@
  * Makes a shallow copy of an object for encoding, and detects anything that encoding would lose.
  */
 import { isDeepStrictEqual, types } from 'node:util';
+import { isRslError } from '@rsl/core';
 import { typeOf } from './object-types.ts';
 import { tags } from './tokens.ts';
 
@@ -40,12 +41,13 @@ export const propertyPath = (key: string): string =>
 const keyPath = (key: string | symbol): string =>
   typeof key === 'string' ? propertyPath(key) : `[${String(key)}]`;
 
-/** Returns a shallow copy of `object`. Never throws: failures are reported in `problem`. */
+/** Returns a shallow copy of `object`. Failures go to `problem`, except that of a call's limit. */
 export function readContents(object: object): Contents {
   const contents = new Contents();
   try {
     contents.problem = read(object, contents);
-  } catch {
+  } catch (error) {
+    if (types.isNativeError(error) && isRslError(error, 'RSL_UNSUPPORTED_VALUE')) throw error;
     contents.problem = ' throws when it is read; use plain data instead';
   }
   return contents;

@@ -43,7 +43,7 @@ export class HeapGauge {
   #hasExecutedSinceCollection = false;
   /** Doubles while slots leave the heap full, so that collections do not hold up a drain. */
   #waitFactor = 1;
-  /** The most that clients and saves have held during the running collection, which keeps it. */
+  /** What clients and saves hold. During a collection, which may free none of it, the peak. */
   #uncountedBytes = 0;
 
   constructor(heap: Heap, clock: Clock, onCollected: () => void) {

@@ -89,6 +89,7 @@ test.each(Object.entries(items))('undoes a command that reads too many %s', (_, 
       readTwice: (state, n: number) => void [read(state, n), read(state, n)],
       logAndRead: (state, n: number) => void [inspect(state), read(state, n)],
       copy: ({ list }) => copyOf(list).length,
+      copyWrapped: ({ list }) => copyOf({ list }).list.length,
     },
   });
   const solo = new Solo(machine.create());
@@ -108,7 +109,33 @@ test.each(Object.entries(items))('undoes a command that reads too many %s', (_, 
     expect(execute(name, fits)).toBeUndefined();
     expect(() => execute(name, fits + 1)).toThrow(error);
   }
-  expect(() => execute('copy', 0)).toThrow(error);
+  for (const name of ['copy', 'copyWrapped']) expect(() => execute(name, 0)).toThrow(error);
+});
+
+function measureMemory(): number {
+  setFlagsFromString('--expose-gc');
+  const collectGarbage = runInNewContext('gc') as () => void;
+  collectGarbage();
+  collectGarbage(); // This one waits until the first has freed its buffers.
+  const { external, heapUsed } = process.memoryUsage();
+  return external + heapUsed;
+}
+
+test('a command keeps nothing for the objects that it has copied', () => {
+  const machine = defineMachine({
+    state: () => ({ rows: indexes(100).map(() => indexes(500).map((i) => [new Date(i)])) }),
+    commands: {
+      copyEach({ rows }) {
+        const bytes = measureMemory();
+        for (const row of rows) copyOf(row);
+        return measureMemory() - bytes;
+      },
+    },
+  });
+  const solo = new Solo(machine.create());
+  const { codec } = solo.machine;
+  const [result] = solo.executeBytes([codec.encodeCommand({ name: 'copyEach' })]);
+  expect(codec.decodeResult(result?.bytes as Uint8Array)).toBeLessThan(4 * MiB);
 });
 
 /** Each uses about 1 MiB, which is garbage by the end of the next call. */
@@ -125,18 +152,11 @@ const wasteful: Record<string, (state: { blob: Uint8Array; value: unknown }) => 
 };
 
 test.each(Object.entries(wasteful))('a slot frees the garbage of calls that %s', (_, run) => {
-  setFlagsFromString('--expose-gc');
-  const collectGarbage = runInNewContext('gc') as () => void;
   const machine = defineMachine({
     state: () => ({ blob: new Uint8Array(MiB), value: undefined as unknown }),
     commands: {
       waste: (state) => void run(state),
-      measure() {
-        collectGarbage();
-        collectGarbage(); // This one waits until the first has freed its buffers.
-        const { external, heapUsed } = process.memoryUsage();
-        return external + heapUsed;
-      },
+      measure: measureMemory,
     },
   });
   const solo = new Solo(machine.create());
