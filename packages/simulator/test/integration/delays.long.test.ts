@@ -1,4 +1,4 @@
-/** Tests the corners of the grid of delays. `delay-grid.long.test.ts` covers the whole grid. */
+/** Tests the corners of the grid of delays. `delay-grid.long.test.ts` measures all of it. */
 import { expect, test } from 'vitest';
 import {
   fastFailoverMsMax,

@@ -36,7 +36,7 @@ test(
           ({ acknowledged, faults, voterCounts }) =>
             voterCounts[0] === 25 && acknowledged > 0 && (faults[kind] ?? 0) > 0,
       ),
-      { replicas: 25, timings, durationMs: 120_000, clients: 4 },
+      { replicas: 25, timings, clients: 4 },
     );
   },
   hangTimeoutMs,
