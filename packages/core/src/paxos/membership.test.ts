@@ -4,6 +4,7 @@ import {
   emptyMembership,
   mayPeersReplaceState,
   memberOf,
+  membershipAfterStop,
   noGroup,
   sameInitialState,
   votersOf,
@@ -38,4 +39,15 @@ test.each([
   { who: 'a non-member', size: 3, number: 1, id: 4, may: true },
 ])('whether peers may replace the state of $who is $may', ({ id, may, number, size }) => {
   expect(mayPeersReplaceState(group(size, { number }), storeOf(id))).toBe(may);
+});
+
+test('the next configuration keeps the group and its initial state, but not the cookie', () => {
+  const members = [member(2), member(4)];
+  const plain = group(3, { number: 2 });
+  const next = { group: plain.group, number: 3, firstSlot: 10, members, previous: plain.members };
+  expect(membershipAfterStop({ ...plain, cookie: 'old' }, 9, { members })).toStrictEqual(next);
+  const initialState = { slot: 5, digest: 'a' };
+  expect(
+    membershipAfterStop({ ...plain, initialState }, 9, { members, cookie: 'new' }),
+  ).toStrictEqual({ ...next, initialState, cookie: 'new' });
 });

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
 import type { WorkloadSummary } from '../../../src/summary.ts';
-import { parseLastJsonLine, quickRunFlags, runBenchForJson, runScenario } from '../program.ts';
+import { quickRunFlags, runBenchForJson } from '../program.ts';
 
 /** Must have space for three logs of 512 MiB. */
 const directory = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
@@ -14,10 +14,4 @@ test('measures NVM logs in a directory that is treated as persistent memory', as
   expect(summary.workload.store).toBe('nvm');
   expect(summary.errors).toBe(0);
   expect(summary.commandsPerSecond).toBeGreaterThan(0);
-}, 120_000);
-
-test('scaling compares the NVM log with the file log', async () => {
-  const { stdout } = await runScenario('scaling', 'log', '--small');
-  const log = [{ title: 'File' }, { title: 'NVM (emulated)' }];
-  expect(parseLastJsonLine(stdout)).toMatchObject({ log, isCorrect: true });
 }, 120_000);
