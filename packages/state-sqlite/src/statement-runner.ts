@@ -34,6 +34,7 @@ export class StatementRunner {
   /** Each finds a row ID or a counter that is too large, in a table that can have no triggers. */
   #rowIdChecks: Database.Statement[] = [];
   #fullTextTables: string[] = [];
+  #fullTextReads: Database.Statement[] = [];
   #hasTriggerWithRank = false;
   /** The connection may have cached a schema or FTS5 settings that a rollback would undo. */
   #hasCachedChanges = false;
@@ -76,6 +77,9 @@ export class StatementRunner {
     this.#hasCachedChanges ||= changesSchema || mayConfigure;
     this.own('SAVEPOINT statement').run();
     try {
+      // A connection learns the version of an FTS5 table's settings only from a read, and forgets
+      // it whenever SQLite reloads the schema. A `rebuild` would then store the version 0.
+      for (const read of this.#fullTextReads) read.get();
       if (kind === 'alter') this.#dropRowIdTriggers();
       const result = use(statement, kind === 'data');
       // A savepoint makes FTS5 write what it has buffered. Its segments then depend only on the
@@ -143,6 +147,9 @@ export class StatementRunner {
     this.#fullTextTables = virtual
       .filter(({ sql }) => moduleOf(tokenize(sql ?? '')) === 'fts5')
       .map(({ name }) => name);
+    this.#fullTextReads = this.#fullTextTables.map((name) =>
+      db.prepare(`SELECT 1 FROM ${quote(name)} WHERE rowid = 0`),
+    );
     this.#hasTriggerWithRank = false;
     for (const { sql, type } of this.#fullTextTables.length > 0 ? schema : []) {
       if (type !== 'trigger' && type !== 'view') continue;
