@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
-import { basename, join, relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { npmNameOf, prebuiltPackages, root, withTempDir } from '../../packages/tarballs.ts';
 import { release } from '../release.ts';
 import { listPackages, readManifest } from '../workspace.ts';
@@ -78,11 +78,11 @@ function step(title: string): void {
 
 /** The copy shares the installed dependencies, and has all pending changesets applied. */
 async function copyCheckout(copy: string): Promise<void> {
-  const filter = (from: string, to: string): boolean => {
-    if (basename(from) === 'node_modules') symlinkSync(from, to);
-    return !/^(\.git|certs|coverage|data|dist)$|(node_modules|\.turbo)$/.test(relative(root, from));
-  };
-  cpSync(root, copy, { recursive: true, filter });
+  const skipped = /^(\.git|certs|coverage|data|dist|node_modules)$|\.turbo$/;
+  const filter = (from: string): boolean => !skipped.test(relative(root, from));
+  // Links between packages must lead to the copies, because pnpm pins the versions it finds there.
+  cpSync(root, copy, { recursive: true, filter, verbatimSymlinks: true });
+  symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
   writeFileSync(join(copy, 'package.json'), JSON.stringify({ ...readManifest(root), repository }));
   await sh('changeset version', copy);
 }
