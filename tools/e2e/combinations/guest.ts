@@ -29,7 +29,8 @@ const rankOf = ({ entry, isolation }: Combination): number =>
   (entry === 'startNode' ? 0 : 2) + (isolation === 'inline' ? 0 : 1);
 
 const supported = combinations.filter((one) => needsRdma(one) && isSupported(one));
-const selected = (process.argv.includes('--pairs') ? coverPairs(supported) : supported)
+// The host covers the other pairs, without emulation.
+const selected = (process.argv.includes('--pairs') ? coverPairs(supported, 'RDMA') : supported)
   .filter((one) => !process.argv.includes('--smoke') || isSmokeTest(one))
   .sort((a, b) => rankOf(a) - rankOf(b));
 

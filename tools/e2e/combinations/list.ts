@@ -72,9 +72,12 @@ export const combinations: readonly Combination[] = [...stores, 'mixed' as const
   transports.flatMap((transport) => [...combine(store, transport)]),
 );
 
-/** Returns a few of `all`, such that any two choices that occur together in `all` still do. */
-export function coverPairs(all: readonly Combination[]): Combination[] {
-  const uncovered = new Set(all.flatMap(pairsOf));
+/**
+ * Returns a few of `all`, such that any two choices that occur together in `all` still do. With
+ * `text`, that holds only for the pairs in which the name of a choice contains it.
+ */
+export function coverPairs(all: readonly Combination[], text = ''): Combination[] {
+  const uncovered = new Set(all.flatMap(pairsOf).filter((pair) => pair.includes(text)));
   const gainOf = (one: Combination): number =>
     pairsOf(one).filter((pair) => uncovered.has(pair)).length;
   const selected: Combination[] = [];

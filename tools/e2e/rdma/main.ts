@@ -7,7 +7,7 @@
  *     --all        every test except bench
  *     <test>...    the named tests
  *
- * Unless `combinations` is named, it runs only enough of them to cover every pair of choices.
+ * Unless `combinations` is named, it runs only enough of them to pair RDMA with every choice.
  */
 import { execFileSync } from 'node:child_process';
 import { rmSync, symlinkSync } from 'node:fs';
