@@ -6,9 +6,10 @@ import {
   StateMachineFailedError,
 } from '@rsl/core';
 import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
+import { formatFailure } from 'rsl/internal';
 import { expect, test, vi } from 'vitest';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
-import { exitCodeOf, formatFailure } from '../../../packages/cli/src/common/failure.ts';
+import { exitCodeOf } from '../../../packages/cli/src/common/failure.ts';
 import { numberOptions } from '../src/cli/number-options.ts';
 import { createProgram, type CliActions } from '../src/cli/program.ts';
 import type { JoinSettings, StartSettings } from '../src/cli/start-settings.ts';

@@ -9,6 +9,7 @@ import { defaultLimits, type Factory, type Membership, silentLogger } from '@rsl
 import type { LogRecord, LogStore, OpenContext } from '@rsl/core/protocol';
 import { fileLog, sharedFileLog } from '@rsl/log-file';
 import { fileSnapshots } from '@rsl/snapshot';
+import { formatFailure } from 'rsl/internal';
 import { afterAll, describe, expect, test } from 'vitest';
 import {
   type InspectLogOptions,
@@ -16,7 +17,7 @@ import {
 } from '../../../../packages/cli/src/inspect/inspect-log.ts';
 import { printSnapshots } from '../../../../packages/cli/src/inspect/inspect-snapshots.ts';
 import { TextWriter } from '../../../../packages/cli/src/inspect/text-writer.ts';
-import { exitCodeOf, formatFailure } from '../../../../packages/cli/src/common/failure.ts';
+import { exitCodeOf } from '../../../../packages/cli/src/common/failure.ts';
 import { createProgram } from '../../src/cli/program.ts';
 import { freePort } from '../free-port.ts';
 import { ServerProcess } from '../server-process.ts';

@@ -3,9 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { HostPort } from '@rsl/transport-tcp';
+import { formatFailure } from 'rsl/internal';
 import { afterAll, afterEach, expect, test, vi } from 'vitest';
 import { type CliActions, createProgram } from '../../src/cli/program.ts';
-import { exitCodeOf, formatFailure } from '../../../../packages/cli/src/common/failure.ts';
+import { exitCodeOf } from '../../../../packages/cli/src/common/failure.ts';
 import { connectOptionsOf, type RemoteFlags } from '../../../../packages/cli/src/common/remote.ts';
 import {
   listFlagsByScope,

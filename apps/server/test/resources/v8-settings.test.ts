@@ -66,7 +66,7 @@ test.for([
 
 test('keeps the heap limit after reading settings that cannot be read again', async () => {
   vi.resetModules();
-  const { readOptionFile } = await import('../../../../packages/cli/src/common/read-secret.ts');
+  const { readOptionFile } = await import('rsl/internal');
   const { raiseHeapLimit: raise } = await import('../../src/memory/heap-limit.ts');
   readOptionFile('--config', import.meta.filename);
   expect(runWith({}, () => raise(2 * GiB))).toBeDefined();

@@ -238,7 +238,7 @@ test('sessions use no more memory than they are charged, and return it when they
     openSession(sessions, slot, sessionTtlMsMax, 'u'.repeat(64)).begin(sessionWindowMax);
   const withoutResults = measure();
   expect(withoutResults - before).toBeLessThan(count * sessionBytes);
-  for (const session of [...sessions.all()].slice(1, 201))
+  for (const session of [...sessions.all()].slice(1, 1_001))
     for (let s = 1; s <= 10; s += 1) execute(sessions, session, s, new Uint8Array(1_000));
   expect(measure() - withoutResults).toBeLessThan(sessions.bytes);
   for (let slot = 2; slot < 2 + count; slot += 1) sessions.close(keyAt(slot));
