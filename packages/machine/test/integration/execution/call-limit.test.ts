@@ -1,4 +1,4 @@
-/** Tests the limit on what one call may read and change, which keeps its views and undo in the heap. */
+/** Tests the limit on what one call may read and change, which keeps the tracker in the heap. */
 import { setFlagsFromString } from 'node:v8';
 import { inspect } from 'node:util';
 import { runInNewContext } from 'node:vm';
