@@ -42,6 +42,8 @@ export const machine = defineMachine({
     sample: ({ rows }) => [rows.size, rows.get(1)],
     scan: ({ rows }) => [...rows.values()].findIndex(({ at }) => at[0] < 0),
   },
+  // With a save in progress, the heap is so near its limit that it may briefly count as full.
+  freesMemory: Object.keys(changes),
   migrate: { ${migrate} },
 });`;
 
