@@ -131,24 +131,24 @@ export const machineTarget: Target<MachineGroup> = {
     ...Object.entries(worstAccepted).map(([title, argument]) =>
       request(`schema, ${title}`, ['propose', 'takeAny'], argument),
     ),
-    request('schema, valid rows', ['propose', 'takeRows'], repeat(5_400, validRow)),
+    request('schema, valid rows', ['propose', 'takeRows'], repeat(2_700, validRow)),
     request('schema, a buffer as an object', ['propose', 'takeStrict'], () => [
       null,
       tags.binary,
       'Buffer',
       new Uint8Array(1_000_000),
     ]),
-    request('schema, empty rows', ['propose', 'takeRows'], repeat(41_500, emptyObject)),
+    request('schema, empty rows', ['propose', 'takeRows'], repeat(20_750, emptyObject)),
     request('schema, small invalid calls', ['propose', 'takeRows'], repeat(340, emptyObject), 250),
     request('schema, copied indexes', ['propose', 'takeRecords'], repeat(1_950, withIndexes(1023))),
     request(
       'schema, copied small indexes',
       ['propose', 'takeRecords'],
-      repeat(13_500, withIndexes(33)),
+      repeat(6_900, withIndexes(33)),
     ),
     request('unknown names', ['propose', 'x'.repeat(64)], () => [0], 1_024),
     request('8 MiB of empty maps', ['query', 'take'], repeat(2_700_000, [null, tags.map, 0])),
-    request('8 MiB of text', ['query', 'take'], repeat(120_000, ['é'.repeat(32)])),
+    request('8 MiB of text', ['query', 'take'], repeat(62_000, ['é'.repeat(64)])),
     request(
       'objects of many shapes',
       ['query', 'take'],

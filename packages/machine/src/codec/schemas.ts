@@ -113,7 +113,7 @@ export function applySchemaWithinLimits(
 /** The schema of an argument with up to this many tokens runs without a time limit. */
 const untimedTokensMax = 1_024;
 /** Several times what zod needs for the largest valid array of records. */
-const schemaTimeoutMs = 100;
+const schemaTimeoutMs = 80;
 /** A pause of the process or of the garbage collector can use up one attempt. */
 const schemaAttempts = 2;
 /** How many elements of binary values a schema may list, as it does if it expects an object. */

@@ -18,7 +18,7 @@ export const argumentDepthMax = 256;
  * The worst argument of this size is decoded, validated and encoded again well within the
  * default election timeout, even with a small heap.
  */
-export const argumentTokensMax = 125_000;
+export const argumentTokensMax = 62_500;
 
 /**
  * The tokens that are added to the count for each thing that V8 handles slowly: a binary value, a

@@ -57,27 +57,27 @@ const objectWith = (names: readonly string[]): Tokens =>
 export const worstAccepted: Readonly<Record<string, () => Tokens>> = {
   'empty maps': () => arrayOf(() => [null, tags.map, 0]),
   'arrays of one element': () => arrayOf(() => [null, tags.array, 1, 0]),
-  'empty buffers': () => arrayOf(() => [null, tags.binary, 'Buffer', new Uint8Array(0)], 62_500),
+  'empty buffers': () => arrayOf(() => [null, tags.binary, 'Buffer', new Uint8Array(0)], 31_250),
   holes: () => arrayOf(() => [null, tags.hole]),
   'objects that all differ in shape': () =>
     arrayOf((i) => objectWith(Array.from({ length: 16 }, (_, j) => letter(16 * i + j)))),
   'one object with many names': () =>
-    objectWith(Array.from({ length: 20_500 }, (_, i) => `k${i.toString(36)}`)),
-  'objects like { 18: 0 }': () => arrayOf(() => objectWith(['18']), 69_000),
-  'objects like { 30: 0 }': () => arrayOf(() => objectWith(['30']), 69_000),
+    objectWith(Array.from({ length: 10_250 }, (_, i) => `k${i.toString(36)}`)),
+  'objects like { 18: 0 }': () => arrayOf(() => objectWith(['18']), 34_500),
+  'objects like { 30: 0 }': () => arrayOf(() => objectWith(['30']), 34_500),
   'objects like { 1023: 0 }': () => arrayOf(() => objectWith(['1023']), 9_000),
   'sets with full buckets': () => {
     const set = setOf(collidingKeys(bucketKeysMax, 5, (i) => i));
     return arrayOf(() => set);
   },
-  'colliding digits': () => setOf(Array.from({ length: 100_000 }, (_, i) => `${i * 128}`)),
-  'a set of fractions': () => setOf(Array.from({ length: 110_000 }, (_, i) => i + 0.5)),
+  'colliding digits': () => setOf(Array.from({ length: 62_000 }, (_, i) => `${i * 128}`)),
+  'a set of fractions': () => setOf(Array.from({ length: 62_000 }, (_, i) => i + 0.5)),
 };
 
 /** The arguments that are not, each with a part of the error's message. */
 export const worstRefused: Readonly<Record<string, readonly [() => Tokens, string]>> = {
   'too many objects like { 1023: 0 }': [
-    () => arrayOf(() => objectWith(['1023']), 50_000),
+    () => arrayOf(() => objectWith(['1023']), 25_000),
     'integers as',
   ],
   'too many objects with their indexes out of order': [
@@ -85,25 +85,25 @@ export const worstRefused: Readonly<Record<string, readonly [() => Tokens, strin
     'integers as',
   ],
   'too many buffers': [
-    () => arrayOf(() => [null, tags.binary, 'Buffer', new Uint8Array(0)], 63_000),
-    'more than 125000',
+    () => arrayOf(() => [null, tags.binary, 'Buffer', new Uint8Array(0)], 31_500),
+    'more than 62500',
   ],
   'too many names': [
-    () => objectWith(Array.from({ length: 21_000 }, (_, i) => `k${i}`)),
-    'more than 125000',
+    () => objectWith(Array.from({ length: 10_500 }, (_, i) => `k${i}`)),
+    'more than 62500',
   ],
   'too many integers as names': [
-    () => arrayOf(() => objectWith(['2000']), 70_000),
-    'more than 125000',
+    () => arrayOf(() => objectWith(['2000']), 35_000),
+    'more than 62500',
   ],
-  'too many tokens': [() => arrayOf(() => [null, tags.map, 0], Infinity), 'more than 125000'],
+  'too many tokens': [() => arrayOf(() => [null, tags.map, 0], Infinity), 'more than 62500'],
   'colliding integers': [() => setOf(collidingKeys(2_000, 10, (i) => i)), 'collide'],
   'colliding bigints': [
     () => {
       const keyOf = (i: number): Tokens => [null, tags.bigint, (BigInt(i) << 64n).toString(16)];
       return container(
         tags.set,
-        Array.from({ length: 40_000 }, (_, i) => keyOf(i)),
+        Array.from({ length: 20_000 }, (_, i) => keyOf(i)),
       );
     },
     'collide',
@@ -115,7 +115,7 @@ export const worstRefused: Readonly<Record<string, readonly [() => Tokens, strin
   'a long name': [() => objectWith(['x'.repeat(keyLengthMax + 1)]), 'has a key of more than'],
   'a huge bigint': [() => [null, tags.bigint, 'f'.repeat(1_000_000)], 'is a bigint of more than'],
   'a chain of references': [
-    () => arrayOf((i) => [null, tags.array, 1, null, tags.reference, i], 80_000),
+    () => arrayOf((i) => [null, tags.array, 1, null, tags.reference, i], 40_000),
     'a reference',
   ],
   'deep nesting': [() => [...Array<Tokens>(257).fill([null, tags.array, 1]).flat(), 0], 'nested'],

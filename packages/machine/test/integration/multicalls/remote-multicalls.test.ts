@@ -250,10 +250,10 @@ describe('limits', () => {
 
   test('calls to which schemas give too many items together are sent alone too', async () => {
     const { commands } = await start();
-    const calls = times(3, () => commands.zeros(65_000).catch((error: unknown) => error));
+    const calls = times(3, () => commands.zeros(32_000).catch((error: unknown) => error));
     expect((await Promise.all(calls))[2]).toEqual(errorWith('RSL_COMMAND_TOO_LARGE', 'retry'));
-    expect(await Promise.all(times(3, () => commands.zeros(65_000)))).toEqual(
-      times(3, () => 65_000),
+    expect(await Promise.all(times(3, () => commands.zeros(32_000)))).toEqual(
+      times(3, () => 32_000),
     );
   });
 

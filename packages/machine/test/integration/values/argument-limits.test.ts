@@ -65,12 +65,12 @@ function cycle(): object {
 const longKey = 'x'.repeat(16_384);
 
 test.each<[string, () => unknown]>([
-  ['levels deep', () => chain(300, 1)],
+  ['levels deep', () => chain(300, 1).at(-1)],
   ['or is a cycle', cycle],
-  ['args has more than 125000 items', () => chain(60, 2)],
-  ['args has more than 125000 items', () => Object.fromEntries(times(21_000, (i) => [`k${i}`, 0]))],
-  ['args has more than 125000 items', () => times(16_000, () => Buffer.of())],
-  ['args has more than 125000 items', () => times(14_000, () => ({ 2000: 0 }))],
+  ['args has more than 62500 items', () => chain(60, 2)],
+  ['args has more than 62500 items', () => Object.fromEntries(times(10_500, (i) => [`k${i}`, 0]))],
+  ['args has more than 62500 items', () => times(8_000, () => Buffer.of())],
+  ['args has more than 62500 items', () => times(7_000, () => ({ 2000: 0 }))],
   ['args[1953] is one of too many objects', () => times(2_000, () => ({ 1023: 0 }))],
   ['args has too many keys', () => new Set(times(65, (i) => BigInt(i) << 64n))],
   ['args.a has too many keys', () => ({ a: new Set(collidingKeys(65, 6, (i) => i)) })],
@@ -87,23 +87,20 @@ test.each<[string, () => unknown]>([
 });
 
 test('a large buffer that occurs many times is refused before it has been copied each time', () => {
-  expect(() => encode(Array<unknown>(50_000).fill(Buffer.alloc(1_000_000)))).toThrow(
+  expect(() => encode(Array<unknown>(5_000).fill(Buffer.alloc(1_000_000)))).toThrow(
     errorWith('RSL_COMMAND_TOO_LARGE', 'each time that it occurs'),
   );
 });
 
 test.each<[string, () => unknown]>([
-  [
-    '20,000 records',
-    () => times(10_000, (id) => ({ id, name: `n${id}`, score: id / 3, ok: true })),
-  ],
-  ['consecutive IDs', () => new Set(times(100_000, (i) => i))],
+  ['5,600 records', () => times(5_600, (id) => ({ id, name: `n${id}`, score: id / 3, ok: true }))],
+  ['consecutive IDs', () => new Set(times(60_000, (i) => i))],
   ['aligned offsets', () => new Set(times(50_000, (i) => i * 2 ** 20))],
   ['timestamps', () => new Map(times(20_000, (i) => [1_700_000_000_000 + 60_000 * i, i]))],
   ['64-bit IDs', () => new Set(times(20_000, (i) => BigInt(i) << 40n))],
-  ['an object keyed by IDs', () => Object.fromEntries(times(10_000, (i) => [7 * i, i]))],
-  ['counts by status', () => times(4_000, (i) => ({ 200: i, 404: 0, total: i }))],
-  ['amounts by year', () => times(5_000, (i) => ({ 2023: i, 2024: 0 }))],
+  ['an object keyed by IDs', () => Object.fromEntries(times(6_000, (i) => [7 * i, i]))],
+  ['counts by status', () => times(3_500, (i) => ({ 200: i, 404: 0, total: i }))],
+  ['amounts by year', () => times(4_000, (i) => ({ 2023: i, 2024: 0 }))],
   ['days in seconds, as text', () => new Set(times(4_096, (i) => `${i * 86_400}`))],
   ['the highest indexes', () => ({ [2 ** 30]: 1, [2 ** 32 - 2]: 2, [2 ** 32]: 3, '1e3': 4 })],
   ['the deepest nesting', () => chain(256, 1).at(-1)],
@@ -145,8 +142,8 @@ test('a schema is interrupted if it takes too long for a large argument', () => 
   const emptyRows = [
     null,
     tags.array,
-    40_000,
-    ...times(40_000, () => [null, tags.object, 0]).flat(),
+    20_000,
+    ...times(20_000, () => [null, tags.object, 0]).flat(),
   ];
   expect(() => validate(encodeCall('rows', emptyRows))).toThrow(
     errorWith('RSL_COMMAND_TOO_LARGE', 'rows'),
