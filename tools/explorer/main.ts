@@ -118,7 +118,7 @@ async function checkMutants(only: readonly string[] | undefined): Promise<Outcom
       if (only === undefined && unexplored !== undefined) {
         console.log(`${name} → skipped: ${unexplored}`);
         outcomes.push('skipped');
-      } else outcomes.push(await checkMutant(mutant, { showsTrace: only !== undefined }));
+      } else outcomes.push(await checkMutant(mutant, { isSelected: only !== undefined }));
     }
   };
   // Only two at a time, because each search may take gigabytes.
@@ -127,10 +127,12 @@ async function checkMutants(only: readonly string[] | undefined): Promise<Outcom
 }
 
 /** A contract may only restate the mutated line, so prefer a violation of any other invariant. */
-async function checkMutant(mutant: Mutant, { showsTrace = false }): Promise<Outcome> {
+async function checkMutant(mutant: Mutant, { isSelected = false }): Promise<Outcome> {
   const job = { memoryMbMax, mutant, looksBeyondContracts: true };
-  const reports = await runJob({ ...job, scenarios });
-  if (scenarios === smallScenarios && reports.every(({ failure }) => failure === undefined))
+  const { scenario } = mutant;
+  const searched = isSelected || scenario === undefined ? scenarios : [scenarioNamed(scenario)];
+  const reports = await runJob({ ...job, scenarios: searched });
+  if (searched === smallScenarios && reports.every(({ failure }) => failure === undefined))
     reports.push(...(await runJob({ ...job, scenarios: largeScenarios })));
   const report = reports.findLast(({ failure }) => failure !== undefined);
   if (report?.failure === undefined) {
@@ -141,7 +143,7 @@ async function checkMutant(mutant: Mutant, { showsTrace = false }): Promise<Outc
   const { invariant, steps } = report.failure;
   const where = steps.length === 0 ? 'the setup' : `step ${steps.length}`;
   console.log(`${mutant.name} → ${invariant}, in ${where} of ${report.scenario}`);
-  if (showsTrace) console.log(formatProblem(report));
+  if (isSelected) console.log(formatProblem(report));
   return 'passed';
 }
 

@@ -14,6 +14,8 @@ export interface Mutant extends SourceEdit {
   readonly name: string;
   /** The test file that must fail. */
   readonly killer: string;
+  /** The scenario in which the explorer finds it, to save searching the others. */
+  readonly scenario?: string;
   /** For a mutant of the protocol that `npm run explore -- --mutants` cannot find: the reason. */
   readonly unexplored?: string;
 }

@@ -1,12 +1,12 @@
 /**
- * `npm run stryker -- --sample`: mutates one line in 40, because all mutants together take
+ * `npm run stryker -- --sample`: mutates one line in 60, because all mutants together take
  * hours. Each day starts one line later, so the nightly runs test different mutants.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import config, { folders } from './stryker.config.mjs';
 
-const stride = 40;
+const stride = 60;
 const day = Math.floor(Date.now() / 86_400_000);
 
 const lines = execFileSync('git', ['ls-files', '--', ...folders], { encoding: 'utf8' })

@@ -10,6 +10,7 @@ export const executionMutants: readonly Mutant[] = [
     replace: `const slot = this.#decided.keys().next().value ?? this.dispatchedThrough + 1;
       const value`,
     killer: 'packages/core/src/paxos/learner.test.ts',
+    scenario: 'split-promises',
   },
   {
     name: 'P7: executes slots that the state machine has already applied',
@@ -143,6 +144,7 @@ export const executionMutants: readonly Mutant[] = [
     find: ' || before > executor.executedThrough + 1) return;',
     replace: ') return;',
     killer: 'packages/core/test/paxos/truncation.test.ts',
+    scenario: 'catch-up',
   },
   {
     name: 'P11: drops the promise when deleting a segment',

@@ -8,6 +8,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: 'if (order < 0) {',
     replace: 'if (order < -Infinity) {',
     killer: 'packages/core/src/paxos/acceptor.test.ts',
+    scenario: 'three-ballots',
   },
   {
     name: 'P1: does not persist the candidate’s ballot, so a restart can reuse it',
@@ -37,6 +38,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: 'if (this.#learner.isDecided(slot)) this.#on2aWhenDecided(from, message, out);',
     replace: 'if (slot < 0) this.#on2aWhenDecided(from, message, out);',
     killer: 'packages/core/src/paxos/acceptor.test.ts',
+    scenario: 'observer',
   },
   {
     name: 'P1: ignores the proposer when comparing ballots',
@@ -44,6 +46,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: ' || a.proposer - b.proposer;',
     replace: ';',
     killer: 'packages/core/src/paxos/ballot.test.ts',
+    scenario: 'lease',
   },
   {
     name: 'P1: does not step down after promising a higher ballot',
@@ -58,6 +61,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: 'Math.max(this.#maxRound, this.acceptor.promised.round) + 1;',
     replace: 'Math.max(this.#maxRound, this.acceptor.promised.round);',
     killer: 'packages/core/test/paxos/leader-changes.test.ts',
+    scenario: 'restarted-leader',
   },
   {
     name: 'P1: does not recover the promise implied by a vote',
@@ -65,6 +69,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: 'this.promised = higherBallot(this.promised, ballot);',
     replace: '',
     killer: 'packages/core/test/engine/log-recovery.test.ts',
+    scenario: 'crashes',
   },
   {
     name: 'P1: drops the promise implied by a deleted vote',
@@ -119,6 +124,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: "out.persist([{ kind: 'decided', slot, value }]);",
     replace: '',
     killer: 'packages/core/src/paxos/learning/log-catch-up.test.ts',
+    scenario: 'catch-up',
   },
   {
     name: 'P2: sends messages before their append is durable',
@@ -174,6 +180,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: 'nextSlot: allReports[reports.length]?.slot,',
     replace: 'nextSlot: undefined,',
     killer: 'packages/core/src/paxos/acceptor.test.ts',
+    scenario: 'split-promises',
   },
   {
     name: 'P4: adopts the value of the lowest ballot instead of the highest',
@@ -181,6 +188,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: 'return compareBallots(candidate.ballot, current.ballot) > 0;',
     replace: 'return compareBallots(candidate.ballot, current.ballot) < 0;',
     killer: 'packages/core/src/paxos/election/phase1.test.ts',
+    scenario: 'three-ballots',
   },
   {
     name: 'P4: adopts a vote in preference to a decided value',
@@ -203,6 +211,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: 'if (promise.nextSlot === undefined) this.#promisers.add(from);',
     replace: 'this.#promisers.add(from);',
     killer: 'packages/core/src/paxos/election/phase1.test.ts',
+    scenario: 'split-promises',
   },
   {
     name: 'P4: counts a 1b from another ballot',
@@ -210,6 +219,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: 'if (candidacy === undefined || !sameBallot(message.ballot, this.#ballot)) return',
     replace: 'if (candidacy === undefined) return',
     killer: 'packages/core/src/paxos/proposer.test.ts',
+    scenario: 'three-ballots',
   },
   {
     name: 'P4: proposes in the slots of a reported backlog',
@@ -217,6 +227,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: "if (report.state === 'logged') logged.add(report.slot, report.through);",
     replace: '',
     killer: 'packages/core/test/paxos/backlog.test.ts',
+    scenario: 'damaged-vote',
   },
   {
     name: 'P5: counts votes of any ballot towards the watermark',
@@ -253,6 +264,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: 'this.#proposed.push(value);',
     replace: 'this.#proposed.push(value); this.#ownWatermark = slot;',
     killer: 'packages/core/test/paxos/durability.test.ts',
+    scenario: 'restarted-leader',
   },
   {
     name: 'P5: counts a 2b from another ballot',
@@ -260,6 +272,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: 'if (!this.isLeading || !sameBallot(ballot, this.#ballot)) return false;',
     replace: 'if (!this.isLeading) return false;',
     killer: 'packages/core/src/paxos/proposer.test.ts',
+    scenario: 'restarted-leader',
   },
   {
     name: 'P5: accepts Paxos frames from a non-member store',
@@ -275,6 +288,8 @@ export const paxosMutants: readonly Mutant[] = [
     replace: `let through = Math.max(base - 1, dispatchedThrough,
       ([...this.#votes.keys()][0] ?? 1) - 1,`,
     killer: 'packages/core/test/paxos/watermark.test.ts',
+    scenario: 'split-promises',
+    scenario: 'split-promises',
   },
   {
     name: 'P6: advances the watermark over a gap',
@@ -284,6 +299,7 @@ export const paxosMutants: readonly Mutant[] = [
     replace: `for (const [slot, vote] of this.#votes)
       if (sameBallot(vote.ballot, ballot)) through = Math.max(through, slot);`,
     killer: 'packages/core/test/paxos/watermark.test.ts',
+    scenario: 'split-promises',
   },
   {
     name: 'P8: leads with adopted values that contradict learned decisions',
@@ -307,6 +323,7 @@ export const paxosMutants: readonly Mutant[] = [
     find: 'return sameBallot(vote.ballot, ballot) ? vote.value : undefined;',
     replace: 'return vote.value;',
     killer: 'packages/core/src/paxos/learner.test.ts',
+    scenario: 'deposed-catch-up',
   },
   {
     name: 'P8: treats a vote below the leader’s base as decided',

@@ -8,6 +8,7 @@ export const readMutants: readonly Mutant[] = [
     find: 'this.#barrier = this.#nextSlot - 1;',
     replace: 'this.#barrier = base - 1;',
     killer: 'packages/core/test/paxos/read-index.test.ts',
+    scenario: 'new-leader-read',
   },
   {
     name: 'Q1: confirms a read round with replies to an earlier heartbeat',
@@ -15,6 +16,7 @@ export const readMutants: readonly Mutant[] = [
     find: 'number: this.#round + 1,',
     replace: 'number: this.#round,',
     killer: 'packages/core/src/paxos/reads/leader-reads.test.ts',
+    scenario: 'deposed-read',
   },
   {
     name: 'Q1: confirms a read round without a quorum',
@@ -22,6 +24,7 @@ export const readMutants: readonly Mutant[] = [
     find: 'if (this.#quorum.highestReached(lastRoundOf) < running.number) return undefined;',
     replace: '',
     killer: 'packages/core/src/paxos/reads/leader-reads.test.ts',
+    scenario: 'deposed-read',
   },
   {
     name: 'Q1: serves a read once its slot is dispatched rather than executed',
@@ -29,6 +32,7 @@ export const readMutants: readonly Mutant[] = [
     find: 'this.#localReads.emitReadyReads(this.#executor.executedThrough, out);',
     replace: 'this.#localReads.emitReadyReads(this.#executor.dispatchedThrough, out);',
     killer: 'packages/core/test/paxos/read-index.test.ts',
+    scenario: 'follower-read',
   },
   {
     name: 'Q1: runs a query without waiting for its read level',
@@ -67,6 +71,7 @@ export const readMutants: readonly Mutant[] = [
     find: 'proposer.reads?.lease.relinquish();',
     replace: '',
     killer: 'packages/core/test/paxos/leases.test.ts',
+    scenario: 'lease-transfer',
   },
   {
     name: 'Q2: does not wait out granted leases after a restart',
@@ -74,6 +79,7 @@ export const readMutants: readonly Mutant[] = [
     find: 'if (nowMs < this.#restartWaitUntilMs) return false;',
     replace: '',
     killer: 'packages/core/src/paxos/reads/lease-grantor.test.ts',
+    scenario: 'lease',
   },
   {
     name: 'Q2: promises another candidate while a granted lease is valid',
@@ -82,6 +88,7 @@ export const readMutants: readonly Mutant[] = [
     const isNewBallot`,
     replace: 'const isNewBallot',
     killer: 'packages/core/test/paxos/leases.test.ts',
+    scenario: 'lease',
   },
   {
     name: 'Q2: retains the lease after a suspend',

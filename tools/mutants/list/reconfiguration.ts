@@ -8,6 +8,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
     find: 'ballot.configuration === options.configuration;',
     replace: 'ballot.configuration <= options.configuration;',
     killer: 'packages/core/test/paxos/mutant-scenarios.test.ts',
+    scenario: 'votes-after-stop',
   },
   {
     name: 'R1: accepts messages from another configuration',
@@ -30,6 +31,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
     find: 'if (this.#mayAdopt(next)) context.adoptConfiguration(next, nowMs);',
     replace: 'context.adoptConfiguration(next, nowMs);',
     killer: 'packages/config-change/test/integration/protocol/announcements.test.ts',
+    scenario: 'replace-member',
   },
   {
     name: 'R3: adds a voter before it has caught up',
@@ -45,6 +47,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
     find: "const records = [...decided, { kind: 'configuration', membership: next } as const];",
     replace: 'const records = decided;',
     killer: 'packages/config-change/test/integration/protocol/announcements.test.ts',
+    scenario: 'votes-after-stop',
   },
   {
     name: 'R4: announces a configuration before it is durable',
@@ -52,6 +55,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
     find: "this.#context.outbox.sendWhenDurable(to, { kind: 'announce'",
     replace: "this.#context.outbox.send(to, { kind: 'announce'",
     killer: 'packages/config-change/test/integration/protocol/announcements.test.ts',
+    scenario: 'votes-after-stop',
   },
   {
     name: 'R5: releases old members before the new ones have caught up',
@@ -114,6 +118,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
     find: 'if (!this.isLeading || this.#stopProposed) return 0;',
     replace: 'if (!this.isLeading) return 0;',
     killer: 'packages/core/test/paxos/campaign.test.ts',
+    scenario: 'votes-after-stop',
   },
   {
     name: 'R9: dispatches slots after a stop',
@@ -137,6 +142,7 @@ export const reconfigurationMutants: readonly Mutant[] = [
     find: 'firstSlot: slot + 1,',
     replace: 'firstSlot: slot + 2,',
     killer: 'packages/config-change/test/protocol/transition.test.ts',
+    scenario: 'votes-after-stop',
   },
   {
     name: 'R10: skips phase 1 after a stop',

@@ -30,6 +30,7 @@ export const storageMutants: readonly Mutant[] = [
     find: 'm.id === id && m.store === store',
     replace: 'm.id === id',
     killer: 'packages/core/src/paxos/membership.test.ts',
+    scenario: 'wiped-log',
   },
   {
     name: 'S2: lets a non-voter promise',
@@ -37,6 +38,7 @@ export const storageMutants: readonly Mutant[] = [
     find: 'if (!this.#mayVoteFor(from) || from === this.#settings.self) return;',
     replace: 'if (from === this.#settings.self) return;',
     killer: 'packages/core/test/paxos/members.test.ts',
+    scenario: 'wiped-log',
   },
   {
     name: 'S2: lets a non-voter vote',
@@ -45,6 +47,7 @@ export const storageMutants: readonly Mutant[] = [
     if (this.#isAt`,
     replace: 'if (this.#isAt',
     killer: 'packages/core/test/paxos/members.test.ts',
+    scenario: 'wiped-log',
   },
   {
     name: 'S2: reuses the store ID when renewing a store',
@@ -82,6 +85,7 @@ export const storageMutants: readonly Mutant[] = [
     find: 'for (const [slot, ballot] of this.#lostVotes) bySlot',
     replace: 'for (const [slot, ballot] of new Map<Slot, Ballot>()) bySlot',
     killer: 'packages/core/src/paxos/acceptor.test.ts',
+    scenario: 'damaged-vote',
   },
   {
     name: 'S3: counts a member towards the quorum for a slot whose vote it lost',
@@ -89,6 +93,7 @@ export const storageMutants: readonly Mutant[] = [
     find: 'remaining.delete(from);',
     replace: '',
     killer: 'packages/core/src/paxos/election/phase1.test.ts',
+    scenario: 'damaged-vote',
   },
   {
     name: 'S3: does not abstain in the slots of a lost tail',
