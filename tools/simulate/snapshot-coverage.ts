@@ -10,6 +10,8 @@ const faults = {
   diskFull: 1,
   snapshotLoss: 1,
   snapshotCorruption: 3,
+  // The seed may never replace the member. The other two can then neither lag nor lose a snapshot.
+  replicaLoss: 0,
 } satisfies Partial<FaultProfile>;
 
 /** Returns the required events that have not happened yet. */
