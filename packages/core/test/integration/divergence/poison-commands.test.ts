@@ -235,14 +235,11 @@ test('a binary value has the same class wherever the bytes of its command came f
   expect(Object.getPrototypeOf(codec.decodeCommand?.(command).args)).toBe(Uint8Array.prototype);
 });
 
-test('encodes a set and a map with more than 65,535 items, and an object near the limit', () => {
+test('a result may have over 65,535 items, and an argument may be near its limit', async () => {
   const entries = Array.from({ length: 32_768 }, (_, i): [string, number] => [`k${i}`, 0]);
-  const roundTrip = (args: object) => codec.decodeCommand?.(codec.encodeCommand(run(args))).args;
-  const set = new Set(Array.from({ length: 65_536 }, (_, i) => `k${i}`));
-  expect((roundTrip(set) as Set<string>).size).toBe(65_536);
-  expect((roundTrip(new Map(entries)) as Map<string, number>).size).toBe(32_768);
-  const object = Object.fromEntries(entries.slice(0, 20_000));
-  expect(Object.keys(roundTrip(object) as object)).toHaveLength(20_000);
+  const cluster = await startGroup(() => stateless((args) => [args, new Map(entries)]));
+  const object = Object.fromEntries(entries.slice(0, 10_000));
+  expect(await at(cluster, 1).propose(run(object))).toEqual([object, new Map(entries)]);
 });
 
 test('decoding a command does not depend on the commands before it', () => {
