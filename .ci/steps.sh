@@ -78,8 +78,9 @@ benchmark() { is_benchmark=1 step "$@"; }
 
 # start_background <function>
 # Runs the steps of the function at the lowest priority, on the CPU time that the next steps leave
-# while they wait for timers and disks. So a background step must have no time limit. Until
-# `finish_background`, no script installs or builds, which would replace files that are in use.
+# while they wait for timers and disks. So a background step must have no time limit, unless the
+# next steps leave it a core. Until `finish_background`, no script installs or builds, which would
+# replace files that are in use.
 start_background() {
   export RSL_SKIP_SETUP=1
   (

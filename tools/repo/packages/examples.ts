@@ -1,10 +1,11 @@
 /**
  * Compiles and runs every example package against the packed tarballs in an empty folder, as a user
  * would, and compiles all published type declarations. Prints a JSON summary as the last line.
- * With `--large`, runs each named example's script `large` instead of `start`.
+ * With `--megabytes <n>`, runs each named example's script `large` with a state of that size.
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import {
   copyExample,
   npmNameOf,
@@ -16,8 +17,11 @@ import {
   StepTimer,
 } from './tarballs.ts';
 
-const isLarge = process.argv.includes('--large');
-const requestedNames = process.argv.slice(2).filter((arg) => arg !== '--large');
+const { positionals: requestedNames, values } = parseArgs({
+  options: { megabytes: { type: 'string' } },
+  allowPositionals: true,
+});
+const isLarge = values.megabytes !== undefined;
 const timeoutMs = isLarge ? 3_600_000 : 600_000;
 const names = readdirSync(join(root, 'examples'))
   .filter((name) => existsSync(join(root, 'examples', name, 'package.json')))
@@ -34,6 +38,7 @@ await withTempDir('examples', (folder) => {
     // A service runs until it is stopped, so its tests run instead.
     const script = isLarge ? 'large' : 'test' in readManifest(name).scripts ? 'test' : 'start';
     const args = ['run', script, '--silent'];
+    if (isLarge) args.push('--', `--megabytes=${values.megabytes}`);
     console.log(timer.time(name, () => run('npm', args, cwd, { timeoutMs })).trim());
   }
   console.log(JSON.stringify({ examples: names, seconds: timer.secondsByStep }));

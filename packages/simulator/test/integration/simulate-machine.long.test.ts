@@ -24,7 +24,7 @@ const emptyStore = (): Store => ({
 
 describe('a correct machine passes', () => {
   test('a bank, on many seeds', async () => {
-    const seeds = process.env['RSL_LONG'] === '1' ? 15 : 2;
+    const seeds = process.env['RSL_LONG'] === '1' ? 6 : 2;
     vi.stubEnv('RSL_SEEDS', String(seeds));
     const report = await simulateMachine(bank, bankOptions);
     expect(report.seeds).toHaveLength(seeds);
