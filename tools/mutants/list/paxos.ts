@@ -289,7 +289,6 @@ export const paxosMutants: readonly Mutant[] = [
       ([...this.#votes.keys()][0] ?? 1) - 1,`,
     killer: 'packages/core/test/paxos/watermark.test.ts',
     scenario: 'split-promises',
-    scenario: 'split-promises',
   },
   {
     name: 'P6: advances the watermark over a gap',
