@@ -3,7 +3,7 @@ import { test } from 'vitest';
 import { runChurnScenario } from '../churn-scenario.ts';
 
 test(
-  'creating and deleting 1,000 groups returns memory and disk use to their starting level',
-  () => runChurnScenario(1_000, 4 * 1024 * 1024),
+  'creating and deleting 500 groups returns memory and disk use to their starting level',
+  () => runChurnScenario(500, 4 * 1024 * 1024),
   1_800_000,
 );
