@@ -81,13 +81,18 @@ const keys = (count: number) => filled(count, (batch) => ['MSET', ...pairs(batch
 const list = (count: number) => filled(count, (batch) => ['RPUSH', 'k', ...batch]);
 const set = (count: number) => filled(count, (batch) => ['SADD', 'k', ...batch]);
 const sortedSet = (count: number) => filled(count, (batch) => ['ZADD', 'k', ...scored('0', batch)]);
+/** The order of the scores differs from that in memory, so a walk misses the CPU's caches. */
+const scatteredSortedSet = (count: number, divisor: number) =>
+  filled(count, (batch) => ['ZADD', 'k', ...batch.flatMap((m) => [`${crc32(m) / divisor}`, m])]);
+const addEntries = "for i = 1, 1000 do redis.call('XADD', 'k', '*', 'a', i, 'b', i) end";
+const stream = (count: number) => () => copies(count / 1_000, ['EVAL', addEntries, '0']);
 const string = (length: number) => () => [['SETRANGE', 'k', String(length - 1), 'a']];
 const longKey: Data = () => [['SET', 'a'.repeat(200_000), '']];
 const longMembers = (count: number) => () =>
   collidingLongKeys(count).map((name) => ['ZADD', 'k', '0', name]);
 
-/** Takes about 1,450,000 steps to match against `longKey`. */
-const slowGlob = `*${'a'.repeat(28)}b`;
+/** Takes about 1,000,000 steps to match against `longKey`. */
+const slowGlob = `*${'a'.repeat(17)}b`;
 /** Exceeds a limit, but only once it executes, so that its transaction is undone. */
 const lateFailure = ['SETRANGE', 'other', '40000000', 'a'];
 let cachedFnvKeys: Words | undefined;
@@ -193,7 +198,7 @@ const numbersAndPatterns: readonly Row[] = [
   ['long doubles', transaction('INCRBYFLOAT k 1e99', 8_000)],
   ['KEYS with a slow pattern', line(`KEYS ${slowGlob}`), longKey],
   ['a pipeline of slow patterns', line(`SCAN 0 MATCH ${slowGlob}`, 20), longKey],
-  ['KEYS with a long class', line(`KEYS *[${'b'.repeat(27)}]`), longKey],
+  ['KEYS with a long class', line(`KEYS *[${'b'.repeat(16)}]`), longKey],
   ['CONFIG GET with a long class', command(() => ['CONFIG', 'GET', `*[${'0'.repeat(500_000)}]`])],
   ['PSUBSCRIBE', command(() => ['PSUBSCRIBE', ...names(3_000).map((name) => `*${name}`)])],
 ];
@@ -216,7 +221,7 @@ const collisions: readonly Row[] = [
   ],
   ['ZADD of equal scores', command(() => ['ZADD', 'k', ...scored('0', names(30_000, 1e6))])],
   ['ZUNIONSTORE of long members', line('ZUNIONSTORE other 1 k'), longMembers(260)],
-  ['ZUNION of long members', line('ZUNION 1 k'), longMembers(275)],
+  ['ZUNION of long members', line('ZUNION 1 k'), longMembers(180)],
   ['COPY of long members', line('COPY k other'), longMembers(300)],
   ['ZPOPMIN of long members', line('ZPOPMIN k 340'), longMembers(1_000)],
   ['ZPOPMIN of too many long members', line('ZPOPMIN k 999'), longMembers(1_000)],
@@ -227,23 +232,29 @@ const largeEffects: readonly Row[] = [
   ['BITOP', line('BITOP XOR other k k'), string(32 * MiB)],
   ['BITFIELD', line(`BITFIELD k${' INCRBY i64 8190 1'.repeat(3_500)}`), string(MiB)],
   ['MGET of one key', command(() => ['MGET', ...copies(60_000, 'k')]), string(MiB)],
-  ['LCS', line('LCS k k'), string(4_200)],
-  ['LCS with a short string', line('LCS k b'), () => [...string(2_200_000)(), ['SET', 'b', 'b']]],
-  ['SRANDMEMBER', line('SRANDMEMBER k -158000'), set(100_000)],
-  ['SRANDMEMBER of distinct members', line('SRANDMEMBER k 70000'), set(500_000)],
+  ['LCS', line('LCS k k'), string(3_400)],
+  ['LCS with a short string', line('LCS k b'), () => [...string(1_490_000)(), ['SET', 'b', 'b']]],
+  ['SRANDMEMBER', line('SRANDMEMBER k -105000'), set(100_000)],
+  ['SRANDMEMBER of distinct members', line('SRANDMEMBER k 46000'), set(500_000)],
   ['SRANDMEMBER beyond the limit', line('SRANDMEMBER k -9223372036854775807'), set(10_000)],
   ['SPOP', line('SPOP k 29000'), set(500_000)],
-  ['SUNION of one key', line(`SUNION${' k'.repeat(20)}`), set(10_000)],
-  ['SUNION', line('SUNION k'), set(190_000)],
+  ['SUNION of one key', line(`SUNION${' k'.repeat(13)}`), set(10_000)],
+  ['SUNION', line('SUNION k'), set(130_000)],
   ['SUNIONSTORE', line('SUNIONSTORE other k'), set(120_000)],
   ['ZUNIONSTORE', line('ZUNIONSTORE other 1 k'), sortedSet(40_000)],
-  ['ZPOPMIN', line('ZPOPMIN k 38000'), sortedSet(200_000)],
+  ['ZPOPMIN', line('ZPOPMIN k 31000'), sortedSet(200_000)],
   ['SORT', line('SORT k ALPHA STORE other'), list(40_000)],
-  ['SORT with many patterns', line(`SORT_RO k ALPHA${' GET *'.repeat(18)}`), list(10_000)],
+  ['SORT with many patterns', line(`SORT_RO k ALPHA${' GET *'.repeat(8)}`), list(10_000)],
   ['COPY', line('COPY k other'), set(110_000)],
-  ['DUMP', line('DUMP k'), list(280_000)],
-  ['LRANGE', line('LRANGE k 0 -1'), list(1_100_000)],
-  ['KEYS', line('KEYS *'), keys(420_000)],
+  ['DUMP', line('DUMP k'), list(130_000)],
+  ['DUMP of a stream', line('DUMP k'), stream(115_000)],
+  ['LRANGE', line('LRANGE k 0 -1'), list(750_000)],
+  ['LRANGE beside a write', text(() => 'MULTI\nINCR a\nLRANGE k 0 -1\nEXEC\n'), list(750_000)],
+  ['LPOS', line('LPOS k missing'), list(990_000)],
+  ['ZRANGE', line('ZRANGE k 0 -1'), scatteredSortedSet(130_000, 1)],
+  ['ZRANGE with fractions', line('ZRANGE k 0 26000 WITHSCORES'), scatteredSortedSet(130_000, 1e9)],
+  ['XRANGE', line('XRANGE k - +'), stream(80_000)],
+  ['KEYS', line('KEYS *'), keys(270_000)],
   ['SUBSCRIBE', command(() => ['SUBSCRIBE', ...names(52_000)])],
   ['BLPOP', command(() => ['BLPOP', ...names(52_000), '0.01'])],
 ];
@@ -278,8 +289,9 @@ const laterWork: readonly Row[] = [
   ['an inline command of 490,000 words', line(`DEL${' a'.repeat(490_000)}`, 4)],
   ['WATCH', command(() => ['WATCH', ...names(48_000)])],
   ['a transaction of COMMAND', transaction('COMMAND', 256)],
-  ['XREAD', readOf(30_000)],
-  ['XREAD of existing streams', readOf(30_000), () => manyStreams(30_000)],
+  ['XREAD', readOf(19_900)],
+  ['XREAD of existing streams', readOf(17_000), () => manyStreams(17_000)],
+  ['XREAD of too many streams', readOf(30_000)],
   [
     'BLPOP beside large waiters',
     beside(

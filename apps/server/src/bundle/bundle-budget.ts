@@ -82,18 +82,18 @@ export class BundleBudget {
    * Starts a command or transaction, or throws LimitError if its estimate, `work`, is too high.
    * Refused work is still charged for the cost of estimating it.
    */
-  checkStart(work: Work, keyspace: Keyspace): void {
+  checkStart(work: Work, keyspace: Keyspace, isRead: boolean): void {
     this.#stepsBefore = this.steps;
     this.#replyBytesBefore = this.#replyBytes;
     this.#estimationSteps = work.estimationSteps;
     // As in Redis, the write that first exceeds `bytesMax` succeeds.
     if (work.growthBytes > 0 && keyspace.totalBytes > keyspace.memoryLimits.bytesMax)
       this.#refuse(work, outOfMemory, 'memory');
-    this.checkNext(work, keyspace);
+    this.checkNext(work, keyspace, isRead);
   }
 
   /** Like `checkStart`, for the next command of a transaction that has started. */
-  checkNext(work: Work, { memoryLimits, totalBytes }: Keyspace): void {
+  checkNext(work: Work, { memoryLimits, totalBytes }: Keyspace, isRead: boolean): void {
     if (
       work.growthBytes + work.drainingGrowthBytes >
       Math.max(0, memoryLimits.hardLimitBytes - totalBytes)
@@ -101,6 +101,10 @@ export class BundleBudget {
       this.#refuse(work, outOfMemory, 'memory');
     const steps = this.steps - this.#stepsBefore + work.steps;
     const replyBytes = this.#replyBytes - this.#replyBytesBefore + work.replyBytes;
+    if (isRead && work.steps > workLimits.readStepsMax) {
+      const need = `at least ${work.steps} steps of work`;
+      this.#refuse(work, formatTooCostly(need, workLimits.readStepsMax), 'too-costly');
+    }
     if (steps > workLimits.stepsMax) {
       const need = `at least ${steps} steps of work`;
       this.#refuse(work, formatTooCostly(need, workLimits.stepsMax), 'too-costly');

@@ -153,7 +153,7 @@ export class BundleExecutor {
 
   /** Executes all commands of a read-only bundle, starting at `cursor`. */
   executeQuery(cursor: Cursor, reply: ReplySink, read: UnloggedRead): void {
-    this.#budget.begin(read.workMeter, cursor.end - cursor.offset, workLimits.cheapStepsMax);
+    this.#budget.begin(read.workMeter, /* bundleBytes */ 0, workLimits.cheapStepsMax);
     this.#begin(reply, undefined);
     while (cursor.offset < cursor.end) this.#executeUnlogged(cursor, read);
   }
@@ -300,7 +300,7 @@ export class BundleExecutor {
     // Most writes need only this check, which is much faster than a full estimate.
     if (!needsWorkEstimate(command, args) && isFarFromMemoryLimit(this.keyspace, args)) return;
     estimateCommand(command, this.keyspace, args, work.reset(this.#budget.stepsAvailable));
-    this.#budget.checkStart(work, this.keyspace);
+    this.#budget.checkStart(work, this.keyspace, command.kind !== 'write');
     this.#charge();
   }
 
@@ -315,7 +315,7 @@ export class BundleExecutor {
     if (keyspace.isUndoLogFull) throw new LimitError(undoLogFull, 'memory');
     if (!needsWorkEstimate(command, args) && isFarFromMemoryLimit(keyspace, args)) return;
     estimateQueuedCommand(command, keyspace, args, work.reset(this.#budget.stepsAvailable));
-    this.#budget.checkNext(work, keyspace);
+    this.#budget.checkNext(work, keyspace, command.kind !== 'write');
     this.#charge();
     const { allowance } = keyspace.scripts;
     allowance.chargeOtherWork(work.steps);
@@ -353,7 +353,7 @@ export class BundleExecutor {
     if (count > cursor.end - cursor.offset) throw new MalformedError('unexpected end of data');
     try {
       estimateNextCommands(cursor, count, keyspace, work.reset(this.#budget.stepsAvailable));
-      this.#budget.checkStart(work, keyspace);
+      this.#budget.checkStart(work, keyspace, /* isRead */ this.#results === undefined);
       keyspace.atomically(() => {
         // Estimates omit the work on arguments, so count one step per byte.
         keyspace.scripts.allowance.chargeOtherWork(cursor.end - cursor.offset);

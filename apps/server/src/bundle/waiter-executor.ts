@@ -179,7 +179,7 @@ export class WaiterExecutor {
   #tryCharge(command: StateCommand, args: Args): LimitError | undefined {
     try {
       estimateCommand(command, this.#keyspace, args, work.reset(this.budget.stepsAvailable));
-      this.budget.checkStart(work, this.#keyspace);
+      this.budget.checkStart(work, this.#keyspace, /* isRead */ false);
       this.budget.charge(work);
       this.#callbacks.onCharged(this.budget.steps);
       return undefined;

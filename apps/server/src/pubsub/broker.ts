@@ -397,7 +397,7 @@ export class Broker implements PubSubListener {
     for (const pattern of this.#patterns) {
       const glob = nameOfTopic(pattern.id);
       const steps = globSteps(glob, 1, channel.length);
-      if (steps > workLimits.stepsMax)
+      if (steps > workLimits.readStepsMax)
         disconnect(pattern.confirmed, 'a pattern is too costly to match');
       else if (matchesGlob(glob, channel)) {
         yield* fanOut(pattern, ['pmessage', glob, channel, payload]);

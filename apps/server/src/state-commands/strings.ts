@@ -214,7 +214,7 @@ export const stringCommands: readonly StateCommand[] = [
     id: 88,
     arity: -3,
     keys: [1, 2, 1],
-    differenceFromRedis: 'The work limit allows two strings of up to about 4,200 bytes each.',
+    differenceFromRedis: 'The work limit allows two strings of up to about 3,400 bytes each.',
     summary: 'Returns the longest common subsequence of two strings.',
     estimate: estimateLcs,
     execute: lcs,

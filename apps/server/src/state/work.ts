@@ -11,9 +11,15 @@ import { isString } from './paged-string.ts';
 export const workLimits = {
   /**
    * The limit for one command or transaction, and the largest burst that a `WorkMeter` allows. This
-   * work blocks the event loop, so it must take well under the default election timeout.
+   * work can block the event loop for an election timeout, so all replicas are warned of it.
    */
   stepsMax: 1_500_000,
+  /**
+   * The limit for one read, and for a whole query or transaction without writes. Only the server
+   * that replies runs a read, and the followers would take a long pause of the leader for a
+   * failure. So this work must take well under the default election timeout.
+   */
+  readStepsMax: 1_000_000,
   /**
    * The limit on the total reply size of one *bundle*, a group of commands that are executed
    * together. It leaves room for the longest allowed string.

@@ -12,7 +12,8 @@ const readAll = 'LRANGE list 0 -1';
 const repeat = (count: number, line: string): string[] => Array.from({ length: count }, () => line);
 
 beforeEach(() => {
-  Object.assign(workLimits, { stepsMax: 20_000, stepsPerMs: 10, stepsPerSlot: 1 });
+  Object.assign(workLimits, { stepsMax: 20_000, readStepsMax: 20_000 });
+  Object.assign(workLimits, { stepsPerMs: 10, stepsPerSlot: 1 });
 });
 
 afterEach(() => {
@@ -58,6 +59,35 @@ test('a command that would do too much work fails, in the log and outside it', a
     ['LRANGE', 'list', 0, 9],
   );
   expect(summarize(replies)).toEqual([tooCostly, tooCostly, 10]);
+});
+
+test('a read has a lower limit than a write, even in the log', () => {
+  Object.assign(workLimits, { readStepsMax: 4_999 });
+  const database = createDatabase();
+  const replies = database.runBundle(readAll, ['INCR a', readAll], 'EXISTS a', 'LPOP list 4000');
+  expect(summarize(replies)).toEqual([tooCostly, discarded, 0, 4_000]);
+});
+
+test('a transaction without writes is one read', async () => {
+  Object.assign(workLimits, { readStepsMax: 9_999 });
+  const server = await ServerUnderTest.start();
+  onTestFinished(() => server.close());
+  const client = await server.client();
+  await client.call('RPUSH', 'list', ...items);
+  const read = readAll.split(' ');
+  const run = async (...commands: string[][]) =>
+    summarize((await client.pipeline(['MULTI'], ...commands, ['EXEC'])).at(-1));
+  expect(await run(read, read)).toEqual(discarded);
+  expect(await run(read, read, ['INCR', 'a'])).toEqual([4_000, 4_000, 1]);
+});
+
+test('a search that runs out of shared budget may be retried, however long the list is', () => {
+  Object.assign(workLimits, { readStepsMax: 3_000 });
+  const database = createDatabase();
+  database.runBundle('LSET list 2000 a', ...repeat(8, 'LRANGE list 0 1999'));
+  expect(summarize(database.runBundle('LPOS list a'))).toEqual([busy]);
+  database.advanceTime(1_000);
+  expect(database.runBundle('LPOS list a')).toEqual([2_000]);
 });
 
 test('replies that would not fit in a result are refused before anything is removed', () => {
@@ -152,11 +182,13 @@ test('a set of 200,000 members of 64 bytes is within the limit for one command',
     estimatedBytes: 0,
     itemTextBytes: 200_000 * 64,
   });
-  expect(work.steps).toBeLessThanOrEqual(realLimits.stepsMax);
+  expect(work.steps).toBeLessThanOrEqual(realLimits.readStepsMax);
 });
 
-test('the commands of a query share a budget', () => {
-  const reply = createDatabase().machine.query(bundleOf(...repeat(6, readAll)));
+test('the commands of a query share the limit for a read, however long the query is', () => {
+  Object.assign(workLimits, { stepsMax: 30_000 });
+  const padding = `EXISTS ${'a'.repeat(10_000)}`;
+  const reply = createDatabase().machine.query(bundleOf(padding, ...repeat(6, readAll)));
   expect(String(reply).match(/\*4000|RSL_OVERLOADED/g)).toEqual([
     ...repeat(4, '*4000'),
     ...repeat(2, 'RSL_OVERLOADED'),

@@ -15,16 +15,16 @@ test('the commands work on a stream of 3,000,000 entries', { timeout: 600_000 },
   };
   run(original, 'XGROUP CREATE s g 0');
   for (let i = 0; i < 2; i++)
-    expect(run(original, 'XREADGROUP GROUP g c COUNT 80000 STREAMS s >')).toContain('*80000\r');
+    expect(run(original, 'XREADGROUP GROUP g c COUNT 70000 STREAMS s >')).toContain('*70000\r');
   const database = await original.copy();
   expect(database.machine.keyspace.usedBytes).toBe(original.machine.keyspace.usedBytes);
   for (const [line, reply] of [
     ['XRANGE s - +', 'too much work'],
-    ['XREVRANGE s + - COUNT 140000', '*140000\r'],
-    ['XPENDING s g - + 140000', '*140000\r'],
-    ['XREADGROUP GROUP g c COUNT 55000 STREAMS s 0', '*55000\r'],
-    ['XAUTOCLAIM s g d 0 0 COUNT 35000', '*35000\r'],
-    ['XGROUP DELCONSUMER s g c', ':125000\r'],
+    ['XREVRANGE s + - COUNT 80000', '*80000\r'],
+    ['XPENDING s g - + 80000', '*80000\r'],
+    ['XREADGROUP GROUP g c COUNT 50000 STREAMS s 0', '*50000\r'],
+    ['XAUTOCLAIM s g d 0 0 COUNT 30000', '*30000\r'],
+    ['XGROUP DELCONSUMER s g c', ':110000\r'],
     ['XTRIM s MAXLEN ~ 0', ':10000\r'],
     ['XTRIM s MAXLEN 1000000', ':1990000\r'],
     ['DEL s', ':1\r'],

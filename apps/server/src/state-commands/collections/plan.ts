@@ -14,10 +14,10 @@ export const stepsTo = {
   pickRandom: 9,
   lookUp: 3,
   changeHashTable: 6,
-  walkTree: 3,
+  walkTree: 7,
   changeTree: 30,
   sort: 10,
-  formatScore: 10,
+  formatScore: 30,
   parseHexScore: 30,
 } as const;
 

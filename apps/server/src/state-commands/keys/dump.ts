@@ -31,7 +31,7 @@ const signature = 'RSL\x01';
 const checksumBytes = 4;
 const payloadIndex = 2; // RESTORE key ttl payload
 /** The cost of encoding one string, in steps (units of work). */
-const stepsPerString = 5;
+const stepsPerString = 7;
 /** The estimated overhead per string, for its length prefix or the digits of a sorted-set score. */
 const extraBytesPerString = 16;
 const streamHeaderBytesMax = 80;

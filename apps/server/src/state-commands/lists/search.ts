@@ -61,11 +61,11 @@ function estimateSearch(items: ReadonlyList, search: Search, work: Work): number
     return indexes;
   }
   // The search ran out of budget, so its real cost is unknown. Assume a full scan, but cap that
-  // guess at `workLimits.stepsMax`. A higher guess would reject the command as too costly ever to
+  // guess at the limit for a read. A higher guess would reject the command as too costly ever to
   // run, although the next item might be a match.
   const itemCount = Math.min(items.length, search.itemsMax ?? Infinity);
   const fullScanSteps = itemCount * (1 + Math.floor(search.item.length / comparedBytesPerStep));
-  work.itemSteps += Math.max(steps, Math.min(fullScanSteps, workLimits.stepsMax - work.steps));
+  work.itemSteps += Math.max(steps, Math.min(fullScanSteps, workLimits.readStepsMax - work.steps));
   return [];
 }
 

@@ -111,7 +111,8 @@ function resolveGroupReadId(text: string): StreamId {
 
 /** XREAD. */
 export function readStreams(call: StreamCall): void {
-  const { countMax, ids, keys } = parseRead(call.args, 'xread');
+  const { countMax, ids, keys, timeoutMs } = parseRead(call.args, 'xread');
+  if (timeoutMs !== undefined) call.charge(keys.length * streamStepsTo.waitFor);
   const results: Result[] = [];
   for (const [i, key] of keys.entries()) {
     const stream = call.find(key);

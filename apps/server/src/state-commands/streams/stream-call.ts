@@ -26,12 +26,14 @@ import { checkRoomForKeys } from '../values.ts';
 /** The cost of each operation on one item, in the dry run and the real run together. */
 export const streamStepsTo = {
   /** Visit an entry, a pending entry, a consumer or a group, and reply with its ID. */
-  visit: 4,
+  visit: 6,
   lookUp: 8,
   /** Add or remove a pending entry, as one of many that are mostly adjacent. */
   changePending: 8,
   /** Replace a block, a consumer or a group. */
   replace: 20,
+  /** Start and stop waiting for a stream, as XREAD does with BLOCK. */
+  waitFor: 50,
 } as const;
 
 /** The longest ID or 64-bit integer in a reply, with its framing. */

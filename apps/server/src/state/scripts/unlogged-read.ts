@@ -2,38 +2,33 @@
  * The budget and the clock of a read that bypasses the log. Such a read runs on one replica only,
  * so its scripts must not use the replicated `ScriptMeter`. Work is counted in *steps*.
  */
-import { WorkMeter } from '../work.ts';
+import { workLimits, WorkMeter } from '../work.ts';
 import type { ScriptAllowance } from './script-meter.ts';
 
 export class UnloggedRead implements ScriptAllowance {
-  /**
-   * The limit for all scripts of one read or query. It is lower than in the log, because only this
-   * server pauses, and the followers would take a long pause of the leader for a failure.
-   */
-  readonly stepsMax = 1_000_000;
+  readonly stepsMax = workLimits.readStepsMax;
   /** Pays for the read's commands and scripts. */
   readonly workMeter = new WorkMeter();
   /** True if the read has failed for lack of the current time. It then had no effect. */
   lacksTime = false;
   isThrottled = false;
   #hasCurrentTime = false;
-  /** The steps that the read's scripts have taken. */
-  #scriptSteps = 0;
+  #hasRunScript = false;
   /** The part of `stepsMax` that the current script or transaction has not used. */
   #unusedSteps = 0;
 
   get stepsLeft(): number {
-    const allowedSteps = this.stepsMax - this.#scriptSteps;
-    return Math.max(0, Math.min(this.#unusedSteps, allowedSteps, this.workMeter.stepsAvailable));
+    return Math.max(0, Math.min(this.#unusedSteps, this.workMeter.stepsAvailable));
   }
 
-  /** Only scripts are limited here. A transaction's other commands have the limit of all reads. */
+  /** Only scripts are limited here. `workMeter` limits a transaction's other commands. */
   readonly isOverStepsMax = false;
 
   reset(hasCurrentTime: boolean): this {
     this.#hasCurrentTime = hasCurrentTime;
-    this.lacksTime = false;
-    this.#scriptSteps = this.workMeter.steps = this.workMeter.cheapSteps = 0;
+    this.lacksTime = this.#hasRunScript = false;
+    this.workMeter.steps = workLimits.stepsMax - this.stepsMax; // Leaves exactly `this.stepsMax`.
+    this.workMeter.cheapSteps = 0;
     return this;
   }
 
@@ -45,7 +40,7 @@ export class UnloggedRead implements ScriptAllowance {
 
   begin(): void {
     this.#unusedSteps = this.stepsMax;
-    this.isThrottled = this.stepsLeft < this.stepsMax;
+    this.isThrottled = this.#hasRunScript;
   }
 
   /** A read removes no keys. */
@@ -54,7 +49,7 @@ export class UnloggedRead implements ScriptAllowance {
   }
 
   chargeScript(steps: number): void {
-    this.#scriptSteps += steps;
+    this.#hasRunScript = true;
     this.#unusedSteps -= steps;
     this.workMeter.steps += steps;
   }

@@ -141,7 +141,7 @@ test('a command that would do too much work has no effect, but trimming is alway
   const database = createDatabase(4_000);
   database.runBundle('XREADGROUP GROUP g c COUNT 3000 STREAMS s >');
   const before = describeAll(database);
-  Object.assign(workLimits, { stepsMax: 5_000 });
+  Object.assign(workLimits, { stepsMax: 5_000, readStepsMax: 5_000 });
   const ids = Array.from({ length: 1_000 }, (_, i) => `1-${i}`).join(' ');
   for (const line of [
     'XRANGE s - +',
