@@ -7,7 +7,8 @@ import { Deque } from './deque.ts';
 
 export type ListEnd = 'left' | 'right';
 
-const blockItems = 512;
+const blockBits = 9;
+const blockItems = 1 << blockBits;
 /** When the front or back reaches this size, one block of its items moves to the middle. */
 const frontOrBackItemsMax = 2 * blockItems;
 
@@ -26,10 +27,10 @@ export class List {
     if (this.#front === undefined) return this.#back.at(i);
     const middleIndex = i - this.#front.length;
     if (middleIndex < 0) return this.#front.at(i);
-    const backIndex = i - this.#backStart;
+    // Avoid `#backStart` here: V8 does not inline private getters, and scans call this per item.
+    const backIndex = middleIndex - blockItems * (this.#middle?.length ?? 0);
     if (backIndex >= 0) return this.#back.at(backIndex);
-    const block = this.#middle?.at(Math.floor(middleIndex / blockItems)) ?? [];
-    return block[middleIndex % blockItems] as string;
+    return this.#middle?.at(middleIndex >> blockBits)[middleIndex & (blockItems - 1)] as string;
   }
 
   /** Requires 0 ≤ i < length. */
