@@ -12,7 +12,9 @@ import type { KeyValueMachine } from '../key-value-machine.ts';
 import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
 import { Slab } from '../resp/slab.ts';
 import type { BlockingRequest } from '../state/waiter-registry.ts';
+import { workLimits } from '../state/work.ts';
 import type { StateCommand } from '../state-commands/command.ts';
+import { streamStepsTo } from '../state-commands/streams/stream-call.ts';
 import {
   type BlockedCommandListener,
   type BlockingCall,
@@ -104,6 +106,8 @@ export class BlockedRead implements BlockingCall, Reader {
    * received later. This is linearizable too, because the write was proposed after the read began.
    */
   beforeLaterWrite(): void {
+    // The read will refuse so many keys.
+    if (this.keys.length * streamStepsTo.waitFor > workLimits.readStepsMax) return;
     try {
       const request = this.#resolve();
       const { keyspace } = this.#server.machine;

@@ -16,6 +16,7 @@ import {
   undoLogFull,
 } from '../state/error-messages.ts';
 import { Keyspace } from '../state/keyspace.ts';
+import type { ScriptAllowance } from '../state/scripts/script-meter.ts';
 import type { UnloggedRead } from '../state/scripts/unlogged-read.ts';
 import { type Refusal, Work, workLimits } from '../state/work.ts';
 import {
@@ -47,6 +48,11 @@ const isInternalById = stateCommandById.map((command) => command?.name.startsWit
 
 const busyCommand = new CommandError(overloaded);
 const busyTransaction = new CommandError(formatDiscarded(overloaded));
+
+function tooCostlyInAll({ stepsMax }: ScriptAllowance): LimitError {
+  const need = 'more steps of work for its scripts and other commands together';
+  return new LimitError(formatTooCostly(need, stepsMax), 'too-costly');
+}
 
 /** A bundle of more steps than this may delay a heartbeat. So may any script. */
 const slowBundleSteps = 100_000;
@@ -315,13 +321,13 @@ export class BundleExecutor {
     if (keyspace.isUndoLogFull) throw new LimitError(undoLogFull, 'memory');
     if (!needsWorkEstimate(command, args) && isFarFromMemoryLimit(keyspace, args)) return;
     estimateQueuedCommand(command, keyspace, args, work.reset(this.#budget.stepsAvailable));
+    const { allowance, unloggedRead } = keyspace.scripts;
+    // A read that began with its whole budget would run out on a retry too.
+    if (unloggedRead?.isThrottled === false && work.stepsLeft < 0) throw tooCostlyInAll(allowance);
     this.#budget.checkNext(work, keyspace, command.kind !== 'write');
     this.#charge();
-    const { allowance } = keyspace.scripts;
     allowance.chargeOtherWork(work.steps);
-    if (!allowance.isOverStepsMax) return;
-    const need = 'more steps of work for its scripts and other commands together';
-    throw new LimitError(formatTooCostly(need, allowance.stepsMax), 'too-costly');
+    if (allowance.isOverStepsMax) throw tooCostlyInAll(allowance);
   }
 
   /**

@@ -29,7 +29,7 @@ const renameDifference = 'When memory is full, a key cannot get a longer name.';
 const dumpDifference = 'Payloads have their own format, and cannot be exchanged with Redis.';
 const sortDifference =
   'ALPHA compares bytes, as Redis does in the C locale. With a BY pattern that has no `*`, ' +
-  'the members of a set are sorted by bytes. The work limit allows about 30,000 short items.';
+  'the members of a set are sorted by bytes. The work limit allows 30,000 to 40,000 short items.';
 
 export const keyCommands: readonly StateCommand[] = [
   {

@@ -11,13 +11,14 @@ import { isString } from './paged-string.ts';
 export const workLimits = {
   /**
    * The limit for one command or transaction, and the largest burst that a `WorkMeter` allows. This
-   * work can block the event loop for an election timeout, so all replicas are warned of it.
+   * work can block the event loop for an election timeout, so the executor first warns the replica.
    */
   stepsMax: 1_500_000,
   /**
-   * The limit for one read, and for a whole query or transaction without writes. Only the server
-   * that replies runs a read, and the followers would take a long pause of the leader for a
-   * failure. So this work must take well under the default election timeout.
+   * The limit for one read. Only the server that replies runs a read, and the followers would take
+   * a long pause of the leader for a failure. So this work must take well under the default
+   * election timeout. A transaction or query that bypasses the log counts as one read. In the log,
+   * the leader contacts its followers between costly commands.
    */
   readStepsMax: 1_000_000,
   /**

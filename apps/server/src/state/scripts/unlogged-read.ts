@@ -13,7 +13,6 @@ export class UnloggedRead implements ScriptAllowance {
   lacksTime = false;
   isThrottled = false;
   #hasCurrentTime = false;
-  #hasRunScript = false;
   /** The part of `stepsMax` that the current script or transaction has not used. */
   #unusedSteps = 0;
 
@@ -26,7 +25,7 @@ export class UnloggedRead implements ScriptAllowance {
 
   reset(hasCurrentTime: boolean): this {
     this.#hasCurrentTime = hasCurrentTime;
-    this.lacksTime = this.#hasRunScript = false;
+    this.lacksTime = false;
     this.workMeter.steps = workLimits.stepsMax - this.stepsMax; // Leaves exactly `this.stepsMax`.
     this.workMeter.cheapSteps = 0;
     return this;
@@ -40,7 +39,7 @@ export class UnloggedRead implements ScriptAllowance {
 
   begin(): void {
     this.#unusedSteps = this.stepsMax;
-    this.isThrottled = this.#hasRunScript;
+    this.isThrottled = this.stepsLeft < this.stepsMax;
   }
 
   /** A read removes no keys. */
@@ -49,7 +48,6 @@ export class UnloggedRead implements ScriptAllowance {
   }
 
   chargeScript(steps: number): void {
-    this.#hasRunScript = true;
     this.#unusedSteps -= steps;
     this.workMeter.steps += steps;
   }

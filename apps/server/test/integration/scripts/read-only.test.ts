@@ -147,6 +147,19 @@ test('a discarded transaction does not copy the sources of its scripts', async (
   expect(copy).not.toHaveBeenCalled();
 });
 
+test('a read that shares its budget with a script may be retried only if that can help', () => {
+  const database = new Database();
+  for (let i = 0; i < 12; i++) database.run('RPUSH', 'l', ...Array<string>(50_000).fill(''));
+  const [script, range] = ['EVAL_RO for\ti=1,1e6\tdo\tend 0', 'LRANGE l 0 -1'];
+  const errorsOf = (...commands: (string | string[])[]) =>
+    String(database.machine.query(bundleOf(...commands))).match(/^-.*/gm);
+  expect([errorsOf(script), errorsOf(range)]).toEqual([null, null]);
+  expect(errorsOf(range, script)).toEqual([expect.stringContaining('RSL_OVERLOADED')]);
+  expect(errorsOf(script, [range])).toEqual([expect.stringContaining('RSL_OVERLOADED')]);
+  expect(errorsOf([script, range])).toEqual([expect.stringContaining('too much work')]);
+  expect(errorsOf([range, script])).toEqual([expect.stringContaining('script stopped')]);
+});
+
 test('a query may run scripts, within one budget, but has no current time', () => {
   const database = new Database();
   expect(query(database, 'EVAL_RO', 'return 7', '0')).toBe(7);

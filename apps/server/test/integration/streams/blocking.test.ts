@@ -103,6 +103,23 @@ test('$ excludes an entry that the same server receives during the read barrier'
   expect(await reading).toEqual(resultOf('s', '2-0'));
 });
 
+test('a reader of too many streams is refused, even if a write overtakes its barrier', async () => {
+  const { other, replica, server, untilBlocked } = await start();
+  const keys = Array.from({ length: 21_000 }, (_, i) => `s${i}`);
+  const client = await server.client();
+  replica.pause();
+  const reply = client.call('XREAD', 'BLOCK', 0, 'STREAMS', ...keys, ...keys.map(() => '$'));
+  await until(() => replica.calls.length === 1);
+  const added = other.call('XADD', 's0', 1, 'a', 'b');
+  await until(() => replica.calls.length === 2);
+  replica.resume();
+  expect([await reply, textOf(await added)]).toEqual([
+    { text: expect.stringContaining('too much work') },
+    '1-0',
+  ]);
+  await untilBlocked(0);
+});
+
 test('a reader keeps waiting if its entry is deleted before it has read', async () => {
   const { block, execute, replica } = await start();
   const reader = await block('XREAD BLOCK 0 STREAMS s t $ $');
