@@ -1,7 +1,7 @@
 /**
  * Compiles and runs every example package against the packed tarballs in an empty folder, as a user
  * would, and compiles all published type declarations. Prints a JSON summary as the last line.
- * With `--megabytes <n>`, runs each named example's script `large` with a state of that size.
+ * With `--megabytes <n>`, also runs each script named `large` with a state of that size.
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -36,10 +36,14 @@ await withTempDir('examples', (folder) => {
     copyExample(name, cwd);
     console.log(`--- ${name}`);
     // A service runs until it is stopped, so its tests run instead.
-    const script = isLarge ? 'large' : 'test' in readManifest(name).scripts ? 'test' : 'start';
-    const args = ['run', script, '--silent'];
-    if (isLarge) args.push('--', `--megabytes=${values.megabytes}`);
-    console.log(timer.time(name, () => run('npm', args, cwd, { timeoutMs })).trim());
+    const runScript = (label: string, ...args: string[]): void => {
+      const npmArgs = ['run', '--silent', ...args];
+      console.log(timer.time(label, () => run('npm', npmArgs, cwd, { timeoutMs })).trim());
+    };
+    const { scripts } = readManifest(name);
+    runScript(name, 'test' in scripts ? 'test' : 'start');
+    if (isLarge && 'large' in scripts)
+      runScript(`${name}, large`, 'large', '--', `--megabytes=${values.megabytes}`);
   }
   console.log(JSON.stringify({ examples: names, seconds: timer.secondsByStep }));
 });

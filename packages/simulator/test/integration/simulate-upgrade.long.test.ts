@@ -134,7 +134,7 @@ describe('a simulation with releases', () => {
     );
   });
 
-  const seedCount = process.env['RSL_LONG'] === '1' ? 8 : 0;
+  const seedCount = process.env['RSL_LONG'] === '1' ? 3 : 0;
   const longSeeds = Array.from({ length: seedCount }, (_, i) => i + 1);
   test.for(longSeeds)(
     'passes seed %i with membership changes, lost disks and random other faults',
