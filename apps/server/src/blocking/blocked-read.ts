@@ -106,7 +106,7 @@ export class BlockedRead implements BlockingCall, Reader {
    * received later. This is linearizable too, because the write was proposed after the read began.
    */
   beforeLaterWrite(): void {
-    // The read will refuse so many keys.
+    // With too many keys, do not start to wait, so that `#read` refuses the command.
     if (this.keys.length * streamStepsTo.waitFor > workLimits.readStepsMax) return;
     try {
       const request = this.#resolve();

@@ -49,7 +49,8 @@ const isInternalById = stateCommandById.map((command) => command?.name.startsWit
 const busyCommand = new CommandError(overloaded);
 const busyTransaction = new CommandError(formatDiscarded(overloaded));
 
-function tooCostlyInAll({ stepsMax }: ScriptAllowance): LimitError {
+/** The error for a transaction whose scripts and other commands together take too many steps. */
+function createTotalError({ stepsMax }: ScriptAllowance): LimitError {
   const need = 'more steps of work for its scripts and other commands together';
   return new LimitError(formatTooCostly(need, stepsMax), 'too-costly');
 }
@@ -323,11 +324,12 @@ export class BundleExecutor {
     estimateQueuedCommand(command, keyspace, args, work.reset(this.#budget.stepsAvailable));
     const { allowance, unloggedRead } = keyspace.scripts;
     // A read that began with its whole budget would run out on a retry too.
-    if (unloggedRead?.isThrottled === false && work.stepsLeft < 0) throw tooCostlyInAll(allowance);
+    if (unloggedRead?.isThrottled === false && work.stepsLeft < 0)
+      throw createTotalError(allowance);
     this.#budget.checkNext(work, keyspace, command.kind !== 'write');
     this.#charge();
     allowance.chargeOtherWork(work.steps);
-    if (allowance.isOverStepsMax) throw tooCostlyInAll(allowance);
+    if (allowance.isOverStepsMax) throw createTotalError(allowance);
   }
 
   /**
