@@ -236,6 +236,25 @@ test('ignores late store responses for an abandoned copy', () => {
   ]);
 });
 
+test('a stuck copy switches only to a snapshot that covers the needed slot', () => {
+  const fixture = new Fixture({ offerWaitMs: 1 });
+  const offer = (slot: number): void => {
+    const snapshots = [createFakeSnapshot(slot, 1_000, membership).meta];
+    fixture.receive(1, { kind: 'offer', snapshots, isLeader: false });
+    fixture.nowMs += 10;
+    fixture.step({ kind: 'tick' });
+  };
+  const copies = () => fixture.requests.filter((request) => request.kind === 'copy');
+  fixture.reportBehind(11);
+  offer(100);
+  fixture.respond({ kind: 'copying', bytes: 0, requestId: copies()[0]?.requestId ?? 0 });
+  fixture.receive(1, { kind: 'unavailable', digest: meta.digest });
+  offer(10);
+  expect(copies().map((copy) => copy.meta.slot)).toEqual([100]);
+  offer(11);
+  expect(copies().map((copy) => copy.meta.slot)).toEqual([100, 11]);
+});
+
 test('emits the slots that a step dispatched before requesting an install', () => {
   const fixture = new Fixture();
   fixture.respond({ kind: 'snapshots', snapshots: [meta] });
