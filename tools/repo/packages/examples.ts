@@ -35,12 +35,12 @@ await withTempDir('examples', (folder) => {
     const cwd = join(folder, name);
     copyExample(name, cwd);
     console.log(`--- ${name}`);
-    // A service runs until it is stopped, so its tests run instead.
     const runScript = (label: string, ...args: string[]): void => {
       const npmArgs = ['run', '--silent', ...args];
       console.log(timer.time(label, () => run('npm', npmArgs, cwd, { timeoutMs })).trim());
     };
     const { scripts } = readManifest(name);
+    // A service runs until it is stopped, so its tests run instead.
     runScript(name, 'test' in scripts ? 'test' : 'start');
     if (isLarge && 'large' in scripts)
       runScript(`${name}, large`, 'large', '--', `--megabytes=${values.megabytes}`);
