@@ -15,6 +15,9 @@ catalogs:
     '@changesets/cli':
       specifier: 2.31.1
       version: 2.31.1
+    '@changesets/parse':
+      specifier: 0.4.3
+      version: 0.4.3
     '@jazzer.js/fuzzer':
       specifier: 4.0.0
       version: 4.0.0
@@ -300,40 +303,40 @@ importers:
   apps/bench:
     dependencies:
       '@rsl/client':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/client
       '@rsl/config-change':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/config-change
       '@rsl/core':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/core
       '@rsl/log-file':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/log-file
       '@rsl/log-nvm':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/log-nvm
       '@rsl/machine':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/machine
       '@rsl/node':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/node
       '@rsl/server':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../server
       '@rsl/snapshot':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/snapshot
       '@rsl/testing':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/testing
       '@rsl/transport-rdma':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/transport-rdma
       '@rsl/transport-tcp':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/transport-tcp
       birpc:
         specifier: 'catalog:'
@@ -367,37 +370,37 @@ importers:
   apps/server:
     dependencies:
       '@rsl/admin':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/admin
       '@rsl/client':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/client
       '@rsl/config-change':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/config-change
       '@rsl/core':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/core
       '@rsl/log-file':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/log-file
       '@rsl/log-nvm':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/log-nvm
       '@rsl/machine':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/machine
       '@rsl/node':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/node
       '@rsl/snapshot':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/snapshot
       '@rsl/transport-rdma':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/transport-rdma
       '@rsl/transport-tcp':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/transport-tcp
       cluster-key-slot:
         specifier: 'catalog:'
@@ -415,7 +418,7 @@ importers:
         specifier: 'catalog:'
         version: 15.1.3
       rsl:
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../../packages/cli
     devDependencies:
       '@rsl/bytes':
@@ -515,6 +518,13 @@ importers:
 
   packages/admin:
     dependencies:
+      prom-client:
+        specifier: 'catalog:'
+        version: 15.1.3
+      valibot:
+        specifier: 'catalog:'
+        version: 1.6.0(typescript@6.0.3)
+    devDependencies:
       '@rsl/core':
         specifier: workspace:*
         version: link:../core
@@ -524,13 +534,6 @@ importers:
       '@rsl/snapshot':
         specifier: workspace:*
         version: link:../snapshot
-      prom-client:
-        specifier: 'catalog:'
-        version: 15.1.3
-      valibot:
-        specifier: 'catalog:'
-        version: 1.6.0(typescript@6.0.3)
-    devDependencies:
       esbuild:
         specifier: 'catalog:'
         version: 0.27.7
@@ -558,28 +561,31 @@ importers:
         specifier: 'catalog:'
         version: 3.1.0(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)
       '@rsl/admin':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../admin
       '@rsl/client':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../client
       '@rsl/core':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../core
       '@rsl/log-file':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../log-file
       '@rsl/log-nvm':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../log-nvm
+      '@rsl/machine':
+        specifier: workspace:^
+        version: link:../machine
       '@rsl/node':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../node
       '@rsl/snapshot':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../snapshot
       '@rsl/transport-tcp':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../transport-tcp
       cli-progress:
         specifier: 'catalog:'
@@ -611,13 +617,6 @@ importers:
         version: 7.2.0
 
   packages/client:
-    dependencies:
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
-      '@rsl/machine':
-        specifier: workspace:*
-        version: link:../machine
     devDependencies:
       '@rsl/bytes':
         specifier: workspace:*
@@ -625,19 +624,24 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
+      '@rsl/machine':
+        specifier: workspace:*
+        version: link:../machine
       zod:
         specifier: 'catalog:'
         version: 4.6.7
 
   packages/config-change:
-    dependencies:
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
     devDependencies:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
 
   packages/contracts: {}
 
@@ -660,10 +664,6 @@ importers:
         version: 4.6.7
 
   packages/log-file:
-    dependencies:
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
     devDependencies:
       '@rsl/bytes':
         specifier: workspace:*
@@ -671,6 +671,9 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
       '@rsl/platform':
         specifier: workspace:*
         version: link:../platform
@@ -680,9 +683,6 @@ importers:
 
   packages/log-nvm:
     dependencies:
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
       node-addon-api:
         specifier: 'catalog:'
         version: 8.9.2
@@ -696,6 +696,9 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
       '@rsl/platform':
         specifier: workspace:*
         version: link:../platform
@@ -704,10 +707,6 @@ importers:
         version: link:../storage
 
   packages/machine:
-    dependencies:
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
     devDependencies:
       '@rsl/bytes':
         specifier: workspace:*
@@ -715,6 +714,9 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
       msgpackr:
         specifier: 'catalog:'
         version: 2.1.3
@@ -728,25 +730,25 @@ importers:
   packages/node:
     dependencies:
       '@rsl/client':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../client
       '@rsl/config-change':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../config-change
       '@rsl/core':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../core
       '@rsl/log-file':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../log-file
       '@rsl/machine':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../machine
       '@rsl/snapshot':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../snapshot
       '@rsl/transport-tcp':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../transport-tcp
       esbuild:
         specifier: 'catalog:'
@@ -783,28 +785,28 @@ importers:
   packages/simulator:
     dependencies:
       '@rsl/client':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../client
       '@rsl/core':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../core
       '@rsl/log-file':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../log-file
       '@rsl/machine':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../machine
       '@rsl/node':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../node
       '@rsl/snapshot':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../snapshot
       '@rsl/testing':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../testing
       '@rsl/transport-tcp':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../transport-tcp
     devDependencies:
       '@rsl/bytes':
@@ -818,14 +820,13 @@ importers:
         version: link:../platform
 
   packages/snapshot:
-    dependencies:
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
     devDependencies:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
       '@rsl/platform':
         specifier: workspace:*
         version: link:../platform
@@ -835,16 +836,16 @@ importers:
 
   packages/state-sqlite:
     dependencies:
+      better-sqlite3:
+        specifier: 'catalog:'
+        version: 12.11.1
+    devDependencies:
       '@rsl/core':
         specifier: workspace:*
         version: link:../core
       '@rsl/machine':
         specifier: workspace:*
         version: link:../machine
-      better-sqlite3:
-        specifier: 'catalog:'
-        version: 12.11.1
-    devDependencies:
       '@rsl/node':
         specifier: workspace:*
         version: link:../node
@@ -872,10 +873,6 @@ importers:
         version: link:../platform
 
   packages/testing:
-    dependencies:
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
     devDependencies:
       '@rsl/bytes':
         specifier: workspace:*
@@ -883,15 +880,15 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
       '@rsl/storage':
         specifier: workspace:*
         version: link:../storage
 
   packages/transport-rdma:
     dependencies:
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
       node-addon-api:
         specifier: 'catalog:'
         version: 8.9.2
@@ -902,6 +899,9 @@ importers:
       '@rsl/addon':
         specifier: workspace:*
         version: link:../addon
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
       '@rsl/peering':
         specifier: workspace:*
         version: link:../peering
@@ -913,14 +913,13 @@ importers:
         version: 5.0.2
 
   packages/transport-tcp:
-    dependencies:
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
     devDependencies:
       '@rsl/certificates':
         specifier: workspace:*
         version: link:../certificates
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
       '@rsl/peering':
         specifier: workspace:*
         version: link:../peering
@@ -1173,6 +1172,9 @@ importers:
       '@changesets/cli':
         specifier: 'catalog:'
         version: 2.31.1(@types/node@20.19.43)
+      '@changesets/parse':
+        specifier: 'catalog:'
+        version: 0.4.3
 
   tools/stryker:
     devDependencies:

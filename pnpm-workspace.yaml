@@ -44,6 +44,7 @@ catalog:
   '@arethetypeswrong/cli': 0.18.5
   '@biomejs/biome': 2.6.8
   '@changesets/cli': 2.31.1
+  '@changesets/parse': 0.4.3
   '@jazzer.js/fuzzer': 4.0.0
   '@jazzer.js/instrumentor': 4.0.0
   '@keyv/redis': 5.1.6

@@ -1,5 +1,5 @@
 /**
- * `npm run fixtures -- VERSION`: adds the fixtures of a release, as this code writes them. See
+ * `npm run fixtures`: adds the fixtures of the next release, as this code writes them. See
  * docs/reference/compatibility.md.
  */
 import fs from 'node:fs';
@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readFiles, writeArchive } from './archive.ts';
 import { writeHostFixture, writeLocalNodeFixture, writeNodeFixture } from './node-fixtures.ts';
-import { fixtureFile, releasesFolder } from './releases.ts';
+import { fixtureFile, listReleases, releasesFolder } from './releases.ts';
 import { formatSamples, interfaceSamples } from './samples/index.ts';
 import { writeServerFixture } from './server-fixtures.ts';
 
@@ -39,11 +39,5 @@ async function addRelease(release: string): Promise<void> {
   }
 }
 
-const [release = ''] = process.argv.slice(2);
-if (!/^\d+\.\d+\.\d+$/.test(release)) {
-  console.error('usage: npm run fixtures -- VERSION, with the next version');
-  process.exitCode = 2;
-} else if (fs.existsSync(join(releasesFolder, release))) {
-  console.error(`${release} already has fixtures, which must never change; pass a later version`);
-  process.exitCode = 1;
-} else await addRelease(release);
+fs.mkdirSync(releasesFolder, { recursive: true });
+await addRelease(String(Number(listReleases().at(-1) ?? 0) + 1));

@@ -1,4 +1,4 @@
-/** Locates the fixtures. `releases/` has one folder for each release, which never changes. */
+/** Locates the fixtures. `releases/` has a numbered folder per release, which never changes. */
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

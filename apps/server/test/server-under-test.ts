@@ -1,7 +1,7 @@
 /** A server on a real socket, backed by a `FakeReplica`. */
 import { MemoryBudget, WorkShare } from '@rsl/client/internal';
 import { silentLogger } from '@rsl/core';
-import { systemClock } from '@rsl/core/internal';
+import { systemClock } from '@rsl/core/protocol';
 import { type ClientLimits, defaultClientLimits } from '../src/client-limits.ts';
 import { connectionBytes } from '../src/connection/client-memory.ts';
 import { RespServer, type RespServerOptions } from '../src/connection/resp-server.ts';

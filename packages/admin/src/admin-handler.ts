@@ -1,7 +1,8 @@
 /** `adminHandler`: assembles the monitor, the metrics and the routes of one replica. */
 import { hostname } from 'node:os';
 import { InvalidOptionError } from '@rsl/core';
-import { checkNoDuplicateCore, checkOptionNames, resolveLogger } from '@rsl/core/internal';
+import { checkNoDuplicateCore } from '@rsl/core/internal';
+import { checkOptionNames, resolveLogger } from '@rsl/core/protocol';
 import { groupMonitorOf } from '@rsl/node/internal';
 import * as v from 'valibot';
 import type { AdminHandler, AdminOptions, AdminTarget } from './api.ts';

@@ -1,6 +1,6 @@
 /** Watches on the process that runs a replica: the client's watchers, fed by the gateway's hub. */
 import { RslError } from '@rsl/core';
-import { systemClock } from '@rsl/core/internal';
+import { systemClock } from '@rsl/core/protocol';
 import type { MachineInstance } from '@rsl/machine';
 import { callsByName } from '@rsl/machine/internal';
 import { decodeQueryResult, encodeQuery, type QueryCodec } from './client/query-api.ts';

@@ -10,11 +10,11 @@ import {
   RetiredError,
   RslError,
 } from '@rsl/core';
-import { checkInteger } from '@rsl/core/internal';
-import type {
-  ConfigChangeService,
-  ConfigChangeServiceContext,
-  OpenContext,
+import {
+  checkInteger,
+  type ConfigChangeService,
+  type ConfigChangeServiceContext,
+  type OpenContext,
 } from '@rsl/core/protocol';
 import type {
   ChangeCallOptions,

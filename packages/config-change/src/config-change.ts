@@ -1,11 +1,13 @@
 /** `configChange()`: the optional part of a replica that changes a running group's members. */
 import { type Factory, InvalidOptionError } from '@rsl/core';
-import { checkOptionNames, type OptionNames, resolveWorkerModule } from '@rsl/core/internal';
 import {
-  coreModuleUrl,
-  type ProtocolWrapper,
+  checkOptionNames,
   type ConfigChangePart,
+  coreModuleUrl,
   type OpenContext,
+  type OptionNames,
+  type ProtocolWrapper,
+  resolveWorkerModule,
 } from '@rsl/core/protocol';
 import type {
   ChangeCallOptions,

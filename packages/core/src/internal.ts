@@ -19,10 +19,9 @@ export {
   membershipCookieBytesMax,
 } from './codec/membership-codec.ts';
 export { SubBatchWriter } from './codec/sub-batch.ts';
-export { checkNoDuplicateCore } from './errors/duplicate-core.ts';
+export { checkNoDuplicateCore, checkSameCopy } from './errors/duplicate-core.ts';
 export { slotNotReachedError } from './errors/errors.ts';
 export { highestLimits } from './limits.ts';
-export { checkInteger } from './options/check-integer.ts';
 export {
   callOptionNames,
   checkGroup,
@@ -33,8 +32,6 @@ export {
   skippedSlotsMax,
 } from './options/options.ts';
 export {
-  checkOptionNames,
-  type OptionNames,
   suggestName,
   withInternalOptions,
 } from './options/suggest.ts';
@@ -47,10 +44,6 @@ export { SessionSender } from './proposals/session-sender.ts';
 export { slotResultBytesMaxOf, smallResultBytes } from './sessions/session-limits.ts';
 export { AbortListeners } from './system/abort-listeners.ts';
 export { callListener } from './system/guarded-logger.ts';
-export { jsRuntime } from './system/js-runtime.ts';
 export { RunningClock } from './system/running-clock.ts';
-export { resolveLogger } from './system/stderr-logger.ts';
-export { systemClock } from './system/system-clock.ts';
 export { systemRandom } from './system/system-random.ts';
-export { checkWorkerModule, resolveWorkerModule } from './system/worker-entry.ts';
-export { encodeCheckedJson, parseCheckedJson } from './system/checked-json.ts';
+export { checkWorkerModule } from './system/worker-entry.ts';

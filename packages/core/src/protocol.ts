@@ -107,3 +107,10 @@ export {
 export { StreamEndPacer } from './system/stream-end-pacer.ts';
 export { hasRole, roles } from './api/roles.ts';
 export { createOpenContext } from './options/open-context.ts';
+export { checkInteger } from './options/check-integer.ts';
+export { jsRuntime } from './system/js-runtime.ts';
+export { resolveLogger } from './system/stderr-logger.ts';
+export { systemClock } from './system/system-clock.ts';
+export { encodeCheckedJson, parseCheckedJson } from './system/checked-json.ts';
+export { checkOptionNames, type OptionNames } from './options/suggest.ts';
+export { resolveWorkerModule } from './system/worker-entry.ts';

@@ -1,8 +1,7 @@
 /** The factory for a single replica's file log, passed to a replica as its `log` option. */
 import { resolve } from 'node:path';
 import type { Factory } from '@rsl/core';
-import { coreModuleUrl, type LogStore } from '@rsl/core/protocol';
-import { resolveWorkerModule } from '@rsl/core/internal';
+import { coreModuleUrl, type LogStore, resolveWorkerModule } from '@rsl/core/protocol';
 import { FileLogStore } from './file-log-store.ts';
 import { checkElectionReserveFits, resolveOptions, type FileLogOptions } from './options.ts';
 

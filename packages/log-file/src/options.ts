@@ -1,6 +1,6 @@
 /** The options of a file log, with their defaults and validation. */
 import { InvalidOptionError, type Limits } from '@rsl/core';
-import { checkInteger, checkOptionNames, jsRuntime } from '@rsl/core/internal';
+import { checkInteger, checkOptionNames, jsRuntime } from '@rsl/core/protocol';
 import { blockBytes } from './format/record.ts';
 import { segmentBytesFor } from './format/segment-size.ts';
 

@@ -2,8 +2,7 @@
  * Inspects a persistent-memory (NVM) log, which is a ring buffer of records, and produces the same
  * kind of report as for a file log. The scan continues past any damage.
  */
-import { checkOptionNames } from '@rsl/core/internal';
-import type { LogRecord } from '@rsl/core/protocol';
+import { checkOptionNames, type LogRecord } from '@rsl/core/protocol';
 import { type ByteView, compareFileIds, DamageList } from '@rsl/storage';
 import type { InspectedRecord, InspectLogOptions, LogReport } from '@rsl/storage/inspect';
 import { type LostSlots, StoreSummary } from '@rsl/storage/inspect';

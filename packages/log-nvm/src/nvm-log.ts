@@ -3,8 +3,7 @@ import { type Stats, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { checkIsLinux } from '@rsl/addon';
 import { type Factory, InvalidOptionError } from '@rsl/core';
-import { coreModuleUrl, type LogStore } from '@rsl/core/protocol';
-import { resolveWorkerModule } from '@rsl/core/internal';
+import { coreModuleUrl, type LogStore, resolveWorkerModule } from '@rsl/core/protocol';
 import { NvmLogStore } from './nvm-log-store.ts';
 import { resolveOptions, type NvmLogOptions } from './options.ts';
 

@@ -1,6 +1,6 @@
 /** The options of a log on persistent memory (NVM), with their defaults and validation. */
 import { InvalidOptionError } from '@rsl/core';
-import { checkInteger, checkOptionNames, jsRuntime } from '@rsl/core/internal';
+import { checkInteger, checkOptionNames, jsRuntime } from '@rsl/core/protocol';
 
 const MiB = 1024 * 1024;
 

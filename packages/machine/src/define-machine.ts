@@ -7,14 +7,14 @@ import {
   type Replica,
   type StateMachine,
 } from '@rsl/core';
+import { applicationVersionMax, checkSameCopy, suggestName } from '@rsl/core/internal';
 import {
-  applicationVersionMax,
   checkInteger,
   checkOptionNames,
+  coreModuleUrl,
   type OptionNames,
-  suggestName,
-} from '@rsl/core/internal';
-import { coreModuleUrl, roles as allRoles } from '@rsl/core/protocol';
+  roles as allRoles,
+} from '@rsl/core/protocol';
 import { isEncodedLosslessly } from './values/tokens.ts';
 import type {
   AnyDefinition,
@@ -156,18 +156,27 @@ function count(byModule: Map<string, number>, module: string): number {
   return earlier;
 }
 
+/** Identifies this copy of @rsl/machine, whose `copyOf` and guards work only with its own states. */
+const machineModuleUrl = (import.meta.url || 'bundle:/').replace(/\?.*/, '');
+
 export function machineOf(definition: AnyDefinition, copies?: ReleaseCopies): Machine {
   const create = (options: CreateMachineOptions = {}): MachineInstance => {
     checkOptionNames(options, createOptionNames);
     return new RunningMachine(copies ?? withoutCopies(definition), options);
   };
   const { effects = {} } = definition;
-  return Object.freeze({ create, coreModuleUrl, effects, definition });
+  return Object.freeze({ create, coreModuleUrl, machineModuleUrl, effects, definition });
 }
 
-/** Returns the definition that was passed to `defineMachine`. */
-export const definitionOf = (machine: Machine): AnyDefinition =>
-  Reflect.get(machine, 'definition') as AnyDefinition;
+/**
+ * Returns the definition that was passed to `defineMachine`. Throws RSL_DUPLICATE_CORE if that was
+ * the function of another installed copy of this package.
+ */
+export function definitionOf(machine: Machine): AnyDefinition {
+  const otherUrl: unknown = Reflect.get(machine, 'machineModuleUrl');
+  checkSameCopy('@rsl/machine', 'machine', { ownUrl: machineModuleUrl, otherUrl });
+  return Reflect.get(machine, 'definition') as AnyDefinition;
+}
 
 /** Returns a machine whose instances run `copies`. */
 export const withCopies = <M extends Machine>(machine: M, copies: ReleaseCopies): M =>

@@ -1,6 +1,6 @@
 /** `connect`: calls the commands and queries of a group from a process that is not a member. */
 import { type CallOptions, InvalidOptionError, type ReplicaStatus } from '@rsl/core';
-import type { ClientConnector } from '@rsl/core/protocol';
+import { checkOptionNames, type ClientConnector, type OptionNames } from '@rsl/core/protocol';
 import {
   type Commands,
   type Invocation,
@@ -10,7 +10,7 @@ import {
   type Watches,
 } from '@rsl/machine';
 import { type Client, type ClientOptions, connectClient, machineCalls } from '@rsl/client';
-import { checkNoDuplicateCore, checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import { checkNoDuplicateCore } from '@rsl/core/internal';
 import {
   type AddressResolver,
   type TcpClientOptions,

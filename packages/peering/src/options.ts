@@ -1,5 +1,5 @@
 /** Defaults and validation for the numeric options that all transports share. */
-import { checkInteger, checkOptionNames } from '@rsl/core/internal';
+import { checkInteger, checkOptionNames } from '@rsl/core/protocol';
 
 /** The default and range of each option. `TcpOptions` in @rsl/transport-tcp documents them. */
 export const peeringRanges = {

@@ -1,5 +1,5 @@
 /** The numeric options of `snapshots()`, with their defaults and validation. */
-import { checkInteger } from '@rsl/core/internal';
+import { checkInteger } from '@rsl/core/protocol';
 
 const MiB = 1024 * 1024;
 const GiB = 1024 * MiB;

@@ -1,18 +1,16 @@
 /** `snapshots()`: the optional part of a replica that saves snapshots and truncates the log. */
 import { type Factory, type GroupId, InvalidOptionError, RslError, type Slot } from '@rsl/core';
+import { checkNoDuplicateCore } from '@rsl/core/internal';
 import {
-  checkNoDuplicateCore,
   checkOptionNames,
-  type OptionNames,
-  resolveWorkerModule,
-} from '@rsl/core/internal';
-import {
   coreModuleUrl,
-  type ProtocolWrapper,
-  type SnapshotsPart,
   type OpenContext,
+  type OptionNames,
+  type ProtocolWrapper,
+  resolveWorkerModule,
   type SnapshotMeta,
   type SnapshotReader,
+  type SnapshotsPart,
   type SnapshotStore,
 } from '@rsl/core/protocol';
 import { findSnapshotSlot } from './service/find-snapshot-slot.ts';

@@ -1,9 +1,8 @@
 /** Tests MemoryClientNetwork: the conformance suite, then resets and backpressure. */
 import { clientTransportCases, MemoryClientNetwork, SeededRandom } from '@rsl/testing';
 import { defaultLimits, silentLogger } from '@rsl/core';
-import type { ClientTransportLimits } from '@rsl/core/protocol';
+import { type ClientTransportLimits, systemClock } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
-import { systemClock } from '@rsl/core/internal';
 import { ConnectionProbe } from '../src/conformance/client-transport-fixture.ts';
 
 const context = (limits: Partial<ClientTransportLimits> = {}) => ({

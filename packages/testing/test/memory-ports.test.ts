@@ -16,9 +16,8 @@ import {
   transportCases,
 } from '@rsl/testing';
 import { defaultLimits, type Limits, RslError, silentLogger } from '@rsl/core';
-import type { OpenContext } from '@rsl/core/protocol';
+import { type OpenContext, systemClock } from '@rsl/core/protocol';
 import { describe, test } from 'vitest';
-import { systemClock } from '@rsl/core/internal';
 
 const context = (self: number, limits: Partial<Limits> = {}): OpenContext => ({
   group: 'conformance',

@@ -4,8 +4,12 @@
  * @module @rsl/transport-rdma
  */
 import type { Factory } from '@rsl/core';
-import { resolveWorkerModule } from '@rsl/core/internal';
-import { coreModuleUrl, type ProcessContext, type Transport } from '@rsl/core/protocol';
+import {
+  coreModuleUrl,
+  type ProcessContext,
+  resolveWorkerModule,
+  type Transport,
+} from '@rsl/core/protocol';
 import { PeerTransport } from '@rsl/peering';
 import { loadAddon } from '@rsl/addon';
 import type { RdmaAddon } from './native.ts';

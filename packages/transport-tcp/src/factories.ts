@@ -9,10 +9,10 @@ import {
   type ClientTransportLimits,
   coreModuleUrl,
   type ProcessContext,
+  resolveWorkerModule,
   type Transport,
 } from '@rsl/core/protocol';
 import { InvalidOptionError } from '@rsl/core';
-import { resolveWorkerModule } from '@rsl/core/internal';
 import { PeerTransport } from '@rsl/peering';
 import {
   parseListenerOptions,

@@ -6,8 +6,9 @@ import {
   type ClientConnector,
   type ClientTransportLimits,
   coreModuleUrl,
+  resolveLogger,
+  systemClock,
 } from '@rsl/core/protocol';
-import { resolveLogger, systemClock } from '@rsl/core/internal';
 import {
   type HandshakeContext,
   isLoopback,

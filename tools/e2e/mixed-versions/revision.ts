@@ -19,7 +19,7 @@ export const workingTree: Revision = {
 
 /** `npm run release` creates a tag such as `@rsl/core@1.2.3` for each package that it publishes. */
 const releaseTags = '@rsl/*@*';
-/** The formats have been frozen since the last commit that changed this folder. */
+/** The formats have not changed since the last commit that changed this folder. */
 const fixturesPath = 'tools/formats/releases';
 const unusedMsMax = 7 * 24 * 3_600_000;
 

@@ -1,22 +1,31 @@
-/** An `internal` entry point may change in any release, so the packages must not mix versions. */
+/** The packages are released one at a time; see docs/decisions/0059-releases.md. */
 import { expect, test } from 'vitest';
 import { listPackages } from '../release/workspace.ts';
-import { read, root } from './source-files.ts';
+import { allFiles, read, root } from './source-files.ts';
 
 const manifests = listPackages(root).map(({ manifest }) => manifest);
-const names = manifests.map(({ name }) => name);
+const ownAmong = (ranges = {}): [string, unknown][] =>
+  Object.entries(ranges).filter(([name]) => name === 'rsl' || name.startsWith('@rsl/'));
+/** These must bring what they need even if the package manager installs no peers. */
+const selfContained = ['@rsl/node', '@rsl/simulator', 'rsl', '@rsl/server', '@rsl/bench'];
 
-test('the published packages have one version, and are released together', () => {
-  expect(new Set(manifests.map(({ version }) => version)).size).toBe(1);
-  const { fixed } = JSON.parse(read('.changeset/config.json')) as { fixed: string[][] };
-  expect(fixed).toEqual([names.toSorted()]);
+test.each(manifests)('$name has the other packages as peers, with caret ranges', (manifest) => {
+  const peers = ownAmong(manifest.peerDependencies);
+  expect(peers.filter(([, range]) => range !== 'workspace:^')).toEqual([]);
+  const isSelfContained = selfContained.includes(manifest.name);
+  expect(ownAmong(manifest.dependencies)).toEqual(isSelfContained ? peers : []);
+  if (!isSelfContained) return;
+  const peersOfPeers = manifests
+    .filter(({ name }) => manifest.peerDependencies?.[name] !== undefined)
+    .filter(({ name }) => !selfContained.includes(name))
+    .flatMap(({ peerDependencies }) => ownAmong(peerDependencies));
+  expect(peers).toEqual(expect.arrayContaining(peersOfPeers));
 });
 
-test.each(manifests)('$name pins the other packages', ({ dependencies, peerDependencies }) => {
-  for (const name of names) {
-    // When it packs a package, pnpm replaces `workspace:*` with the exact version.
-    expect(dependencies?.[name] ?? 'workspace:*', name).toBe('workspace:*');
-    // npm cannot upgrade packages whose peers are pinned.
-    expect(peerDependencies?.[name], name).toBeUndefined();
-  }
+test('the stores and transports import nothing that a third party lacks', () => {
+  const adapters =
+    /^packages\/((log-\w+|transport-\w+|storage|peering|addon)\/src|snapshot\/src\/store)\//;
+  const sources = allFiles('packages').filter((path) => adapters.test(path));
+  const importers = sources.filter((path) => /'@rsl\/[\w-]+\/internal'/.test(read(path)));
+  expect(importers.filter((path) => !path.endsWith('.test.ts'))).toEqual([]);
 });

@@ -85,7 +85,6 @@ export function* findProblems(files: Files, requirements: Requirements): Generat
   if (manifest.files?.includes('native')) yield* findNativeProblems(files, manifest, requirements);
 }
 
-/** A package that has not changed is released with the others, so its entry may be empty. */
 export const hasChangelogEntry = (changelog: string, version: string): boolean =>
   changelog.split('\n').includes(`## ${version}`);
 

@@ -27,8 +27,8 @@ export async function packAll(
     manifest: { name, version },
   } of packages) {
     await withTempDir('pack', (temp) => {
-      // pnpm selects the files, adds the license, pins the other packages, and applies the catalog
-      // and `publishConfig`.
+      // pnpm selects the files, adds the license, sets the ranges of the other packages, and
+      // applies the catalog and `publishConfig`.
       const packed = pack(join(root, directory), temp);
       // The tar of Git for Windows would take the drive letter of a full path for a host name.
       const folder = extract(basename(packed), temp);

@@ -1,6 +1,6 @@
 /** `rsl-server start`: starts the node and the listener for Redis clients, and handles shutdown. */
 import { type Logger, type RslError, readProcessLimits } from '@rsl/core';
-import { jsRuntime } from '@rsl/core/internal';
+import { jsRuntime } from '@rsl/core/protocol';
 import { type RslNode, startNode } from '@rsl/node';
 import type { NodeSnapshotOptions } from '@rsl/node/internal';
 import { formatAddress, isLoopback } from '@rsl/transport-tcp';

@@ -10,15 +10,14 @@ import {
   type ReadLevel,
   sessionLimits,
 } from '@rsl/core';
-import { type ClientConnector, messageOf } from '@rsl/core/protocol';
 import {
-  callOptionNames,
-  checkGroup,
   checkInteger,
   checkOptionNames,
-  mergeWithDefaults,
+  type ClientConnector,
+  messageOf,
   type OptionNames,
-} from '@rsl/core/internal';
+} from '@rsl/core/protocol';
+import { callOptionNames, checkGroup, mergeWithDefaults } from '@rsl/core/internal';
 import type { Credentials } from '../protocol/credentials.ts';
 import { checkCredentials } from './connection/check-credentials.ts';
 

@@ -14,12 +14,10 @@ import {
 import {
   callOptionNames,
   checkNoDuplicateCore,
-  checkOptionNames,
   type MulticallTarget,
-  resolveLogger,
-  systemClock,
   systemRandom,
 } from '@rsl/core/internal';
+import { checkOptionNames, resolveLogger, systemClock } from '@rsl/core/protocol';
 import type { Watch } from '@rsl/machine';
 import { parseJsonObject } from '../protocol/client-messages.ts';
 import { type ClientOptions, type QueryOptions, validateClientOptions } from './client-options.ts';

@@ -6,9 +6,9 @@ import {
   type ResultListener,
   type RslError,
 } from '@rsl/core';
-import { abortedError } from '@rsl/core/protocol';
+import { abortedError, checkInteger, checkOptionNames } from '@rsl/core/protocol';
 import { copyBytes } from '@rsl/bytes';
-import { checkInteger, checkOptionNames, suggestName } from '@rsl/core/internal';
+import { suggestName } from '@rsl/core/internal';
 import { type QueryOptions, queryOptionNames } from './client-options.ts';
 import type { Consistency, PendingQuery } from './pending-queries.ts';
 

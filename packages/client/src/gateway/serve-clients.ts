@@ -7,15 +7,15 @@ import {
   type Replica,
   type ReplicaStatus,
 } from '@rsl/core';
-import type { ClientConnection, ClientListener } from '@rsl/core/protocol';
 import {
-  checkNoDuplicateCore,
   checkOptionNames,
+  type ClientConnection,
+  type ClientListener,
   type OptionNames,
   resolveLogger,
   systemClock,
-  systemRandom,
-} from '@rsl/core/internal';
+} from '@rsl/core/protocol';
+import { checkNoDuplicateCore, systemRandom } from '@rsl/core/internal';
 import {
   connectionLimitsOf,
   type LeaderHint,

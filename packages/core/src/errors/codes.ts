@@ -429,7 +429,7 @@ const descriptions = {
   },
   RSL_DUPLICATE_CORE: {
     outcome: 'none',
-    meaning: 'An object made with one installed copy of `@rsl/core` was passed to another copy.',
+    meaning: 'An object passed between two installed copies of `@rsl/core` or `@rsl/machine`.',
     action: 'Upgrade the packages that need the older copy (see the message); run `npm dedupe`.',
   },
   RSL_INVALID_OPTION: {

@@ -24,22 +24,32 @@ export const coreModuleUrl: string = moduleUrl.replace(/\?.*/, '');
 export function checkNoDuplicateCore(objects: Readonly<Record<string, unknown>>): void {
   for (const [option, object] of Object.entries(objects)) {
     const otherUrl = (object as { coreModuleUrl?: unknown } | null | undefined)?.coreModuleUrl;
-    if (typeof otherUrl !== 'string' || otherUrl === coreModuleUrl) continue;
-    const message =
-      `two copies of @rsl/core are in use: \`${option}\` was made with ${describe(otherUrl)}, ` +
-      `but was passed to ${describe(coreModuleUrl)}. Run "npm explain @rsl/core" or ` +
-      '"pnpm why @rsl/core" to see what requires each copy, upgrade those packages, and then run ' +
-      '"npm dedupe" or "pnpm dedupe"';
-    throw new RslError('RSL_DUPLICATE_CORE', message);
+    checkSameCopy('@rsl/core', option, { ownUrl: coreModuleUrl, otherUrl });
   }
 }
 
-function describe(url: string): string {
+/** Throws RSL_DUPLICATE_CORE if the URLs are of one module in two copies of a package. */
+export function checkSameCopy(
+  packageName: string,
+  option: string,
+  { ownUrl, otherUrl }: { ownUrl: string; otherUrl: unknown },
+): void {
+  if (typeof otherUrl !== 'string' || otherUrl === ownUrl) return;
+  const [other, own] = [otherUrl, ownUrl].map((url) => describe(packageName, url));
+  const message =
+    `two copies of ${packageName} are in use: \`${option}\` was made with ${other}, ` +
+    `but was passed to ${own}. Run "npm explain ${packageName}" or ` +
+    `"pnpm why ${packageName}" to see what requires each copy, upgrade those packages, and then ` +
+    'run "npm dedupe" or "pnpm dedupe"';
+  throw new RslError('RSL_DUPLICATE_CORE', message);
+}
+
+function describe(packageName: string, url: string): string {
   try {
-    // This module is two folders deep, both in the sources and in the builds.
+    // The modules of a build are two folders deep.
     const path = fileURLToPath(new URL('../../package.json', url));
     const { name, version } = JSON.parse(readFileSync(path, 'utf8')) as Record<string, string>;
-    if (name === '@rsl/core') return `version ${version} in ${dirname(path)}`;
+    if (name === packageName) return `version ${version} in ${dirname(path)}`;
   } catch {
     // A bundled copy has no package.json.
   }

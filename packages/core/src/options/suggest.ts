@@ -35,7 +35,7 @@ export const allowsInternalOptions = (options: object): boolean => internalOptio
 /**
  * Throws RSL_INVALID_OPTION, with a suggestion, if `options` has a key that `known` lacks. For
  * nested options, `prefix` (such as `'limits.'`) precedes the key in the message. The keys of
- * `internal` are accepted only if `options` comes from `withInternalOptions`. Also checks the type
+ * `internal` are options that only RSL's own tests and simulator can set. Also checks the type
  * of `signal`, which means the same in all options.
  */
 export function checkOptionNames(

@@ -5,6 +5,7 @@
 import { crc32 } from 'node:zlib';
 import { newerFormatError } from '../errors/newer-format.ts';
 
+/** Returns `fields` as one line of JSON that ends with its CRC-32, for `parseCheckedJson`. */
 export function encodeCheckedJson<T extends { readonly format: number }>(fields: T): string {
   return `${JSON.stringify({ ...fields, checksum: crc32(JSON.stringify(fields)) })}\n`;
 }

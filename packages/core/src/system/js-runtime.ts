@@ -2,7 +2,10 @@
 import { permissionError } from '../errors/environment.ts';
 import { workerEntryOf } from './worker-entry.ts';
 
-/** The functions are methods of one object, so that the simulator can replace them. */
+/**
+ * What depends on whether Node, Bun or Deno runs the program, and on its flags. The functions are
+ * methods of one object, so that the simulator can replace them.
+ */
 export const jsRuntime = {
   /**
    * Names the runtime, the operating system and the processor, on which the results of functions
@@ -28,5 +31,9 @@ export const jsRuntime = {
     );
   },
 
+  /**
+   * Returns the URL to pass to `new Worker` for a module from `resolveWorkerModule`. Throws
+   * RSL_UNSUPPORTED_ENVIRONMENT if a bundler has moved the module.
+   */
   workerEntryOf,
 };

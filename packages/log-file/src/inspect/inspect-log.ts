@@ -4,7 +4,7 @@
  */
 import fs from 'node:fs';
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
 import { isEmptySegment } from '../write/create-store.ts';
 import { checkLogFormat } from '../format/check-format.ts';
 import {

@@ -1,7 +1,7 @@
 /** Locks a stopped replica's log for offline operations, such as disaster recovery. */
 import fs from 'node:fs';
 import { InvalidOptionError } from '@rsl/core';
-import { jsRuntime } from '@rsl/core/internal';
+import { jsRuntime } from '@rsl/core/protocol';
 import { lockDirectory } from '@rsl/storage/directory-lock';
 import { checkLogFormat } from '../format/check-format.ts';
 import {

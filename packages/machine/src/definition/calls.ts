@@ -7,12 +7,8 @@ import {
   type ProposeOptions,
   type ReadLevel,
 } from '@rsl/core';
-import {
-  callOptionNames,
-  checkOptionNames,
-  type OptionNames,
-  suggestName,
-} from '@rsl/core/internal';
+import { callOptionNames, suggestName } from '@rsl/core/internal';
+import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
 import type { Invocation, QueryCallOptions, Watch } from './definition.ts';
 
 export type Invoke = (

@@ -20,8 +20,8 @@ import {
   type StateMachine,
   type StoredPosition,
 } from '@rsl/core';
-import { checkOptionNames, type MulticallTarget, proposeOptionNames } from '@rsl/core/internal';
-import { coreModuleUrl } from '@rsl/core/protocol';
+import { type MulticallTarget, proposeOptionNames } from '@rsl/core/internal';
+import { checkOptionNames, coreModuleUrl } from '@rsl/core/protocol';
 import { callNameOf } from '../codec/call-format.ts';
 import { type Invocation, MachineCodec } from '../codec/machine-codec.ts';
 import type { RemoteValidator } from '../codec/remote-validator.ts';

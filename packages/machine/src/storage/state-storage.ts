@@ -10,7 +10,8 @@ import {
   type StateMachine,
   type StoredPosition,
 } from '@rsl/core';
-import { applicationVersionMax, checkInteger, incompleteResetHistory } from '@rsl/core/internal';
+import { applicationVersionMax, incompleteResetHistory } from '@rsl/core/internal';
+import { checkInteger } from '@rsl/core/protocol';
 import { cellBuilder } from '../state/cell-builder.ts';
 import { SaveSource } from '../state/save-source.ts';
 import type { Tracker } from '../state/tracker.ts';

@@ -6,8 +6,13 @@ import {
   RslError,
   type SessionId,
 } from '@rsl/core';
-import { checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/internal';
-import { abortedError, commandTooLargeError } from '@rsl/core/protocol';
+import {
+  abortedError,
+  checkInteger,
+  checkOptionNames,
+  commandTooLargeError,
+  type OptionNames,
+} from '@rsl/core/protocol';
 import { callsByName } from '../definition/calls.ts';
 import type { Machine, State } from '../define-machine.ts';
 import type { Invocation, QueryCallOptions } from '../definition/definition.ts';

@@ -9,8 +9,12 @@
  * other start is reported, so that the next leader knows of it if this process dies.
  */
 import { type Clock, InvalidOptionError, type Logger, type Replica, RslError } from '@rsl/core';
-import { checkOptionNames, resolveLogger, systemClock } from '@rsl/core/internal';
-import { ExceptionLogLimit } from '@rsl/core/protocol';
+import {
+  checkOptionNames,
+  ExceptionLogLimit,
+  resolveLogger,
+  systemClock,
+} from '@rsl/core/protocol';
 import type { Invocation } from '../definition/definition.ts';
 import type { Effect, EffectContext, Effects } from './effect.ts';
 import { type Job, JobQueue } from './job-queue.ts';

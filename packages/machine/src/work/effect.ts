@@ -1,6 +1,6 @@
 /** Declares a machine's side effects, and types the functions that record them and run them. */
 import { InvalidOptionError } from '@rsl/core';
-import { checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import { checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/protocol';
 import { highestBacklogMax } from './limits.ts';
 
 /** Options for `effect`. */

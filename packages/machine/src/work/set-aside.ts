@@ -1,6 +1,6 @@
 /** Lets an operator list, retry and drop the work that is set aside. */
 import { type CallOptions, InvalidOptionError, type Replica } from '@rsl/core';
-import { checkInteger, checkOptionNames } from '@rsl/core/internal';
+import { checkInteger, checkOptionNames } from '@rsl/core/protocol';
 import { machineCodec } from '../codec/machine-codec.ts';
 import type { PendingWork } from './pending-work.ts';
 import {

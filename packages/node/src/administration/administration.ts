@@ -7,7 +7,8 @@ import {
   type ReplicaStatus,
   RslError,
 } from '@rsl/core';
-import { checkOptionNames, checkRole } from '@rsl/core/internal';
+import { checkRole } from '@rsl/core/internal';
+import { checkOptionNames } from '@rsl/core/protocol';
 import { type Operation, type OperationContext, operations } from './operations.ts';
 import { RemoteReaders } from './remote-readers.ts';
 

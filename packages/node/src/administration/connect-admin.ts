@@ -1,7 +1,7 @@
 /** `connectAdmin`: a connection to one node, for the operations that the `rsl` command uses. */
 import { AdminChannel } from '@rsl/client/internal';
-import { checkGroup, checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/internal';
-import { frameError } from '@rsl/core/protocol';
+import { checkGroup } from '@rsl/core/internal';
+import { checkInteger, checkOptionNames, frameError, type OptionNames } from '@rsl/core/protocol';
 import { type ConnectOptions, resolveConnector } from '../connect.ts';
 import { defaultGroup } from '../startup/options.ts';
 import type { operations } from './operations.ts';

@@ -7,7 +7,7 @@ import {
   type Role,
   RslError,
 } from '@rsl/core';
-import { checkInteger, type OptionNames } from '@rsl/core/internal';
+import { checkInteger, type OptionNames } from '@rsl/core/protocol';
 import { descriptorBudget } from '@rsl/transport-tcp';
 import { checkId, describeValue } from '../addresses.ts';
 import type { RslNode } from '../api.ts';

@@ -2,13 +2,8 @@
 import { resolve } from 'node:path';
 import { defaultLimits, InvalidOptionError, type Logger, type PeerAddress } from '@rsl/core';
 import { resolveUsers } from '@rsl/client/internal';
-import {
-  checkGroup,
-  checkOptionNames,
-  type OptionNames,
-  resolveLogger,
-  withInternalOptions,
-} from '@rsl/core/internal';
+import { checkGroup, withInternalOptions } from '@rsl/core/internal';
+import { checkOptionNames, type OptionNames, resolveLogger } from '@rsl/core/protocol';
 import type { Users } from '@rsl/client';
 import type { FileSnapshotsOptions } from '@rsl/snapshot';
 import { describeValue, haveSameAddresses, isRecord, parseMembers } from '../addresses.ts';

@@ -2,8 +2,8 @@
 import { EventEmitter, once } from 'node:events';
 import timers from 'node:timers/promises';
 import { type CloseOptions, type Factory, type ReplicaId, RslError } from '@rsl/core';
-import { checkGroup, checkOptionNames } from '@rsl/core/internal';
-import type { LogStore } from '@rsl/core/protocol';
+import { checkGroup } from '@rsl/core/internal';
+import { checkOptionNames, type LogStore } from '@rsl/core/protocol';
 import type { OpenSharedLog } from '@rsl/log-file';
 import type { RestoredBackup } from '@rsl/snapshot/offline';
 import type { TlsControl } from '@rsl/transport-tcp';

@@ -3,8 +3,14 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { type Factory, type Logger, openRuntime, RslError } from '@rsl/core';
 import { GroupRouter } from '@rsl/client/internal';
-import { checkNoDuplicateCore, resolveLogger, systemClock, systemRandom } from '@rsl/core/internal';
-import { createOpenContext, type ProcessContext, type Transport } from '@rsl/core/protocol';
+import { checkNoDuplicateCore, systemRandom } from '@rsl/core/internal';
+import {
+  createOpenContext,
+  type ProcessContext,
+  resolveLogger,
+  systemClock,
+  type Transport,
+} from '@rsl/core/protocol';
 import { type OpenSharedLog, sharedFileLog } from '@rsl/log-file';
 import { warnOfFileSystem } from '../storage/file-system-warnings.ts';
 import { resolveNetwork } from '../startup/network.ts';

@@ -10,7 +10,7 @@ import {
   type ReplicaId,
   type ReplicaStatus,
 } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
 import {
   checkId,
   describeValue,

@@ -12,7 +12,7 @@ import { resolve } from 'node:path';
 import timers from 'node:timers/promises';
 import type { ConfigChange } from '@rsl/config-change';
 import { type Addresses, type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
-import { encodeCheckedJson, parseCheckedJson } from '@rsl/core/internal';
+import { encodeCheckedJson, parseCheckedJson } from '@rsl/core/protocol';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
 import { haveSameAddresses, peerAddressOf } from '../addresses.ts';
 import { waitForLatestConfiguration } from './membership-warnings.ts';

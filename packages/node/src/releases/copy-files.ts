@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Logger } from '@rsl/core';
-import { encodeCheckedJson, parseCheckedJson } from '@rsl/core/internal';
+import { encodeCheckedJson, parseCheckedJson } from '@rsl/core/protocol';
 import { removeFileSync, syncDirectorySync } from '@rsl/platform';
 import { createDirectory, replaceFile, withStorageErrors } from '../storage/replace-file.ts';
 import { type Copy, releaseIdOf } from './copy.ts';

@@ -20,7 +20,7 @@ import type {
 } from '@rsl/core';
 import type { EffectRunner, Invocation, MachineInstance, SetAside } from '@rsl/machine';
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames } from '@rsl/core/internal';
+import { checkOptionNames } from '@rsl/core/protocol';
 import type { ClientServer, Users } from '@rsl/client';
 import { localWatches } from '@rsl/client/internal';
 import type { Snapshots } from '@rsl/snapshot';

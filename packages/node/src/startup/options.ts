@@ -10,7 +10,8 @@ import {
 } from '@rsl/core';
 import type { Machine, MachineInstance } from '@rsl/machine';
 import { checkEffectHandlers } from '@rsl/machine/internal';
-import { checkOptionNames, checkWorkerModule, type OptionNames } from '@rsl/core/internal';
+import { checkWorkerModule } from '@rsl/core/internal';
+import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
 import { checkId, describeValue, isRecord, parseHostPort, parseMembers } from '../addresses.ts';
 import type { NodeOptions, SharedReplicaOptions } from '../api.ts';
 

@@ -10,8 +10,7 @@ import {
   RslError,
   type Slot,
 } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
-import type { SnapshotReader } from '@rsl/core/protocol';
+import { checkOptionNames, type OptionNames, type SnapshotReader } from '@rsl/core/protocol';
 import { copySnapshot, type CopySnapshotOptions, type Snapshots } from '@rsl/snapshot';
 import { describeValue } from '../addresses.ts';
 

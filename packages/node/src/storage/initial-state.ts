@@ -1,7 +1,7 @@
 /** Prepares the data directory of a node that starts a new group with a given state. */
 import { join, relative } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
-import { jsRuntime } from '@rsl/core/internal';
+import { jsRuntime } from '@rsl/core/protocol';
 import * as offline from '@rsl/snapshot/offline';
 import { describeValue } from '../addresses.ts';
 import { defaultGroup } from '../startup/options.ts';

@@ -4,8 +4,13 @@
  */
 import crypto from 'node:crypto';
 import { InvalidOptionError, type Limits } from '@rsl/core';
-import type { LocalIdentity, ProcessContext, Transport, TransportEvents } from '@rsl/core/protocol';
-import { checkInteger } from '@rsl/core/internal';
+import {
+  checkInteger,
+  type LocalIdentity,
+  type ProcessContext,
+  type Transport,
+  type TransportEvents,
+} from '@rsl/core/protocol';
 import { formatAddress, type HostPort } from '../address.ts';
 import type { Connection } from '../connection/connection.ts';
 import { escapeText } from '../connection/dial-failure.ts';

@@ -16,7 +16,7 @@ import { performance as realPerformance } from 'node:perf_hooks';
 import timers from 'node:timers/promises';
 import threads from 'node:worker_threads';
 import zlib from 'node:zlib';
-import { jsRuntime } from '@rsl/core/internal';
+import { jsRuntime } from '@rsl/core/protocol';
 import { toPosixPath } from './disk.ts';
 import { currentProcess, type HostProcess } from './host.ts';
 import { fileCalls, isSimulatedFile, onThreadPool, SimFileHandle } from './node-fs.ts';

@@ -1,6 +1,6 @@
 /** The options and the report of a simulation of a machine from `defineMachine`. */
 import { InvalidOptionError } from '@rsl/core';
-import { checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import { checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/protocol';
 import type { Commands, Machine, Queries, State } from '@rsl/machine';
 import type { SeededRandom } from '@rsl/testing';
 import type { FaultProfile } from '../faults/fault-profile.ts';

@@ -1,7 +1,7 @@
 /** Inspects a snapshot directory without modifying it, even while a replica is using it. */
 import path from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
 import { DamageList, withDirectoryErrors } from '@rsl/storage';
 import { findLockHolder } from '@rsl/storage/directory-lock';
 import { type OpenFile, nodeFileSystem } from '../store/file-system.ts';

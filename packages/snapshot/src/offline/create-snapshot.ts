@@ -2,14 +2,11 @@
 import { type Batch, InvalidOptionError, isRslError, type StateMachine } from '@rsl/core';
 import {
   applicationVersionMax,
-  checkInteger,
-  checkOptionNames,
   createEmptyImage,
   defaultMemoryBytesMax,
   OfflineState,
-  type OptionNames,
 } from '@rsl/core/internal';
-import { messageOf } from '@rsl/core/protocol';
+import { checkInteger, checkOptionNames, messageOf, type OptionNames } from '@rsl/core/protocol';
 import { type RestoreBackupOptions, restoreAndRewrite } from './restore-backup.ts';
 import { withMachine } from './with-machine.ts';
 import {

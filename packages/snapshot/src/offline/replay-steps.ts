@@ -1,7 +1,8 @@
 /** The steps of an offline replay: listing snapshots, loading one, and executing the log. */
 import { type Logger, LogTruncatedError, RslError, type Slot, type StateMachine } from '@rsl/core';
-import { checkInteger, OfflineState } from '@rsl/core/internal';
+import { OfflineState } from '@rsl/core/internal';
 import {
+  checkInteger,
   type DecidedLog,
   emptyMembership,
   sameInitialState,

@@ -7,17 +7,13 @@ import {
   type Slot,
   type StateMachine,
 } from '@rsl/core';
+import { decodeStopValue, membershipAfterStop, type OfflineState } from '@rsl/core/internal';
 import {
   checkInteger,
   checkOptionNames,
-  decodeStopValue,
-  membershipAfterStop,
-  type OfflineState,
-  type OptionNames,
-} from '@rsl/core/internal';
-import {
   type DecidedLog,
   emptyMembership,
+  type OptionNames,
   type SnapshotMeta,
   valueKindOf,
 } from '@rsl/core/protocol';

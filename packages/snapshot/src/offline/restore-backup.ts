@@ -2,8 +2,7 @@
 import fs from 'node:fs/promises';
 import { basename } from 'node:path';
 import { InvalidOptionError, SnapshotCorruptError } from '@rsl/core';
-import { checkOptionNames, jsRuntime, type OptionNames } from '@rsl/core/internal';
-import { emptyMembership } from '@rsl/core/protocol';
+import { checkOptionNames, emptyMembership, jsRuntime, type OptionNames } from '@rsl/core/protocol';
 import { isEmptyState } from '../empty-state.ts';
 import { checkLayoutIsKnown } from '../image-layout.ts';
 import { checkPath, withStorageErrors } from '../errors.ts';

@@ -1,7 +1,7 @@
 /** Writes an initial state: a snapshot that a new group starts from instead of an empty state. */
-import { checkInteger, toInitialStateImage } from '@rsl/core/internal';
+import { toInitialStateImage } from '@rsl/core/internal';
 import type { GroupId, Slot } from '@rsl/core';
-import { emptyMembership, type InitialState, noGroup } from '@rsl/core/protocol';
+import { checkInteger, emptyMembership, type InitialState, noGroup } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
 import { writeSnapshot } from './write-snapshot.ts';
 

@@ -1,7 +1,12 @@
 /** Copies a snapshot into a backup directory. */
 import { isRslError, RslError, silentLogger } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
-import { emptyMembership, frameError, type SnapshotMeta } from '@rsl/core/protocol';
+import {
+  checkOptionNames,
+  emptyMembership,
+  frameError,
+  type OptionNames,
+  type SnapshotMeta,
+} from '@rsl/core/protocol';
 import { FileSnapshotStore } from './file-snapshot-store.ts';
 import { nodeFileSystem } from './file-system.ts';
 import { resolveStoreOptions } from './store-options.ts';

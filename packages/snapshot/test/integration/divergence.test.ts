@@ -1,6 +1,6 @@
 /** Tests that a replica whose state differs from a quorum's is detected and stopped (P7). */
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
-import { jsRuntime } from '@rsl/core/internal';
+import { jsRuntime } from '@rsl/core/protocol';
 import { DigestMachine } from '@rsl/testing';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { SnapshotProgress } from '../../src/index.ts';

@@ -10,8 +10,13 @@ import {
   OverloadedError,
   type Slot,
 } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
-import type { DecidedLog, OutcomesRecord, Value } from '@rsl/core/protocol';
+import {
+  checkOptionNames,
+  type DecidedLog,
+  type OptionNames,
+  type OutcomesRecord,
+  type Value,
+} from '@rsl/core/protocol';
 import { SlotLocations } from './slot-locations.ts';
 import type {
   InspectableLog,

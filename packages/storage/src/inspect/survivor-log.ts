@@ -1,7 +1,11 @@
 /** Reads a surviving member's log for disaster recovery, treating its last votes as decided. */
-import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import type { Slot } from '@rsl/core';
-import type { DecidedLog, SnapshotMeta } from '@rsl/core/protocol';
+import {
+  checkOptionNames,
+  type DecidedLog,
+  type OptionNames,
+  type SnapshotMeta,
+} from '@rsl/core/protocol';
 import { abandonedStoreError } from './successor.ts';
 import type { InspectableLog } from './report.ts';
 import { type DecidedLogOptions, ScannedLog, scanValues } from './decided-log.ts';

@@ -2,7 +2,7 @@
 import { constants, createPrivateKey, KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
 import type { ClientCertificateMatch, TlsIdentity, TlsMode, TlsOptions, TlsStatus } from './api.ts';
 import {
   checkChain,

@@ -1,8 +1,7 @@
 /** Applies RSL's TLS certificates and checks to other protocols, such as the Redis protocol. */
 import type { Socket } from 'node:net';
 import { ConnectError, type Logger } from '@rsl/core';
-import type { ClientIdentity } from '@rsl/core/protocol';
-import { resolveLogger, systemClock } from '@rsl/core/internal';
+import { type ClientIdentity, resolveLogger, systemClock } from '@rsl/core/protocol';
 import {
   describeDialError,
   describeDialTimeout,

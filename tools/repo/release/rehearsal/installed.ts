@@ -58,6 +58,35 @@ export async function checkSourceMaps(app: TutorialApp): Promise<void> {
   }
 }
 
+/** Runs a node on a log that `@rsl/node` does not bring, and which must therefore find its core. */
+export async function checkNvmLog(app: TutorialApp): Promise<void> {
+  const code = `
+    import { nvmLog } from '@rsl/log-nvm';
+    import { defineMachine, startNode } from '@rsl/node';
+    const machine = defineMachine({ state: () => ({}), commands: { ping: () => 'pong' } });
+    const log = nvmLog('log.nvm', { bytes: 2 ** 27 });
+    const node = await startNode({ machine, dataDir: 'nvm-data', log });
+    console.log(await node.commands.ping());
+    await node.close();`;
+  await app.write(new Map([['on-nvm.mjs', code]]));
+  assert.equal(await app.sh('node on-nvm.mjs'), 'pong\n');
+}
+
+/** Two copies of `@rsl/machine` can share one core, so the check of core does not find them. */
+export async function checkTwoMachinePackages(app: TutorialApp): Promise<void> {
+  await app.sh(`${app.manager} add other-machine@npm:@rsl/machine`);
+  const code = `
+    import { startNode } from '@rsl/node';
+    import { defineMachine } from 'other-machine';
+    const machine = defineMachine({ state: () => ({}), commands: { noop() {} } });
+    await (await startNode({ machine, dataDir: 'unused' })).close();`;
+  await app.write(new Map([['two-machines.mjs', code]]));
+  await assert.rejects(
+    app.sh('node two-machines.mjs'),
+    /two copies of @rsl\/machine.*other-machine/,
+  );
+}
+
 /** Installs an older core next to the app's own, and passes it a log that uses the app's. */
 export async function checkTwoCores(app: TutorialApp, oldVersion: string): Promise<void> {
   const [version] = app.versionsOf('@rsl/core');

@@ -6,9 +6,16 @@ import assert from 'node:assert/strict';
 import { cpSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { npmNameOf, prebuiltPackages, root, withTempDir } from '../../packages/tarballs.ts';
-import { release } from '../release.ts';
+import { release, type ReleaseOptions } from '../release.ts';
 import { listPackages, readManifest } from '../workspace.ts';
-import { checkScripts, checkServer, checkSourceMaps, checkTwoCores } from './installed.ts';
+import {
+  checkNvmLog,
+  checkScripts,
+  checkServer,
+  checkSourceMaps,
+  checkTwoCores,
+  checkTwoMachinePackages,
+} from './installed.ts';
 import { killServers, sh } from './processes.ts';
 import { checkPublished } from './published.ts';
 import { Registry } from './registry.ts';
@@ -27,7 +34,6 @@ console.log(`The rehearsal passed in ${Math.round(process.uptime())} s.`);
 
 async function rehearse(folder: string): Promise<void> {
   const copy = join(folder, 'checkout');
-  const versionOf = (name: string): string => readManifest(join(copy, 'packages', name)).version;
   const registry = await Registry.create(folder);
   await registry.start(['@rsl/node']);
   await copyCheckout(copy);
@@ -47,29 +53,71 @@ async function rehearse(folder: string): Promise<void> {
   step('install, and run npx @rsl/server');
   await Promise.all([inBoth((app) => app.create()), checkServer(join(folder, 'server'))]);
   checkMetadata(join(apps[0].folder, 'node_modules/@rsl/core'));
+  for (const app of apps) app.checkHasLatest(listPackages(copy));
   step('follow the tutorial');
   await inBoth((app) => app.checkFailover());
   await Promise.all([apps[0].sh('npx tsx stock.test.ts'), apps[1].sh('npx tsc')]);
   await checkSourceMaps(apps[0]);
+
+  const firstVersion = readManifest(join(copy, 'packages/core')).version;
+  await checkUpgrades(options, apps);
+  await checkPublished(copy, registry.url);
+
   step('run the example scripts, and rebuild an addon');
   const libraries = prebuiltPackages.map(npmNameOf).join(' ');
   await inBoth((app) => app.sh(`${app.manager} add ${libraries}`));
   await inBoth(checkScripts);
-
-  step('release a change of one package, and upgrade');
-  const firstVersion = versionOf('core');
-  await applyChangeset(copy, '@rsl/log-file');
-  assert.equal(Number.parseInt(versionOf('core'), 10), Number.parseInt(firstVersion, 10));
-  assert.deepEqual(await release(options), names);
-  await inBoth(async (app) => {
-    await app.upgrade();
-    for (const name of ['core', 'log-file'])
-      assert.deepEqual(app.versionsOf(`@rsl/${name}`), [versionOf(name)], app.manager);
-    await app.checkDataSurvives();
-  });
-  await checkPublished(copy, registry.url);
-  step('refuse to mix two copies of core');
+  step('refuse to mix two copies of a package');
   await checkTwoCores(apps[0], firstVersion);
+  await checkTwoMachinePackages(apps[0]);
+}
+
+async function checkUpgrades(options: ReleaseOptions, apps: readonly TutorialApp[]): Promise<void> {
+  const { root: copy } = options;
+  const releaseAlone = async (name: string, bump: string): Promise<void> => {
+    const changeset = `---\n'${name}': ${bump}\n---\n\nA change.\n`;
+    writeFileSync(join(copy, '.changeset/rehearsal.md'), changeset);
+    await sh('changeset version', copy);
+    assert.deepEqual(await release(options), [name]);
+  };
+  const check = async (app: TutorialApp): Promise<void> => {
+    app.checkHasLatest(listPackages(copy));
+    await app.checkServes();
+    await checkNvmLog(app);
+  };
+  const upgrade = (command: string) =>
+    Promise.all(
+      apps.map(async (app) => {
+        await app.sh(`${app.manager} ${command}`);
+        await check(app);
+      }),
+    );
+  const install = (name: string) =>
+    Promise.all(
+      apps.map(async ({ manager }) => {
+        const app = new TutorialApp(manager, join(copy, '..', name));
+        await app.create();
+        await app.sh(`${manager} add @rsl/log-nvm`);
+        await check(app);
+      }),
+    );
+
+  step('release a patch of one adapter; add it, and install anew');
+  await releaseAlone('@rsl/log-nvm', 'patch');
+  await upgrade('add @rsl/log-nvm@latest');
+  await install('after-adapter');
+
+  step('release a compatible core; upgrade, and install anew');
+  await releaseAlone('@rsl/core', 'minor');
+  await upgrade('update');
+  await install('after-core');
+
+  for (const name of ['@rsl/log-nvm', '@rsl/node']) {
+    step(`upgrade only ${name}, to a version that needs a newer core`);
+    await releaseAlone('@rsl/core', 'minor');
+    await releaseAlone(name, 'patch');
+    await upgrade(`add ${name}@latest`);
+  }
 }
 
 function step(title: string): void {
@@ -80,15 +128,10 @@ function step(title: string): void {
 async function copyCheckout(copy: string): Promise<void> {
   const skipped = /^(\.git|certs|coverage|data|dist|node_modules)$|\.turbo$/;
   const filter = (from: string): boolean => !skipped.test(relative(root, from));
-  // Links between packages must lead to the copies, because pnpm pins the versions it finds there.
+  // Links between packages must lead to the copies, because pnpm uses the versions it finds there.
   cpSync(root, copy, { recursive: true, filter, verbatimSymlinks: true });
   symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
   writeFileSync(join(copy, 'package.json'), JSON.stringify({ ...readManifest(root), repository }));
-  await sh('changeset version', copy);
-}
-
-async function applyChangeset(copy: string, name: string): Promise<void> {
-  writeFileSync(join(copy, '.changeset/rehearsal.md'), `---\n'${name}': minor\n---\n\nA change.\n`);
   await sh('changeset version', copy);
 }
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fromMarkdown } from 'mdast-util-from-markdown';
 import { createPortReplacer } from '../../../cluster/ports.ts';
 import { root } from '../../packages/tarballs.ts';
-import { dependenciesOf, readManifest } from '../workspace.ts';
+import { dependenciesOf, readManifest, type WorkspacePackage } from '../workspace.ts';
 import { killServers, Server, sh, waitFor } from './processes.ts';
 
 const page = fromMarkdown(readFileSync(join(root, 'docs/tutorial.md'), 'utf8'));
@@ -29,7 +29,7 @@ export class TutorialApp {
   }
 
   async create(): Promise<void> {
-    mkdirSync(this.folder);
+    mkdirSync(this.folder, { recursive: true });
     for (const command of commands.filter((line) => line.startsWith('npm '))) {
       await this.sh(this.manager === 'npm' ? command : command.replace('npm install', 'pnpm add'));
     }
@@ -63,26 +63,30 @@ export class TutorialApp {
     await killServers(servers);
   }
 
-  async checkDataSurvives(): Promise<void> {
+  /** The group must still have the data of earlier runs. */
+  async checkServes(): Promise<void> {
     const servers = await this.#startServers();
     await this.#runClient();
     await killServers(servers);
   }
 
-  /** The packages pin each other, so one command must upgrade them all. */
-  async upgrade(): Promise<void> {
-    const { dependencies, devDependencies } = readManifest(this.folder);
-    const names = Object.keys({ ...dependencies, ...devDependencies });
-    const latest = names.filter((name) => /^(@rsl\/|rsl$)/.test(name)).map((n) => `${n}@latest`);
-    await this.sh(`${this.manager} add ${latest.join(' ')}`);
+  /** The app must have one copy of core and of each other package that it uses: the latest. */
+  checkHasLatest(packages: readonly WorkspacePackage[]): void {
+    for (const { name, version } of packages.map(({ manifest }) => manifest)) {
+      const versions = this.versionsOf(name);
+      if (versions.length === 0 && name !== '@rsl/core') continue;
+      const message = `${this.manager} installed ${name} ${versions.join(' and ')}, not ${version}`;
+      assert.deepEqual(versions, [version], message);
+    }
   }
 
   /** Returns the version of each copy of a package that the app loads, directly or indirectly. */
   versionsOf(name: string): string[] {
     const folders = new Set([this.folder]);
     for (const folder of folders) {
-      for (const dependency of Object.keys(dependenciesOf(readManifest(folder)))) {
-        if (dependency.startsWith('@rsl/')) folders.add(findPackage(dependency, folder));
+      const manifest = readManifest(folder);
+      for (const dependency in { ...dependenciesOf(manifest), ...manifest.devDependencies }) {
+        if (/^(@rsl\/|rsl$)/.test(dependency)) folders.add(findPackage(dependency, folder));
       }
     }
     return [...folders].map(readManifest).flatMap((one) => (one.name === name ? one.version : []));
@@ -92,7 +96,7 @@ export class TutorialApp {
     const isRestart = existsSync(join(this.folder, 'data'));
     const servers = commands
       .filter((command) => / server\.ts \d$/.test(command))
-      // Starting npx for each of the rehearsal's 18 servers would only add time.
+      // Starting npx for each of the rehearsal's servers would only add time.
       .map((command) => new Server(command.replace('npx ', 'node_modules/.bin/'), this.folder));
     assert.equal(servers.length, 3);
     this.#leader = undefined;

@@ -1,7 +1,6 @@
 /** A TCP transport that dials some peers through proxies instead of at their own addresses. */
-import { resolveWorkerModule } from '@rsl/core/internal';
 import type { Factory } from '@rsl/core';
-import type { ProcessContext } from '@rsl/core/protocol';
+import { type ProcessContext, resolveWorkerModule } from '@rsl/core/protocol';
 import { type TcpTransport, tcp } from '@rsl/transport-tcp';
 import type { LargeStateReplicaOptions } from './types.ts';
 

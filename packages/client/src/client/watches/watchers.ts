@@ -3,14 +3,8 @@
  * that one caller reads. It holds only the newest result, so a slow consumer costs no memory.
  */
 import { type CallOptions, type Clock, InvalidOptionError } from '@rsl/core';
-import {
-  AbortListeners,
-  callOptionNames,
-  checkInteger,
-  checkOptionNames,
-  RunningClock,
-} from '@rsl/core/internal';
-import { abortedError, StreamEndPacer } from '@rsl/core/protocol';
+import { AbortListeners, callOptionNames, RunningClock } from '@rsl/core/internal';
+import { abortedError, checkInteger, checkOptionNames, StreamEndPacer } from '@rsl/core/protocol';
 import type { Watch } from '@rsl/machine';
 import { confirmIntervalMs } from '../../protocol/client-messages.ts';
 

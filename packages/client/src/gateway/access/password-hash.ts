@@ -7,7 +7,7 @@
  */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { InvalidOptionError } from '@rsl/core';
-import { checkInteger, checkOptionNames } from '@rsl/core/internal';
+import { checkInteger, checkOptionNames } from '@rsl/core/protocol';
 import { isValidPassword, passwordFormatText } from '../../protocol/credentials.ts';
 import { runScrypt } from './scrypt-thread.ts';
 

@@ -14,7 +14,8 @@
  * docs/internals/client-costs.md lists everything that is charged.
  */
 import { type Clock, type Heap, OverloadedError, processHeap, readProcessLimits } from '@rsl/core';
-import { slotResultBytesMaxOf, systemClock } from '@rsl/core/internal';
+import { slotResultBytesMaxOf } from '@rsl/core/internal';
+import { systemClock } from '@rsl/core/protocol';
 
 /** The buffers of a connection, as a {@link MemoryBudget} sees them. */
 export interface BufferHolder {

@@ -10,7 +10,7 @@
  *     lane.charge(startMs, user);
  */
 import type { Clock } from '@rsl/core';
-import { systemClock } from '@rsl/core/internal';
+import { systemClock } from '@rsl/core/protocol';
 import { FairQueue, turnMs } from './fair-queue.ts';
 
 type ShareClock = Pick<Clock, 'defer' | 'everyMs' | 'nowMs'>;

@@ -5,7 +5,7 @@
  * docs/decisions/0068-watches.md.
  */
 import { type Clock, type Logger, type Replica, RslError, type StateMachine } from '@rsl/core';
-import { systemClock } from '@rsl/core/internal';
+import { systemClock } from '@rsl/core/protocol';
 import type { ChangeFeed, ReadSet } from '@rsl/machine';
 import { runNotingClocks } from '@rsl/machine/internal';
 import { indexKeyOf } from '@rsl/bytes';
