@@ -31,7 +31,8 @@ async function writeUntilKilled(directory: string): Promise<never> {
 async function checkConformance(folder: string): Promise<void> {
   const context = createOpenContext({ group: 'conformance', self: 1 });
   for (const [i, { name, run }] of logStoreCases.entries()) {
-    await run(() => sqliteLog(join(folder, `case-${i}`)).open(context)).catch((cause: unknown) => {
+    const log = sqliteLog(join(folder, `case-${i}`));
+    await run((owner) => log.open({ ...context, ...owner })).catch((cause: unknown) => {
       throw new Error(`conformance case failed: ${name}`, { cause });
     });
   }

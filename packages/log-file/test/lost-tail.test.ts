@@ -43,12 +43,13 @@ describe.each(Object.entries(losses))('a tail that was %s', (_, lose) => {
       return run({
         open: () => openFileLog(directory),
         prepareTailLoss: prepareTailLoss(directory, lose),
+        mustRepair: true,
       });
     });
     test(`sharedFileLog ${name}`, () => {
       const directory = createTempDirectory();
       const open = () => openGroup(createSharedLog(directory), 'a');
-      return run({ open, prepareTailLoss: prepareTailLoss(directory, lose) });
+      return run({ open, prepareTailLoss: prepareTailLoss(directory, lose), mustRepair: true });
     });
   }
 });

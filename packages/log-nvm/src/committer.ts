@@ -96,12 +96,8 @@ export class Committer {
     this.#schedule();
   }
 
-  /**
-   * On a disk, commits the identity record again, which takes no space in the ring. A write to
-   * persistent memory cannot hang, so there the probe only reports an earlier failure.
-   */
+  /** Commits the identity record again, which takes no space in the ring. */
   probe(done: AppendCallback): void {
-    if (this.#isPersistentMemory) return this.append(noRecords, done);
     this.#pending.push({ packed: noRecords, done, buildIdentity: () => this.#state.identity });
     this.#schedule();
   }

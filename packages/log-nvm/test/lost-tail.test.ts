@@ -33,7 +33,7 @@ describe.each([
         const tail = tailOf(file);
         return () => overwriteFrom(file, tail, byte);
       };
-      return run({ open: () => openLog(file, options), prepareTailLoss });
+      return run({ open: () => openLog(file, options), prepareTailLoss, mustRepair: true });
     });
   }
 });

@@ -19,7 +19,7 @@ export {
 export * from './seeded-random.ts';
 export { SimulatedClock } from './simulated-clock.ts';
 export { SimulatedLinks, type TrafficFilter } from './simulated-links.ts';
-export type { ConformanceCase } from './conformance/case.ts';
+export type { ConformanceCase, StoreOwner } from './conformance/case.ts';
 export { clientTransportCases } from './conformance/client-transport-cases.ts';
 export type {
   ClientNetworkFactory,
@@ -40,8 +40,13 @@ export type {
   FillableLogStoreFactory,
   LogStoreFactory,
 } from './conformance/log-store-fixture.ts';
-export { fullDiskSnapshotCases, snapshotStoreCases } from './conformance/snapshot-store-cases.ts';
+export {
+  corruptSnapshotCases,
+  fullDiskSnapshotCases,
+  snapshotStoreCases,
+} from './conformance/snapshot-store-cases.ts';
 export type {
+  CorruptibleSnapshotStore,
   FillableSnapshotStore,
   FillableSnapshotStoreFactory,
   SnapshotStoreFactory,

@@ -30,6 +30,8 @@ export interface PendingAppend {
 export class MemoryDisk {
   /** The log's random ID. Undefined until the disk is first opened. */
   store: string | undefined;
+  /** Names the replica and group that first opened the disk. No other may open it. */
+  owner: string | undefined;
   /** Durable records, in append order. */
   records: LogRecord[] = [];
   readonly values = new Map<Slot, StoredValue>();
@@ -192,6 +194,7 @@ export class MemoryDisk {
   /** Returns a point-in-time copy, which a store cannot distinguish from the original. */
   copy(): MemoryDisk {
     const copy = new MemoryDisk();
+    copy.owner = this.owner;
     copy.store = this.store;
     copy.records = [...this.records];
     copy.#corrupt = [...this.#corrupt];

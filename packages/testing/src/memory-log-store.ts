@@ -28,7 +28,7 @@ export interface MemoryLogOptions {
 
 /**
  * Returns a factory for a log on a `MemoryDisk`, for tests and examples. Its `open` rejects with
- * RSL_STORAGE_LOCKED if the disk is already open.
+ * RSL_STORAGE_LOCKED if the disk is already open, or RSL_WRONG_STORE if it is another replica's.
  */
 export function memoryLog(options: MemoryLogOptions = {}): Factory<LogStore> {
   const disk = options.disk ?? new MemoryDisk();
@@ -36,6 +36,12 @@ export function memoryLog(options: MemoryLogOptions = {}): Factory<LogStore> {
     coreModuleUrl,
     open: async (context) => {
       if (disk.isOpen) throw new RslError('RSL_STORAGE_LOCKED', 'the disk is already open');
+      const owner = `replica ${context.self} of group ${JSON.stringify(context.group)}`;
+      disk.owner ??= owner;
+      if (disk.owner !== owner) {
+        const problem = `the disk belongs to ${disk.owner}, not ${owner}`;
+        throw new RslError('RSL_WRONG_STORE', `${problem}; give each replica its own disk`);
+      }
       return new MemoryLogStore(disk, context, options);
     },
   };
@@ -135,7 +141,7 @@ class MemoryLogStore implements LogStore {
 
   get #unusedBytes(): number {
     const disk = this.#disk;
-    if (disk.capacityBytes === Infinity) return Infinity;
+    if (disk.capacityBytes === Infinity) return Number.MAX_SAFE_INTEGER - disk.bytes;
     return Math.max(0, disk.capacityBytes - disk.bytes - disk.pendingBytes);
   }
 

@@ -15,6 +15,8 @@ export interface MemorySnapshot {
  * replica, reuse its disk.
  */
 export class MemorySnapshotDisk {
+  /** The name of the group that first opened the disk. No other may open it. */
+  group: string | undefined;
   readonly snapshots = new Map<Slot, MemorySnapshot>();
   /** The metadata and the first bytes of a snapshot that is being copied from a peer. */
   partialCopy: MemorySnapshot | undefined;

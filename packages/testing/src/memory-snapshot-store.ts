@@ -22,7 +22,15 @@ import { type MemorySnapshot, MemorySnapshotDisk } from './memory-snapshot-disk.
 
 /** Returns a factory for a snapshot store on a `MemorySnapshotDisk`, for tests and examples. */
 export function memorySnapshots(disk = new MemorySnapshotDisk()): Factory<SnapshotStore> {
-  return { coreModuleUrl, open: async () => new MemorySnapshotStore(disk) };
+  return {
+    coreModuleUrl,
+    open: async ({ group }) => {
+      disk.group ??= group;
+      if (disk.group === group) return new MemorySnapshotStore(disk);
+      const problem = `the disk belongs to group "${disk.group}", not "${group}"`;
+      throw new RslError('RSL_WRONG_STORE', `${problem}; give each group its own disk`);
+    },
+  };
 }
 
 class MemorySnapshotStore implements SnapshotStore {
@@ -150,13 +158,15 @@ class MemoryWriter implements SnapshotWriter {
   }
 
   async commit(): Promise<SnapshotMeta> {
+    if (!this.#isOpen) throw new InvalidOptionError('writer', 'the writer is closed');
     const disk = this.#disk;
     const bytes = concatBytes(this.#chunks, this.#bytes);
     const digest = hash('sha256', bytes);
     const meta: SnapshotMeta = { ...this.#descriptor, bytes: bytes.length, digest };
-    if (this.#source !== undefined && this.#source.digest !== digest) {
+    const expected = this.#source ?? meta;
+    if (expected.digest !== digest || expected.bytes !== meta.bytes) {
       await this.abort();
-      throw new SnapshotCorruptError('memory', 0, 'the copy does not match its digest');
+      throw new SnapshotCorruptError('memory', 0, 'the copy does not match its metadata');
     }
     this.#consumeSpace(trailerBytes);
     this.#end();

@@ -377,6 +377,8 @@ export class MemoryEndpoint implements Endpoint {
       this.#events.frame({ id, store }, frame);
     } catch {
       this.unlink(from);
+      const { clock, network } = this.#transport;
+      network.schedule(0, clock, () => network.updateConnections());
     }
   }
 

@@ -12,7 +12,7 @@ for (const testCase of transportCases) {
       const transport = await tcp({ listen: '127.0.0.1:0', handshakeTimeoutMs }).open(
         createPortContext({ limits }),
       );
-      return { transport, addresses: { tcp: transport.address } };
+      return { transport, addresses: { tcp: transport.address }, isReliable: true };
     }),
   );
 }
@@ -46,7 +46,7 @@ describe('with other groups on the same links', () => {
         );
         addBackgroundGroups(transport, addresses.length + 1, addresses);
         addresses.push(transport.address);
-        return { transport, addresses: { tcp: transport.address } };
+        return { transport, addresses: { tcp: transport.address }, isReliable: true };
       }),
     );
   }

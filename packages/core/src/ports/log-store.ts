@@ -26,7 +26,8 @@ export interface LogInfo {
   /**
    * A write counter that never decreases, even across restarts. A store at position 9 must include
    * every write that was durable at position 8. If a store opens at a lower position than it once
-   * reported, it was replaced by an older copy. `recover` returns the position as of `open`.
+   * reported, it was replaced by an older copy, so every append of a promise or vote must raise the
+   * position. `recover` returns the position as of `open`.
    */
   readonly position: number;
   /**
@@ -65,7 +66,8 @@ export interface StoredValue {
  * Durable storage for one replica's promises, votes and decided values. Several stores may share a
  * file or device. All calls come from one thread.
  *
- * A factory's `open` must take an exclusive lock and refuse a store of another group or replica.
+ * A factory's `open` must take an exclusive lock, or else reject with RSL_STORAGE_LOCKED. It must
+ * refuse a store of another group or replica with RSL_WRONG_STORE, and leave that store intact.
  * After a crash it must erase a torn write, but must never treat corruption as a torn write.
  *
  * A store must also detect the loss of its newest records, as when a file is zeroed, truncated or
@@ -90,7 +92,8 @@ export interface LogStore {
   /**
    * Visits, in append order, every record except those of slots below `firstSlot`. The newest
    * record of a slot wins. Called once, before any other method. Must stream the log rather than
-   * load it whole. A value's bytes are valid only during `visit`.
+   * load it whole. A value's bytes are valid only during `visit`. May also visit additional
+   * `promise` records, of ballots that are already promised.
    *
    * Visits every `outcomes` record whose `slot` is at least `firstSlot`, and may visit older ones.
    * These records may come in any order and more than once, and `visit` may keep their bytes.
@@ -134,7 +137,8 @@ export interface LogStore {
    * Returns the newest values of the slots `from` … `to`, stopping before the first slot that is
    * not stored. Returns at most `bytesMax` bytes of values, but at least one value if `from` is
    * stored. Reflects every append whose `done` has been called. Rejects with RSL_LOG_TRUNCATED if
-   * `from` is below `firstSlot`, or with RSL_LOG_CORRUPT if a value fails its checksum.
+   * `from` is below `firstSlot`, or with RSL_LOG_CORRUPT if a value fails its checksum. The caller
+   * may keep the values, so the store must not reuse their bytes.
    */
   read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]>;
   /**
@@ -150,6 +154,8 @@ export interface LogStore {
    * - The `lease` record with the longest duration.
    * - The newest `configuration`, `creation`, `start`, `store-versions`, `skipped-slots`,
    *   `divergence` and `decided-through` records.
+   *
+   * `info` and `read` reflect the truncation at once, even if appends are in progress.
    *
    * The truncation must become durable before or with the next append. Otherwise, after a crash, a
    * `decided-through` record could refer to slots that are neither stored nor truncated.

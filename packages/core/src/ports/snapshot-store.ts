@@ -27,8 +27,8 @@ export type SnapshotKey = Pick<SnapshotMeta, 'digest' | 'slot'>;
  * Stores the snapshots of one replica. All calls come from one thread. After a crash at any point,
  * the committed snapshots must be intact, and no uncommitted snapshot may be visible.
  *
- * The store's factory must refuse to open another group's store, and must delete the files of an
- * interrupted `create`. `@rsl/testing` tests these requirements.
+ * The store's factory must refuse another group's store with RSL_WRONG_STORE, and must delete the
+ * files of an interrupted `create`. `@rsl/testing` tests a store, but does not simulate a crash.
  */
 export interface SnapshotStore {
   /**
@@ -81,7 +81,7 @@ export interface SnapshotStore {
    * also deletes the partial copy, unless it is open.
    */
   reclaim?(options: { readonly partialCopy: boolean }): Promise<void>;
-  /** Aborts all writers and closes all readers. Idempotent. */
+  /** Aborts all writers and closes all readers. A copy may be suspended instead. Idempotent. */
   close(): Promise<void>;
 }
 
@@ -115,12 +115,13 @@ export interface SnapshotWriter {
   suspend(): Promise<void>;
 }
 
-/** Reads a snapshot, even one that is discarded while open. Calls must not overlap. */
+/** Reads a snapshot, even one that is discarded or replaced while open. Calls must not overlap. */
 export interface SnapshotReader {
   readonly meta: SnapshotMeta;
   /**
    * Returns 1 … `bytesMax` verified bytes of content from `offset`, or no bytes at the end. The
-   * caller owns the result. Rejects with RSL_SNAPSHOT_CORRUPT on a checksum mismatch.
+   * caller owns the result, and may transfer its buffer to another thread if the result fills it.
+   * Rejects with RSL_SNAPSHOT_CORRUPT on a checksum mismatch.
    */
   read(offset: number, bytesMax: number): Promise<Uint8Array>;
   /** Reads all content. Rejects with RSL_SNAPSHOT_CORRUPT if it differs from what was committed. */

@@ -39,8 +39,9 @@ export interface ConnectedPeer extends PeerIdentity {
 export interface TransportEvents {
   /**
    * A frame arrived. Its bytes are valid only during the call, so copy any that must be retained.
-   * `frame` is a plain Uint8Array, never a Buffer, so `slice` makes a copy. If the handler throws,
-   * the transport counts the frame as invalid and closes this group's connection to the peer.
+   * `frame` is a plain Uint8Array, never a Buffer, so `slice` makes a copy. If the handler throws
+   * RSL_FRAME_INVALID, the transport counts the frame as invalid and closes this group's connection
+   * to the peer, but no other group's. Any other exception is a bug, and may be left uncaught.
    */
   frame(from: PeerIdentity, frame: Uint8Array): void;
   /** A peer went up (both lanes work) or down. Its frames are delivered only while it is up. */
@@ -74,25 +75,27 @@ export interface Transport {
   open(local: LocalIdentity, events: TransportEvents): Endpoint;
   /** The address on which the transport listens, such as `127.0.0.1:7001`. Valid once listening. */
   readonly address: string;
-  /** Closes all endpoints. No event follows. Idempotent. */
+  /** Closes all endpoints. No event follows the call. Idempotent. */
   close(): Promise<void>;
 }
 
 /** One group's handle on a transport. */
 export interface Endpoint {
   /**
-   * Replaces the list of admitted peers. The transport keeps connections open to these peers. A
-   * peer is admitted even if it has no address for this transport. If a connected peer is no longer
-   * listed, it becomes a guest (see `Transport`), but still gets the frames already queued for it.
+   * Replaces the list of admitted peers and their addresses. The transport keeps connections open
+   * to these peers, and reopens any that close. A peer is admitted even if it has no address for
+   * this transport. If a connected peer is no longer listed, it becomes a guest (see `Transport`),
+   * but still gets the frames already queued for it.
    */
   setPeers(peers: readonly PeerAddress[]): void;
   /**
    * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards. A
-   * lane may lose frames but keeps their order.
+   * lane may lose frames but keeps their order. The transport must not modify `parts` either,
+   * because the caller may send them to several peers.
    *
    * Drops the frame and returns false if the queue is full, the peer is down or the frame is too
    * large for a guest. In these cases, wait for `drain` and send the frame again. Also returns
-   * false for a frame above `limits.frameBytesMax`, which can never be sent.
+   * false for a frame above `limits.frameBytesMax`, which can never be sent and needs no `drain`.
    */
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean;
   /**
@@ -127,6 +130,9 @@ export interface Endpoint {
    * method.
    */
   connectionFailures?(peer: ReplicaId): { count: number; lastAgeMs: number } | undefined;
-  /** Closes this endpoint. No event follows. The transport keeps serving its other groups. */
+  /**
+   * Closes this endpoint. No event follows, and `send` returns false. The transport keeps serving
+   * its other groups, and this group may be opened again. Idempotent.
+   */
   close(): void;
 }

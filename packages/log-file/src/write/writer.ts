@@ -53,6 +53,7 @@ export class InlineWriter implements Writer {
   write(buffer: 0 | 1, length: number, fd: number, position: number, done: IoCallback): void {
     const bytes = (this.#buffers[buffer] as Uint8Array).subarray(0, length);
     tryIo(() => this.#files.write(fd, bytes, position), deferCallback(done));
+    this.#steps += 1;
   }
 
   run(task: FileTask, done: IoCallback): void {

@@ -2,7 +2,7 @@
 import { failingLogStoreCases, fullDiskLogCases, logStoreCases } from '@rsl/testing';
 import { describe, test } from 'vitest';
 import type { FileLogOptions } from '../../src/options.ts';
-import { KiB, openFileLog, smallOptions, createTempDirectory } from '../fixture.ts';
+import { createContext, KiB, openFileLog, smallOptions, createTempDirectory } from '../fixture.ts';
 import { createFileSystem } from '../../src/format/file-system.ts';
 
 const variants: Record<string, FileLogOptions> = {
@@ -16,7 +16,7 @@ for (const [variant, options] of Object.entries(variants)) {
     for (const { name, run } of logStoreCases) {
       test(name, () => {
         const directory = createTempDirectory();
-        return run(() => openFileLog(directory, options));
+        return run((owner) => openFileLog(directory, options, undefined, createContext(owner)));
       });
     }
   });

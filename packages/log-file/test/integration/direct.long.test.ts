@@ -76,7 +76,7 @@ describe.each(['thread', 'inline'] as const)('direct I/O with the %s writer', (k
   for (const { name, run } of kind === 'inline' ? logStoreCases : []) {
     test(name, () => {
       const directory = createDirectoryOnDisk();
-      return run(() => openFileLog(directory, direct));
+      return run((owner) => openFileLog(directory, direct, undefined, createContext(owner)));
     });
   }
 
@@ -132,7 +132,7 @@ describe('direct I/O in a shared log', () => {
   for (const { name, run } of logStoreCases) {
     test(name, () => {
       const shared = createSharedLog(createDirectoryOnDisk(), direct);
-      return run(() => openGroup(shared, 'test'));
+      return run((owner) => openGroup(shared, 'test', owner));
     });
   }
 });

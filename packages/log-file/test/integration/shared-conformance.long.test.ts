@@ -23,7 +23,7 @@ describe('the only group of a shared log', () => {
   for (const { name, run } of logStoreCases) {
     test(name, () => {
       const shared = createSharedLog(createTempDirectory(), options);
-      return run(() => openGroup(shared, 'test'));
+      return run((owner) => openGroup(shared, 'test', owner));
     });
   }
 });
@@ -38,7 +38,9 @@ for (const [variant, options] of Object.entries(variants)) {
           await BackgroundGroup.start(shared, 'b'),
         ];
         try {
-          await run(async () => withBackgroundGroups(await openGroup(shared, 'test'), others));
+          await run(async (owner) =>
+            withBackgroundGroups(await openGroup(shared, 'test', owner), others),
+          );
         } finally {
           for (const other of others) await other.close();
         }
@@ -55,8 +57,8 @@ describe('a shared log that closes completely on each restart', () => {
         ...smallOptions,
         segmentBytes: 256 * KiB,
       });
-      return run(async () => {
-        const log = await openGroup(shared, 'test');
+      return run(async (owner) => {
+        const log = await openGroup(shared, 'test', owner);
         const background = await BackgroundGroup.start(shared);
         const close = () => Promise.all([log.close(), background.close()]).then(() => undefined);
         return { ...withBackgroundGroups(log, [background]), close };

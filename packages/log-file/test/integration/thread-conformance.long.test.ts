@@ -9,7 +9,7 @@ describe('writer thread', () => {
     test(name, () => {
       const directory = createTempDirectory();
       const options = { sync: 'thread', segmentBytes: 64 * KiB } as const;
-      return run(() => fileLog(directory, options).open(createContext()));
+      return run((owner) => fileLog(directory, options).open(createContext(owner)));
     });
   }
 });

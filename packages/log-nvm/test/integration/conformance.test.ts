@@ -18,7 +18,7 @@ for (const [mode, options] of Object.entries(modes)) {
     for (const { name, run } of logStoreCases) {
       test(name, () => {
         const file = createTempFilePath();
-        return run(() => nvmLog(file, options).open(createContext()));
+        return run((owner) => nvmLog(file, options).open(createContext(owner)));
       });
     }
 

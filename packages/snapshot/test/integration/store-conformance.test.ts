@@ -1,5 +1,6 @@
 /** Runs the snapshot store conformance suite against the file store. */
-import { fullDiskSnapshotCases, snapshotStoreCases } from '@rsl/testing';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { corruptSnapshotCases, fullDiskSnapshotCases, snapshotStoreCases } from '@rsl/testing';
 import { describe, test } from 'vitest';
 import { nodeFileSystem } from '../../src/store/file-system.ts';
 import type { StoreOptions } from '../../src/store/store-options.ts';
@@ -18,7 +19,21 @@ for (const [variant, options] of Object.entries(variants)) {
     for (const { name, run } of snapshotStoreCases) {
       test(name, () => {
         const directory = createTempDirectory();
-        return run(() => openStore(nodeFileSystem, directory, options));
+        return run((owner) => openStore(nodeFileSystem, directory, options, owner?.group));
+      });
+    }
+    for (const { name, run } of corruptSnapshotCases) {
+      test(name, async () => {
+        const store = await openStore(nodeFileSystem, createTempDirectory(), options);
+        await run({
+          store,
+          corrupt(meta) {
+            const bytes = readFileSync(store.locationOf(meta));
+            const middle = bytes.length >> 1;
+            bytes[middle] = bytes.readUInt8(middle) ^ 1;
+            writeFileSync(store.locationOf(meta), bytes);
+          },
+        });
       });
     }
   });

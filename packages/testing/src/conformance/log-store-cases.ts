@@ -1,7 +1,7 @@
 /** The LogStore conformance suites. */
 import assert from 'node:assert/strict';
 import type { LogStore } from '@rsl/core/protocol';
-import { type ConformanceCase, MiB, withStoreCleanup } from './case.ts';
+import { type ConformanceCase, codeOf, MiB, withStoreCleanup } from './case.ts';
 import {
   type LogStoreFactory,
   type FailingLogStoreFactory,
@@ -10,10 +10,11 @@ import {
   probeLog,
   voteRecord,
   slotsOf,
+  decidedRecord,
 } from './log-store-fixture.ts';
 import { logStoreIdentityCases } from './log-store-identity-cases.ts';
 import { logStoreOutcomesCases } from './log-store-outcomes-cases.ts';
-import { logStoreProbeCases } from './log-store-probe-cases.ts';
+import { logStoreOptionalCases } from './log-store-optional-cases.ts';
 import { logStoreReadCases } from './log-store-read-cases.ts';
 import { logStoreWriteCases } from './log-store-write-cases.ts';
 
@@ -26,7 +27,7 @@ export const logStoreCases: readonly ConformanceCase<LogStoreFactory>[] = [
   ...logStoreReadCases,
   ...logStoreIdentityCases,
   ...logStoreOutcomesCases,
-  ...logStoreProbeCases,
+  ...logStoreOptionalCases,
 ].map(withStoreCleanup);
 
 /** Additional cases for stores whose writes can be made to fail. */
@@ -48,10 +49,32 @@ export const failingLogStoreCases: readonly ConformanceCase<FailingLogStoreFacto
       await appendRecords(log, [voteRecord(4)]).catch(collect);
       await appendRecords(log, []).catch(collect);
       assert.equal(errors.length, 5);
-      assert.equal((errors[0] as { code?: unknown }).code, 'RSL_STORAGE_FAILED');
+      assert.equal(codeOf(errors[0]), 'RSL_STORAGE_FAILED');
       for (const error of errors) assert.equal(error, errors[0]);
       if (log.probe !== undefined) assert.equal(await probeLog(log), errors[0]);
       assert.deepEqual(slotsOf(await log.read(1, 4, MiB)), [1]);
+      assert.equal(log.info().lastSlot, 1, 'info counts an append that is not durable');
+      const late: unknown[] = [];
+      await new Promise((resolve) => {
+        log.append([voteRecord(5)], (error) => resolve(late.push(error)));
+        late.push('returned');
+      });
+      assert.deepEqual(late, ['returned', errors[0]], 'the callback ran synchronously');
+      await log.close();
+    },
+  },
+  {
+    name: 'a probe detects a failed disk, and later appends fail with the same error',
+    async run(open) {
+      const { log, fail } = await open();
+      await log.recover(() => {});
+      await appendRecords(log, [voteRecord(1)]);
+      if (log.probe !== undefined) {
+        fail();
+        const failure = await probeLog(log);
+        assert.equal(codeOf(failure), 'RSL_STORAGE_FAILED');
+        await assert.rejects(appendRecords(log, [voteRecord(2)]), (error) => error === failure);
+      }
       await log.close();
     },
   },
@@ -76,16 +99,23 @@ export const fullDiskLogCases: readonly ConformanceCase<FillableLogStoreFactory>
       const errors: unknown[] = [];
       const collect = (error: unknown) => errors.push(error);
       await Promise.all([
-        // Retry the vote that did not fit, with smaller appends behind it.
-        appendRecords(log, [largeVoteRecord(rejectedSlot)]).catch(collect),
+        // Retry the vote that did not fit, with a small record before it and small appends behind.
+        appendRecords(log, [decidedRecord(rejectedSlot + 2), largeVoteRecord(rejectedSlot)]).catch(
+          collect,
+        ),
         appendRecords(log, [voteRecord(rejectedSlot + 1)]).catch(collect),
         appendRecords(log, []).catch(collect),
       ]);
       assert.equal(errors.length, 3);
-      for (const error of errors) assert.equal((error as { code?: unknown }).code, storageFullCode);
+      for (const error of errors) assert.equal(codeOf(error), storageFullCode);
       // The failure is not permanent: an append that needs no space succeeds.
       await appendRecords(log, []);
       assert.deepEqual(slotsOf(await log.read(rejectedSlot, rejectedSlot + 1, MiB)), []);
+      for (const slot of [rejectedSlot + 1, rejectedSlot + 2])
+        assert.deepEqual(slotsOf(await log.read(slot, slot, MiB)), []);
+      assert.equal(log.info().lastSlot, rejectedSlot - 1);
+      const probeError = await probeLog(log);
+      if (probeError !== undefined) assert.equal(codeOf(probeError), storageFullCode);
       free();
       await appendRecords(log, [largeVoteRecord(rejectedSlot)]);
       assert.deepEqual(slotsOf(await log.read(rejectedSlot, rejectedSlot, MiB)), [rejectedSlot]);
@@ -100,7 +130,7 @@ async function appendUntilFull(log: LogStore, from: number): Promise<number> {
     try {
       await appendRecords(log, [largeVoteRecord(slot)]);
     } catch (error) {
-      assert.equal((error as { code?: unknown }).code, storageFullCode);
+      assert.equal(codeOf(error), storageFullCode);
       return slot;
     }
   }

@@ -1,10 +1,17 @@
 /** Helpers and sample records for the LogStore conformance suite. */
+import assert from 'node:assert/strict';
+import { isDeepStrictEqual } from 'node:util';
 import { crc32 } from 'node:zlib';
 import type { Ballot, Membership, Slot } from '@rsl/core';
 import type { LogRecord, LogStore, StoredValue, Value } from '@rsl/core/protocol';
+import { higherBallot, zeroBallot } from '@rsl/core/protocol';
+import type { StoreOwner } from './case.ts';
 
-/** Opens or reopens the store for the current test case, without calling its `recover` method. */
-export type LogStoreFactory = () => Promise<LogStore>;
+/**
+ * Opens or reopens the store for the current test case, without calling its `recover` method. Must
+ * pass on `owner`, as in `(owner) => factory.open({ ...context, ...owner })`.
+ */
+export type LogStoreFactory = (owner?: StoreOwner) => Promise<LogStore>;
 
 /** A store whose writes can be made to fail. */
 export interface FailingLogStore {
@@ -54,6 +61,35 @@ export const appendRecords = (log: LogStore, records: readonly LogRecord[]): Pro
     log.append(records, (error) => (error === undefined ? resolve() : reject(error)));
   });
 
+/** Truncates, then appends, because a truncation need not be durable until the next append. */
+export async function truncateDurably(log: LogStore, firstSlot: Slot): Promise<void> {
+  log.truncate(firstSlot);
+  await appendRecords(log, []);
+}
+
+/** Returns the highest ballot that `records` promise. A vote also counts as a promise. */
+export function promisedBy(records: readonly LogRecord[]): Ballot {
+  let promised = zeroBallot;
+  for (const record of records) {
+    if (record.kind === 'promise') promised = higherBallot(promised, record.ballot);
+    if (record.kind === 'vote') promised = higherBallot(promised, record.vote.ballot);
+  }
+  return promised;
+}
+
+/** Compares recovered records, allowing for additional promises that promise nothing new. */
+export function assertRecords(actual: readonly LogRecord[], expected: readonly LogRecord[]): void {
+  const matched: LogRecord[] = [];
+  for (const record of actual)
+    if (record.kind !== 'promise' || isDeepStrictEqual(record, expected[matched.length]))
+      matched.push(record);
+  assert.deepEqual(matched, expected);
+  assert.deepEqual(promisedBy(actual), promisedBy(expected));
+}
+
+export const withoutPromises = (records: readonly LogRecord[]): LogRecord[] =>
+  records.filter(({ kind }) => kind !== 'promise');
+
 /** Resolves with the error of a probe, if any. Resolves at once if the log has no `probe`. */
 export const probeLog = (log: LogStore): Promise<unknown> =>
   new Promise((resolve) => (log.probe === undefined ? resolve(undefined) : log.probe(resolve)));
@@ -66,7 +102,7 @@ export async function readValues(
   bytesMax: number,
 ): Promise<StoredValue[]> {
   const values = await log.read(from, to, bytesMax);
-  return values.map((stored) => ({ ...stored, value: copyValue(stored.value) }));
+  return values.map(({ slot, ballot, value }) => ({ slot, ballot, value: copyValue(value) }));
 }
 
 /** Copies a record, because a value's bytes are valid only during the callback of `recover`. */
@@ -143,6 +179,25 @@ export const membershipOf = (number: number): Membership => ({
   })),
   previous: [{ id: 9, store: 'ffffffffffffffff', role: 'voter', addresses: {} }],
 });
+
+/** One record of each kind that `truncate` retains, except `promise` and `decided-through`. */
+export const metadataRecords = (version: number): LogRecord[] => [
+  { kind: 'start', count: version, nonce: 11 * version },
+  { kind: 'creation', membership: membershipOf(version) },
+  { kind: 'configuration', membership: membershipOf(version) },
+  {
+    kind: 'store-versions',
+    storeVersions: [{ store: '00000000000000a2', count: version, nonce: 9, position: 7 }],
+  },
+  { kind: 'lease', leaseMs: 125 * version },
+  { kind: 'skipped-slots', slots: [version] },
+  { kind: 'divergence', difference: { suspectAfter: 0, slot: version, subject: 'values' } },
+];
+
+/** Asserts that each record of `expected` is the newest of its kind in `records`. */
+export function assertNewest(records: readonly LogRecord[], expected: readonly LogRecord[]): void {
+  for (const record of expected) assert.deepEqual(lastRecordOfKind(records, record.kind), record);
+}
 
 export const sampleRecords: readonly LogRecord[] = [
   { kind: 'start', count: 1, nonce: 123_456_789_012 },

@@ -6,7 +6,7 @@
  */
 import assert from 'node:assert/strict';
 import { compareBallots, type LogRecord, type LogStore } from '@rsl/core/protocol';
-import { type ConformanceCase, MiB } from './case.ts';
+import { type ConformanceCase, MiB, unlessRejectedWith, wrongOwnerMessage } from './case.ts';
 import {
   appendRecords,
   ballotOf,
@@ -20,16 +20,13 @@ import {
   storedVote,
   storedDecision,
   voteRecord,
+  assertNewest,
+  assertRecords,
+  metadataRecords,
+  promisedBy,
+  truncateDurably,
+  votesOf,
 } from './log-store-fixture.ts';
-
-const promisesOf = (records: readonly LogRecord[]): Extract<LogRecord, { kind: 'promise' }>[] =>
-  records.filter((record) => record.kind === 'promise');
-
-/** Truncates, then appends, because a truncation need not be durable until the next append. */
-async function truncateDurably(log: LogStore, firstSlot: number): Promise<void> {
-  log.truncate(firstSlot);
-  await appendRecords(log, []);
-}
 
 /** Appends many large votes while truncating the log, so that the store has to reclaim space. */
 async function forceSpaceReclamation(log: LogStore): Promise<void> {
@@ -48,8 +45,9 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
     async run(open) {
       const log = await openTestLog(open);
       let { position } = log.info();
-      for (let slot = 1; slot <= 3; slot += 1) {
-        await appendRecords(log, [voteRecord(slot)]);
+      const promise: LogRecord = { kind: 'promise', ballot: ballotOf(2) };
+      for (const record of [voteRecord(1), voteRecord(2), promise, voteRecord(2, 2)]) {
+        await appendRecords(log, [record]);
         assert.ok(log.info().position > position);
         ({ position } = log.info());
       }
@@ -60,11 +58,16 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
     },
   },
   {
-    name: 'does not report its original files as copied, even after a restart',
+    name: 'does not report an intact store as copied or damaged, even after a restart',
     async run(open) {
       const { info, log } = await openAndRecover(open);
       assert.equal(info.copyStatus, 'original');
-      assert.equal((await reopenLog(log, open)).info.copyStatus, 'original');
+      assert.equal(info.lostTail, undefined);
+      await appendRecords(log, [voteRecord(1), voteRecord(2)]);
+      await truncateDurably(log, 2);
+      const { copyStatus, damaged, lostTail, store } = (await reopenLog(log, open)).info;
+      assert.deepEqual([copyStatus, damaged.size, lostTail], ['original', 0, undefined]);
+      assert.equal(store, info.store);
     },
   },
   {
@@ -78,9 +81,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
       ]);
       await truncateDurably(log, 3);
       const { records } = await reopenLog(log, open);
-      const highest = promisesOf(records).at(-1);
-      assert.ok(highest?.kind === 'promise');
-      assert.equal(compareBallots(highest.ballot, ballotOf(3)), 0);
+      assert.deepEqual(promisedBy(records), ballotOf(3));
     },
   },
   {
@@ -166,6 +167,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
       const reopened = await reopenLog(log, open);
       assert.equal(reopened.info.store, newStore);
       assert.equal(reopened.info.created, false);
+      assert.ok(![store, newStore].includes(await reopened.log.changeStoreId()));
     },
   },
   {
@@ -191,8 +193,8 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
       assert.deepEqual(slots('vote'), [1, 2]);
       assert.deepEqual(slots('decided'), [3, 6]);
       // The promise of round 9 must be gone. Only round 1, which the votes used, may remain.
-      for (const { ballot } of promisesOf(reopened.records))
-        assert.ok(compareBallots(ballot, ballotOf(1)) <= 0, 'the old promise survived');
+      const ballot = promisedBy(reopened.records);
+      assert.ok(compareBallots(ballot, ballotOf(1)) <= 0, 'the old promise survived');
       const values = await readValues(reopened.log, 1, 4, MiB);
       assert.deepEqual(values, [storedVote(1), storedVote(2), storedDecision(3)]);
       assert.equal(reopened.info.lastSlot, 6);
@@ -210,6 +212,64 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
       const votes = records.flatMap((r) => (r.kind === 'vote' ? [r.vote.ballot.round] : []));
       assert.deepEqual(votes, [2, 2]);
       assert.deepEqual(await readValues(thirdLog, 1, 2, MiB), [storedVote(1, 2), storedVote(2, 2)]);
+    },
+  },
+  {
+    name: 'changeStoreId completes earlier appends, and keeps the metadata and the position',
+    async run(open) {
+      const log = await openTestLog(open);
+      await appendRecords(log, [voteRecord(1, 5)]);
+      await truncateDurably(log, 2);
+      const { position } = log.info();
+      const metadata: LogRecord[] = [...metadataRecords(1), { kind: 'decided-through', slot: 1 }];
+      const outcomes: unknown[] = [];
+      log.append([...metadata, voteRecord(2, 5)], (error) => outcomes.push(error));
+      await log.changeStoreId();
+      const { info, records } = await reopenLog(log, open);
+      assert.deepEqual(outcomes, [undefined]);
+      assertNewest(records, metadata);
+      assert.deepEqual(votesOf(records), []);
+      assert.ok(compareBallots(promisedBy(records), ballotOf(5)) < 0, 'the old promise survived');
+      assert.deepEqual([info.firstSlot, info.lastSlot], [2, 0]);
+      assert.ok(info.position > position, 'the position fell');
+    },
+  },
+  {
+    name: 'changeStoreId at startup takes effect without a restart',
+    async run(open) {
+      const first = await openTestLog(open);
+      await appendRecords(first, [decidedRecord(1), voteRecord(2, 5), voteRecord(3, 5)]);
+      const { log } = await reopenLog(first, open);
+      const store = await log.changeStoreId();
+      assert.equal(log.info().store, store);
+      assert.deepEqual(await readValues(log, 1, 3, MiB), [storedDecision(1)]);
+      const later: LogRecord[] = [voteRecord(2, 2), { kind: 'promise', ballot: ballotOf(3) }];
+      await appendRecords(log, later);
+      assertRecords((await reopenLog(log, open)).records, [decidedRecord(1), ...later]);
+    },
+  },
+  {
+    name: 'open refuses the store of another replica or group with RSL_WRONG_STORE',
+    async run(open) {
+      const { log, info } = await openAndRecover(open);
+      await appendRecords(log, [voteRecord(1)]);
+      await log.close();
+      for (const owner of [{ self: 77 }, { group: 'another group' }]) {
+        const other = await unlessRejectedWith(
+          'RSL_WRONG_STORE',
+          openAndRecover(() => open(owner)),
+        );
+        if (other !== undefined) {
+          // Stores may share a file or device, so the other owner may get a store of its own.
+          assert.notEqual(other.info.store, info.store, wrongOwnerMessage);
+          assertRecords(other.records, []);
+          await other.log.close();
+        }
+        const own = await openAndRecover(open);
+        assert.equal(own.info.store, info.store);
+        assertRecords(own.records, [voteRecord(1)]);
+        await own.log.close();
+      }
     },
   },
 ];

@@ -13,6 +13,7 @@ import {
   storedVote,
   valueOf,
   voteRecord,
+  truncateDurably,
 } from './log-store-fixture.ts';
 
 const outcomesRecord = (slot: Slot, text: string, length?: number): OutcomesRecord => ({
@@ -76,6 +77,24 @@ export const logStoreOutcomesCases: readonly ConformanceCase<LogStoreFactory>[] 
       }
       const { records } = await reopenLog(log, open);
       assert.deepEqual(outcomesOf(records, lastSlot), outcomesOf(written));
+    },
+  },
+  {
+    name: 'eventually discards an outcomes record whose slot is truncated',
+    async run(open) {
+      let log = await openTestLog(open);
+      await appendRecords(log, [outcomesRecord(1, 'in time')]);
+      log.truncate(2);
+      await appendRecords(log, [outcomesRecord(1, 'late')]);
+      const value = valueOf('large', 2 * MiB);
+      for (const slot of range(2, 257)) {
+        await appendRecords(log, [{ kind: 'decided', slot, value }]);
+        await truncateDurably(log, slot + 1);
+        const reopened = await reopenLog(log, open);
+        if (outcomesOf(reopened.records).size === 0) return;
+        ({ log } = reopened);
+      }
+      assert.fail('the record is still stored after another 512 MiB were appended and truncated');
     },
   },
 ];

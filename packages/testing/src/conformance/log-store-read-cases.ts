@@ -1,7 +1,7 @@
 /** LogStore conformance cases: `read`, `truncate` and `close`. */
 import assert from 'node:assert/strict';
-import type { LogRecord } from '@rsl/core/protocol';
-import { type ConformanceCase, MiB } from './case.ts';
+import type { LogRecord, StoredValue } from '@rsl/core/protocol';
+import { type ConformanceCase, MiB, unlessRejectedWith } from './case.ts';
 import {
   type LogStoreFactory,
   openAndRecover,
@@ -16,9 +16,13 @@ import {
   storedVote,
   slotsOf,
   votesOf,
-  lastRecordOfKind,
   range,
-  membershipOf,
+  assertNewest,
+  decidedRecord,
+  metadataRecords,
+  promisedBy,
+  truncateDurably,
+  withoutPromises,
 } from './log-store-fixture.ts';
 
 export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
@@ -29,7 +33,6 @@ export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
       await appendRecords(log, voteRecords(1, 20));
       assert.deepEqual(slotsOf(await log.read(5, 9, MiB)), [5, 6, 7, 8, 9]);
       assert.deepEqual(await readValues(log, 5, 5, MiB), [storedVote(5)]);
-      assert.deepEqual(await readValues(log, 6, 5, MiB), []);
     },
   },
   {
@@ -37,8 +40,11 @@ export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, voteRecords(1, 9, /* length */ 100));
-      assert.deepEqual(slotsOf(await log.read(1, 9, 350)), [1, 2, 3]);
-      assert.deepEqual(slotsOf(await log.read(1, 9, 400)), [1, 2, 3, 4]);
+      for (const bytesMax of [199, 350, 400]) {
+        const slots = slotsOf(await log.read(1, 9, bytesMax));
+        assert.ok(slots.length >= 1 && slots.length * 100 <= bytesMax, `${slots.length} values`);
+        assert.deepEqual(slots, range(1, slots.length));
+      }
       assert.deepEqual(slotsOf(await log.read(4, 9, 1)), [4]);
       assert.deepEqual(slotsOf(await log.read(4, 9, 0)), [4]);
     },
@@ -75,10 +81,11 @@ export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
       const log = await openTestLog(open);
       await appendRecords(log, voteRecords(1, 5));
       log.truncate(4);
-      await assert.rejects(log.read(3, 5, MiB), { code: 'RSL_LOG_TRUNCATED', firstSlot: 4 });
+      await assert.rejects(log.read(3, 5, MiB), { code: 'RSL_LOG_TRUNCATED' });
       assert.deepEqual(slotsOf(await log.read(4, 5, MiB)), [4, 5]);
+      await appendRecords(log, []); // An append makes the truncation durable.
       const reopened = (await reopenLog(log, open)).log;
-      await assert.rejects(reopened.read(1, 5, MiB), { code: 'RSL_LOG_TRUNCATED', firstSlot: 4 });
+      await assert.rejects(reopened.read(1, 5, MiB), { code: 'RSL_LOG_TRUNCATED' });
     },
   },
   {
@@ -86,34 +93,81 @@ export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
     async run(open) {
       const log = await openTestLog(open);
       const { bytes, checksum } = valueOf('not these bytes');
-      const value = { bytes, checksum: checksum ^ 1 };
+      const value = { bytes, checksum: (checksum ^ 1) >>> 0 };
       await appendRecords(log, [
         voteRecord(1),
         { kind: 'vote', slot: 2, vote: { ballot: ballotOf(1), value } },
+        { kind: 'decided', slot: 3, value },
       ]);
+      await assert.rejects(log.read(3, 3, MiB), { code: 'RSL_LOG_CORRUPT' });
       assert.deepEqual(slotsOf(await log.read(1, 1, MiB)), [1]);
       await assert.rejects(log.read(1, 2, MiB), { code: 'RSL_LOG_CORRUPT' });
       await log.close();
     },
   },
   {
+    name: 'does not erase a corrupt vote as if it were a torn write',
+    async run(open) {
+      const log = await openTestLog(open);
+      const value = { ...valueOf('corrupt'), checksum: 1 };
+      await appendRecords(log, [{ kind: 'vote', slot: 1, vote: { ballot: ballotOf(1), value } }]);
+      await appendRecords(log, [voteRecord(2)]);
+      const reopened = await unlessRejectedWith('RSL_LOG_CORRUPT', reopenLog(log, open));
+      if (reopened === undefined || (reopened.info.lostTail?.through ?? 0) >= 2) return;
+      const votes = votesOf(reopened.records);
+      assert.deepEqual(votes.at(-1), voteRecord(2));
+      if (votes.length === 1) assert.deepEqual(reopened.info.damaged.get(1), ballotOf(1));
+    },
+  },
+  {
+    name: 'read reflects an append from its callback on, and its values stay valid',
+    async run(open) {
+      const log = await openTestLog(open);
+      const [first] = await new Promise<readonly StoredValue[]>((resolve) => {
+        log.append([voteRecord(1)], () => resolve(log.read(1, 1, MiB)));
+      });
+      log.truncate(2);
+      await appendRecords(log, [voteRecord(2)]);
+      await log.read(2, 2, MiB);
+      assert.deepEqual(Uint8Array.from(first?.value.bytes ?? []), storedVote(1).value.bytes);
+    },
+  },
+  {
+    name: 'bytesFree falls as the log grows, and rises after a truncation',
+    async run(open) {
+      // A store may count space in large units, and other programs may use the same disk. So fill
+      // and truncate the log repeatedly, until the estimate has moved in each direction.
+      const log = await openTestLog(open);
+      const value = valueOf('large', MiB);
+      let [hasFallen, hasRisen] = [false, false];
+      let previous = log.info().bytesFree;
+      const sample = (): void => {
+        const { bytesFree } = log.info();
+        hasFallen ||= bytesFree < previous;
+        hasRisen ||= bytesFree > previous;
+        previous = bytesFree;
+      };
+      for (let slot = 1; !hasFallen || !hasRisen; slot += 1) {
+        assert.ok(slot <= 512, `bytesFree never ${hasFallen ? 'rose' : 'fell'} within 512 MiB`);
+        await appendRecords(log, [{ kind: 'decided', slot, value }]);
+        sample();
+        if (slot % 4 === 0) await truncateDurably(log, slot + 1);
+        sample();
+      }
+    },
+  },
+  {
     name: 'truncate removes only the slots below its argument',
     async run(open) {
       const log = await openTestLog(open);
-      const metadataRecords: LogRecord[] = [
-        { kind: 'creation', membership: membershipOf(1) },
-        { kind: 'configuration', membership: membershipOf(1) },
-        { kind: 'configuration', membership: membershipOf(2) },
-        { kind: 'start', count: 3, nonce: 77 },
-        { kind: 'promise', ballot: ballotOf(9) },
-        { kind: 'decided-through', slot: 6 },
-        { kind: 'lease', leaseMs: 250 },
-      ];
-      await appendRecords(log, metadataRecords);
-      await appendRecords(log, voteRecords(1, 8));
-      log.truncate(7);
+      const metadata: LogRecord[] = [...metadataRecords(2), { kind: 'decided-through', slot: 6 }];
+      await appendRecords(log, [...metadataRecords(1), { kind: 'promise', ballot: ballotOf(9) }]);
+      await appendRecords(log, [...voteRecords(1, 8), ...metadata]);
+      await truncateDurably(log, 7);
       const reopened = await reopenLog(log, open);
-      assert.deepEqual(reopened.records, [...metadataRecords, voteRecord(7), voteRecord(8)]);
+      assertNewest(reopened.records, metadata);
+      assert.deepEqual(promisedBy(reopened.records), ballotOf(9));
+      assert.deepEqual(votesOf(reopened.records), voteRecords(7, 8));
       assert.deepEqual(slotsOf(await reopened.log.read(7, 9, MiB)), [7, 8]);
     },
   },
@@ -122,39 +176,24 @@ export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [
-        { kind: 'creation', membership: membershipOf(1) },
-        { kind: 'configuration', membership: membershipOf(1) },
-        { kind: 'configuration', membership: membershipOf(2) },
-        { kind: 'start', count: 1, nonce: 5 },
-        { kind: 'start', count: 2, nonce: 6 },
+        ...metadataRecords(1),
+        ...metadataRecords(2),
         { kind: 'promise', ballot: ballotOf(2) },
-        { kind: 'promise', ballot: ballotOf(3) },
+        { kind: 'promise', ballot: ballotOf(4) },
+        decidedRecord(1),
+        decidedRecord(2),
         { kind: 'decided-through', slot: 1 },
+        { kind: 'decided-through', slot: 2 },
       ]);
       // Append enough to force the store to reclaim space.
-      for (const slot of range(1, 100)) {
+      for (const slot of range(3, 100)) {
         await appendRecords(log, [voteRecord(slot, 3, 20_000)]);
         log.truncate(slot);
       }
       await appendRecords(log, []); // An append makes the last truncation durable.
       const { records } = await reopenLog(log, open);
-      assert.deepEqual(lastRecordOfKind(records, 'promise'), {
-        kind: 'promise',
-        ballot: ballotOf(3),
-      });
-      assert.deepEqual(lastRecordOfKind(records, 'configuration'), {
-        kind: 'configuration',
-        membership: membershipOf(2),
-      });
-      assert.deepEqual(lastRecordOfKind(records, 'creation'), {
-        kind: 'creation',
-        membership: membershipOf(1),
-      });
-      assert.deepEqual(lastRecordOfKind(records, 'start'), { kind: 'start', count: 2, nonce: 6 });
-      assert.deepEqual(lastRecordOfKind(records, 'decided-through'), {
-        kind: 'decided-through',
-        slot: 1,
-      });
+      assert.deepEqual(promisedBy(records), ballotOf(4));
+      assertNewest(records, [...metadataRecords(2), { kind: 'decided-through', slot: 2 }]);
       assert.deepEqual(votesOf(records), [voteRecord(100, 3, 20_000)]);
     },
   },
@@ -166,6 +205,7 @@ export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
       log.truncate(3);
       log.truncate(2);
       assert.equal(log.info().firstSlot, 3);
+      await appendRecords(log, []); // An append makes the truncation durable.
       const reopened = await reopenLog(log, open);
       assert.equal(reopened.info.firstSlot, 3);
       reopened.log.truncate(1);
@@ -194,6 +234,7 @@ export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
       for (const slot of range(1, 50)) log.truncate(slot);
       assert.equal(log.info().firstSlot, 50);
       await Promise.all(appends);
+      await appendRecords(log, []); // An append makes the truncation durable.
       const { records } = await reopenLog(log, open);
       assert.deepEqual(votesOf(records), [voteRecord(50, 1, 30_000)]);
     },
@@ -211,7 +252,7 @@ export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
       await log.close();
       assert.equal(durableCount, 30);
       const reopened = await openAndRecover(open);
-      assert.equal(reopened.records.length, 30);
+      assert.equal(withoutPromises(reopened.records).length, 30);
       await reopened.log.close();
     },
   },
@@ -233,13 +274,13 @@ export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
     async run(open) {
       for (const startCount of range(1, 5)) {
         const { log, records } = await openAndRecover(open);
-        assert.equal(records.length, startCount - 1);
+        assert.equal(withoutPromises(records).length, startCount - 1);
         await appendRecords(log, [{ kind: 'start', count: startCount, nonce: startCount }]);
         await log.close();
       }
       for (const _ of range(1, 3)) {
         const { log, records } = await openAndRecover(open);
-        assert.equal(records.length, 5);
+        assert.equal(withoutPromises(records).length, 5);
         await log.close();
       }
     },

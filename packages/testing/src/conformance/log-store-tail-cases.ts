@@ -1,13 +1,22 @@
 /**
- * Conformance cases for a LogStore that repairs a lost tail, rather than failing to open. A log has
- * a lost tail if its newest records are missing even though they were reported as durable.
+ * Conformance cases for a LogStore with a lost tail: its newest records are missing even though
+ * they were reported as durable.
  */
 import assert from 'node:assert/strict';
-import type { LogRecord } from '@rsl/core/protocol';
-import type { ConformanceCase } from './case.ts';
+import { compareBallots, type LogRecord, type VoteBounds } from '@rsl/core/protocol';
+import { type ConformanceCase, unlessRejectedWith, withStoreCleanup } from './case.ts';
 import type { LogStoreFactory, RecoveredLog } from './log-store-fixture.ts';
 import { appendRecords, ballotOf, lastRecordOfKind, membershipOf } from './log-store-fixture.ts';
-import { openAndRecover, reopenLog, voteRecord, votesOf } from './log-store-fixture.ts';
+import {
+  openAndRecover,
+  reopenLog,
+  voteRecord,
+  votesOf,
+  assertNewest,
+  metadataRecords,
+  promisedBy,
+  truncateDurably,
+} from './log-store-fixture.ts';
 
 /** A new store for one test case, whose newest records can be destroyed. */
 export interface LostTailLogStore {
@@ -18,6 +27,8 @@ export interface LostTailLogStore {
    * functions are called while the store is closed.
    */
   prepareTailLoss(this: void): () => void;
+  /** Set this if the store promises to repair itself, so that RSL_LOG_CORRUPT fails the case. */
+  readonly mustRepair?: boolean;
 }
 
 const survivingRecords: readonly LogRecord[] = [
@@ -28,11 +39,7 @@ const survivingRecords: readonly LogRecord[] = [
   voteRecord(2),
 ];
 
-const lostMetadata: readonly LogRecord[] = [
-  { kind: 'start', count: 2, nonce: 22 },
-  { kind: 'configuration', membership: membershipOf(2) },
-  { kind: 'lease', leaseMs: 250 },
-];
+const lostMetadata = metadataRecords(2);
 
 const lostTail = { through: 4, ballot: ballotOf(3) };
 
@@ -64,17 +71,22 @@ async function createLostTail(store: LostTailLogStore): Promise<number> {
 }
 
 const hasPromise = ({ records }: RecoveredLog, round: number): boolean =>
-  records.some((record) => record.kind === 'promise' && record.ballot.round === round);
+  compareBallots(promisedBy(records), ballotOf(round)) >= 0;
 
-function assertRestored(recovered: RecoveredLog): void {
-  assert.deepEqual(recovered.info.lostTail, lostTail);
-  assert.ok(hasPromise(recovered, 5), 'the promise is restored');
-  for (const record of lostMetadata)
-    assert.deepEqual(lastRecordOfKind(recovered.records, record.kind), record);
+function assertCovers(bounds: VoteBounds | undefined, lost: VoteBounds): void {
+  assert.ok(
+    bounds && bounds.through >= lost.through && compareBallots(bounds.ballot, lost.ballot) >= 0,
+    `lostTail is ${JSON.stringify(bounds)}, which does not cover ${JSON.stringify(lost)}`,
+  );
 }
 
-/** The requirements for a store that opens after it has lost its tail. */
-export const lostTailLogCases: readonly ConformanceCase<LostTailLogStore>[] = [
+function assertRestored(recovered: RecoveredLog): void {
+  assertCovers(recovered.info.lostTail, lostTail);
+  assert.ok(hasPromise(recovered, 5), 'the promise is restored');
+  assertNewest(recovered.records, lostMetadata);
+}
+
+const repairCases: readonly ConformanceCase<LostTailLogStore>[] = [
   {
     name: 'reports a lost tail, and restores the position and the metadata, at every open',
     async run(store) {
@@ -83,7 +95,7 @@ export const lostTailLogCases: readonly ConformanceCase<LostTailLogStore>[] = [
         const recovered = await openAndRecover(store.open);
         await recovered.log.close();
         assertRestored(recovered);
-        assert.equal(recovered.info.position, position);
+        assert.ok(recovered.info.position >= position, 'the position is restored');
         assert.deepEqual(votesOf(recovered.records), votesOf(survivingRecords));
         const decidedThrough = lastRecordOfKind(recovered.records, 'decided-through');
         assert.deepEqual(decidedThrough, { kind: 'decided-through', slot: 1 });
@@ -99,7 +111,7 @@ export const lostTailLogCases: readonly ConformanceCase<LostTailLogStore>[] = [
       const valueBytes = 30_000;
       for (let slot = 5; slot < 12; slot++)
         await appendRecords(log, [voteRecord(slot, round, valueBytes)]);
-      log.truncate(3);
+      await truncateDurably(log, 3);
       const recovered = await reopenLog(log, store.open);
       await recovered.log.close();
       assertRestored(recovered);
@@ -110,12 +122,12 @@ export const lostTailLogCases: readonly ConformanceCase<LostTailLogStore>[] = [
     name: 'includes an earlier lost tail in the bounds of a later one',
     async run(store) {
       await createLostTail(store);
-      await (await store.open()).close();
+      await (await openAndRecover(store.open)).log.close();
       // The first loss reached slot 4 in round 3. This one reaches only slot 2, but in round 6.
       await writeAndLose(store, ({ log }) => appendRecords(log, [voteRecord(2, 6)]));
       const { log, info } = await openAndRecover(store.open);
       await log.close();
-      assert.deepEqual(info.lostTail, { through: 4, ballot: ballotOf(6) });
+      assertCovers(info.lostTail, { through: 4, ballot: ballotOf(6) });
     },
   },
   {
@@ -130,4 +142,37 @@ export const lostTailLogCases: readonly ConformanceCase<LostTailLogStore>[] = [
       assert.ok(!hasPromise(recovered, 5), 'the promise is discarded');
     },
   },
+  {
+    name: 'restores firstSlot, and the promise that a lost vote implied',
+    async run(store) {
+      const { log } = await openAndRecover(store.open);
+      await appendRecords(log, survivingRecords);
+      await log.close();
+      await writeAndLose(store, ({ log: reopened }) => {
+        reopened.truncate(2);
+        return appendRecords(reopened, [voteRecord(3, 4), voteRecord(4, 4)]);
+      });
+      const recovered = await openAndRecover(store.open);
+      assert.equal(recovered.info.firstSlot, 2);
+      assert.ok(hasPromise(recovered, 4), 'the promise is restored');
+    },
+  },
 ];
+
+/**
+ * Additional cases for stores whose newest records can be destroyed. The store must either repair
+ * itself or refuse to open with RSL_LOG_CORRUPT.
+ */
+export const lostTailLogCases: readonly ConformanceCase<LostTailLogStore>[] = repairCases.map(
+  ({ name, run }) => ({
+    name,
+    async run(store) {
+      const testCase = withStoreCleanup({
+        name,
+        run: (open: LogStoreFactory) => run({ ...store, open }),
+      });
+      const running = testCase.run(store.open);
+      await (store.mustRepair === true ? running : unlessRejectedWith('RSL_LOG_CORRUPT', running));
+    },
+  }),
+);

@@ -19,6 +19,10 @@ import {
   storedDecision,
   range,
   sampleRecords,
+  assertRecords,
+  copyRecord,
+  truncateDurably,
+  votesOf,
 } from './log-store-fixture.ts';
 
 export const logStoreWriteCases: readonly ConformanceCase<LogStoreFactory>[] = [
@@ -49,7 +53,7 @@ export const logStoreWriteCases: readonly ConformanceCase<LogStoreFactory>[] = [
       assert.equal(info.damaged.size, 0);
       assert.ok(info.bytesUsed >= 0 && info.bytesFree > 0);
       assert.notEqual(info.mode, '');
-      assert.deepEqual(records, []);
+      assertRecords(records, []);
       assert.deepEqual(await readValues(log, 1, 10, MiB), []);
     },
   },
@@ -76,7 +80,7 @@ export const logStoreWriteCases: readonly ConformanceCase<LogStoreFactory>[] = [
       const log = await openTestLog(open);
       await assert.rejects(open(), { code: 'RSL_STORAGE_LOCKED' });
       await appendRecords(log, [voteRecord(1)]);
-      assert.deepEqual((await reopenLog(log, open)).records, [voteRecord(1)]);
+      assertRecords((await reopenLog(log, open)).records, [voteRecord(1)]);
     },
   },
   {
@@ -85,7 +89,7 @@ export const logStoreWriteCases: readonly ConformanceCase<LogStoreFactory>[] = [
       const log = await openTestLog(open);
       for (const record of sampleRecords) await appendRecords(log, [record]);
       await appendRecords(log, sampleRecords);
-      assert.deepEqual((await reopenLog(log, open)).records, [...sampleRecords, ...sampleRecords]);
+      assertRecords((await reopenLog(log, open)).records, [...sampleRecords, ...sampleRecords]);
     },
   },
   {
@@ -104,7 +108,7 @@ export const logStoreWriteCases: readonly ConformanceCase<LogStoreFactory>[] = [
       ];
       const log = await openTestLog(open);
       await appendRecords(log, records);
-      assert.deepEqual((await reopenLog(log, open)).records, records);
+      assertRecords((await reopenLog(log, open)).records, records);
     },
   },
   {
@@ -118,8 +122,8 @@ export const logStoreWriteCases: readonly ConformanceCase<LogStoreFactory>[] = [
         voteRecord(4),
         decidedRecord(2),
       ]);
-      log.truncate(3);
-      assert.deepEqual((await reopenLog(log, open)).records, [decidedRecord(3), voteRecord(4)]);
+      await truncateDurably(log, 3);
+      assertRecords((await reopenLog(log, open)).records, [decidedRecord(3), voteRecord(4)]);
     },
   },
   {
@@ -133,8 +137,9 @@ export const logStoreWriteCases: readonly ConformanceCase<LogStoreFactory>[] = [
       const reopened = await open();
       let visitedCount = 0;
       await reopened.recover((record) => {
+        if (record.kind === 'promise') return;
         visitedCount += 1;
-        assert.deepEqual(record, voteRecord(visitedCount, 1, 128 * KiB));
+        assert.deepEqual(copyRecord(record), voteRecord(visitedCount, 1, 128 * KiB));
       });
       await reopened.close();
       assert.equal(visitedCount, slotCount);
@@ -152,7 +157,7 @@ export const logStoreWriteCases: readonly ConformanceCase<LogStoreFactory>[] = [
         storedVote(3, 1),
       ]);
       const reopened = await reopenLog(log, open);
-      assert.deepEqual(reopened.records.at(-1), voteRecord(2, 2));
+      assert.deepEqual(votesOf(reopened.records).at(-1), voteRecord(2, 2));
       assert.deepEqual(await readValues(reopened.log, 2, 2, MiB), [storedVote(2, 2)]);
     },
   },
@@ -173,7 +178,7 @@ export const logStoreWriteCases: readonly ConformanceCase<LogStoreFactory>[] = [
       const log = await openTestLog(open);
       const records = range(1, 500).map((slot) => voteRecord(slot, 1, slot * 3));
       await appendRecords(log, records);
-      assert.deepEqual((await reopenLog(log, open)).records, records);
+      assertRecords((await reopenLog(log, open)).records, records);
     },
   },
   {
@@ -189,7 +194,7 @@ export const logStoreWriteCases: readonly ConformanceCase<LogStoreFactory>[] = [
       );
       await Promise.all(appends);
       assert.deepEqual(order, range(1, 200));
-      assert.equal((await reopenLog(log, open)).records.length, 180);
+      assert.equal(votesOf((await reopenLog(log, open)).records).length, 180);
     },
   },
   {
@@ -227,7 +232,7 @@ export const logStoreWriteCases: readonly ConformanceCase<LogStoreFactory>[] = [
         log.append([voteRecord(2)], () => order.push('2'));
       });
       assert.deepEqual(order, ['1', '2', 'empty append from 1', '3']);
-      assert.equal((await reopenLog(log, open)).records.length, 3);
+      assert.equal(votesOf((await reopenLog(log, open)).records).length, 3);
     },
   },
   {
@@ -267,7 +272,7 @@ export const logStoreWriteCases: readonly ConformanceCase<LogStoreFactory>[] = [
       ]);
       await appendRecords(log, [voteRecord(4, 1, 5)]);
       const reopened = await reopenLog(log, open);
-      assert.equal(reopened.records.length, 4);
+      assert.equal(votesOf(reopened.records).length, 4);
       const values = await reopened.log.read(1, 4, 64 * MiB);
       const sizes = values.map(({ value }) => value.bytes.length);
       assert.deepEqual(sizes, [MiB, 9 * MiB, MiB + 1, 5]);

@@ -8,9 +8,20 @@ import type {
   SnapshotStore,
   SnapshotWriter,
 } from '@rsl/core/protocol';
+import type { StoreOwner } from './case.ts';
 
-/** Opens or reopens the store of the current test case. */
-export type SnapshotStoreFactory = () => Promise<SnapshotStore>;
+/**
+ * Opens or reopens the store of the current test case. Must pass on `owner`, as in
+ * `(owner) => factory.open({ ...context, ...owner })`.
+ */
+export type SnapshotStoreFactory = (owner?: StoreOwner) => Promise<SnapshotStore>;
+
+/** A new, open store for one test case, whose snapshots can be corrupted. */
+export interface CorruptibleSnapshotStore {
+  readonly store: SnapshotStore;
+  /** Changes a stored byte of a committed snapshot's content, but not its metadata. */
+  corrupt(this: void, meta: SnapshotMeta): void;
+}
 
 /** A store whose disk can be filled and freed again. */
 export interface FillableSnapshotStore {

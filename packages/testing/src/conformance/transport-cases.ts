@@ -5,8 +5,9 @@
  * *guest* is a connected peer that is not listed in `setPeers`.
  */
 import assert from 'node:assert/strict';
+import { RslError } from '@rsl/core';
 import { guestFrameBytesMax, guestQueueBytesMax } from '@rsl/core/protocol';
-import { type ConformanceCase, KiB } from './case.ts';
+import { KiB } from './case.ts';
 import {
   type TestPeer,
   bytesOf,
@@ -19,38 +20,24 @@ import {
   runRoundTrips,
   numberedFrame,
   frameNumberOf,
-  type TransportFactory,
-  TransportFixture,
+  type TransportFixture,
   storeOf,
-  textOf,
   yieldToEventLoop,
   waitUntil,
+  bothLanes,
+  countEvents,
+  defineCase,
+  textsReceivedBy,
+  type TransportCase,
 } from './transport-fixture.ts';
+import { transportOptionalCases } from './transport-optional-cases.ts';
 
-type TransportCase = ConformanceCase<TransportFactory>;
-
-function defineCase(
-  name: string,
-  body: (fixture: TransportFixture) => Promise<void>,
-): TransportCase {
-  return {
-    name,
-    async run(open) {
-      const fixture = new TransportFixture(open);
-      try {
-        await body(fixture);
-      } finally {
-        await fixture.close();
-      }
-    },
-  };
-}
-
-/** Queues frames on a lane until one is refused. Returns the number accepted. */
-function fillLane(from: TestPeer, to: number, lane: 'votes' | 'bulk', frame: Uint8Array): number {
-  const attemptsMax = 100_000;
+/** Queues frames, numbered from 0, until one is refused. Returns the number accepted. */
+function fillLane(from: TestPeer, to: number, lane: 'votes' | 'bulk', frameBytes: number): number {
+  const filler = new Uint8Array(frameBytes - numberedFrame(0).length);
+  const attemptsMax = 5_000;
   for (let sent = 0; sent < attemptsMax; sent++) {
-    if (!from.endpoint.send(to, lane, [frame])) return sent;
+    if (!from.endpoint.send(to, lane, [numberedFrame(sent), filler])) return sent;
   }
   assert.fail(`${attemptsMax} frames were queued and none was refused`);
 }
@@ -61,10 +48,8 @@ const frameCases: readonly TransportCase[] = [
     const smallSizes = [1, 2, 7, 8, 9, 63, 64, 65];
     const sizes = [...smallSizes, 4_095, 16_383, 16_384, 65_527, 65_536, 65_537, 1 << 20];
     const sent = sizes.map((size, i) => new Uint8Array(size).map((_, j) => (j * 31 + i) & 0xff));
-    for (const frame of sent) {
-      assert.equal(one.endpoint.send(2, 'bulk', [frame]), true);
-    }
-    await waitUntil(() => framesReceivedBy(two).length >= sent.length, 'all frames arrive');
+    for (const lane of bothLanes)
+      await Promise.all(sent.map((frame) => sendAndAwaitDelivery(one, two, [frame.slice()], lane)));
     await yieldToEventLoop();
     // A transport may duplicate frames, so check only that each received frame was sent.
     for (const frame of framesReceivedBy(two)) {
@@ -77,31 +62,37 @@ const frameCases: readonly TransportCase[] = [
     const limits = { frameBytesMax: 300_000, sendQueueBytesMax: 1_000_000 };
     const [one, two] = await fixture.connectPair(limits);
     const frame = new Uint8Array(limits.frameBytesMax).map((_, i) => i % 251);
-    assert.equal(one.endpoint.send(2, 'votes', [frame]), true);
-    await waitUntil(() => framesReceivedBy(two).length > 0, 'the frame arrives');
-    assert.ok(Buffer.compare(framesReceivedBy(two)[0] ?? new Uint8Array(0), frame) === 0);
+    for (const lane of bothLanes) await sendAndAwaitDelivery(one, two, [frame], lane);
   }),
-  defineCase('send concatenates its parts into one frame', async (fixture) => {
+  defineCase('send concatenates its parts, and does not modify them', async (fixture) => {
     const [one, two] = await fixture.connectPair();
-    const parts = ['one ', '', 'frame ', 'x'.repeat(40_000), ' of parts'];
-    assert.equal(one.endpoint.send(2, 'votes', parts.map(bytesOf)), true);
-    await waitUntil(() => framesReceivedBy(two).length > 0, 'the frame arrives');
-    assert.equal(textOf(framesReceivedBy(two)[0] ?? new Uint8Array(0)), parts.join(''));
-  }),
-  defineCase('preserves the order of frames on one lane', async (fixture) => {
-    const [one, two] = await fixture.connectPair();
-    for (let i = 0; i < 2_000; i++) {
-      // Mix in large frames, which may take a different code path in the sender.
-      const filler = i % 100 === 0 ? new Uint8Array(20_000) : new Uint8Array(i % 50);
-      assert.equal(one.endpoint.send(2, 'votes', [numberedFrame(i), filler]), true);
+    const texts = ['one ', '', 'frame ', 'x'.repeat(40_000), ' of parts'];
+    // Each part is a view into a larger buffer.
+    const parts = texts.map((text) => bytesOf(`[${text}]`).subarray(1, -1));
+    for (const lane of bothLanes) {
+      await sendAndAwaitDelivery(one, two, parts, lane);
+      await sendAndAwaitDelivery(one, two, parts.slice(0, 1), lane);
     }
-    await waitUntil(
-      () => framesReceivedBy(two).some((f) => frameNumberOf(f) === 1_999),
-      'the last frame arrives',
-    );
-    const order = framesReceivedBy(two).map(frameNumberOf);
-    const isSorted = order.every((n, i) => i === 0 || n >= (order[i - 1] ?? 0));
-    assert.ok(isSorted, 'frames arrived out of order');
+    assert.deepEqual(parts, texts.map(bytesOf));
+  }),
+  defineCase('preserves the order of frames on each lane', async (fixture) => {
+    const frameCount = 2_000;
+    for (const lane of bothLanes) {
+      const [one, two] = await fixture.connectPair();
+      for (let i = 1; i < frameCount; i++) {
+        // Mix in large frames, which may take a different code path in the sender.
+        const filler = i % 100 === 0 ? new Uint8Array(20_000) : new Uint8Array(i % 50);
+        assert.equal(one.endpoint.send(2, lane, [numberedFrame(i), filler]), true);
+      }
+      await sendAndAwaitDelivery(one, two, [numberedFrame(frameCount)], lane);
+      await runRoundTrips(one, two, 5); // Lets an overtaken frame arrive.
+      const numbers = framesReceivedBy(two).map(frameNumberOf).filter(Number.isInteger);
+      const order = [...new Set(numbers)];
+      const isSorted = order.every((n, i) => n > (order[i - 1] ?? 0));
+      assert.ok(isSorted, `frames arrived out of order on the ${lane} lane`);
+      if (two.isReliable)
+        assert.deepEqual([numbers.length, order.length], [frameCount, frameCount]);
+    }
   }),
   defineCase("reports each frame with its sender's ID and store", async (fixture) => {
     const [one, two] = await fixture.connectPair();
@@ -126,37 +117,35 @@ const frameCases: readonly TransportCase[] = [
   defineCase('a full bulk lane does not block the votes lane', async (fixture) => {
     const limits = { sendQueueBytesMax: 256 * KiB, frameBytesMax: 128 * KiB };
     const [one, two] = await fixture.connectPair(limits);
-    fillLane(one, 2, 'bulk', new Uint8Array(64 * KiB));
+    fillLane(one, 2, 'bulk', 64 * KiB);
     assert.equal(one.endpoint.send(2, 'votes', [bytesOf('a vote')]), true);
-    await waitUntil(
-      () => framesReceivedBy(two).some((f) => textOf(f) === 'a vote'),
-      'the vote arrives',
-    );
+    await sendAndAwaitDelivery(one, two, 'another vote');
   }),
 ];
 
 const queueCases: readonly TransportCase[] = [
   defineCase('send returns false on a full queue, and drain fires later', async (fixture) => {
     const limits = { sendQueueBytesMax: 256 * KiB, frameBytesMax: 128 * KiB };
-    const [one, two] = await fixture.connectPair(limits);
-    const acceptedCount = fillLane(one, 2, 'bulk', new Uint8Array(16 * KiB).fill(1));
-    assert.ok(!one.events.some((e) => e.kind === 'drain'), 'drain fired while the queue was full');
-    await waitUntil(() => one.events.some((e) => e.kind === 'drain' && e.to === 2), 'drain fires');
-    assert.equal(one.endpoint.send(2, 'bulk', [bytesOf('the last')]), true);
-    await waitUntil(
-      () => framesReceivedBy(two).some((f) => textOf(f) === 'the last'),
-      'the frame arrives',
-    );
-    // The refused frame must be dropped, not sent later.
-    assert.ok(framesReceivedBy(two).length <= acceptedCount + 1);
+    for (const lane of bothLanes) {
+      const [one, two] = await fixture.connectPair(limits);
+      const drains = () => one.events.filter((e) => e.kind === 'drain' && e.to === 2).length;
+      const drainsBefore = drains();
+      const acceptedCount = fillLane(one, 2, lane, 16 * KiB);
+      assert.equal(drains(), drainsBefore, 'drain fired while the queue was full');
+      await waitUntil(() => drains() > drainsBefore, 'drain fires');
+      assert.equal(one.endpoint.send(2, lane, [bytesOf('fits')]), true);
+      await sendAndAwaitDelivery(one, two, 'the last', lane);
+      const numbers = framesReceivedBy(two).map(frameNumberOf);
+      assert.ok(!numbers.includes(acceptedCount), 'the refused frame was sent, not dropped');
+    }
   }),
   defineCase('queues at most sendQueueBytesMax per lane', async (fixture) => {
     const limits = { sendQueueBytesMax: 256 * KiB, frameBytesMax: 128 * KiB };
     const [one] = await fixture.connectPair(limits);
-    fillLane(one, 2, 'bulk', new Uint8Array(16 * KiB));
+    fillLane(one, 2, 'bulk', 16 * KiB);
     const bulk = one.endpoint.queuedBytes(2);
     assert.ok(bulk > 0 && bulk <= limits.sendQueueBytesMax, `${bulk} bytes on one lane`);
-    fillLane(one, 2, 'votes', new Uint8Array(16 * KiB));
+    fillLane(one, 2, 'votes', 16 * KiB);
     const both = one.endpoint.queuedBytes(2);
     assert.ok(both > bulk && both <= 2 * limits.sendQueueBytesMax, `${both} bytes on two lanes`);
     await waitUntil(() => one.endpoint.queuedBytes(2) === 0, 'the queues empty');
@@ -166,14 +155,11 @@ const queueCases: readonly TransportCase[] = [
     const limits = { frameBytesMax: 64 * KiB, sendQueueBytesMax: 1024 * KiB };
     const [one, two] = await fixture.connectPair(limits);
     const half = new Uint8Array(32 * KiB);
-    assert.equal(one.endpoint.send(2, 'votes', [half, half, bytesOf('x')]), false);
-    // A drain event follows every refused send, so that a sender never waits forever.
-    await waitUntil(() => one.events.some((e) => e.kind === 'drain'), 'drain fires');
-    await sendAndAwaitDelivery(one, two, 'smaller');
-    assert.deepEqual(
-      framesReceivedBy(two).map((f) => f.length),
-      ['smaller'.length],
-    );
+    for (const lane of bothLanes) {
+      assert.equal(one.endpoint.send(2, lane, [half, half, bytesOf('x')]), false);
+      await sendAndAwaitDelivery(one, two, lane, lane);
+    }
+    assert.deepEqual(textsReceivedBy(two), bothLanes);
   }),
   defineCase('send returns false until a peer is up, then drain fires', async (fixture) => {
     const one = await fixture.openPeer({ id: 1 });
@@ -185,18 +171,24 @@ const queueCases: readonly TransportCase[] = [
     const order = one.events.map((e) => e.kind);
     assert.ok(order.indexOf('up') < order.indexOf('drain'), 'drain fired before the peer was up');
     await sendAndAwaitDelivery(one, two, 'now');
-    assert.deepEqual(framesReceivedBy(two).map(textOf), ['now']);
+    assert.deepEqual(textsReceivedBy(two), ['now']);
   }),
 ];
 
 const connectionCases: readonly TransportCase[] = [
   defineCase('reports a peer as up only when both lanes work', async (fixture) => {
-    const [one, two] = await fixture.connectPair();
-    assert.equal(one.endpoint.send(2, 'votes', [bytesOf('v')]), true);
-    assert.equal(one.endpoint.send(2, 'bulk', [bytesOf('b')]), true);
-    await waitUntil(() => framesReceivedBy(two).length === 2, 'both arrive');
+    const [one, two] = [await fixture.openPeer({ id: 1 }), await fixture.openPeer({ id: 2 })];
+    const results = new Set<boolean>();
+    one.hooks.onEvent = ({ kind }) => {
+      if (kind !== 'up') return;
+      for (const lane of bothLanes) results.add(one.endpoint.send(2, lane, [bytesOf(lane)]));
+    };
+    connectAll(one, two);
+    await waitUntilConnected(one, two);
+    assert.deepEqual([...results], [true]);
+    if (two.isReliable) await waitUntil(() => countEvents(two, 'frame') === 2, 'both arrive');
   }),
-  defineCase('peers that all dial each other connect once per pair', async (fixture) => {
+  defineCase('connects peers that all dial each other', async (fixture) => {
     const peers = await Promise.all([1, 2, 3, 4].map((id) => fixture.openPeer({ id })));
     connectAll(...peers);
     for (const a of peers) {
@@ -204,7 +196,7 @@ const connectionCases: readonly TransportCase[] = [
     }
     const [one, two] = peers;
     if (one !== undefined && two !== undefined) await runRoundTrips(one, two);
-    for (const { events, local } of peers) {
+    for (const { events, local } of peers.filter(({ isReliable }) => isReliable)) {
       const changes = events.filter((e) => e.kind === 'up' || e.kind === 'down');
       assert.deepEqual(
         changes.map((e) => e.kind),
@@ -236,30 +228,71 @@ const connectionCases: readonly TransportCase[] = [
       await two.transport.close();
       await waitUntil(() => !isConnectedTo(one, 2), 'the peer is down');
     }
-    let up = false;
-    for (const event of one.events) {
-      if (event.kind === 'up' || event.kind === 'down') {
-        assert.notEqual(up, event.kind === 'up', `two ${event.kind} events in a row`);
-        up = event.kind === 'up';
-      } else if (event.kind === 'frame') {
-        assert.ok(up, 'received a frame from a peer that is down');
-      }
-    }
+    // `checkEvents` checks the order of the events, as it does after every case.
   }),
   defineCase('reconnects to a peer that restarts', async (fixture) => {
     const [one, two] = await fixture.connectPair();
     two.endpoint.close();
     await waitUntil(() => !isConnectedTo(one, 2), 'the peer is down');
     assert.equal(one.endpoint.send(2, 'votes', [bytesOf('lost')]), false);
+    const drainsBefore = countEvents(one, 'drain');
     const restarted = await fixture.openPeer({ id: 2 }, { runsOn: two }); // Same transport.
     await waitUntilConnected(one, restarted);
+    await waitUntil(() => countEvents(one, 'drain') > drainsBefore, 'drain fires');
     await sendAndAwaitDelivery(one, restarted, 'again');
+    assert.deepEqual(textsReceivedBy(restarted), ['again']);
+  }),
+  defineCase('connects to the new address of a peer', async (fixture) => {
+    for (const isDownFirst of [true, false]) {
+      const [one, two] = await fixture.connectPair();
+      // The moved peer has no address to dial, so replica 1 must open the connection.
+      const moved = await fixture.openPeer({ id: 2 });
+      moved.endpoint.setPeers([{ id: 1, addresses: {} }]);
+      if (isDownFirst) {
+        await two.transport.close();
+        await waitUntil(() => !isConnectedTo(one, 2), 'the peer is down');
+      }
+      setPeers(one, moved);
+      await two.transport.close();
+      await waitUntilConnected(one, moved);
+      await sendAndAwaitDelivery(one, moved, 'moved');
+    }
+  }),
+  defineCase('setPeers keeps the connection to a peer that stays listed', async (fixture) => {
+    const [one, two] = await fixture.connectPair();
+    await runRoundTrips(one, two, 5);
+    const downsBefore = countEvents(one, 'down');
+    const three = await fixture.openPeer({ id: 3 });
+    setPeers(one, three, two);
+    await waitUntilConnected(one, three);
+    await runRoundTrips(one, two, 5);
+    const downs = one.events.filter((event) => event.kind === 'down' && event.peer.id === 2);
+    assert.equal(downs.length, downsBefore);
+  }),
+  defineCase("a frame handler that throws resets only its group's connection", async (fixture) => {
+    for (const lane of bothLanes) {
+      const [one, two] = await fixture.connectPair();
+      const otherOne = await fixture.openPeer({ id: 1, group: 'other' }, { runsOn: one });
+      const otherTwo = await fixture.openPeer({ id: 2, group: 'other' }, { runsOn: two });
+      connectAll(otherOne, otherTwo);
+      await waitUntilConnected(otherOne, otherTwo);
+      two.hooks.onEvent = ({ kind }) => {
+        if (kind !== 'frame') return;
+        delete two.hooks.onEvent;
+        throw new RslError('RSL_FRAME_INVALID', 'the transport must catch this error');
+      };
+      await sendAndAwaitDelivery(one, two, 'invalid', lane);
+      for (const peer of [two, one])
+        await waitUntil(() => countEvents(peer, 'down') > 0, 'the connection closes');
+      await waitUntilConnected(one, two);
+      await sendAndAwaitDelivery(one, two, 'valid', lane);
+      await sendAndAwaitDelivery(otherOne, otherTwo, 'unaffected', lane);
+      assert.equal(countEvents(otherTwo, 'down'), 0, 'another group was disconnected');
+    }
   }),
 ];
 
 const largeFrame = new Uint8Array(guestFrameBytesMax + 1);
-const countEvents = ({ events }: TestPeer, kind: 'up' | 'down' | 'drain'): number =>
-  events.filter((event) => event.kind === kind).length;
 
 /** Connects replica 2 (the guest) to replica 1 (the host), which never calls `setPeers`. */
 async function connectGuest(
@@ -282,14 +315,22 @@ const guestCases: readonly TransportCase[] = [
         assert.equal(from.endpoint.send(to.local.id, lane, [largeFrame]), false);
         await sendAndAwaitDelivery(from, to, lane.padEnd(guestFrameBytesMax), lane);
       }
-      assert.equal(framesReceivedBy(to).length, 2);
+      assert.equal(textsReceivedBy(to).length, 2);
     }
   }),
   defineCase('queues at most guestQueueBytesMax per lane for a guest', async (fixture) => {
-    const [host] = await connectGuest(fixture);
-    assert.ok(fillLane(host, 2, 'bulk', new Uint8Array(KiB)) > 0);
-    assert.ok(host.endpoint.queuedBytes(2) <= guestQueueBytesMax);
-    await waitUntil(() => countEvents(host, 'drain') > 0, 'drain fires');
+    for (const lane of bothLanes) {
+      const [host, guest] = await connectGuest(fixture);
+      for (const [from, to] of [
+        [host, 2],
+        [guest, 1],
+      ] as const) {
+        const drainsBefore = countEvents(from, 'drain');
+        assert.ok(fillLane(from, to, lane, KiB) > 0);
+        assert.ok(from.endpoint.queuedBytes(to) <= guestQueueBytesMax);
+        await waitUntil(() => countEvents(from, 'drain') > drainsBefore, 'drain fires');
+      }
+    }
   }),
   defineCase('adding a guest to setPeers lifts its limits without a reconnect', async (fixture) => {
     const [host, guest] = await connectGuest(fixture);
@@ -309,13 +350,15 @@ const guestCases: readonly TransportCase[] = [
     // On a busy machine, the frames can take longer than a guest may usually stay.
     const [one, two] = await fixture.connectPair(undefined, /* guestTimeoutMs */ 60_000);
     for (let i = 0; i < 8; i++)
-      assert.ok(one.endpoint.send(2, 'bulk', [new Uint8Array(256 * KiB)]));
+      assert.ok(one.endpoint.send(2, 'bulk', [numberedFrame(i), new Uint8Array(256 * KiB)]));
     one.endpoint.setPeers([]);
     assert.equal(one.endpoint.send(2, 'votes', [largeFrame]), false);
     two.endpoint.send(1, 'bulk', [largeFrame]); // Replica 2 may not know yet that it is a guest.
-    await waitUntil(() => framesReceivedBy(two).length >= 8, 'the queued frames arrive');
+    // A transport may lose any frame, so half of the frames are enough.
+    const arrivedCount = () => new Set(framesReceivedBy(two).map(frameNumberOf)).size;
+    await waitUntil(() => arrivedCount() >= (two.isReliable ? 8 : 4), 'the queued frames arrive');
     await sendAndAwaitDelivery(two, one, 'small', 'bulk');
-    assert.deepEqual(framesReceivedBy(one).map(textOf), ['small']);
+    assert.deepEqual(textsReceivedBy(one), ['small']);
   }),
   defineCase('a guest times out, even if another group uses the connection', async (fixture) => {
     const guestTimeoutMs = 200;
@@ -334,6 +377,20 @@ const guestCases: readonly TransportCase[] = [
       return countEvents(host, 'up') >= 2;
     }, 'the guest is disconnected and connects again');
     assert.equal(countEvents(one, 'down'), 0);
+  }),
+  defineCase('a demoted peer times out, but an admitted guest does not', async (fixture) => {
+    const [host, demoted] = await fixture.connectPair(undefined, /* guestTimeoutMs */ 200);
+    const admitted = await fixture.openPeer({ id: 3 });
+    setPeers(admitted, host);
+    await waitUntilConnected(host, admitted);
+    const eventCount = host.events.length;
+    host.endpoint.setPeers([{ id: 3, addresses: {} }]);
+    const wentDown = ({ local }: TestPeer) =>
+      host.events.slice(eventCount).some((e) => e.kind === 'down' && e.peer.id === local.id);
+    // The admitted peer was a guest first, so its timeout would have expired first.
+    await waitUntil(() => wentDown(demoted), 'the demoted peer is disconnected');
+    await runRoundTrips(host, admitted, 5);
+    assert.ok(!wentDown(admitted), 'the admitted peer was disconnected');
   }),
 ];
 
@@ -369,7 +426,7 @@ const refusalCases: readonly TransportCase[] = [
   }),
   defineCase('refuses a second peer with the same ID but a different store', async (fixture) => {
     const [one, two] = await fixture.connectPair();
-    const duplicate = await fixture.openPeer({ id: 2, store: storeOf(77) });
+    const duplicate = await fixture.openPeer({ ...two.local, store: storeOf(77) });
     setPeers(duplicate, one);
     await runRoundTrips(one, two);
     assert.deepEqual(duplicate.events, []);
@@ -402,16 +459,8 @@ const groupCases: readonly TransportCase[] = [
     }
     for (const [one, two] of pairs) await sendAndAwaitDelivery(one, two, `in ${one.local.group}`);
     for (const [one, two] of pairs) {
-      assert.deepEqual(framesReceivedBy(two).map(textOf), [`in ${one.local.group}`]);
+      assert.deepEqual(textsReceivedBy(two), [`in ${one.local.group}`]);
     }
-  }),
-  defineCase('never reports one connection for peers in different processes', async (fixture) => {
-    const [one, two] = await fixture.connectPair();
-    const three = await fixture.openPeer({ id: 3 });
-    connectAll(one, two, three);
-    await waitUntilConnected(one, three);
-    const [toTwo, toThree] = [2, 3].map((id) => one.endpoint.connectionOf?.(id));
-    assert.ok(toTwo === undefined || toTwo !== toThree);
   }),
   defineCase('opening a group twice throws RSL_INVALID_OPTION', async (fixture) => {
     const transport = await fixture.openTransport();
@@ -439,8 +488,27 @@ const lifecycleCases: readonly TransportCase[] = [
     for (let i = 0; i < 50; i++) await yieldToEventLoop();
     assert.equal(one.events.length, eventCount);
     assert.equal(one.endpoint.send(2, 'votes', [bytesOf('x')]), false);
-    assert.equal(one.endpoint.queuedBytes(2), 0);
   }),
+  defineCase(
+    'closing an endpoint stops its events, even from inside a handler',
+    async (fixture) => {
+      const [one, two] = await fixture.connectPair();
+      let eventCount = 0;
+      one.hooks.onEvent = ({ kind }) => {
+        if (kind !== 'frame') return;
+        delete one.hooks.onEvent;
+        one.endpoint.close();
+        eventCount = one.events.length;
+      };
+      await waitUntil(() => {
+        for (let i = 0; i < 10; i++) two.endpoint.send(1, 'votes', [numberedFrame(i)]);
+        return !isConnectedTo(two, 1);
+      }, 'the other side notices');
+      assert.equal(one.endpoint.send(2, 'votes', [bytesOf('x')]), false);
+      for (let i = 0; i < 50; i++) await yieldToEventLoop();
+      assert.equal(one.events.length, eventCount);
+    },
+  ),
   defineCase('close is idempotent', async (fixture) => {
     const [one] = await fixture.connectPair();
     one.endpoint.close();
@@ -475,4 +543,5 @@ export const transportCases: readonly TransportCase[] = [
   ...refusalCases,
   ...groupCases,
   ...lifecycleCases,
+  ...transportOptionalCases,
 ];

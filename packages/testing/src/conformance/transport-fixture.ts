@@ -1,6 +1,7 @@
 /** Fixtures for the Transport conformance suite. */
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
+import { isUint8Array } from 'node:util/types';
 import type { Addresses, Limits, ReplicaId, StoreId } from '@rsl/core';
 import type {
   ConnectedPeer,
@@ -10,12 +11,19 @@ import type {
   PeerIdentity,
   Transport,
 } from '@rsl/core/protocol';
+import type { ConformanceCase } from './case.ts';
 
 /** A listening transport and its addresses. */
 export interface TransportUnderTest {
   readonly transport: Transport;
   /** How peers reach the transport, for example `{ tcp: '127.0.0.1:7001' }`. */
   readonly addresses: Addresses;
+  /**
+   * Set this if the transport promises more than `Transport` requires: on a healthy network, it
+   * never loses or duplicates a frame, and never drops a connection. The cases then check that too,
+   * instead of resending frames. Defaults to false.
+   */
+  readonly isReliable?: boolean;
 }
 
 /**
@@ -36,12 +44,12 @@ export type RecordedTransportEvent =
   | { readonly kind: 'drain'; readonly to: ReplicaId };
 
 /** One replica's endpoint on a transport, with a record of its events. */
-export interface TestPeer {
+export interface TestPeer extends TransportUnderTest {
   readonly local: LocalIdentity;
-  readonly transport: Transport;
-  readonly addresses: Addresses;
   readonly endpoint: Endpoint;
   readonly events: RecordedTransportEvent[];
+  /** Runs inside the transport's event handler, after the event is recorded. */
+  readonly hooks: { onEvent?: (event: RecordedTransportEvent) => void };
 }
 
 /** A peer's identity. `store` is the ID of its log, and `instance` changes at every restart. */
@@ -75,6 +83,8 @@ export async function waitUntil(condition: () => boolean, description: string): 
 export class TransportFixture {
   readonly #open: TransportFactory;
   readonly #transports: Transport[] = [];
+  readonly #peers: TestPeer[] = [];
+  #hasOnlyPlainFrames = true;
   #lastInstanceId = 0;
 
   constructor(open: TransportFactory) {
@@ -95,7 +105,11 @@ export class TransportFixture {
     identity: TestPeerOptions,
     options?: { readonly limits?: Partial<Limits>; readonly runsOn?: TransportUnderTest },
   ): Promise<TestPeer> {
-    const { transport, addresses } = options?.runsOn ?? (await this.openTransport(options?.limits));
+    const {
+      transport,
+      addresses,
+      isReliable = false,
+    } = options?.runsOn ?? (await this.openTransport(options?.limits));
     this.#lastInstanceId += 1;
     const local: LocalIdentity = {
       group: identity.group ?? 'group',
@@ -104,13 +118,46 @@ export class TransportFixture {
       instance: identity.instance ?? this.#lastInstanceId,
     };
     const events: RecordedTransportEvent[] = [];
-    // `slice` copies the frame, which the transport must deliver as a plain Uint8Array.
+    const hooks: TestPeer['hooks'] = {};
+    const record = (event: RecordedTransportEvent): void => {
+      events.push(event);
+      hooks.onEvent?.(event);
+    };
     const endpoint = transport.open(local, {
-      frame: (peer, frame) => events.push({ kind: 'frame', peer, bytes: frame.slice() }),
-      peer: (peer, up) => events.push({ kind: up ? 'up' : 'down', peer }),
-      drain: (to) => events.push({ kind: 'drain', to }),
+      frame: ({ id, store }, frame) => {
+        if (Buffer.isBuffer(frame) || !isUint8Array(frame)) this.#hasOnlyPlainFrames = false;
+        record({ kind: 'frame', peer: { id, store }, bytes: new Uint8Array(frame) });
+      },
+      peer: ({ id, store, instance }, up) =>
+        record({ kind: up ? 'up' : 'down', peer: { id, store, instance } }),
+      drain: (to) => record({ kind: 'drain', to }),
     });
-    return { local, transport, addresses, endpoint, events };
+    const peer = { local, transport, addresses, isReliable, endpoint, events, hooks };
+    this.#peers.push(peer);
+    return peer;
+  }
+
+  /** Checks the rules that hold for the events of every test case. */
+  checkEvents(): void {
+    assert.ok(this.#hasOnlyPlainFrames, 'a frame must be a plain Uint8Array, never a Buffer');
+    for (const { events } of this.#peers) {
+      const connected = new Map<ReplicaId, ConnectedPeer>();
+      for (const event of events) {
+        if (event.kind === 'drain') continue;
+        const { id, store } = event.peer;
+        const known = connected.get(id);
+        if (event.kind === 'frame') {
+          assert.ok(known !== undefined, `received a frame from peer ${id}, which is down`);
+          assert.equal(store, known.store, `a frame from peer ${id} has the wrong store ID`);
+        } else if (event.kind === 'up') {
+          assert.equal(known, undefined, `peer ${id} went up twice in a row`);
+          connected.set(id, event.peer);
+        } else {
+          assert.deepEqual(event.peer, known, `a down event of peer ${id} matches no up event`);
+          connected.delete(id);
+        }
+      }
+    }
   }
 
   async connectPair(
@@ -129,6 +176,31 @@ export class TransportFixture {
     await Promise.all(this.#transports.map((transport) => transport.close()));
   }
 }
+
+export type TransportCase = ConformanceCase<TransportFactory>;
+
+export function defineCase(
+  name: string,
+  body: (fixture: TransportFixture) => Promise<void>,
+): TransportCase {
+  return {
+    name,
+    async run(open) {
+      const fixture = new TransportFixture(open);
+      try {
+        await body(fixture);
+        fixture.checkEvents();
+      } finally {
+        await fixture.close();
+      }
+    },
+  };
+}
+
+export const bothLanes = ['votes', 'bulk'] as const;
+
+export const countEvents = ({ events }: TestPeer, kind: RecordedTransportEvent['kind']): number =>
+  events.filter((event) => event.kind === kind).length;
 
 export const storeOf = (id: ReplicaId): StoreId => id.toString(16).padStart(16, '0');
 
@@ -171,20 +243,36 @@ export function frameNumberOf(frame: Uint8Array): number {
   return Number(textOf(frame.subarray(0, 8)));
 }
 
-/** Retries until the endpoint accepts `text` for sending, then waits for it to arrive. */
+/** Returns the texts of the frames in order of arrival, without the duplicates that are allowed. */
+export function textsReceivedBy(peer: TestPeer): string[] {
+  const texts = framesReceivedBy(peer).map(textOf);
+  return peer.isReliable ? texts : [...new Set(texts)];
+}
+
+/**
+ * Sends a frame, given as a text or as parts, and waits for it to arrive. Like a replica, sends the
+ * frame again if the endpoint refuses it or may have lost it.
+ */
 export async function sendAndAwaitDelivery(
   from: TestPeer,
   to: TestPeer,
-  text: string,
+  content: string | readonly Uint8Array[],
   lane: Lane = 'votes',
 ): Promise<void> {
-  const arrived = (): boolean =>
-    framesReceivedBy(to, from.local.id).some((f) => textOf(f) === text);
-  let queued = false;
+  const parts = typeof content === 'string' ? [bytesOf(content)] : content;
+  const frame = Buffer.concat(parts);
+  const earlierCount = framesReceivedBy(to, from.local.id).length;
+  let resendAfterMs = from.isReliable ? Infinity : 20;
+  let sendAtMs = 0;
   await waitUntil(() => {
-    queued ||= from.endpoint.send(to.local.id, lane, [bytesOf(text)]);
-    return queued && arrived();
-  }, `'${text}' from ${from.local.id} arrives at ${to.local.id}`);
+    const received = framesReceivedBy(to, from.local.id).slice(earlierCount);
+    if (received.some((bytes) => frame.equals(bytes))) return true;
+    if (performance.now() >= sendAtMs && from.endpoint.send(to.local.id, lane, parts)) {
+      sendAtMs = performance.now() + resendAfterMs;
+      resendAfterMs *= 1.5;
+    }
+    return false;
+  }, `a frame of ${frame.length} bytes from ${from.local.id} arrives intact at ${to.local.id}`);
 }
 
 /** Lets time pass by exchanging frames between `a` and `b`, so that pending events can arrive. */

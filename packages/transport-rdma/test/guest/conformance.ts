@@ -12,7 +12,7 @@ export async function testConformance({ host }: Device): Promise<string> {
       await run(async (limits = {}) => {
         const port = rdma({ listen: `${host}:0`, sharedKey: 'known to all members' });
         const transport = await port.open(createPortContext({ limits }));
-        return { transport, addresses: { rdma: transport.address } };
+        return { transport, addresses: { rdma: transport.address }, isReliable: true };
       });
     } catch (error) {
       failed.push(`${name}: ${String(error)}`);

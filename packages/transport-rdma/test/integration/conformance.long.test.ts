@@ -21,7 +21,7 @@ for (const [title, overrides] of [
           const transport = await rdma(
             withInternalOptions({ ...options, handshakeTimeoutMs }),
           ).open(createPortContext({ limits }));
-          return { transport, addresses: { rdma: transport.address } };
+          return { transport, addresses: { rdma: transport.address }, isReliable: true };
         }),
       );
     }

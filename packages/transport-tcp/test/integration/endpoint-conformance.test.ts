@@ -15,7 +15,7 @@ describe('peers', () => {
         const context = createPortContext({ limits });
         const endpoint = tcpEndpoint({ listen: '127.0.0.1:0', handshakeTimeoutMs });
         const transport = await endpoint.transport.open(context);
-        return { transport, addresses: { tcp: transport.address } };
+        return { transport, addresses: { tcp: transport.address }, isReliable: true };
       }),
     );
   }

@@ -24,7 +24,7 @@ function defineConformanceTests(
         const transport = await lanes(ports).open(createPortContext({ limits }));
         const { address } =
           [transport.votes, transport.bulk].find((lane) => lane.address !== memory) ?? transport;
-        return { transport, addresses: { memory, tcp: address } };
+        return { transport, addresses: { memory, tcp: address }, isReliable: true };
       }),
     );
   }

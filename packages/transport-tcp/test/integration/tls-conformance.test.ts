@@ -21,7 +21,7 @@ describe('peers', () => {
       testCase.run(async (limits = {}, handshakeTimeoutMs = 5_000) => {
         const factory = tcp({ listen: '127.0.0.1:0', tls, handshakeTimeoutMs });
         const transport = await factory.open(createPortContext({ limits }));
-        return { transport, addresses: { tcp: transport.address } };
+        return { transport, addresses: { tcp: transport.address }, isReliable: true };
       }),
     );
   }

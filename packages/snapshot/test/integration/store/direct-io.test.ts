@@ -28,7 +28,7 @@ describe('on a disk', () => {
   for (const { name, run } of snapshotStoreCases) {
     test(name, () => {
       const directory = createTempDirectoryOnDisk();
-      return run(() => openStore(nodeFileSystem, directory, { direct: true }));
+      return run((owner) => openStore(nodeFileSystem, directory, { direct: true }, owner?.group));
     });
   }
 
