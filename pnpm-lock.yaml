@@ -66,6 +66,9 @@ catalogs:
     '@types/pg':
       specifier: 8.23.1
       version: 8.23.1
+    '@types/proper-lockfile':
+      specifier: 4.1.4
+      version: 4.1.4
     '@types/redlock':
       specifier: 4.0.8
       version: 4.0.8
@@ -189,6 +192,9 @@ catalogs:
     prom-client:
       specifier: 15.1.3
       version: 15.1.3
+    proper-lockfile:
+      specifier: 4.1.2
+      version: 4.1.2
     publint:
       specifier: 0.3.25
       version: 0.3.25
@@ -475,9 +481,6 @@ importers:
       express-session:
         specifier: 'catalog:'
         version: 1.19.0(supports-color@7.2.0)
-      get-port:
-        specifier: 'catalog:'
-        version: 7.2.0
       ioredis:
         specifier: 'catalog:'
         version: 6.0.0(supports-color@7.2.0)
@@ -761,12 +764,12 @@ importers:
       '@rsl/platform':
         specifier: workspace:*
         version: link:../platform
-      get-port:
-        specifier: 'catalog:'
-        version: 7.2.0
       tsx:
         specifier: 'catalog:'
         version: 4.23.16
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
 
   packages/peering:
     dependencies:
@@ -857,6 +860,9 @@ importers:
       get-port:
         specifier: 'catalog:'
         version: 7.2.0
+      rsl:
+        specifier: workspace:*
+        version: link:../cli
 
   packages/storage:
     dependencies:
@@ -942,6 +948,12 @@ importers:
       '@rsl/admin':
         specifier: workspace:*
         version: link:../packages/admin
+      '@rsl/bench':
+        specifier: workspace:*
+        version: link:../apps/bench
+      '@rsl/bytes':
+        specifier: workspace:*
+        version: link:../packages/bytes
       '@rsl/certificates':
         specifier: workspace:*
         version: link:../packages/certificates
@@ -957,6 +969,9 @@ importers:
       '@rsl/core':
         specifier: workspace:*
         version: link:../packages/core
+      '@rsl/fixtures':
+        specifier: workspace:*
+        version: link:fixtures
       '@rsl/log-file':
         specifier: workspace:*
         version: link:../packages/log-file
@@ -966,18 +981,27 @@ importers:
       '@rsl/node':
         specifier: workspace:*
         version: link:../packages/node
+      '@rsl/peering':
+        specifier: workspace:*
+        version: link:../packages/peering
       '@rsl/server':
         specifier: workspace:*
         version: link:../apps/server
       '@rsl/snapshot':
         specifier: workspace:*
         version: link:../packages/snapshot
+      '@rsl/storage':
+        specifier: workspace:*
+        version: link:../packages/storage
       '@rsl/transport-rdma':
         specifier: workspace:*
         version: link:../packages/transport-rdma
       '@rsl/transport-tcp':
         specifier: workspace:*
         version: link:../packages/transport-tcp
+      '@types/proper-lockfile':
+        specifier: 'catalog:'
+        version: 4.1.4
       '@types/redlock':
         specifier: 'catalog:'
         version: 4.0.8
@@ -1014,6 +1038,9 @@ importers:
       playwright-core:
         specifier: 'catalog:'
         version: 1.66.1
+      proper-lockfile:
+        specifier: 'catalog:'
+        version: 4.1.2
       publint:
         specifier: 'catalog:'
         version: 0.3.25
@@ -1023,6 +1050,9 @@ importers:
       redlock:
         specifier: 'catalog:'
         version: 4.2.0
+      rsl:
+        specifier: workspace:*
+        version: link:../packages/cli
       typescript7:
         specifier: 'catalog:'
         version: typescript@7.0.2
@@ -1158,6 +1188,48 @@ importers:
       zod:
         specifier: 'catalog:'
         version: 4.6.7
+
+  tools/fixtures:
+    devDependencies:
+      '@rsl/bench':
+        specifier: workspace:*
+        version: link:../../apps/bench
+      '@rsl/bytes':
+        specifier: workspace:*
+        version: link:../../packages/bytes
+      '@rsl/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@rsl/config-change':
+        specifier: workspace:*
+        version: link:../../packages/config-change
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@rsl/machine':
+        specifier: workspace:*
+        version: link:../../packages/machine
+      '@rsl/node':
+        specifier: workspace:*
+        version: link:../../packages/node
+      '@rsl/server':
+        specifier: workspace:*
+        version: link:../../apps/server
+      '@rsl/snapshot':
+        specifier: workspace:*
+        version: link:../../packages/snapshot
+      '@rsl/testing':
+        specifier: workspace:*
+        version: link:../../packages/testing
+      '@rsl/transport-rdma':
+        specifier: workspace:*
+        version: link:../../packages/transport-rdma
+      get-port:
+        specifier: 'catalog:'
+        version: 7.2.0
+      rsl:
+        specifier: workspace:*
+        version: link:../../packages/cli
 
   tools/fuzz:
     devDependencies:
@@ -3309,6 +3381,9 @@ packages:
   '@types/pg@8.23.1':
     resolution: {integrity: sha512-fKVHpikPdg4GKks3JuLEhvwSyvwzF23hnabPy6DD8ljVbC7+6J5dQzdv4arV6jqq57djnMgs1HKBxX4P8aBI3A==}
 
+  '@types/proper-lockfile@4.1.4':
+    resolution: {integrity: sha512-uo2ABllncSqg9F1D4nugVl9v93RmjxF6LJzQLMLDdPaXCUIDPeOJ21Gbqi43xNKzBi/WQ0Q0dICqufzQbMjipQ==}
+
   '@types/qs@6.15.1':
     resolution: {integrity: sha512-GZHUBZR9hckSUhrxmp1nG6NwdpM9fCunJwyThLW1X3AyHgd9IlHb6VANpQQqDr2o/qQp6McZ3y/IA2rVzKzSbw==}
 
@@ -3320,6 +3395,9 @@ packages:
 
   '@types/redlock@4.0.8':
     resolution: {integrity: sha512-xuJs90FmH3fmGTuLdUzFIGXL3ThWhWRZLL6LFomtzj0DSW+py/brU7NzF1FZ3M/bs/S0Di+XvMGwzVU2j0RXSw==}
+
+  '@types/retry@0.12.5':
+    resolution: {integrity: sha512-3xSjTp3v03X/lSQLkczaN9UIEwJMoMCA1+Nb5HfbJEQWogdeQIyVtTvxPXDQjZ5zws8rFQfVfRdz03ARihPJgw==}
 
   '@types/send@1.2.1':
     resolution: {integrity: sha512-arsCikDvlU99zl1g69TcAB3mzZPpxgw0UQnaHeC1Nwb015xp8bknZv5rIfri9xTOcMuaVgvabfIRA7PSZVuZIQ==}
@@ -8291,6 +8369,10 @@ snapshots:
       pg-protocol: 1.16.1
       pg-types: 2.2.0
 
+  '@types/proper-lockfile@4.1.4':
+    dependencies:
+      '@types/retry': 0.12.5
+
   '@types/qs@6.15.1': {}
 
   '@types/range-parser@1.2.7': {}
@@ -8304,6 +8386,8 @@ snapshots:
       '@types/bluebird': 3.5.42
       '@types/ioredis': 4.28.10
       '@types/redis': 2.8.32
+
+  '@types/retry@0.12.5': {}
 
   '@types/send@1.2.1':
     dependencies:

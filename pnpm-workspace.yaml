@@ -1,6 +1,7 @@
 packages:
   - packages/*
   - apps/*
+  - tools/fixtures
   # These hold dependencies that only some scripts install; see tools/repo/scripts.mjs.
   - apps/server/test
   - tools
@@ -14,12 +15,17 @@ packages:
 # tools that all packages use are dependencies of tools/, and are linked into the root.
 publicHoistPattern:
   - '@biomejs/biome'
+  - '@rsl/fixtures'
   - '@vitest/coverage-v8'
   - fast-check
   - oxlint
   - oxlint-tsgolint
   - typescript7
   - vitest
+
+# `pnpm -r` runs one package's script at a time. Each build and each test run already uses all cores,
+# and two of them would write the same dependencies or take the same ports.
+workspaceConcurrency: 1
 
 # tsup does not use this optional peer here, and it would add about 40 packages to `npm start`.
 overrides:
@@ -61,6 +67,7 @@ catalog:
   '@types/markdown-it': 14.2.0
   '@types/node': 20.19.43
   '@types/pg': 8.23.1
+  '@types/proper-lockfile': 4.1.4
   '@types/redlock': 4.0.8
   '@types/shell-quote': 1.7.5
   '@vitest/coverage-v8': 4.1.12
@@ -102,6 +109,7 @@ catalog:
   preact: 11.3.0
   pretty-bytes: 7.2.0
   prom-client: 15.1.3
+  proper-lockfile: 4.1.2
   publint: 0.3.25
   rate-limiter-flexible: 11.7.1
   redis: 6.3.1

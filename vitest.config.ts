@@ -1,5 +1,6 @@
 /**
- * The vitest configuration for every package. `npm test -- packages/core` filters by path.
+ * The vitest configuration for every package. `npm test -- packages/core` filters by path, and a
+ * run inside a package has only that package's tests.
  *
  * Tests in a folder named `integration` run only with `npm test -- --integration`, which sets
  * RSL_TIER. Files named *.long.test.ts also need RSL_LONG=1. See docs/internals/testing.md.
@@ -8,22 +9,17 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { allFiles } from './tools/repo/conventions/all-files.ts';
+import { root } from './tools/repo/conventions/all-files.ts';
 import { withoutContracts } from './tools/repo/coverage/without-contracts.ts';
 import { addonsNeededBy } from './tools/repo/native/needed-addons.ts';
 import { build } from './tools/repo/test/build-under-test.ts';
+import { folder, hasIntegrationTests, isLong, tests } from './tools/repo/test/selected-tests.ts';
 import { TotalsReporter } from './tools/repo/test/totals-reporter.ts';
 
 const pathOf = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
 
-const isIntegration = process.env['RSL_TIER'] === 'integration';
-const isLong = process.env['RSL_LONG'] === '1';
 const isCoverage = process.env['RSL_WITHOUT_CONTRACTS'] !== undefined;
 
-const tests = allFiles()
-  .filter((file) => /^(packages|apps|tools)\/.*\.test\.ts$/.test(file))
-  .filter((file) => file.includes('/integration/') === isIntegration)
-  .filter((file) => isLong || !file.endsWith('.long.test.ts'));
 const needsOwnProcess = /^vi\.mock\(|\bmemoryUsage\(/m;
 const isolated = tests.filter((file) => needsOwnProcess.test(readFileSync(pathOf(file), 'utf8')));
 const native = tests.filter((file) => addonsNeededBy(file).length > 0);
@@ -61,6 +57,7 @@ const removeContracts = {
 };
 
 export default defineConfig({
+  root,
   plugins: isCoverage ? [removeContracts] : [],
   define: { CONTRACTS: String(build.contracts) },
   resolve: { conditions: build.conditions },
@@ -76,9 +73,10 @@ export default defineConfig({
     // Lets the worker threads and child processes of a test load TypeScript.
     execArgv: build.execArgv,
     // A built server starts several times faster than one that compiles its sources.
-    env: isIntegration && build.name === 'source' ? { RSL_PROGRAMS: 'development' } : {},
+    env: hasIntegrationTests && build.name === 'source' ? { RSL_PROGRAMS: 'development' } : {},
     unstubEnvs: true,
     restoreMocks: true,
+    globalSetup: folder === '' ? [] : [pathOf('tools/repo/test/package-setup.ts')],
     setupFiles,
     reporters: ['default', new TotalsReporter()],
     projects: [

@@ -2,16 +2,16 @@
  * Checks that rsl-server accepts the flags and settings of the files in deploy/. The e2e suites
  * `deploy` and `prometheus` run servers with them.
  */
+import { printFailure } from '@rsl/server/src/cli/logger.ts';
+import { type CliActions, createProgram } from '@rsl/server/src/cli/program.ts';
+import { runnableCommandsOf } from 'rsl/src/settings/scopes.ts';
 import { afterEach, expect, test, vi } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import { printFailure } from '../../apps/server/src/cli/logger.ts';
-import { type CliActions, createProgram } from '../../apps/server/src/cli/program.ts';
-import { runnableCommandsOf } from '../../packages/cli/src/settings/scopes.ts';
 import { deployPath, readDeployFile } from './deployments.ts';
 
-vi.mock('../../apps/server/src/cli/logger.ts');
+vi.mock('@rsl/server/src/cli/logger.ts');
 // The certificates exist only on a member's machine.
-vi.mock('../../packages/cli/src/common/tls-files.ts', async (importOriginal) => ({
+vi.mock('rsl/src/common/tls-files.ts', async (importOriginal) => ({
   ...(await importOriginal<object>()),
   readTlsFiles: () => undefined,
 }));

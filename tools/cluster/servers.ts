@@ -2,10 +2,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { readResidentBytes } from '@rsl/bench/src/resident-bytes.ts';
 import type { ReplicaStatus } from '@rsl/core';
 import { type AdminConnection, connectAdmin } from '@rsl/node';
 import { Redis } from 'ioredis';
-import { readResidentBytes } from '../../apps/bench/src/resident-bytes.ts';
 import { atMostOnceOptions, type Endpoint } from './connection.ts';
 import { hangTimeoutMs, waitUntil } from './deadline.ts';
 import type { ClusterCertificates } from './certificates.ts';

@@ -14,9 +14,9 @@ import {
   startHost,
   startNode,
 } from '@rsl/node';
+import { watchSlots } from '@rsl/node/src/releases/slot-watchdog.ts';
 import getPort, { portNumbers } from 'get-port';
 import pWaitFor from 'p-wait-for';
-import { watchSlots } from '../../packages/node/src/releases/slot-watchdog.ts';
 import { firstRelease } from './first-release.ts';
 import { ItemsStore } from './items-store.ts';
 import type { Phase } from './releases.ts';

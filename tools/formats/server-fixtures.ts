@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
+import { RespError, type RespValue } from '@rsl/fixtures/server/resp-reader.ts';
+import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
 import pWaitFor from 'p-wait-for';
-import { RedisClient } from '../../apps/server/test/redis-client.ts';
-import { RespError, type RespValue } from '../../apps/server/test/resp-reader.ts';
-import { ServerProcess } from '../../apps/server/test/server-process.ts';
 import { type LogKind, unusedAddress } from './node-fixtures.ts';
 import type { Phase } from './releases.ts';
 

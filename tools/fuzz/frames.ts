@@ -1,8 +1,8 @@
 /** Fuzzes the messages inside frames, which peers and clients both use. */
 import { deepStrictEqual } from 'node:assert';
-import { crc32, put32, u32At } from '../../packages/bytes/src/index.ts';
-import type { ByteReader } from '../../packages/core/src/codec/bytes.ts';
-import { type Frame, frameHeaderBytes, readFrame } from '../../packages/core/src/codec/frame.ts';
+import { crc32, put32, u32At } from '@rsl/bytes';
+import type { ByteReader } from '@rsl/core/src/codec/bytes.ts';
+import { type Frame, frameHeaderBytes, readFrame } from '@rsl/core/src/codec/frame.ts';
 import type { Decoder } from './target.ts';
 
 /** Offsets in the header of a frame. */

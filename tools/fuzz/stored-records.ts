@@ -3,8 +3,8 @@
  * encodings of the records are stored in tools/formats, so never change one.
  */
 import { crc32 } from 'node:zlib';
-import type { LogRecord } from '../../packages/core/src/protocol.ts';
-import { membershipWithInitialState } from '../../packages/core/test/frame-samples.ts';
+import type { LogRecord } from '@rsl/core/src/protocol.ts';
+import { membershipWithInitialState } from '@rsl/fixtures/core/frame-samples.ts';
 
 export const membership = membershipWithInitialState;
 export const store = 'ab'.repeat(8);

@@ -4,3 +4,4 @@ export function stepsFor(
   args: readonly string[],
   platform?: NodeJS.Platform,
 ): { command: string[] }[];
+export const buildCode: { setup: string; command: string[] };

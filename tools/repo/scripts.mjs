@@ -16,7 +16,7 @@ const onBuild = (...args) => node(...loader, ...args);
 const turbo = (...args) => ['turbo', 'run', ...args, '--output-logs=errors-only'];
 const buildAll = { setup: 'Building all packages', command: turbo('build') };
 /** Builds everything needed to run the packages. */
-const buildCode = {
+export const buildCode = {
   setup: 'Building all packages, without type declarations',
   command: turbo('build:production', 'build:development', 'build:native'),
 };

@@ -5,7 +5,7 @@
  *     tools/repo/write-error-docs.ts
  */
 import { writeFileSync } from 'node:fs';
-import { renderErrorsDocument } from '../../packages/core/test/errors-document.ts';
+import { renderErrorsDocument } from '@rsl/fixtures/core/errors-document.ts';
 
 const file = new URL('../../docs/reference/errors.md', import.meta.url);
 writeFileSync(file, renderErrorsDocument());

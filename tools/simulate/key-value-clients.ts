@@ -1,4 +1,10 @@
 /** A workload of Redis commands against the server's state machine, checked for linearizability. */
+import { Args } from '@rsl/server/src/args.ts';
+import { BundleWriter } from '@rsl/server/src/bundle/bundle-writer.ts';
+import { Cursor } from '@rsl/server/src/encoding.ts';
+import { KeyValueMachine } from '@rsl/server/src/key-value-machine.ts';
+import { ReplyWriter } from '@rsl/server/src/resp/reply-writer.ts';
+import { Slab } from '@rsl/server/src/resp/slab.ts';
 import {
   CheckFailedError,
   checkLinearizability,
@@ -7,12 +13,6 @@ import {
   type Operation,
   type Workload,
 } from '@rsl/simulator';
-import { Args } from '../../apps/server/src/args.ts';
-import { BundleWriter } from '../../apps/server/src/bundle/bundle-writer.ts';
-import { Cursor } from '../../apps/server/src/encoding.ts';
-import { KeyValueMachine } from '../../apps/server/src/key-value-machine.ts';
-import { ReplyWriter } from '../../apps/server/src/resp/reply-writer.ts';
-import { Slab } from '../../apps/server/src/resp/slab.ts';
 import { type KeyInput, keyModel, type KeyOutput } from './key-value-model.ts';
 
 /** The command IDs of the server's log format, which are stable. */

@@ -1,5 +1,7 @@
 /** Passwords and roles on the Redis port, and the limits on clients that have not authenticated. */
 import { createUsers, hashPassword } from '@rsl/client';
+import { encodeRequest, type RedisClient } from '@rsl/fixtures/server/redis-client.ts';
+import { respError } from '@rsl/fixtures/server/resp-reader.ts';
 import { textCodec } from '@rsl/server/codec';
 import { afterEach, expect, test } from 'vitest';
 import { Args } from '../src/args.ts';
@@ -9,8 +11,6 @@ import { RefusalLog } from '../src/security/refusal-log.ts';
 import { allCommands } from '../src/server-commands/command-table.ts';
 import { requiredRoleOf } from '../src/server-commands/command-types.ts';
 import { recordingLogger } from './recording-logger.ts';
-import { encodeRequest, type RedisClient } from './redis-client.ts';
-import { respError } from './resp-reader.ts';
 import { ServerUnderTest } from './server-under-test.ts';
 
 const password = 'sesame-é';

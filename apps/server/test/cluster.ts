@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type PeerAddress, type Replica, silentLogger, startReplica } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
+import { freePort } from '@rsl/fixtures/free-port.ts';
+import { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
 import { fileLog } from '@rsl/log-file';
 import { tcp } from '@rsl/transport-tcp';
 import { defaultClientLimits } from '../src/client-limits.ts';
 import { RespServer } from '../src/connection/resp-server.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { SnapshotTracker } from '../src/snapshots/snapshot-tracker.ts';
-import { freePort } from './free-port.ts';
-import { RedisClient } from './redis-client.ts';
 
 interface ClusterNode {
   readonly machine: KeyValueMachine;

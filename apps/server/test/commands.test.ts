@@ -1,7 +1,7 @@
 /** The replies of the data commands, run directly on the state machine. */
+import { Database } from '@rsl/fixtures/server/database.ts';
+import { respError } from '@rsl/fixtures/server/resp-reader.ts';
 import { expect, test } from 'vitest';
-import { Database } from './database.ts';
-import { respError } from './resp-reader.ts';
 
 type Step = readonly [command: string, reply: unknown];
 

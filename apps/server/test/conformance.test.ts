@@ -1,9 +1,9 @@
 /** Runs the state machine conformance suite on `KeyValueMachine`. */
+import { parseStateCommand } from '@rsl/fixtures/server/database.ts';
 import { stateMachineCases } from '@rsl/testing';
 import { test } from 'vitest';
 import { BundleWriter } from '../src/bundle/bundle-writer.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
-import { parseStateCommand } from './database.ts';
 
 const lines = `
   SET a 1 | SET b 2 PX 3 | INCR a | APPEND a 0 | MSET c 3 d 4 | GETSET c 5 | SETNX c 6 | DECRBY a 4

@@ -1,6 +1,6 @@
 /** Draining, which a server does after it is removed from the group. */
+import { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
 import { expect, test } from 'vitest';
-import { RedisClient } from './redis-client.ts';
 import { ServerUnderTest } from './server-under-test.ts';
 
 test('a draining server answers pending commands and refuses new connections', async () => {

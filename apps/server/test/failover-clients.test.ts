@@ -1,11 +1,11 @@
 /** Tests how a server that cannot serve treats the clients that found it through discovery. */
 import { OverloadedError, RslError } from '@rsl/core';
+import type { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { defaultClientLimits } from '../src/client-limits.ts';
 import { DiscoveringHosts } from '../src/connection/discovering-hosts.ts';
 import { Pipeline } from '../src/connection/pipeline.ts';
 import { RetryQueue } from '../src/connection/retry-queue.ts';
-import type { RedisClient } from './redis-client.ts';
 import { ServerUnderTest } from './server-under-test.ts';
 
 const noLeader = new RslError('RSL_NOT_LEADER', 'no leader');

@@ -2,10 +2,10 @@
  * Fills a keyspace with data of several shapes, and prints the counted and the real bytes of each
  * as JSON. It needs its own process, because other tests' garbage would distort the heap's size.
  */
+import { bundleOf, Database } from '@rsl/fixtures/server/database.ts';
 import { encodeServerBundle } from '../src/bundle/server-bundle.ts';
 import { addWaiterHeader, headerFlags } from '../src/bundle/waiter-header.ts';
 import { subscriberCountsCommand } from '../src/state-commands/pubsub.ts';
-import { bundleOf, Database } from './database.ts';
 
 function heapBytes(): number {
   // One collection can leave garbage behind that only the next one frees.

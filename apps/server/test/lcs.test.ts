@@ -1,6 +1,6 @@
+import { Database } from '@rsl/fixtures/server/database.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Database } from './database.ts';
 
 /** The algorithm of Redis, with a table of lengths. Returns the matching offsets, last first. */
 function findPairs(a: string, b: string): number[][] {

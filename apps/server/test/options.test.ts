@@ -7,9 +7,9 @@ import {
 } from '@rsl/core';
 import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { formatFailure } from 'rsl/internal';
+import { exitCodeOf } from 'rsl/src/common/failure.ts';
 import { expect, test, vi } from 'vitest';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
-import { exitCodeOf } from '../../../packages/cli/src/common/failure.ts';
 import { numberOptions } from '../src/cli/number-options.ts';
 import { createProgram, type CliActions } from '../src/cli/program.ts';
 import type { JoinSettings, StartSettings } from '../src/cli/start-settings.ts';

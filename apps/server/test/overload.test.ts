@@ -3,6 +3,8 @@ import { once } from 'node:events';
 import { connect, Socket } from 'node:net';
 import { RslError, silentLogger } from '@rsl/core';
 import { MemoryBudget, WorkShare } from '@rsl/client/internal';
+import { encodeRequest } from '@rsl/fixtures/server/redis-client.ts';
+import { respError } from '@rsl/fixtures/server/resp-reader.ts';
 import { descriptorBudget } from '@rsl/transport-tcp';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { defaultClientLimits } from '../src/client-limits.ts';
@@ -11,8 +13,6 @@ import { Pipeline } from '../src/connection/pipeline.ts';
 import { RetryQueue } from '../src/connection/retry-queue.ts';
 import { Slab } from '../src/resp/slab.ts';
 import type { ServerContext } from '../src/server-commands/command-types.ts';
-import { encodeRequest } from './redis-client.ts';
-import { respError } from './resp-reader.ts';
 import { ServerUnderTest, type TestLimits } from './server-under-test.ts';
 
 const full = respError('ERR max number of clients reached');

@@ -2,9 +2,9 @@
 import { createAuthority, issueMemberCertificate } from '@rsl/certificates';
 import { createUsers, hashPassword } from '@rsl/client';
 import { type MemberStatus, silentLogger } from '@rsl/core';
+import { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
 import { tlsAcceptor } from '@rsl/transport-tcp';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { RedisClient } from './redis-client.ts';
 import { ServerUnderTest } from './server-under-test.ts';
 
 const group = 'default';

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
+import { readOptionFile } from 'rsl/src/common/read-secret.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { joinGroup } from '../src/cli/join.ts';
 import type { JoinSettings } from '../src/cli/start-settings.ts';
-import { readOptionFile } from '../../../packages/cli/src/common/read-secret.ts';
 
 test.each([
   ['--tls-key', '-----BEGIN PRIVATE KEY-----\nhunter2\n-----END PRIVATE KEY-----'],

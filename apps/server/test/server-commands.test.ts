@@ -1,8 +1,8 @@
 /** The commands that a server answers itself, where they cannot be compared with Redis. */
 import { RslError } from '@rsl/core';
+import { respError, textOf } from '@rsl/fixtures/server/resp-reader.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { unsupportedReasons } from '../src/server-commands/unsupported.ts';
-import { respError, textOf } from './resp-reader.ts';
 import { ServerUnderTest } from './server-under-test.ts';
 
 async function start() {

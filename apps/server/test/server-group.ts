@@ -2,10 +2,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePort } from '@rsl/fixtures/free-port.ts';
+import { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
+import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
 import { expect } from 'vitest';
-import { freePort } from './free-port.ts';
-import { RedisClient } from './redis-client.ts';
-import { ServerProcess } from './server-process.ts';
 
 /** The outcome of a one-shot `rsl-server` command. */
 export interface CliResult {

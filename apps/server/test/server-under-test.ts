@@ -2,13 +2,13 @@
 import { MemoryBudget, WorkShare } from '@rsl/client/internal';
 import { silentLogger } from '@rsl/core';
 import { systemClock } from '@rsl/core/internal';
+import { FakeReplica } from '@rsl/fixtures/server/fake-replica.ts';
+import { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
 import { type ClientLimits, defaultClientLimits } from '../src/client-limits.ts';
 import { connectionBytes } from '../src/connection/client-memory.ts';
 import { RespServer, type RespServerOptions } from '../src/connection/resp-server.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { SnapshotTracker } from '../src/snapshots/snapshot-tracker.ts';
-import { FakeReplica } from './fake-replica.ts';
-import { RedisClient } from './redis-client.ts';
 
 /** `clientBytesMax` is the size of the memory budget. */
 export type TestLimits = Partial<ClientLimits & { readonly clientBytesMax: number }>;

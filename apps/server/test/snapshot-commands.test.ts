@@ -1,10 +1,10 @@
 /** SAVE, BGSAVE and INFO, with fake snapshots. */
 import { RslError, silentLogger } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
+import { textOf } from '@rsl/fixtures/server/resp-reader.ts';
 import type { SavedSnapshot, Snapshots } from '@rsl/snapshot';
 import { afterEach, expect, test } from 'vitest';
 import { SnapshotTracker } from '../src/snapshots/snapshot-tracker.ts';
-import { textOf } from './resp-reader.ts';
 import { ServerUnderTest } from './server-under-test.ts';
 
 const membership = {

@@ -1,10 +1,10 @@
 /** A replica failure that happens while the server is still starting. */
 import { RslError } from '@rsl/core';
+import { FakeReplica } from '@rsl/fixtures/server/fake-replica.ts';
 import { expect, test, vi } from 'vitest';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { createProgram } from '../src/cli/program.ts';
 import { startServer } from '../src/cli/start.ts';
-import { FakeReplica } from './fake-replica.ts';
 
 const startReplica = vi.hoisted(() => vi.fn());
 

@@ -10,12 +10,12 @@ import {
   issueMemberCertificate,
 } from '@rsl/certificates';
 import { hashPassword } from '@rsl/client';
+import { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
+import { respError } from '@rsl/fixtures/server/resp-reader.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { SecuritySettings } from '../src/security/security-options.ts';
 import { ServerSecurity } from '../src/security/server-security.ts';
 import { recordingLogger } from './recording-logger.ts';
-import { RedisClient } from './redis-client.ts';
-import { respError } from './resp-reader.ts';
 import { ServerUnderTest } from './server-under-test.ts';
 
 const group = 'default';

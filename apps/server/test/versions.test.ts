@@ -1,10 +1,10 @@
 /** Application versions of commands and snapshots. The tests pretend that some commands are new. */
+import { bundleOf, Database, stateCommandNamed } from '@rsl/fixtures/server/database.ts';
+import type { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
+import { respError } from '@rsl/fixtures/server/resp-reader.ts';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { applicationVersion } from '../src/state/application-version.ts';
 import { stateCommandById, stateCommands } from '../src/state-commands/state-commands.ts';
-import { bundleOf, Database, stateCommandNamed } from './database.ts';
-import type { RedisClient } from './redis-client.ts';
-import { respError } from './resp-reader.ts';
 import { ServerUnderTest } from './server-under-test.ts';
 
 let server: ServerUnderTest;

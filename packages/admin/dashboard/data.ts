@@ -1,8 +1,8 @@
 /** The data that the page shows. */
-import type { GroupOverview, Measurements } from '../../node/src/monitor/overview.ts';
+import type { GroupOverview, Measurements } from '@rsl/node/src/monitor/overview.ts';
 import type { ActionName } from '../src/dashboard-data.ts';
 
-export type * from '../../node/src/monitor/overview.ts';
+export type * from '@rsl/node/src/monitor/overview.ts';
 export type * from '../src/dashboard-data.ts';
 
 /** The body of `GET /api/dashboard`. `actions` lists what `user` may do. */

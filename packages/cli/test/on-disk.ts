@@ -1,6 +1,6 @@
 /** A module for `--machine` with a state on disk. */
+import { CounterStore } from '@rsl/fixtures/node/counter-store.ts';
 import { defineMachine, onDisk } from '@rsl/node';
-import { CounterStore } from '../../node/test/counter-store.ts';
 
 /** Vitest and Node each load this file, and must find the same source text in its functions. */
 export const storedCounter = defineMachine({

@@ -1,9 +1,9 @@
 /** Tests that the errors of a client say what it tried and what answered. */
 import type { RslError } from '@rsl/core';
 import { type Client, type ClientOptions, connectClient } from '@rsl/client';
+import { bytesOf, Cluster, clock, until } from '@rsl/fixtures/core/cluster.ts';
 import { MemoryClientNetwork } from '@rsl/testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { bytesOf, Cluster, clock, until } from '../../core/test/cluster.ts';
 
 function createGroup() {
   const network = new MemoryClientNetwork();

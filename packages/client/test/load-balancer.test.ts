@@ -1,16 +1,16 @@
 /** Tests a client whose only address is a load balancer, and its move to the leader. */
 import { frameError } from '@rsl/core/protocol';
-import { expect, test } from 'vitest';
-import { leaderCondition, noLeaderCondition } from '../src/protocol/client-messages.ts';
-import { validateClientOptions } from '../src/client/client-options.ts';
-import { FakeConnector, type FakeReplica } from './fake-replica.ts';
+import { FakeConnector, type FakeReplica } from '@rsl/fixtures/client/fake-replica.ts';
 import {
   createConnectedFixture,
   createFixture,
   openSession,
   sendResults,
   takeCommands,
-} from './request-dispatcher-fixture.ts';
+} from '@rsl/fixtures/client/request-dispatcher.ts';
+import { expect, test } from 'vitest';
+import { leaderCondition, noLeaderCondition } from '../src/protocol/client-messages.ts';
+import { validateClientOptions } from '../src/client/client-options.ts';
 
 /** Sends the command `x` through a follower, which has named the leader's own address. */
 async function sendThroughFollower() {

@@ -1,9 +1,9 @@
 /** A group whose queries are watched, on its replicas and through clients. */
 import { ApplicationError, type Replica, silentLogger } from '@rsl/core';
+import { clock, Cluster, type ClusterOptions, until, wait } from '@rsl/fixtures/core/cluster.ts';
 import { defineMachine, machineCodec, type MachineInstance, type Watches } from '@rsl/machine';
 import { MemoryClientNetwork } from '@rsl/testing';
 import { onTestFinished } from 'vitest';
-import { clock, Cluster, type ClusterOptions, until, wait } from '../../core/test/cluster.ts';
 import type { ClientOptions } from '../src/client/client-options.ts';
 import { machineCalls } from '../src/client/machine-client.ts';
 import { budgetOf } from '../src/gateway/budgets/memory-budget.ts';

@@ -1,7 +1,5 @@
 /** Violates the contracts of `ConfigurationChain` and `MembershipChange`. Titles quote them. */
 import { defaultLimits, defaultTimings, type Membership, type Slot } from '@rsl/core';
-import { zeroDelayLinks } from '../../core/src/paxos/links/link-view.ts';
-import { emptyRestoredState } from '../../core/src/paxos/protocol.ts';
 import { createStopValue } from '@rsl/core/internal';
 import {
   type Effect,
@@ -10,14 +8,21 @@ import {
   type ReplicaView,
   zeroBallot,
 } from '@rsl/core/protocol';
+import { zeroDelayLinks } from '@rsl/core/src/paxos/links/link-view.ts';
+import { emptyRestoredState } from '@rsl/core/src/paxos/protocol.ts';
+import { allCompatible } from '@rsl/fixtures/config-change/capabilities.ts';
+import {
+  member,
+  membershipOf,
+  memberAddressOf,
+  storeOf,
+} from '@rsl/fixtures/config-change/memberships.ts';
 import { expect, test } from 'vitest';
 import { MembershipChange } from '../src/protocol/membership-change.ts';
 import { applyEdit, isRefusal } from '../src/protocol/change-rules.ts';
 import { ConfigurationChain } from '../src/protocol/configuration-chain.ts';
 import { LagTracker } from '../src/protocol/lag-tracker.ts';
 import { PeerTracker } from '../src/protocol/peer-tracker.ts';
-import { allCompatible } from './protocol/capabilities.ts';
-import { member, membershipOf, memberAddressOf, storeOf } from './protocol/fixture.ts';
 
 const [limits, timings] = [defaultLimits, defaultTimings];
 const randomInt = (): number => 0;

@@ -1,9 +1,9 @@
 /** Tests how calls on a replica fail: timeouts, aborts, limits, crashes and invalid options. */
 import { type Logger, type Replica, RslError, silentLogger, startReplica } from '@rsl/core';
+import { bytesOf, Cluster, proposeAll, textOf, until } from '@rsl/fixtures/core/cluster.ts';
 import { defineMachine, type Invocation } from '@rsl/machine';
 import { DigestMachine, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, proposeAll, textOf, until } from './cluster.ts';
 
 let cluster: Cluster;
 

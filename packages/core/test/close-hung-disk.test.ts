@@ -1,6 +1,6 @@
 /** End-to-end tests of closing a replica whose disk hangs. */
+import { Cluster, clusterMode, wait } from '@rsl/fixtures/core/cluster.ts';
 import { expect, onTestFinished, test } from 'vitest';
-import { Cluster, clusterMode, wait } from './cluster.ts';
 import { fakeSnapshots, FakeSnapshotsService } from './fake-snapshots.ts';
 
 /** Never finishes closing, like the real service while it saves to a hung disk. */

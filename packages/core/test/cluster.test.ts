@@ -1,6 +1,13 @@
 /** End-to-end tests of replication, failover, catch-up and group creation. */
+import {
+  bytesOf,
+  Cluster,
+  peerAddressOf,
+  proposeAll,
+  textOf,
+  until,
+} from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, peerAddressOf, proposeAll, textOf, until } from './cluster.ts';
 
 let cluster: Cluster;
 

@@ -1,5 +1,6 @@
 /** Tests `Symbol.asyncDispose`, which `await using` calls, and aborting `createGroup`. */
 import { openRuntime, startReplica } from '@rsl/core';
+import { bytesOf, Cluster, until } from '@rsl/fixtures/core/cluster.ts';
 import {
   DigestMachine,
   MemoryClientNetwork,
@@ -8,7 +9,6 @@ import {
   memoryTransport,
 } from '@rsl/testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { bytesOf, Cluster, until } from './cluster.ts';
 
 function createCluster(replicas: number): Cluster {
   const cluster = new Cluster({ replicas, clientNetwork: new MemoryClientNetwork() });

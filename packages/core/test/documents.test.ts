@@ -1,11 +1,12 @@
 /** Checks that the reference documents for errors and limits match the code. */
 import { readFileSync } from 'node:fs';
+import { renderErrorsDocument } from '@rsl/fixtures/core/errors-document.ts';
+import { documentPath } from '@rsl/fixtures/paths.ts';
 import { expect, test } from 'vitest';
 import { defaultLimits, defaultSlowThresholds, defaultTimings } from '../src/limits.ts';
-import { renderErrorsDocument } from './errors-document.ts';
 
 const readDocument = (name: string): string =>
-  readFileSync(new URL(`../../../docs/reference/${name}`, import.meta.url), 'utf8');
+  readFileSync(documentPath(`reference/${name}`), 'utf8');
 
 test('docs/reference/errors.md matches the output of tools/repo/write-error-docs.ts', () => {
   expect(readDocument('errors.md')).toBe(renderErrorsDocument());

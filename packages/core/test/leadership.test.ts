@@ -1,7 +1,7 @@
 /** Tests the leadership events, their AbortSignal and their fencing token. */
 import type { Leadership, Replica } from '@rsl/core';
+import { bytesOf, Cluster, until } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, until } from './cluster.ts';
 
 let cluster: Cluster;
 

@@ -1,6 +1,6 @@
 /** End-to-end tests of a group with a single member, whose log loses its newest records. */
+import { Cluster, proposeAll } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, expect, test } from 'vitest';
-import { Cluster, proposeAll } from './cluster.ts';
 
 let cluster: Cluster;
 

@@ -1,5 +1,7 @@
 /** Tests how a defined machine executes slots: application errors, contexts and persistence. */
 import { ApplicationError, type Replica, type StateMachine } from '@rsl/core';
+import { Cluster, clusterMode, until } from '@rsl/fixtures/core/cluster.ts';
+import { noSavepoints } from '@rsl/fixtures/core/no-savepoints.ts';
 import {
   defineMachine,
   type Invocation,
@@ -9,8 +11,6 @@ import {
 } from '@rsl/machine';
 import { DigestMachine } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
-import { Cluster, clusterMode, until } from './cluster.ts';
-import { noSavepoints } from './no-savepoints.ts';
 
 let cluster: Cluster | undefined;
 

@@ -6,9 +6,9 @@ import {
   type ReplicaMetrics,
   silentLogger,
 } from '@rsl/core';
+import { bytesOf, clock, Cluster, proposeAll, until } from '@rsl/fixtures/core/cluster.ts';
 import { DigestMachine } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, clock, Cluster, proposeAll, until } from './cluster.ts';
 
 let cluster: Cluster;
 

@@ -1,6 +1,6 @@
 /** Tests how a replica connects the wrapper and the service of an optional part. */
+import { bytesOf, Cluster, until } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, until } from './cluster.ts';
 import { fakeSnapshots, FakeSnapshotsService, type ServiceEvent } from './fake-snapshots.ts';
 
 let cluster: Cluster;

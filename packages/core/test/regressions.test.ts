@@ -1,8 +1,8 @@
 /** End-to-end regression tests for edge cases in restart, group creation and reads. */
 import { getEventListeners } from 'node:events';
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
+import { bytesOf, Cluster, proposeAll, textOf } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, proposeAll, textOf } from './cluster.ts';
 
 let cluster: Cluster;
 

@@ -7,8 +7,8 @@ import type {
   BatchResults,
   SlotContext,
 } from '@rsl/core';
+import { bytesOf, Cluster, type ClusterOptions, textOf } from '@rsl/fixtures/core/cluster.ts';
 import { DigestMachine } from '@rsl/testing';
-import { bytesOf, Cluster, type ClusterOptions, textOf } from './cluster.ts';
 
 /** Records each executed command, its session, and the slot and time of each session end. */
 export class SessionRecorder extends DigestMachine {

@@ -1,7 +1,7 @@
 /** End-to-end tests of sessions, whose commands execute at most once however often resent. */
 import type { Replica } from '@rsl/core';
+import { bytesOf, textOf, until } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, textOf, until } from './cluster.ts';
 import { relayAll, SessionCluster } from './session-fixture.ts';
 
 let cluster: SessionCluster;

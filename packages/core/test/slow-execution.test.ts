@@ -1,7 +1,7 @@
 /** Checks that a slow slot causes no election if the state machine warns of it. */
+import { clock, Cluster, until } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, expect, test } from 'vitest';
 import type { Batch, BatchResults } from '@rsl/core';
-import { clock, Cluster, until } from './cluster.ts';
 import { PaxosHarness } from './paxos/harness.ts';
 
 let cluster: Cluster | undefined;

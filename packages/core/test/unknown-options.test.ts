@@ -1,6 +1,6 @@
 /** Tests that the public functions of a replica suggest the name of a misspelt option. */
 import { lanes, openRuntime, type Replica, type Session, startReplica } from '@rsl/core';
-import { bytesOf, Cluster } from './cluster.ts';
+import { bytesOf, Cluster } from '@rsl/fixtures/core/cluster.ts';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const cluster = new Cluster({ replicas: 1 });

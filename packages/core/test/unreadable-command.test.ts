@@ -1,11 +1,11 @@
 /** Tests that a client cannot crash the group with a command that the codec cannot decode. */
+import { Cluster, until } from '@rsl/fixtures/core/cluster.ts';
 import { defineMachine } from '@rsl/machine';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { MemoryClientNetwork } from '@rsl/testing';
 import { LocalSessionRelay } from '../src/application/session-relay.ts';
 import type { ProposalTag } from '../src/proposals/proposal-ring.ts';
 import { sessionIdOf } from '../src/sessions/session-key.ts';
-import { Cluster, until } from './cluster.ts';
 
 test('rejects only the undecodable command of a call, and no replica stops', async () => {
   const doubler = defineMachine({

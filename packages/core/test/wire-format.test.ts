@@ -1,5 +1,16 @@
 /** Compares the encoding of every message with the golden bytes in fixtures/frames.json. */
 import { readFileSync, writeFileSync } from 'node:fs';
+import {
+  batch,
+  engineMessages,
+  envelope,
+  frameOf,
+  frameOfEngineMessage,
+  membership,
+  membershipWithInitialState,
+  messages,
+  subBatch,
+} from '@rsl/fixtures/core/frame-samples.ts';
 import { describe, expect, test } from 'vitest';
 import { crc32 } from '@rsl/bytes';
 import { BatchReader } from '../src/codec/batch.ts';
@@ -12,17 +23,6 @@ import {
   fingerprintOf,
 } from '../src/codec/membership-codec.ts';
 import { messageKinds, readMessage } from '../src/codec/message-codec.ts';
-import {
-  batch,
-  engineMessages,
-  envelope,
-  frameOf,
-  frameOfEngineMessage,
-  membership,
-  membershipWithInitialState,
-  messages,
-  subBatch,
-} from './frame-samples.ts';
 
 // Released encodings must never change: replicas of different versions exchange frames and read
 // old logs. Any change to these bytes is a new format and needs a new version number.

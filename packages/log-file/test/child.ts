@@ -1,5 +1,5 @@
 /** Opens a log in a child process. Usage: `child.ts append|idle|unsynced|block <directory>`. */
-import { append, createContext, recoverRecords, vote } from './records.ts';
+import { append, createContext, recoverRecords, vote } from '@rsl/fixtures/log-file/records.ts';
 import { fileLog } from '../src/index.ts';
 
 const [mode, directory] = process.argv.slice(2) as [string, string];

@@ -4,6 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { withInternalOptions } from '@rsl/core/internal';
 import type { LogRecord, OpenContext } from '@rsl/core/protocol';
+import { createContext, recoverRecords, testClock } from '@rsl/fixtures/log-file/records.ts';
 import { afterAll, vi } from 'vitest';
 import { FileLogStore } from '../src/file-log-store.ts';
 import { identityFile, parseIdentity } from '../src/format/directory.ts';
@@ -11,9 +12,8 @@ import { createFileSystem, type FileSystem } from '../src/format/file-system.ts'
 import { createEndMarkers } from '../src/write/end-marker-writer.ts';
 import { resolveOptions, type FileLogOptions, type ResolvedOptions } from '../src/options.ts';
 import type { Writer } from '../src/write/writer.ts';
-import { createContext, recoverRecords, testClock } from './records.ts';
 
-export * from './records.ts';
+export * from '@rsl/fixtures/log-file/records.ts';
 
 const directories: string[] = [];
 

@@ -3,8 +3,8 @@
  * the end of stdin it closes the node, and relies on the process to exit by itself.
  */
 import { createInterface } from 'node:readline';
+import { bank } from '@rsl/fixtures/node/bank.ts';
 import { connect, startNode } from '../src/index.ts';
-import { bank } from './bank.ts';
 
 const node = await startNode<typeof bank>({ ...JSON.parse(process.argv[2] ?? ''), machine: bank });
 const client = connect<typeof bank>({ addresses: [node.clients?.address ?? ''] });

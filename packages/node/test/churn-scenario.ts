@@ -2,9 +2,9 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { expect, onTestFinished } from 'vitest';
 import type { ChurnOptions, ChurnResult } from './churning-process.ts';
-import { TestGroup } from './test-group.ts';
 
 const program = fileURLToPath(new URL('churning-process.ts', import.meta.url));
 /** Covers V8's type feedback, and tables that have a fixed limit. One node takes about 170 KB. */

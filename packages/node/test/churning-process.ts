@@ -6,8 +6,8 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import timers from 'node:timers/promises';
 import v8 from 'node:v8';
+import { bank } from '@rsl/fixtures/node/bank.ts';
 import { connect, type HostOptions, silentLogger, startHost } from '../src/index.ts';
-import { bank } from './bank.ts';
 
 export interface ChurnOptions {
   readonly hosts: readonly Pick<HostOptions, 'dataDir' | 'id' | 'members'>[];

@@ -4,8 +4,8 @@
  */
 import { EventEmitter, once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
+import { bank } from '@rsl/fixtures/node/bank.ts';
 import { connect, startNode } from '../src/index.ts';
-import { bank } from './bank.ts';
 
 const patiently = { timeoutMs: 60_000 };
 const events = new EventEmitter();

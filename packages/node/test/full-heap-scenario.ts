@@ -3,10 +3,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { expect, onTestFinished } from 'vitest';
 import { connect } from '../src/index.ts';
 import { fill, type Load, type store } from './filling.ts';
-import { patiently, TestGroup } from './test-group.ts';
 
 const program = fileURLToPath(new URL('filling-process.ts', import.meta.url));
 const ids = [1, 2, 3];

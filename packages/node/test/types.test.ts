@@ -1,9 +1,9 @@
 /** The types that `startNode` and `connect` derive from a machine. Nothing here runs a node. */
 import type { Replica, StateMachine } from '@rsl/core';
+import { bank } from '@rsl/fixtures/node/bank.ts';
 import type { Watch } from '@rsl/machine';
 import { expectTypeOf, test } from 'vitest';
 import { connect, defineMachine, effect, startNode } from '../src/index.ts';
-import { bank } from './bank.ts';
 
 const options = { id: 1, members: { 1: '127.0.0.1:7001' }, dataDir: 'data' };
 

@@ -1,8 +1,8 @@
 /** A `save()` written as a generator, as in the README, must capture the state of its own slot. */
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
+import { StandaloneMachine } from '@rsl/fixtures/core/standalone-machine.ts';
 import { stateMachineCases } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
-import { StandaloneMachine } from '../../core/test/standalone-machine.ts';
 
 type Counts = Map<string, number>;
 type Save = (counts: Counts) => ReturnType<StateMachine['save']>;

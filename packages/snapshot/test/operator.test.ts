@@ -1,6 +1,6 @@
 /** Tests the administrative API and the option validation of `snapshots()`. */
 import { createHash } from 'node:crypto';
-import { StandaloneMachine } from '../../core/test/standalone-machine.ts';
+import { StandaloneMachine } from '@rsl/fixtures/core/standalone-machine.ts';
 import { DigestMachine, MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 import { snapshots, type SnapshotsOptions } from '../src/index.ts';

@@ -10,8 +10,8 @@ import type {
   StateMachine,
 } from '@rsl/core';
 import type { SnapshotMeta, SnapshotStore, Value } from '@rsl/core/protocol';
-import type { OpenedPosition } from '../../core/src/application/stored-state.ts';
-import { StandaloneLog, StandaloneMachine } from '../../core/test/standalone-machine.ts';
+import type { OpenedPosition } from '@rsl/core/src/application/stored-state.ts';
+import { StandaloneLog, StandaloneMachine } from '@rsl/fixtures/core/standalone-machine.ts';
 import { type MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { SnapshotService } from '../src/service/snapshot-service.ts';
 import { resolveSaveOptions, type SaveOptions } from '../src/service/save-options.ts';

@@ -1,7 +1,7 @@
 /** State machines that keep a list of their commands in a simulated file. */
 import type { StateMachine, StoredPosition } from '@rsl/core';
+import { noSavepoints } from '@rsl/fixtures/core/no-savepoints.ts';
 import { defineMachine, onDisk, type Store } from '@rsl/machine';
-import { noSavepoints } from '../../core/test/no-savepoints.ts';
 
 /** The content of a machine's storage. It survives restarts. */
 export class StateFile {

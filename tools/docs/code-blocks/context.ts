@@ -6,10 +6,10 @@ import type { NodeOptions, RslNode } from '@rsl/node';
 export { readFileSync } from 'node:fs';
 export { startReplica } from '@rsl/core';
 export { connect, startNode } from '@rsl/node';
-export type { Send } from '../../../packages/core/src/paxos/effect.ts';
-export type { LogRecord } from '../../../packages/core/src/paxos/log-record.ts';
-export type { ReplicaId } from '../../../packages/core/src/paxos/membership.ts';
-export type { DurableMessage, VolatileMessage } from '../../../packages/core/src/paxos/messages.ts';
+export type { Send } from '@rsl/core/src/paxos/effect.ts';
+export type { LogRecord } from '@rsl/core/src/paxos/log-record.ts';
+export type { ReplicaId } from '@rsl/core/src/paxos/membership.ts';
+export type { DurableMessage, VolatileMessage } from '@rsl/core/src/paxos/messages.ts';
 
 export declare const machine: Machine<{ count: number }>;
 export declare const stateMachine: StateMachine;

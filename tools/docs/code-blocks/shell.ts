@@ -1,12 +1,12 @@
 /** Checks a shell block's syntax, and the names of this project's commands and options in it. */
 import { spawnSync } from 'node:child_process';
 import { dirname } from 'node:path';
+import { createProgram as createBench } from '@rsl/bench/src/program.ts';
+import { addScenarios } from '@rsl/bench/src/scenarios/subcommands.ts';
+import { createProgram as createServer } from '@rsl/server/src/cli/program.ts';
 import type { Command } from 'commander';
+import { addOperatorCommands, createBaseProgram } from 'rsl/src/index.ts';
 import { parse } from 'shell-quote';
-import { createProgram as createBench } from '../../../apps/bench/src/program.ts';
-import { addScenarios } from '../../../apps/bench/src/scenarios/subcommands.ts';
-import { createProgram as createServer } from '../../../apps/server/src/cli/program.ts';
-import { addOperatorCommands, createBaseProgram } from '../../../packages/cli/src/index.ts';
 import { allFiles, read } from '../../repo/conventions/source-files.ts';
 import { stepsFor } from '../../repo/scripts.mjs';
 import type { Block } from './blocks.ts';

@@ -4,11 +4,11 @@
  *
  * @module @rsl/node/inferred-types
  */
-export type { MemberAddress } from '../../../packages/node/src/addresses.ts';
+export type { MemberAddress } from '@rsl/node/src/addresses.ts';
 export type {
   ConnectAdminOptions,
   OperationName,
-} from '../../../packages/node/src/administration/connect-admin.ts';
+} from '@rsl/node/src/administration/connect-admin.ts';
 export type {
   LocalNodeOptions,
   NodeEvents,
@@ -16,19 +16,19 @@ export type {
   NodeSession,
   NodeSnapshotOptions,
   SharedReplicaOptions,
-} from '../../../packages/node/src/api.ts';
+} from '@rsl/node/src/api.ts';
 export type {
   HostEvents,
   HostedNodeOptions,
   HostedRestoreOptions,
-} from '../../../packages/node/src/host/api.ts';
+} from '@rsl/node/src/host/api.ts';
 export type {
   AddOptions,
   Members,
   MembersChange,
   MembersChangeResult,
   NodeMember,
-} from '../../../packages/node/src/membership/members.ts';
-export type * from '../../../packages/node/src/monitor/overview.ts';
-export type { Backup } from '../../../packages/node/src/storage/backup.ts';
-export type { BackupSource, NewNode } from '../../../packages/node/src/storage/initial-state.ts';
+} from '@rsl/node/src/membership/members.ts';
+export type * from '@rsl/node/src/monitor/overview.ts';
+export type { Backup } from '@rsl/node/src/storage/backup.ts';
+export type { BackupSource, NewNode } from '@rsl/node/src/storage/initial-state.ts';

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { freePort } from '@rsl/fixtures/free-port.ts';
 import { connectAdmin } from '@rsl/node';
-import { freePort } from '../../../apps/server/test/free-port.ts';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
 import { copyExample } from '../../repo/packages/tarballs.ts';
 

@@ -3,17 +3,17 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { type Client, connectClient } from '@rsl/client';
-import { machineCodec } from '@rsl/machine';
-import { silentLogger } from '@rsl/node';
-import { tcpConnector } from '@rsl/transport-tcp';
-import pWaitFor from 'p-wait-for';
-import { tags } from '../../../packages/machine/src/values/tokens.ts';
 import {
   container,
   encodeCall,
   worstAccepted,
   worstRefused,
-} from '../../../packages/machine/test/values/worst-arguments.ts';
+} from '@rsl/fixtures/machine/worst-arguments.ts';
+import { machineCodec } from '@rsl/machine';
+import { tags } from '@rsl/machine/src/values/tokens.ts';
+import { silentLogger } from '@rsl/node';
+import { tcpConnector } from '@rsl/transport-tcp';
+import pWaitFor from 'p-wait-for';
 import { hangTimeoutMs, waitOptions } from '../../cluster/deadline.ts';
 import { freePortRange } from '../../cluster/ports.ts';
 import type { Group, PreparedRequest, Target, WorstRequest } from './target.ts';

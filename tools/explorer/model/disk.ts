@@ -4,7 +4,7 @@
  */
 import type { Ballot, Membership, Slot, StoreId } from '@rsl/core';
 import { type LogRecord, type Value, zeroBallot } from '@rsl/core/protocol';
-import { type RecoveredState, recoverLog } from '../../../packages/core/src/engine/recovery.ts';
+import { type RecoveredState, recoverLog } from '@rsl/core/src/engine/recovery.ts';
 import { isBelow, isSameBallot } from './invariants.ts';
 
 /** The newest record of a slot. The value of a `damaged` vote is unreadable. */

@@ -1,9 +1,9 @@
 /** What goes into a modeled replica and what comes out, each with a text that identifies it. */
+import type { ConfigMessage } from '@rsl/config-change/src/messages.ts';
 import type { Ballot, Membership, ReplicaId, Slot } from '@rsl/core';
 import { fingerprintOf } from '@rsl/core/internal';
 import { formatBallot, type Message, type Value } from '@rsl/core/protocol';
-import type { ConfigMessage } from '../../../packages/config-change/src/messages.ts';
-import { textOf } from '../../../packages/config-change/test/protocol/fixture.ts';
+import { textOf } from '@rsl/fixtures/config-change/memberships.ts';
 
 /** A message of the protocol or of @rsl/config-change. */
 export type Payload =

@@ -1,11 +1,7 @@
 /** Tests that the observer of all disks detects each kind of violation. */
+import { batch, member, membershipOf } from '@rsl/fixtures/config-change/memberships.ts';
 import { expect, test } from 'vitest';
 import { createStopValue } from '@rsl/core/internal';
-import {
-  batch,
-  member,
-  membershipOf,
-} from '../../../packages/config-change/test/protocol/fixture.ts';
 import type { Fact } from './events.ts';
 import { DecidedLog } from './invariants.ts';
 

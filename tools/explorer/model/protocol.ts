@@ -1,4 +1,5 @@
 /** Creates the real protocol objects of a modeled replica. */
+import * as change from '@rsl/config-change/src/protocol/change-wrapper.ts';
 import {
   defaultLimits,
   type Limits,
@@ -7,12 +8,11 @@ import {
   type StoreId,
 } from '@rsl/core';
 import type { Protocol, ProtocolFactory, RestoredState } from '@rsl/core/protocol';
-import * as change from '../../../packages/config-change/src/protocol/change-wrapper.ts';
-import { allCompatible } from '../../../packages/config-change/test/protocol/capabilities.ts';
-import { member, membershipOf } from '../../../packages/config-change/test/protocol/fixture.ts';
-import { defaultTimings as timings } from '../../../packages/core/src/limits.ts';
-import { zeroDelayLinks } from '../../../packages/core/src/paxos/links/link-view.ts';
-import { MultiPaxos } from '../../../packages/core/src/paxos/multi-paxos.ts';
+import { defaultTimings as timings } from '@rsl/core/src/limits.ts';
+import { zeroDelayLinks } from '@rsl/core/src/paxos/links/link-view.ts';
+import { MultiPaxos } from '@rsl/core/src/paxos/multi-paxos.ts';
+import { allCompatible } from '@rsl/fixtures/config-change/capabilities.ts';
+import { member, membershipOf } from '@rsl/fixtures/config-change/memberships.ts';
 import type { Scenario } from './scenario.ts';
 
 /** What all replicas of a scenario start with. It is frozen, so it is fingerprinted only once. */

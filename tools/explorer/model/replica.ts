@@ -5,13 +5,13 @@
  * All state is in fields and none is in closures, because the search compares replicas by their
  * fields. Each replica has its own clock, which advances only in its `tick` and `timeout` events.
  */
+import { type ConfigMessage } from '@rsl/config-change/src/messages.ts';
 import type { Ballot, Membership, ReplicaId, Slot } from '@rsl/core';
 import { fingerprintOf } from '@rsl/core/internal';
 import type { Effect, Input, LogRecord, Message, Protocol, Value } from '@rsl/core/protocol';
-import { type ConfigMessage } from '../../../packages/config-change/src/messages.ts';
-import { batch, storeOf } from '../../../packages/config-change/test/protocol/fixture.ts';
-import { channels } from '../../../packages/core/src/codec/frame.ts';
-import { messageKinds } from '../../../packages/core/src/codec/message-codec.ts';
+import { channels } from '@rsl/core/src/codec/frame.ts';
+import { messageKinds } from '@rsl/core/src/codec/message-codec.ts';
+import { batch, storeOf } from '@rsl/fixtures/config-change/memberships.ts';
 import { Disk } from './disk.ts';
 import {
   type Action,

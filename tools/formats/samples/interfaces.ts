@@ -2,13 +2,13 @@
  * The names that scripts and dashboards rely on: commands, flags, metrics and error codes. Also the
  * operations that the command line of another release asks a node for.
  */
-import { registerServerMetrics } from '../../../apps/server/src/admin/server-metrics.ts';
-import { type CliActions, createProgram } from '../../../apps/server/src/cli/program.ts';
-import { Database } from '../../../apps/server/test/database.ts';
-import { histograms, scalars } from '../../../packages/admin/src/prometheus/definitions.ts';
-import { addOperatorCommands, createBaseProgram } from '../../../packages/cli/src/program.ts';
-import { errorCodes } from '../../../packages/core/src/errors/codes.ts';
-import { operations } from '../../../packages/node/src/administration/operations.ts';
+import { histograms, scalars } from '@rsl/admin/src/prometheus/definitions.ts';
+import { errorCodes } from '@rsl/core/src/errors/codes.ts';
+import { Database } from '@rsl/fixtures/server/database.ts';
+import { operations } from '@rsl/node/src/administration/operations.ts';
+import { registerServerMetrics } from '@rsl/server/src/admin/server-metrics.ts';
+import { type CliActions, createProgram } from '@rsl/server/src/cli/program.ts';
+import { addOperatorCommands, createBaseProgram } from 'rsl/src/program.ts';
 import { mapValues, type Samples, samplesOf } from './sample.ts';
 
 type Command = ReturnType<typeof createProgram>;

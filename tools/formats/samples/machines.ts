@@ -2,22 +2,15 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { addWaiterHeader, headerFlags } from '../../../apps/server/src/bundle/waiter-header.ts';
-import { snapshotEntryKinds } from '../../../apps/server/src/state/save.ts';
-import { stateCommandById } from '../../../apps/server/src/state-commands/state-commands.ts';
-import { bundleOf, Database } from '../../../apps/server/test/database.ts';
-import * as stored from '../../../packages/core/src/application/stored-state.ts';
-import { MachineCodec, resultKinds } from '../../../packages/machine/src/codec/machine-codec.ts';
-import * as multicalls from '../../../packages/machine/src/multicalls/multicall-format.ts';
-import { callOutcomes } from '../../../packages/machine/src/multicalls/multicall-results.ts';
-import { ValueListWriter } from '../../../packages/machine/src/multicalls/value-lists.ts';
-import { refusalName } from '../../../packages/machine/src/codec/refusals.ts';
-import { packTokens, tags } from '../../../packages/machine/src/values/tokens.ts';
-import {
-  encodeReport,
-  FollowUp,
-  updateKinds,
-} from '../../../packages/machine/src/work/work-commands.ts';
+import * as stored from '@rsl/core/src/application/stored-state.ts';
+import { bundleOf, Database } from '@rsl/fixtures/server/database.ts';
+import { MachineCodec, resultKinds } from '@rsl/machine/src/codec/machine-codec.ts';
+import { refusalName } from '@rsl/machine/src/codec/refusals.ts';
+import * as multicalls from '@rsl/machine/src/multicalls/multicall-format.ts';
+import { callOutcomes } from '@rsl/machine/src/multicalls/multicall-results.ts';
+import { ValueListWriter } from '@rsl/machine/src/multicalls/value-lists.ts';
+import { packTokens, tags } from '@rsl/machine/src/values/tokens.ts';
+import { encodeReport, FollowUp, updateKinds } from '@rsl/machine/src/work/work-commands.ts';
 import {
   createItem,
   effectIdsOf,
@@ -25,10 +18,13 @@ import {
   initialStatus,
   toPayload,
   type WorkFields,
-} from '../../../packages/machine/src/work/work-item.ts';
-import { markRecovered } from '../../../packages/node/src/host/group-storage.ts';
-import { CopyFiles } from '../../../packages/node/src/releases/copy-files.ts';
-import { metaNames, releaseIdOf, requestOf } from '../../../packages/node/src/releases/copy.ts';
+} from '@rsl/machine/src/work/work-item.ts';
+import { markRecovered } from '@rsl/node/src/host/group-storage.ts';
+import { CopyFiles } from '@rsl/node/src/releases/copy-files.ts';
+import { metaNames, releaseIdOf, requestOf } from '@rsl/node/src/releases/copy.ts';
+import { addWaiterHeader, headerFlags } from '@rsl/server/src/bundle/waiter-header.ts';
+import { stateCommandById } from '@rsl/server/src/state-commands/state-commands.ts';
+import { snapshotEntryKinds } from '@rsl/server/src/state/save.ts';
 import { readFiles } from '../archive.ts';
 import { wordsOf, writes } from '../server-fixtures.ts';
 import { plainValues } from '../values.ts';

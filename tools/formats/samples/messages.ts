@@ -2,18 +2,15 @@
  * Messages of every kind, of the two wrappers and of clients. Their encodings are stored with each
  * release, so add to the end of a list, but never change a message. They also seed the fuzzer.
  */
-import type {
-  ClientMessage,
-  RequestBody,
-} from '../../../packages/client/src/protocol/client-messages.ts';
-import { encodeQueries } from '../../../packages/client/src/protocol/query-batch.ts';
-import type { ConfigMessage } from '../../../packages/config-change/src/messages.ts';
+import type { ClientMessage, RequestBody } from '@rsl/client/src/protocol/client-messages.ts';
+import { encodeQueries } from '@rsl/client/src/protocol/query-batch.ts';
+import type { ConfigMessage } from '@rsl/config-change/src/messages.ts';
 import {
   membership,
   membershipWithInitialState,
   subBatch,
-} from '../../../packages/core/test/frame-samples.ts';
-import type { PeerMessage } from '../../../packages/snapshot/src/messages.ts';
+} from '@rsl/fixtures/core/frame-samples.ts';
+import type { PeerMessage } from '@rsl/snapshot/src/messages.ts';
 
 const fullMembership = { ...membershipWithInitialState, cookie: 'blue' };
 const ballot = { configuration: 7, round: 2, proposer: 1 };

@@ -1,30 +1,30 @@
 /** Samples of what the logs and the snapshot store write. */
 import { basename } from 'node:path';
-import { encodeImageHeader } from '../../../packages/core/src/application/image.ts';
-import { sealBatch } from '../../../packages/core/src/codec/batch.ts';
+import { encodeImageHeader } from '@rsl/core/src/application/image.ts';
+import { sealBatch } from '@rsl/core/src/codec/batch.ts';
 import {
   type GroupRelease,
   initialGroupSettings,
   releaseStampOf,
-} from '../../../packages/core/src/codec/group-settings.ts';
-import * as memberships from '../../../packages/core/src/codec/membership-codec.ts';
-import { encodeOutcomes } from '../../../packages/core/src/codec/recorded-outcomes.ts';
-import { encodeSubBatch } from '../../../packages/core/src/codec/sub-batch.ts';
-import { noOp } from '../../../packages/core/src/paxos/value.ts';
-import type { LogRecord } from '../../../packages/core/src/protocol.ts';
-import { type Control, encodeControl } from '../../../packages/core/src/sessions/control.ts';
-import { SessionTable } from '../../../packages/core/src/sessions/session-table.ts';
-import * as directory from '../../../packages/log-file/src/format/directory.ts';
-import { encodeEndMarker } from '../../../packages/log-file/src/format/end-marker.ts';
-import * as file from '../../../packages/log-file/src/format/record.ts';
-import * as segments from '../../../packages/log-file/src/format/segment-header.ts';
-import { generateOwnerStoreId } from '../../../packages/log-file/src/shared/owner-store-id.ts';
-import { encodeIdentity } from '../../../packages/log-nvm/src/identity.ts';
-import { layout } from '../../../packages/log-nvm/src/layout.ts';
-import * as nvm from '../../../packages/log-nvm/src/record.ts';
-import * as snapshots from '../../../packages/snapshot/src/store/file-format.ts';
-import * as names from '../../../packages/snapshot/src/store/file-names.ts';
-import { byteViewOf } from '../../../packages/storage/src/index.ts';
+} from '@rsl/core/src/codec/group-settings.ts';
+import * as memberships from '@rsl/core/src/codec/membership-codec.ts';
+import { encodeOutcomes } from '@rsl/core/src/codec/recorded-outcomes.ts';
+import { encodeSubBatch } from '@rsl/core/src/codec/sub-batch.ts';
+import { noOp } from '@rsl/core/src/paxos/value.ts';
+import type { LogRecord } from '@rsl/core/src/protocol.ts';
+import { type Control, encodeControl } from '@rsl/core/src/sessions/control.ts';
+import { SessionTable } from '@rsl/core/src/sessions/session-table.ts';
+import * as directory from '@rsl/log-file/src/format/directory.ts';
+import { encodeEndMarker } from '@rsl/log-file/src/format/end-marker.ts';
+import * as file from '@rsl/log-file/src/format/record.ts';
+import * as segments from '@rsl/log-file/src/format/segment-header.ts';
+import { generateOwnerStoreId } from '@rsl/log-file/src/shared/owner-store-id.ts';
+import { encodeIdentity } from '@rsl/log-nvm/src/identity.ts';
+import { layout } from '@rsl/log-nvm/src/layout.ts';
+import * as nvm from '@rsl/log-nvm/src/record.ts';
+import * as snapshots from '@rsl/snapshot/src/store/file-format.ts';
+import * as names from '@rsl/snapshot/src/store/file-names.ts';
+import { byteViewOf } from '@rsl/storage';
 import * as stored from '../../fuzz/stored-records.ts';
 import { withoutTrailingZeros } from '../archive.ts';
 import { mapValues, type Samples, samplesOf } from './sample.ts';

@@ -2,8 +2,8 @@
  * The checksum of each kind of write in a transaction. Logs hold such checksums and members compare
  * them, so a release that computes another one reports a divergence.
  */
-import { ReadSets } from '../../../packages/machine/src/state/read-sets.ts';
-import { Tracker } from '../../../packages/machine/src/state/tracker.ts';
+import { ReadSets } from '@rsl/machine/src/state/read-sets.ts';
+import { Tracker } from '@rsl/machine/src/state/tracker.ts';
 import { mapValues, type Samples, samplesOf } from './sample.ts';
 
 const createState = () => ({

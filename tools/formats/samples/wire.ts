@@ -2,24 +2,21 @@
  * Samples of what processes send. The frames of core are in packages/core/test/fixtures, and the
  * handshakes and envelopes of peers are in the fixtures of @rsl/peering and @rsl/transport-tcp.
  */
-import * as client from '../../../packages/client/src/protocol/client-messages.ts';
-import { executeQueryBatch } from '../../../packages/client/src/protocol/query-batch.ts';
-import { changeCodec } from '../../../packages/config-change/src/protocol/change-codec.ts';
-import { mixHash } from '../../../packages/core/src/codec/checksum-history.ts';
-import { channels, FrameWriter } from '../../../packages/core/src/codec/frame.ts';
-import { RslError } from '../../../packages/core/src/index.ts';
-import type { WrapperCodec } from '../../../packages/core/src/protocol.ts';
-import * as frames from '../../../packages/core/test/frame-samples.ts';
-import { envelopeTypes } from '../../../packages/peering/src/connection/framing.ts';
-import { refusalReasons } from '../../../packages/peering/src/connection/handshake.ts';
-import { snapshotCodec } from '../../../packages/snapshot/src/protocol/snapshot-codec.ts';
-import * as rdma from '../../../packages/transport-rdma/src/hello.ts';
-import { Sealer } from '../../../packages/transport-rdma/src/seal.ts';
-import { encodeClientHello } from '../../../packages/transport-tcp/src/client-handshake.ts';
-import {
-  encodeRefusalNotice,
-  tlsRefusalReasons,
-} from '../../../packages/transport-tcp/src/tls/refusals.ts';
+import * as client from '@rsl/client/src/protocol/client-messages.ts';
+import { executeQueryBatch } from '@rsl/client/src/protocol/query-batch.ts';
+import { changeCodec } from '@rsl/config-change/src/protocol/change-codec.ts';
+import { mixHash } from '@rsl/core/src/codec/checksum-history.ts';
+import { channels, FrameWriter } from '@rsl/core/src/codec/frame.ts';
+import { RslError } from '@rsl/core/src/index.ts';
+import type { WrapperCodec } from '@rsl/core/src/protocol.ts';
+import * as frames from '@rsl/fixtures/core/frame-samples.ts';
+import { envelopeTypes } from '@rsl/peering/src/connection/framing.ts';
+import { refusalReasons } from '@rsl/peering/src/connection/handshake.ts';
+import { snapshotCodec } from '@rsl/snapshot/src/protocol/snapshot-codec.ts';
+import * as rdma from '@rsl/transport-rdma/src/hello.ts';
+import { Sealer } from '@rsl/transport-rdma/src/seal.ts';
+import { encodeClientHello } from '@rsl/transport-tcp/src/client-handshake.ts';
+import { encodeRefusalNotice, tlsRefusalReasons } from '@rsl/transport-tcp/src/tls/refusals.ts';
 import { changeMessages, clientMessages, queries, snapshotMessages } from './messages.ts';
 import { encodeEach, mapValues, type Samples, samplesOf } from './sample.ts';
 

@@ -2,11 +2,11 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePort } from '@rsl/fixtures/free-port.ts';
+import { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
+import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
 import { connect, type EffectsOf, silentLogger, startNode } from '@rsl/node';
 import { expect, onTestFinished } from 'vitest';
-import { freePort } from '../../../apps/server/test/free-port.ts';
-import { RedisClient } from '../../../apps/server/test/redis-client.ts';
-import { ServerProcess } from '../../../apps/server/test/server-process.ts';
 import { extractArchive } from '../archive.ts';
 import type { Contents, LogKind, ValuesNode } from '../node-fixtures.ts';
 import { logOption, patiently, sendInSession, sumPerPhase, user } from '../node-fixtures.ts';

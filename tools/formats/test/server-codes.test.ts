@@ -1,11 +1,11 @@
 /** Holds the codes in rsl-server's snapshots that the fixtures' few commands do not all produce. */
+import { parseEventFlags } from '@rsl/server/src/state/pubsub/event-flags.ts';
+import * as pubsub from '@rsl/server/src/state/pubsub/pubsub-state.ts';
+import { topicKinds } from '@rsl/server/src/state/pubsub/subscription-counts.ts';
+import * as scripts from '@rsl/server/src/state/scripts/script-state.ts';
+import * as waiters from '@rsl/server/src/state/waiter-registry.ts';
+import { RemovedKeys } from '@rsl/server/src/state/watch/removed-keys.ts';
 import { expect, test } from 'vitest';
-import { parseEventFlags } from '../../../apps/server/src/state/pubsub/event-flags.ts';
-import * as pubsub from '../../../apps/server/src/state/pubsub/pubsub-state.ts';
-import { topicKinds } from '../../../apps/server/src/state/pubsub/subscription-counts.ts';
-import * as scripts from '../../../apps/server/src/state/scripts/script-state.ts';
-import * as waiters from '../../../apps/server/src/state/waiter-registry.ts';
-import { RemovedKeys } from '../../../apps/server/src/state/watch/removed-keys.ts';
 
 test('the kinds of records and topics keep their codes', () => {
   expect(pubsub.recordKinds).toEqual({ eventFlags: 14, registration: 15 });

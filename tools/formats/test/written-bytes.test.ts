@@ -4,18 +4,18 @@
  */
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { clientMessageKinds } from '@rsl/client/src/protocol/client-messages.ts';
 import type { StateMachine } from '@rsl/core';
 import { openDecidedLog } from '@rsl/log-file/inspect';
+import { binaryTypes } from '@rsl/machine/src/values/object-types.ts';
+import { tags, unpackTokens } from '@rsl/machine/src/values/tokens.ts';
 import { withReleases } from '@rsl/node';
+import { directoryNameOf } from '@rsl/node/src/host/directory-names.ts';
+import { KeyValueMachine } from '@rsl/server/src/key-value-machine.ts';
+import { snapshotEntryKinds } from '@rsl/server/src/state/save.ts';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
 import { replay } from '@rsl/snapshot/offline';
 import { describe, expect, test } from 'vitest';
-import { KeyValueMachine } from '../../../apps/server/src/key-value-machine.ts';
-import { snapshotEntryKinds } from '../../../apps/server/src/state/save.ts';
-import { clientMessageKinds } from '../../../packages/client/src/protocol/client-messages.ts';
-import { binaryTypes } from '../../../packages/machine/src/values/object-types.ts';
-import { tags, unpackTokens } from '../../../packages/machine/src/values/tokens.ts';
-import { directoryNameOf } from '../../../packages/node/src/host/directory-names.ts';
 import { readArchive } from '../archive.ts';
 import { ItemsStore } from '../items-store.ts';
 import { hostGroups } from '../node-fixtures.ts';

@@ -6,17 +6,17 @@ import { once } from 'node:events';
 import { connect as connectSocket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { serialize } from 'node:v8';
-import { connect, silentLogger } from '@rsl/node';
-import { tcpConnector } from '@rsl/transport-tcp';
 import {
   type ClientMessage,
   encodeClientMessage,
   readClientMessage,
   type RequestBody,
-} from '../../../packages/client/src/protocol/client-messages.ts';
-import { encodeQueries } from '../../../packages/client/src/protocol/query-batch.ts';
-import { encodeSubBatch } from '../../../packages/core/src/codec/sub-batch.ts';
-import { decodeSessionKey } from '../../../packages/core/src/sessions/control.ts';
+} from '@rsl/client/src/protocol/client-messages.ts';
+import { encodeQueries } from '@rsl/client/src/protocol/query-batch.ts';
+import { encodeSubBatch } from '@rsl/core/src/codec/sub-batch.ts';
+import { decodeSessionKey } from '@rsl/core/src/sessions/control.ts';
+import { connect, silentLogger } from '@rsl/node';
+import { tcpConnector } from '@rsl/transport-tcp';
 import { encodeCommand } from '../../e2e/overload/encode-command.ts';
 import { collidingInteger, type Extremes } from './extremes.ts';
 import { machineCommand, serverTransaction, type Shape, times } from './requests.ts';

@@ -1,14 +1,14 @@
 /** What differs between the programs under test: a node with a typed machine, and rsl-server. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { MachineCodec } from '@rsl/machine/src/codec/machine-codec.ts';
+import { multicallHeader } from '@rsl/machine/src/multicalls/multicall-format.ts';
+import { ValueListWriter } from '@rsl/machine/src/multicalls/value-lists.ts';
+import { packTokens } from '@rsl/machine/src/values/tokens.ts';
 import { connect, connectAdmin, silentLogger } from '@rsl/node';
 import { type Command, textCodec } from '@rsl/server/codec';
 import { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
-import { MachineCodec } from '../../../packages/machine/src/codec/machine-codec.ts';
-import { multicallHeader } from '../../../packages/machine/src/multicalls/multicall-format.ts';
-import { ValueListWriter } from '../../../packages/machine/src/multicalls/value-lists.ts';
-import { packTokens } from '../../../packages/machine/src/values/tokens.ts';
 import { atMostOnceOptions } from '../../cluster/connection.ts';
 import { hangTimeoutMs, waitOptions } from '../../cluster/deadline.ts';
 import { type ServerProcess, serverProgramPath } from '../../cluster/servers.ts';

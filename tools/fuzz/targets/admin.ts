@@ -5,21 +5,21 @@
 import { ok } from 'node:assert';
 import { EventEmitter } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { RslError, silentLogger } from '@rsl/core';
-import type { AdminTarget } from '../../../packages/admin/src/api.ts';
-import { Actions } from '../../../packages/admin/src/http/actions.ts';
-import { authenticateRequest } from '../../../packages/admin/src/http/authentication.ts';
-import { HttpError } from '../../../packages/admin/src/http/reply.ts';
-import { Router } from '../../../packages/admin/src/http/router.ts';
+import type { AdminTarget } from '@rsl/admin/src/api.ts';
+import { Actions } from '@rsl/admin/src/http/actions.ts';
+import { authenticateRequest } from '@rsl/admin/src/http/authentication.ts';
+import { HttpError } from '@rsl/admin/src/http/reply.ts';
+import { Router } from '@rsl/admin/src/http/router.ts';
 import {
   createDashboardRoutes,
   createMemberRoutes,
   type Route,
-} from '../../../packages/admin/src/http/routes.ts';
-import { createUsers } from '../../../packages/client/src/gateway/access/users.ts';
-import { answerAdminRequest } from '../../../packages/client/src/gateway/admin-requests.ts';
-import { createAdministration } from '../../../packages/node/src/administration/administration.ts';
-import { parseReply } from '../../../packages/node/src/administration/connect-admin.ts';
+} from '@rsl/admin/src/http/routes.ts';
+import { createUsers } from '@rsl/client/src/gateway/access/users.ts';
+import { answerAdminRequest } from '@rsl/client/src/gateway/admin-requests.ts';
+import { RslError, silentLogger } from '@rsl/core';
+import { createAdministration } from '@rsl/node/src/administration/administration.ts';
+import { parseReply } from '@rsl/node/src/administration/connect-admin.ts';
 import { type Decoder, type FuzzTarget, hasCode, oneOf } from '../target.ts';
 
 const bytesOf = (texts: readonly string[]): Buffer[] => texts.map((text) => Buffer.from(text));

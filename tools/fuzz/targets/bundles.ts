@@ -5,15 +5,15 @@
  */
 import { deepStrictEqual, ok } from 'node:assert';
 import { crc32 } from 'node:zlib';
-import { Args } from '../../../apps/server/src/args.ts';
-import { BundleWriter } from '../../../apps/server/src/bundle/bundle-writer.ts';
-import { execCommandId } from '../../../apps/server/src/bundle/framing.ts';
-import { inspectBundle } from '../../../apps/server/src/bundle/inspect-bundle.ts';
-import { Cursor, MalformedError } from '../../../apps/server/src/encoding.ts';
-import { CommandError } from '../../../apps/server/src/state-commands/command.ts';
-import { decodePayload, encodePayload } from '../../../apps/server/src/state-commands/keys/dump.ts';
-import { long, samples } from '../../../apps/server/test/command-samples.ts';
-import { bundleOf, Database, stateCommandNamed } from '../../../apps/server/test/database.ts';
+import { long, samples } from '@rsl/fixtures/server/command-samples.ts';
+import { bundleOf, Database, stateCommandNamed } from '@rsl/fixtures/server/database.ts';
+import { Args } from '@rsl/server/src/args.ts';
+import { BundleWriter } from '@rsl/server/src/bundle/bundle-writer.ts';
+import { execCommandId } from '@rsl/server/src/bundle/framing.ts';
+import { inspectBundle } from '@rsl/server/src/bundle/inspect-bundle.ts';
+import { Cursor, MalformedError } from '@rsl/server/src/encoding.ts';
+import { CommandError } from '@rsl/server/src/state-commands/command.ts';
+import { decodePayload, encodePayload } from '@rsl/server/src/state-commands/keys/dump.ts';
 import { type Decoder, type FuzzTarget, type Measure, oneOf } from '../target.ts';
 
 const initialData = bundleOf(

@@ -1,15 +1,9 @@
 /** Frames between a client and a replica, and the queries, results and errors inside them. */
 import { deepStrictEqual, ok } from 'node:assert';
-import {
-  encodeClientMessage,
-  readClientFrame,
-} from '../../../packages/client/src/protocol/client-messages.ts';
-import {
-  executeQueryBatch,
-  readResponse,
-} from '../../../packages/client/src/protocol/query-batch.ts';
-import { fromWireError, toWireError } from '../../../packages/client/src/protocol/wire-error.ts';
-import { DivergedError, OverloadedError, RslError } from '../../../packages/core/src/index.ts';
+import { encodeClientMessage, readClientFrame } from '@rsl/client/src/protocol/client-messages.ts';
+import { executeQueryBatch, readResponse } from '@rsl/client/src/protocol/query-batch.ts';
+import { fromWireError, toWireError } from '@rsl/client/src/protocol/wire-error.ts';
+import { DivergedError, OverloadedError, RslError } from '@rsl/core/src/index.ts';
 import { clientMessages, queries } from '../../formats/samples/messages.ts';
 import { frameDecoder } from '../frames.ts';
 import { assertRoundTrip, type Decoder, type FuzzTarget, hasCode, oneOf } from '../target.ts';

@@ -3,31 +3,25 @@
  * delimit frames, sealed RDMA messages, and the names in a certificate.
  */
 import { deepStrictEqual, ok } from 'node:assert';
-import { crc32, put32, u32At } from '../../../packages/bytes/src/index.ts';
-import * as framing from '../../../packages/peering/src/connection/framing.ts';
+import { crc32, put32, u32At } from '@rsl/bytes';
+import type { HelloReader } from '@rsl/peering';
+import * as framing from '@rsl/peering/src/connection/framing.ts';
 import {
   encodeHandshake,
   type Handshake,
   HandshakeReader,
-} from '../../../packages/peering/src/connection/handshake.ts';
-import type { HelloReader } from '../../../packages/peering/src/index.ts';
-import * as join from '../../../packages/peering/src/link/join-codec.ts';
-import { createHello, decodeHello } from '../../../packages/transport-rdma/src/hello.ts';
-import { Sealer, Unsealer } from '../../../packages/transport-rdma/src/seal.ts';
+} from '@rsl/peering/src/connection/handshake.ts';
+import * as join from '@rsl/peering/src/link/join-codec.ts';
+import { createHello, decodeHello } from '@rsl/transport-rdma/src/hello.ts';
+import { Sealer, Unsealer } from '@rsl/transport-rdma/src/seal.ts';
 import {
   type ClientHello,
   ClientHelloReader,
   encodeClientHello,
-} from '../../../packages/transport-tcp/src/client-handshake.ts';
-import { detectProtocol } from '../../../packages/transport-tcp/src/protocol-detector.ts';
-import {
-  parseSubject,
-  parseUriIdentities,
-} from '../../../packages/transport-tcp/src/tls/identity.ts';
-import {
-  decodeRefusalNotice,
-  encodeRefusalNotice,
-} from '../../../packages/transport-tcp/src/tls/refusals.ts';
+} from '@rsl/transport-tcp/src/client-handshake.ts';
+import { detectProtocol } from '@rsl/transport-tcp/src/protocol-detector.ts';
+import { parseSubject, parseUriIdentities } from '@rsl/transport-tcp/src/tls/identity.ts';
+import { decodeRefusalNotice, encodeRefusalNotice } from '@rsl/transport-tcp/src/tls/refusals.ts';
 import { assertRoundTrip, type Decoder, type FuzzTarget, hasCode, oneOf } from '../target.ts';
 
 /** The first byte of a stream's input is the size of the chunks in which it arrives, or 0. */

@@ -3,16 +3,16 @@
  * metadata area and its ring. The native addon verifies all checksums, so these inputs have none.
  */
 import { deepStrictEqual } from 'node:assert';
-import { decodeIdentity, encodeIdentity } from '../../../packages/log-nvm/src/identity.ts';
-import type { NvmIdentity } from '../../../packages/log-nvm/src/identity.ts';
-import { inspectRing } from '../../../packages/log-nvm/src/inspect-ring.ts';
-import * as areas from '../../../packages/log-nvm/src/metadata-area.ts';
-import type { NativeLog } from '../../../packages/log-nvm/src/native-log.ts';
-import * as nvm from '../../../packages/log-nvm/src/record.ts';
-import { readRing } from '../../../packages/log-nvm/src/ring-state.ts';
-import * as recorded from '../../../packages/core/src/codec/recorded-outcomes.ts';
-import type { LogRecord } from '../../../packages/core/src/protocol.ts';
-import { byteViewOf, unknownFileId } from '../../../packages/storage/src/index.ts';
+import * as recorded from '@rsl/core/src/codec/recorded-outcomes.ts';
+import type { LogRecord } from '@rsl/core/src/protocol.ts';
+import { decodeIdentity, encodeIdentity } from '@rsl/log-nvm/src/identity.ts';
+import type { NvmIdentity } from '@rsl/log-nvm/src/identity.ts';
+import { inspectRing } from '@rsl/log-nvm/src/inspect-ring.ts';
+import * as areas from '@rsl/log-nvm/src/metadata-area.ts';
+import type { NativeLog } from '@rsl/log-nvm/src/native-log.ts';
+import * as nvm from '@rsl/log-nvm/src/record.ts';
+import { readRing } from '@rsl/log-nvm/src/ring-state.ts';
+import { byteViewOf, unknownFileId } from '@rsl/storage';
 import { ballot, decided, joinParts, metadataRecords, resized } from '../stored-records.ts';
 import { outcomes, splitParts, store, successor, vote } from '../stored-records.ts';
 import { assertRoundTrip, type Decoder, type FuzzTarget, hasCode, oneOf } from '../target.ts';

@@ -1,12 +1,12 @@
 /** Frames between replicas: the messages of the protocol, the engine, the wrappers and monitors. */
 import { strictEqual } from 'node:assert';
-import { parseReport } from '../../../packages/node/src/monitor/member-report.ts';
-import { changeCodec } from '../../../packages/config-change/src/protocol/change-codec.ts';
-import { decodeMessage, encodeMessage } from '../../../packages/core/src/codec/any-message.ts';
-import { channels, FrameWriter } from '../../../packages/core/src/codec/frame.ts';
-import type { WrapperCodec } from '../../../packages/core/src/protocol.ts';
-import * as samples from '../../../packages/core/test/frame-samples.ts';
-import { snapshotCodec } from '../../../packages/snapshot/src/protocol/snapshot-codec.ts';
+import { changeCodec } from '@rsl/config-change/src/protocol/change-codec.ts';
+import { decodeMessage, encodeMessage } from '@rsl/core/src/codec/any-message.ts';
+import { channels, FrameWriter } from '@rsl/core/src/codec/frame.ts';
+import type { WrapperCodec } from '@rsl/core/src/protocol.ts';
+import * as samples from '@rsl/fixtures/core/frame-samples.ts';
+import { parseReport } from '@rsl/node/src/monitor/member-report.ts';
+import { snapshotCodec } from '@rsl/snapshot/src/protocol/snapshot-codec.ts';
 import { changeMessages, snapshotMessages } from '../../formats/samples/messages.ts';
 import { frameDecoder } from '../frames.ts';
 import { type Decoder, type FuzzTarget, hasCode, oneOf } from '../target.ts';

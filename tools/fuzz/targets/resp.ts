@@ -1,12 +1,9 @@
 /** The Redis protocol: requests that arrive in arbitrary chunks, and the replies to sessions. */
 import { deepStrictEqual } from 'node:assert';
-import { decodeReply, type Reply } from '../../../apps/server/src/codec/reply-reader.ts';
-import {
-  ProtocolError,
-  RequestTooLargeError,
-} from '../../../apps/server/src/resp/protocol-error.ts';
-import { RequestParser } from '../../../apps/server/src/resp/request-parser.ts';
-import { parse } from '../../../apps/server/test/properties/reference-parser.ts';
+import { parse } from '@rsl/fixtures/server/reference-parser.ts';
+import { decodeReply, type Reply } from '@rsl/server/src/codec/reply-reader.ts';
+import { ProtocolError, RequestTooLargeError } from '@rsl/server/src/resp/protocol-error.ts';
+import { RequestParser } from '@rsl/server/src/resp/request-parser.ts';
 import { type Decoder, type FuzzTarget, hasCode, oneOf } from '../target.ts';
 
 /** Low enough for short inputs to exceed them. */

@@ -1,28 +1,21 @@
 /** What a slot can hold, and its parts: batches, sub-batches, control commands and member lists. */
 import { deepStrictEqual } from 'node:assert';
-import { BatchReader, sealBatch } from '../../../packages/core/src/codec/batch.ts';
+import { BatchReader, sealBatch } from '@rsl/core/src/codec/batch.ts';
 import {
   createStopValue,
   decodeMembership,
   decodeStopValue,
   encodeMembership,
-} from '../../../packages/core/src/codec/membership-codec.ts';
+} from '@rsl/core/src/codec/membership-codec.ts';
 import {
   checkSubBatch,
   checkSubBatches,
   encodeSubBatch,
   iterateCommands,
-} from '../../../packages/core/src/codec/sub-batch.ts';
-import { zeroBallot } from '../../../packages/core/src/paxos/ballot.ts';
-import {
-  type Control,
-  decodeControl,
-  encodeControl,
-} from '../../../packages/core/src/sessions/control.ts';
-import {
-  membership,
-  membershipWithInitialState,
-} from '../../../packages/core/test/frame-samples.ts';
+} from '@rsl/core/src/codec/sub-batch.ts';
+import { zeroBallot } from '@rsl/core/src/paxos/ballot.ts';
+import { type Control, decodeControl, encodeControl } from '@rsl/core/src/sessions/control.ts';
+import { membership, membershipWithInitialState } from '@rsl/fixtures/core/frame-samples.ts';
 import { type Decoder, type FuzzTarget, hasCode, oneOf, roundTrip } from '../target.ts';
 
 const key = { slot: 6, offset: 7 };

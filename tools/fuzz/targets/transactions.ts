@@ -1,6 +1,6 @@
 /** Runs the input as the code of handlers, on a tracked state and on ordinary objects. */
 import { crc32 } from 'node:zlib';
-import { compareWithModel, type Step } from '../../../packages/machine/test/state/compare.ts';
+import { compareWithModel, type Step } from '@rsl/fixtures/machine/compare.ts';
 import type { FuzzTarget } from '../target.ts';
 
 /** A step is one byte of extras, and then the code of one command. */

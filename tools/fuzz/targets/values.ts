@@ -1,15 +1,15 @@
 /** The calls, multicalls, results and snapshots of a machine from `defineMachine`. */
 import { equal } from 'node:assert/strict';
-import { ApplicationError, RslError, sessionLimits } from '../../../packages/core/src/index.ts';
-import { defineMachine } from '../../../packages/machine/src/define-machine.ts';
+import { ApplicationError, RslError, sessionLimits } from '@rsl/core/src/index.ts';
+import { describeValue, load, save } from '@rsl/fixtures/machine/values.ts';
 import {
   type Invocation,
   MachineCodec,
   resultKinds,
-} from '../../../packages/machine/src/codec/machine-codec.ts';
-import { ValueListWriter } from '../../../packages/machine/src/multicalls/value-lists.ts';
-import { packTokens } from '../../../packages/machine/src/values/tokens.ts';
-import { describeValue, load, save } from '../../../packages/machine/test/values/fixture.ts';
+} from '@rsl/machine/src/codec/machine-codec.ts';
+import { defineMachine } from '@rsl/machine/src/define-machine.ts';
+import { ValueListWriter } from '@rsl/machine/src/multicalls/value-lists.ts';
+import { packTokens } from '@rsl/machine/src/values/tokens.ts';
 import { type Decoder, type FuzzTarget, type Measure, oneOf } from '../target.ts';
 
 const codec = new MachineCodec();

@@ -1,7 +1,7 @@
 /** Checks that no code of a node can bypass the simulator's replacements of system calls. */
+import { listReplacements } from '@rsl/simulator/src/system/system-calls.ts';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
-import { listReplacements } from '../../../packages/simulator/src/system/system-calls.ts';
 import * as source from './source-files.ts';
 
 const simulatedCode = [

@@ -11,7 +11,9 @@ export function read(path: string): string {
 }
 
 export function isTest(path: string): boolean {
-  return path.endsWith('.test.ts') || /^(packages|apps)\/[^/]+\/test\//.test(path);
+  return (
+    path.endsWith('.test.ts') || /^((packages|apps)\/[^/]+\/test|tools\/fixtures)\//.test(path)
+  );
 }
 
 /** Returns the package of a file, such as `packages/core`, `apps/server` or `tools`. */

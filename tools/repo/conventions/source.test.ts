@@ -86,7 +86,7 @@ test('packages import only what the architecture allows', () => {
     return source
       .importsOf(path)
       .filter((name) => source.resolveImport(path, name) === undefined && !name.startsWith('node:'))
-      .filter((name) => !allowed.includes(packageNameOf(name)))
+      .filter((name) => !allowed.includes(packageNameOf(name)) || name.includes('/src/'))
       .map((name) => `${path} imports ${name}`);
   });
   expect(forbidden).toEqual([]);
@@ -99,18 +99,43 @@ function packageNameOf(name: string): string {
     .join('/');
 }
 
-test('relative imports name an existing file, and only those of tests leave their package', () => {
-  // Build configurations share presets and plugins, and tests share fixtures.
-  const modules = inPackages.filter((path) => !path.endsWith('/tsup.config.ts'));
-  const wrong = modules.flatMap((path) =>
-    source.importsOf(path).flatMap((name) => {
-      const target = source.resolveImport(path, name);
-      if (target === undefined) return [];
-      const isAllowed = source.isTest(path) || source.packageOf(target) === source.packageOf(path);
-      return isAllowed && existsSync(join(source.root, target)) ? [] : [`${path} imports ${name}`];
-    }),
+test('relative imports name an existing file', () => {
+  const missing = inPackages.flatMap((path) =>
+    source
+      .importsOf(path)
+      .flatMap((name) => source.resolveImport(path, name) ?? [])
+      .filter((target) => !existsSync(join(source.root, target)))
+      .map((target) => `${path} imports ${target}`),
   );
-  expect(wrong).toEqual([]);
+  expect(missing).toEqual([]);
+});
+
+test('no relative path leaves its package, except in a build configuration', () => {
+  // Matches a string that starts with `..`, and any strings after it, as in a call of `join`.
+  const relativePaths = /['"`](\.\/)?\.\.(\/[^'"`\n]*)?['"`](,\s*'[\w.-][^'\n]*')*/g;
+  const leaving = [...scripts, ...cppFiles]
+    .filter((path) => source.packageOf(path) !== 'tools' && !path.endsWith('/tsup.config.ts'))
+    .flatMap((path) =>
+      (source.read(path).match(relativePaths) ?? [])
+        .map((text) => join(dirname(path), ...text.split(/['"`,\s]+/)))
+        .filter((target) => source.packageOf(target) !== source.packageOf(path))
+        .map((target) => `${path} names ${target}`),
+    );
+  expect(leaving).toEqual([]);
+});
+
+test('tools import packages and fixtures by name', () => {
+  const relative = scripts
+    .filter((path) => path.startsWith('tools/'))
+    .flatMap((path) =>
+      source
+        .importsOf(path)
+        .flatMap((name) => source.resolveImport(path, name) ?? [])
+        .filter((target) => /^(packages|apps|tools\/fixtures)\//.test(target))
+        .filter((target) => ![path, target].every((one) => one.startsWith('tools/fixtures/')))
+        .map((target) => `${path} imports ${target}`),
+    );
+  expect(relative).toEqual([]);
 });
 
 const tests = scripts.filter((path) => source.isTest(path) && !path.includes('/conventions/'));

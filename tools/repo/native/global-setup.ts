@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { TestProject } from 'vitest/node';
 import { root } from '../conventions/all-files.ts';
-import { nativePackages } from './needed-addons.ts';
+import { addonsNeededBy } from './needed-addons.ts';
 
 declare module 'vitest' {
   interface ProvidedContext {
@@ -14,7 +14,8 @@ declare module 'vitest' {
 }
 
 export async function setup(project: TestProject): Promise<void> {
-  const reasons = nativePackages.map(async (folder) => [folder, await build(folder)] as const);
+  const folders = new Set(project.config.include.flatMap(addonsNeededBy));
+  const reasons = [...folders].map(async (folder) => [folder, await build(folder)] as const);
   project.provide('addonSkipReasons', Object.fromEntries(await Promise.all(reasons)));
 }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { root } from '../conventions/all-files.ts';
 
 /** The packages that contain C++, as paths from the root. */
-export const nativePackages = readdirSync(join(root, 'packages'))
+const nativePackages = readdirSync(join(root, 'packages'))
   .map((name) => `packages/${name}`)
   .filter((folder) => existsSync(join(root, folder, 'native')));
 

@@ -3,6 +3,10 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { configureGlobal } from 'fast-check';
 import { afterEach, vi } from 'vitest';
+import { root } from '../conventions/all-files.ts';
+
+// A test behaves the same whether vitest was started in its package or in the root.
+process.chdir(root);
 
 // Test files share a worker process. Each file still gets its own instances of the test helpers,
 // which hold state and register hooks when they load.

@@ -1,6 +1,6 @@
 /** Runs the built programs: the production build if RSL_BUILD=production, otherwise development. */
 import { execFile } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
+import { packagePath } from '@rsl/fixtures/paths.ts';
 import { promisify } from 'node:util';
 
 const build = process.env['RSL_BUILD'] === 'production' ? 'production' : 'development';
@@ -8,7 +8,7 @@ const build = process.env['RSL_BUILD'] === 'production' ? 'production' : 'develo
 /** Returns the Node arguments that run the program in apps/`app`. */
 export const nodeArgsFor = (app: 'bench' | 'server', entry = 'main.js'): string[] => [
   `--conditions=${build}`,
-  fileURLToPath(new URL(`../../../${app}/dist/${build}/${entry}`, import.meta.url)),
+  packagePath(`@rsl/${app}`, `dist/${build}/${entry}`),
 ];
 
 /** One short run. A run lasts until it has a result, so a slow machine only makes it longer. */

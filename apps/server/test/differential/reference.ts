@@ -1,8 +1,8 @@
 /** Starts the Redis that the tests compare with, and reads the grammar of its commands. */
+import { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
+import { textOf } from '@rsl/fixtures/server/resp-reader.ts';
 import { afterAll, beforeAll, beforeEach } from 'vitest';
 import { RealRedis } from '../real-redis.ts';
-import { RedisClient } from '../redis-client.ts';
-import { textOf } from '../resp-reader.ts';
 
 /** An argument, as COMMAND DOCS describes it. */
 export interface Argument {

@@ -1,5 +1,5 @@
 /** Runs trials on both servers. A trial creates keys, runs commands, and reads the keys back. */
-import { findCommand } from '../database.ts';
+import { findCommand } from '@rsl/fixtures/server/database.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
 import { describeChoice, isRandom, isSameTime, isScan, normalize } from './comparable.ts';
 import { allKeys, createKeys, dumpedList, scripts, sortWeights } from './fixtures.ts';

@@ -1,8 +1,8 @@
 /** Malformed input, slow clients and resource limits must not affect other clients. */
+import type { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
+import { encodeRequest } from '@rsl/fixtures/server/redis-client.ts';
+import { respError } from '@rsl/fixtures/server/resp-reader.ts';
 import { afterEach, expect, test } from 'vitest';
-import type { RedisClient } from '../redis-client.ts';
-import { encodeRequest } from '../redis-client.ts';
-import { respError } from '../resp-reader.ts';
 import { ServerUnderTest, type TestLimits } from '../server-under-test.ts';
 
 let server: ServerUnderTest | undefined;

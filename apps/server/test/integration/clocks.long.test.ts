@@ -1,8 +1,8 @@
 /** Key expiry in a group of server processes whose wall clocks are a year ahead for a while. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { RespValue } from '@rsl/fixtures/server/resp-reader.ts';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { RespValue } from '../resp-reader.ts';
 import { ServerGroup } from '../server-group.ts';
 
 const ids = [1, 2, 3];

@@ -1,8 +1,8 @@
 /** Replication as Redis clients see it, on three replicas in this process. */
+import type { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
+import { textOf } from '@rsl/fixtures/server/resp-reader.ts';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { Cluster } from '../cluster.ts';
-import type { RedisClient } from '../redis-client.ts';
-import { textOf } from '../resp-reader.ts';
 
 let cluster: Cluster;
 let clients: RedisClient[];

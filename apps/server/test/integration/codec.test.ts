@@ -1,8 +1,8 @@
 /** The codecs that session clients use, connected directly to the state machine. */
+import { FakeReplica } from '@rsl/fixtures/server/fake-replica.ts';
 import { bytesCodec, type Command, textCodec } from '@rsl/server/codec';
 import { expect, test } from 'vitest';
 import { KeyValueMachine } from '../../src/key-value-machine.ts';
-import { FakeReplica } from '../fake-replica.ts';
 
 function setUp(replyBytesMax = 1_000_000) {
   const machine = new KeyValueMachine(replyBytesMax);

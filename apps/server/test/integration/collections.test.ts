@@ -1,6 +1,6 @@
 /** Checks what a comparison with Redis cannot: cursors, randomness and saves of large values. */
+import { Database } from '@rsl/fixtures/server/database.ts';
 import { expect, test } from 'vitest';
-import { Database } from '../database.ts';
 
 const namesOf = (count: number, prefix = 'm'): string[] =>
   Array.from({ length: count }, (_, i) => `${prefix}${i}`);

@@ -1,10 +1,10 @@
 /** Failing commands: each gets one error reply, and every replica records the same errors. */
 import { DivergedError } from '@rsl/core';
+import { bundleOf, Database, stateCommandNamed } from '@rsl/fixtures/server/database.ts';
+import { encodeRequest } from '@rsl/fixtures/server/redis-client.ts';
+import { respError, RespReader } from '@rsl/fixtures/server/resp-reader.ts';
 import fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { bundleOf, Database, stateCommandNamed } from '../database.ts';
-import { encodeRequest } from '../redis-client.ts';
-import { respError, RespReader } from '../resp-reader.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
 
 const exception = new RangeError('Invalid string length');

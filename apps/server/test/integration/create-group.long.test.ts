@@ -2,10 +2,10 @@
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { freePort } from '@rsl/fixtures/free-port.ts';
+import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
 import { expect, onTestFinished, test } from 'vitest';
-import { freePort } from '../free-port.ts';
 import { ServerGroup } from '../server-group.ts';
-import { ServerProcess } from '../server-process.ts';
 
 async function setUp(...ids: number[]): Promise<ServerGroup> {
   const group = await ServerGroup.create(ids);

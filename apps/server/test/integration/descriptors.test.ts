@@ -2,11 +2,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePort } from '@rsl/fixtures/free-port.ts';
+import { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
+import { respError } from '@rsl/fixtures/server/resp-reader.ts';
+import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
 import { expect, onTestFinished, test } from 'vitest';
-import { freePort } from '../free-port.ts';
-import { RedisClient } from '../redis-client.ts';
-import { respError } from '../resp-reader.ts';
-import { ServerProcess } from '../server-process.ts';
 
 test('turns surplus clients away, and keeps writing, saving and serving an operator', async () => {
   const data = mkdtempSync(join(tmpdir(), 'rsl-server-'));

@@ -3,9 +3,9 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePort } from '@rsl/fixtures/free-port.ts';
+import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { freePort } from '../free-port.ts';
-import { ServerProcess } from '../server-process.ts';
 
 const probe = mkdtempSync(join(tmpdir(), 'rsl-mount-'));
 const canMount = spawnSync('mount', ['-t', 'tmpfs', 'probe', probe]).status === 0;

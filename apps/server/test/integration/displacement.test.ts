@@ -3,13 +3,13 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { createUsers, hashPassword, type Users } from '@rsl/client';
 import { silentLogger } from '@rsl/core';
+import { encodeRequest } from '@rsl/fixtures/server/redis-client.ts';
 import { defineMachine, startNode } from '@rsl/node';
 import { memoryLog, MemorySnapshotDisk, memorySnapshots } from '@rsl/testing';
 import { descriptorBudget } from '@rsl/transport-tcp';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { AdminServer, adminLimits } from '../../src/admin/admin-server.ts';
 import { createAdminHandler } from '../../src/admin/create-handler.ts';
-import { encodeRequest } from '../redis-client.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
 
 const usersFile = `ann admin ${await hashPassword('sesame', { cost: 10 })}`;

@@ -1,7 +1,7 @@
 /** Servers whose states differ, and commands that throw, with real replicas in this process. */
+import { stateCommandNamed } from '@rsl/fixtures/server/database.ts';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { Cluster } from '../cluster.ts';
-import { stateCommandNamed } from '../database.ts';
 
 let cluster: Cluster;
 

@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { createAuthority, issueMemberCertificate } from '@rsl/certificates';
 import { serveClients } from '@rsl/client';
 import { silentLogger, startReplica } from '@rsl/core';
+import { freePort } from '@rsl/fixtures/free-port.ts';
 import { startNode } from '@rsl/node';
 import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { descriptorBudget, tcpListener } from '@rsl/transport-tcp';
+import type { CheckResult } from 'rsl/src/doctor/doctor.ts';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type CliActions, createProgram } from '../../src/cli/program.ts';
-import type { CheckResult } from '../../../../packages/cli/src/doctor/doctor.ts';
 import { KeyValueMachine } from '../../src/key-value-machine.ts';
-import { freePort } from '../free-port.ts';
 
 let directory = '';
 

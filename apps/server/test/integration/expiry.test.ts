@@ -1,8 +1,8 @@
 /** Key expiry in the state machine. */
 import { Readable } from 'node:stream';
+import { Database } from '@rsl/fixtures/server/database.ts';
+import { respError } from '@rsl/fixtures/server/resp-reader.ts';
 import { expect, test } from 'vitest';
-import { Database } from '../database.ts';
-import { respError } from '../resp-reader.ts';
 
 test('keys expire by replicated time, not by the local clock', () => {
   const database = new Database();

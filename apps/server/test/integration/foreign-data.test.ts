@@ -3,15 +3,15 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { silentLogger } from '@rsl/core';
+import { freePort } from '@rsl/fixtures/free-port.ts';
 import { defineMachine } from '@rsl/machine';
 import { openDecidedLog } from '@rsl/log-file/inspect';
 import { connect, startNode } from '@rsl/node';
+import { recover } from 'rsl/src/backup/recover.ts';
+import { runReplay } from 'rsl/src/backup/replay.ts';
 import { expect, onTestFinished, test } from 'vitest';
-import { runReplay } from '../../../../packages/cli/src/backup/replay.ts';
 import { createReplayMachine as builtIn } from '../../src/cli/program.ts';
 import { KeyValueMachine } from '../../src/key-value-machine.ts';
-import { recover } from '../../../../packages/cli/src/backup/recover.ts';
-import { freePort } from '../free-port.ts';
 
 const counter = defineMachine({
   state: () => ({ total: 0 }),

@@ -7,20 +7,17 @@ import { finished } from 'node:stream/promises';
 import { crc32 } from 'node:zlib';
 import { defaultLimits, type Factory, type Membership, silentLogger } from '@rsl/core';
 import type { LogRecord, LogStore, OpenContext } from '@rsl/core/protocol';
+import { freePort } from '@rsl/fixtures/free-port.ts';
+import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
 import { fileLog, sharedFileLog } from '@rsl/log-file';
 import { fileSnapshots } from '@rsl/snapshot';
 import { formatFailure } from 'rsl/internal';
+import { exitCodeOf } from 'rsl/src/common/failure.ts';
+import { type InspectLogOptions, printLog } from 'rsl/src/inspect/inspect-log.ts';
+import { printSnapshots } from 'rsl/src/inspect/inspect-snapshots.ts';
+import { TextWriter } from 'rsl/src/inspect/text-writer.ts';
 import { afterAll, describe, expect, test } from 'vitest';
-import {
-  type InspectLogOptions,
-  printLog,
-} from '../../../../packages/cli/src/inspect/inspect-log.ts';
-import { printSnapshots } from '../../../../packages/cli/src/inspect/inspect-snapshots.ts';
-import { TextWriter } from '../../../../packages/cli/src/inspect/text-writer.ts';
-import { exitCodeOf } from '../../../../packages/cli/src/common/failure.ts';
 import { createProgram } from '../../src/cli/program.ts';
-import { freePort } from '../free-port.ts';
-import { ServerProcess } from '../server-process.ts';
 
 const directories: string[] = [];
 

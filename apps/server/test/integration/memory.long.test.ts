@@ -2,8 +2,8 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { respError } from '@rsl/fixtures/server/resp-reader.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { respError } from '../resp-reader.ts';
 import { ServerGroup } from '../server-group.ts';
 
 const text = (i: number, length: number): string => String(i).padStart(length, '0');

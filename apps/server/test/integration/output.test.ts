@@ -3,11 +3,11 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { rsl } from '@rsl/fixtures/cli/run.ts';
+import { freePort } from '@rsl/fixtures/free-port.ts';
+import { spawnServer } from '@rsl/fixtures/server/server-process.ts';
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
-import { rsl } from '../../../../packages/cli/test/run.ts';
-import { freePort } from '../free-port.ts';
-import { spawnServer } from '../server-process.ts';
 
 const { O_NONBLOCK, O_RDWR } = fs.constants;
 

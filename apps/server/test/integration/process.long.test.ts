@@ -6,12 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { connectClient } from '@rsl/client';
+import { freePort } from '@rsl/fixtures/free-port.ts';
+import { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
+import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
 import { textCodec } from '@rsl/server/codec';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { freePort } from '../free-port.ts';
-import { RedisClient } from '../redis-client.ts';
-import { ServerProcess } from '../server-process.ts';
 
 let folder: string;
 let peerPort: number;

@@ -1,8 +1,8 @@
 /** Connection behaviour over a real socket: pipelining, read levels, transactions and closing. */
 import { OverloadedError, RslError } from '@rsl/core';
+import type { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
+import { respError } from '@rsl/fixtures/server/resp-reader.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { RedisClient } from '../redis-client.ts';
-import { respError } from '../resp-reader.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
 
 let server: ServerUnderTest;

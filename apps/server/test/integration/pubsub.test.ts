@@ -1,15 +1,15 @@
 /** Pub/sub: its protocol, its counts across replicas, and when a subscriber is disconnected. */
 import { Readable } from 'node:stream';
 import { RslError } from '@rsl/core';
+import { bundleOf, Database } from '@rsl/fixtures/server/database.ts';
+import { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
+import { textOf } from '@rsl/fixtures/server/resp-reader.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { encodeServerBundle } from '../../src/bundle/server-bundle.ts';
 import { subscriptionLimits } from '../../src/state/pubsub/subscription-counts.ts';
 import { eventFlagsCommand, subscriberCountsCommand } from '../../src/state-commands/pubsub.ts';
 import { Cluster } from '../cluster.ts';
-import { bundleOf, Database } from '../database.ts';
 import { RealRedis } from '../real-redis.ts';
-import { RedisClient } from '../redis-client.ts';
-import { textOf } from '../resp-reader.ts';
 import { ServerUnderTest, type TestLimits } from '../server-under-test.ts';
 
 /** `subscriber` is subscribed to the channel `a`. */

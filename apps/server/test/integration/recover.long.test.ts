@@ -1,10 +1,10 @@
 /** `rsl-server recover` with real processes, after two of three members are permanently lost. */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
+import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
 import { afterEach, expect, test, vi } from 'vitest';
-import type { RedisClient } from '../redis-client.ts';
 import { ServerGroup } from '../server-group.ts';
-import { ServerProcess } from '../server-process.ts';
 
 vi.setConfig({ testTimeout: 240_000 });
 

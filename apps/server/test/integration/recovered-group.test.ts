@@ -11,11 +11,11 @@ import { MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { type ConfigChange, configChange } from '@rsl/config-change';
 import { fileLog } from '@rsl/log-file';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
+import { recover } from 'rsl/src/backup/recover.ts';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { type Reply, textCodec } from '../../src/codec/index.ts';
 import { createReplayMachine } from '../../src/cli/program.ts';
 import { KeyValueMachine } from '../../src/key-value-machine.ts';
-import { recover } from '../../../../packages/cli/src/backup/recover.ts';
 
 let folder: string;
 let network: MemoryNetwork;

@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Client, connectClient } from '@rsl/client';
+import { freePort } from '@rsl/fixtures/free-port.ts';
+import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
 import { type Command, type Reply, textCodec } from '@rsl/server/codec';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { afterEach, assert, beforeEach, expect, test, vi } from 'vitest';
-import { freePort } from '../free-port.ts';
-import { ServerProcess } from '../server-process.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 

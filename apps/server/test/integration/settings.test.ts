@@ -4,18 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { HostPort } from '@rsl/transport-tcp';
 import { formatFailure } from 'rsl/internal';
+import { exitCodeOf } from 'rsl/src/common/failure.ts';
+import { connectOptionsOf, type RemoteFlags } from 'rsl/src/common/remote.ts';
+import { listFlagsByScope, runnableCommandsOf } from 'rsl/src/settings/scopes.ts';
+import { unknownVariableWarnings, variableNameOf } from 'rsl/src/settings/variables.ts';
 import { afterAll, afterEach, expect, test, vi } from 'vitest';
 import { type CliActions, createProgram } from '../../src/cli/program.ts';
-import { exitCodeOf } from '../../../../packages/cli/src/common/failure.ts';
-import { connectOptionsOf, type RemoteFlags } from '../../../../packages/cli/src/common/remote.ts';
-import {
-  listFlagsByScope,
-  runnableCommandsOf,
-} from '../../../../packages/cli/src/settings/scopes.ts';
-import {
-  unknownVariableWarnings,
-  variableNameOf,
-} from '../../../../packages/cli/src/settings/variables.ts';
 
 vi.mock('../../src/cli/logger.ts');
 

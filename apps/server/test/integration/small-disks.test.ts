@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { silentLogger } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
+import { freePort } from '@rsl/fixtures/free-port.ts';
 import { defineMachine } from '@rsl/machine';
 import { sharedFileLog } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
 import { type NodeOptions, startNode } from '@rsl/node';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { freePort } from '../free-port.ts';
 
 const MiB = 1024 * 1024;
 

@@ -2,11 +2,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePort } from '@rsl/fixtures/free-port.ts';
+import { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
+import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { freePort } from '../free-port.ts';
-import { RedisClient } from '../redis-client.ts';
-import { ServerProcess } from '../server-process.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 

@@ -1,8 +1,8 @@
 /** The commands that edit the middle of a list, on lists that have several blocks. */
+import { Database, parseStateCommand, stateCommandNamed } from '@rsl/fixtures/server/database.ts';
 import { expect, test } from 'vitest';
 import { estimateCommand } from '../../src/bundle/estimate.ts';
 import { Work } from '../../src/state/work.ts';
-import { Database, parseStateCommand, stateCommandNamed } from '../database.ts';
 
 const items = Array.from({ length: 3_000 }, (_, i) => String(i % 2_000));
 

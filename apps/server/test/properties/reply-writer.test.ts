@@ -1,11 +1,11 @@
 /** Property tests of `ReplyWriter`. */
 import assert from 'node:assert/strict';
+import { type RespValue, RespError, RespReader } from '@rsl/fixtures/server/resp-reader.ts';
 import fc, { type Arbitrary } from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ReplySink } from '../../src/resp/reply-sink.ts';
 import { ReplyWriter } from '../../src/resp/reply-writer.ts';
 import { Slab } from '../../src/resp/slab.ts';
-import { type RespValue, RespError, RespReader } from '../resp-reader.ts';
 import { propertyTimeoutMs, runParameters } from './run-parameters.ts';
 
 const bytesMax = 400;

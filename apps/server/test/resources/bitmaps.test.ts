@@ -1,13 +1,13 @@
 /** The cost of changing a part of a long string, and how such changes meet saves and rollbacks. */
 import { Readable } from 'node:stream';
+import { Database, parseStateCommand, stateCommandNamed } from '@rsl/fixtures/server/database.ts';
+import { respError } from '@rsl/fixtures/server/resp-reader.ts';
 import { expect, test } from 'vitest';
 import { estimateCommand } from '../../src/bundle/estimate.ts';
 import { outOfMemory, stringTooLong } from '../../src/state/error-messages.ts';
 import { PagedString } from '../../src/state/paged-string.ts';
 import { stateLimits } from '../../src/state/state-limits.ts';
 import { Work, workLimits } from '../../src/state/work.ts';
-import { Database, parseStateCommand, stateCommandNamed } from '../database.ts';
-import { respError } from '../resp-reader.ts';
 
 const lastBit = 8 * stateLimits.stringBytesMax - 1;
 

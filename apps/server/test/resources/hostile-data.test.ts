@@ -1,5 +1,6 @@
 /** Commands and key patterns that could take much longer than their size suggests. */
 import { indexKeyOf } from '@rsl/bytes';
+import { Database, stateCommandNamed } from '@rsl/fixtures/server/database.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { isFastCommandById } from '../../src/bundle/estimate.ts';
 import { NameIndex } from '../../src/state/collections/name-index.ts';
@@ -7,7 +8,6 @@ import { EntryTable } from '../../src/state/entry-table.ts';
 import { PagedString } from '../../src/state/paged-string.ts';
 import { ReplicatedRandom } from '../../src/state/random.ts';
 import { RemovedKeys } from '../../src/state/watch/removed-keys.ts';
-import { Database, stateCommandNamed } from '../database.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
 
 const namesOf = (count: number): string[] => Array.from({ length: count }, (_, i) => `n${i}`);

@@ -1,10 +1,10 @@
 /** `--max-memory`: the replicated limit, its default, and what clients and operators see. */
 import { silentLogger } from '@rsl/core';
+import { bundleOf, Database } from '@rsl/fixtures/server/database.ts';
+import { respError } from '@rsl/fixtures/server/resp-reader.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { LimitMonitor } from '../../src/memory/limit-monitor.ts';
 import { heapBytesNeededFor, planMemory } from '../../src/memory/memory-plan.ts';
-import { bundleOf, Database } from '../database.ts';
-import { respError } from '../resp-reader.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
 
 const MiB = 1024 * 1024;

@@ -1,10 +1,10 @@
 /** The limits on requests that are small in bytes, but have very many commands or arguments. */
+import { bundleOf, Database, stateCommandNamed } from '@rsl/fixtures/server/database.ts';
+import { respError } from '@rsl/fixtures/server/resp-reader.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { bundleLimits } from '../../src/bundle/inspect-bundle.ts';
 import { textCodec } from '../../src/codec/index.ts';
 import { infoCommands } from '../../src/server-commands/info.ts';
-import { bundleOf, Database, stateCommandNamed } from '../database.ts';
-import { respError } from '../resp-reader.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
 
 const repeat = <T>(count: number, item: T): T[] => Array.from({ length: count }, () => item);

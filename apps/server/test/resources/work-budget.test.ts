@@ -1,8 +1,8 @@
 /** The limits on the work of commands, of transactions, and of many of them together. */
+import { bundleOf, Database, stateCommandNamed } from '@rsl/fixtures/server/database.ts';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { SetValue } from '../../src/state/collections/item-table.ts';
 import { Work, workLimits } from '../../src/state/work.ts';
-import { bundleOf, Database, stateCommandNamed } from '../database.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
 
 const realLimits = { ...workLimits };

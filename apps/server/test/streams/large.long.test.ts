@@ -1,6 +1,6 @@
 /** Checks the limits that the guide gives for streams, with millions of entries. */
+import { bundleOf, Database } from '@rsl/fixtures/server/database.ts';
 import { expect, test } from 'vitest';
-import { bundleOf, Database } from '../database.ts';
 
 test('the commands work on a stream of 3,000,000 entries', { timeout: 600_000 }, async () => {
   const original = new Database();

@@ -1,6 +1,7 @@
 /** Tests the Prometheus metrics. `npm run e2e -- prometheus` checks them with Prometheus itself. */
 import { readFileSync } from 'node:fs';
 import { adminHandler } from '@rsl/admin';
+import { documentPath } from '@rsl/fixtures/paths.ts';
 import { defineMachine, effect } from '@rsl/machine';
 import { Gauge, Registry } from 'prom-client';
 import { expect, test, vi } from 'vitest';
@@ -186,10 +187,7 @@ test("the registry takes an application's metrics, and merges into another", asy
 
 test('the reference lists every metric with its type and description', async () => {
   const { registry } = adminHandler(await startSingleNode());
-  const text = readFileSync(
-    new URL('../../../../docs/reference/metrics.md', import.meta.url),
-    'utf8',
-  );
+  const text = readFileSync(documentPath('reference/metrics.md'), 'utf8');
   const rows = [...text.matchAll(/^\| `(rsl_(?!server)\w+)\S*` \| (\w+) \| (.*) \|$/gm)];
   expect(rows.map((row) => row.slice(1))).toEqual(
     registry.getMetricsAsArray().map(({ help, name, type }) => [name, type, help]),

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import net from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { rsl, rslJson } from '@rsl/fixtures/cli/run.ts';
 import { connectAdmin, silentLogger as logger, startHost, startNode } from '@rsl/node';
 import { fileLog } from '@rsl/log-file';
 import getPort from 'get-port';
@@ -10,7 +11,6 @@ import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { exitCodeOf } from '../../src/common/failure.ts';
 import { box as machine } from '../machine.ts';
 import { store, storedCounter } from '../on-disk.ts';
-import { rsl, rslJson } from '../run.ts';
 
 const folder = fs.mkdtempSync(join(tmpdir(), 'rsl-cli-'));
 afterAll(() => fs.rmSync(folder, { recursive: true }));

@@ -5,8 +5,8 @@ import { rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createUsers } from '@rsl/client';
+import { rsl } from '@rsl/fixtures/cli/run.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { rsl } from '../run.ts';
 
 let dir: string;
 beforeEach(() => {

@@ -2,14 +2,14 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createAuthority, issueMemberCertificate } from '@rsl/certificates';
+import { rsl, rslJson } from '@rsl/fixtures/cli/run.ts';
+import { TestGroup } from '@rsl/fixtures/node/test-group.ts';
+import { TestHosts } from '@rsl/fixtures/node/test-hosts.ts';
 import { connectAdmin, hashPassword } from '@rsl/node';
 import type { GroupOverview } from '@rsl/node/internal';
 import { parseAddress } from '@rsl/transport-tcp';
 import { afterEach, expect, onTestFinished, test } from 'vitest';
-import { TestGroup } from '../../../node/test/test-group.ts';
-import { TestHosts } from '../../../node/test/test-hosts.ts';
 import { serveDashboard } from '../../src/status/dashboard-command.ts';
-import { rsl, rslJson } from '../run.ts';
 
 const patience = { timeout: 120_000 };
 afterEach(() => void (process.exitCode = undefined));

@@ -4,9 +4,9 @@
  */
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { rsl } from '@rsl/fixtures/cli/run.ts';
 import { expect, test } from 'vitest';
 import { eventually, LedgerGroup, three } from '../ledger/ledger-group.ts';
-import { rsl } from '../run.ts';
 
 const slow = { timeout: 600_000 };
 

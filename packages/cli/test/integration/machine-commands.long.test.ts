@@ -1,13 +1,13 @@
 /** `rsl watch`, `rsl set-aside`, and the machines that `rsl replay` loads. */
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { rsl, rslJson } from '@rsl/fixtures/cli/run.ts';
+import type { bank } from '@rsl/fixtures/node/bank.ts';
+import { machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { connect, defineMachine, silentLogger as logger, startNode, timer } from '@rsl/node';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import type { bank } from '../../../node/test/bank.ts';
-import { machineSource, TestApp } from '../../../node/test/test-app.ts';
-import { patiently, TestGroup } from '../../../node/test/test-group.ts';
 import { box } from '../machine.ts';
-import { rsl, rslJson } from '../run.ts';
 
 const pollOptions = { timeout: patiently.timeoutMs };
 const pathOf = (path: string): string => join(import.meta.dirname, path);

@@ -5,12 +5,13 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { rsl, rslJson } from '@rsl/fixtures/cli/run.ts';
+import { documentPath } from '@rsl/fixtures/paths.ts';
 import getPort from 'get-port';
 import { expect, onTestFinished, test } from 'vitest';
-import { rsl, rslJson } from '../run.ts';
 
 const pathOf = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
-const tutorial = fs.readFileSync(pathOf('../../../../docs/tutorial.md'), 'utf8');
+const tutorial = fs.readFileSync(documentPath('tutorial.md'), 'utf8');
 
 function codeOf(file: string): string {
   const start = tutorial.indexOf(`// ${file}: `);

@@ -5,6 +5,10 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { rsl, rslJson } from '@rsl/fixtures/cli/run.ts';
+import { spawnApp } from '@rsl/fixtures/node/app-process.ts';
+import { TestApp } from '@rsl/fixtures/node/test-app.ts';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import {
   connect,
   createSnapshot,
@@ -13,10 +17,6 @@ import {
   silentLogger as logger,
 } from '@rsl/node';
 import { expect, onTestFinished } from 'vitest';
-import { spawnApp } from '../../../node/test/edits/app-process.ts';
-import { TestApp } from '../../../node/test/test-app.ts';
-import { patiently, TestGroup } from '../../../node/test/test-group.ts';
-import { rsl, rslJson } from '../run.ts';
 import * as ledger from './ledger.ts';
 
 type Client = RslClient<typeof ledger.machine>;

@@ -1,9 +1,9 @@
 /** Tests how a client batches queries, and ends each of them separately. */
 import { getEventListeners } from 'node:events';
+import { checkSubBatch, iterateCommands } from '@rsl/core/src/codec/sub-batch.ts';
+import { bytes, text } from '@rsl/fixtures/client/request-dispatcher.ts';
 import { expect, test } from 'vitest';
 import { RslError } from '@rsl/core';
-import { checkSubBatch, iterateCommands } from '../../../core/src/codec/sub-batch.ts';
-import { bytes, text } from '../../test/request-dispatcher-fixture.ts';
 import type { ClientRequest } from '../protocol/client-messages.ts';
 import { encodeQueries, executeQueryBatch } from '../protocol/query-batch.ts';
 import { type ClientLimits, defaultClientLimits, fixedClientLimits } from './client-options.ts';

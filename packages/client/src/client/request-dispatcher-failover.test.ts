@@ -1,5 +1,4 @@
 /** Tests how RequestDispatcher handles unresponsive replicas and oversized commands. */
-import { expect, test } from 'vitest';
 import {
   sendResults,
   createConnectedFixture,
@@ -8,7 +7,8 @@ import {
   takeCommands,
   openSession,
   createFixture,
-} from '../../test/request-dispatcher-fixture.ts';
+} from '@rsl/fixtures/client/request-dispatcher.ts';
+import { expect, test } from 'vitest';
 import { defaultClientTimings } from './client-options.ts';
 
 const { responseTimeoutMsMax, responseTimeoutMsMin } = defaultClientTimings;

@@ -1,7 +1,7 @@
 /** Tests that a client stops resending a query that crashes replicas, and spares other queries. */
+import { checkSubBatch, iterateCommands } from '@rsl/core/src/codec/sub-batch.ts';
+import { bytes, createConnectedFixtureAt, text } from '@rsl/fixtures/client/request-dispatcher.ts';
 import { expect, test } from 'vitest';
-import { checkSubBatch, iterateCommands } from '../../../core/src/codec/sub-batch.ts';
-import { bytes, createConnectedFixtureAt, text } from '../../test/request-dispatcher-fixture.ts';
 import { closingCondition, noLeaderCondition } from '../protocol/client-messages.ts';
 import { executeQueryBatch } from '../protocol/query-batch.ts';
 import { defaultClientTimings } from './client-options.ts';

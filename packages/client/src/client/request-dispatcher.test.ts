@@ -1,7 +1,5 @@
 /** Tests sessions, resending and error handling in RequestDispatcher, against fake replicas. */
-import { expect, test } from 'vitest';
-import type { Outcome } from '@rsl/core';
-import { checkSubBatch } from '../../../core/src/codec/sub-batch.ts';
+import { checkSubBatch } from '@rsl/core/src/codec/sub-batch.ts';
 import {
   sendResults,
   createConnectedFixture,
@@ -10,7 +8,9 @@ import {
   takeCommands,
   openSession,
   ttlMs,
-} from '../../test/request-dispatcher-fixture.ts';
+} from '@rsl/fixtures/client/request-dispatcher.ts';
+import { expect, test } from 'vitest';
+import type { Outcome } from '@rsl/core';
 
 test('opens a session for the first command and sends pending commands in one frame', async () => {
   const { dispatcher, outcomes, replicas } = await createConnectedFixture('x', 'y');

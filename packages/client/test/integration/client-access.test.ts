@@ -17,9 +17,9 @@ import {
 import { DigestMachine, MemoryClientNetwork } from '@rsl/testing';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
-import { encodeControl } from '../../../core/src/sessions/control.ts';
-import { encodeSubBatch } from '../../../core/src/codec/sub-batch.ts';
-import { parseSessionId } from '../../../core/src/sessions/session-key.ts';
+import { encodeControl } from '@rsl/core/src/sessions/control.ts';
+import { encodeSubBatch } from '@rsl/core/src/codec/sub-batch.ts';
+import { parseSessionId } from '@rsl/core/src/sessions/session-key.ts';
 import { runScrypt, type ScryptJob } from '../../src/gateway/access/scrypt-thread.ts';
 import {
   type ClientMessage,
@@ -28,9 +28,9 @@ import {
   readClientMessage,
 } from '../../src/protocol/client-messages.ts';
 import { encodeQueries, readResponse } from '../../src/protocol/query-batch.ts';
-import { decodeSessions, encodeSessions } from '../../../core/src/sessions/session-table-codec.ts';
-import { SessionTable } from '../../../core/src/sessions/session-table.ts';
-import { bytesOf, Cluster, clock, until } from '../../../core/test/cluster.ts';
+import { decodeSessions, encodeSessions } from '@rsl/core/src/sessions/session-table-codec.ts';
+import { SessionTable } from '@rsl/core/src/sessions/session-table.ts';
+import { bytesOf, Cluster, clock, until } from '@rsl/fixtures/core/cluster.ts';
 
 // The simulated clock would run ahead of a real thread.
 vi.mock('../../src/gateway/access/scrypt-thread.ts', () => ({

@@ -2,10 +2,10 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { silentLogger } from '@rsl/core';
+import { encodeSubBatch } from '@rsl/core/src/codec/sub-batch.ts';
+import { clock, wait } from '@rsl/fixtures/core/cluster.ts';
 import { machineCodec } from '@rsl/machine';
 import { expect, test } from 'vitest';
-import { encodeSubBatch } from '../../../core/src/codec/sub-batch.ts';
-import { clock, wait } from '../../../core/test/cluster.ts';
 import { AccessControl } from '../../src/gateway/access/access-control.ts';
 import { type ClientMessage, encodeClientMessage } from '../../src/protocol/client-messages.ts';
 import { GatewayConnection } from '../../src/gateway/connection/gateway-connection.ts';

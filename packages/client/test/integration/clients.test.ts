@@ -1,5 +1,13 @@
 /** End-to-end tests of library clients against a cluster. */
 import { withInternalOptions } from '@rsl/core/internal';
+import {
+  bytesOf,
+  clock,
+  Cluster,
+  type ClusterOptions,
+  textOf,
+  until,
+} from '@rsl/fixtures/core/cluster.ts';
 import { MemoryClientNetwork } from '@rsl/testing';
 import {
   type Batch,
@@ -10,14 +18,6 @@ import {
 } from '@rsl/core';
 import { type Client, type ClientOptions, serveClients } from '@rsl/client';
 import { afterEach, expect, test } from 'vitest';
-import {
-  bytesOf,
-  clock,
-  Cluster,
-  type ClusterOptions,
-  textOf,
-  until,
-} from '../../../core/test/cluster.ts';
 
 let network: MemoryClientNetwork;
 let cluster: Cluster;

@@ -6,8 +6,8 @@ import {
   RslError,
   silentLogger,
 } from '@rsl/core';
+import { encodeSubBatch } from '@rsl/core/src/codec/sub-batch.ts';
 import { expect, test } from 'vitest';
-import { encodeSubBatch } from '../../../core/src/codec/sub-batch.ts';
 import { AccessControl } from '../../src/gateway/access/access-control.ts';
 import {
   type ClientMessage,

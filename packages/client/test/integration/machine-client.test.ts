@@ -1,11 +1,11 @@
 /** End-to-end tests of a defined machine through a remote client. */
 import { ApplicationError, type Replica, type RslError } from '@rsl/core';
+import { Cluster, type ClusterOptions, clock, until } from '@rsl/fixtures/core/cluster.ts';
 import { type Commands, defineMachine, machineCodec, type Queries } from '@rsl/machine';
 import { type ClientOptions, machineCalls } from '@rsl/client';
 import { MemoryClientNetwork } from '@rsl/testing';
 import { expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
-import { Cluster, type ClusterOptions, clock, until } from '../../../core/test/cluster.ts';
 
 interface Account {
   balance: bigint;

@@ -1,6 +1,6 @@
 /** Some watches must not be able to stall a replica, exhaust its memory, or end the others. */
+import { clock, until } from '@rsl/fixtures/core/cluster.ts';
 import { expect, test } from 'vitest';
-import { clock, until } from '../../../core/test/cluster.ts';
 import { shareOf } from '../../src/gateway/budgets/work-share.ts';
 import { Consumer, limitMemory, WatchedGroup } from '../watch-fixture.ts';
 

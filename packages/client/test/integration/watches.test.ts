@@ -1,7 +1,7 @@
 /** Watches, on a replica and through a client, in a group with simulated time. */
 import { getEventListeners } from 'node:events';
+import { clock, until, wait } from '@rsl/fixtures/core/cluster.ts';
 import { describe, expect, test } from 'vitest';
-import { clock, until, wait } from '../../../core/test/cluster.ts';
 import { Consumer, counters, evaluations, limitMemory, WatchedGroup } from '../watch-fixture.ts';
 
 async function setUp(place: string, options?: ConstructorParameters<typeof WatchedGroup>[0]) {

@@ -1,8 +1,8 @@
 /** Tests which changes the `members-compatible` rule refuses. */
 import type { GroupSettings } from '@rsl/core';
 import type { Capabilities } from '@rsl/core/protocol';
+import { member, membershipOf } from '@rsl/fixtures/config-change/memberships.ts';
 import { expect, test } from 'vitest';
-import { member, membershipOf } from '../../test/protocol/fixture.ts';
 import { checkCompatibility } from './compatibility-rule.ts';
 
 const supported = {

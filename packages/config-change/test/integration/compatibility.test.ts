@@ -1,7 +1,7 @@
 /** Tests groups whose replicas differ in their options, limits, versions or releases. */
+import { withReleases } from '@rsl/fixtures/core/with-releases.ts';
 import { DigestMachine } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
-import { withReleases } from '../../../core/test/with-releases.ts';
 import { clock, Group, memberAt, type Overrides, until } from '../group.ts';
 
 let group: Group;

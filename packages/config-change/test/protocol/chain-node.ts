@@ -7,8 +7,6 @@ import {
   type StoreId,
   type Timings,
 } from '@rsl/core';
-import { zeroDelayLinks } from '../../../core/src/paxos/links/link-view.ts';
-import { MultiPaxos } from '../../../core/src/paxos/multi-paxos.ts';
 import { fingerprintOf } from '@rsl/core/internal';
 import {
   type Effect,
@@ -21,13 +19,15 @@ import {
   type ReadId,
   type ReplicaView,
 } from '@rsl/core/protocol';
+import { zeroDelayLinks } from '@rsl/core/src/paxos/links/link-view.ts';
+import { MultiPaxos } from '@rsl/core/src/paxos/multi-paxos.ts';
+import { allCompatible } from '@rsl/fixtures/config-change/capabilities.ts';
+import { storeOf, textOf } from '@rsl/fixtures/config-change/memberships.ts';
 import { SeededRandom } from '@rsl/testing';
 import { ConfigurationChain } from '../../src/protocol/configuration-chain.ts';
 import type { ChangeNotification, ConfigMessage } from '../../src/messages.ts';
-import { storeOf, textOf } from './fixture.ts';
 import { check, type SafetyChecker } from './safety-checker.ts';
 import { FakeDisk, type Snapshot } from './fake-disk.ts';
-import { allCompatible } from './capabilities.ts';
 
 /** A message, with the sender's store and configuration at the time of sending. */
 export interface Packet {

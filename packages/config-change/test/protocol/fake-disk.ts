@@ -1,5 +1,4 @@
 /** A simulated disk for `ChainNode`: log records, pending writes, and one snapshot. */
-import { advanceToSnapshot } from '../../../core/src/engine/recovery.ts';
 import type { Ballot, Membership, Slot } from '@rsl/core';
 import {
   compareBallots,
@@ -9,6 +8,7 @@ import {
   type Vote,
   zeroBallot,
 } from '@rsl/core/protocol';
+import { advanceToSnapshot } from '@rsl/core/src/engine/recovery.ts';
 
 /** The state after `slot`, with the membership of the next slot (R8). */
 export interface Snapshot {

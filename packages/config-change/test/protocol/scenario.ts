@@ -1,10 +1,10 @@
 /** Applies randomly generated faults and membership changes to a `TestCluster`. */
 import type { ReplicaId } from '@rsl/core';
 import { memberOf, votersOf } from '@rsl/core/protocol';
+import { memberAddressOf } from '@rsl/fixtures/config-change/memberships.ts';
 import { SeededRandom } from '@rsl/testing';
 import type { MembersEdit } from '../../src/api.ts';
 import { applyEdit, isRefusal } from '../../src/protocol/change-rules.ts';
-import { memberAddressOf } from './fixture.ts';
 import { check } from './safety-checker.ts';
 import type { ChainNode } from './chain-node.ts';
 import { TestCluster } from './test-cluster.ts';

@@ -10,6 +10,7 @@ import {
   readFrame,
   type ReadId,
 } from '@rsl/core/protocol';
+import { batch, membershipOf } from '@rsl/fixtures/config-change/memberships.ts';
 import { changeCodec as codec } from '../../src/protocol/change-codec.ts';
 import type { MembersEdit } from '../../src/api.ts';
 import {
@@ -18,7 +19,6 @@ import {
   type ConfigMessage,
 } from '../../src/messages.ts';
 import { type CallOptions, CallTracker } from './call-tracker.ts';
-import { batch, membershipOf } from './fixture.ts';
 import { SafetyChecker } from './safety-checker.ts';
 import { Links } from './links.ts';
 import { ChainNode, type Packet } from './chain-node.ts';

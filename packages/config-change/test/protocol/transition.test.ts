@@ -1,7 +1,7 @@
 /** Tests the switch from one configuration to the next: leadership, votes and pending reads. */
 import { fingerprintOf, decodeStopValue } from '@rsl/core/internal';
+import { idsOf, memberAddressOf } from '@rsl/fixtures/config-change/memberships.ts';
 import { expect, test } from 'vitest';
-import { idsOf, memberAddressOf } from './fixture.ts';
 import { TestCluster } from './test-cluster.ts';
 
 /** Replica 1 is the leader, and has executed the command `a`. */

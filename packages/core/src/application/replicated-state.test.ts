@@ -1,7 +1,7 @@
 /** Tests saving and loading snapshot images. */
+import { StandaloneMachine } from '@rsl/fixtures/core/standalone-machine.ts';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { StandaloneMachine } from '../../test/standalone-machine.ts';
 import { DigestMachine } from '@rsl/testing';
 import type { ResultListener } from '../api/api.ts';
 import { sealBatch } from '../codec/batch.ts';

@@ -1,6 +1,6 @@
 /** Tests restoring a state machine from a snapshot and the log. */
+import { type StandaloneLog, StandaloneMachine } from '@rsl/fixtures/core/standalone-machine.ts';
 import { expect, test } from 'vitest';
-import { type StandaloneLog, StandaloneMachine } from '../../test/standalone-machine.ts';
 import { DigestMachine } from '@rsl/testing';
 import type { Slot } from '../paxos/slot.ts';
 import type { Batch, BatchResults } from '../ports/state-machine.ts';

@@ -1,4 +1,5 @@
 /** Tests `LocalEngine` with a scripted protocol and a log whose writes can be held. */
+import { HostClock, ProcessClock, SimWorld } from '@rsl/simulator/src/system/world.ts';
 import { expect, test } from 'vitest';
 import { DigestMachine } from '@rsl/testing';
 import type { Leadership } from '../api/api.ts';
@@ -16,7 +17,6 @@ import type { Message } from '../paxos/messages.ts';
 import { type Protocol, type ReplicaView, emptyRestoredState } from '../paxos/protocol.ts';
 import { silentLogger } from '../system/silent-logger.ts';
 import type { LogInfo, LogStore } from '../ports/log-store.ts';
-import { HostClock, ProcessClock, SimWorld } from '../../../simulator/src/system/world.ts';
 import { resolveElectionPolicy } from '../options/election-options.ts';
 import { LocalEngine } from './local-engine.ts';
 import { LocalApplication } from '../application/local-application.ts';

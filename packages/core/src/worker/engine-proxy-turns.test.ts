@@ -1,4 +1,5 @@
 /** Tests EngineProxy on a simulated clock, with the test acting as the engine thread. */
+import { HostClock, ProcessClock, SimWorld } from '@rsl/simulator/src/system/world.ts';
 import { expect, test } from 'vitest';
 import { DigestMachine } from '@rsl/testing';
 import { DivergedError, type RslError } from '../errors/errors.ts';
@@ -9,7 +10,6 @@ import { defaultLimits, defaultSlowThresholds, defaultTimings } from '../limits.
 import { noOp } from '../paxos/value.ts';
 import { sealBatch } from '../codec/batch.ts';
 import { silentLogger } from '../system/silent-logger.ts';
-import { HostClock, ProcessClock, SimWorld } from '../../../simulator/src/system/world.ts';
 import { serializeError } from './serialized-error.ts';
 import { allocateSharedStatus, SharedStatusWriter, type StatusUpdate } from './shared-status.ts';
 import { encodeSlotRecord } from './ring-records.ts';

@@ -1,4 +1,6 @@
 /** Tests what a switch of releases does to the settings, the checksums and pending commands. */
+import { Cluster, until } from '@rsl/fixtures/core/cluster.ts';
+import { withReleases } from '@rsl/fixtures/core/with-releases.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
 import { sealBatch } from '../../src/codec/batch.ts';
@@ -7,9 +9,7 @@ import { ReleaseMonitor } from '../../src/engine/members/release-monitor.ts';
 import { defaultLimits as limits } from '../../src/limits.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { encodeControl } from '../../src/sessions/control.ts';
-import { Cluster, until } from '../cluster.ts';
 import { ballot } from '../paxos/fixture.ts';
-import { withReleases } from '../with-releases.ts';
 
 function batchWithSwitch(timeMs: number, number: number, id: string) {
   const header = { origin: 0, runId: 0, firstSequence: 0, isControl: true };

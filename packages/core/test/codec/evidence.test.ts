@@ -1,9 +1,9 @@
 /** Tests the edge cases in the encoding of delivery probes and of the evidence of voting. */
+import { engineMessages, frameOfEngineMessage } from '@rsl/fixtures/core/frame-samples.ts';
 import { expect, test } from 'vitest';
 import { readEngineMessage } from '../../src/codec/engine-codec.ts';
 import { readFrame } from '../../src/codec/frame.ts';
 import type { Evidence, StatusReply } from '../../src/codec/status-codec.ts';
-import { engineMessages, frameOfEngineMessage } from '../frame-samples.ts';
 
 test.each([
   ['link-probe', true],

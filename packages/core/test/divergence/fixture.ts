@@ -1,8 +1,8 @@
 /** Groups of counters with injectable faults, for the tests of divergence and bad commands. */
 import type { Replica, RslError } from '@rsl/core';
+import { clock, Cluster, clusterMode, type ClusterOptions } from '@rsl/fixtures/core/cluster.ts';
 import { defineMachine, type Invocation, type Machine } from '@rsl/machine';
 import { onTestFinished } from 'vitest';
-import { clock, Cluster, clusterMode, type ClusterOptions } from '../cluster.ts';
 
 export interface GroupOptions extends Omit<ClusterOptions, 'machine'> {
   /** Runs each engine in an in-process worker, as `isolation: 'thread'` does in a real one. */

@@ -1,4 +1,5 @@
 /** Tests which incoming frames routeFrame accepts, and why it drops the others. */
+import { batch } from '@rsl/fixtures/core/frame-samples.ts';
 import { describe, expect, test } from 'vitest';
 import { FrameWriter, type Envelope, readFrame } from '../../src/codec/frame.ts';
 import { fingerprintOf } from '../../src/codec/membership-codec.ts';
@@ -6,7 +7,6 @@ import { messageKinds, writeMessage } from '../../src/codec/message-codec.ts';
 import { routeFrame } from '../../src/engine/inbound.ts';
 import { MembershipTracker } from '../../src/engine/membership-tracker.ts';
 import type { Message } from '../../src/paxos/messages.ts';
-import { batch } from '../frame-samples.ts';
 import { ballot, group, heartbeat, member, phase1a, phase2a, storeOf } from '../paxos/fixture.ts';
 
 const membership = group(3, { group: 'aaaaaaaaaaaaaaaa', previous: [member(4)] });

@@ -1,7 +1,7 @@
 /** Checks that costly commands of a byte-level machine cause no long slots and no elections. */
+import { clock, Cluster, clusterMode, proposeAll, until } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, expect, test } from 'vitest';
 import type { Batch, BatchResults, Replica } from '@rsl/core';
-import { clock, Cluster, clusterMode, proposeAll, until } from '../cluster.ts';
 
 let cluster: Cluster | undefined;
 afterEach(async () => {

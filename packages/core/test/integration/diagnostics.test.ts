@@ -1,9 +1,9 @@
 /** Tests the messages on the diagnostics channels, with the engine inline and on a worker. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { bytesOf, Cluster, clusterMode, peerAddressOf, until } from '@rsl/fixtures/core/cluster.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { MemoryClientNetwork } from '@rsl/testing';
 import { ReplicaDiagnostics } from '../../src/api/diagnostics.ts';
-import { bytesOf, Cluster, clusterMode, peerAddressOf, until } from '../cluster.ts';
 
 function record(name: string): object[] {
   const messages: object[] = [];

@@ -1,6 +1,13 @@
 /** Tests priorities, vetoes, withheld votes and election timeouts through the `Replica` API. */
+import {
+  bytesOf,
+  clock,
+  Cluster,
+  type ClusterOptions,
+  clusterMode,
+  until,
+} from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { bytesOf, clock, Cluster, type ClusterOptions, clusterMode, until } from '../cluster.ts';
 
 let cluster: Cluster;
 /** The replicas that became leader after `start` returned, in order. */

@@ -1,9 +1,9 @@
 /** End-to-end tests of `Replica.executed`. */
 import { type ExecutedSlot, type Replica, startReplica } from '@rsl/core';
+import { bytesOf, clock, Cluster, proposeAll, textOf, until } from '@rsl/fixtures/core/cluster.ts';
 import { defineMachine, type Invocation } from '@rsl/machine';
 import { DigestMachine, MemoryDisk, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, clock, Cluster, proposeAll, textOf, until } from '../cluster.ts';
 
 let cluster: Cluster;
 

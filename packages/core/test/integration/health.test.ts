@@ -1,7 +1,7 @@
 /** End-to-end tests of `checkHealth`, `canStop` and the health in the status. */
 import type { GroupHealth, Replica } from '@rsl/core';
+import { bytesOf, Cluster, type ClusterOptions, until, wait } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, type ClusterOptions, until, wait } from '../cluster.ts';
 
 let cluster: Cluster;
 afterEach(() => cluster.close());

@@ -1,8 +1,16 @@
 /** Groups whose simulated heaps fill up: who refuses which commands, and when they resume. */
 import type { Batch, BatchResults, Heap, Replica } from '@rsl/core';
+import {
+  bytesOf,
+  Cluster,
+  clock,
+  proposeAll,
+  textOf,
+  until,
+  wait,
+} from '@rsl/fixtures/core/cluster.ts';
 import { DigestMachine, MemoryClientNetwork } from '@rsl/testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { bytesOf, Cluster, clock, proposeAll, textOf, until, wait } from '../cluster.ts';
 
 const MiB = 1024 * 1024;
 const full = 'RSL_HEAP_FULL';

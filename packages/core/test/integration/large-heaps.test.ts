@@ -2,8 +2,8 @@
  * Tests the timeouts of members whose heaps are large. These do not apply to an engine on a worker
  * thread, which the garbage collection of the state does not pause.
  */
+import { bytesOf, Cluster, type ClusterOptions, until, wait } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, type ClusterOptions, until, wait } from '../cluster.ts';
 
 let cluster: Cluster;
 afterEach(() => cluster.close());

@@ -1,8 +1,14 @@
 /** A state machine can raise alarms, describe its pending work, and refuse new sessions. */
 import { type Alarm, RslError, silentLogger } from '@rsl/core';
+import {
+  bytesOf,
+  Cluster,
+  clusterMode,
+  type ClusterOptions,
+  until,
+} from '@rsl/fixtures/core/cluster.ts';
 import { DigestMachine } from '@rsl/testing';
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
-import { bytesOf, Cluster, clusterMode, type ClusterOptions, until } from '../cluster.ts';
 
 async function startCluster(options: ClusterOptions): Promise<Cluster> {
   const cluster = new Cluster({ replicas: 1, ...options });

@@ -1,4 +1,5 @@
 /** Tests how a group agrees on `memoryBytesMax`, and what the library bounds by it. */
+import { Cluster, clusterMode, proposeAll, until, wait } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, expect, test } from 'vitest';
 import { type Batch, type BatchResults, CommandExceptionError, type Heap } from '@rsl/core';
 import { SharedHeap } from '../../src/application/heap/shared-heap.ts';
@@ -6,7 +7,6 @@ import { initialGroupSettings } from '../../src/codec/group-settings.ts';
 import type { Capabilities } from '../../src/codec/status-codec.ts';
 import { Compatibility } from '../../src/engine/members/compatibility.ts';
 import { SessionTable } from '../../src/sessions/session-table.ts';
-import { Cluster, clusterMode, proposeAll, until, wait } from '../cluster.ts';
 import { execute, openSession } from '../session-table-fixture.ts';
 
 const MiB = 1024 * 1024;

@@ -1,7 +1,7 @@
 /** Tests what a replica offers to monitoring: peer reports, metadata and histograms. */
 import type { ReportChannel } from '@rsl/core/internal';
+import { bytesOf, clock, Cluster, clusterMode, until } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { bytesOf, clock, Cluster, clusterMode, until } from '../cluster.ts';
 
 let cluster: Cluster;
 beforeEach(async () => {

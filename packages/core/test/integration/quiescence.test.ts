@@ -1,7 +1,7 @@
 /** End-to-end tests of how an idle group quiesces and wakes. */
+import { bytesOf, clock, Cluster, until, wait } from '@rsl/fixtures/core/cluster.ts';
 import { expect, test } from 'vitest';
 import { DigestMachine } from '@rsl/testing';
-import { bytesOf, clock, Cluster, until, wait } from '../cluster.ts';
 
 const timings = { quiesceAfterMs: 300 };
 const isAllQuiescent = (cluster: Cluster): boolean =>

@@ -1,7 +1,7 @@
 /** End-to-end tests of `atLeast` reads, and of linearizable reads with leases. */
+import { bytesOf, Cluster, proposeAll, textOf, until } from '@rsl/fixtures/core/cluster.ts';
 import { type DigestMachine, MemoryDisk } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, proposeAll, textOf, until } from '../cluster.ts';
 
 let cluster: Cluster;
 

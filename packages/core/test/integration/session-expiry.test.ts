@@ -1,7 +1,7 @@
 /** End-to-end tests of session expiry, which counts only time in which a leader can propose. */
 import { defaultLimits } from '@rsl/core';
+import { bytesOf, clock, until } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, clock, until } from '../cluster.ts';
 import { relayAll, SessionCluster } from '../session-fixture.ts';
 
 let cluster: SessionCluster;

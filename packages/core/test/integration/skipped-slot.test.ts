@@ -1,9 +1,9 @@
 /** End-to-end tests of the `skip` option, which recovers a group from a poison command. */
 import { Buffer } from 'node:buffer';
 import type { Batch, BatchResults } from '@rsl/core';
+import { bytesOf, Cluster, clusterMode, proposeAll, until } from '@rsl/fixtures/core/cluster.ts';
 import { DigestMachine } from '@rsl/testing';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { bytesOf, Cluster, clusterMode, proposeAll, until } from '../cluster.ts';
 
 let cluster: Cluster;
 

@@ -1,8 +1,8 @@
 /** Runs groups on links with little bandwidth, where a value takes longer than any timeout. */
 import { type Logger, type Replica, silentLogger } from '@rsl/core';
+import { clock, Cluster, type ClusterOptions, until, wait } from '@rsl/fixtures/core/cluster.ts';
 import { SimulatedLinks } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
-import { clock, Cluster, type ClusterOptions, until, wait } from '../cluster.ts';
 
 const KiB = 1024;
 /** A value of 100 KiB takes a second. */

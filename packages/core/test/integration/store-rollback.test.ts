@@ -1,7 +1,7 @@
 /** A store restored from an older copy has forgotten its promises, so it must not vote (S2a). */
+import { bytesOf, Cluster, until } from '@rsl/fixtures/core/cluster.ts';
 import type { MemoryDisk } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, until } from '../cluster.ts';
 
 let cluster: Cluster;
 

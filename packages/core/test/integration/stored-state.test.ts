@@ -1,8 +1,8 @@
 /** A state on disk, on a replica that has no snapshots with which to replace it. */
 import type { Batch, BatchResults, StoredPosition } from '@rsl/core';
+import { bytesOf, Cluster, textOf, until } from '@rsl/fixtures/core/cluster.ts';
 import { DigestMachine, type MemoryDisk } from '@rsl/testing';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { bytesOf, Cluster, textOf, until } from '../cluster.ts';
 
 /** What replica 3 keeps on disk. */
 let stored: { position: StoredPosition; readonly texts: string[] };

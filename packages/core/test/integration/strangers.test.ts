@@ -1,4 +1,6 @@
 /** Tests what a peer that is not a member achieves by sending well-formed frames. */
+import { clock, Cluster, peerAddressOf, until } from '@rsl/fixtures/core/cluster.ts';
+import { batch, engineMessages, messages } from '@rsl/fixtures/core/frame-samples.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { MemoryTransport } from '@rsl/testing/internal';
 import {
@@ -13,8 +15,6 @@ import { fingerprintOf } from '../../src/codec/membership-codec.ts';
 import { defaultLimits } from '../../src/limits.ts';
 import { type Membership, noGroup } from '../../src/paxos/membership.ts';
 import type { Message } from '../../src/paxos/messages.ts';
-import { clock, Cluster, peerAddressOf, until } from '../cluster.ts';
-import { batch, engineMessages, messages } from '../frame-samples.ts';
 
 const pass = (ms: number): Promise<void> => {
   const endMs = clock.nowMs() + ms;

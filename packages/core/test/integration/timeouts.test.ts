@@ -1,7 +1,7 @@
 /** End-to-end tests of timeouts that follow the measured round trips and durable writes. */
 import type { Replica } from '@rsl/core';
+import { bytesOf, clock, Cluster, until, wait } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, clock, Cluster, until, wait } from '../cluster.ts';
 
 let cluster: Cluster;
 afterEach(() => cluster.close());

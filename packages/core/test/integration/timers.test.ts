@@ -1,9 +1,9 @@
 /** A due timer fires without the help of commands. A stuck timer gets a backoff and an alarm. */
 import type { Batch, BatchResults, Replica } from '@rsl/core';
+import { bytesOf, clock, Cluster, type ClusterOptions, until } from '@rsl/fixtures/core/cluster.ts';
 import { DigestMachine } from '@rsl/testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { TimerMonitor } from '../../src/application/timer-monitor.ts';
-import { bytesOf, clock, Cluster, type ClusterOptions, until } from '../cluster.ts';
 
 const alarmsOf = (replica: Replica): string[] => replica.status().alarms.map(({ kind }) => kind);
 

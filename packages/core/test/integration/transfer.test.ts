@@ -1,7 +1,5 @@
 /** Tests `transferLeadership`, `campaign`, the handover on `close`, and exclusive commands. */
 import type { Replica } from '@rsl/core';
-import { MemoryClientNetwork } from '@rsl/testing';
-import { describe, expect, onTestFinished, test } from 'vitest';
 import {
   bytesOf,
   clock,
@@ -10,7 +8,9 @@ import {
   clusterMode,
   textOf,
   until,
-} from '../cluster.ts';
+} from '@rsl/fixtures/core/cluster.ts';
+import { MemoryClientNetwork } from '@rsl/testing';
+import { describe, expect, onTestFinished, test } from 'vitest';
 
 /** Far less than the election timeout of 300 ms. */
 const quickMs = 75;

@@ -1,11 +1,11 @@
 /** End-to-end tests of restarts with code that does not reproduce a replica's history. */
 import type { Replica } from '@rsl/core';
 import type { SnapshotsServiceContext } from '@rsl/core/protocol';
+import { type Cluster, clusterMode, until, wait } from '@rsl/fixtures/core/cluster.ts';
 import { defineMachine, type Invocation } from '@rsl/machine';
 import type { MemoryDisk } from '@rsl/testing';
 import { afterEach, describe, expect, test } from 'vitest';
 import { messageKinds } from '../../src/codec/message-codec.ts';
-import { type Cluster, clusterMode, until, wait } from '../cluster.ts';
 import { at, type GroupOptions, startGroup } from '../divergence/fixture.ts';
 import { fakeSnapshots, FakeSnapshotsService } from '../fake-snapshots.ts';
 

@@ -2,10 +2,10 @@
 import type { Factory, Replica } from '@rsl/core';
 import type { Transport } from '@rsl/core/protocol';
 import { startReplicaWithInProcessWorker } from '@rsl/core/internal';
+import { bytesOf } from '@rsl/fixtures/core/cluster.ts';
 import { DigestMachine, MemoryDisk, memoryLog } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 import { until } from '../real-time.ts';
-import { bytesOf } from '../cluster.ts';
 import { singleNodeTransport } from './single-node-ports.ts';
 
 let replica: Replica | undefined;

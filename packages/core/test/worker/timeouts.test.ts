@@ -1,8 +1,8 @@
 /** Tests that commands time out in the same way with and without an engine thread. */
+import { Cluster, clusterMode, wait } from '@rsl/fixtures/core/cluster.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { DigestMachine } from '@rsl/testing';
 import type { Batch, BatchResults } from '@rsl/core';
-import { Cluster, clusterMode, wait } from '../cluster.ts';
 
 class ListingMachine extends DigestMachine {
   readonly firstBytes: unknown[] = [];

@@ -1,8 +1,8 @@
 /** Tests the encoding and checksums of write groups. */
 import type { LogRecord } from '@rsl/core/protocol';
+import { vote } from '@rsl/fixtures/log-file/records.ts';
 import { expect, test } from 'vitest';
 import { byteViewOf } from '@rsl/storage';
-import { vote } from '../../test/records.ts';
 import {
   blockBytes,
   decodeRecord,

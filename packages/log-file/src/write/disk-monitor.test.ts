@@ -1,6 +1,7 @@
 /** Tests that the log notices when its active segment file disappears. */
 import fs from 'node:fs';
 import path from 'node:path';
+import { testClock } from '@rsl/fixtures/log-file/records.ts';
 import { expect, test } from 'vitest';
 import {
   append,
@@ -11,7 +12,6 @@ import {
   createTempDirectory,
   vote,
 } from '../../test/fixture.ts';
-import { testClock } from '../../test/records.ts';
 import { DiskMonitor } from './disk-monitor.ts';
 
 test('ignores a missing file that is no longer the active segment', async () => {

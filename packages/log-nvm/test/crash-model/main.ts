@@ -17,8 +17,8 @@ import { compile } from '@rsl/addon/build';
 import { generateLayoutHeader } from '../../src/layout.ts';
 import { type Edit, mutants } from './mutants.ts';
 
-const root = fileURLToPath(new URL('../../../../', import.meta.url));
-const core = 'packages/log-nvm/native';
+const packageFolder = fileURLToPath(new URL('../../', import.meta.url));
+const core = 'native';
 const run = promisify(execFile);
 /** The checker stops at the first violation, so only a bug that is missed uses all of these. */
 const roundsPerBugMax = '100';
@@ -40,7 +40,7 @@ interface Verdict {
   readonly output: string;
 }
 
-if (options.layout) writeFileSync(join(root, core, 'layout.h'), generateLayoutHeader());
+if (options.layout) writeFileSync(join(packageFolder, core, 'layout.h'), generateLayoutHeader());
 else {
   const folder = mkdtempSync(join(tmpdir(), 'rsl-nvm-'));
   try {
@@ -74,7 +74,7 @@ async function fuzz(folder: string): Promise<keyof typeof counts> {
     await run('clang++', [
       ...flags,
       strict,
-      join(root, 'packages/log-nvm/test/crash-model/fuzz.cc'),
+      join(packageFolder, 'test/crash-model/fuzz.cc'),
       '-o',
       program,
     ]);
@@ -128,13 +128,13 @@ async function runChecker(
   rounds: string,
   flags: readonly string[] = [],
 ): Promise<Verdict> {
-  for (const directory of [core, 'packages/log-nvm/test/crash-model']) {
-    cpSync(join(root, directory), join(folder, directory), { recursive: true });
+  for (const directory of [core, 'test/crash-model']) {
+    cpSync(join(packageFolder, directory), join(folder, directory), { recursive: true });
   }
   for (const [file, from, to] of edits) applyEdit(join(folder, core, file), from, to);
   const program = join(folder, 'checker');
   compile({
-    sources: [join(folder, 'packages/log-nvm/test/crash-model/checker.cc')],
+    sources: [join(folder, 'test/crash-model/checker.cc')],
     output: program,
     flags,
   });

@@ -1,8 +1,8 @@
 /** Tests what it costs to give up the calls of multicalls that wait in a client's queue. */
 import { defaultLimits, silentLogger } from '@rsl/core';
 import { decodeSubBatch, SessionSender } from '@rsl/core/internal';
+import { clock } from '@rsl/fixtures/core/cluster.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { clock } from '../../../core/test/cluster.ts';
 import { MachineCodec } from '../codec/machine-codec.ts';
 import { packTokens } from '../values/tokens.ts';
 import { multicallHeader } from './multicall-format.ts';

@@ -1,4 +1,5 @@
 /** Tests the types of `defineMachine`. `npm run typecheck` checks them. */
+import { Solo } from '@rsl/fixtures/machine/machines.ts';
 import {
   type Commands,
   defineMachine,
@@ -13,7 +14,6 @@ import {
 import * as v from 'valibot';
 import { expect, expectTypeOf, test } from 'vitest';
 import { z } from 'zod';
-import { Solo } from '../fixture.ts';
 
 const state = () => ({ total: 0n, names: new Map<string, number>() });
 

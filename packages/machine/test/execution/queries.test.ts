@@ -1,8 +1,8 @@
 /** Tests the queries of a defined machine. */
 import { ApplicationError } from '@rsl/core';
+import { errorWith, MachineGroup, Solo } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine } from '@rsl/machine';
 import { expect, test } from 'vitest';
-import { errorWith, MachineGroup, Solo } from '../fixture.ts';
 
 const list = defineMachine({
   state: () => ({ items: [] as { n: number }[] }),

@@ -1,4 +1,5 @@
 /** Tests the transaction in which a release takes over the state and the pending work. */
+import { Solo, withReleases } from '@rsl/fixtures/machine/machines.ts';
 import {
   defineMachine,
   effect,
@@ -9,7 +10,6 @@ import {
 } from '@rsl/machine';
 import { payloadOf, workOf } from '@rsl/machine/internal';
 import { describe, expect, test } from 'vitest';
-import { Solo, withReleases } from '../fixture.ts';
 import { createDisk, type Disk, type MailStore, storeOn } from '../stored-mailer.ts';
 
 type State = { log: unknown[] } & Record<string, unknown>;

@@ -1,13 +1,13 @@
 /** Tests which release checks and executes a call, and how a switch has it checked again. */
 import { silentLogger } from '@rsl/core';
+import { clock, until, wait } from '@rsl/fixtures/core/cluster.ts';
+import { errorWith, MachineGroup, Solo, withReleases } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, effect, type Machine, type Schema } from '@rsl/machine';
 import { encodeReport, FollowUp } from '@rsl/machine/internal';
 import { describe, expect, test } from 'vitest';
-import { clock, until, wait } from '../../../core/test/cluster.ts';
 import { refusalName } from '../../src/codec/refusals.ts';
 import { packTokens } from '../../src/values/tokens.ts';
 import { tokensOf } from '../../src/values/value-codec.ts';
-import { errorWith, MachineGroup, Solo, withReleases } from '../fixture.ts';
 
 const state = () => ({ log: [] as unknown[] });
 const add = ({ log }: { log: unknown[] }, args: unknown): unknown => (log.push(args), args);

@@ -1,10 +1,10 @@
 /** Tests how the calls of a machine whose state is on disk run in savepoints. */
 import { ApplicationError } from '@rsl/core';
+import { until } from '@rsl/fixtures/core/cluster.ts';
+import { errorWith, MachineGroup, Solo } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, effect, type MachineContext, onDisk, timer } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
-import { until } from '../../../core/test/cluster.ts';
 import { FakeStore } from '../fake-store.ts';
-import { errorWith, MachineGroup, Solo } from '../fixture.ts';
 
 class DiskFullError extends Error {}
 

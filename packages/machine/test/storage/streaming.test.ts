@@ -2,10 +2,10 @@
 import { Readable } from 'node:stream';
 import type { StoredPosition } from '@rsl/core';
 import { ImageStream } from '@rsl/core/internal';
+import { errorWith, Solo } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, onDisk, type Store } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
 import { FakeStore, storeWith } from '../fake-store.ts';
-import { errorWith, Solo } from '../fixture.ts';
 
 type Row = { id: number; text: string };
 type Table = FakeStore & { rows: Row[] };

@@ -1,8 +1,8 @@
 /** Tests that keys which collide in a plain Map do not collide in the tables behind a state. */
+import { collidingKeys } from '@rsl/fixtures/machine/worst-arguments.ts';
 import { describe, expect, test } from 'vitest';
 import { defineMachine, testMachine } from '../../src/index.ts';
 import { keyLengthMax, v8HashOf } from '../../src/values/argument-limits.ts';
-import { collidingKeys } from './worst-arguments.ts';
 
 const [count, bits] = [256, 7];
 const series = <K>(keyOf: (i: number) => K): K[] =>

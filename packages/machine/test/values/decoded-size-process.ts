@@ -2,9 +2,9 @@
  * Decodes expensive values, and prints as JSON the bytes of memory that each retains per byte of
  * input. It needs its own process, because other tests' garbage would distort the heap's size.
  */
+import { container, encodeCall, worstAccepted } from '@rsl/fixtures/machine/worst-arguments.ts';
 import { tags, unpackTokens } from '../../src/values/tokens.ts';
 import { readValue } from '../../src/values/value-codec.ts';
-import { container, encodeCall, worstAccepted } from './worst-arguments.ts';
 
 function usedBytes(): number {
   // One collection can leave garbage behind that only the next one frees.

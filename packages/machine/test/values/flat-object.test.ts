@@ -1,11 +1,11 @@
 /** The fast paths for small values must not differ from the general writer and reader. */
+import { decode, describeValue, encode } from '@rsl/fixtures/machine/values.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { flatObjectTokens, readFlatObject } from '../../src/values/flat-object.ts';
 import { packTokens, tags, unpackTokens } from '../../src/values/tokens.ts';
 import { readValue, tokensOf, writeValue } from '../../src/values/value-codec.ts';
 import { ValueReader } from '../../src/values/value-reader.ts';
-import { decode, describeValue, encode } from './fixture.ts';
 
 const key = fc.constantFrom('a', 'b', '', '__proto__', 'toString', '\ud800');
 const primitive = fc.constantFrom<unknown>(1, -0, NaN, 'a', '\ud800', 2n, true, null);

@@ -1,9 +1,9 @@
 /** The bytes of a value never change, and malformed bytes can only be rejected. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
+import { decode, encode, load, save, startSave, track } from '@rsl/fixtures/machine/values.ts';
 import { expect, test } from 'vitest';
 import { packTokens, tags } from '../../src/values/tokens.ts';
-import { decode, encode, load, save, startSave, track } from './fixture.ts';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const shared = {};

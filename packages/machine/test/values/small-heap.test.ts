@@ -1,6 +1,6 @@
 /** Saving a state when the heap has no room for copies of the objects that change meanwhile. */
+import { runCommand, save, startSave, track } from '@rsl/fixtures/machine/values.ts';
 import { expect, test } from 'vitest';
-import { runCommand, save, startSave, track } from './fixture.ts';
 
 const createState = () => ({
   items: new Map(Array.from({ length: 10_000 }, (_, i) => [i, { i, tags: [i] }])),

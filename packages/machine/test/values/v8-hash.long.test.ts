@@ -1,6 +1,6 @@
 /** Fails if V8 changes its hash function, which the limit on colliding keys relies on. */
+import { collidingKeys } from '@rsl/fixtures/machine/worst-arguments.ts';
 import { expect, test } from 'vitest';
-import { collidingKeys } from './worst-arguments.ts';
 
 /** The shortest of several times, in milliseconds, that it takes to build a `Set`. */
 function insertMs(keys: readonly unknown[]): number {

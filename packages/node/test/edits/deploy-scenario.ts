@@ -1,10 +1,11 @@
 /** Deploys edits to three processes under load. */
 import { join } from 'node:path';
+import { freePort } from '@rsl/fixtures/free-port.ts';
+import { filesOf, spawnApp, withMain } from '@rsl/fixtures/node/app-process.ts';
+import { type Files, TestApp } from '@rsl/fixtures/node/test-app.ts';
+import { patiently } from '@rsl/fixtures/node/test-group.ts';
 import { expect } from 'vitest';
-import { type Files, TestApp } from '../test-app.ts';
-import { freePort, patiently } from '../test-group.ts';
-import { connectTo, filesOf, spawnApp, withMain } from './app-process.ts';
-import { type Edit, firstSources, Payer } from './edits.ts';
+import { connectTo, type Edit, firstSources, Payer } from './edits.ts';
 
 const ids = [1, 2, 3];
 const eventually = { timeout: patiently.timeoutMs };

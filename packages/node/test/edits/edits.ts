@@ -1,8 +1,15 @@
 /** An application's sources, and eleven ordinary edits that a developer makes to them in turn. */
-import { expect } from 'vitest';
-import { isRslError, type Machine, type RslClient } from '../../src/index.ts';
-import type { Files } from '../test-app.ts';
-import { patiently } from '../test-group.ts';
+import { withInternalOptions } from '@rsl/core/internal';
+import type { Files } from '@rsl/fixtures/node/test-app.ts';
+import { patiently } from '@rsl/fixtures/node/test-group.ts';
+import { expect, onTestFinished } from 'vitest';
+import {
+  connect,
+  isRslError,
+  type Machine,
+  type RslClient,
+  silentLogger,
+} from '../../src/index.ts';
 
 type Call = (args: unknown, options: typeof patiently) => Promise<unknown>;
 export type PayingClient = RslClient<
@@ -110,4 +117,13 @@ export class Payer {
     const sorted = (map: Map<number, unknown>) => [...map].sort(([a], [b]) => a - b);
     expect(sorted(receipts)).toEqual(sorted(this.#receipts));
   }
+}
+
+/** A client of a single address stays with that node, instead of moving to the leader. */
+export function connectTo(...addresses: string[]): PayingClient {
+  const quickRetries = withInternalOptions({ timings: { retryMsMax: 100 } });
+  const place = addresses.length === 1 ? 'any' : 'leader';
+  const client = connect({ addresses, connectTo: place, ...quickRetries, logger: silentLogger });
+  onTestFinished(() => client.close());
+  return client as unknown as PayingClient;
 }

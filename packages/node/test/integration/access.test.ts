@@ -2,10 +2,10 @@
 import { inspect } from 'node:util';
 import { createAuthority, issueClientCertificate, issueMemberCertificate } from '@rsl/certificates';
 import { silentLogger } from '@rsl/core';
+import type { bank } from '@rsl/fixtures/node/bank.ts';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { type ConnectOptions, connect, hashPassword } from '../../src/index.ts';
-import type { bank } from '../bank.ts';
-import { patiently, TestGroup } from '../test-group.ts';
 
 const password = 'correct horse';
 const hash = await hashPassword(password, { cost: 10 });

@@ -1,7 +1,7 @@
 /** Groups whose members come back under new addresses. */
 import { createAuthority, issueMemberCertificate } from '@rsl/certificates';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { expect, test } from 'vitest';
-import { patiently, TestGroup } from '../test-group.ts';
 
 const three = [1, 2, 3];
 

@@ -3,10 +3,10 @@ import fs from 'node:fs';
 import fsPromises from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { defaultLimits } from '@rsl/core';
+import { type BankNode, patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { restoreBackup } from '../../src/index.ts';
-import { type BankNode, patiently, TestGroup } from '../test-group.ts';
 
 async function setUp(ids = [1]) {
   const group = await TestGroup.create(ids.length);

@@ -3,9 +3,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePort } from '@rsl/fixtures/free-port.ts';
 import { build } from 'esbuild';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { freePort } from '../test-group.ts';
 
 const advice = /^RSL_UNSUPPORTED_ENVIRONMENT .*mark.*external/;
 

@@ -1,6 +1,6 @@
 /** Only `createGroup` creates a group. A node without data waits, however long that takes. */
+import { idsOf, patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { expect, test } from 'vitest';
-import { idsOf, patiently, TestGroup } from '../test-group.ts';
 
 const three = [1, 2, 3];
 

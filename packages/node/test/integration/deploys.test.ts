@@ -1,8 +1,8 @@
 /** Every slot runs the release that the group had then, whatever each member starts with. */
+import { until, wait } from '@rsl/fixtures/core/cluster.ts';
+import { DeployedGroup } from '@rsl/fixtures/node/deployed-group.ts';
 import { defineMachine, effect, type Schema, timer } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
-import { until, wait } from '../../../core/test/cluster.ts';
-import { DeployedGroup } from '../deployed-group.ts';
 
 const base = (fee: number) =>
   ({

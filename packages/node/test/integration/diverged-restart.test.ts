@@ -1,8 +1,8 @@
 /** A node that a quorum has outvoted restarts with code that cannot replay its old log. */
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { defineMachine } from '@rsl/machine';
 import { expect, onTestFinished, test } from 'vitest';
 import { startNode } from '../../src/index.ts';
-import { patiently, TestGroup } from '../test-group.ts';
 
 /** `add` multiplies its argument by `factor`. */
 const counter = (factor: number) =>

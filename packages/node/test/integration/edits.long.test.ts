@@ -1,11 +1,11 @@
 /** Ordinary edits take effect and keep the data, in development and in production. */
 import { createRequire } from 'node:module';
+import { freePort } from '@rsl/fixtures/free-port.ts';
+import { filesOf, spawnApp, withMain } from '@rsl/fixtures/node/app-process.ts';
+import { TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { test } from 'vitest';
-import { connectTo, filesOf, spawnApp, withMain } from '../edits/app-process.ts';
 import { deployEdits } from '../edits/deploy-scenario.ts';
-import { edits, firstSources, Payer } from '../edits/edits.ts';
-import { TestApp } from '../test-app.ts';
-import { freePort } from '../test-group.ts';
+import { connectTo, edits, firstSources, Payer } from '../edits/edits.ts';
 
 test.each([
   ['a restart', false],

@@ -1,15 +1,17 @@
 /** Tests what a developer sees of a mistake: the log line, and the code of the error. */
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import * as client from '@rsl/client';
 import * as core from '@rsl/core';
+import { storedCounter, storeWith } from '@rsl/fixtures/node/counter-store.ts';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
+import { packagePath } from '@rsl/fixtures/paths.ts';
 import * as machines from '@rsl/machine';
 import * as snapshot from '@rsl/snapshot';
 import * as offline from '@rsl/snapshot/offline';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import * as rsl from '../../src/index.ts';
-import { storedCounter, storeWith } from '../counter-store.ts';
-import { patiently, TestGroup } from '../test-group.ts';
 
 function brokenHelper(): never {
   throw new TypeError('broken\n    at forged (line.js:1:1)');
@@ -65,8 +67,8 @@ test("a structured logger gets each handler's name and exception", async () => {
 
 test("the default logger prints each handler's name and stack on one line", async () => {
   // Load a separate copy, because earlier test files may have used up the logger's rate limit.
-  const copyUrl = new URL('../../../core/src/system/stderr-logger.ts?copy.ts', import.meta.url);
-  const { stderrLogger } = (await import(copyUrl.href)) as typeof core;
+  const file = packagePath('@rsl/core', 'src/system/stderr-logger.ts');
+  const { stderrLogger } = (await import(`${pathToFileURL(file).href}?copy.ts`)) as typeof core;
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
   await failInEveryWay(stderrLogger);

@@ -2,10 +2,10 @@
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { storedCounter as machine, storeWith } from '@rsl/fixtures/node/counter-store.ts';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { type NodeOptions, startNode } from '../../src/index.ts';
-import { storedCounter as machine, storeWith } from '../counter-store.ts';
-import { patiently, TestGroup } from '../test-group.ts';
 
 const secret = ['hunter', '2-secret'].join('');
 

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { freePort } from '@rsl/fixtures/free-port.ts';
 import { expect, onTestFinished, test } from 'vitest';
-import { freePort } from '../test-group.ts';
 
 const program = fileURLToPath(new URL('../flushing-process.ts', import.meta.url));
 const preload = new URL('../record-flushes.mjs', import.meta.url).href;

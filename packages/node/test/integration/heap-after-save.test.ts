@@ -2,8 +2,8 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { expect, onTestFinished, test } from 'vitest';
-import { TestGroup } from '../test-group.ts';
 
 const program = fileURLToPath(new URL('../saving-process.ts', import.meta.url));
 

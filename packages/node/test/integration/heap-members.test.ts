@@ -1,6 +1,6 @@
 /** Which members' heaps stop commands. The heaps are simulated. */
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { expect, test } from 'vitest';
-import { patiently, TestGroup } from '../test-group.ts';
 
 const createHeap = () => ({
   sizeBytes: 1e9,

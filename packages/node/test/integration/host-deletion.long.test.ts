@@ -1,9 +1,9 @@
 /** A deleted group stays deleted, and never mixes with a new group of the same name. */
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { type BankNode, patiently } from '@rsl/fixtures/node/test-group.ts';
+import { TestHosts } from '@rsl/fixtures/node/test-hosts.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { type BankNode, patiently } from '../test-group.ts';
-import { TestHosts } from '../test-hosts.ts';
 
 const eventually = { timeout: patiently.timeoutMs };
 const stillHasGroup = 'still has the group of this name that was deleted';

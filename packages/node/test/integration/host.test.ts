@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { createAuthority, issueClientCertificate, issueMemberCertificate } from '@rsl/certificates';
 import type { StateMachine } from '@rsl/core';
+import { bank } from '@rsl/fixtures/node/bank.ts';
+import { patiently } from '@rsl/fixtures/node/test-group.ts';
+import { TestHosts } from '@rsl/fixtures/node/test-hosts.ts';
 import { expect, test, vi } from 'vitest';
 import type { HostedNodeOptions } from '../../src/host/api.ts';
 import { hashPassword, startHost, startNode } from '../../src/index.ts';
-import { bank } from '../bank.ts';
-import { patiently } from '../test-group.ts';
-import { TestHosts } from '../test-hosts.ts';
 
 const eventually = { timeout: patiently.timeoutMs };
 

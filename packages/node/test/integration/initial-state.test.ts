@@ -1,9 +1,9 @@
 /** Starts groups from snapshots that were created or rewritten with the user's own data. */
+import { bank } from '@rsl/fixtures/node/bank.ts';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { defineMachine } from '@rsl/machine';
 import { expect, onTestFinished, test } from 'vitest';
 import { createSnapshot, restoreBackup, rewriteSnapshot, startNode } from '../../src/index.ts';
-import { bank } from '../bank.ts';
-import { patiently, TestGroup } from '../test-group.ts';
 
 test('a group can start from the output of createSnapshot or rewriteSnapshot', async () => {
   const group = await TestGroup.create();

@@ -1,11 +1,11 @@
 /** A node without a state joins a group whose code was changed in a way that no release covers. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { CounterStore } from '@rsl/fixtures/node/counter-store.ts';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { defineMachine, onDisk } from '@rsl/machine';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { startNode } from '../../src/index.ts';
-import { CounterStore } from '../counter-store.ts';
-import { patiently, TestGroup } from '../test-group.ts';
 
 const three = [1, 2, 3];
 

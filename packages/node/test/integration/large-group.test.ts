@@ -1,8 +1,8 @@
 /** Runs 25 nodes over TCP in this process. Set RSL_LONG=1 for more rounds. */
 import { withInternalOptions } from '@rsl/core/internal';
+import { type BankNode, patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { memoryLog, memorySnapshots } from '@rsl/testing';
 import { expect, test, vi } from 'vitest';
-import { type BankNode, patiently, TestGroup } from '../test-group.ts';
 
 const ids = Array.from({ length: 25 }, (_, i) => i + 1);
 const rounds = process.env['RSL_LONG'] === '1' ? 30 : 5;

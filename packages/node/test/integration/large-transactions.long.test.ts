@@ -1,6 +1,6 @@
 /** Runs calls whose views or undo would not fit beside the state, in a real heap of 128 MiB. */
+import { log, TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { expect, test } from 'vitest';
-import { log, TestApp } from '../test-app.ts';
 
 const machine = (migrate: string): string => `
 import { copyOf, defineMachine } from '@rsl/node';

@@ -1,12 +1,12 @@
 /** Tests the highest size limits against real log files and TCP. */
 import { type PrimaryLimits, silentLogger, startReplica, type StateMachine } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
+import { bank } from '@rsl/fixtures/node/bank.ts';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { MemoryDisk, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { fileLog } from '@rsl/log-file';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { connect } from '../../src/index.ts';
-import { bank } from '../bank.ts';
-import { patiently, TestGroup } from '../test-group.ts';
 
 const MiB = 1024 * 1024;
 const highest = { commandBytesMax: 16 * MiB, batchBytesMax: 16 * MiB };

@@ -1,9 +1,9 @@
 /** A node notices that its `log` option no longer names the log that it last used. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { fileLog } from '@rsl/log-file';
 import { expect, test } from 'vitest';
-import { TestGroup } from '../test-group.ts';
 
 const logIn = (directory: string) => fileLog(directory, { segmentBytes: 256 * 1024 });
 

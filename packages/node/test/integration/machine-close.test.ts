@@ -1,13 +1,13 @@
 /** Tests that every way of using a machine ends with exactly one call of its `close`. */
 import { join } from 'node:path';
 import { startReplica, type StateMachine } from '@rsl/core';
+import { storedCounter as machine, storeWith } from '@rsl/fixtures/node/counter-store.ts';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { openDecidedLog } from '@rsl/log-file/inspect';
 import { replay, type ReplayResult } from '@rsl/snapshot/offline';
 import { expect, onTestFinished, test } from 'vitest';
 import type { NodeMachine } from '../../src/api.ts';
 import * as rsl from '../../src/index.ts';
-import { storedCounter as machine, storeWith } from '../counter-store.ts';
-import { patiently, TestGroup } from '../test-group.ts';
 
 function fail(): never {
   throw new Error('failed');

@@ -1,9 +1,9 @@
 /** Rejoining and changing a group with the `members` option and `node.members`. */
 import { once } from 'node:events';
+import type { bank } from '@rsl/fixtures/node/bank.ts';
+import { idsOf, patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { expect, test } from 'vitest';
 import { connect } from '../../src/index.ts';
-import type { bank } from '../bank.ts';
-import { idsOf, patiently, TestGroup } from '../test-group.ts';
 
 const three = [1, 2, 3];
 const four = [1, 2, 3, 4];

@@ -4,13 +4,13 @@ import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ApplicationError, type Leadership, type StateMachine } from '@rsl/core';
+import { bank } from '@rsl/fixtures/node/bank.ts';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { memoryLog, memorySnapshots } from '@rsl/testing';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
 import { tcp } from '@rsl/transport-tcp';
 import { expect, onTestFinished, test } from 'vitest';
 import { type ConnectOptions, connect, startNode } from '../../src/index.ts';
-import { bank } from '../bank.ts';
-import { patiently, TestGroup } from '../test-group.ts';
 
 function connectTo(address: string, options: Partial<ConnectOptions<typeof bank>> = {}) {
   const client = connect<typeof bank>({ addresses: [address], ...options });

@@ -2,12 +2,12 @@
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { type BankOptions, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { fileSnapshots } from '@rsl/snapshot';
 import { expect, test } from 'vitest';
 import { type ConnectOptions, connect } from '../../src/index.ts';
 import { ownEngineOptions } from '../../src/startup/options.ts';
 import { mailer } from '../mailer.ts';
-import { type BankOptions, TestGroup } from '../test-group.ts';
 
 const manyMembers = Object.fromEntries(
   Array.from({ length: 32 }, (_, i) => [i + 1, `127.0.0.1:${7000 + i}`]),

@@ -1,7 +1,7 @@
 /** Timers on real nodes: what a skipped slot sets aside, and how an operator gets it back. */
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { expect, test } from 'vitest';
 import { defineMachine, type NodeOptions, type RslNode, timer } from '../../src/index.ts';
-import { patiently, TestGroup } from '../test-group.ts';
 
 const reminders = defineMachine({
   state: () => ({ firedIn: [] as number[] }),

@@ -6,10 +6,10 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { withInternalOptions } from '@rsl/core/internal';
+import type { bank } from '@rsl/fixtures/node/bank.ts';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '../../src/index.ts';
-import type { bank } from '../bank.ts';
-import { patiently, TestGroup } from '../test-group.ts';
 
 const program = fileURLToPath(new URL('../bank-process.ts', import.meta.url));
 

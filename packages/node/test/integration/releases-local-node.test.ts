@@ -1,9 +1,9 @@
 /** Tests `startNode` without `id` and `members`, and the machines that are only for tests. */
 import fs from 'node:fs';
+import { freePort } from '@rsl/fixtures/free-port.ts';
+import { log, machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { connect, defineMachine, type NodeOptions, startNode } from '@rsl/node';
 import { expect, onTestFinished, test } from 'vitest';
-import { log, machineSource, TestApp } from '../test-app.ts';
-import { freePort } from '../test-group.ts';
 
 const machine = defineMachine({ state: () => ({}), commands: { ping: () => 'pong' } });
 const optionsOf = ({ dataDir, logger }: TestApp) => ({ machine, dataDir, log, logger });

@@ -3,9 +3,9 @@ import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { log, machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { buildSync } from 'esbuild';
 import { expect, test } from 'vitest';
-import { log, machineSource, TestApp } from '../test-app.ts';
 
 const head = "import { fee } from './fee.ts';";
 const source = machineSource('fee + (Date.now() - context.timeMs) + ":" + Math.random()', head);

@@ -2,9 +2,9 @@
 import { once } from 'node:events';
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { log, TestApp } from '@rsl/fixtures/node/test-app.ts';
+import { patiently } from '@rsl/fixtures/node/test-group.ts';
 import { expect, test } from 'vitest';
-import { log, TestApp } from '../test-app.ts';
-import { patiently } from '../test-group.ts';
 
 type Place = 'command' | 'timer' | 'sessionEnded' | 'migration';
 

@@ -4,14 +4,14 @@ import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { freePort } from '@rsl/fixtures/free-port.ts';
+import { log, machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { openDecidedLog } from '@rsl/log-file/inspect';
 import { defineMachine, restoreBackup, startHost, withReleases } from '@rsl/node';
 import { replay } from '@rsl/snapshot/offline';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { CopyFiles } from '../../src/releases/copy-files.ts';
 import { releaseIdOf } from '../../src/releases/copy.ts';
-import { log, machineSource, TestApp } from '../test-app.ts';
-import { freePort } from '../test-group.ts';
 
 const fee = (amount: number) => ({ 'fee.js': `export const fee = ${amount};` });
 const charging = machineSource('fee', "import { fee } from './fee.js';");

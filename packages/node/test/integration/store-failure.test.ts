@@ -1,10 +1,10 @@
 /** Tests which error reports the failure of each method of a store, however the node is run. */
 import { once } from 'node:events';
 import { silentLogger } from '@rsl/core';
+import { storedCounter as machine, storeWith } from '@rsl/fixtures/node/counter-store.ts';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { startHost, startNode } from '../../src/index.ts';
-import { storedCounter as machine, storeWith } from '../counter-store.ts';
-import { patiently, TestGroup } from '../test-group.ts';
 
 function fail(): never {
   throw new Error('write EIO');

@@ -1,11 +1,11 @@
 /** A node whose state is on disk replays a slot with code that gives another result. */
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { CounterStore } from '@rsl/fixtures/node/counter-store.ts';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { defineMachine, onDisk } from '@rsl/machine';
 import { expect, onTestFinished, test } from 'vitest';
 import { startNode } from '../../src/index.ts';
-import { CounterStore } from '../counter-store.ts';
-import { patiently, TestGroup } from '../test-group.ts';
 
 /** `add` multiplies its argument by `factor`, which stands for an upgraded package. */
 const counter = (factor: number) =>

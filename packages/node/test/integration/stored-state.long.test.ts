@@ -2,12 +2,12 @@
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StoredPosition } from '@rsl/core';
+import { CounterStore, storedCounter as machine } from '@rsl/fixtures/node/counter-store.ts';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { openSurvivorLog } from '@rsl/log-file/inspect';
 import { replay } from '@rsl/snapshot/offline';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { createSnapshot, restoreBackup, rewriteSnapshot, startNode } from '../../src/index.ts';
-import { CounterStore, storedCounter as machine } from '../counter-store.ts';
-import { patiently, TestGroup } from '../test-group.ts';
 
 const wrongState = { code: 'RSL_WRONG_STATE' };
 

@@ -2,12 +2,12 @@
 import { inspect } from 'node:util';
 import { createAuthority, issueClientCertificate, issueMemberCertificate } from '@rsl/certificates';
 import { silentLogger } from '@rsl/core';
+import type { bank } from '@rsl/fixtures/node/bank.ts';
+import { type BankNode, patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { type ConnectOptions, connect, hashPassword, startNode } from '../../src/index.ts';
-import type { bank } from '../bank.ts';
-import { type BankNode, patiently, TestGroup } from '../test-group.ts';
 
 const ids = [1, 2, 3];
 const [oldCa, newCa] = [await createAuthority(), await createAuthority()];

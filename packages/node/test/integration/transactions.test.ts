@@ -1,6 +1,7 @@
 /** Tests that real nodes undo failed commands, refuse what they cannot save, and notice edits. */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { openDecidedLog } from '@rsl/log-file/inspect';
 import { expect, onTestFinished, test } from 'vitest';
 import {
@@ -11,7 +12,6 @@ import {
   type NodeOptions,
   startNode,
 } from '../../src/index.ts';
-import { patiently, TestGroup } from '../test-group.ts';
 
 const waiting = { timeout: patiently.timeoutMs };
 

@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { ReplayMismatchError } from '@rsl/core';
+import { patiently } from '@rsl/fixtures/node/test-group.ts';
 import { inspectLog, openDecidedLog } from '@rsl/log-file/inspect';
 import { replay } from '@rsl/snapshot/offline';
 import { expect, onTestFinished, test } from 'vitest';
 import { onFiles } from '../shop/shop-group.ts';
 import { adding, shopWith, withAdd } from '../shop/shop.ts';
-import { patiently } from '../test-group.ts';
 
 const doubling = withAdd(adding(() => 10));
 const countingTwice = withAdd(

@@ -1,9 +1,9 @@
 /** Ignored options and peers of other groups are logged, and a correct node logs no warning. */
 import fs from 'node:fs';
 import { createAuthority, issueMemberCertificate } from '@rsl/certificates';
+import { type BankOptions, patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { type BankOptions, patiently, TestGroup } from '../test-group.ts';
 
 const three = [1, 2, 3];
 const authority = await createAuthority();

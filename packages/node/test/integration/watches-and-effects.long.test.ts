@@ -4,6 +4,8 @@ import { EventEmitter, once } from 'node:events';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { storedCounter, storeWith } from '@rsl/fixtures/node/counter-store.ts';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import {
   connect,
@@ -12,9 +14,7 @@ import {
   restoreBackup,
   type RslNode,
 } from '../../src/index.ts';
-import { storedCounter, storeWith } from '../counter-store.ts';
 import { mailer } from '../mailer.ts';
-import { patiently, TestGroup } from '../test-group.ts';
 
 const effects: EffectsOf<typeof mailer> = {
   send: (text, { commands, id }) => commands.confirm(`${text} ${id}`, patiently),

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { withInternalOptions } from '@rsl/core/internal';
-import { freePort } from '../test-group.ts';
+import { freePort } from '@rsl/fixtures/free-port.ts';
 
 /**
  * Maps each path in `directory` to a digest. Omits the files without data that opening a log

@@ -1,5 +1,6 @@
 /** A group whose members a test stops, and restarts with other code. */
 import { setTimeout } from 'node:timers/promises';
+import { patiently } from '@rsl/fixtures/node/test-group.ts';
 import { expect, onTestFinished } from 'vitest';
 import {
   connect,
@@ -10,7 +11,6 @@ import {
   silentLogger,
   startNode,
 } from '../../src/index.ts';
-import { patiently } from '../test-group.ts';
 import { digestsOf, FileHosts } from './file-hosts.ts';
 import { type Edit, shopWith, type ShopMachine } from './shop.ts';
 

@@ -1,6 +1,6 @@
 /** Tests that the simulator's boundary limits are a faithful scale model. */
+import { sealValue } from '@rsl/core/src/codec/checksum.ts';
 import { expect, test } from 'vitest';
-import { sealValue } from '../../../core/src/codec/checksum.ts';
 import { highestLimits } from '@rsl/core/internal';
 import { SeededRandom } from '@rsl/testing';
 import { exceededLogBound } from '../checkers/bounds.ts';

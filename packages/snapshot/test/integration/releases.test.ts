@@ -1,9 +1,9 @@
 /** Tests members that lack a release of the machine's code. */
+import { ReleaseMonitor } from '@rsl/core/src/engine/members/release-monitor.ts';
+import { until, wait } from '@rsl/fixtures/core/cluster.ts';
+import { DeployedGroup } from '@rsl/fixtures/node/deployed-group.ts';
 import { defineMachine } from '@rsl/machine';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { ReleaseMonitor } from '../../../core/src/engine/members/release-monitor.ts';
-import { until, wait } from '../../../core/test/cluster.ts';
-import { DeployedGroup } from '../../../node/test/deployed-group.ts';
 
 const charging = (fee: number, migrate = {}) =>
   defineMachine({

@@ -1,7 +1,7 @@
 /** Adapts a `StandaloneLog` for the offline tools. */
 import type { GroupId, Membership } from '@rsl/core';
 import type { DecidedLog } from '@rsl/core/protocol';
-import type { StandaloneLog } from '../../../core/test/standalone-machine.ts';
+import type { StandaloneLog } from '@rsl/fixtures/core/standalone-machine.ts';
 
 export const membershipOf = (group: GroupId): Membership => ({
   group,

@@ -1,8 +1,8 @@
 /** Tests `replay`, which rebuilds a state from a stopped replica's snapshots and log. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { StandaloneLog, StandaloneMachine } from '../../../core/test/standalone-machine.ts';
 import { createStopValue } from '@rsl/core/internal';
+import { StandaloneLog, StandaloneMachine } from '@rsl/fixtures/core/standalone-machine.ts';
 import { MemorySnapshotDisk } from '@rsl/testing';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { imageLayout } from '../../src/image-layout.ts';

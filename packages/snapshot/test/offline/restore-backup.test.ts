@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { emptyMembership } from '@rsl/core/protocol';
-import { StandaloneMachine } from '../../../core/test/standalone-machine.ts';
+import { StandaloneMachine } from '@rsl/fixtures/core/standalone-machine.ts';
 import { expect, test } from 'vitest';
 import { imageLayout } from '../../src/image-layout.ts';
 import { inspectSnapshots } from '../../src/inspect/index.ts';

@@ -1,6 +1,6 @@
 /** Tests what a snapshot, a replay and a restore do to a group's version and release. */
-import { StandaloneLog } from '../../../core/test/standalone-machine.ts';
 import type { StateMachine } from '@rsl/core';
+import { StandaloneLog } from '@rsl/fixtures/core/standalone-machine.ts';
 import { defineMachine } from '@rsl/machine';
 import { DigestMachine, MemorySnapshotDisk } from '@rsl/testing';
 import { expect, test } from 'vitest';

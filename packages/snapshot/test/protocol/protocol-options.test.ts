@@ -1,5 +1,6 @@
 /** Tests the defaults and documentation of the snapshot protocol options. */
 import { readFileSync } from 'node:fs';
+import { documentPath } from '@rsl/fixtures/paths.ts';
 import { defaultSnapshotsOptions } from '../../src/options.ts';
 import { defaultLimits } from '@rsl/core';
 import { expect, test } from 'vitest';
@@ -30,10 +31,7 @@ test('clamps the chunk size to the frame limit, and the window to the send queue
 });
 
 test('every option is in docs/reference/limits.md with its default', () => {
-  const document = readFileSync(
-    new URL('../../../../docs/reference/limits.md', import.meta.url),
-    'utf8',
-  );
+  const document = readFileSync(documentPath('reference/limits.md'), 'utf8');
   const units: Readonly<Record<string, number>> = { KiB: 1024, MiB: 1024 * 1024 };
   const row = /^\| `([A-Za-z]+)` \| ([0-9,]+)(?: (KiB|MiB|ms))? \| /gm;
   const rows = [...document.matchAll(row)].map(([, name = '', digits = '', unit = '']) => {

@@ -1,7 +1,7 @@
 /** Tests how `SnapshotDownload` requests chunks, switches sources, and commits a copy. */
 import type { Effect } from '@rsl/core/protocol';
+import { zeroDelayLinks } from '@rsl/core/src/paxos/links/link-view.ts';
 import { expect, test } from 'vitest';
-import { zeroDelayLinks } from '../../../core/src/paxos/links/link-view.ts';
 import { SnapshotDownload } from '../../src/protocol/snapshot-download.ts';
 import { SnapshotOutbox } from '../../src/protocol/snapshot-outbox.ts';
 import { SourceSelector } from '../../src/protocol/source-selector.ts';

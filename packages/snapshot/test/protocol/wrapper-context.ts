@@ -1,7 +1,7 @@
 /** Creates a `WrapperContext` for protocol tests. */
 import { defaultLimits, defaultTimings, type ReplicaId } from '@rsl/core';
-import { zeroDelayLinks } from '../../../core/src/paxos/links/link-view.ts';
 import type { WrapperContext } from '@rsl/core/protocol';
+import { zeroDelayLinks } from '@rsl/core/src/paxos/links/link-view.ts';
 
 /** By default, every random choice picks the first candidate. */
 export const createWrapperContext = (

@@ -2,8 +2,9 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { TestApp } from '@rsl/fixtures/node/test-app.ts';
+import { packagePath } from '@rsl/fixtures/paths.ts';
 import { expect, test } from 'vitest';
-import { TestApp } from '../../../node/test/test-app.ts';
 
 const machine = `import { writeSync } from 'node:fs';
   import { defineMachine, onDisk } from '@rsl/node';
@@ -41,7 +42,7 @@ async function createAppWithRow(): Promise<TestApp> {
 
 test('`rsl recover --store sqlite` needs no module', async () => {
   const app = await createAppWithRow();
-  const rsl = join(import.meta.dirname, '../../../cli/dist/production/main.js');
+  const rsl = packagePath('rsl', 'dist/production/main.js');
   await app.exec(rsl, 'recover', '--data=data', '--to=new', '--yes', '--store=sqlite');
   expect(await app.exec('main.js', 'new', 'add')).toMatchObject({ stdout: '2\n' });
 });

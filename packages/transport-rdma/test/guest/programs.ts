@@ -2,17 +2,13 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { fileURLToPath } from 'node:url';
+import { packagePath } from '@rsl/fixtures/paths.ts';
 import type { RdmaProbeResult } from '../../src/index.ts';
 import type { Device } from './device.ts';
 import { memlockLimitPrefix } from './faults.ts';
 
 const MiB = 1024 * 1024;
 const run = promisify(execFile);
-
-/** Resolves a repository path. At run time, this code is in the package's `prebuilds` directory. */
-const repositoryPath = (path: string): string =>
-  fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 
 /** The probe must describe the device, and diagnose a wrong address and a low memlock limit. */
 export async function testProbe({ host, name }: Device): Promise<string> {
@@ -32,7 +28,7 @@ export async function testProbe({ host, name }: Device): Promise<string> {
 
 /** `prefix` is a wrapper command, such as one that lowers resource limits. */
 async function runProbe(listen: string, prefix: readonly string[] = []): Promise<RdmaProbeResult> {
-  const program = repositoryPath('packages/transport-rdma/dist/production/probe-command.js');
+  const program = packagePath('@rsl/transport-rdma', 'dist/production/probe-command.js');
   const [command, ...rest] = [...prefix, process.execPath, program, listen];
   const { code, stdout } = await run(command, rest).then(
     ({ stdout }) => ({ code: 0, stdout }),
@@ -45,7 +41,7 @@ async function runProbe(listen: string, prefix: readonly string[] = []): Promise
 
 /** Only checks that the benchmark works. Its numbers are meaningless under emulation. */
 export async function testBench({ host }: Device): Promise<string> {
-  const program = repositoryPath('apps/bench/dist/production/main.js');
+  const program = packagePath('@rsl/bench', 'dist/production/main.js');
   const transportArgs = ['--transport', 'rdma', '--rdma-address', host, '--store', 'memory'];
   const shortRunArgs = [
     '--in-flight',

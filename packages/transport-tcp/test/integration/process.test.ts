@@ -15,13 +15,7 @@ afterEach(async () => {
 /** Starts replica 2 as a child process that echoes every frame. Also returns its address. */
 async function startEchoProcess(listen: string, peer: TestPeer): Promise<[ChildProcess, string]> {
   const file = fileURLToPath(new URL('../fixtures/echo-process.ts', import.meta.url));
-  const child = fork(file, [listen, peer.address], {
-    execArgv: [
-      '--conditions=@rsl/source',
-      '--import',
-      new URL('../../../../tools/repo/build/run-sources.mjs', import.meta.url).href,
-    ],
-  });
+  const child = fork(file, [listen, peer.address]);
   children.push(child);
   const [address] = (await once(child, 'message')) as [string];
   return [child, address];

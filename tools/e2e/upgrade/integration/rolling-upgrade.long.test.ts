@@ -6,11 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { withInternalOptions } from '@rsl/core/internal';
+import { freePort } from '@rsl/fixtures/free-port.ts';
 import { type Commands, type Invocation, machineCodec } from '@rsl/machine';
 import { type Client, connectClient, machineCalls } from '@rsl/client';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { freePort } from '../../../../apps/server/test/free-port.ts';
 import type { releases } from '../ledger.ts';
 import type { LedgerOptions, LedgerReport } from '../ledger-process.ts';
 

@@ -1,7 +1,7 @@
 /** Compares with Redis which blocked client gets which item, and what other commands see. */
+import { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
+import { textOf } from '@rsl/fixtures/server/resp-reader.ts';
 import { expect, onTestFinished, test } from 'vitest';
-import { RedisClient } from '../../redis-client.ts';
-import { textOf } from '../../resp-reader.ts';
 import { ServerUnderTest } from '../../server-under-test.ts';
 import { CommandGenerator } from '../../differential/command-generator.ts';
 import { useReference } from '../../differential/reference.ts';

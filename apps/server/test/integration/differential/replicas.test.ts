@@ -1,9 +1,9 @@
 /** Checks that generated commands have the same outcome on replicas in different situations. */
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
+import { Database, parseStateCommand } from '@rsl/fixtures/server/database.ts';
 import { expect, test } from 'vitest';
 import { BundleWriter } from '../../../src/bundle/bundle-writer.ts';
-import { Database, parseStateCommand } from '../../database.ts';
 import { CommandGenerator } from '../../differential/command-generator.ts';
 import { generatedCommands } from '../../differential/comparable.ts';
 import { allKeys, createKeys, sortWeights } from '../../differential/fixtures.ts';

@@ -1,10 +1,10 @@
 /** What a comparison with Redis cannot check: cursors, open saves, payloads, limits and clocks. */
+import { Database } from '@rsl/fixtures/server/database.ts';
+import { respError } from '@rsl/fixtures/server/resp-reader.ts';
 import { expect, test } from 'vitest';
 import { outOfMemory } from '../../../src/state/error-messages.ts';
 import { ReplicatedRandom } from '../../../src/state/random.ts';
 import { encodePayload } from '../../../src/state-commands/keys/dump.ts';
-import { Database } from '../../database.ts';
-import { respError } from '../../resp-reader.ts';
 
 const numbers = Array.from({ length: 400 }, (_, i) => String(i));
 

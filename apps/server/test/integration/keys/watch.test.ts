@@ -1,8 +1,8 @@
 /** WATCH of keys that are missing at EXEC, and EXEC with a wrong number of arguments. */
+import { Database } from '@rsl/fixtures/server/database.ts';
+import { respError } from '@rsl/fixtures/server/resp-reader.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { rememberedKeysMin } from '../../../src/state/watch/removed-keys.ts';
-import { Database } from '../../database.ts';
-import { respError } from '../../resp-reader.ts';
 import { ServerUnderTest } from '../../server-under-test.ts';
 
 async function runPipeline(script: string): Promise<unknown[]> {

@@ -2,12 +2,12 @@
 import { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { RslError } from '@rsl/core';
+import { bundleOf, Database } from '@rsl/fixtures/server/database.ts';
+import { textOf } from '@rsl/fixtures/server/resp-reader.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { addWaiterHeader, canceledIdsMax, headerFlags } from '../../../src/bundle/waiter-header.ts';
 import { waiterLimits } from '../../../src/state/waiter-registry.ts';
 import { workLimits } from '../../../src/state/work.ts';
-import { bundleOf, Database } from '../../database.ts';
-import { textOf } from '../../resp-reader.ts';
 import { ServerUnderTest, type TestLimits } from '../../server-under-test.ts';
 
 async function until(condition: () => boolean | Promise<boolean>): Promise<void> {

@@ -2,11 +2,11 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { freePort } from '@rsl/fixtures/free-port.ts';
+import { callOnce } from '@rsl/fixtures/server/redis-client.ts';
+import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { hasLog } from '../../../src/cli/log-store.ts';
-import { freePort } from '../../free-port.ts';
-import { callOnce } from '../../redis-client.ts';
-import { ServerProcess } from '../../server-process.ts';
 
 const MiB = 1024 * 1024;
 

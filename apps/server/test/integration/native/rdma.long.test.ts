@@ -5,12 +5,12 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { rsl } from '@rsl/fixtures/cli/run.ts';
+import { freePort } from '@rsl/fixtures/free-port.ts';
+import { callOnce } from '@rsl/fixtures/server/redis-client.ts';
+import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { buildFakeVerbs } from '@rsl/transport-rdma/fake-verbs';
-import { rsl } from '../../../../../packages/cli/test/run.ts';
-import { freePort } from '../../free-port.ts';
-import { callOnce } from '../../redis-client.ts';
-import { ServerProcess } from '../../server-process.ts';
 
 function start(...options: readonly string[]): Promise<ServerProcess> {
   return startWithScheme('rdma:', ...options);

@@ -1,7 +1,7 @@
 /** What Redis clients keep is charged to the memory budget, and is returned when they leave. */
+import type { RedisClient } from '@rsl/fixtures/server/redis-client.ts';
+import { textOf } from '@rsl/fixtures/server/resp-reader.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import type { RedisClient } from '../../redis-client.ts';
-import { textOf } from '../../resp-reader.ts';
 import { ServerUnderTest } from '../../server-under-test.ts';
 
 const poll = <T>(read: () => T) => expect.poll(read, { interval: 2, timeout: 15_000 });

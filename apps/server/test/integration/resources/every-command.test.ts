@@ -1,4 +1,18 @@
 /** Checks the accounting of memory and work for every state command, including future ones. */
+import {
+  items,
+  long,
+  samples,
+  streamCreators,
+  types,
+} from '@rsl/fixtures/server/command-samples.ts';
+import {
+  bundleOf,
+  Database,
+  parseStateCommand,
+  stateCommandNamed,
+} from '@rsl/fixtures/server/database.ts';
+import { respError } from '@rsl/fixtures/server/resp-reader.ts';
 import { expect, test } from 'vitest';
 import {
   estimateCommand,
@@ -9,9 +23,6 @@ import { outOfMemory } from '../../../src/state/error-messages.ts';
 import { MemoryLimits } from '../../../src/state/memory-limits.ts';
 import { Work } from '../../../src/state/work.ts';
 import { stateCommands } from '../../../src/state-commands/state-commands.ts';
-import { items, long, samples, streamCreators, types } from '../../command-samples.ts';
-import { bundleOf, Database, parseStateCommand, stateCommandNamed } from '../../database.ts';
-import { respError } from '../../resp-reader.ts';
 
 /** To save time, creates a large hash, set, sorted set or stream only if `line` names it. */
 function createDatabase(line = ''): Database {

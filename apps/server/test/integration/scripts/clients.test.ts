@@ -1,9 +1,9 @@
 /** Checks how a connection shields its client from stopped and throttled scripts. */
 import { RslError } from '@rsl/core';
+import type { FakeReplica } from '@rsl/fixtures/server/fake-replica.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { sha1Of } from '../../../src/lua/lua-engine.ts';
 import { overloaded } from '../../../src/state/error-messages.ts';
-import type { FakeReplica } from '../../fake-replica.ts';
 import { ServerUnderTest } from '../../server-under-test.ts';
 
 const source = "redis.call('incr', 'n') for i = 1, ARGV[1] do end return redis.call('get', 'n')";

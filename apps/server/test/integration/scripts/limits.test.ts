@@ -1,4 +1,5 @@
 /** Checks that scripts are bounded, deterministic and part of the replicated state. */
+import { bundleOf, Database } from '@rsl/fixtures/server/database.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { compiledScriptLimits, CompiledScripts } from '../../../src/lua/compiled-scripts.ts';
 import { LuaReplyWriter } from '../../../src/lua/engine-codec.ts';
@@ -6,7 +7,6 @@ import { LuaEngine, sha1Of } from '../../../src/lua/lua-engine.ts';
 import { ReplicatedRandom } from '../../../src/state/random.ts';
 import { scriptWorkLimits } from '../../../src/state/scripts/script-meter.ts';
 import { ScriptCalls } from '../../../src/state-commands/scripts/script-calls.ts';
-import { bundleOf, Database } from '../../database.ts';
 
 const loop = 'while(1)do(type)(1)end';
 const evaluate = (database: Database, source: string): string =>

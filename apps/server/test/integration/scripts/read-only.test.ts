@@ -1,12 +1,12 @@
 /** Checks that reads, including scripts and transactions, stay out of the log and its state. */
 import { RslError } from '@rsl/core';
+import { bundleOf, Database } from '@rsl/fixtures/server/database.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Args } from '../../../src/args.ts';
 import { textCodec } from '../../../src/codec/command-codec.ts';
 import { sha1Of } from '../../../src/lua/lua-engine.ts';
 import { roleOfStateCommand } from '../../../src/state-commands/command.ts';
 import { stateCommands } from '../../../src/state-commands/state-commands.ts';
-import { bundleOf, Database } from '../../database.ts';
 import { ServerUnderTest } from '../../server-under-test.ts';
 
 const shaOf = (source: string): string => sha1Of(Buffer.from(source));

@@ -1,4 +1,12 @@
 /** Checks that a script or transaction has no effect if the server stops it. */
+import {
+  items,
+  long,
+  samples,
+  streamCreators,
+  types,
+} from '@rsl/fixtures/server/command-samples.ts';
+import { Database, parseStateCommand } from '@rsl/fixtures/server/database.ts';
 import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { BundleWriter } from '../../../src/bundle/bundle-writer.ts';
@@ -11,8 +19,6 @@ import { scriptWorkLimits } from '../../../src/state/scripts/script-meter.ts';
 import { stateLimits } from '../../../src/state/state-limits.ts';
 import { workLimits } from '../../../src/state/work.ts';
 import { stateCommands } from '../../../src/state-commands/state-commands.ts';
-import { items, long, samples, streamCreators, types } from '../../command-samples.ts';
-import { Database, parseStateCommand } from '../../database.ts';
 import { propertyTimeoutMs, runParameters } from '../../properties/run-parameters.ts';
 
 type Words = readonly (number | string)[];

@@ -1,10 +1,10 @@
 /** Checks that a script and the commands around it stay within their shared limits. */
+import { bundleOf, Database } from '@rsl/fixtures/server/database.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { execCommandId } from '../../../src/bundle/framing.ts';
 import { encodeServerBundle } from '../../../src/bundle/server-bundle.ts';
 import { eventFlagsCommand } from '../../../src/state-commands/pubsub.ts';
 import { LuaEngine } from '../../../src/lua/lua-engine.ts';
-import { bundleOf, Database } from '../../database.ts';
 
 test('the replies of scripts count towards the limit of their bundle only', () => {
   const database = new Database();

@@ -2,12 +2,12 @@
 import { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { RslError } from '@rsl/core';
+import { bundleOf, Database, stateCommandNamed } from '@rsl/fixtures/server/database.ts';
+import { respError, textOf } from '@rsl/fixtures/server/resp-reader.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { addWaiterHeader, headerFlags } from '../../../src/bundle/waiter-header.ts';
 import { Stream } from '../../../src/state/streams/stream.ts';
 import { workLimits } from '../../../src/state/work.ts';
-import { bundleOf, Database, stateCommandNamed } from '../../database.ts';
-import { respError, textOf } from '../../resp-reader.ts';
 import { ServerUnderTest } from '../../server-under-test.ts';
 
 async function until(condition: () => boolean | Promise<boolean>): Promise<void> {

@@ -1,12 +1,12 @@
 /** What the comparison with Redis cannot check about streams: time, snapshots and limits. */
+import { streamCreators } from '@rsl/fixtures/server/command-samples.ts';
+import { bundleOf, Database } from '@rsl/fixtures/server/database.ts';
+import { respError, textOf } from '@rsl/fixtures/server/resp-reader.ts';
 import { afterEach, expect, test } from 'vitest';
 import { outOfMemory } from '../../../src/state/error-messages.ts';
 import { ReplicatedRandom } from '../../../src/state/random.ts';
 import { workLimits } from '../../../src/state/work.ts';
 import { decodePayload, encodePayload } from '../../../src/state-commands/keys/dump.ts';
-import { streamCreators } from '../../command-samples.ts';
-import { bundleOf, Database } from '../../database.ts';
-import { respError, textOf } from '../../resp-reader.ts';
 
 const realLimits = { ...workLimits };
 afterEach(() => void Object.assign(workLimits, realLimits));

@@ -1,7 +1,7 @@
 /** Tests a client's watches against fake replicas that crash, hang or have low frame limits. */
+import { checkSubBatch, iterateCommands } from '@rsl/core/src/codec/sub-batch.ts';
+import { bytes, createConnectedFixtureAt, text } from '@rsl/fixtures/client/request-dispatcher.ts';
 import { expect, test } from 'vitest';
-import { checkSubBatch, iterateCommands } from '../../../../core/src/codec/sub-batch.ts';
-import { bytes, createConnectedFixtureAt, text } from '../../../test/request-dispatcher-fixture.ts';
 import { closingCondition } from '../../protocol/client-messages.ts';
 
 const value = { bytes: bytes('x') };

@@ -1,4 +1,5 @@
 /** Tests GatewayConnection against a fake replica and a scripted client. */
+import { checkSubBatch, encodeSubBatch, iterateCommands } from '@rsl/core/src/codec/sub-batch.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import {
   type CallOptions,
@@ -12,11 +13,6 @@ import {
   silentLogger,
 } from '@rsl/core';
 import { SimulatedClock } from '@rsl/testing';
-import {
-  checkSubBatch,
-  encodeSubBatch,
-  iterateCommands,
-} from '../../../../core/src/codec/sub-batch.ts';
 import {
   encodeClientMessage,
   type ClientMessage,

@@ -1,6 +1,6 @@
 /** Tests how ResultQueue packs results into frames. */
+import { checkSubBatch, iterateCommands } from '@rsl/core/src/codec/sub-batch.ts';
 import { expect, test } from 'vitest';
-import { checkSubBatch, iterateCommands } from '../../../../core/src/codec/sub-batch.ts';
 import { readClientMessage } from '../../protocol/client-messages.ts';
 import { ResultQueue } from './result-queue.ts';
 

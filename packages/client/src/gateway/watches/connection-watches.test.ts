@@ -1,8 +1,8 @@
 /** Tests the replica's end of a client's watches, against low frame limits and bad messages. */
 import { crc32 } from '@rsl/bytes';
+import { bytes, text } from '@rsl/fixtures/client/request-dispatcher.ts';
 import { SimulatedClock } from '@rsl/testing';
 import { expect, test } from 'vitest';
-import { bytes, text } from '../../../test/request-dispatcher-fixture.ts';
 import {
   encodeClientMessage,
   readClientMessage,

@@ -1,7 +1,7 @@
 /** Tests how replicas learn of a new configuration, and how long removed members are needed. */
 import { memberOf } from '@rsl/core/protocol';
+import { memberAddressOf } from '@rsl/fixtures/config-change/memberships.ts';
 import { expect, test } from 'vitest';
-import { memberAddressOf } from '../../protocol/fixture.ts';
 import type { Packet } from '../../protocol/chain-node.ts';
 import type { MessageKind } from '../../protocol/test-cluster.ts';
 import { TestCluster } from '../../protocol/test-cluster.ts';

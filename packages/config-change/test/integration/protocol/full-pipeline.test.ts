@@ -1,6 +1,6 @@
 /** Tests changes on a leader whose commands take every slot as soon as it is free. */
+import { storeOf } from '@rsl/fixtures/config-change/memberships.ts';
 import { expect, test } from 'vitest';
-import { storeOf } from '../../protocol/fixture.ts';
 import { TestCluster } from '../../protocol/test-cluster.ts';
 
 /**

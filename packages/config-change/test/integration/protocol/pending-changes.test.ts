@@ -1,6 +1,6 @@
 /** Tests when a requested change takes effect, and which outcome its caller receives. */
+import { idsOf, memberAddressOf } from '@rsl/fixtures/config-change/memberships.ts';
 import { expect, test } from 'vitest';
-import { idsOf, memberAddressOf } from '../../protocol/fixture.ts';
 import { TestCluster } from '../../protocol/test-cluster.ts';
 
 function createCluster(): TestCluster {

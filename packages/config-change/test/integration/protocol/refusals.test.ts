@@ -1,7 +1,7 @@
 /** Tests when a change is refused, and that a refused change never takes effect. */
 import { defaultTimings } from '@rsl/core';
+import { memberAddressOf } from '@rsl/fixtures/config-change/memberships.ts';
 import { expect, test } from 'vitest';
-import { memberAddressOf } from '../../protocol/fixture.ts';
 import { TestCluster } from '../../protocol/test-cluster.ts';
 
 function createCluster(): TestCluster {

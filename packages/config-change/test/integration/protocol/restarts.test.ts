@@ -1,6 +1,6 @@
 /** Tests recovery from a power loss between any two writes of a change. */
+import { idsOf, memberAddressOf } from '@rsl/fixtures/config-change/memberships.ts';
 import { expect, test } from 'vitest';
-import { idsOf, memberAddressOf } from '../../protocol/fixture.ts';
 import { TestCluster } from '../../protocol/test-cluster.ts';
 
 /** Runs a change one write at a time, and restarts replica `id` after `writes` of its writes. */

@@ -1,10 +1,10 @@
 /** Tests that running replicas find a divergence within seconds, and react as a quorum decides. */
 import { ApplicationError, type DivergedError } from '@rsl/core';
+import { clock, type Cluster } from '@rsl/fixtures/core/cluster.ts';
 import { defineMachine } from '@rsl/machine';
 import { SeededRandom } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 import { sealValue } from '../../../src/codec/checksum.ts';
-import { clock, type Cluster } from '../../cluster.ts';
 import {
   at,
   codeOf,

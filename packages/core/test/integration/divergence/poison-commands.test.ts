@@ -1,16 +1,13 @@
 /** Tests that no single command can stop or hang a group that runs a defined machine. */
 import { ApplicationError, type Logger, type RslError, silentLogger } from '@rsl/core';
+import { createConnectedFixture, sendFailure } from '@rsl/fixtures/client/request-dispatcher.ts';
+import { bytesOf, Cluster, textOf } from '@rsl/fixtures/core/cluster.ts';
 import { defineMachine } from '@rsl/machine';
+import { packTokens, tags } from '@rsl/machine/src/values/tokens.ts';
 import { DigestMachine, MemoryClientNetwork } from '@rsl/testing';
 import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
-import { packTokens, tags } from '../../../../machine/src/values/tokens.ts';
-import { bytesOf, Cluster, textOf } from '../../cluster.ts';
 import { propertyRuns } from '../../properties/runs.ts';
-import {
-  createConnectedFixture,
-  sendFailure,
-} from '../../../../client/test/request-dispatcher-fixture.ts';
 import {
   at,
   codeOf,

@@ -1,11 +1,12 @@
 /** Tests divergence across restarts, snapshots, and state machines that persist their own state. */
 import { Readable } from 'node:stream';
 import type { Replica } from '@rsl/core';
+import { clock, type Cluster } from '@rsl/fixtures/core/cluster.ts';
+import { noSavepoints } from '@rsl/fixtures/core/no-savepoints.ts';
 import { defineMachine, type Invocation, onDisk, type Store } from '@rsl/machine';
 import type { SnapshotsServiceContext, ReplicatedState } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/testing';
 import { expect, test } from 'vitest';
-import { clock, type Cluster } from '../../cluster.ts';
 import { fakeSnapshots, FakeSnapshotsService } from '../../fake-snapshots.ts';
 import {
   at,
@@ -21,7 +22,6 @@ import {
   restart,
   startGroup,
 } from '../../divergence/fixture.ts';
-import { noSavepoints } from '../../no-savepoints.ts';
 
 const refusals = Array.from({ length: 4 }, () => 'RSL_DIVERGED');
 

@@ -1,7 +1,7 @@
 /** Tests the messages and ticks that a group saves, and the delays it avoids. */
 import type { Replica } from '@rsl/core';
+import { bytesOf, Cluster, clock } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, clock } from '../../cluster.ts';
 
 let cluster: Cluster;
 let leader: Replica;

@@ -1,10 +1,10 @@
 /** Counts the background work of a group whose process has many other replicas that are awake. */
+import { bytesOf, clock, Cluster, wait } from '@rsl/fixtures/core/cluster.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { engineMessageKinds } from '../../../src/codec/engine-codec.ts';
 import { indexByWireCode, wireCodeKey } from '../../../src/codec/frame.ts';
 import { messageKinds } from '../../../src/codec/message-codec.ts';
 import { TickTimer } from '../../../src/engine/tick-timer.ts';
-import { bytesOf, clock, Cluster, wait } from '../../cluster.ts';
 
 /** The timings of a host, except that the group stays awake. */
 const timings = { tickMs: 25, heartbeatMs: 100, electionTimeoutMsMin: 2_000 };

@@ -1,7 +1,7 @@
 /** Tests the leader cookie, the vote payload and the leader's report on each member's health. */
 import type { MemberProgress, Replica } from '@rsl/core';
+import { bytesOf, Cluster, clock, clusterMode, until } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, describe, expect, test } from 'vitest';
-import { bytesOf, Cluster, clock, clusterMode, until } from '../../cluster.ts';
 
 let cluster: Cluster;
 

@@ -1,4 +1,5 @@
 /** Compares the message codec with a reference encoder, and fuzzes the decoder. */
+import { frameOfEngineMessage } from '@rsl/fixtures/core/frame-samples.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Envelope, FrameWriter, readFrame } from '../../../src/codec/frame.ts';
@@ -6,7 +7,6 @@ import { type EngineMessage, readEngineMessage } from '../../../src/codec/engine
 import { messageKinds, readMessage, writeMessage } from '../../../src/codec/message-codec.ts';
 import { isRslError } from '../../../src/errors/errors.ts';
 import type { Message } from '../../../src/paxos/messages.ts';
-import { frameOfEngineMessage } from '../../frame-samples.ts';
 import { message, statusMessage } from '../../properties/arbitrary-messages.ts';
 import { encodeReferenceFrame, recomputeChecksum } from '../../properties/reference-encoder.ts';
 import { propertyTimeoutMs, propertyRuns } from '../../properties/runs.ts';

@@ -1,5 +1,9 @@
 /** Keys and values that resemble the library's own markers are treated like any other data. */
 import { ApplicationError } from '@rsl/core';
+import { Cluster } from '@rsl/fixtures/core/cluster.ts';
+import { noSavepoints } from '@rsl/fixtures/core/no-savepoints.ts';
+import { MachineGroup, Solo } from '@rsl/fixtures/machine/machines.ts';
+import { describeValue } from '@rsl/fixtures/machine/values.ts';
 import { type Commands, defineMachine, type MachineInstance, onDisk } from '@rsl/machine';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -11,10 +15,6 @@ import {
 } from '../../../src/codec/membership-codec.ts';
 import { noOp } from '../../../src/paxos/value.ts';
 import { encodeControl } from '../../../src/sessions/control.ts';
-import { Cluster } from '../../cluster.ts';
-import { noSavepoints } from '../../no-savepoints.ts';
-import { MachineGroup, Solo } from '../../../../machine/test/fixture.ts';
-import { describeValue } from '../../../../machine/test/values/fixture.ts';
 
 const words = `rsl:slot saved slot state version __proto__ constructor prototype toJSON toString
   then length size name args code message data cause outcome type kind Buffer 0 1`;

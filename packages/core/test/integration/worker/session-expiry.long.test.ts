@@ -1,5 +1,5 @@
 /** Reruns ../session-expiry.test.ts with each engine in an in-process worker. */
-import { clusterMode } from '../../cluster.ts';
+import { clusterMode } from '@rsl/fixtures/core/cluster.ts';
 
 clusterMode.useWorker = true;
 await import('../session-expiry.test.ts');

@@ -1,5 +1,5 @@
 /** Reruns ../skipped-slot.test.ts with each engine in an in-process worker. */
-import { clusterMode } from '../../cluster.ts';
+import { clusterMode } from '@rsl/fixtures/core/cluster.ts';
 
 clusterMode.useWorker = true;
 await import('../skipped-slot.test.ts');

@@ -1,11 +1,11 @@
 /** Tests that a handler cannot read a real clock, and that a query cannot change the state. */
 import nodeCrypto from 'node:crypto';
 import { ApplicationError } from '@rsl/core';
+import { errorWith, Solo, withReleases } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, type MachineContext, testMachine, timer } from '@rsl/machine';
 import { definitionOf, withCopies } from '@rsl/machine/internal';
 import { describe, expect, test } from 'vitest';
 import { createGuards } from '../../../src/execution/determinism.ts';
-import { errorWith, Solo, withReleases } from '../../fixture.ts';
 
 /** Runs a machine whose one command and one query call `current`. */
 function start<S>(state: () => S, extra: object = {}, checks = true) {

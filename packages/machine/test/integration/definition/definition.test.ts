@@ -1,8 +1,8 @@
 /** Tests that mistakes in a definition fail when it is defined, or when a replica is created. */
+import { errorWith, MachineGroup, Solo } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, onDisk } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { FakeStore, storeWith } from '../../fake-store.ts';
-import { errorWith, MachineGroup, Solo } from '../../fixture.ts';
 
 const define = (overrides: object) =>
   defineMachine({ state: () => ({}), commands: { add() {} }, ...overrides });

@@ -2,9 +2,9 @@
 import { setFlagsFromString } from 'node:v8';
 import { inspect } from 'node:util';
 import { runInNewContext } from 'node:vm';
+import { errorWith, Solo } from '@rsl/fixtures/machine/machines.ts';
 import { copyOf, defineMachine } from '@rsl/machine';
 import { expect, test } from 'vitest';
-import { errorWith, Solo } from '../../fixture.ts';
 
 const MiB = 1024 * 1024;
 const indexes = (length: number): number[] => Array.from({ length }, (_, i) => i);

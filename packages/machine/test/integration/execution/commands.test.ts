@@ -1,11 +1,11 @@
 /** Tests what goes into and comes out of commands: values, errors, promises and validation. */
 import { runInNewContext } from 'node:vm';
 import { ApplicationError } from '@rsl/core';
+import { errorWith, MachineGroup, Solo } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, testMachine } from '@rsl/machine';
 import * as v from 'valibot';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { errorWith, MachineGroup, Solo } from '../../fixture.ts';
 
 const createAccount = () => ({ balance: 2n ** 80n, tags: new Set(['b', 'a']) });
 type Account = ReturnType<typeof createAccount>;

@@ -1,11 +1,11 @@
 /** Tests the context of handlers, timers, and the hooks for sessions and state on disk. */
 import { runInThisContext } from 'node:vm';
 import type { StoredPosition } from '@rsl/core';
+import { clock, until } from '@rsl/fixtures/core/cluster.ts';
+import { MachineGroup, Solo, withReleases } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, type MachineContext, onDisk, timer } from '@rsl/machine';
 import { expect, test } from 'vitest';
-import { clock, until } from '../../../../core/test/cluster.ts';
 import { FakeStore } from '../../fake-store.ts';
-import { MachineGroup, Solo, withReleases } from '../../fixture.ts';
 
 const dice = defineMachine({
   state: () => ({ rolls: [] as { now: Date; numbers: number[] }[] }),

@@ -1,9 +1,9 @@
 /** Tests what callers and logs learn when a schema or a handler of a machine fails. */
 import { CommandExceptionError, InvalidArgumentError, QueryFailedError } from '@rsl/core';
+import { errorWith, MachineGroup, Solo } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, machineCodec, type Schema } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { errorWith, MachineGroup, Solo } from '../../fixture.ts';
 
 const fail = (): never => {
   throw new TypeError('broken');

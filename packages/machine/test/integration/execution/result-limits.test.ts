@@ -1,13 +1,13 @@
 /** Tests the limits on the results of a slot, and the sizing of multicalls by their cost. */
 import { ApplicationError } from '@rsl/core';
+import { clock } from '@rsl/fixtures/core/cluster.ts';
+import { errorWith, MachineGroup, Solo } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
-import { clock } from '../../../../core/test/cluster.ts';
 import { forEachCall, kindOf, multicallHeader } from '../../../src/multicalls/multicall-format.ts';
 import { ValueListWriter } from '../../../src/multicalls/value-lists.ts';
 import { packTokens } from '../../../src/values/tokens.ts';
 import { tokensOf } from '../../../src/values/value-codec.ts';
-import { errorWith, MachineGroup, Solo } from '../../fixture.ts';
 
 const MiB = 1024 * 1024;
 const text = 'x'.repeat(MiB);

@@ -6,12 +6,12 @@ import {
   startReplica,
   type StateMachine,
 } from '@rsl/core';
+import { errorWith, MachineGroup, Solo } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, machineCodec, onDisk } from '@rsl/machine';
 import type { LogStore } from '@rsl/core/protocol';
 import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 import { storeWith } from '../../fake-store.ts';
-import { errorWith, MachineGroup, Solo } from '../../fixture.ts';
 
 const invalid = (text: string): Error => errorWith('RSL_INVALID_OPTION', text);
 

@@ -4,11 +4,11 @@
  */
 import { getEventListeners } from 'node:events';
 import type { ProposeOptions, RslError } from '@rsl/core';
+import { clock, clusterMode, until, wait } from '@rsl/fixtures/core/cluster.ts';
+import { MachineGroup } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine } from '@rsl/machine';
 import { SeededRandom } from '@rsl/testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { clock, clusterMode, until, wait } from '../../../../core/test/cluster.ts';
-import { MachineGroup } from '../../fixture.ts';
 
 const recorder = defineMachine({
   state: () => ({ log: [] as number[] }),

@@ -1,10 +1,10 @@
 /** Tests that a call in a burst, which travels in a multicall, behaves like a call on its own. */
 import { ApplicationError } from '@rsl/core';
+import { clusterMode, until } from '@rsl/fixtures/core/cluster.ts';
+import { errorWith, MachineGroup, withReleases } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine } from '@rsl/machine';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { packTokens } from '../../../src/values/tokens.ts';
-import { clusterMode, until } from '../../../../core/test/cluster.ts';
-import { errorWith, MachineGroup, withReleases } from '../../fixture.ts';
 
 /** How many calls of a burst a replica proposes individually. */
 const singleCallsPerBurst = 16;

@@ -1,14 +1,14 @@
 /** Tests that a remote client's call behaves the same in a multicall as on its own. */
 import { ApplicationError, type Heap, sessionLimits } from '@rsl/core';
+import { clock, until, wait } from '@rsl/fixtures/core/cluster.ts';
+import { errorWith, MachineGroup } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine } from '@rsl/machine';
 import { SeededRandom } from '@rsl/testing';
 import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
-import { clock, until, wait } from '../../../../core/test/cluster.ts';
 import type { MachineCodec } from '../../../src/codec/machine-codec.ts';
 import { multicallHeader } from '../../../src/multicalls/multicall-format.ts';
 import { packTokens, tags } from '../../../src/values/tokens.ts';
-import { errorWith, MachineGroup } from '../../fixture.ts';
 
 class Unsupported {}
 

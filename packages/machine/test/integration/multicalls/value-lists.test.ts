@@ -1,10 +1,10 @@
 /** Tests that the compact encoding of a multicall's values neither changes nor drops anything. */
+import { describeValue } from '@rsl/fixtures/machine/values.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readValueList, ValueListWriter } from '../../../src/multicalls/value-lists.ts';
 import { packTokens, tags, unpackTokens } from '../../../src/values/tokens.ts';
 import { tokensOf } from '../../../src/values/value-codec.ts';
-import { describeValue } from '../../values/fixture.ts';
 
 const bytesMax = 1_000_000;
 const scalar = fc.oneof(

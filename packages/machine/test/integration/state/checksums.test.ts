@@ -1,8 +1,8 @@
 /** Tests the checksum of a slot's writes and results. */
+import { Solo } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine } from '@rsl/machine';
 import { expect, test } from 'vitest';
 import { mixValue } from '../../../src/state/checksum.ts';
-import { Solo } from '../../fixture.ts';
 
 function createState() {
   const shared = { n: 1 };

@@ -1,7 +1,7 @@
 /** Property tests: generated handlers behave on a tracked state as they do on ordinary objects. */
+import { compareChecksums, compareWithModel } from '@rsl/fixtures/machine/compare.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { compareChecksums, compareWithModel } from '../../state/compare.ts';
 
 const runParameters = (count: number) => ({
   numRuns: count * Number(process.env['RSL_PROPERTY_RUNS'] ?? 1),

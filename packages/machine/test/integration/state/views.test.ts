@@ -4,9 +4,9 @@ import { inspect } from 'node:util';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { ApplicationError } from '@rsl/core';
+import { errorWith, Solo } from '@rsl/fixtures/machine/machines.ts';
 import { copyOf, defineMachine } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
-import { errorWith, Solo } from '../../fixture.ts';
 
 const createState = () => ({
   rows: new Map([['a', { n: 1 }]]),

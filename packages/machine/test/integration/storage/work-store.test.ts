@@ -1,10 +1,10 @@
 /** The pending work of a machine whose state is on disk. */
 import { silentLogger } from '@rsl/core';
+import { clock, until } from '@rsl/fixtures/core/cluster.ts';
+import { MachineGroup, Solo, withReleases } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, onDisk } from '@rsl/machine';
 import { expect, test } from 'vitest';
-import { clock, until } from '../../../../core/test/cluster.ts';
 import { decodeRecord, payloadOf } from '../../../src/work/work-item.ts';
-import { MachineGroup, Solo, withReleases } from '../../fixture.ts';
 import { createDisk, type Disk, MailStore, storedMailer, storeOn } from '../../stored-mailer.ts';
 
 const storedItemsOf = ({ data }: Disk) =>

@@ -1,10 +1,10 @@
 /** `testMachine`, which runs a machine in a unit test. */
 import { ApplicationError, defaultLimits } from '@rsl/core';
+import { errorWith, MachineGroup } from '@rsl/fixtures/machine/machines.ts';
 import { type Commands, defineMachine, effect, onDisk, testMachine, timer } from '@rsl/machine';
 import { describe, expect, expectTypeOf, test } from 'vitest';
 import { z } from 'zod';
 import { storeWith } from '../../fake-store.ts';
-import { errorWith, MachineGroup } from '../../fixture.ts';
 import { createDisk, storedMailer, storeOn } from '../../stored-mailer.ts';
 
 const startMs = Date.UTC(2030, 0, 1);

@@ -1,10 +1,10 @@
 /** Tests that expensive arguments are refused, and that ordinary ones are within the limits. */
+import { errorWith, MachineGroup, Solo } from '@rsl/fixtures/machine/machines.ts';
+import { collidingKeys, encodeCall, worstRefused } from '@rsl/fixtures/machine/worst-arguments.ts';
 import { defineMachine } from '@rsl/machine';
 import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import { packTokens, tags } from '../../../src/values/tokens.ts';
-import { errorWith, MachineGroup, Solo } from '../../fixture.ts';
-import { collidingKeys, encodeCall, worstRefused } from '../../values/worst-arguments.ts';
 
 const row = z.object(Object.fromEntries('abcdefghij'.split('').map((name) => [name, z.string()])));
 const blob = z.object({ data: z.instanceof(Buffer).refine((data) => ArrayBuffer.isView(data)) });

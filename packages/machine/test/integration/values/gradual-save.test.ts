@@ -1,12 +1,19 @@
 /** A save writes the state as it was at the start, whatever commands do between its parts. */
 import assert from 'node:assert/strict';
+import { Solo } from '@rsl/fixtures/machine/machines.ts';
+import {
+  describeValue,
+  load,
+  runCommand,
+  save,
+  startSave,
+  track,
+} from '@rsl/fixtures/machine/values.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ImageStream } from '@rsl/core/internal';
 import { defineMachine } from '../../../src/define-machine.ts';
 import { copyOf } from '../../../src/state/view.ts';
-import { Solo } from '../../fixture.ts';
-import { describeValue, load, runCommand, save, startSave, track } from '../../values/fixture.ts';
 
 /** A part ends after this string, so it makes a save pause in the middle of a small state. */
 const padding = 'x'.repeat(64 * 1024);

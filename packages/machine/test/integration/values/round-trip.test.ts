@@ -1,8 +1,6 @@
 /** A value either survives a message or a snapshot exactly, or is rejected with its path. */
 import assert from 'node:assert/strict';
 import { runInNewContext } from 'node:vm';
-import fc from 'fast-check';
-import { describe, expect, test } from 'vitest';
 import {
   decode,
   describeValue,
@@ -11,7 +9,9 @@ import {
   save,
   startSave,
   track,
-} from '../../values/fixture.ts';
+} from '@rsl/fixtures/machine/values.ts';
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
 
 const saveTracked = (state: object): Buffer => Buffer.concat([...startSave(track(state))]);
 

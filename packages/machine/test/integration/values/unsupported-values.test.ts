@@ -1,7 +1,7 @@
 /** Tests what callers learn when a command stores a value that the state cannot hold. */
+import { errorWith, MachineGroup } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine } from '@rsl/machine';
 import { expect, test } from 'vitest';
-import { errorWith, MachineGroup } from '../../fixture.ts';
 
 class Account {}
 

@@ -1,9 +1,9 @@
 /** No side effect is lost or stuck, whatever its function does with its signal and its commands. */
 import { silentLogger } from '@rsl/core';
+import { clock, until } from '@rsl/fixtures/core/cluster.ts';
+import { MachineGroup, Solo } from '@rsl/fixtures/machine/machines.ts';
 import { type Commands, defineMachine, effect, type EffectContext } from '@rsl/machine';
 import { expect, test } from 'vitest';
-import { clock, until } from '../../../../core/test/cluster.ts';
-import { MachineGroup, Solo } from '../../fixture.ts';
 
 const steps = defineMachine({
   state: () => ({ done: 0 }),

@@ -1,6 +1,8 @@
 /** Side effects: how they are recorded, bounded, saved, and run by the leader. */
 import { ApplicationError, silentLogger } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
+import { clock, until, wait } from '@rsl/fixtures/core/cluster.ts';
+import { errorWith, MachineGroup, Solo, withReleases } from '@rsl/fixtures/machine/machines.ts';
 import {
   defineMachine,
   effect,
@@ -10,9 +12,7 @@ import {
   testMachine,
 } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
-import { clock, until, wait } from '../../../../core/test/cluster.ts';
 import { encodeReport, updateKinds } from '../../../src/work/work-commands.ts';
-import { errorWith, MachineGroup, Solo, withReleases } from '../../fixture.ts';
 
 const mailerWith = (options?: EffectOptions) =>
   defineMachine({

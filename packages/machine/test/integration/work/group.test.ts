@@ -1,5 +1,7 @@
 /** Pending work in a group: crashing, hanging and failing effects, and leaders that come and go. */
 import { type Heap, type Logger, silentLogger } from '@rsl/core';
+import { clock, until, wait } from '@rsl/fixtures/core/cluster.ts';
+import { errorWith, MachineGroup } from '@rsl/fixtures/machine/machines.ts';
 import {
   defineMachine,
   effect,
@@ -9,9 +11,7 @@ import {
   timer,
 } from '@rsl/machine';
 import { expect, test } from 'vitest';
-import { clock, until, wait } from '../../../../core/test/cluster.ts';
 import { proposeReport, updateKinds } from '../../../src/work/work-commands.ts';
-import { errorWith, MachineGroup } from '../../fixture.ts';
 
 type Send = (to: string, context: EffectContext, node: number) => unknown;
 

@@ -1,11 +1,11 @@
 /** Timers run once and in order, within bounds, and are set aside if they fail. */
 import { ApplicationError } from '@rsl/core';
+import { errorWith, Solo, withReleases } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, effect, testMachine, timer, type TimerId } from '@rsl/machine';
 import { SeededRandom } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { workOf } from '../../../src/work/pending-work.ts';
 import { FollowUp, type Update, updateKinds } from '../../../src/work/work-commands.ts';
-import { errorWith, Solo, withReleases } from '../../fixture.ts';
 import { createDisk, storedMailer, storeOn } from '../../stored-mailer.ts';
 
 interface Plan {

@@ -1,7 +1,7 @@
 /** Tests that a replica recovers its state after a crash at any file system call. */
 import type { Slot } from '@rsl/core';
 import type { SnapshotMeta, Value } from '@rsl/core/protocol';
-import { type StandaloneLog, StandaloneMachine } from '../../../../core/test/standalone-machine.ts';
+import { type StandaloneLog, StandaloneMachine } from '@rsl/fixtures/core/standalone-machine.ts';
 import { DigestMachine, MemorySnapshotDisk, SeededRandom } from '@rsl/testing';
 import { expect, test } from 'vitest';
 import { ServiceFixture } from '../../service-fixture.ts';

@@ -1,5 +1,5 @@
 /** Tests the main use cases of `SnapshotService`: startup, a bounded log, and operator control. */
-import { StandaloneLog } from '../../../../core/test/standalone-machine.ts';
+import { StandaloneLog } from '@rsl/fixtures/core/standalone-machine.ts';
 import { DigestMachine, MemorySnapshotDisk } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
 import { KeyValueMachine } from '../../key-value-machine.ts';

@@ -1,11 +1,11 @@
 /** Follows "Move a running group" in docs/guide/nvm.md, and makes the mistakes that it lists. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { bank } from '@rsl/fixtures/node/bank.ts';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { nvmLog } from '@rsl/log-nvm';
 import { connect } from '@rsl/node';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import type { bank } from '../../../../../packages/node/test/bank.ts';
-import { patiently, TestGroup } from '../../../../../packages/node/test/test-group.ts';
 
 const ids = [1, 2, 3];
 const eventually = { timeout: patiently.timeoutMs };

@@ -1,10 +1,9 @@
 /** Every command that a message or comment of a package advises exists, with its flags. */
 import fs from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { addOperatorCommands, createBaseProgram } from 'rsl';
 import { expect, test } from 'vitest';
-import { addOperatorCommands, createBaseProgram } from '../src/index.ts';
+import { root } from './all-files.ts';
 
-const root = fileURLToPath(new URL('../../../', import.meta.url));
 const folders = fs.readdirSync(`${root}packages`).map((name) => `packages/${name}/src`);
 const advice = [...folders, 'apps/server/src'].flatMap((folder) =>
   (fs.readdirSync(root + folder, { recursive: true }) as string[])
