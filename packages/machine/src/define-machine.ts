@@ -156,7 +156,7 @@ function count(byModule: Map<string, number>, module: string): number {
   return earlier;
 }
 
-/** Identifies this copy of @rsl/machine, whose `copyOf` and guards work only with its own states. */
+/** Identifies this copy of @rsl/machine, whose functions work only with its own machines. */
 const machineModuleUrl = (import.meta.url || 'bundle:/').replace(/\?.*/, '');
 
 export function machineOf(definition: AnyDefinition, copies?: ReleaseCopies): Machine {
@@ -168,15 +168,16 @@ export function machineOf(definition: AnyDefinition, copies?: ReleaseCopies): Ma
   return Object.freeze({ create, coreModuleUrl, machineModuleUrl, effects, definition });
 }
 
-/**
- * Returns the definition that was passed to `defineMachine`. Throws RSL_DUPLICATE_CORE if that was
- * the function of another installed copy of this package.
- */
-export function definitionOf(machine: Machine): AnyDefinition {
+/** Throws RSL_DUPLICATE_CORE if `machine` is from another installed copy of this package. */
+function internalField(machine: Machine, name: string): unknown {
   const otherUrl: unknown = Reflect.get(machine, 'machineModuleUrl');
   checkSameCopy('@rsl/machine', 'machine', { ownUrl: machineModuleUrl, otherUrl });
-  return Reflect.get(machine, 'definition') as AnyDefinition;
+  return Reflect.get(machine, name);
 }
+
+/** Returns the definition that was passed to `defineMachine`. */
+export const definitionOf = (machine: Machine): AnyDefinition =>
+  internalField(machine, 'definition') as AnyDefinition;
 
 /** Returns a machine whose instances run `copies`. */
 export const withCopies = <M extends Machine>(machine: M, copies: ReleaseCopies): M =>
@@ -184,7 +185,7 @@ export const withCopies = <M extends Machine>(machine: M, copies: ReleaseCopies)
 
 /** Returns undefined for a machine without a `module`. */
 export const moduleOf = (machine: Machine): MachineSource | undefined =>
-  Reflect.get(machine, 'source') as MachineSource | undefined;
+  internalField(machine, 'source') as MachineSource | undefined;
 
 /** Returns the definitions that `run` passes to `defineMachine`, which `moduleOf` ignores. */
 export function collectDefinitions(run: () => void): AnyDefinition[] {
