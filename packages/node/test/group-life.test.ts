@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { freePort } from '@rsl/fixtures/free-port.ts';
 import { TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { patiently } from '@rsl/fixtures/node/test-group.ts';
-import { connect, type Machine, restoreBackup } from '@rsl/node';
+import { connect, type Machine, restoreBackup, type RslClient } from '@rsl/node';
 import { expect, onTestFinished, test } from 'vitest';
 
 const files = {
@@ -106,9 +106,13 @@ test('a group keeps every acknowledged command through a failover, a deploy and 
     return client;
   }
   /** Uses a new client, which stays with the node `id` instead of moving to the leader. */
-  function ask<T>(id: number, call: (client: ReturnType<typeof connectToGroup>) => Promise<T>) {
+  async function ask<T>(id: number, call: (client: RslClient<Shop>) => Promise<T>) {
     const client = connect<Shop>({ addresses: addresses.slice(id - 1, id), connectTo: 'any' });
-    return call(client).finally(() => client.close());
+    try {
+      return await call(client);
+    } finally {
+      await client.close();
+    }
   }
   const statuses = () => onAll((id) => ask(id, (client) => client.status(patiently)));
   const health = async () => (await statuses()).map((status) => status.health.kind);

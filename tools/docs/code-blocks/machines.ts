@@ -49,7 +49,7 @@ async function checkMachine(path: string, { module, name }: FoundMachine): Promi
     throw new Error(`add sample commands for "${name}" to tools/docs/code-blocks/samples.ts`);
   }
   const isSqlite = sqliteMachines.includes(name);
-  if (isSqlite) buildSqlite();
+  if (isSqlite) await buildSqlite();
   const succeeded = new Set<string>();
   let names = ['bytes'];
   const open = (): StateMachineUnderTest => {

@@ -8,7 +8,12 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { root } from '../conventions/all-files.ts';
 
-export async function setup(): Promise<void> {
+let built: Promise<void> | undefined;
+
+/** Concurrent calls share one build. */
+export const setup = (): Promise<void> => (built ??= build());
+
+async function build(): Promise<void> {
   const cwd = realpathSync(join(root, 'packages/state-sqlite/node_modules/better-sqlite3'));
   if (existsSync(join(cwd, 'build/Release/better_sqlite3.node'))) return;
   // Without optimization, compiling takes a fraction of the time.

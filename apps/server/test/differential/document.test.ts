@@ -1,6 +1,5 @@
 /** Keeps docs/reference/redis-compatibility.md current. Run it with `-u` to rewrite the page. */
 import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { documentPath } from '@rsl/fixtures/paths.ts';
 import { findCommand } from '@rsl/fixtures/server/database.ts';
 import { expect, test } from 'vitest';
@@ -8,7 +7,7 @@ import { unsupportedReasons } from '../../src/server-commands/unsupported.ts';
 import { useReference } from './reference.ts';
 
 const reference = useReference();
-const path = fileURLToPath(documentPath('reference/redis-compatibility.md'));
+const path = documentPath('reference/redis-compatibility.md');
 const generated = /(?<=<!-- generated from the command table -->\n)[^]*(?=<!-- end of generated)/;
 
 const titles = {

@@ -104,7 +104,7 @@ test('a node and its threads run in a script that is passed with --input-type', 
   const options = { id: 1, members, dataDir, log, isolation: 'thread' };
   const script = `
     import { startNode } from '${new URL('../../src/index.ts', import.meta.url).href}';
-    import { bank } from '${new URL('../bank.ts', import.meta.url).href}';
+    import { bank } from '${import.meta.resolve('@rsl/fixtures/node/bank.ts')}';
     const node = await startNode({ ...${JSON.stringify(options)}, machine: bank });
     await node.createGroup();
     await node.commands.open('alice', { timeoutMs: 60_000 });
