@@ -87,7 +87,7 @@ class Server {
   }
 }
 
-test('a group keeps every acknowledged command through a failover, a deploy and a restore', async () => {
+test('a group keeps its data through a failover, a deploy and a restore', async () => {
   const app = new TestApp();
   app.write(files);
   app.link('node_modules/zod', dirname(createRequire(import.meta.url).resolve('zod/package.json')));

@@ -165,7 +165,7 @@ export const executionMutants: readonly Mutant[] = [
     file: 'packages/storage/src/acceptor-state.ts',
     find: 'previous.ballot !== undefined;',
     replace: 'true;',
-    killer: 'packages/storage/src/slot-index.test.ts',
+    killer: 'packages/storage/test/integration/slot-index.test.ts',
   },
   {
     name: 'P11: truncates the log beyond the newest durable snapshot',

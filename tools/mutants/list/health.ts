@@ -7,14 +7,14 @@ export const healthMutants: readonly Mutant[] = [
     file: 'packages/core/src/engine/health/verdict.ts',
     find: 'const linked = fullyLinked(voting);',
     replace: 'const linked = voting;',
-    killer: 'packages/core/test/properties/verdict.test.ts',
+    killer: 'packages/core/test/integration/properties/verdict.test.ts',
   },
   {
     name: 'H1: lets a member stop although the quorum needs it',
     file: 'packages/core/src/engine/health/verdict.ts',
     find: '(margin > 0 ||',
     replace: '(margin >= 0 ||',
-    killer: 'packages/core/test/properties/verdict.test.ts',
+    killer: 'packages/core/test/integration/properties/verdict.test.ts',
   },
   {
     name: 'H2: a check accepts a write from before the call',

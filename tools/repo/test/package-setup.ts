@@ -1,4 +1,4 @@
-/** Prepares a run of vitest inside a package, for which no script of the root has built anything. */
+/** Prepares a run of vitest inside a package, where `npm test` has not built anything. */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -11,8 +11,7 @@ import { hasIntegrationTests } from './selected-tests.ts';
 
 export async function setup(project: TestProject): Promise<void> {
   // Vitest calls this once for each of its projects.
-  if (process.env['RSL_PACKAGE_IS_SET_UP'] === '1') return;
-  process.env['RSL_PACKAGE_IS_SET_UP'] = '1';
+  if (!project.isRootProject()) return;
   // Turbo has built what the tests need, but starts the tests of many packages at once.
   if (process.env['TURBO_HASH'] !== undefined) project.vitest.onClose(await waitForOtherRuns());
   else if (hasIntegrationTests || build.name !== 'source') await buildPackages();
