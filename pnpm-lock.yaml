@@ -24,6 +24,9 @@ catalogs:
     '@jazzer.js/instrumentor':
       specifier: 4.0.0
       version: 4.0.0
+    '@jridgewell/trace-mapping':
+      specifier: 0.3.31
+      version: 0.3.31
     '@keyv/redis':
       specifier: 5.1.6
       version: 5.1.6
@@ -81,6 +84,12 @@ catalogs:
     '@vitest/coverage-v8':
       specifier: 4.1.12
       version: 4.1.12
+    acorn:
+      specifier: 8.19.0
+      version: 8.19.0
+    acorn-walk:
+      specifier: 8.3.5
+      version: 8.3.5
     axe-core:
       specifier: 4.14.1
       version: 4.14.1
@@ -132,6 +141,9 @@ catalogs:
     get-port:
       specifier: 7.2.0
       version: 7.2.0
+    globals:
+      specifier: 17.15.1
+      version: 17.15.1
     hdr-histogram-js:
       specifier: 3.0.1
       version: 3.0.1
@@ -732,6 +744,9 @@ importers:
 
   packages/node:
     dependencies:
+      '@jridgewell/trace-mapping':
+        specifier: 'catalog:'
+        version: 0.3.31
       '@rsl/client':
         specifier: workspace:^
         version: link:../client
@@ -753,9 +768,18 @@ importers:
       '@rsl/transport-tcp':
         specifier: workspace:^
         version: link:../transport-tcp
+      acorn:
+        specifier: 'catalog:'
+        version: 8.19.0
+      acorn-walk:
+        specifier: 'catalog:'
+        version: 8.3.5
       esbuild:
         specifier: 'catalog:'
         version: 0.27.7
+      globals:
+        specifier: 'catalog:'
+        version: 17.15.1
       valibot:
         specifier: 'catalog:'
         version: 1.6.0(typescript@6.0.3)
@@ -3686,6 +3710,10 @@ packages:
     resolution: {integrity: sha512-rE953YTErUDjIGLSJLf0OXT8AsdAFY8mI6ghNtJxWLNz5LqNYWCIJ8QfIZlDQI+QtmVUOGB59UrxMVdZ1Kni9Q==}
     engines: {node: '>= 0.6'}
 
+  acorn-walk@8.3.5:
+    resolution: {integrity: sha512-HEHNfbars9v4pgpW6SO1KSPkfoS0xVOM/9UzkJltjlsHZmJasxg8aXkuZa7SMf8vKGIBhpUsPluQSqhJFCqebw==}
+    engines: {node: '>=0.4.0'}
+
   acorn@8.19.0:
     resolution: {integrity: sha512-oJlA3XiRm7Cyk6qFD2Jn8ak9B7jSy0qy00ADO3+8dpT0LSjFihQYv4C02LFCSYJV3Q37xYwwRy5m+IpIiUzqWw==}
     engines: {node: '>=0.4.0'}
@@ -4590,6 +4618,10 @@ packages:
   glob-parent@5.1.2:
     resolution: {integrity: sha512-AOIgSQCepiJYwP3ARnGx+5VnTu2HBYdzbGP45eLw1vr3zB3vZLeyed1sC9hnbcOc9/SrMyM5RPQrkGz4aS9Zow==}
     engines: {node: '>= 6'}
+
+  globals@17.15.1:
+    resolution: {integrity: sha512-F38EYmQkyFjZRJYF47oJBW7OrGX7bwqDeMJVty5FjcsaP7yxt32w+cx+4unNrLBwfkGTiyDu1S+cHj+/ZL+7gQ==}
+    engines: {node: '>=18'}
 
   globby@11.1.0:
     resolution: {integrity: sha512-jhIXaOzy1sb8IyocaruWSn1TjmnBVs8Ayhcy83rmxNJ8q2uWKCAj3CnJY+KpGSXCueAPc0i05kVvVKtP1t9S3g==}
@@ -8673,6 +8705,10 @@ snapshots:
       mime-types: 2.1.35
       negotiator: 0.6.5
 
+  acorn-walk@8.3.5:
+    dependencies:
+      acorn: 8.19.0
+
   acorn@8.19.0: {}
 
   ajv-draft-04@1.0.0(ajv@8.20.0):
@@ -9668,6 +9704,8 @@ snapshots:
   glob-parent@5.1.2:
     dependencies:
       is-glob: 4.0.3
+
+  globals@17.15.1: {}
 
   globby@11.1.0:
     dependencies:

@@ -53,6 +53,7 @@ catalog:
   '@changesets/parse': 0.4.3
   '@jazzer.js/fuzzer': 4.0.0
   '@jazzer.js/instrumentor': 4.0.0
+  '@jridgewell/trace-mapping': 0.3.31
   '@keyv/redis': 5.1.6
   '@microsoft/api-extractor': 7.61.0
   '@peculiar/x509': 3.1.0
@@ -72,6 +73,8 @@ catalog:
   '@types/redlock': 4.0.8
   '@types/shell-quote': 1.7.5
   '@vitest/coverage-v8': 4.1.12
+  acorn: 8.19.0
+  acorn-walk: 8.3.5
   axe-core: 4.14.1
   better-sqlite3: 12.11.1
   birpc: 4.2.0
@@ -89,6 +92,7 @@ catalog:
   fastify: 5.12.10
   functional-red-black-tree: 1.0.1
   get-port: 7.2.0
+  globals: 17.15.1
   hdr-histogram-js: 3.0.1
   htmlparser2: 10.1.0
   ioredis: 6.0.0

@@ -126,7 +126,7 @@ export async function writeNodeFixture(folder: string, scratch: string, kind: Lo
   const members = { 1: await unusedAddress(), 2: await unusedAddress() };
   const dataDir = join(folder, 'data');
   fs.mkdirSync(dataDir);
-  const common = { machine: valuesMachine, effects, logger: silentLogger, checks: false };
+  const common = { machine: valuesMachine, effects, logger: silentLogger };
   const store = { compression: kind === 'nvm' ? 'deflate' : 'none' } as const;
   const options: NodeOptions<typeof valuesMachine> = {
     ...common,
@@ -162,7 +162,7 @@ export async function writeHostFixture(folder: string): Promise<void> {
     log: fileLogOptions,
     logger: silentLogger,
   });
-  const common = { snapshots, checks: false };
+  const common = { snapshots };
   const { deleted, items, values } = hostGroups;
   const node = await host.startNode({ ...common, group: values, machine: valuesMachine, effects });
   const list = await host.startNode({ ...common, ...itemsOptions, group: items });

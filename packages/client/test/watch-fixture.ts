@@ -62,7 +62,7 @@ export class WatchedGroup {
 
   constructor(options: ClusterOptions = {}) {
     evaluations.length = 0;
-    const machine = (): MachineInstance => counters.create({ checks: false });
+    const machine = (): MachineInstance => counters.create();
     this.cluster = new Cluster({ machine, clientNetwork: this.network, ...options });
     onTestFinished(async () => {
       await Promise.all(this.#clients.map((client) => client.close()));

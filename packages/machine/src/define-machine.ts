@@ -1,5 +1,5 @@
 /** `defineMachine`: checks a definition, from which each replica creates its own state machine. */
-import { types } from 'node:util';
+import { inspect, types } from 'node:util';
 import {
   type CommandCodec,
   InvalidOptionError,
@@ -28,7 +28,11 @@ import type {
 } from './definition/definition.ts';
 import { nameBytesMax } from './definition/handler-table.ts';
 import type { Invocation } from './codec/machine-codec.ts';
-import { type ReleaseCopies, withoutCopies } from './releases/release-copies.ts';
+import {
+  type LoadedRelease,
+  type ReleaseCopies,
+  withoutCopies,
+} from './releases/release-copies.ts';
 import { RunningMachine } from './execution/running-machine.ts';
 import type { ChangeFeed } from './state/read-sets.ts';
 import type { EffectReplica, EffectRunner, RunEffectsOptions } from './work/effect-runner.ts';
@@ -53,12 +57,6 @@ export interface Machine<S = unknown, C = unknown, Q = unknown, E = unknown> {
 
 /** Options for `Machine.create`. */
 export interface CreateMachineOptions<S = unknown> {
-  /**
-   * Guards the global clocks and random sources while a slot executes, which is slow. A copy of a
-   * release has guards of its own, so for a copy this only catches installed packages, and defaults
-   * to true only in the development build (`node -C development`). Otherwise it defaults to true.
-   */
-  readonly checks?: boolean;
   /** Creates this replica's store. Required if the machine's state is `onDisk`. */
   readonly store?: () => S;
 }
@@ -161,11 +159,11 @@ const machineModuleUrl = (import.meta.url || 'bundle:/').replace(/\?.*/, '');
 
 export function machineOf(definition: AnyDefinition, copies?: ReleaseCopies): Machine {
   const create = (options: CreateMachineOptions = {}): MachineInstance => {
-    checkOptionNames(options, createOptionNames);
+    checkOptionNames(options, createOptionNames, '', { comparesWholeSaves: true });
     return new RunningMachine(copies ?? withoutCopies(definition), options);
   };
   const { effects = {} } = definition;
-  return Object.freeze({ create, coreModuleUrl, machineModuleUrl, effects, definition });
+  return Object.freeze({ create, coreModuleUrl, machineModuleUrl, effects, definition, copies });
 }
 
 /** Throws RSL_DUPLICATE_CORE if `machine` is from another installed copy of this package. */
@@ -183,6 +181,12 @@ export const definitionOf = (machine: Machine): AnyDefinition =>
 export const withCopies = <M extends Machine>(machine: M, copies: ReleaseCopies): M =>
   machineOf(definitionOf(machine), copies) as M;
 
+/** Returns the code that a new instance of `machine` starts with. */
+export function ownReleaseOf(machine: Machine): LoadedRelease {
+  const copies = internalField(machine, 'copies') as ReleaseCopies | undefined;
+  return copies?.load(copies.own) ?? { definition: definitionOf(machine), kind: 'imported' };
+}
+
 /** Returns undefined for a machine without a `module`. */
 export const moduleOf = (machine: Machine): MachineSource | undefined =>
   internalField(machine, 'source') as MachineSource | undefined;
@@ -199,10 +203,11 @@ export function collectDefinitions(run: () => void): AnyDefinition[] {
   return definitions;
 }
 
-const createOptionNames: OptionNames<CreateMachineOptions> = { checks: true, store: true };
+const createOptionNames: OptionNames<CreateMachineOptions> = { store: true };
 
 const optionNames: OptionNames<AnyDefinition> = {
   module: true,
+  external: true,
   state: true,
   schemas: true,
   commands: true,
@@ -233,11 +238,20 @@ function checkDefinition(definition: AnyDefinition): void {
         'expected a Standard Schema, such as a Zod schema',
       );
   }
+  checkExternal(definition);
   checkMigrations(definition);
   checkEffects(definition);
   checkTimers(definition);
   checkRoles(definition);
   checkFreesMemory(definition);
+}
+
+function checkExternal({ external = [] }: AnyDefinition): void {
+  const isName = (name: unknown): boolean =>
+    typeof name === 'string' && /^(@[\w.-]+\/)?[\w-][\w.-]*$/.test(name);
+  if (Array.isArray(external) && external.every(isName)) return;
+  const expected = "expected a list of whole packages, such as ['pino']";
+  throw new InvalidOptionError('external', `${expected}, got ${inspect(external)}`);
 }
 
 /**

@@ -1,12 +1,11 @@
 /** Helpers for the other `@rsl` packages. Applications must not import them. */
 export { callNameOf } from './codec/call-format.ts';
 export { callsByName, createCallProxy } from './definition/calls.ts';
-export {
-  createGuards,
-  NondeterminismError,
-  runNotingClocks,
-  runWithoutClocks,
-} from './execution/determinism.ts';
+export { callSitesOf } from './guards/call-sites.ts';
+export type { CopyGuards } from './guards/copy-guards.ts';
+export { NondeterminismError, type Source } from './guards/determinism.ts';
+export { copyScriptPrefix } from './guards/guarded-date.ts';
+export { definitionOfCopy } from './releases/copy-definition.ts';
 export { pushException, pushDecodeError } from './execution/command-errors.ts';
 export { MachineCodec, resultKinds } from './codec/machine-codec.ts';
 export { CallCoalescer } from './multicalls/call-coalescer.ts';
@@ -21,6 +20,7 @@ export {
   definitionOf,
   machineOf,
   moduleOf,
+  ownReleaseOf,
   withCopies,
 } from './define-machine.ts';
 export type { MachineSource } from './define-machine.ts';

@@ -133,11 +133,6 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    * up. If false, you must call `members.renew` yourself. The leader's setting applies.
    */
   readonly renewsLostStores?: boolean;
-  /**
-   * Also keeps the packages that handlers call from clocks and random sources, which is slow.
-   * Defaults to true for a single local node, under `node -C development`, and without a `module`.
-   */
-  readonly checks?: boolean;
   /** Options for the file log in `dataDir/log`, or another log, such as `nvmLog(path)`. */
   readonly log?: FileLogOptions | Factory<LogStore>;
   /** Options for TCP between the nodes, or another transport, such as `rdma(options)`. */

@@ -13,7 +13,7 @@ export { groupDirectoryOf, markRecovered, writeGroupDirectory } from './host/gro
 export { openHost } from './host/start-host.ts';
 export { assembleNode } from './startup/start-node.ts';
 export { readLocation } from './storage/log-location.ts';
-export { loadStoredMachine } from './releases/release-copies.ts';
+export { loadStoredMachine, withReadOnlyCopies } from './releases/release-copies.ts';
 export type {
   AddOptions,
   Members,

@@ -46,7 +46,7 @@ let references: WeakRef<object>[] = [];
 
 async function createGroup(group: string): Promise<void> {
   const nodes = await Promise.all(
-    hosts.map((host) => host.startNode({ group, machine: bank, checks: false, timings })),
+    hosts.map((host) => host.startNode({ group, machine: bank, timings })),
   );
   references.push(...nodes.flatMap((node) => [new WeakRef(node), new WeakRef(node.replica)]));
   await nodes[0]?.createGroup(patiently);

@@ -22,7 +22,7 @@ export interface Scenario {
 
 function spawnNode(group: TestGroup, id: number, { heapMiB, isolation }: Scenario) {
   const { dataDir, members } = group.options(id, ids);
-  const options = JSON.stringify({ id, members, dataDir, isolation, checks: false });
+  const options = JSON.stringify({ id, members, dataDir, isolation });
   const flag = `--max-old-space-size=${id === 3 ? 128 : heapMiB}`;
   const child = spawn(process.execPath, [...process.execArgv, flag, program, options]);
   let stderr = '';

@@ -1,6 +1,4 @@
 /** Takes a group of three processes with the default options from its creation to a restore. */
-import { type ChildProcess, fork } from 'node:child_process';
-import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -9,17 +7,18 @@ import { TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { patiently } from '@rsl/fixtures/node/test-group.ts';
 import { connect, type Machine, restoreBackup, type RslClient } from '@rsl/node';
 import { expect, onTestFinished, test } from 'vitest';
+import { Server, serverSource } from './server-process.ts';
 
 const files = {
   'prices.js': 'export const priceOf = (count) => 10 * count;',
   'schemas.js': `
     import { z } from 'zod';
     export const schemas = { buy: z.object({ count: z.int().positive() }) };`,
-  'shop.js': `
+  'machine.js': `
     import { defineMachine } from '@rsl/node';
     import { priceOf } from './prices.js';
     import { schemas } from './schemas.js';
-    export const shop = defineMachine({
+    export const machine = defineMachine({
       module: import.meta.url,
       state: () => ({ receipts: [] }),
       schemas,
@@ -31,14 +30,7 @@ const files = {
       },
       queries: { receipts: ({ receipts }) => receipts },
     });`,
-  'server.js': `
-    import { startNode } from '@rsl/node';
-    import { shop } from './shop.js';
-    process.on('disconnect', () => process.exit(1));
-    const node = await startNode({ machine: shop, ...JSON.parse(process.argv[2]) });
-    process.on('SIGTERM', () => node.close().then(() => process.exit()));
-    process.on('message', async ([method, ...args]) => process.send([await node[method](...args)]));
-    process.send([]);`,
+  'server.js': serverSource,
 };
 
 type Call<Args, Result> = (args: Args, options: typeof patiently) => Promise<Result>;
@@ -51,41 +43,6 @@ type Shop = Machine<
 const ids = [1, 2, 3];
 const eventually = { timeout: patiently.timeoutMs };
 const onAll = <T>(action: (id: number) => Promise<T>) => Promise.all(ids.map(action));
-
-/** A process that runs `server.js`. */
-class Server {
-  readonly #child: ChildProcess;
-  readonly #closed: Promise<unknown[]>;
-  #stderr = '';
-
-  constructor(cwd: string, options: object) {
-    this.#child = fork('server.js', [JSON.stringify(options)], { cwd, silent: true });
-    this.#child.stderr?.on('data', (bytes) => (this.#stderr += String(bytes)));
-    this.#closed = once(this.#child, 'close');
-    onTestFinished(() => this.kill());
-  }
-
-  async nextReply(): Promise<void> {
-    const exited = this.#closed.then(() => expect.fail(`the server has exited: ${this.#stderr}`));
-    await Promise.race([once(this.#child, 'message'), exited]);
-  }
-
-  call(method: 'createGroup' | 'backup', ...args: unknown[]): Promise<void> {
-    this.#child.send([method, ...args]);
-    return this.nextReply();
-  }
-
-  async stop(): Promise<void> {
-    this.#child.kill('SIGTERM');
-    const [code] = await this.#closed;
-    expect(code, this.#stderr).toBe(0);
-  }
-
-  async kill(): Promise<void> {
-    this.#child.kill('SIGKILL');
-    await this.#closed;
-  }
-}
 
 test('a group keeps its data through a failover, a deploy and a restore', async () => {
   const app = new TestApp();

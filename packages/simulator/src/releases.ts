@@ -1,6 +1,12 @@
 /** The releases (versions of a machine's code) that the simulated operator deploys. */
 import type { Machine } from '@rsl/machine';
-import { type AnyDefinition, definitionOf, versionOf, withCopies } from '@rsl/machine/internal';
+import {
+  type AnyDefinition,
+  definitionOf,
+  ownReleaseOf,
+  versionOf,
+  withCopies,
+} from '@rsl/machine/internal';
 
 /** Two releases of a machine from `defineMachine`. */
 export interface ReleasePair {
@@ -23,13 +29,10 @@ function withFailingMigration(definition: AnyDefinition): AnyDefinition {
 
 /** Returns the machine of a node that starts with `own`. `copies` are the releases on its disk. */
 export function withReleases(pair: ReleasePair, own: ReleaseName, copies: Set<string>): Machine {
-  const next = definitionOf(pair.next);
-  const all = { previous: definitionOf(pair.previous), next, failing: withFailingMigration(next) };
-  const loaded = new Map(
-    Object.entries(all)
-      .filter(([id]) => id === own || copies.has(id))
-      .map(([id, definition]) => [id, { definition, isCopy: false }]),
-  );
+  const next = ownReleaseOf(pair.next);
+  const failing = { ...next, definition: withFailingMigration(next.definition) };
+  const all = { previous: ownReleaseOf(pair.previous), next, failing };
+  const loaded = new Map(Object.entries(all).filter(([id]) => id === own || copies.has(id)));
   return withCopies(own === 'previous' ? pair.previous : pair.next, {
     own,
     ids: [...loaded.keys()],

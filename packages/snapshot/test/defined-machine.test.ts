@@ -17,7 +17,7 @@ afterEach(() => group.close());
 
 const instanceAt = (id: number) => group.machines.get(id) as ReturnType<typeof machine.create>;
 const commandsAt = (id: number) => instanceAt(id).commands(group.replica(id) as never);
-const create = (): MachineInstance => machine.create({ checks: false });
+const create = (): MachineInstance => machine.create();
 
 async function stateAt(id: number): Promise<State<typeof machine>> {
   await group.replica(id).barrier('linearizable');

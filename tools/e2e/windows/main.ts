@@ -107,7 +107,17 @@ const checkServer: Check = async (wine, cwd) => {
   await admin('inspect', 'log', '1/log');
 };
 
+/** The output includes the release's ID, which must be the same as on this system. */
+const checkPackages: Check = async (wine, cwd) => {
+  writeFileSync(join(cwd, 'deploy.mjs'), read('tools/repo/runtimes/programs/deploy.mjs'));
+  for (const fee of [1, 2]) {
+    const args = (folder: string) => ['deploy.mjs', JSON.stringify({ fee, folder, isPlain: true })];
+    assert.equal(await wine.run(cwd, ...args('wine')), run(process.execPath, args('host'), cwd));
+  }
+};
+
 const checks: Record<string, Check> = {
+  packages: checkPackages,
   readme: checkReadme,
   tutorial: checkTutorial,
   simulator: checkSimulator,

@@ -21,7 +21,7 @@ import {
 } from '@rsl/machine/src/work/work-item.ts';
 import { markRecovered } from '@rsl/node/src/host/group-storage.ts';
 import { CopyFiles } from '@rsl/node/src/releases/copy-files.ts';
-import { metaNames, releaseIdOf, requestOf } from '@rsl/node/src/releases/copy.ts';
+import { ownProcessRequest, requestOf, variables } from '@rsl/node/src/releases/copy.ts';
 import { addWaiterHeader, headerFlags } from '@rsl/server/src/bundle/waiter-header.ts';
 import { stateCommandById } from '@rsl/server/src/state-commands/state-commands.ts';
 import { snapshotEntryKinds } from '@rsl/server/src/state/save.ts';
@@ -99,12 +99,13 @@ function filesOf(write: (directory: string) => void): string {
 
 /** The fixtures of nodes have real copies of releases, whose code depends on the bundler. */
 function fileSamples(): Samples {
-  const copy = { code: 'code', index: 1, map: '{}' };
+  const copy = { id: '0123456789abcdef', code: 'code', index: 1, requests: { a: 'b' }, map: '' };
   return {
     ...samplesOf('release copy', {
-      file: filesOf((dataDir) => new CopyFiles(dataDir).save(releaseIdOf(copy), copy)),
-      'package import': requestOf({ kind: 'import', folder: '../a b', specifier: '@c/d' }),
-      ...metaNames,
+      file: filesOf((dataDir) => new CopyFiles(dataDir).save(copy)),
+      'package import': requestOf({ kind: 'import', importer: '@a/b', specifier: '@c/d' }),
+      ownProcessRequest,
+      ...variables,
     }),
     ...samplesOf('marker', { recovered: filesOf((dataDir) => markRecovered(dataDir, 'there')) }),
   };

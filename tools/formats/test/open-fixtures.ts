@@ -42,7 +42,7 @@ export function valuesOptions() {
     deliver: ({ name, phase, value }, { attempt }) =>
       void delivered.push([phase, name, describeValue(value), attempt > 2 ? 'retried' : 'new']),
   };
-  return { delivered, options: { machine: valuesMachine, effects, checks: false } };
+  return { delivered, options: { machine: valuesMachine, effects } };
 }
 
 /** Checks the state, the sessions and the pending work that these phases have left. */

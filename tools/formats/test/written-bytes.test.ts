@@ -85,7 +85,7 @@ describe('the newest fixtures are complete; if not, add those of the next releas
     expect([...stored.plainValues, ...stored.stateValues]).toEqual(Object.keys(values));
     expect(Object.keys(values)).toEqual(expect.arrayContaining([...binaryTypes.keys()]));
 
-    const machine = valuesMachine.create({ checks: false });
+    const machine = valuesMachine.create();
     await machine.editOffline((state) => {
       for (const [name, create] of Object.entries(values))
         state.values.push({ phase: '', name, value: create() });

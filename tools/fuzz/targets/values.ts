@@ -91,7 +91,7 @@ const machine = defineMachine({
 const remoteMulticalls: Decoder = {
   seeds: () => multicalls.seeds(),
   run(input, measure) {
-    const { codec: validator } = machine.create({ checks: false });
+    const { codec: validator } = machine.create();
     const count = validator.countCalls?.(input, 0, input.length) ?? Infinity;
     const { multicallBytesMax, multicallCallsMax } = sessionLimits;
     if (count > multicallCallsMax || input.length > multicallBytesMax) return;

@@ -62,9 +62,9 @@ export async function checkSync(launcher: Launcher): Promise<void> {
 /** Each start replays the slots of the one before, with a copy that the other runtime has made. */
 export function checkDeploys(launcher: Launcher): void {
   const folder = mkdtempSync(join(launcher.cwd, 'deploys-'));
-  assert.equal(runProgram(launcher, 'deploy.mjs', { folder, fee: 1 }), '2');
-  assert.equal(runProgram(nodeBeside(launcher), 'deploy.mjs', { folder, fee: 2 }), '2,4');
-  assert.equal(runProgram(launcher, 'deploy.mjs', { folder, fee: 3 }), '2,4,6');
+  assert.match(runProgram(launcher, 'deploy.mjs', { folder, fee: 1 }), /^2 /);
+  assert.match(runProgram(nodeBeside(launcher), 'deploy.mjs', { folder, fee: 2 }), /^2,4 /);
+  assert.match(runProgram(launcher, 'deploy.mjs', { folder, fee: 3 }), /^2,4,6 /);
 }
 
 /** Each round after the first also shows that the lock of a killed process can be taken over. */

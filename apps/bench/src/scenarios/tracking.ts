@@ -52,7 +52,7 @@ function startMachine<S>(state: () => S) {
   let handler: (current: S) => unknown;
   const run = (current: S): unknown => handler(current);
   const definition = defineMachine({ state, commands: { run }, queries: { run } });
-  const machine: MachineInstance = definition.create({ checks: false });
+  const machine: MachineInstance = definition.create();
   const bytes = machine.codec.encodeCommand({ name: 'run' });
   const commands = { count: 1, bytes, start: () => 0, end: () => bytes.length };
   const results = { isWanted: () => false, push() {}, recordError() {} };

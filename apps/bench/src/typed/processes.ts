@@ -55,10 +55,7 @@ async function start<M extends NodeMachine>(machine: M, setup: NodeSetup): Promi
   const { dataDir, id, members, workload } = setup;
   const { isolation } = workload;
   const log = logOptionOf(setup);
-  const isTypedMachine = 'create' in machine;
-  // Disable the development checks, whose overhead would distort the results.
-  const checks = isTypedMachine && { checks: false };
-  const node = await startNode({ machine, id, members, dataDir, isolation, log, ...checks });
+  const node = await startNode({ machine, id, members, dataDir, isolation, log });
   if (id === 1) await node.createGroup(); // Every run has new data directories.
   return node;
 }

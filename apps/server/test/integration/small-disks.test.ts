@@ -33,7 +33,7 @@ async function overwrite(
   bytes: number,
   options: Pick<NodeOptions, 'dataDir' | 'group' | 'listen' | 'log'>,
 ) {
-  const common = { id: 1, checks: false, logger: silentLogger };
+  const common = { id: 1, logger: silentLogger };
   const members = { 1: options.listen as string };
   const node = await startNode({ ...common, ...options, members, machine });
   onTestFinished(() => node.close());

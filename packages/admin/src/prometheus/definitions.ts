@@ -33,6 +33,7 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'clocks-disagree': 0,
   'time-ahead': 0,
   'options-differ': 0,
+  'locales-differ': 0,
   'other-group': 0,
   'not-admitted': 0,
   'unknown-members': 0,

@@ -131,8 +131,7 @@ describe.each(['a follower', 'a client'])('a watch on %s', (place) => {
   });
 
   test('is evaluated after any command if the machine does not track reads', async () => {
-    const machine = () =>
-      Object.defineProperty(counters.create({ checks: false }), 'changes', { value: undefined });
+    const machine = () => Object.defineProperty(counters.create(), 'changes', { value: undefined });
     const { commands, watch } = await setUp(place, { machine });
     const consumer = new Consumer(watch.get('a'));
     await consumer.reach(0);

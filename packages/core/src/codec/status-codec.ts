@@ -131,7 +131,7 @@ export interface StatusReply extends Capabilities {
   /** The text passed to `setMetadata`, as UTF-8. Omitted unless the requester is a member. */
   readonly metadata?: Uint8Array | undefined;
   readonly evidence?: Evidence | undefined;
-  /** Names the sender's JavaScript runtime and processor, for error messages. */
+  /** Names the sender's JavaScript runtime, processor and locale; see `jsRuntime.describe`. */
   readonly jsRuntime: string;
 }
 

@@ -250,7 +250,7 @@ export interface DivergenceFinding {
 
 /** Follows a sentence that names two different JavaScript runtimes or processors. */
 export const runtimeAdvice =
-  'Results of `**`, Math.exp, Intl and the like can differ between those; see "Changing the ' +
+  'Results of `**`, Math.exp, Intl and local times can differ between those; see "Changing the ' +
   'runtime or the processor" in docs/guide/operations.md';
 
 /** Replicas got different results or states from the same slots. */

@@ -25,9 +25,9 @@ export class ReplayMismatchError extends RslError {
       `replaying slot ${slot} gives other results or writes than the slot gave originally. ` +
         (suspects === undefined ? '' : `That slot ran ${suspects}. `) +
         (original === current ? 'Either' : runtimeChange) +
-        ' a package that the machine uses was changed, or the code of a byte-level machine, or ' +
-        'the code breaks a rule in docs/guide/machines.md, as by calling a package that reads ' +
-        'the clock. The data is intact: undo that change, and see docs/guide/upgrades.md',
+        ' an external package of the machine was changed, or the code of a byte-level machine, ' +
+        'or the code breaks a rule in docs/guide/machines.md, as by keeping a counter outside ' +
+        'the state. The data is intact: undo that change, and see docs/guide/upgrades.md',
     );
     this.slot = slot;
   }

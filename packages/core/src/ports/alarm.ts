@@ -12,6 +12,7 @@ export interface Alarm {
    *   machine sees) follows one of the slower clocks.
    * - `time-ahead`: replicated time is ahead of the clocks and is frozen; see `resetTime`.
    * - `options-differ`: only one of `member` and this replica has `snapshots` or `configChange`.
+   * - `locales-differ`: `member` has another time zone or locale than this replica.
    * - `other-group`: the connected replica `member` belongs to another group of the same name.
    * - `not-admitted`: the group refuses this replica, which has not been added or was removed.
    *   Or a peer still has a group that was deleted here.
@@ -38,6 +39,7 @@ export interface Alarm {
     | 'clocks-disagree'
     | 'time-ahead'
     | 'options-differ'
+    | 'locales-differ'
     | 'other-group'
     | 'not-admitted'
     | 'unknown-members'

@@ -12,7 +12,7 @@ test.each([
 ])('names the runtime, the system and the processor (%o)', (other, expected) => {
   const versions = { node: '20.20.2', v8: '11.3.244.8-node.38', ...other };
   vi.stubGlobal('process', { ...process, versions, platform: 'darwin', arch: 'arm64' });
-  expect(jsRuntime.describe()).toBe(expected);
+  expect(jsRuntime.describe()).toContain(`${expected} with time zone `);
 });
 
 test('files cannot be synced under the permission model, even if all is allowed', () => {

@@ -8,8 +8,8 @@ import { workerEntryOf } from './worker-entry.ts';
  */
 export const jsRuntime = {
   /**
-   * Names the runtime, the operating system and the processor, on which the results of functions
-   * such as `Math.pow` depend. For example, "Node 20.20.2 (V8 11.3) on linux-x64".
+   * Names what the results of functions such as `Math.pow` and `setHours` depend on. For example,
+   * "Node 20.20.2 (V8 11.3) on linux-x64 with time zone UTC and locale en-US".
    */
   describe(): string {
     const { bun, deno, node, v8 } = process.versions;
@@ -17,7 +17,7 @@ export const jsRuntime = {
     // Bun and Deno also report a version of Node.
     if (bun !== undefined) name = `Bun ${bun}`;
     if (deno !== undefined) name = `Deno ${deno}`;
-    return `${name} on ${process.platform}-${process.arch}`;
+    return `${name} on ${process.platform}-${process.arch} with ${describeLocale()}`;
   },
 
   /**
@@ -37,3 +37,15 @@ export const jsRuntime = {
    */
   workerEntryOf,
 };
+
+function describeLocale(): string {
+  const { locale, timeZone = 'Etc/Unknown' } = new Intl.DateTimeFormat().resolvedOptions();
+  // A zone such as `TZ=EST5` has no name, so its offsets in winter and summer stand for it.
+  const offsets = [0, 6].map((month) => /GMT\S*/.exec(String(new Date(2025, month)))?.[0]);
+  const name = timeZone === 'Etc/Unknown' ? [...new Set(offsets)].join('/') : timeZone;
+  const isUtc = /^(Etc\/)?(UTC|GMT)?(\+00:?00)?$/.test(name);
+  return `time zone ${isUtc ? 'UTC' : name} and locale ${locale}`;
+}
+
+/** Returns the time zone and the locale in a result of `jsRuntime.describe`. */
+export const localeIn = (description: string): string | undefined => description.split(' with ')[1];

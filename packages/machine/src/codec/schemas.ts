@@ -8,6 +8,7 @@ import { propertyPath } from '../values/contents.ts';
 import { readValue } from '../values/value-codec.ts';
 import { checkArgument, type Handler } from '../definition/handler-table.ts';
 import { discardIfPromise } from '../definition/synchronous.ts';
+import { runningCodeKind, withPatchedGlobals } from '../guards/global-patches.ts';
 
 /** Checks `args`, and returns the argument to propose: `args` itself, or its schema's output. */
 export function validateArgument(handler: Handler, args: unknown): unknown {
@@ -127,7 +128,10 @@ function applySchemaInTime(handler: Handler, args: unknown): unknown {
   try {
     for (let attempt = 0; attempt < schemaAttempts; attempt += 1) {
       try {
-        return script.runInContext(context, { timeout: schemaTimeoutMs, displayErrors: false });
+        // A timeout skips the schema's `finally` blocks, so restore the globals from out here.
+        return withPatchedGlobals(runningCodeKind(), () =>
+          script.runInContext(context, { timeout: schemaTimeoutMs, displayErrors: false }),
+        );
       } catch (error) {
         if ((error as { code?: unknown }).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
       }

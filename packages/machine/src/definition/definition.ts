@@ -97,10 +97,16 @@ export type Synchronous<H> = {
 export interface MachineDefinition<S, C, Q, V, E = unknown, T = unknown> {
   /**
    * `import.meta.url`, or the path of the file that calls `defineMachine`. Each node keeps a copy
-   * of that module, so that you can edit it and deploy; see docs/guide/upgrades.md. The module must
-   * not start a node. Without `module`, the machine is only for tests.
+   * of that module and of everything that it imports, so that you can edit it and deploy; see
+   * docs/guide/upgrades.md. The module must not start a node. Without `module`, the machine is only
+   * for tests.
    */
   readonly module?: string;
+  /**
+   * The packages to leave out of the copy, such as `['pino']`. List only loggers and addons: all
+   * releases share the installed version with the application, and few guards apply to it.
+   */
+  readonly external?: readonly string[];
   /**
    * Creates the state of a new group. Every call must return the same data, which the library
    * copies. A new top-level field is added to an existing group when it switches to this code.

@@ -28,12 +28,15 @@ export interface Handler {
   lastSlot: number;
 }
 
+/** Maps a function that only passes its arguments on to the application's function. */
+export const wrappedFunctions = new WeakMap<object, object>();
+
 /**
  * Returns the number of parameters that a function can read, or Infinity if its source does not
  * make that obvious. `run.length` is not enough, because it omits rest and default parameters.
  */
 function parameterCountOf(run: Handler['run']): number {
-  const source = Function.prototype.toString.call(run);
+  const source = Function.prototype.toString.call(wrappedFunctions.get(run) ?? run);
   if (/\b(?:arguments|eval)\b|\[native code]/.test(source)) return Infinity;
   if (/^[\w$]+\s*=>/.test(source)) return 1;
   // Match only parameter lists that consist of plain names and flat `{ a, b }` patterns.

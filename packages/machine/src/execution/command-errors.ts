@@ -84,7 +84,7 @@ export function pushException(
 
 /** Maps a stack to the source files, except that of an ApplicationError: nobody reads that one. */
 export function mapStack({ code }: ActiveRelease, exception: unknown): void {
-  if (code.isCopy && applicationErrorOf(exception) === undefined) code.mapStack?.(exception);
+  if (applicationErrorOf(exception) === undefined) code.mapStack?.(exception);
 }
 
 export const isStoreFault = (exception: unknown): boolean =>

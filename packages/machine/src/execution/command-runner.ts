@@ -30,9 +30,9 @@ import {
   pushResultsFull,
 } from './command-errors.ts';
 import { createCommandContext, createHookContext } from './context.ts';
-import { enterHandler } from './determinism.ts';
+import { enterHandler } from '../guards/determinism.ts';
 import { ResultMeter, slotFull } from './result-meter.ts';
-import type { TransactionRunner } from './transaction-runner.ts';
+import { failureOf, type TransactionRunner } from './transaction-runner.ts';
 
 type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
 
@@ -183,10 +183,11 @@ export class CommandRunner {
       );
       this.#transactions.commit(this.#meter.addResult(handler, result));
       return result;
-    } catch (exception) {
+    } catch (thrown) {
+      const exception = failureOf(thrown);
       // Encode an ApplicationError first, because its data may be a part of the state.
       const refusal = this.#encodeApplicationError(handler, exception, results.isWanted(i));
-      this.#transactions.rollBack(exception);
+      this.#transactions.rollBack(thrown);
       const { fullBacklog } = this.#transactions.staged;
       if (fullBacklog !== undefined) pushBacklogFull(fullBacklog, this.#codec, results);
       else if (exception === slotFull) pushResultsFull(batch, this.#codec, results);

@@ -1,7 +1,7 @@
 /** Creates the context argument that `defineMachine` passes to a command handler or hook. */
 import type { SessionId, SlotContext } from '@rsl/core';
 import type { CommandContext, MachineContext } from '../definition/definition.ts';
-import { nextRandom as random } from './determinism.ts';
+import { nextRandom as random } from '../guards/determinism.ts';
 
 type HookContext = MachineContext<Record<string, unknown>, Record<string, unknown>>;
 /** The parts of a context that belong to the machine instead of the slot. */

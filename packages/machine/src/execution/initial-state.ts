@@ -1,7 +1,8 @@
 /** Creates the initial state of a replica, and refuses one that could make replicas differ. */
 import { InvalidOptionError, isRslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
-import { runWithoutClocks } from './determinism.ts';
+import { runSetUp, type SetUp } from '../guards/determinism.ts';
+import { withPatchedGlobals } from '../guards/global-patches.ts';
 import { mixValue } from '../state/checksum.ts';
 import { checkSynchronous } from '../definition/synchronous.ts';
 import { isObject, readContents } from '../values/contents.ts';
@@ -19,13 +20,30 @@ export function createObject(option: 'state' | 'store', create: () => unknown): 
   throw new InvalidOptionError(option, reason);
 }
 
-export const createInitialState = (create: () => unknown): object =>
-  createObject('state', () => runWithoutClocks('state', create));
+export function createInitialState(create: () => unknown, clock?: Omit<SetUp, 'name'>): object {
+  const onRead: SetUp['onRead'] = (source, refusal) => {
+    if (source !== 'time') throw refusal;
+  };
+  const setUp = { name: 'state', timeMs: 0, onRead, ...clock };
+  // The function of a copy switches to its own patches.
+  return createObject('state', () => withPatchedGlobals('imported', () => runSetUp(setUp, create)));
+}
 
-/** Throws unless a second call of `create` returns the same data as `state`. */
+/** Differs from time 0 in every unit, and lies after any date that code may compare it with. */
+const otherTimeMs = Date.UTC(2222, 7, 20, 15, 16, 17, 18);
+
+/**
+ * Throws unless a second call of `create`, with another clock, returns the same data as `state`.
+ * Reading the clock is no mistake in itself: some packages do it even to parse a given date.
+ */
 export function checkRepeatable(state: object, create: () => unknown): void {
-  const again = createInitialState(create);
+  const refusals: Error[] = [];
+  const onRead: SetUp['onRead'] = (_, refusal) => {
+    refusals[0] ??= refusal;
+  };
+  const again = createInitialState(create, { timeMs: otherTimeMs, onRead });
   if (mixValue(0, state) === mixValue(0, again)) return;
+  if (refusals[0] !== undefined) throw refusals[0];
   const varies = (key: string): boolean =>
     mixValue(0, Reflect.get(state, key)) !== mixValue(0, Reflect.get(again, key));
   const path = ['state', ...Object.keys(state).filter(varies).slice(0, 1)].join('.');

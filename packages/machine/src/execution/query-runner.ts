@@ -13,6 +13,8 @@ import { callsByName, consistencyOf } from '../definition/calls.ts';
 import type { QueryCallOptions } from '../definition/definition.ts';
 import { checkArgument } from '../definition/handler-table.ts';
 import { checkSynchronous } from '../definition/synchronous.ts';
+import { isNotingClocks } from '../guards/determinism.ts';
+import { withPatchedGlobals } from '../guards/global-patches.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
 import type { MachineParts } from '../releases/machine-releases.ts';
 import type { Transactions } from '../state/transactions.ts';
@@ -70,7 +72,11 @@ export class QueryRunner {
     return this.#state.read((state) => {
       let result: unknown;
       try {
-        result = checkSynchronous(name, run(state, args));
+        // Imported code is patched only to tell a watch that its query reads a clock.
+        const returned = isNotingClocks()
+          ? withPatchedGlobals(this.#active.code.kind, () => run(state, args))
+          : run(state, args);
+        result = checkSynchronous(name, returned);
       } catch (cause) {
         throw this.#queryErrorOf(name, cause);
       }

@@ -3,7 +3,6 @@
  * parts: `CommandRunner` executes slots, `QueryRunner` reads, `StateStorage` saves and loads,
  * `MachineReleases` switches the code, and `PendingWork` holds the timers and effects.
  */
-import { contractsEnabled } from '@rsl/contracts';
 import {
   type Alarm,
   type Backlogs,
@@ -26,6 +25,7 @@ import { callNameOf } from '../codec/call-format.ts';
 import { type Invocation, MachineCodec } from '../codec/machine-codec.ts';
 import type { RemoteValidator } from '../codec/remote-validator.ts';
 import { callsByName } from '../definition/calls.ts';
+import { withPatchedGlobals } from '../guards/global-patches.ts';
 import { CallCoalescer } from '../multicalls/call-coalescer.ts';
 import { ActiveRelease } from '../releases/active-release.ts';
 import { MachineReleases, noState } from '../releases/machine-releases.ts';
@@ -88,10 +88,13 @@ export class RunningMachine implements StateMachine {
    */
   #lastBatchSlot: Slot = 0;
 
-  constructor(copies: ReleaseCopies, options: { checks?: boolean; store?: () => unknown }) {
+  constructor(
+    copies: ReleaseCopies,
+    options: { comparesWholeSaves?: boolean; store?: () => unknown },
+  ) {
     const active = (this.#active = new ActiveRelease(copies));
     const { state } = active.definition;
-    const { checks: isChecked = contractsEnabled || !active.own.isCopy, store } = options;
+    const { comparesWholeSaves = false, store } = options;
     const { work } = this;
     this.version = versionOf(active.definition);
     const codec = (this.codec = new MachineCodec(active));
@@ -115,8 +118,8 @@ export class RunningMachine implements StateMachine {
     const transactions = new TransactionRunner(this.#state, new StagedWork(work), onThrown);
     this.#transactions = transactions;
     const tracker = this.#tracker;
-    this.#storage = new StateStorage(isChecked, { work, tracker, store: this.#store });
-    const parts = { active, changes, codec, isChecked, tracker, transactions, work };
+    this.#storage = new StateStorage(comparesWholeSaves, { work, tracker, store: this.#store });
+    const parts = { active, changes, codec, tracker, transactions, work };
     this.releases = new MachineReleases(parts);
     this.#commands = new CommandRunner(parts, this.releases, this.#validator.validated);
     this.#queries = new QueryRunner(parts, this.#state, this.#storage);
@@ -188,7 +191,7 @@ export class RunningMachine implements StateMachine {
 
   #changeState(runHandlers: () => void): void {
     this.#storage.isChanging = true;
-    this.releases.guard(runHandlers);
+    withPatchedGlobals(this.#active.code.kind, runHandlers);
     this.#storage.isChanging = false;
     this.releases.slotChecksum = this.#transactions.checksum;
   }

@@ -3,10 +3,13 @@
  * the transactions of each slot in a checksum.
  */
 import type { SlotContext } from '@rsl/core';
-import { leaveHandler } from './determinism.ts';
+import { handlerRefusal, leaveHandler } from '../guards/determinism.ts';
 import { mix, mixPrimitive } from '../state/checksum.ts';
 import type { Transactions } from '../state/transactions.ts';
 import type { Origin, StagedWork } from '../work/staged-work.ts';
+
+/** Returns why a handler has failed. It may have caught a refusal, and thrown something else. */
+export const failureOf = (thrown: unknown): unknown => handlerRefusal() ?? thrown;
 
 export class TransactionRunner {
   readonly #state: Transactions;
@@ -30,6 +33,8 @@ export class TransactionRunner {
 
   /** `summary` is a primitive that stands for the result. If this throws, roll back. */
   commit(summary: unknown): void {
+    const refusal = handlerRefusal();
+    if (refusal !== undefined) throw refusal;
     leaveHandler();
     this.staged.throwIfRefused();
     this.addToChecksum(this.staged.commit(mixPrimitive(this.#state.commit(), summary)));
@@ -37,8 +42,9 @@ export class TransactionRunner {
 
   /** Throws StoreFaultError if `exception` is a fault of the store. */
   rollBack(exception: unknown): void {
+    const failure = failureOf(exception);
     leaveHandler();
-    this.#onThrown(exception);
+    this.#onThrown(failure);
     this.staged.discard();
     this.#state.rollBack(exception);
   }
@@ -49,8 +55,9 @@ export class TransactionRunner {
     try {
       run(state);
       this.commit(undefined);
-    } catch (exception) {
-      this.rollBack(exception);
+    } catch (thrown) {
+      const exception = failureOf(thrown);
+      this.rollBack(thrown);
       this.staged.throwIfRefused();
       throw exception;
     }

@@ -41,10 +41,11 @@ export class ActiveRelease {
   load(id: ReleaseId): LoadedRelease {
     const release = this.copies.load(id);
     if (release !== undefined) return release;
-    const advice = this.own.isCopy
-      ? 'start it once with that release, or replace the member'
-      : 'a machine without `module` cannot change once its group has data. Undo the change, or ' +
-        'delete the data';
+    const advice =
+      this.own.kind === 'copy'
+        ? 'start it once with that release, or replace the member'
+        : 'a machine without `module` cannot change once its group has data. Undo the change, or ' +
+          'delete the data';
     const problem = `the data needs release ${id}, of which this member has no copy`;
     throw new RslError('RSL_RELEASE_MISSING', `${problem}; ${advice}; see docs/guide/upgrades.md`);
   }

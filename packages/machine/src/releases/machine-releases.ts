@@ -2,7 +2,7 @@
 import { type ReleaseId, type Releases, RslError, type Slot, type SlotContext } from '@rsl/core';
 import type { ActiveRelease } from './active-release.ts';
 import { isStoreFault } from '../execution/command-errors.ts';
-import { withPatchedGlobals } from '../execution/determinism.ts';
+import { withPatchedGlobals } from '../guards/global-patches.ts';
 import { createInitialState } from '../execution/initial-state.ts';
 import type { MachineCodec } from '../codec/machine-codec.ts';
 import { describeFailure, findVersionProblem, migrate } from './migration.ts';
@@ -22,8 +22,6 @@ export interface MachineParts {
   readonly tracker: Tracker | undefined;
   readonly transactions: TransactionRunner;
   readonly work: PendingWork;
-  /** The option `checks`. */
-  readonly isChecked: boolean;
 }
 
 /** The version of a state in memory that no release has created yet. */
@@ -67,11 +65,6 @@ export class MachineReleases implements Releases {
     changes.onReplaced();
   }
 
-  /** Runs a slot's handlers. Unless `checks` is false, the globals are guarded meanwhile. */
-  guard<T>(run: () => T, { isCopy } = this.#parts.active.code): T {
-    return this.#parts.isChecked ? withPatchedGlobals(isCopy ? 'refuse' : 'context', run) : run();
-  }
-
   switchTo(id: ReleaseId, slot: SlotContext): string | undefined {
     const { active, tracker, transactions, work } = this.#parts;
     this.check(id);
@@ -106,7 +99,7 @@ export class MachineReleases implements Releases {
     const options = { slot, staged, version: this.stateVersion, previous, onMigration };
     const run = (state: object): void => migrate(release.definition, state, options);
     try {
-      this.guard(() => transactions.run('migration', slot, run), release);
+      withPatchedGlobals(release.kind, () => transactions.run('migration', slot, run));
       return undefined;
     } catch (error) {
       if (isStoreFault(error)) throw error;

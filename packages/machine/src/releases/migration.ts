@@ -3,7 +3,7 @@ import type { SlotContext } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import { createHookContext } from '../execution/context.ts';
 import type { AnyDefinition } from '../definition/definition.ts';
-import { enterHandler } from '../execution/determinism.ts';
+import { enterHandler } from '../guards/determinism.ts';
 import { checkChangedInPlace, createInitialState } from '../execution/initial-state.ts';
 import { versionOf } from './release-copies.ts';
 import { checkSynchronous } from '../definition/synchronous.ts';

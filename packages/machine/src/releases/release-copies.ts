@@ -1,15 +1,15 @@
 /**
  * The code that an instance of a machine can run. A *release* is one version of that code, and a
- * *copy* holds a release's module with the project's files that it imports.
+ * *copy* holds a release's module with the files and packages that it imports.
  */
 import { createHash } from 'node:crypto';
 import type { ReleaseId } from '@rsl/core';
 import type { AnyDefinition } from '../definition/definition.ts';
+import type { CodeKind } from '../guards/global-patches.ts';
 
 export interface LoadedRelease {
   readonly definition: AnyDefinition;
-  /** True if the code has guarded clocks of its own, so that the globals need no patches. */
-  readonly isCopy: boolean;
+  readonly kind: CodeKind;
   /** Makes the stack of an error point to the source files. Never throws. */
   mapStack?(error: unknown): void;
 }
@@ -35,7 +35,7 @@ export function withoutCopies(definition: AnyDefinition): ReleaseCopies {
     typeof value === 'function' ? Function.prototype.toString.call(value) : value,
   );
   const own = createHash('sha256').update(text).digest('hex').slice(0, 16);
-  const release = { definition, isCopy: false };
+  const release: LoadedRelease = { definition, kind: 'imported' };
   return { own, ids: [own], load: (id) => (id === own ? release : undefined), async store() {} };
 }
 

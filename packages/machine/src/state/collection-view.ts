@@ -217,9 +217,15 @@ function propertiesOf(prototype: object, iteratedPart: Part) {
   const names = Object.getOwnPropertyNames(prototype).filter(
     (n) => !/^(size|constructor)$/.test(n),
   );
+  // Aliases stay identical, because Immutable.js knows a map by `entries === [Symbol.iterator]`.
+  const iterator = toMethod(iterate(iteratedPart));
+  const methodOf = (name: string): PropertyDescriptor =>
+    Reflect.get(prototype, name) === Reflect.get(prototype, Symbol.iterator)
+      ? iterator
+      : toMethod(operations[name] ?? fallbackFor(name));
   return new Map<string | symbol, PropertyDescriptor>([
-    ...names.map((name) => [name, toMethod(operations[name] ?? fallbackFor(name))] as const),
-    [Symbol.iterator, toMethod(iterate(iteratedPart))],
+    ...names.map((name) => [name, methodOf(name)] as const),
+    [Symbol.iterator, iterator],
     ['size', { get: toMethod((view) => view.size).value as () => number }],
     [inspectKey, { value: inspectView }],
   ]);

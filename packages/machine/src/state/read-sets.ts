@@ -1,6 +1,6 @@
 /** Records what each watched query has read, and tells its watch when any of that is written. */
 import { indexKeyOf } from '@rsl/bytes';
-import { runNotingClocks } from '../execution/determinism.ts';
+import { runNotingClocks } from '../guards/determinism.ts';
 import { Cell } from './cell.ts';
 import { allKeys, type View } from './view.ts';
 

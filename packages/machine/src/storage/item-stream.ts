@@ -23,7 +23,7 @@ type Steps<T> = Generator<Uint8Array | Promise<unknown>, T, unknown>;
 /** A chunk ends at either limit, so that the replica can pause even if the items are small. */
 const chunkBytes = 64 * 1024;
 const chunkItemsMax = 256;
-/** Without the development checks, only this much of a snapshot is compared with the witness. */
+/** On a node, only this much of a snapshot is compared with the witness. */
 const comparedBytesMax = 16 * 1024 * 1024;
 const noBytes = new Uint8Array(0);
 
@@ -91,8 +91,8 @@ export interface ItemStreamOptions {
   /** The result of the first call of `save`, and a function that makes the second call. */
   readonly items: Items;
   readonly saveAgain: () => Items;
-  /** True if the development checks are on. The whole snapshot is then compared. */
-  readonly isChecked: boolean;
+  /** True in `testMachine` and `simulateMachine`. A node compares only the start of a save. */
+  readonly comparesWholeSaves: boolean;
   /** The streams that have yet to release their iterators. A stream adds and removes itself. */
   readonly openStreams: Set<ItemStream>;
 }
@@ -129,12 +129,12 @@ export class ItemStream {
 
   /** The replica requests the first chunk synchronously, so no command runs before `header`. */
   *#run(reader: ItemReader): Steps<void> {
-    const { header, isChecked, items, saveAgain } = this.#options;
+    const { header, comparesWholeSaves, items, saveAgain } = this.#options;
     // Encode the first item before anything can change it.
     const first = isAsync(items) ? noBytes : yield* reader.readChunk();
     const witness = this.#open(saveAgain());
     if (!isAsync(items)) {
-      const chunksMax = isChecked ? Infinity : 2;
+      const chunksMax = comparesWholeSaves ? Infinity : 2;
       for (let i = 0; i < chunksMax && !witness.isHashComplete; i += 1) yield* witness.readChunk();
     }
     yield* header;
@@ -148,8 +148,8 @@ export class ItemStream {
   }
 
   #open(items: Items): ItemReader {
-    const { isChecked } = this.#options;
-    const reader = new ItemReader(items, isChecked ? Infinity : comparedBytesMax);
+    const { comparesWholeSaves } = this.#options;
+    const reader = new ItemReader(items, comparesWholeSaves ? Infinity : comparedBytesMax);
     this.#readers.push(reader);
     return reader;
   }

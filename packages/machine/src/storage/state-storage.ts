@@ -53,7 +53,7 @@ export interface StoredParts {
 }
 
 export class StateStorage {
-  readonly #isChecked: boolean;
+  readonly #comparesWholeSaves: boolean;
   readonly #state: StoredParts;
   readonly #openStreams = new Set<ItemStream>();
   /** True from when a load begins to replace the state until a load has succeeded. */
@@ -68,8 +68,8 @@ export class StateStorage {
   /** Set while the state has changes from a slot for which `commit` has not been called. */
   uncommittedPosition: StoredPosition | undefined;
 
-  constructor(isChecked: boolean, state: StoredParts) {
-    this.#isChecked = isChecked;
+  constructor(comparesWholeSaves: boolean, state: StoredParts) {
+    this.#comparesWholeSaves = comparesWholeSaves;
     this.#state = state;
   }
 
@@ -134,7 +134,7 @@ export class StateStorage {
       header: saveState({ ...header, slot, state: {} }),
       items,
       saveAgain: () => this.#callSave(),
-      isChecked: this.#isChecked,
+      comparesWholeSaves: this.#comparesWholeSaves,
       openStreams: this.#openStreams,
     }).chunks;
   }

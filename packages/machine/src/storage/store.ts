@@ -48,7 +48,7 @@ export interface Store {
    * async iterable. Commands execute while it is read, so it must open a point-in-time view of its
    * own before its first `yield` or `await`, and release the view in `finally`. The library checks
    * this by calling `save` twice, and discards the snapshot with RSL_INVALID_MACHINE if the two
-   * calls differ. Without the development checks, it compares the first 16 MiB.
+   * calls differ. A node compares the first 16 MiB.
    */
   save(): Iterable<unknown> | AsyncIterable<unknown>;
   /**

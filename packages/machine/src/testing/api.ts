@@ -10,8 +10,6 @@ export interface TestMachineOptions<S = unknown> {
   readonly timeMs?: number;
   /** Changes the initial state in place. The test starts from a copy. */
   readonly edit?: (state: S) => unknown;
-  /** Gives handlers the context's clock and random numbers, as a node does. Default: true. */
-  readonly checks?: boolean;
   /** Creates the store of a state on disk, at the start and at each `restart`. */
   readonly store?: () => S;
 }

@@ -3,7 +3,7 @@
  * makes, in the same order, but needs no log, clock or peers.
  */
 import { InvalidOptionError, RslError, type SessionId, type Slot } from '@rsl/core';
-import { defaultMemoryBytesMax } from '@rsl/core/internal';
+import { defaultMemoryBytesMax, withInternalOptions } from '@rsl/core/internal';
 import { messageOf } from '@rsl/core/protocol';
 import type { Machine } from '../define-machine.ts';
 import { RunningMachine } from '../execution/running-machine.ts';
@@ -40,8 +40,10 @@ export class SlotExecutor {
   timeMs: number;
 
   constructor(definition: Machine, options: TestMachineOptions, timeMs: number) {
-    const { checks = true, store } = options;
-    const machine = definition.create({ checks, ...(store && { store }) });
+    const { store } = options;
+    const machine = definition.create(
+      withInternalOptions({ comparesWholeSaves: true, ...(store && { store }) }),
+    );
     if (!(machine instanceof RunningMachine)) {
       const advice = 'import testMachine and defineMachine from the same package';
       throw new InvalidOptionError('machine', `is from another copy of @rsl/machine; ${advice}`);

@@ -35,7 +35,6 @@ type Calls = Record<string, (args: unknown, options?: QueryCallOptions) => Promi
 const optionNames: OptionNames<TestMachineOptions> = {
   timeMs: true,
   edit: true,
-  checks: true,
   store: true,
 };
 const defaultTimeMs = Date.UTC(2030, 0, 1);
@@ -71,12 +70,8 @@ function checkArguments(machine: Machine, options: TestMachineOptions): void {
     throw new InvalidOptionError('machine', 'expected the result of defineMachine({ … })');
   checkOptionNames(options, optionNames);
   if (options.timeMs !== undefined) checkInteger('timeMs', options.timeMs, 0, timeMsMax);
-  const types = { edit: 'function', checks: 'boolean' };
-  for (const [name, expected] of Object.entries(types)) {
-    const actual = typeof Reflect.get(options, name);
-    if (actual !== 'undefined' && actual !== expected)
-      throw new InvalidOptionError(name, `expected a ${expected}, got ${actual}`);
-  }
+  if (options.edit !== undefined && typeof options.edit !== 'function')
+    throw new InvalidOptionError('edit', `expected a function, got ${typeof options.edit}`);
 }
 
 class TestedMachine {

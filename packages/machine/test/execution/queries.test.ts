@@ -107,7 +107,7 @@ test('a query does not see the changes of a command that has thrown', async () =
 test('a query that tries to change the state does not prevent a restart', async () => {
   const queries = { breakOff };
   const machine = defineMachine({ ...halfway, commands: { add: (s) => (s.n += 1) }, queries });
-  const group = await new MachineGroup(machine, { checks: false }).createGroup();
+  const group = await new MachineGroup(machine).createGroup();
   await expect(group.queries(3).breakOff()).rejects.toMatchObject({ code: 'RSL_QUERY_FAILED' });
   await group.commands(3).add();
   await group.restart(3);
@@ -115,9 +115,9 @@ test('a query that tries to change the state does not prevent a restart', async 
 });
 
 test('a query does not see the empty state that a broken-off load leaves', async () => {
-  const source = new Solo(list.create({ checks: false }));
+  const source = new Solo(list.create());
   await source.machine.editOffline((state) => Object.assign(state, { pad: 'x'.repeat(300_000) }));
-  const solo = new Solo(list.create({ checks: false }));
+  const solo = new Solo(list.create());
   const loading = solo.restoreFrom(
     Object.assign(new Solo(list.create()), { save: () => source.save().subarray(0, -1) }),
   );

@@ -1,4 +1,5 @@
 /** Tests a store's `save`, `load`, `commit` and `close`, without a replica. */
+import { withInternalOptions } from '@rsl/core/internal';
 import { Readable } from 'node:stream';
 import type { StoredPosition } from '@rsl/core';
 import { ImageStream } from '@rsl/core/internal';
@@ -22,7 +23,11 @@ const definition = defineMachine({
 });
 
 /** A table of `count` rows of about 1 KiB. `counts.views` is the number of open views. */
-function table(count: number, overrides: Overrides = {}, { checks = false, isAsync = false } = {}) {
+function table(
+  count: number,
+  overrides: Overrides = {},
+  { comparesWholeSaves = false, isAsync = false } = {},
+) {
   const counts = { views: 0, reads: 0, closes: 0, viewsAtClose: 0 };
   const commits: (StoredPosition & { rows: number })[] = [];
   function* view(rows: readonly Row[]): Generator<Row> {
@@ -48,7 +53,9 @@ function table(count: number, overrides: Overrides = {}, { checks = false, isAsy
     close: () => Object.assign(counts, { closes: counts.closes + 1, viewsAtClose: counts.views }),
     ...overrides,
   });
-  const machine = definition.create({ checks, store: () => store });
+  const machine = definition.create(
+    withInternalOptions({ comparesWholeSaves, store: () => store }),
+  );
   const solo = new Solo(machine);
   /** Begins a save as a replica does. */
   const beginSave = () => new ImageStream(new Uint8Array(0), machine.save(1));
@@ -81,11 +88,11 @@ function* stream<T>(items: Iterable<T>): Generator<T> {
 const invalidMachine = (text: string): Error => errorWith('RSL_INVALID_MACHINE', text);
 
 describe.each([
-  { isAsync: false, checks: false },
-  { isAsync: false, checks: true },
-  { isAsync: true, checks: false },
-  { isAsync: true, checks: true },
-])('a streaming save (async: $isAsync, checks: $checks)', (variant) => {
+  { isAsync: false, comparesWholeSaves: false },
+  { isAsync: false, comparesWholeSaves: true },
+  { isAsync: true, comparesWholeSaves: false },
+  { isAsync: true, comparesWholeSaves: true },
+])('a streaming save (async: $isAsync, comparesWholeSaves: $comparesWholeSaves)', (variant) => {
   test('holds the state of its own slot, while commands and another save run', async () => {
     const { beginSave, counts, solo } = table(300, {}, variant);
     const early = beginSave();
@@ -158,7 +165,7 @@ describe('a save that reads the live state is discarded', () => {
   });
 
   test('even if only its last row changes, with the development checks', async () => {
-    const { beginSave, machine } = table(300, live, { checks: true });
+    const { beginSave, machine } = table(300, live, { comparesWholeSaves: true });
     const image = beginSave();
     (machine.state.rows[299] as Row).text = 'later';
     await expect(readAll(image)).rejects.toEqual(unstable);

@@ -72,7 +72,13 @@ export async function openHost(
     const isStored = (group: string): boolean => storage.hasDirectory(group);
     const router = network.clients && (await GroupRouter.open(network.clients, context, isStored));
     if (router !== undefined) opened.unshift(router);
-    const shared = { runtime, clock, dataDir, network: { ...network, clients: router?.listen } };
+    const shared = {
+      runtime,
+      clock,
+      dataDir,
+      copyFiles: new Map(),
+      network: { ...network, clients: router?.listen },
+    };
     const parts = { settings, shared, log: log.group(), openLog, storage, close };
     return new RunningHost({ ...parts, startReplica });
   } catch (error) {

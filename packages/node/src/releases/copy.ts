@@ -1,44 +1,63 @@
 /**
- * Defines a *copy* of a release: the machine's module and the project's files that it imports, as
- * one CommonJS script. Installed packages, `@rsl/*` and Node's modules are not part of it.
+ * Defines a *copy* of a release: the machine's module with the files and packages that it imports,
+ * as one CommonJS script. Node's modules, `@rsl/*` and the `external` packages are not part of it.
  */
-import { createHash } from 'node:crypto';
+import { RslError } from '@rsl/core';
 
 export interface Copy {
+  /** The release's ID: a hash of `index`, and of `code` without the names of files and folders. */
+  readonly id: string;
   readonly code: string;
   /** Which of the module's calls of `defineMachine` defines the machine, counted from 0. */
   readonly index: number;
-  /** The source map as JSON. Its paths are relative to the module's folder. */
+  /**
+   * The names that `code` passes to `require`. Each maps to the folder to resolve it from, relative
+   * to the module's folder.
+   */
+  readonly requests: Readonly<Record<string, string>>;
+  /** The source map as JSON; see source-map.ts. */
   readonly map: string;
 }
 
-/** Returns the release's ID. The source map is left out, so that comments do not affect it. */
-export const releaseIdOf = ({ code, index }: Copy): string =>
-  createHash('sha256').update(`${index}\n${code}`).digest('hex').slice(0, 16);
+/**
+ * The variables that a copy has in place of `import.meta` and `process`. The module declares the
+ * first as `moduleMeta`, and the application's own files declare the second as `ownProcess`.
+ */
+export const variables = {
+  meta: '__rslMeta',
+  moduleMeta: '__rslModuleMeta',
+  process: '__rslProcess',
+  ownProcess: '__rslOwnProcess',
+};
 
-/** The variables that a copy has in place of `import.meta`: in the module, and in other files. */
-export const metaNames = { module: '__rslModuleMeta', current: '__rslMeta' };
+/** The name under which the application's own files require `node:process`. */
+export const ownProcessRequest = 'own:process';
 
-/** How a copy uses an installed package. */
-export interface PackageImport {
+/** How a copy uses an external package. */
+export interface ExternalImport {
   /** A package can export different things to `import` and to `require`. */
   readonly kind: 'import' | 'require';
-  /** The folder of the importing file, relative to the module's folder. */
-  readonly folder: string;
+  /** The name of the importing package, which may have its own version. Empty for the module's. */
+  readonly importer: string;
   readonly specifier: string;
 }
 
 /** Returns the name under which a copy requires the package. */
-export const requestOf = ({ folder, kind, specifier }: PackageImport): string =>
-  [kind, folder, specifier].map(encodeURIComponent).join(':');
+export const requestOf = ({ importer, kind, specifier }: ExternalImport): string =>
+  [kind, importer, specifier].map(encodeURIComponent).join(':');
 
 /** Returns undefined if `request` does not come from `requestOf`. */
-export function parseRequest(request: string): PackageImport | undefined {
-  const [kind, folder = '', specifier = ''] = request.split(':');
+export function parseRequest(request: string): ExternalImport | undefined {
+  const [kind, ...rest] = request.split(':');
   if (kind !== 'import' && kind !== 'require') return undefined;
-  return { kind, folder: decodeURIComponent(folder), specifier: decodeURIComponent(specifier) };
+  const [importer = '', specifier = ''] = rest.map(decodeURIComponent);
+  return { kind, importer, specifier };
 }
 
-/** Returns the names that a copy may pass to `require`. */
-export const requestsOf = ({ code }: Copy): Set<string> =>
-  new Set(Array.from(code.matchAll(/\brequire\("([^"]+)"\)/g), ([, request = '']) => request));
+export const moduleError = (file: string, problem: string, cause?: unknown): RslError =>
+  new RslError('RSL_INVALID_MACHINE', `the machine's module ${file} ${problem}`, { cause });
+
+export const startsNodeProblem =
+  'also starts a node, which would happen again whenever its code is loaded. Move ' +
+  'defineMachine to a file of its own, and import that file where you start the node. With a ' +
+  'bundler, make that file a separate entry point';

@@ -1,157 +1,200 @@
 /** Evaluates a copy of a release (see copy.ts), with guards in place of the clocks. */
-import Module, { createRequire, isBuiltin, SourceMap } from 'node:module';
-import { basename, dirname, join, resolve } from 'node:path';
+import Module, { createRequire, isBuiltin } from 'node:module';
+import { basename, dirname, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import vm from 'node:vm';
 import { messageOf } from '@rsl/core/protocol';
-import { defineMachine } from '@rsl/machine';
 import {
+  type AnyDefinition,
+  callSitesOf,
   collectDefinitions,
-  createGuards,
+  type CopyGuards,
+  definitionOfCopy,
   type LoadedRelease,
-  runWithoutClocks,
+  type Source,
 } from '@rsl/machine/internal';
-import { type Copy, metaNames, parseRequest, releaseIdOf, requestsOf } from './copy.ts';
-import { startsNodeProblem } from './make-copy.ts';
+import { type Copy, ownProcessRequest, startsNodeProblem, variables } from './copy.ts';
+import { createFileLoaders } from './file-loaders.ts';
+import { createGlobalScope } from './global-scope.ts';
+import type { Imports } from './imports.ts';
+import { CopySourceMap, type SourcePosition } from './source-map.ts';
 
 /** The file name in `import.meta` of every file but the module. */
 const importedFileName = 'rsl-imported-file.js';
 
-/**
- * Imports the packages that `copy` uses, from the application whose module is `file`. Returns a
- * function that evaluates the copy. Only that function fails if a package is missing. Its errors
- * continue a sentence about the module.
- */
-export async function prepareCopy(copy: Copy, file: string): Promise<() => LoadedRelease> {
-  const { globals, modules } = createGuards();
-  const imports = new Map<string, () => unknown>();
-  for (const request of requestsOf(copy))
-    imports.set(request, await settle(importFor(request, file, modules)));
-  const require = (request: string): unknown => {
-    const getExports = imports.get(request);
-    if (getExports === undefined) throw new Error(`${request} is not part of the copy`);
-    return getExports();
+/** The message continues a sentence about the module. */
+export class LoadError extends Error {
+  /** The source file whose code has failed. */
+  file: string | undefined;
+}
+
+export interface LoadOptions {
+  /** The application's module. */
+  readonly file: string;
+  readonly imports: Imports;
+  /** False for an earlier release, whose lines would mislead a debugger. */
+  readonly matchesSources: boolean;
+}
+
+/** Throws a LoadError. */
+export function loadCopy(copy: Copy, options: LoadOptions): LoadedRelease {
+  const script = new CopyScript(copy, options);
+  return {
+    kind: 'copy',
+    definition: definitionOfCopy((guards) => script.evaluate(guards)),
+    mapStack: (error) => void script.map.mapStack(error),
   };
-  const filename = `rsl-release-${releaseIdOf(copy)}.js`;
-  const mapStack = createStackMapper(copy, filename, dirname(file));
-  const scope = {
-    ...globals,
-    require,
-    [metaNames.module]: metaOf(basename(file)),
-    [metaNames.current]: metaOf(importedFileName),
-  };
-  const run = (): void => {
-    // Unlike `vm.compileFunction` on Bun, this keeps the line numbers that the source map has.
-    const source = `(function (${Object.keys(scope).join()}) {${copy.code}\n})`;
-    const script = vm.runInThisContext(source, { filename }) as (...values: unknown[]) => void;
-    runWithoutClocks('its top-level code', () => script(...Object.values(scope)));
-  };
-  return () => {
-    let definitions: LoadedRelease['definition'][];
+}
+
+type Compiled = (fallback: object) => (...parameters: unknown[]) => () => void;
+
+class CopyScript {
+  readonly map: CopySourceMap;
+  readonly #copy: Copy;
+  readonly #options: LoadOptions;
+  #compiled: { readonly names: readonly string[]; readonly run: Compiled } | undefined;
+  /** The first error of an evaluation. A refusal counts even if the code has caught it. */
+  #failure: { readonly error: unknown; readonly at: SourcePosition | undefined } | undefined;
+  /** The places where a package reads a source for itself, as lodash does to wrap a function. */
+  readonly #harmlessReaders = new Set<string>();
+
+  constructor(copy: Copy, options: LoadOptions) {
+    this.map = new CopySourceMap(copy, dirname(options.file));
+    this.#copy = copy;
+    this.#options = options;
+  }
+
+  evaluate(guards: CopyGuards): AnyDefinition {
+    let definitions: AnyDefinition[] = [];
+    this.#failure = undefined;
     try {
-      definitions = collectDefinitions(run);
-    } catch (cause) {
-      mapStack(cause);
-      throw new Error(`cannot be loaded: ${messageOf(cause)}`, { cause });
+      definitions = collectDefinitions(() => this.#run(guards));
+    } catch (error) {
+      this.#failure ??= { error, at: undefined };
     }
+    this.#throwIfFailed();
     const definition = definitions.filter(
       ({ module }) => module !== undefined && !String(module).endsWith(importedFileName),
-    )[copy.index];
-    if (definition !== undefined) return { definition, isCopy: true, mapStack };
-    throw new Error(
+    )[this.#copy.index];
+    if (definition !== undefined) return definition;
+    throw new LoadError(
       'does not define this machine at its top level. Call defineMachine there, and not in a ' +
         'function. Pass whatever is local to a node to startNode, as `effects` or `store`. If ' +
         'the module was evaluated twice, as by a hot reload, restart the process',
     );
+  }
+
+  #throwIfFailed(): void {
+    if (this.#failure === undefined) return;
+    const { error: cause } = this.#failure;
+    const [thrownAt] = this.map.mapStack(cause);
+    const at = this.#failure.at ?? thrownAt;
+    const place = at ? `${relative(dirname(this.#options.file), at.file)}:${at.line}: ` : '';
+    const error = new LoadError(`cannot be loaded: ${place}${messageOf(cause)}`, { cause });
+    throw Object.assign(error, { file: at?.file });
+  }
+
+  #run(guards: CopyGuards): void {
+    const load = (run: () => void, path?: string): void =>
+      guards.load(run, (source, refusal) => this.#checkRead(source, refusal, path));
+    const require = this.#createRequire(guards);
+    for (const process of [guards.ownProcess, guards.globals['process']])
+      Object.assign(process as object, { getBuiltinModule: getBuiltinWith(require) });
+    const { fallback, parameters } = createGlobalScope(guards.globals);
+    const scope: Record<string, unknown> = {
+      ...parameters,
+      ...createFileLoaders(load),
+      require,
+      [variables.meta]: metaOf(importedFileName),
+      [variables.moduleMeta]: metaOf(basename(this.#options.file)),
+      [variables.process]: guards.globals['process'],
+      [variables.ownProcess]: guards.ownProcess,
+    };
+    const { names, run } = (this.#compiled ??= this.#compile(Object.keys(scope)));
+    load(run(fallback)(...names.map((name) => scope[name])));
+  }
+
+  #compile(names: readonly string[]) {
+    // The innermost function lets the code declare a name that is also a parameter.
+    const body = [
+      `with (__rsl) return (${names.join()}) => (function () { "use strict";`,
+      this.#copy.code,
+      '});',
+      this.#options.matchesSources ? this.map.createComment() : '',
+    ].join('\n');
+    const options = { filename: this.map.script };
+    // V8 would keep a script in its cache for good, and Bun shifts the lines of a function.
+    const run: unknown =
+      process.versions['bun'] === undefined
+        ? vm.compileFunction(body, ['__rsl'], options)
+        : vm.runInThisContext(`(function (__rsl) { ${body}\n})`, options);
+    return { names, run: run as Compiled };
+  }
+
+  /**
+   * Only a package may take a fixed value, because the application would mistake it for a real one.
+   * For the same reason, the application may not ask a package for the time.
+   */
+  readonly #checkRead = (source: Source, refusal: Error, loadingPath?: string): void => {
+    const sites: NodeJS.CallSite[] = [];
+    for (const site of callSitesOf(this.#checkRead)) {
+      if (site.getFileName() === this.map.script) sites.push(site);
+      // The frames beyond this one have only required the file that is loading.
+      else if (sites.length > 0) break;
+    }
+    const reader = `${sites[0]?.getLineNumber()}:${sites[0]?.getColumnNumber()}`;
+    if (this.#harmlessReaders.has(reader)) return;
+    // This saves decoding the source map at most starts.
+    if (loadingPath !== undefined && this.map.isPackageFile(loadingPath)) sites.length = 0;
+    const own = (source === 'time' ? sites : sites.slice(0, 1))
+      .map((site) => this.map.find(site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1))
+      .find((caller) => caller?.isOwn);
+    if (own !== undefined) this.#refuse(refusal, own);
+    this.#harmlessReaders.add(reader);
   };
+
+  #refuse(error: unknown, at?: SourcePosition): never {
+    this.#failure ??= { error, at };
+    throw error;
+  }
+
+  #createRequire(guards: CopyGuards): (request: string) => unknown {
+    const start = (): never => this.#refuse(new Error(`it ${startsNodeProblem}`));
+    const require = (request: string): unknown => {
+      if (request === ownProcessRequest) return guards.ownProcess;
+      if (isBuiltin(request))
+        return modules[request.replace(/^node:/, '')] ?? createRequire(import.meta.url)(request);
+      const getExports = this.#options.imports.get(request);
+      if (getExports === undefined) return this.#failRequest(request, guards);
+      if (request !== '@rsl/node') return getExports();
+      return { ...(getExports() as object), startNode: start, startHost: start };
+    };
+    // The real `createRequire` would lead to unguarded modules, and to files outside the copy.
+    const module = Object.assign({}, Module, { createRequire: () => require });
+    const modules: Record<string, object> = { ...guards.modules, module };
+    return require;
+  }
+
+  /** A package may look for an optional dependency, but must not miss one of its own files. */
+  #failRequest(request: string, guards: CopyGuards): never {
+    const message =
+      `Cannot find module '${request}' in the copy of the machine's code. Import it by a literal ` +
+      'name, or list the package that needs it under `external`';
+    if (!request.startsWith('.') || Object.hasOwn(this.#copy.requests, request))
+      throw Object.assign(new Error(message), { code: 'MODULE_NOT_FOUND' });
+    try {
+      return guards.refuse(message);
+    } catch (error) {
+      return this.#refuse(error);
+    }
+  }
 }
+
+const getBuiltinWith = (require: (request: string) => unknown) => (name: string) =>
+  isBuiltin(name) ? require(name) : undefined;
 
 /** The folder does not exist, because a file next to the module is not part of the release. */
 function metaOf(name: string): object {
   const filename = resolve('/rsl-release', name);
   return { url: pathToFileURL(filename).href, filename, dirname: dirname(filename) };
-}
-
-/** Returns a function that returns the result of `promise`, or throws its error. */
-const settle = (promise: Promise<unknown>): Promise<() => unknown> =>
-  promise.then(
-    (value) => () => value,
-    (error: unknown) => () => {
-      throw error;
-    },
-  );
-
-async function importFor(
-  request: string,
-  file: string,
-  guardedModules: Readonly<Record<string, object>>,
-): Promise<unknown> {
-  if (isBuiltin(request))
-    return guardedModules[request.replace(/^(node:)?/, 'node:')] ?? createRequire(file)(request);
-  if (request.startsWith('@rsl/')) return importLibrary(request, file);
-  const { folder = '', kind = 'require', specifier = request } = parseRequest(request) ?? {};
-  const load = async (importer: string): Promise<unknown> =>
-    kind === 'require'
-      ? createRequire(importer)(specifier)
-      : { ...(await importFrom(importer, specifier)), __esModule: true };
-  try {
-    // The folder of an earlier release's file may be gone.
-    return await load(resolve(dirname(file), folder, basename(file))).catch((error: unknown) =>
-      folder === '' ? Promise.reject(error) : load(file),
-    );
-  } catch (cause) {
-    const problem = `the package ${specifier} cannot be imported (${messageOf(cause)})`;
-    throw new Error(`${problem}; install it`, { cause });
-  }
-}
-
-/** Bundlers would follow a literal name in `import()`, and keep all of the package in a client. */
-const machinePackage = '@rsl/machine';
-
-/** Prefers this package's own dependencies, because those are the instances that are running. */
-async function importLibrary(specifier: string, file: string): Promise<object> {
-  // In a CommonJS project, tsx converts the library, and `import` then gives a second instance.
-  const isConverted = (await import(machinePackage)).defineMachine !== defineMachine;
-  const load = async (): Promise<object> =>
-    isConverted ? createRequire(import.meta.url)(specifier) : import(specifier);
-  const exports = await load().catch(() => importFrom(file, specifier));
-  const refuse = (): never => {
-    throw new Error(`it ${startsNodeProblem}`);
-  };
-  return specifier === '@rsl/node' ? { ...exports, startNode: refuse, startHost: refuse } : exports;
-}
-
-/**
- * Acts like `import(specifier)` in the file `importer`, with this process's export conditions and
- * loaders. Node's documented ways to do that need a flag or print a warning.
- */
-function importFrom(importer: string, specifier: string): Promise<object> {
-  const module = new Module(importer) as Module & { _compile(code: string, file: string): void };
-  module._compile('module.exports = (specifier) => import(specifier);', `${importer}.cjs`);
-  return (module.exports as (specifier: string) => Promise<object>)(specifier);
-}
-
-/** Returns a function that points the stacks of an error and its causes to the source files. */
-function createStackMapper(copy: Copy, filename: string, folder: string): (error: unknown) => void {
-  const position = new RegExp(`${filename}:(\\d+):(\\d+)`, 'g');
-  let map: SourceMap | undefined;
-  const toSource = (text: string, line: string, column: string): string => {
-    map ??= new SourceMap(JSON.parse(copy.map));
-    const entry = map.findEntry(Number(line) - 1, Number(column) - 1);
-    if (!('originalSource' in entry)) return text;
-    const { originalColumn, originalLine, originalSource } = entry;
-    const source = join(folder, decodeURI(originalSource));
-    return `${source}:${originalLine + 1}:${originalColumn + 1}`;
-  };
-  return (error) => {
-    try {
-      const seen = new Set<Error>();
-      for (let next = error; next instanceof Error && !seen.has(next); next = next.cause) {
-        seen.add(next);
-        if (next.stack?.includes(filename)) next.stack = next.stack.replace(position, toSource);
-      }
-    } catch {
-      // The error may be frozen, or the map damaged. An unmapped stack must not hide the error.
-    }
-  };
 }

@@ -1,77 +1,150 @@
 /** Bundles a machine's module into a copy (see copy.ts), without evaluating any of it. */
 import fs from 'node:fs';
-import { createRequire, isBuiltin } from 'node:module';
-import { basename, dirname, extname, join, relative, sep } from 'node:path';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { RslError } from '@rsl/core';
-import { messageOf } from '@rsl/core/protocol';
+import { coreModuleUrl, messageOf } from '@rsl/core/protocol';
 import type { MachineSource } from '@rsl/machine/internal';
 import type * as Esbuild from 'esbuild';
-import { type Copy, metaNames, requestOf } from './copy.ts';
+import { type Bundle, Bundler } from './bundle/bundler.ts';
+import type { ImportGraph } from './bundle/import-graph.ts';
+import { countMachines, startFunctions, startsNode } from './bundle/module-syntax.ts';
+import { releaseIdOf } from './bundle/release-id.ts';
+import { Sources } from './bundle/sources.ts';
+import { type Copy, moduleError, startsNodeProblem } from './copy.ts';
+import { startEsbuild } from './dependencies.ts';
+import { replaceFileLoaders } from './file-loaders.ts';
+import { completeSourceMap } from './source-map.ts';
 
-export const moduleError = (file: string, problem: string, cause?: unknown): RslError =>
-  new RslError('RSL_INVALID_MACHINE', `the machine's module ${file} ${problem}`, { cause });
-
-export const startsNodeProblem =
-  'also starts a node, which would happen again whenever its code is loaded. Move ' +
-  'defineMachine to a file of its own, and import that file where you start the node. With a ' +
-  'bundler, make that file a separate entry point';
+export interface MadeCopy {
+  readonly copy: Copy;
+  readonly graph: ImportGraph;
+}
 
 /** `file` is a real path. Rejects with RSL_INVALID_MACHINE or RSL_UNSUPPORTED_ENVIRONMENT. */
-export async function makeCopy(file: string, machine: MachineSource): Promise<Copy> {
-  let source = '';
-  let outputs: Esbuild.OutputFile[];
+export async function makeCopy(
+  file: string,
+  machine: MachineSource,
+  external: readonly string[],
+): Promise<MadeCopy> {
+  // A bundle of the whole application may have no esbuild to load.
+  checkExcludesLibrary(file, [file]);
+  let esbuild: typeof Esbuild | undefined;
   try {
-    source = fs.readFileSync(file, 'utf8');
-    // A bundle of the whole application may have no esbuild to load.
-    checkExcludesLibrary(file, source);
-    outputs = await bundle(file, source).catch((cause: unknown) => {
-      // Only a build that has run lists errors.
-      throw cause instanceof Error && 'errors' in cause ? cause : esbuildError(file, cause);
-    });
+    esbuild = startEsbuild();
+    return await new CopyMaker(esbuild, file, external).make(machine);
   } catch (cause) {
-    throw cause instanceof RslError ? cause : bundlingError(file, source, cause);
+    throw cause instanceof RslError ? cause : esbuildError(file, cause);
+  } finally {
+    await esbuild?.stop();
   }
-  const [code = '', map = ''] = ['.js', '.map'].map(
-    (extension) => outputs.find(({ path }) => path.endsWith(extension))?.text,
-  );
-  checkExcludesLibrary(file, code);
-  if (startsNode(code)) throw moduleError(file, startsNodeProblem);
-  return { code, index: findIndex(machine, source), map };
 }
 
-/**
- * Returns the place of `machine` among the machines of its module. If the module names itself only
- * in calls of `defineMachine` outside any function, machines of earlier ticks come from an earlier
- * evaluation of it, by a hot reload or a test runner. Otherwise they may come from a function.
- */
-function findIndex(machine: MachineSource, source: string): number {
-  const [count = 0, ...otherCounts] = [
-    /^export (const [\w$]+ =|default) defineMachine\(/gm,
-    /\bdefineMachine[(<]/g,
-    /\bmodule: *(import\.meta\.url|__filename)\b/g,
-    /\bimport\.meta\b|\b__filename\b/g,
-  ].map((pattern) => source.match(pattern)?.length ?? 0);
-  const isPlain = count > 0 && otherCounts.every((other) => other === count);
-  return isPlain ? machine.indexInTick % count : machine.index;
+class CopyMaker {
+  readonly #sources: Sources;
+  readonly #bundler: Bundler;
+  readonly #external: readonly string[];
+
+  constructor(esbuild: typeof Esbuild, file: string, external: readonly string[]) {
+    this.#sources = new Sources(file);
+    this.#bundler = new Bundler(esbuild, this.#sources, external);
+    this.#external = external;
+  }
+
+  async make(machine: MachineSource): Promise<MadeCopy> {
+    const sources = this.#sources;
+    const bundle = await this.#bundler.bundle().catch((cause: unknown) => this.#fail(cause));
+    await this.#checkModule();
+    this.#checkComplete(bundle);
+    const index = await this.#findIndex(machine);
+    const copy = {
+      id: releaseIdOf(bundle, index, sources),
+      code: replaceFileLoaders(bundle.code),
+      index,
+      requests: bundle.requests,
+      map: completeSourceMap(bundle.map, sources.folder, (file) => sources.isOwn(file)),
+    };
+    return { copy, graph: bundle.graph };
+  }
+
+  /** Evaluation would find a start too, but only after it has run the rest of a server's code. */
+  async #checkModule(): Promise<void> {
+    const { module, texts } = this.#sources;
+    checkExcludesLibrary(module, [...texts.keys()]);
+    const mayStart = startFunctions.some((name) => texts.get(module)?.includes(name));
+    if (mayStart && (await this.#ask(startsNode))) throw moduleError(module, startsNodeProblem);
+  }
+
+  /**
+   * Returns the place of `machine` among the machines of its module. Machines of earlier ticks may
+   * come from an earlier evaluation of the module, by a hot reload or a test runner.
+   */
+  async #findIndex({ index, indexInTick }: MachineSource): Promise<number> {
+    const count = index === 0 ? undefined : await this.#ask(countMachines);
+    return count === undefined ? index : indexInTick % count;
+  }
+
+  /** Resolves with undefined if the module cannot be parsed on its own. */
+  #ask<T>(question: (code: string) => T): Promise<T | undefined> {
+    const answer = this.#bundler.transform(this.#sources.module).then(question);
+    return answer.catch(() => undefined);
+  }
+
+  /** Many packages have a computed import or an addon that they can do without. */
+  #checkComplete({ computedImports, graph }: Bundle): void {
+    const sources = this.#sources;
+    for (const message of computedImports) {
+      const file = this.#fileOf(message);
+      const problem = 'the name of an imported file is computed. Import it by a literal name';
+      if (sources.isOwn(file)) throw this.#error(`${placeOf(message)}${problem}`, file, graph);
+    }
+    for (const { file, importer } of graph.imports) {
+      if (!sources.isOwn(importer) || sources.isInModulePackage(file)) continue;
+      const { folder, name } = sources.packageOf(file);
+      if (fs.existsSync(join(folder, 'binding.gyp')))
+        throw this.#error(`the package ${name} has an addon`, file, graph);
+    }
+  }
+
+  async #fail(cause: unknown): Promise<never> {
+    const { errors = [] } = cause as Partial<Esbuild.BuildFailure>;
+    // Only a build that has run lists errors.
+    if (errors[0] === undefined) throw cause;
+    await this.#checkModule();
+    const files = errors.map((error) => this.#fileOf(error));
+    const graph = await this.#bundler.graphWithout(files).catch(() => undefined);
+    // The graph lacks a faulty file that only another faulty file imports.
+    const first = errors.find((error) => graph?.has(this.#fileOf(error))) ?? errors[0];
+    const file = this.#fileOf(first);
+    let problem = first.text;
+    if (problem.startsWith('Top-level await')) {
+      problem = 'it uses top-level await';
+      if (this.#sources.isOwn(file)) problem += '. Move that code to the file that starts the node';
+    }
+    throw this.#error(`${placeOf(first)}${problem}`, file, graph, cause);
+  }
+
+  #fileOf({ location }: Esbuild.Message): string {
+    return resolve(this.#sources.folder, location?.file ?? this.#sources.module);
+  }
+
+  #error(problem: string, file: string, graph?: ImportGraph, cause?: unknown): RslError {
+    const advice = graph?.explain(file, this.#external) ?? '';
+    return moduleError(this.#sources.module, `cannot be copied: ${problem}${advice}`, cause);
+  }
 }
 
-/** `defineMachine` sets this property, whose name survives minification. */
-function checkExcludesLibrary(file: string, code: string): void {
-  if (!/\bcoreModuleUrl\b/.test(code) || !code.includes('RSL_INVALID_MACHINE')) return;
+const placeOf = ({ location }: Esbuild.Message): string =>
+  location ? `${location.file}:${location.line}: ` : '';
+
+/** The running library has no URL in a CommonJS bundle, and that of its file in any other. */
+function checkExcludesLibrary(module: string, files: readonly string[]): void {
+  const isLibrary = (file: string): boolean => pathToFileURL(file).href === coreModuleUrl;
+  if (!coreModuleUrl.startsWith('bundle:') && !files.some(isLibrary)) return;
   throw moduleError(
-    file,
+    module,
     'includes the code of the @rsl packages. Import them by name; with a bundler, mark @rsl/* ' +
       "as external, and make the machine's module a separate entry point",
-  );
-}
-
-/** Looks only at what the code takes from @rsl/node, as a graph may have a `startNode` too. */
-function startsNode(code: string): boolean {
-  const imports = code.matchAll(/([\w$]+|\{[^{}]*\})=(?:[\w$]+\()?require\("@rsl\/node"\)/g);
-  return [...imports].some(([, binding = '']) =>
-    ['startNode', 'startHost'].some((name) =>
-      binding.startsWith('{') ? binding.includes(name) : code.includes(`${binding}.${name}`),
-    ),
   );
 }
 
@@ -83,128 +156,3 @@ function esbuildError(file: string, cause: unknown): RslError {
   const problem = `cannot run esbuild to copy the machine's module ${file} (${messageOf(cause)})`;
   return new RslError('RSL_UNSUPPORTED_ENVIRONMENT', `${problem}. ${advice}`, { cause });
 }
-
-function bundlingError(file: string, source: string, cause: unknown): RslError {
-  const [first] = (cause as Partial<Esbuild.BuildFailure>).errors ?? [];
-  const { id = '', location, text = messageOf(cause) } = first ?? {};
-  const place = location ? `${location.file}:${location.line}: ` : '';
-  const fail = (problem: string): RslError =>
-    moduleError(file, `cannot be copied: ${place}${problem}`, cause);
-  if (text.startsWith('Top-level await')) {
-    if (/\bstart(Node|Host)\(/.test(source)) return moduleError(file, startsNodeProblem);
-    return fail('it uses top-level await. Move that code to the file that starts the node');
-  }
-  if (id in computedImportErrors)
-    return fail('the name of an imported file is computed. Import it by a literal name');
-  return fail(`${text}. The module and the files that it imports must be readable and valid`);
-}
-
-/** The copy would lack a file that is imported in one of these ways. */
-const computedImportErrors = {
-  'unsupported-dynamic-import': 'error',
-  'unsupported-require-call': 'error',
-  'empty-glob': 'error',
-} as const;
-
-async function bundle(file: string, source: string): Promise<Esbuild.OutputFile[]> {
-  const folder = dirname(file);
-  const meta = metaNames.current;
-  const esbuild = loadEsbuild();
-  try {
-    const { outputFiles } = await esbuild.build({
-      // As an entry point, `index.ts` would give the name of its folder to a variable.
-      stdin: { contents: `import ${JSON.stringify(`./${basename(file)}`)}`, resolveDir: folder },
-      absWorkingDir: folder,
-      outfile: join(folder, 'rsl-release.js'),
-      write: false,
-      bundle: true,
-      format: 'cjs',
-      platform: 'node',
-      target: 'node20',
-      supported: { 'dynamic-import': false },
-      conditions: customConditions(),
-      banner: { js: '"use strict";' },
-      define: { 'import.meta': meta, __filename: `${meta}.filename`, __dirname: `${meta}.dirname` },
-      // `sideEffects: false` in the application's package.json would drop the whole module.
-      ignoreAnnotations: true,
-      minifyWhitespace: true,
-      legalComments: 'none',
-      sourcemap: 'external',
-      sourcesContent: false,
-      logLevel: 'silent',
-      logOverride: computedImportErrors,
-      plugins: [markModule(file, source), excludePackages(folder)],
-    });
-    return outputFiles;
-  } finally {
-    await esbuild.stop();
-  }
-}
-
-/**
- * Loads a private instance of esbuild, whose child process can be stopped without affecting the
- * application. Bundlers do not follow this call, so a bundled client does not include esbuild.
- */
-function loadEsbuild(): typeof Esbuild {
-  const load = createRequire(import.meta.url);
-  const path = load.resolve('esbuild');
-  const shared = load.cache[path];
-  delete load.cache[path];
-  try {
-    return load(path) as typeof Esbuild;
-  } finally {
-    if (shared === undefined) delete load.cache[path];
-    else load.cache[path] = shared;
-  }
-}
-
-/** Returns the export conditions that this process was given with `--conditions`. */
-function customConditions(): string[] {
-  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
-  const matches = flags.matchAll(/(?:^|\s)(?:-C|--conditions)[=\s]+"?([^\s"]+)/g);
-  return Array.from(matches, ([, condition = '']) => condition);
-}
-
-/** Gives the module its own `import.meta`, to tell its machines from those of imported files. */
-const markModule = (file: string, source: string): Esbuild.Plugin => ({
-  name: 'mark-module',
-  setup(build) {
-    const declaration = `var ${metaNames.current}=${metaNames.module};`;
-    const contents = source.replace(/^\uFEFF?(#!.*\r?\n)?/, `$1${declaration}`);
-    const loader = extname(file) === '' ? 'js' : 'default';
-    build.onLoad({ filter: /./, namespace: 'file' }, ({ path }) =>
-      path === file ? { contents, loader } : undefined,
-    );
-  },
-});
-
-/** Returns the folder of the installed package that contains `path`, if there is one. */
-const packageOf = (path: string): string | undefined =>
-  /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/.exec(path)?.[0];
-
-const excludePackages = (moduleFolder: string): Esbuild.Plugin => ({
-  name: 'exclude-packages',
-  setup(build) {
-    const nested = Symbol('nested');
-    build.onResolve({ filter: /^[^./]/ }, async (args) => {
-      const { importer, kind, namespace, path, pluginData, resolveDir } = args;
-      if (pluginData === nested) return undefined;
-      if (namespace === 'package' || isBuiltin(path) || path.startsWith('@rsl/'))
-        return { path, external: true };
-      const found = await build.resolve(path, { importer, kind, resolveDir, pluginData: nested });
-      const owner = packageOf(found.path);
-      // The application may itself be an installed package.
-      if (owner === undefined || owner === packageOf(importer)) return undefined;
-      // Copy JSON, because a copy imports packages without the attribute that Node needs for it.
-      if (extname(found.path) === '.json') return undefined;
-      const folder = relative(moduleFolder, resolveDir).replaceAll(sep, '/');
-      return kind === 'require-call'
-        ? { path: requestOf({ kind: 'require', folder, specifier: path }), external: true }
-        : { path: requestOf({ kind: 'import', folder, specifier: path }), namespace: 'package' };
-    });
-    // Without this step, esbuild would take a package's whole namespace for its default export.
-    build.onLoad({ filter: /./, namespace: 'package' }, ({ path }) => ({
-      contents: `export * from "${path}"; export { default } from "${path}";`,
-    }));
-  },
-});

@@ -5,6 +5,7 @@ import { moduleOf, withCopies } from '@rsl/machine/internal';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
 import type { NodeMachine, NodeOptions } from '../api.ts';
 import { hasMethod } from '../startup/options.ts';
+import type { SharedCopyFiles } from './copy-files.ts';
 import { openCopies } from './release-copies.ts';
 import { watchSlots } from './slot-watchdog.ts';
 
@@ -13,13 +14,14 @@ export async function prepareMachine(
   options: NodeOptions,
   members: readonly PeerAddress[],
   logger: Logger,
+  sharedFiles?: SharedCopyFiles,
 ): Promise<NodeMachine> {
   const { clock, dataDir } = options;
   if (!hasMethod(options.machine, 'create') || hasMethod(options.machine, 'execute'))
     return options.machine;
   const machine = options.machine as Machine;
   checkCanBeDeployed(machine, options, members);
-  const copies = await openCopies(machine, dataDir, logger);
+  const copies = await openCopies(machine, dataDir, logger, sharedFiles);
   if (copies === undefined) return machine;
   if (dataDir === undefined || clock !== undefined) return withCopies(machine, copies);
   return withCopies(machine, { ...copies, onExecuting: watchSlots(dataDir, logger) });

@@ -9,6 +9,7 @@ import { InvalidOptionError, type Logger, RslError, silentLogger } from '@rsl/co
 import { messageOf } from '@rsl/core/protocol';
 import type { Machine } from '@rsl/machine';
 import {
+  definitionOf,
   type LoadedRelease,
   type MachineSource,
   moduleOf,
@@ -17,22 +18,38 @@ import {
   withCopies,
 } from '@rsl/machine/internal';
 import { hasMethod } from '../startup/options.ts';
-import { CopyFiles } from './copy-files.ts';
-import { type Copy, releaseIdOf } from './copy.ts';
-import { prepareCopy } from './load-copy.ts';
-import { makeCopy, moduleError } from './make-copy.ts';
+import { CopyFiles, type SharedCopyFiles } from './copy-files.ts';
+import { type Copy, moduleError } from './copy.ts';
+import { type Imports, importAll } from './imports.ts';
+import { type LoadError, loadCopy } from './load-copy.ts';
+import { makeCopy } from './make-copy.ts';
+
+interface Release {
+  readonly copy: Copy;
+  /** Undefined until a slot needs the release. */
+  readonly loaded?: LoadedRelease;
+}
 
 interface OwnRelease {
   /** The real path of the module. */
   readonly file: string;
   readonly copy: Copy;
-  readonly loaded: LoadedRelease;
+  /** The releases that are in memory, by ID: this one, and the earlier ones that were needed. */
+  readonly all: Map<string, Release>;
 }
 
 /** The nodes of one machine, such as the groups of a host, share its copy. */
 const ownReleases = new WeakMap<Machine, Promise<OwnRelease>>();
 
-async function createOwnRelease(source: MachineSource): Promise<OwnRelease> {
+async function createOwnRelease(
+  source: MachineSource,
+  external: readonly string[],
+): Promise<OwnRelease> {
+  if (Object.isFrozen(Date.prototype)) {
+    const problem = "cannot guard the machine's clock, because the built-in objects are frozen";
+    const advice = 'start Node without --frozen-intrinsics';
+    throw new RslError('RSL_UNSUPPORTED_ENVIRONMENT', `${problem}; ${advice}`);
+  }
   const { module } = source;
   let file: string;
   try {
@@ -41,12 +58,14 @@ async function createOwnRelease(source: MachineSource): Promise<OwnRelease> {
     const advice = 'Set `module: import.meta.url`, and deploy that file with the application';
     throw moduleError(module, `cannot be copied: ${messageOf(cause)}. ${advice}`, cause);
   }
-  const copy = await makeCopy(file, source);
-  const evaluate = await prepareCopy(copy, file);
+  const { copy, graph } = await makeCopy(file, source, external);
+  const imports = await importAll(copy.requests, file);
   try {
-    return { file, copy, loaded: evaluate() };
+    const loaded = loadCopy(copy, { file, imports, matchesSources: true });
+    return { file, copy, all: new Map([[copy.id, { copy, loaded }]]) };
   } catch (error) {
-    throw moduleError(file, messageOf(error), (error as Error).cause);
+    const { cause, file: faultyFile = file, message } = error as LoadError;
+    throw moduleError(file, message + graph.explain(faultyFile, external), cause);
   }
 }
 
@@ -55,7 +74,8 @@ function ownReleaseOf(machine: Machine): Promise<OwnRelease> | undefined {
   if (source === undefined) return undefined;
   let release = ownReleases.get(machine);
   if (release === undefined) {
-    ownReleases.set(machine, (release = createOwnRelease(source)));
+    const { external = [] } = definitionOf(machine);
+    ownReleases.set(machine, (release = createOwnRelease(source, external)));
     release.catch(() => ownReleases.delete(machine));
   }
   return release;
@@ -69,50 +89,60 @@ export async function openCopies(
   machine: Machine,
   dataDir: string | undefined,
   logger: Logger,
+  shared?: SharedCopyFiles,
 ): Promise<ReleaseCopies | undefined> {
   const own = await ownReleaseOf(machine);
-  return own && copiesAround(own, dataDir, logger);
+  const files = dataDir === undefined ? undefined : new CopyFiles(dataDir, shared);
+  return own && copiesAround(own, files, logger);
 }
 
 async function copiesAround(
-  own: OwnRelease,
-  dataDir: string | undefined,
+  { all, copy: own, file }: OwnRelease,
+  files: CopyFiles | undefined,
   logger: Logger,
 ): Promise<ReleaseCopies> {
-  const ownId = releaseIdOf(own.copy);
-  const files = dataDir === undefined ? undefined : new CopyFiles(dataDir);
-  const earlier = new Map<string, { copy: Copy; evaluate: () => LoadedRelease }>();
-  for (const [id, copy] of files?.readAll(logger) ?? [])
-    if (id !== ownId) earlier.set(id, { copy, evaluate: await prepareCopy(copy, own.file) });
-  const inUse = new Map([[ownId, own]]);
+  const stored = new Map<string, Imports>();
+  // The own release knows best where a package is installed now.
+  for (const [id, requests] of files?.list(logger) ?? [])
+    stored.set(id, await importAll({ ...requests, ...own.requests }, file));
+  const inUse = new Map([[own.id, own]]);
   let isStored = false;
+  const keep = (copy: Copy): void => {
+    inUse.set(copy.id, copy);
+    try {
+      // The next start needs this copy, which `store` may have pruned.
+      if (isStored) files?.save(copy);
+    } catch (err) {
+      logger.warn({ release: copy.id, err }, 'failed to keep the copy of a release');
+    }
+  };
   return {
-    own: ownId,
-    ids: [ownId, ...earlier.keys()],
+    own: own.id,
+    ids: [...new Set([own.id, ...stored.keys()])],
     load(id) {
-      const found = earlier.get(id);
-      if (found === undefined || inUse.has(id)) return inUse.get(id)?.loaded;
-      const loaded = evaluateEarlier(id, found.evaluate);
-      inUse.set(id, { ...own, copy: found.copy, loaded });
-      try {
-        // The next start needs this copy, which `store` may have pruned.
-        if (isStored) files?.save(id, found.copy);
-      } catch (err) {
-        logger.warn({ release: id, err }, 'failed to keep the copy of a release');
-      }
+      const imports = stored.get(id);
+      if (imports === undefined) return id === own.id ? all.get(id)?.loaded : undefined;
+      const copy = all.get(id)?.copy ?? files?.read(id);
+      if (copy === undefined) return undefined;
+      const loaded = all.get(id)?.loaded ?? loadEarlier(copy, file, imports);
+      all.set(id, { copy, loaded });
+      if (!inUse.has(id)) keep(copy);
       return loaded;
     },
     async store() {
-      for (const [id, { copy }] of inUse) files?.save(id, copy);
-      files?.prune(new Set(inUse.keys()));
+      for (const copy of inUse.values()) files?.save(copy);
+      // `ids` has promised these copies.
+      for (const copy of files?.prune(new Set(inUse.keys())) ?? [])
+        if (!all.has(copy.id)) all.set(copy.id, { copy });
       isStored = true;
     },
   };
 }
 
-function evaluateEarlier(id: string, evaluate: () => LoadedRelease): LoadedRelease {
+function loadEarlier(copy: Copy, file: string, imports: Imports): LoadedRelease {
+  const { id } = copy;
   try {
-    return evaluate();
+    return loadCopy(copy, { file, imports, matchesSources: false });
   } catch (error) {
     const message = `this node still needs the earlier release ${id}, which ${messageOf(error)}`;
     throw new RslError('RSL_INCOMPATIBLE', message, { cause: (error as Error).cause });
@@ -130,23 +160,31 @@ export async function withReleases<M extends Machine>(machine: M, dataDir: strin
     throw new InvalidOptionError('machine', 'expected the result of defineMachine');
   if (typeof dataDir !== 'string')
     throw new InvalidOptionError('dataDir', `expected a path, got ${typeof dataDir}`);
+  return withReadOnlyCopies(machine, dataDir);
+}
+
+/** Returns a machine that runs copies, as on a node. One without a module is returned as it is. */
+export async function withReadOnlyCopies<M extends Machine>(
+  machine: M,
+  dataDir?: string,
+): Promise<M> {
   const copies = await openCopies(machine, dataDir, silentLogger);
   return copies ? (withCopies(machine, { ...copies, store: async () => {} }) as M) : machine;
 }
 
 /**
- * Like `withReleases`, but needs only the stored copies. Their packages are imported from the
- * working directory. Resolves with undefined if `dataDir` has no copies.
+ * Like `withReleases`, but needs only the stored copies. External packages are imported from
+ * the working directory. Resolves with undefined if `dataDir` has no copies.
  */
 export async function loadStoredMachine(dataDir: string): Promise<Machine | undefined> {
   const files = new CopyFiles(dataDir);
-  const [newest] = [...files.readAll(silentLogger)].sort(
-    ([a], [b]) => files.usedAtMs(b) - files.usedAtMs(a),
-  );
-  if (newest === undefined) return undefined;
-  const [id, copy] = newest;
+  const ids = [...files.list(silentLogger).keys()];
+  const [newest] = ids.sort((a, b) => files.usedAtMs(b) - files.usedAtMs(a));
+  const copy = newest === undefined ? undefined : files.read(newest);
+  if (copy === undefined) return undefined;
   const file = resolve('machine.js');
-  const loaded = evaluateEarlier(id, await prepareCopy(copy, file));
-  const copies = await copiesAround({ file, copy, loaded }, dataDir, silentLogger);
+  const loaded = loadEarlier(copy, file, await importAll(copy.requests, file));
+  const own = { file, copy, all: new Map([[copy.id, { copy, loaded }]]) };
+  const copies = await copiesAround(own, files, silentLogger);
   return machineOf(loaded.definition, { ...copies, store: async () => {} });
 }

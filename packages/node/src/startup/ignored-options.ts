@@ -20,9 +20,8 @@ export function warnOfIgnoredOptions(
     if (Object.keys(options.clients ?? {}).length > 0)
       warn('clients', `${reason}, because it has no client address`);
   }
-  for (const option of ['checks', 'store'] as const) {
-    if (options[option] !== undefined && isPlainStateMachine(options.machine))
-      warn(option, 'it applies only to a definition from defineMachine');
+  if (options.store !== undefined && isPlainStateMachine(options.machine)) {
+    warn('store', 'it applies only to a definition from defineMachine');
   }
   const hasDefaultListener = network.clients !== undefined && !isCustom(options.clients);
   if (options.allowPlaintext === true && isCustom(options.transport) && !hasDefaultListener)

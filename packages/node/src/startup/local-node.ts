@@ -50,9 +50,7 @@ export function completeOptions(options: NodeOptions | LocalNodeOptions): NodeOp
     throw new InvalidOptionError(unsupported, reason);
   }
   const members = { 1: { local: address } };
-  // This is where a machine is developed, so find its mistakes before a group can diverge.
-  const defaults = hasMethod(given.machine, 'execute') ? {} : { checks: given.checks ?? true };
-  const local = { ...options, ...defaults, id: 1, members, transport: noPeers };
+  const local = { ...options, id: 1, members, transport: noPeers };
   const { clients = {}, tls } = options;
   if (tls === undefined || !isRecord(clients) || hasMethod(clients, 'open')) return local;
   // Clients are the only traffic to encrypt.

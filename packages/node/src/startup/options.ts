@@ -50,7 +50,6 @@ export const nodeOptionNames: OptionNames<NodeOptions> = {
   resolve: true,
   allowPlaintext: true,
   renewsLostStores: true,
-  checks: true,
   log: true,
   transport: true,
   clients: true,
@@ -72,7 +71,7 @@ export function checkNodeOptions(
     ? (options.machine as Machine)
     : undefined;
   checkEffectHandlers(definition?.effects ?? {}, options.effects);
-  for (const name of ['allowPlaintext', 'checks', 'renewsLostStores'] as const) {
+  for (const name of ['allowPlaintext', 'renewsLostStores'] as const) {
     if (options[name] === undefined || typeof options[name] === 'boolean') continue;
     throw new InvalidOptionError(
       name,
@@ -162,7 +161,7 @@ export interface ResolvedMachine {
   readonly instance: MachineInstance | undefined;
 }
 
-export function resolveMachine({ checks, machine, store }: NodeOptions): ResolvedMachine {
+export function resolveMachine({ machine, store }: NodeOptions): ResolvedMachine {
   // Do not use `hasMethod` here: it rejects iterables, and a state machine may extend Map.
   if (typeof (machine as Partial<StateMachine> | undefined)?.execute === 'function')
     return { stateMachine: machine as StateMachine, instance: undefined };
@@ -170,10 +169,7 @@ export function resolveMachine({ checks, machine, store }: NodeOptions): Resolve
     const reason = 'expected the result of defineMachine({ … }), or a byte-level StateMachine';
     throw new InvalidOptionError('machine', reason);
   }
-  const instance = (machine as Machine).create({
-    ...(checks !== undefined && { checks }),
-    ...(store !== undefined && { store }),
-  });
+  const instance = (machine as Machine).create(store === undefined ? {} : { store });
   return { stateMachine: instance, instance };
 }
 

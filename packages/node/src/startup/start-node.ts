@@ -30,6 +30,7 @@ import {
   ownEngineOptions,
 } from './options.ts';
 import { OwnAddressUpdater } from '../membership/own-address.ts';
+import type { SharedCopyFiles } from '../releases/copy-files.ts';
 import { prepareMachine } from '../releases/node-machine.ts';
 import { type NodeReplica, RunningNode } from '../running/running-node.ts';
 import { checkDataFormats, resolveStorage, type Storage } from '../storage/storage.ts';
@@ -48,7 +49,8 @@ import { logWhileWaiting } from './waiting-log.ts';
  * - RSL_INVALID_OPTION, before anything is created.
  * - RSL_UNSUPPORTED_ENVIRONMENT under `node --permission`, if the packages were bundled, or if
  *   esbuild cannot run.
- * - RSL_INVALID_MACHINE if the machine's module cannot be copied or loaded, or starts a node.
+ * - RSL_INVALID_MACHINE if the machine's module or one of its packages cannot be copied or loaded,
+ *   or if the module starts a node.
  * - RSL_WRONG_STORE if `dataDir` belongs to another ID or group, to a host, or to the other kind of
  *   node (local or not), or if `log` is not the log that it last used.
  * - RSL_WRONG_STATE if the machine's state on disk does not match the log, and no snapshot can
@@ -72,6 +74,7 @@ export interface SharedParts {
   /** The runtime's clock. Nodes with the same clock share the budgets for their clients. */
   readonly clock: Clock;
   readonly network: Network;
+  readonly copyFiles: SharedCopyFiles;
   /** The directory that holds the shared log and the directories of all groups. */
   readonly dataDir: string;
 }
@@ -98,7 +101,7 @@ export async function assembleNode(
   const ownsLog = dataDir !== undefined && shared === undefined;
   const isLocal = isLocalNode(options);
   if (dataDir !== undefined) await checkDataFormats(dataDir);
-  const machine = await prepareMachine(options, members, logger);
+  const machine = await prepareMachine(options, members, logger, shared?.copyFiles);
   const unmark = ownsLog ? await claimDirectory(options, dataDir, log, logger) : undefined;
   // Create the machine last. It may open a database, which only `startReplica` would close.
   const { instance, stateMachine } = resolveMachine({ ...options, machine });

@@ -9,7 +9,7 @@ const program = fileURLToPath(new URL('../saving-process.ts', import.meta.url));
 
 test('a state below the limit accepts commands after a save', async () => {
   const { dataDir, members } = (await TestGroup.create()).options(1, [1]);
-  const options = JSON.stringify({ id: 1, members, dataDir, checks: false });
+  const options = JSON.stringify({ id: 1, members, dataDir });
   const flags = [...process.execArgv, '--expose-gc', '--max-old-space-size=128'];
   const running = promisify(execFile)(process.execPath, [...flags, program, options]);
   onTestFinished(() => void running.child.kill('SIGKILL'));

@@ -11,7 +11,6 @@ import { defineMachine, restoreBackup, startHost, withReleases } from '@rsl/node
 import { replay } from '@rsl/snapshot/offline';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { CopyFiles } from '../../src/releases/copy-files.ts';
-import { releaseIdOf } from '../../src/releases/copy.ts';
 
 const fee = (amount: number) => ({ 'fee.js': `export const fee = ${amount};` });
 const charging = machineSource('fee', "import { fee } from './fee.js';");
@@ -40,7 +39,7 @@ describe('a copy', () => {
     expect((await app.runOnce(edited.replaceAll('\n', '\r\n'))).id).toBe(id);
   });
 
-  test('contains linked packages and #imports, and imports installed packages', async () => {
+  test('contains linked packages and #imports, and imports external packages', async () => {
     const app = new TestApp();
     app.write({
       'package.json': '{ "type": "module", "imports": { "#own": "./own.js" } }',
@@ -55,14 +54,18 @@ describe('a copy', () => {
     const head = `import { own } from '#own'; import { linked } from 'lib';
       import common from 'common'; import modern, { named } from 'modern';
       import required from './old.cjs';`;
-    const source = machineSource('[own, ...linked, common(), required(), modern, named]', head);
+    const source = machineSource(
+      '[own, ...linked, common(), required(), modern, named]',
+      head,
+      "external: ['inner', 'common', 'modern'],",
+    );
     const { id, value } = await app.runOnce(source, {
       'old.cjs': "module.exports = require('common');",
     });
     const texts = ['own', 'linked', 'inner', 'common', 'common', 'modern'];
     expect(value).toEqual([...texts.map((name) => `${name} text`), 1]);
-    const copy = fs.readFileSync(join(app.dataDir, 'releases', `${id}.json`), 'utf8');
-    expect(copy.match(/\w+ text/g)).toEqual(['own text', 'linked text']);
+    const copy = new CopyFiles(app.dataDir).read(String(id));
+    expect(copy?.code.match(/\w+ text/g)).toEqual(['own text', 'linked text']);
   });
 
   test('can import a JSON file of an installed package', async () => {
@@ -82,20 +85,6 @@ describe('a copy', () => {
     });
     const tsx = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
     expect((await app.exec('--import', tsx, 'main.ts')).stdout).toBe('loaded\n');
-  });
-
-  test("keeps packages from the clock on a local node, also in Node's default mode", async () => {
-    const app = new TestApp();
-    app.write({
-      'node_modules/today/index.js': 'module.exports = () => Date.now();',
-      'machine.js': machineSource('today()', "import today from 'today';"),
-      'main.js': `import { silentLogger, startNode } from '@rsl/node';
-        import { machine } from './machine.js';
-        const node = await startNode({ machine, dataDir: 'data', logger: silentLogger });
-        await node.commands.run().catch((error) => console.log(error.message));
-        await node.close();`,
-    });
-    expect((await app.exec('main.js')).stdout).toContain('run called Date.now()');
   });
 
   test('finds its machine among those of the module and of imported files', async () => {
@@ -153,9 +142,9 @@ describe('a copy', () => {
   });
 
   test.each([
-    ['fee=1', 'fee=7'],
+    ['"index":0', '"index":1'],
     ['"format":1', '"format":3'],
-    ['mappings', 'mappingz'],
+    ['"map":"', '"map":"A'],
   ])('is rewritten if %s is corrupt and the node has its code', async (intact, corrupt) => {
     const app = new TestApp();
     const { id } = await app.runOnce(charging, fee(1));
@@ -171,7 +160,7 @@ describe('a copy', () => {
     const app = new TestApp();
     const { id } = await app.runOnce(charging, fee(1));
     const file = join(app.dataDir, 'releases', `${id}.json`);
-    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace('fee=1', 'fee=7'));
+    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace('"index":0', '"index":1'));
     await expect(app.start(charging, fee(2))).rejects.toMatchObject({
       code: 'RSL_RELEASE_MISSING',
       message: expect.stringContaining(String(id)),
@@ -183,14 +172,13 @@ describe('a copy', () => {
     const app = new TestApp();
     const files = new CopyFiles(app.dataDir);
     const ids = Array.from({ length: 18 }, (_, index) => {
-      const copy = { code: '', index, map: '' };
-      const id = releaseIdOf(copy);
-      files.save(id, copy);
+      const id = String(index).padStart(16, '0');
+      files.save({ id, code: '', index, requests: {}, map: '' });
       fs.utimesSync(join(app.dataDir, 'releases', `${id}.json`), index, index);
       return id;
     });
     files.prune(new Set(ids.slice(0, 1)));
-    expect(new Set(files.readAll(app.logger).keys())).toEqual(new Set([ids[0], ...ids.slice(3)]));
+    expect(new Set(files.list(app.logger).keys())).toEqual(new Set([ids[0], ...ids.slice(3)]));
   });
 
   test('is not part of a backup, which other code can restore', async () => {
@@ -220,13 +208,16 @@ describe('a copy', () => {
     const members = { 1: `127.0.0.1:${await freePort()}` };
     const host = await startHost({ id: 1, members, dataDir: app.dataDir, log, logger: app.logger });
     onTestFinished(() => host.close());
+    const inodes = new Set<number>();
     for (const group of ['a', 'b']) {
       const node = await host.startNode({ group, machine });
       fs.rmSync(file, { force: true });
       await node.createGroup();
       expect(await node.commands.run()).toBe(1);
-      expect(fs.readdirSync(join(host.directoryOf(group), 'releases'))).toHaveLength(1);
+      const name = `${node.status().release?.own}.json`;
+      inodes.add(fs.statSync(join(host.directoryOf(group), 'releases', name)).ino);
     }
+    expect(inodes.size).toBe(1);
   });
 });
 
@@ -295,7 +286,7 @@ test('handlers get the time and random numbers of their context, and nothing els
     import { now } from 'clock';
     const { random } = Math;
     const sources = {
-      times: (c) => [Date.now(), +new Date(), globalThis.Date.now()].map((t) => t - c.timeMs),
+      times: (c) => [now(), +new Date(), globalThis.Date.now()].map((t) => t - c.timeMs),
       formatted(c) {
         const format = new Intl.DateTimeFormat('en', { fractionalSecondDigits: 3 });
         return format.format() === format.format(c.now);
@@ -311,19 +302,18 @@ test('handlers get the time and random numbers of their context, and nothing els
       int: () => nodeCrypto.randomInt(2),
       env: () => process.env.HOME,
       importedEnv: () => env.HOME,
-      now,
     };`;
   if (!('Temporal' in globalThis)) vi.stubGlobal('Temporal', { Now: { instant: () => 0 } });
   onTestFinished(() => void vi.unstubAllGlobals());
   app.write(installed('clock', 'export const now = () => Date.now();'));
   const { machine } = await app.deploy(machineSource('sources[argument](context)', head));
-  const node = await app.startMachine(machine, { checks: true });
+  const node = await app.startMachine(machine);
   expect(await node.commands.run('times')).toEqual([0, 0, 0]);
   expect(await node.commands.run('formatted')).toBe(true);
   const randoms = await node.commands.run('random');
   expect(new Set(randoms as number[]).size).toBe(2);
   for (const [names, advice] of [
-    [['performance', 'origin', 'temporal', 'imported', 'hrtime', 'now'], 'use `now` or `timeMs`'],
+    [['performance', 'origin', 'temporal', 'imported', 'hrtime'], 'use `now` or `timeMs`'],
     [['uuid', 'bytes', 'int'], 'use `random()`'],
     [['env', 'importedEnv'], 'pass the value as an argument'],
   ] as const)

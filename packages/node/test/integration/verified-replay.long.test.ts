@@ -41,8 +41,8 @@ test.each(['inline', 'thread'] as const)(
 test.each([
   ['returns', withAdd(adding(Math.random))],
   ['only stores', withAdd(adding(() => 5, Math.random))],
-])('without checks, a restart finds a handler that %s Math.random()', (_, edit) =>
-  onFiles(1, { checks: false }, async (group) => {
+])('a restart finds a handler that %s an unguarded random number', (_, edit) =>
+  onFiles(1, {}, async (group) => {
     await group.create(edit);
     await group.stop(1);
     await group.expectRefusal(1, edit, mismatch);
@@ -102,7 +102,7 @@ test('an offline replay verifies the log, up to a skipped slot or an accepted mi
     await group.stop(1);
     const log = await openDecidedLog(join(group.hosts.dataDir(1), 'log'));
     const run = async (edit = {}, options = {}) => {
-      const stateMachine = shopWith(edit).create({ checks: false });
+      const stateMachine = shopWith(edit).create();
       const { verifiedSlots } = await replay({ log, stateMachine, ...options });
       return { verifiedSlots, total: stateMachine.state.total };
     };

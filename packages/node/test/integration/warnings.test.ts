@@ -17,7 +17,7 @@ test.each<[string, BankOptions]>([
     'clients',
     { members: { 1: { memory: 'memory:1' } }, transport, clients: { connectionsMax: 9 } },
   ],
-  ['checks', { machine, checks: true, clients: false }],
+  ['store', { machine, store: () => ({}), clients: false }],
   ['allowPlaintext', { transport, clients: false, allowPlaintext: true }],
   ['moved', { log: { segmentBytes: 256 * 1024, moved: true } }],
 ])('warns that it ignores %s', async (option, options) => {

@@ -74,7 +74,6 @@ export class ShopGroup {
   async start(id: number, edit: Edit, options: ShopOptions = {}): Promise<void> {
     const node = await startNode({
       ...this.hosts.nodeOptions(id),
-      checks: false,
       machine: shopWith(edit),
       logger: silentLogger,
       heap: false,

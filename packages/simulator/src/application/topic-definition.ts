@@ -45,10 +45,10 @@ const handlers = {
 const machineInMemory = defineMachine({ ...handlers, state: initialState });
 const machineOnDisk = defineMachine({ ...handlers, state: onDisk<Store & TopicState>() });
 
-export const createInMemory = (): MachineInstance => machineInMemory.create({ checks: false });
+export const createInMemory = (): MachineInstance => machineInMemory.create();
 
 export const createOnDisk = (file?: TopicFile): MachineInstance =>
-  machineOnDisk.create({ checks: false, store: () => createStore(file) });
+  machineOnDisk.create({ store: () => createStore(file) });
 
 export interface StoreContents extends TopicState {
   readonly work: Map<string, Uint8Array>;

@@ -4,6 +4,7 @@
  * step, and requires the same outcome on every other replica. A failed check throws a `Finding`.
  */
 import { InvalidOptionError, isRslError, type Slot, type StoredPosition } from '@rsl/core';
+import { withInternalOptions } from '@rsl/core/internal';
 import type { Machine, MachineInstance } from '@rsl/machine';
 import type { SeededRandom } from '@rsl/testing';
 import { withReleases } from '../releases.ts';
@@ -89,7 +90,9 @@ export class MachineChecker {
     const machine =
       deployed ?? (pair && withReleases(pair, 'next', new Set(['previous', 'failing'])));
     try {
-      const instance = (machine ?? this.machine).create({ checks: true, ...(store && { store }) });
+      const instance = (machine ?? this.machine).create(
+        withInternalOptions({ comparesWholeSaves: true, ...(store && { store }) }),
+      );
       if (instance.close !== undefined) this.#openInstances.push(instance);
       return instance;
     } catch (cause) {

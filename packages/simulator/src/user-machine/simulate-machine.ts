@@ -2,6 +2,7 @@
 import { defaultLimits, RslError } from '@rsl/core';
 import type { Machine, MachineInstance } from '@rsl/machine';
 import { encodeReport, updateKinds, workOf } from '@rsl/machine/internal';
+import { withReadOnlyCopies } from '@rsl/node/internal';
 import { SeededRandom } from '@rsl/testing';
 import type { ClientTurn, Workload } from '../client-turn.ts';
 import type { InternalSimulationOptions } from '../simulation-plan.ts';
@@ -29,6 +30,7 @@ import {
  *
  * Rejects with a `SimulationFailedError` at the first bug. Its message has the last commands and
  * the seed that replays the run. Rejects with RSL_INVALID_OPTION for an unknown or invalid option.
+ * Like a node, it runs a copy of the machine's module, or else rejects with RSL_INVALID_MACHINE.
  */
 export function simulateMachine<M extends Machine, P extends Machine = M>(
   machine: M,
@@ -39,6 +41,17 @@ export async function simulateMachine(
   options: AnyOptions,
 ): Promise<MachineReport<AnyMachine>> {
   checkOptions(machine, options);
+  const previous = options.previous && {
+    ...options.previous,
+    machine: await withReadOnlyCopies(options.previous.machine),
+  };
+  return runSeeds(await withReadOnlyCopies(machine), { ...options, ...(previous && { previous }) });
+}
+
+async function runSeeds(
+  machine: AnyMachine,
+  options: AnyOptions,
+): Promise<MachineReport<AnyMachine>> {
   const seeds = seedsOf(options);
   const instance = await createFirstInstance(machine, options, seeds[0] as number);
   if (options.previous !== undefined)

@@ -23,7 +23,7 @@ export interface EditedState<S> {
   /** The result of `defineMachine`. This package does not depend on `@rsl/machine`. */
   readonly machine: {
     /** Creates a state machine with the initial state. */
-    create(options: { checks: false; store?: () => S }): StateMachine & {
+    create(options: { store?: () => S }): StateMachine & {
       readonly state: S;
       /** Calls `edit` with the state. */
       editOffline(edit: (state: S) => unknown): Promise<void>;
@@ -96,7 +96,7 @@ export async function createSnapshot<S>(
 type EditedInstance<S> = ReturnType<EditedState<S>['machine']['create']>;
 
 const createInstance = <S>({ machine, store }: EditedState<S>): EditedInstance<S> =>
-  machine.create({ checks: false, ...(store && { store }) });
+  machine.create(store ? { store } : {});
 
 async function writeNewContent<S>(
   options: CreateSnapshotOptions<S>,

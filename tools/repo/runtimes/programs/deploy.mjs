@@ -1,24 +1,30 @@
-// Deploys an edit of a machine in the folder in the argument, and prints the resulting state. The
-// machine imports another file, an installed package and a module of Node.
+// Deploys an edit of a machine in the folder in the argument, and prints the state and release. The
+// machine imports another file, copied and external packages, and a module of Node.
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { startNode } from '@rsl/node';
 
-const { fee, folder } = JSON.parse(process.argv[2]);
+const { fee, folder, isPlain } = JSON.parse(process.argv[2]);
 // Where the runtime strips types by itself, the machine is written in TypeScript.
-const [extension, type] = process.features.typescript ? ['mts', ': number'] : ['mjs', ''];
+const [extension, type] =
+  process.features.typescript && !isPlain ? ['mts', ': number'] : ['mjs', ''];
 const files = {
   'node_modules/twice/package.json': '{ "type": "module", "exports": "./index.js" }',
-  'node_modules/twice/index.js': 'export const twice = (n) => 2 * n;',
+  'node_modules/twice/index.js': `import { parse, number } from 'valibot';
+    import pino from 'pino';
+    import old from './old.cjs';
+    export const twice = (n) => (pino().debug(n), parse(number(), n) * old.factor);`,
+  'node_modules/twice/old.cjs': `globalThis.loadedAtMs = Date.now();
+    exports.factor = loadedAtMs === 0 && new Date(0).constructor === Date ? 2 : NaN;`,
   [`fee.${extension}`]: `export const fee${type} = ${fee};`,
   [`fees.${extension}`]: `import { randomUUID } from 'node:crypto';
     import { defineMachine } from '@rsl/node';
     import { twice } from 'twice';
     import { fee } from './fee.${extension}';
     export const machine = defineMachine({
-      module: import.meta.url,
+      module: import.meta.url, external: ['pino'],
       state: () => ({ fees: [] }),
       commands: {
         charge: ({ fees }) => (fees.push(twice(fee)), fees),
@@ -41,5 +47,5 @@ const node = await startNode({ machine, dataDir: join(folder, 'data'), log, logg
 assert.equal(await node.commands.hasContextTime(), true);
 await assert.rejects(node.commands.makeId(), /differs between replicas/);
 assert.match(errors.join(), /fees\.m[jt]s:11:/);
-console.log((await node.commands.charge()).join());
+console.log(`${await node.commands.charge()} ${node.status().release.own}`);
 await node.close();

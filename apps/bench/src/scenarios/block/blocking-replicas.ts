@@ -55,7 +55,7 @@ export class BlockingReplicas {
 
   async open(group: string, members: readonly PeerAddress[]): Promise<void> {
     const { dataDir, id, isolation } = this.#options;
-    const stateMachine = defineCounter(id).create({ checks: false });
+    const stateMachine = defineCounter(id).create();
     const replica = await startReplica({
       group,
       self: id,

@@ -52,7 +52,7 @@ const workloads: Record<Api, () => Promise<Workload>> = {
     const { withReleases } = await import('@rsl/node');
     const machine = await withReleases(ledger, /* dataDir */ devNull);
     return {
-      createMachine: () => machine.create({ checks: false }),
+      createMachine: () => machine.create(),
       command: { name: 'deposit', args: { id: 'account-1', amount: 1 } },
     };
   },

@@ -33,7 +33,7 @@ export async function runCountedTimers({ pending, replaced }: CountedTimers): Pr
       },
     },
   });
-  const tested = await testMachine(machine, { checks: false });
+  const tested = await testMachine(machine);
   async function replace(count: number): Promise<void> {
     for (let done = 0; done < count; done += perCommand) await tested.commands.replace();
   }

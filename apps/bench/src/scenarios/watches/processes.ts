@@ -20,8 +20,7 @@ export const callOptions = { timeoutMs: 120_000 };
 export type Counters = typeof machine;
 
 export function nodeFunctions({ dataDir, id, members }: MemberSetup) {
-  // Disable the development checks, whose overhead would distort the results.
-  const node = startNode({ machine, id, members, dataDir, checks: false });
+  const node = startNode({ machine, id, members, dataDir });
   return {
     createGroup: async () => (await node).createGroup(),
     leader: async () => (await node).status().leader,

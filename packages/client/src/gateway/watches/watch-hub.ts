@@ -7,7 +7,6 @@
 import { type Clock, type Logger, type Replica, RslError, type StateMachine } from '@rsl/core';
 import { systemClock } from '@rsl/core/protocol';
 import type { ChangeFeed, ReadSet } from '@rsl/machine';
-import { runNotingClocks } from '@rsl/machine/internal';
 import { indexKeyOf } from '@rsl/bytes';
 import { confirmIntervalMs } from '../../protocol/client-messages.ts';
 import { asQueryError, checkQueryResult } from '../../protocol/query-batch.ts';
@@ -278,14 +277,8 @@ export class WatchHub {
       }
       const startMs = lane.clock.nowMs();
       const steps = (this.#steps ??= this.#evaluateAll());
-      const run = (): boolean => {
-        while (!lane.shouldYield(startMs)) if (steps.next().done === true) return true;
-        return false;
-      };
-      // A read set intercepts the global clocks, which takes longer than a small query. Intercept
-      // them once for all evaluations, after a first step has shown that there is work.
-      const isDone =
-        steps.next().done === true || (changes ? runNotingClocks(run, () => {}) : run());
+      let isDone = steps.next().done === true;
+      while (!isDone && !lane.shouldYield(startMs)) isDone = steps.next().done === true;
       if (isDone) this.#steps = undefined;
       turn = isDone ? undefined : lane.turn(this);
       lane.charge(startMs, this);

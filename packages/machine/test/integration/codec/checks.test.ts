@@ -1,18 +1,18 @@
 /** Tests that a handler cannot read a real clock, and that a query cannot change the state. */
+import assert from 'node:assert';
 import nodeCrypto from 'node:crypto';
 import { ApplicationError } from '@rsl/core';
 import { errorWith, Solo, withReleases } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, type MachineContext, testMachine, timer } from '@rsl/machine';
-import { definitionOf, withCopies } from '@rsl/machine/internal';
+import { type CopyGuards, definitionOf, definitionOfCopy, withCopies } from '@rsl/machine/internal';
 import { describe, expect, test } from 'vitest';
-import { createGuards } from '../../../src/execution/determinism.ts';
 
 /** Runs a machine whose one command and one query call `current`. */
-function start<S>(state: () => S, extra: object = {}, checks = true) {
+function start<S>(state: () => S) {
   let current: (state: S) => unknown = () => {};
   const run = (s: S): unknown => current(s);
-  const machine = defineMachine({ state, commands: { run }, queries: { run }, ...extra });
-  const solo = new Solo(machine.create({ checks }));
+  const machine = defineMachine({ state, commands: { run }, queries: { run } });
+  const solo = new Solo(machine.create());
   const command = (f: typeof current) => ((current = f), solo.commands.run());
   const query = (f: typeof current) => ((current = f), solo.queries.run());
   return { command, query, solo };
@@ -34,7 +34,24 @@ describe('clocks and random numbers', () => {
     const text = `run called ${call}, which differs between replicas; use ${replacement}`;
     await expect(command(run)).rejects.toEqual(errorWith('RSL_COMMAND_EXCEPTION', text));
     expect(await query(run)).toBeDefined();
-    expect(await start(empty, {}, false).command(run)).toBeDefined();
+  });
+
+  test.each([
+    ['ignores it', () => {}],
+    ['throws another error', () => assert.fail(new ApplicationError('no', 'no'))],
+  ])('a refusal fails a command that catches it and %s', async (_, onCaught) => {
+    const { command, solo } = start(() => ({ count: 0 }));
+    const call = command((state) => {
+      state.count += 1;
+      try {
+        crypto.randomUUID();
+      } catch {
+        onCaught();
+      }
+    });
+    await expect(call).rejects.toEqual(errorWith('RSL_COMMAND_EXCEPTION', 'crypto.randomUUID()'));
+    expect(solo.machine.state.count).toBe(0);
+    expect(await command(() => 'next')).toBe('next');
   });
 
   const readClock = () => [Date.now(), Number(new Date()), Date.parse(Date())];
@@ -85,7 +102,7 @@ describe('clocks and random numbers', () => {
   });
 
   test.each([() => Date.now(), () => Math.random()])('state() cannot call %s', (read) => {
-    expect(() => start(() => ({ value: read() }), {}, false)).toThrow(
+    expect(() => start(() => ({ value: read() }))).toThrow(
       errorWith('RSL_INVALID_MACHINE', 'set that value in a command instead'),
     );
   });
@@ -141,26 +158,30 @@ describe('clocks and random numbers', () => {
 });
 
 describe('the guards of a copy', () => {
-  const { globals, modules } = createGuards();
-  const copy = globals as unknown as typeof globalThis;
-  const copyCrypto = modules['node:crypto'] as typeof nodeCrypto;
+  let copy: typeof globalThis;
+  let copyCrypto: typeof nodeCrypto;
 
-  /** Runs `run` as the command of a copy, with the default of `checks` unless that is given. */
-  function runInCopy(run: () => unknown, options: { checks?: boolean } = { checks: false }) {
+  /** Runs `run` as the command of a copy. */
+  function runInCopy(run: () => unknown) {
     const machine = defineMachine({ state: empty, commands: { run } });
-    const release = { definition: definitionOf(machine), isCopy: true };
+    const definition = definitionOfCopy(({ globals, modules, ownProcess }: CopyGuards) => {
+      copy = { ...globals, process: ownProcess } as typeof globalThis;
+      copyCrypto = modules['crypto'] as typeof nodeCrypto;
+      return definitionOf(machine);
+    });
+    const release = { definition, kind: 'copy' } as const;
     const copies = { own: 'a', ids: ['a'], load: () => release, async store() {} };
-    return new Solo(withCopies(machine, copies).create(options)).commands.run();
+    return new Solo(withCopies(machine, copies).create()).commands.run();
   }
 
-  test.each([true, false])("give the context's values (checks: %s)", async (checks) => {
-    const read = (from: typeof globalThis) => () => [
+  test("give the context's values", async () => {
+    const read = (from: typeof globalThis) => [
       from.Date.now(),
-      new from.globalThis.Date(),
+      new from.Date(),
       from.Math.max(from.Math.random(), 0),
     ];
-    expect(await runInCopy(read(copy), { checks })).toEqual(
-      await start(empty).command(read(globalThis)),
+    expect(await runInCopy(() => read(copy))).toEqual(
+      await start(empty).command(() => read(globalThis)),
     );
   });
 
@@ -168,7 +189,7 @@ describe('the guards of a copy', () => {
     ['called performance.now()', () => copy.performance.now()],
     ['called process.hrtime()', () => copy.process.hrtime()],
     ['called process.hrtime.bigint()', () => copy.process.hrtime.bigint()],
-    ['called process.uptime()', () => copy.global.process.uptime()],
+    ['called process.uptime()', () => copy.process.uptime()],
     ['read process.env', () => copy.process.env],
     ['called crypto.randomUUID()', () => copy.crypto.randomUUID()],
     ['called crypto.randomInt()', () => copyCrypto.randomInt(2)],
@@ -182,19 +203,26 @@ describe('the guards of a copy', () => {
   test('leave the deterministic functions usable', async () => {
     const run = () => [
       copyCrypto.createHash('sha256').update('a').digest('hex').slice(0, 4),
-      copy.globalThis.structuredClone(new copy.Date(5)) instanceof copy.Date,
+      structuredClone(new copy.Date(5)) instanceof copy.Date,
       copy.Date.UTC(1970, 0),
     ];
     expect(await runInCopy(run)).toEqual(['ca97', true, 0]);
   });
-
-  test("refuse a package's clock by default exactly in the development build", async () => {
-    const [outcome] = await Promise.allSettled([runInCopy(() => Date.now(), {})]);
-    expect(outcome.status).toBe(CONTRACTS ? 'rejected' : 'fulfilled');
-  });
 });
 
-describe.each([true, false])('a query that changes the state (checks: %s)', (checks) => {
+test("the aliases among a stored collection's methods are identical", async () => {
+  const { command } = start(() => ({ map: new Map(), set: new Set(), list: [] }));
+  const aliases = await command((state) =>
+    Object.values(state).map((view) =>
+      ['keys', 'values', 'entries'].filter(
+        (name) => Reflect.get(view, name) === view[Symbol.iterator],
+      ),
+    ),
+  );
+  expect(aliases).toEqual([['entries'], ['keys', 'values'], ['values']]);
+});
+
+describe('a query that changes the state', () => {
   const state = () => ({
     hits: 0,
     list: [2, 1],
@@ -219,20 +247,20 @@ describe.each([true, false])('a query that changes the state (checks: %s)', (che
       },
     ],
   ])('fails with the path %s, and changes nothing (%#)', async (path, change) => {
-    const { query, solo } = start(state, {}, checks);
+    const { query, solo } = start(state);
     const text = `cannot change ${path},`;
     await expect(query(change)).rejects.toEqual(errorWith('RSL_QUERY_FAILED', text));
     expect(solo.machine.state).toStrictEqual(state());
   });
 
   test('fails for a small object without nested objects', async () => {
-    const { query, solo } = start(state, {}, checks);
+    const { query, solo } = start(state);
     await expect(query((s) => (s.flat.n = 2))).rejects.toMatchObject({ code: 'RSL_QUERY_FAILED' });
     expect(solo.machine.state).toStrictEqual(state());
   });
 
   test('changes only its own copy of a date or a binary value', async () => {
-    const { command, query, solo } = start(state, {}, checks);
+    const { command, query, solo } = start(state);
     await query((s) => [s.users.get('alice')?.seen.setTime(1), s.bytes.fill(1)]);
     expect(await command((s) => [s.users.get('alice')?.seen, s.bytes])).toEqual([
       new Date(0),
@@ -242,7 +270,7 @@ describe.each([true, false])('a query that changes the state (checks: %s)', (che
   });
 
   test('is caught in a large map', async () => {
-    const { command, query } = start(() => ({ map: new Map<number, { n: number }>() }), {}, checks);
+    const { command, query } = start(() => ({ map: new Map<number, { n: number }>() }));
     await command(({ map }) => {
       for (let i = 0; i < 60_000; i += 1) map.set(i, { n: i });
     });

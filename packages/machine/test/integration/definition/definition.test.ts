@@ -78,9 +78,7 @@ test.each([
 });
 
 test('refuses an unknown option of create', () => {
-  expect(() => define({}).create({ check: true } as never)).toThrow(
-    invalid('did you mean checks?'),
-  );
+  expect(() => define({}).create({ stor: true } as never)).toThrow(invalid('did you mean store?'));
 });
 
 let calls = 0;
@@ -89,7 +87,7 @@ test.each<[string, () => unknown]>([
   ['but state.id varies', () => ({ id: (calls += 1) })],
   ['must return an object', () => 0],
 ])('refuses to create a replica whose state() is wrong: %s', (text, state) => {
-  expect(() => define({ state }).create({ checks: false })).toThrow(invalid(text));
+  expect(() => define({ state }).create()).toThrow(invalid(text));
 });
 
 test('accepts a frozen constant in the initial state', () => {

@@ -69,7 +69,7 @@ test('the numbers never change, because replicated states contain them', () => {
 });
 
 test('the first numbers of neighboring commands are spread evenly', () => {
-  const solo = new Solo(dice.create({ checks: false }));
+  const solo = new Solo(dice.create());
   const buckets = Array.from({ length: 10 }, () => 0);
   for (let slot = 0; slot < 500; slot += 1) {
     for (const [first = 0] of solo.execute(roll, roll, roll, roll) as number[][])
@@ -228,6 +228,6 @@ test.each([
 ])('the handler %s receives its context', (source) => {
   const slotOf = runInThisContext(`(${source})`) as () => number;
   const machine = defineMachine({ state: () => ({}), commands: { slotOf } });
-  const solo = new Solo(machine.create({ checks: false }));
+  const solo = new Solo(machine.create());
   expect(solo.execute({ name: 'slotOf', args: { inner: {} } })).toEqual([1]);
 });

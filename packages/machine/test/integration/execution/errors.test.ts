@@ -122,7 +122,7 @@ test("the errors for a handler's mistakes have a code", async () => {
     commands: { roll: () => crypto.randomUUID(), wait: () => Promise.resolve() as never },
     queries: { bump: (state) => (state.count += 1) },
   });
-  const { commands, queries } = new Solo(careless.create({ checks: true }));
+  const { commands, queries } = new Solo(careless.create());
   for (const call of [commands.roll, commands.wait, queries.bump])
     expect(await errorOf(call())).toMatchObject({ cause: { code: 'RSL_INVALID_MACHINE' } });
 });

@@ -149,7 +149,7 @@ describe.each(['replica', 'client'] as const)('a burst on a %s', (caller) => {
   async function start() {
     const measure = () => ({ oldBytes: 0, youngBytes: 0 });
     const heap = () => ({ sizeBytes: 128 * MiB, measure, collectGarbage: async () => {} });
-    const group = await new MachineGroup(machine, { checks: false, heap }).createGroup();
+    const group = await new MachineGroup(machine, { heap }).createGroup();
     const leader = await group.cluster.leader();
     const commands = caller === 'client' ? group.connect().commands : group.commands(leader.id);
     // The replicas share one simulated thread, so only the leader spends time.

@@ -71,8 +71,8 @@ describe('a constant', () => {
         },
       },
     });
-    const live = new Solo(machine.create({ checks: false }));
-    const restored = await new Solo(machine.create({ checks: false })).restoreFrom(live);
+    const live = new Solo(machine.create());
+    const restored = await new Solo(machine.create()).restoreFrom(live);
     expect(await restored.commands.isIdle()).toBe(await live.commands.isIdle());
     expect(restored.save()).toEqual(live.save());
   });
@@ -103,7 +103,7 @@ test('a query that freezes a part of the state is caught', async () => {
     commands: {},
     queries: { items: (state) => Object.freeze(state.items) },
   });
-  const { queries } = new Solo(machine.create({ checks: true }));
+  const { queries } = new Solo(machine.create());
   await expect(queries.items()).rejects.toEqual(
     errorWith('RSL_QUERY_FAILED', 'state.items is part of the state'),
   );
@@ -161,7 +161,7 @@ describe('without the development checks', () => {
   });
 
   test('a query that changes the state fails, even after many correct calls', async () => {
-    const { queries } = new Solo(shop.create({ checks: false }));
+    const { queries } = new Solo(shop.create());
     const failure = errorWith('RSL_QUERY_FAILED', 'cannot change state.ranking,');
     await expect(queries.last(true)).rejects.toEqual(failure);
     for (let i = 0; i < 2_000; i += 1) await queries.last(false);
@@ -169,14 +169,14 @@ describe('without the development checks', () => {
   });
 
   test('a command that changes the state and then throws is undone', async () => {
-    const { commands, machine } = new Solo(shop.create({ checks: false }));
+    const { commands, machine } = new Solo(shop.create());
     for (const isBroken of [false, true, true])
       await expect(commands.take(isBroken)).rejects.toMatchObject({ code: 'sold-out' });
     expect(machine.state.stock).toBe(1);
   });
 
   test('a command that detaches a buffer of the state fails, and is undone', async () => {
-    const { commands, machine } = new Solo(shop.create({ checks: false }));
+    const { commands, machine } = new Solo(shop.create());
     await expect(commands.detach()).rejects.toEqual(
       errorWith('RSL_UNSUPPORTED_VALUE', 'state.buffer has a detached buffer'),
     );

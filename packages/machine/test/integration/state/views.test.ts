@@ -23,7 +23,7 @@ function start() {
   let body: (state: State) => unknown;
   const handlers = { run: (state: State) => body(state) };
   const machine = defineMachine({ state: createState, commands: handlers, queries: handlers });
-  const solo = new Solo(machine.create({ checks: false }));
+  const solo = new Solo(machine.create());
   return {
     solo,
     command: (next: typeof body) => ((body = next), solo.commands.run()),

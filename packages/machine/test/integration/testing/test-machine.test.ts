@@ -68,7 +68,7 @@ describe('calls', () => {
   });
 
   test('fail as they do in a group', async () => {
-    const group = await new MachineGroup(leases, { checks: true }).createGroup();
+    const group = await new MachineGroup(leases).createGroup();
     const real = { commands: group.commands(), queries: group.queries() };
     const errorsOf = async ({ commands, queries }: typeof real) => {
       await commands.take({ key: 'a', ms: 1e9 });
@@ -130,11 +130,6 @@ describe('mistakes', () => {
     const { commands, queries } = await testMachine(leases);
     await expect(commands[name]()).rejects.toMatchObject({ code });
     expect(await queries.log()).toEqual([]);
-  });
-
-  test('`checks: false` turns the checks off', async () => {
-    const { commands } = await testMachine(leases, { checks: false });
-    expect(await commands.readClock()).toBeGreaterThan(0);
   });
 
   test('a timer that throws fails the call in which it ran, and can be retried', async () => {
@@ -215,13 +210,13 @@ describe('time', () => {
   });
 
   test('one call runs a limited number of slots', async () => {
-    const tested = await testMachine(ticker, { checks: false });
+    const tested = await testMachine(ticker);
     await tested.commands.tick();
     await expect(tested.advanceTime(1)).rejects.toEqual(mistake('keeps scheduling itself'));
   });
 
   test('timers of one time may be spread over many slots', async () => {
-    const tested = await testMachine(ticker, { checks: false });
+    const tested = await testMachine(ticker);
     await tested.commands.countOften(3_000);
     await tested.advanceTime(0);
     expect([tested.state.count, tested.timers]).toEqual([3_000, []]);

@@ -30,7 +30,7 @@ const definition = defineMachine({
   },
   queries: { echo: (_, value: unknown) => value },
 });
-const machine = definition.create({ checks: false });
+const machine = definition.create();
 const { codec } = machine;
 const query = (bytes: Uint8Array) => machine.query?.(bytes);
 const validate = (bytes: Uint8Array) => codec.validateCommand?.(bytes);
@@ -45,7 +45,7 @@ describe.each(Object.entries(worstRefused))('%s', (_, [tokens, message]) => {
     const command = encodeCall('take', argument);
     expect(() => validate(command)).toThrow(errorWith('RSL_COMMAND_UNREADABLE', message));
     expect(() => query(encodeCall('echo', argument))).toThrow(message);
-    const [result] = new Solo(definition.create({ checks: false })).executeBytes([command]);
+    const [result] = new Solo(definition.create()).executeBytes([command]);
     expect(result?.error).toEqual(errorWith('RSL_COMMAND_UNREADABLE', message));
   });
 });

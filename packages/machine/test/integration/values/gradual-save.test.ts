@@ -191,7 +191,7 @@ test('pauses within a part do not change the bytes', () => {
 
 test('the pauses within a part reach the reader of the snapshot', async () => {
   const state = () => ({ items: Array.from({ length: 500 }, () => ({})) });
-  const machine = defineMachine({ state, commands: { touch() {} } }).create({ checks: false });
+  const machine = defineMachine({ state, commands: { touch() {} } }).create();
   new Solo(machine).switchTo();
   let pauses = 0;
   for await (const chunk of new ImageStream(Uint8Array.of(1), machine.save(1)))

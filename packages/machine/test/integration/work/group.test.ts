@@ -36,7 +36,6 @@ async function startGroup(send: Send, options: EffectOptions<string> = {}, heap?
     },
   });
   const group = await new MachineGroup(machine, {
-    checks: false,
     ...(heap && { heap }),
   }).createGroup();
   const errors: object[] = [];

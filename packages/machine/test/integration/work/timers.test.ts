@@ -65,7 +65,7 @@ const machine = defineMachine({
   },
 });
 
-const startSolo = () => new Solo(machine.create({ checks: false }));
+const startSolo = () => new Solo(machine.create());
 const countsOf = (solo: ReturnType<typeof startSolo>, name: string) =>
   solo.machine.backlogs?.().timers.find((backlog) => backlog.name === name);
 const alarmsOf = (solo: ReturnType<typeof startSolo>) =>
@@ -79,7 +79,7 @@ function runDue<S, C, Q>(solo: Solo<S, C, Q>): number {
 
 test('uncanceled timers run once, by time and then by age, across restarts', async () => {
   const random = new SeededRandom(1);
-  const tested = await testMachine(machine, { checks: false });
+  const tested = await testMachine(machine);
   const planned = new Map<TimerId, { ms: number; args: number }>();
   for (let args = 0; args < 1_500; args += 1) {
     const ms = 1 + random.nextInt(100);
@@ -418,7 +418,7 @@ test('a recurring timer keeps its place, even if it first schedules a short one'
 
 test('a reset of the time reorders the timers of one command', async () => {
   const random = new SeededRandom(2);
-  const tested = await testMachine(machine, { checks: false, timeMs: 10_000 });
+  const tested = await testMachine(machine, { timeMs: 10_000 });
   const times: number[] = [];
   for (let i = 0; i < 200; i += 1) {
     const ms = 1 + random.nextInt(1_000);

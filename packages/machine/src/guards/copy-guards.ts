@@ -1,0 +1,152 @@
+/** What one evaluation of a release's copy gets in place of some globals and modules of Node. */
+import nodeCrypto from 'node:crypto';
+import os from 'node:os';
+import perfHooks from 'node:perf_hooks';
+import {
+  checkUse,
+  currentPhase,
+  NondeterminismError,
+  readRandom,
+  readTime,
+  refuse,
+  runSetUp,
+  type SetUp,
+  type Source,
+} from './determinism.ts';
+import { type Forbidden, forbidden, guardFunction } from './forbidden-functions.ts';
+import { runningCodeKind } from './global-patches.ts';
+import { copyDate } from './guarded-date.ts';
+
+const realRandom = Math.random;
+
+export class CopyGuards {
+  /**
+   * The code that this evaluation may still run. A package can keep what it got from a forbidden
+   * source, as nanoid keeps a pool of random bytes. After a query or a schema has filled that pool,
+   * a handler could use it unnoticed. After a refusal, the pool is left half made.
+   */
+  usableFor: 'all' | 'local' | 'none' = 'all';
+  readonly globals: Record<string, object>;
+  /** By name, without `node:`. */
+  readonly modules: Record<string, object>;
+  /** `process` for the application's own files, in which an empty `env` would hide a mistake. */
+  readonly ownProcess: object;
+
+  constructor() {
+    const { webcrypto } = nodeCrypto;
+    const webGuards = this.#guardsOf(webcrypto, forbidden.webCrypto);
+    const crypto = overlay(webcrypto, webGuards);
+    const timing = this.#guardsOf(performance, forbidden.performance);
+    this.#guardProperty(timing, performance, 'performance.timeOrigin', 'time');
+    const clocks = this.#guardsOf(process, forbidden.process);
+    const bigint = this.#guardsOf(process.hrtime, forbidden.hrtime);
+    const common = { ...clocks, hrtime: overlay(clocks['hrtime'] as object, bigint) };
+    const [forOwnFiles, forPackages] = [{ ...common }, { ...common, env: {} }];
+    this.#guardProperty(forOwnFiles, process, 'process.env', 'environment');
+    this.#guardProperty(forPackages, process, 'process.pid', 'environment');
+    this.ownProcess = overlay(process, forOwnFiles);
+    const globals = (this.globals = {
+      Date: copyDate,
+      Intl: overlay(Intl, { DateTimeFormat: guardDateTimeFormat() }),
+      Math: guardMath(),
+      performance: overlay(performance, timing),
+      crypto,
+      process: overlay(process, forPackages),
+      ...this.#guardTemporal(),
+    });
+    this.modules = {
+      process: globals.process,
+      perf_hooks: overlay(perfHooks, { performance: globals.performance }),
+      os: overlay(os, this.#guardsOf(os, forbidden.os)),
+      crypto: overlay(nodeCrypto, {
+        ...this.#guardsOf(nodeCrypto, forbidden.nodeCrypto),
+        getRandomValues: webGuards['getRandomValues'],
+        webcrypto: crypto,
+      }),
+    };
+  }
+
+  /** Runs top-level code, which gets a fixed clock and fixed random numbers. */
+  load<T>(run: () => T, onRead: SetUp['onRead']): T {
+    return runSetUp({ name: 'its top-level code', timeMs: 0, onRead }, run);
+  }
+
+  /** Throws RSL_INVALID_MACHINE. A handler fails even if it catches that error. */
+  refuse(message: string): never {
+    this.#onUse();
+    return refuse(new NondeterminismError(message));
+  }
+
+  readonly #onUse = (key?: string): void => {
+    const phase = currentPhase();
+    // A new evaluation takes milliseconds. Spare it the two common mistakes, which fill no pool.
+    if (phase === 'handler' && key !== 'randomUUID' && key !== 'env') this.usableFor = 'none';
+    else if (phase === 'local' && runningCodeKind() === 'copy') this.usableFor = 'local';
+  };
+
+  #guardsOf(object: object, functions: Forbidden): Record<string, object> {
+    const keys = functions.keys.filter((key) => key in object);
+    return Object.fromEntries(
+      keys.map((key) => [key, guardFunction(object, key, functions, this.#onUse)]),
+    );
+  }
+
+  /** `path` is the name of `object`, a dot, and the property's key. */
+  #guardProperty(overrides: object, object: object, path: string, source: Source): void {
+    const [, key = ''] = path.split('.');
+    const get = (): unknown => {
+      this.#onUse(key);
+      checkUse(path, source);
+      return Reflect.get(object, key);
+    };
+    Object.defineProperty(overrides, key, { get });
+  }
+
+  #guardTemporal(): Record<string, object> {
+    const { Temporal } = globalThis as { Temporal?: { Now: object } };
+    if (Temporal === undefined) return {};
+    const keys = Object.getOwnPropertyNames(Temporal.Now).filter((key) => key !== 'timeZoneId');
+    const guards = this.#guardsOf(Temporal.Now, { label: 'Temporal.Now', source: 'time', keys });
+    return { Temporal: overlay(Temporal, { Now: overlay(Temporal.Now, guards) }) };
+  }
+}
+
+/** Returns a view of `object` in which `overrides` replace its properties, and take its writes. */
+const overlay = (object: object, overrides: object): object =>
+  new Proxy(object, {
+    get(target, key): unknown {
+      if (Object.hasOwn(overrides, key)) return Reflect.get(overrides, key);
+      const value: unknown = Reflect.get(target, key);
+      // The methods of Node's classes reject a proxy as `this`.
+      const isMethod = typeof value === 'function' && !Object.hasOwn(target, key);
+      return isMethod && key !== 'constructor' ? value.bind(target) : value;
+    },
+    set: (_, key, value) => Reflect.set(overrides, key, value),
+  });
+
+/** The result is not a proxy, which would slow down all arithmetic. */
+function guardMath(): object {
+  const math = Object.defineProperties({}, Object.getOwnPropertyDescriptors(Math)) as Math;
+  math.random = () => readRandom() ?? realRandom();
+  return math;
+}
+
+/** Without a date, a formatter's methods would read the real clock. */
+function guardDateTimeFormat(): object {
+  const { DateTimeFormat } = Intl;
+  const guard = (formatter: Intl.DateTimeFormat): object => {
+    const define = (key: string, value: unknown): unknown =>
+      Object.defineProperty(formatter, key, { value, writable: true, configurable: true });
+    for (const key of ['format', 'formatToParts'] as const) {
+      const method = formatter[key].bind(formatter);
+      define(key, (date = readTime(`DateTimeFormat.${key}()`)) => method(date));
+    }
+    if (formatter.constructor === DateTimeFormat) define('constructor', proxy);
+    return formatter;
+  };
+  const proxy = new Proxy(DateTimeFormat, {
+    apply: (target, _self, args) => guard(target(...args)),
+    construct: (...args) => guard(Reflect.construct(...args)),
+  });
+  return proxy;
+}

@@ -1,0 +1,174 @@
+/**
+ * Decides what a machine's code gets from clocks, random sources and the environment, which differ
+ * between replicas. A handler gets its slot's time and random numbers, and is refused all other
+ * sources. *Set-up code*, which is top-level code and `state()`, gets fixed values. Queries and
+ * schemas run on one replica only, and get the real values.
+ */
+import { RslError } from '@rsl/core';
+
+/** Thrown if a state machine uses a source of values that differ between replicas. */
+export class NondeterminismError extends RslError {
+  constructor(message: string) {
+    super('RSL_INVALID_MACHINE', message);
+  }
+}
+
+export type Source = keyof typeof advice;
+
+export interface SetUp {
+  /** Identifies the code in errors. */
+  readonly name: string;
+  /** The fixed time, and the seed of the random numbers. */
+  readonly timeMs: number;
+  /** Is called before the code gets a fixed value, with the error that would refuse it. */
+  onRead(source: Source, refusal: NondeterminismError): void;
+}
+
+/** The name of the handler that is running. */
+let handler: string | undefined;
+const seed = { slot: 0, timeMs: 0, stream: 0 };
+let random: (() => number) | undefined;
+let externalRandom: (() => number) | undefined;
+/** Fails the transaction even if the handler, or a package, has caught it. */
+let refusal: NondeterminismError | undefined;
+/** Takes precedence over `handler`, because a handler can load a file. */
+let setUp: (SetUp & { readonly random: () => number }) | undefined;
+/** Is called at each use of a real source. */
+let onRealUse: (() => void) | undefined;
+
+/** `stream` selects the handler's random numbers, and must be unique within the slot. */
+export function enterHandler(
+  name: string,
+  slot: { readonly slot: number; readonly timeMs: number },
+  stream: number,
+): void {
+  handler = name;
+  seed.slot = slot.slot;
+  seed.timeMs = slot.timeMs;
+  seed.stream = stream;
+  random = externalRandom = undefined;
+}
+
+export function leaveHandler(): void {
+  handler = refusal = undefined;
+}
+
+/** Returns the error of the first source that the running handler was refused. */
+export const handlerRefusal = (): Error | undefined => refusal;
+
+export function runSetUp<T>(options: SetUp, run: () => T): T {
+  const outer = setUp;
+  setUp = { ...options, random: createRandom(0, 0, options.timeMs) };
+  try {
+    return run();
+  } finally {
+    setUp = outer;
+  }
+}
+
+/** Calls `run`, and `listener` before each use of a real clock or random source. */
+export function runNotingClocks<T>(run: () => T, listener: () => void): T {
+  onRealUse = listener;
+  try {
+    return run();
+  } finally {
+    onRealUse = undefined;
+  }
+}
+
+export const isNotingClocks = (): boolean => onRealUse !== undefined;
+
+/** Says what kind of code is running. `local` code runs on this replica only. */
+export function currentPhase(): 'set-up' | 'handler' | 'local' {
+  if (setUp !== undefined) return 'set-up';
+  return handler === undefined ? 'local' : 'handler';
+}
+
+/** Returns the running handler's next random number in [0, 1). */
+export function nextRandom(): number {
+  if (handler !== undefined)
+    return (random ??= createRandom(seed.slot, seed.stream, seed.timeMs))();
+  const problem = "a context's random() was called after its handler had returned";
+  throw new NondeterminismError(`${problem}; call it in the handler`);
+}
+
+/** Returns the time in milliseconds, or undefined if the caller may use the real clock. */
+export function readTime(what: string): number | undefined {
+  if (setUp === undefined && handler !== undefined) return seed.timeMs;
+  noteRead(what, 'time');
+  return setUp?.timeMs;
+}
+
+/** Returns a random number, or undefined if the caller may use the real source. */
+export function readRandom(): number | undefined {
+  if (setUp === undefined && handler !== undefined) return nextRandom();
+  noteRead('Math.random()', 'random');
+  return setUp?.random();
+}
+
+/**
+ * Like `readRandom`, for code outside a copy that a handler calls. That code has a sequence of its
+ * own, because a logger may draw numbers on only some replicas.
+ */
+export function readExternalRandom(): number | undefined {
+  if (currentPhase() === 'handler')
+    return (externalRandom ??= createRandom(seed.slot, seed.stream, ~seed.timeMs))();
+  onRealUse?.();
+  return undefined;
+}
+
+/** Reports a read for which set-up code gets a fixed value, and local code the real one. */
+export function noteRead(what: string, source: Source): void {
+  if (setUp === undefined) onRealUse?.();
+  else setUp.onRead(source, errorOf(what, source));
+}
+
+/** Throws unless the running code may use the real source. */
+export function checkUse(what: string, source: Source): void {
+  if (currentPhase() !== 'local') refuse(errorOf(what, source));
+  if (source !== 'environment') onRealUse?.();
+}
+
+/** Throws `error`, which also fails the running handler's transaction. */
+export function refuse(error: NondeterminismError): never {
+  if (currentPhase() === 'handler') refusal ??= error;
+  throw error;
+}
+
+const advice = {
+  time: 'use `now` or `timeMs` from the context',
+  uptime: 'use `now` or `timeMs` from the context',
+  random: 'use `random()` from the context, or pass the value as an argument',
+  environment: 'pass the value as an argument of a command',
+};
+
+function errorOf(what: string, source: Source): NondeterminismError {
+  const action = setUp === undefined ? advice[source] : 'set that value in a command instead';
+  const verb = what.endsWith('()') ? 'called' : 'read';
+  return new NondeterminismError(
+    `${setUp?.name ?? handler} ${verb} ${what}, which differs between replicas; ${action}`,
+  );
+}
+
+/**
+ * Returns an sfc32 generator (C. Doty-Humphrey, PractRand). Its output becomes part of the
+ * replicated state, so the algorithm must never change.
+ */
+function createRandom(slot: number, stream: number, timeMs: number): () => number {
+  let a = slot | 0;
+  let b = stream | 0;
+  let c = timeMs | 0;
+  let counter = (slot / 2 ** 32) | 0;
+  const next = (): number => {
+    const output = (a + b + counter) | 0;
+    counter = (counter + 1) | 0;
+    a = b ^ (b >>> 9);
+    b = (c + (c << 3)) | 0;
+    c = (((c << 21) | (c >>> 11)) + output) | 0;
+    return output;
+  };
+  // Discard the first outputs, which are correlated because adjacent commands have similar seeds.
+  for (let i = 0; i < 15; i += 1) next();
+  // Combine 27 and 26 random bits into a 53-bit fraction in [0, 1).
+  return () => ((next() >>> 5) * 2 ** 26 + (next() >>> 6)) / 2 ** 53;
+}

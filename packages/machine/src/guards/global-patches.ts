@@ -1,0 +1,131 @@
+/**
+ * Patches the process's globals for as long as a machine's code runs. A copy of a release has
+ * guarded globals of its own, and needs few patches. A module that Node has imported has none.
+ */
+import nodeCrypto from 'node:crypto';
+import { inspect } from 'node:util';
+import { callSitesOf } from './call-sites.ts';
+import { readExternalRandom, readRandom } from './determinism.ts';
+import { type Forbidden, forbidden, guardFunction } from './forbidden-functions.ts';
+import { copyDate, guardDate } from './guarded-date.ts';
+
+export type CodeKind = 'copy' | 'imported';
+
+let patchedFor: CodeKind | undefined;
+let undoPatches: (() => void) | undefined;
+
+export const runningCodeKind = (): CodeKind | undefined => patchedFor;
+
+/** Calls `run` with the patches for `kind`, or with none if `kind` is undefined. */
+export function withPatchedGlobals<T>(kind: CodeKind | undefined, run: () => T): T {
+  const outer = patchedFor;
+  patchFor(kind);
+  try {
+    return run();
+  } finally {
+    patchFor(outer);
+  }
+}
+
+function patchFor(kind: CodeKind | undefined): void {
+  if (kind === patchedFor) return;
+  undoPatches?.();
+  undoPatches = kind && (kind === 'copy' ? patchForCopy() : patchForImported());
+  patchedFor = kind;
+}
+
+const realRandom = Math.random;
+const externalRandom = (): number => readExternalRandom() ?? realRandom();
+const datePrototype: { constructor: unknown } = Date.prototype;
+
+/**
+ * Makes `date.constructor === Date` hold, inside the copy and outside it. The globals also serve
+ * external packages, and code that the copy compiles with `Function`.
+ */
+function patchForCopy(): () => void {
+  const date = Date;
+  const { constructor } = datePrototype;
+  const { random } = Math;
+  globalThis.Date = datePrototype.constructor = copyDate;
+  Math.random = externalRandom;
+  return () => {
+    globalThis.Date = date;
+    datePrototype.constructor = constructor;
+    Math.random = random;
+  };
+}
+
+/** The guard of each original. A test's fake timers can replace the originals at any time. */
+const guards = new WeakMap<object, object>();
+
+/** `process.env` is left alone, because `console.log` and many packages read it. */
+function patchForImported(): () => void {
+  const patched: [owner: object, key: string, original: object][] = [];
+  const patch = <T extends object>(object: object, key: string, guard: (original: T) => T) => {
+    const original = Reflect.get(object, key) as T | undefined;
+    if (original === undefined) return;
+    if (!guards.has(original)) guards.set(original, guard(original));
+    const owner = Object.hasOwn(object, key) ? object : (Object.getPrototypeOf(object) as object);
+    patched.push([owner, key, original]);
+    Reflect.set(owner, key, guards.get(original));
+  };
+  const patchAll = (object: object, functions: Forbidden): void => {
+    for (const key of functions.keys)
+      patch(object, key, () => guardFunction(object, key, functions));
+  };
+  const date = Date;
+  patch(globalThis, 'Date', guardDate);
+  const undoConstructor = patchDateConstructor(date, Date);
+  patch(Math, 'random', (original: () => number) => () => readRandom() ?? original());
+  patchAll(performance, forbidden.performance);
+  patchAll(process.hrtime, forbidden.hrtime);
+  patchAll(process, forbidden.process);
+  patchAll(nodeCrypto.webcrypto, forbidden.webCrypto);
+  patchAll(nodeCrypto, forbidden.nodeCrypto);
+  return () => {
+    undoConstructor();
+    for (const [owner, key, original] of patched) Reflect.set(owner, key, original);
+  };
+}
+
+const dataProperty = (value: unknown) => ({ value, writable: true, configurable: true });
+
+/**
+ * An imported package may compare a date's `constructor` with the global `Date`, as dequal does, or
+ * with the `Date` that it saved before the patches, as rfdc does. So a function of a package that
+ * reads the constructor gets the original class, and from then on also sees that as the global.
+ */
+function patchDateConstructor(original: DateConstructor, guard: DateConstructor): () => void {
+  const { prototype } = original;
+  const before = prototype.constructor;
+  const readers = new Set<string>();
+  const getGlobal = (): unknown => (readers.has(callerOf(getGlobal)) ? original : guard);
+  const get = (): unknown => {
+    const caller = callerOf(get);
+    if (!caller.includes('node_modules')) return guard;
+    if (readers.size === 0) Reflect.defineProperty(globalThis, 'Date', { get: getGlobal });
+    readers.add(caller);
+    return original;
+  };
+  Reflect.defineProperty(prototype, 'constructor', { get, set: setOwnConstructor });
+  // `console.log` does not recognize a date whose constructor is a getter.
+  Reflect.defineProperty(prototype, inspect.custom, dataProperty(showDate));
+  return () => {
+    Reflect.deleteProperty(prototype, inspect.custom);
+    Reflect.defineProperty(prototype, 'constructor', dataProperty(before));
+    if (readers.size > 0) Reflect.defineProperty(globalThis, 'Date', dataProperty(guard));
+  };
+}
+
+function callerOf(callee: () => unknown): string {
+  const [site] = callSitesOf(callee);
+  return `${site?.getFileName()} ${site?.getFunctionName()}`;
+}
+
+function setOwnConstructor(this: object, value: unknown): void {
+  Object.defineProperty(this, 'constructor', { ...dataProperty(value), enumerable: true });
+}
+
+function showDate(this: Date): string {
+  return this.toJSON() ?? String(this);
+}

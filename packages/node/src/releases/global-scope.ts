@@ -1,0 +1,40 @@
+/**
+ * Gives each evaluation of a copy its own global object, with only the globals of JavaScript and
+ * Node. Packages such as zod keep settings there, which no other release must see.
+ */
+import { loadDependency } from './dependencies.ts';
+
+export interface GlobalScope {
+  /** The common globals. The script takes them as parameters, which are fast to read. */
+  readonly parameters: Record<string, unknown>;
+  /** Resolves all other names, as the object of a `with` statement. */
+  readonly fallback: object;
+}
+
+/** `guards` replace the globals of the same names. */
+export function createGlobalScope(guards: Readonly<Record<string, unknown>>): GlobalScope {
+  const { builtin, nodeBuiltin } = loadDependency('globals');
+  const global: Record<string, unknown> = {};
+  const define = (name: string | symbol, value: unknown): unknown =>
+    Object.defineProperty(global, name, { value, writable: true, configurable: true });
+  for (const name of Object.keys({ ...builtin, ...nodeBuiltin })) {
+    if (!(name in globalThis)) continue;
+    // Node loads many of its globals on first use.
+    const get = (): unknown => Reflect.get(globalThis, name);
+    const set = (value: unknown): void => void define(name, value);
+    Object.defineProperty(global, name, { get, set, configurable: true });
+  }
+  const replaced = { ...guards, global, globalThis: global };
+  for (const [name, value] of Object.entries(replaced)) define(name, value);
+  define(Symbol.toStringTag, 'global');
+
+  // Strict code cannot have a parameter named `eval`.
+  const names = [...Object.keys({ ...builtin, ...replaced }), 'Buffer'].filter(
+    (name) => name in global && name !== 'eval',
+  );
+  return {
+    parameters: Object.fromEntries(names.map((name) => [name, global[name]])),
+    // Claim the application's globals too, so that they read as undefined.
+    fallback: new Proxy(global, { has: (_, name) => name in global || name in globalThis }),
+  };
+}
