@@ -58,7 +58,7 @@ describe('the error of a replay', () => {
   }
 
   const change = (from: string, to: string): string => `ran on ${from}, and now runs on ${to}. `;
-  const noChange = /^(?!.*(runtime|runs on)).*Either a package/;
+  const noChange = /^(?!.*(runtime|runs on)).*Either an external package/;
 
   test.each(['oldest', 'newest'])('names the runtime of the slot (%s record first)', (first) => {
     const log: OutcomesRecord[] = [];

@@ -20,30 +20,34 @@ export function createObject(option: 'state' | 'store', create: () => unknown): 
   throw new InvalidOptionError(option, reason);
 }
 
-export function createInitialState(create: () => unknown, clock?: Omit<SetUp, 'name'>): object {
-  const onRead: SetUp['onRead'] = (source, refusal) => {
-    if (source !== 'time') throw refusal;
-  };
-  const setUp = { name: 'state', timeMs: 0, onRead, ...clock };
-  // The function of a copy switches to its own patches.
-  return createObject('state', () => withPatchedGlobals('imported', () => runSetUp(setUp, create)));
-}
-
 /** Differs from time 0 in every unit, and lies after any date that code may compare it with. */
 const otherTimeMs = Date.UTC(2222, 7, 20, 15, 16, 17, 18);
 
 /**
- * Throws unless a second call of `create`, with another clock, returns the same data as `state`.
- * Reading the clock is no mistake in itself: some packages do it even to parse a given date.
+ * Throws if the state depends on the time. Reading the clock is no mistake in itself, because some
+ * packages do that even to parse a given date.
  */
-export function checkRepeatable(state: object, create: () => unknown): void {
-  const refusals: Error[] = [];
-  const onRead: SetUp['onRead'] = (_, refusal) => {
-    refusals[0] ??= refusal;
+export function createInitialState(create: () => unknown): object {
+  const clockReads: Error[] = [];
+  const onRead: SetUp['onRead'] = (source, refusal) => {
+    if (source !== 'time') throw refusal;
+    clockReads[0] ??= refusal;
   };
-  const again = createInitialState(create, { timeMs: otherTimeMs, onRead });
+  // The function of a copy switches to its own patches.
+  const createAt = (timeMs: number): object =>
+    createObject('state', () =>
+      withPatchedGlobals('imported', () => runSetUp({ name: 'state', timeMs, onRead }, create)),
+    );
+  const state = createAt(0);
+  const [read] = clockReads;
+  if (read !== undefined && mixValue(0, state) !== mixValue(0, createAt(otherTimeMs))) throw read;
+  return state;
+}
+
+/** Throws unless a second call of `create` returns the same data as `state`. */
+export function checkRepeatable(state: object, create: () => unknown): void {
+  const again = createInitialState(create);
   if (mixValue(0, state) === mixValue(0, again)) return;
-  if (refusals[0] !== undefined) throw refusals[0];
   const varies = (key: string): boolean =>
     mixValue(0, Reflect.get(state, key)) !== mixValue(0, Reflect.get(again, key));
   const path = ['state', ...Object.keys(state).filter(varies).slice(0, 1)].join('.');

@@ -33,7 +33,7 @@ export function completeSourceMap(json: string, folder: string, isOwn: (file: st
 }
 
 export class CopySourceMap {
-  /** The script's name. It is next to the module, because debuggers ignore maps of other folders. */
+  /** The script's name, next to the module, because debuggers ignore maps of other folders. */
   readonly script: string;
   readonly #folder: string;
   readonly #json: string;

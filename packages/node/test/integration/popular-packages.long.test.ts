@@ -156,7 +156,8 @@ test('the heap and the folder of releases do not grow in 100 deploys', async () 
       if ((await node.commands.run()) !== i) throw new Error('the deploy had no effect');
       await node.backup('backups');
       gc();
-      const sizes = fs.readdirSync('data/releases').map((name) => fs.statSync('data/releases/' + name).size);
+      const sizes = fs.readdirSync('data/releases')
+        .map((name) => fs.statSync('data/releases/' + name).size);
       samples.push({ heap: process.memoryUsage().heapUsed, disk: sizes.reduce((a, b) => a + b) });
       await node.close();
     }

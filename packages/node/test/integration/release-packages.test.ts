@@ -214,7 +214,7 @@ describe('the guards', () => {
     },
   );
 
-  test('refuse a pool of random bytes at every call, also after a schema has filled it', async () => {
+  test('refuse a pool of random bytes each time, even if a schema has filled it', async () => {
     const files = lib(`let pool;
       export default () => {
         if (!pool) crypto.getRandomValues((pool = new Uint8Array(16)));

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { Bundle } from './bundler.ts';
 import type { Sources } from './sources.ts';
 
-/** esbuild names the function around a file after its path, and a tsconfig.json adds a directive. */
+/** esbuild names the function around a file after its path. A tsconfig.json adds a directive. */
 const wrapperStart = /\(\{("(?:[^"\\\n]|\\.)*")(\([\w,]*\)\{)(?:"use strict";?)?/g;
 /** It names these variables after a file, or after the folder of a file called `index`. */
 const derivedName = /\b(?<!\\)(?:(?:require|init)_\w+|\w+_(?:exports|default)\d*)\b/g;
