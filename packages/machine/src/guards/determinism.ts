@@ -35,6 +35,7 @@ let refusal: NondeterminismError | undefined;
 let setUp: (SetUp & { readonly random: () => number }) | undefined;
 /** Is called at each use of a real source. */
 let onRealUse: (() => void) | undefined;
+let realUses = 0;
 
 /** `stream` selects the handler's random numbers, and must be unique within the slot. */
 export function enterHandler(
@@ -76,6 +77,14 @@ export function runNotingClocks<T>(run: () => T, listener: () => void): T {
   }
 }
 
+function noteRealUse(): void {
+  realUses += 1;
+  onRealUse?.();
+}
+
+/** Changes whenever code uses a real clock or random source. */
+export const countRealUses = (): number => realUses;
+
 export const isNotingClocks = (): boolean => onRealUse !== undefined;
 
 /** Says what kind of code is running. `local` code runs on this replica only. */
@@ -113,20 +122,20 @@ export function readRandom(): number | undefined {
 export function readExternalRandom(): number | undefined {
   if (currentPhase() === 'handler')
     return (externalRandom ??= createRandom(seed.slot, seed.stream, ~seed.timeMs))();
-  onRealUse?.();
+  noteRealUse();
   return undefined;
 }
 
 /** Reports a read for which set-up code gets a fixed value, and local code the real one. */
 export function noteRead(what: string, source: Source): void {
-  if (setUp === undefined) onRealUse?.();
+  if (setUp === undefined) noteRealUse();
   else setUp.onRead(source, errorOf(what, source));
 }
 
 /** Throws unless the running code may use the real source. */
 export function checkUse(what: string, source: Source): void {
   if (currentPhase() !== 'local') refuse(errorOf(what, source));
-  if (source !== 'environment') onRealUse?.();
+  if (source !== 'environment') noteRealUse();
 }
 
 /** Throws `error`, which also fails the running handler's transaction. */

@@ -32,6 +32,7 @@ export const forbidden = {
       'randomUUID',
       'randomUUIDv7',
       'randomBytes',
+      'pseudoRandomBytes',
       'randomInt',
       'randomFill',
       'randomFillSync',

@@ -5,6 +5,7 @@
 import type { AnyDefinition, Schema } from '../definition/definition.ts';
 import { wrappedFunctions } from '../definition/handler-table.ts';
 import { CopyGuards } from '../guards/copy-guards.ts';
+import { countRealUses } from '../guards/determinism.ts';
 import { runningCodeKind, withPatchedGlobals } from '../guards/global-patches.ts';
 
 interface Evaluation {
@@ -34,14 +35,30 @@ export function definitionOfCopy(evaluate: (guards: CopyGuards) => AnyDefinition
     }
     return forLocalCalls.definition;
   };
-  return delegateAll(replicated, local);
+  return delegateAll(replicated, (partOf, key) => {
+    const call = delegate(local, partOf, key);
+    const method: Method = (first, second) => {
+      const uses = countRealUses();
+      try {
+        return call(first, second);
+      } finally {
+        // A package may keep what it has read, as luxon keeps the time of its first use.
+        if (countRealUses() !== uses) forLocalCalls.guards.usableFor = 'local';
+      }
+    };
+    wrappedFunctions.set(method, wrappedFunctions.get(call) ?? call);
+    return method;
+  });
 }
 
-function delegateAll(replicated: () => AnyDefinition, local: () => AnyDefinition): AnyDefinition {
+/** Like `delegate`, for a function that runs on one replica. */
+type DelegateLocal = (partOf: (definition: AnyDefinition) => unknown, key: string) => Method;
+
+function delegateAll(replicated: () => AnyDefinition, local: DelegateLocal): AnyDefinition {
   const definition = replicated();
   const { commands, effects, migrate, queries, schemas, sessionEnded, state } = definition;
   const schemaOf = (name: string): Schema => ({
-    '~standard': { validate: delegate(local, (d) => d.schemas?.[name]?.['~standard'], 'validate') },
+    '~standard': { validate: local((d) => d.schemas?.[name]?.['~standard'], 'validate') },
   });
   return {
     ...definition,
@@ -49,10 +66,10 @@ function delegateAll(replicated: () => AnyDefinition, local: () => AnyDefinition
     commands: mapTable(commands, (name) => delegate(replicated, (d) => d.commands, name)),
     migrate: mapTable(migrate, (version) => delegate(replicated, (d) => d.migrate, version)),
     ...(sessionEnded && { sessionEnded: delegate(replicated, (d) => d, 'sessionEnded') }),
-    queries: mapTable(queries, (name) => delegate(local, (d) => d.queries, name)),
+    queries: mapTable(queries, (name) => local((d) => d.queries, name)),
     schemas: mapTable(schemas, schemaOf),
     effects: mapTable(effects, (name, effect) =>
-      effect.key ? { ...effect, key: delegate(local, (d) => d.effects?.[name], 'key') } : effect,
+      effect.key ? { ...effect, key: local((d) => d.effects?.[name], 'key') } : effect,
     ),
   };
 }

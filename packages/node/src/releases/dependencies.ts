@@ -2,6 +2,7 @@
  * Loads the libraries that only copies need, on first use. Bundlers do not follow these calls, so a
  * bundled client includes none of them.
  */
+import { statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type * as TraceMapping from '@jridgewell/trace-mapping';
 import type * as Acorn from 'acorn';
@@ -16,8 +17,16 @@ interface Dependencies {
   globals: typeof Globals;
 }
 
+const loaded: Partial<Dependencies> = {};
+
 export const loadDependency = <Name extends keyof Dependencies>(name: Name): Dependencies[Name] =>
-  createRequire(import.meta.url)(name) as Dependencies[Name];
+  (loaded[name] ??= createLoader()(name) as Dependencies[Name]);
+
+function createLoader(): NodeJS.Require {
+  // Node stops following links if its latest `stat` was of a socket, such as a directory's lock.
+  statSync(new URL(import.meta.url));
+  return createRequire(import.meta.url);
+}
 
 /** Starts a private instance, which can be stopped without affecting the application. */
 export function startEsbuild(): typeof Esbuild {
@@ -34,7 +43,7 @@ export function startEsbuild(): typeof Esbuild {
 }
 
 function loadEsbuild(): typeof Esbuild {
-  const load = createRequire(import.meta.url);
+  const load = createLoader();
   const path = load.resolve('esbuild');
   const shared = load.cache[path];
   delete load.cache[path];

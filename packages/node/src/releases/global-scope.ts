@@ -2,6 +2,7 @@
  * Gives each evaluation of a copy its own global object, with only the globals of JavaScript and
  * Node. Packages such as zod keep settings there, which no other release must see.
  */
+import vm from 'node:vm';
 import { loadDependency } from './dependencies.ts';
 
 export interface GlobalScope {
@@ -9,6 +10,15 @@ export interface GlobalScope {
   readonly parameters: Record<string, unknown>;
   /** Resolves all other names, as the object of a `with` statement. */
   readonly fallback: object;
+}
+
+let nativeNames: readonly string[] | undefined;
+
+/** True for a global of JavaScript that this runtime lacks, such as `Temporal` before Node 26. */
+function needsPolyfill(name: string): boolean {
+  nativeNames ??= vm.runInNewContext('Object.getOwnPropertyNames(globalThis)') as string[];
+  const isStandard = name in loadDependency('globals').builtin || name === 'Temporal';
+  return isStandard && !nativeNames.includes(name);
 }
 
 /** `guards` replace the globals of the same names. */
@@ -26,6 +36,8 @@ export function createGlobalScope(guards: Readonly<Record<string, unknown>>): Gl
   }
   const replaced = { ...guards, global, globalThis: global };
   for (const [name, value] of Object.entries(replaced)) define(name, value);
+  // The application's polyfill is not part of the release, and a later deploy may remove it.
+  for (const name of Object.getOwnPropertyNames(global).filter(needsPolyfill)) delete global[name];
   define(Symbol.toStringTag, 'global');
 
   // Strict code cannot have a parameter named `eval`.

@@ -34,10 +34,13 @@ async function importExternal(
   folder: string,
   file: string,
 ): Promise<unknown> {
-  const load = async (importer: string): Promise<unknown> =>
-    kind === 'require'
-      ? createRequire(importer)(specifier)
-      : { ...(await importFrom(importer, specifier)), __esModule: true };
+  const load = async (importer: string): Promise<unknown> => {
+    if (kind === 'import' && !(await isConverted()))
+      return { ...(await importFrom(importer, specifier)), __esModule: true };
+    const exports = createRequire(importer)(specifier);
+    if (kind === 'require' || exports?.__esModule) return exports;
+    return { ...exports, default: exports, __esModule: true };
+  };
   try {
     // The folder of an earlier release's file may be gone.
     return await load(resolve(dirname(file), folder, basename(file))).catch((error: unknown) =>
@@ -52,12 +55,14 @@ async function importExternal(
 /** Bundlers would follow a literal name in `import()`, and keep all of the package in a client. */
 const machinePackage = '@rsl/machine';
 
+/** In a CommonJS project, tsx turns imports into `require`. `import` gives a second instance. */
+const isConverted = async (): Promise<boolean> =>
+  (await import(machinePackage)).defineMachine !== defineMachine;
+
 /** Prefers this package's own dependencies, because those are the instances that are running. */
 async function importLibrary(specifier: string, file: string): Promise<object> {
-  // In a CommonJS project, tsx converts the library, and `import` then gives a second instance.
-  const isConverted = (await import(machinePackage)).defineMachine !== defineMachine;
   const load = async (): Promise<object> =>
-    isConverted ? createRequire(import.meta.url)(specifier) : import(specifier);
+    (await isConverted()) ? createRequire(import.meta.url)(specifier) : import(specifier);
   return load().catch(() => importFrom(file, specifier));
 }
 

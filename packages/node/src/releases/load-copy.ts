@@ -21,6 +21,8 @@ import { CopySourceMap, type SourcePosition } from './source-map.ts';
 
 /** The file name in `import.meta` of every file but the module. */
 const importedFileName = 'rsl-imported-file.js';
+/** lodash reads the clock whenever it wraps a function, as in `curry`, but only to save work. */
+const lodashFile = /node_modules[\\/]lodash\b/;
 
 /** The message continues a sentence about the module. */
 export class LoadError extends Error {
@@ -55,8 +57,6 @@ class CopyScript {
   #compiled: { readonly names: readonly string[]; readonly run: Compiled } | undefined;
   /** The first error of an evaluation. A refusal counts even if the code has caught it. */
   #failure: { readonly error: unknown; readonly at: SourcePosition | undefined } | undefined;
-  /** The places where a package reads a source for itself, as lodash does to wrap a function. */
-  readonly #harmlessReaders = new Set<string>();
 
   constructor(copy: Copy, options: LoadOptions) {
     this.map = new CopySourceMap(copy, dirname(options.file));
@@ -136,21 +136,20 @@ class CopyScript {
    * For the same reason, the application may not ask a package for the time.
    */
   readonly #checkRead = (source: Source, refusal: Error, loadingPath?: string): void => {
+    // This saves decoding the source map at most starts.
+    if (loadingPath !== undefined && this.map.isPackageFile(loadingPath)) return;
     const sites: NodeJS.CallSite[] = [];
     for (const site of callSitesOf(this.#checkRead)) {
       if (site.getFileName() === this.map.script) sites.push(site);
       // The frames beyond this one have only required the file that is loading.
       else if (sites.length > 0) break;
     }
-    const reader = `${sites[0]?.getLineNumber()}:${sites[0]?.getColumnNumber()}`;
-    if (this.#harmlessReaders.has(reader)) return;
-    // This saves decoding the source map at most starts.
-    if (loadingPath !== undefined && this.map.isPackageFile(loadingPath)) sites.length = 0;
-    const own = (source === 'time' ? sites : sites.slice(0, 1))
-      .map((site) => this.map.find(site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1))
-      .find((caller) => caller?.isOwn);
+    const callers = sites.map((site) =>
+      this.map.find(site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1),
+    );
+    const asksForTime = source === 'time' && !lodashFile.test(callers[0]?.file ?? '');
+    const own = (asksForTime ? callers : callers.slice(0, 1)).find((caller) => caller?.isOwn);
     if (own !== undefined) this.#refuse(refusal, own);
-    this.#harmlessReaders.add(reader);
   };
 
   #refuse(error: unknown, at?: SourcePosition): never {
@@ -180,7 +179,8 @@ class CopyScript {
     const message =
       `Cannot find module '${request}' in the copy of the machine's code. Import it by a literal ` +
       'name, or list the package that needs it under `external`';
-    if (!request.startsWith('.') || Object.hasOwn(this.#copy.requests, request))
+    const isOwnFile = /^\.|[\\/]rsl-release[\\/]/.test(request) && !request.endsWith('.node');
+    if (!isOwnFile || Object.hasOwn(this.#copy.requests, request))
       throw Object.assign(new Error(message), { code: 'MODULE_NOT_FOUND' });
     try {
       return guards.refuse(message);

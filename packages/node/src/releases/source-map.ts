@@ -39,6 +39,7 @@ export class CopySourceMap {
   readonly #json: string;
   /** A decoded map takes many megabytes. */
   #decoded: WeakRef<TraceMap> | undefined;
+  #packageFiles: ReadonlySet<string> | undefined;
 
   constructor({ id, map }: Copy, folder: string) {
     this.script = join(folder, `${copyScriptPrefix}${id}.js`);
@@ -56,9 +57,11 @@ export class CopySourceMap {
 
   /** `path` is relative to the module's folder. */
   isPackageFile(path: string): boolean {
-    const { ignoreList = [], sources } = this.#parse();
-    const file = join(this.#folder, path);
-    return ignoreList.some((i) => fileOf(this.#folder, sources[i] ?? null) === file);
+    if (this.#packageFiles === undefined) {
+      const { ignoreList = [], sources } = this.#parse();
+      this.#packageFiles = new Set(ignoreList.map((i) => fileOf(this.#folder, sources[i] ?? null)));
+    }
+    return this.#packageFiles.has(join(this.#folder, path));
   }
 
   /** Lines and columns count from 1. Returns undefined for code that the bundler has added. */

@@ -117,13 +117,21 @@ describe('a release', () => {
     expect(value).toEqual([1, 2]);
   });
 
-  test("gets a new ID for an edit of a word that looks like the bundler's", async () => {
-    const app = new TestApp();
-    await app.runOnce(machineSource("'is_default'"));
-    expect((await app.runOnce(machineSource("'no_default'"))).values).toEqual([
-      'is_default',
-      'no_default',
-    ]);
+  test.each(["'X_default'", "'X' + '_default'", '`\\nX_default`.trim()'])(
+    "gets a new ID for an edit of %s, which looks like a name of the bundler's",
+    async (text) => {
+      const app = new TestApp();
+      await app.runOnce(machineSource(text));
+      const { values } = await app.runOnce(machineSource(text.replace('X', 'Y')));
+      expect(values).toEqual(['X_default', 'Y_default']);
+    },
+  );
+
+  test("does not see the application's polyfill", async () => {
+    const native = typeof Reflect.get(globalThis, 'Temporal');
+    vi.stubGlobal('Temporal', { Now: {} });
+    onTestFinished(() => void vi.unstubAllGlobals());
+    expect((await new TestApp().runOnce(machineSource('typeof Temporal'))).value).toBe(native);
   });
 });
 
@@ -135,6 +143,7 @@ describe('a package that cannot be copied', () => {
     ['process.pid', 'module.exports = process.pid && 7;'],
     ['crypto.randomBytes()', "module.exports = require('crypto').randomBytes(7).length;"],
     ["'./seven.json'", "const r = require; try { module.exports = r('./seven.json'); } catch {}"],
+    ['seven.json', "try { module.exports = require(__dirname + '/seven.json'); } catch {}"],
     ['".node"', "module.exports = 7; exports.later = () => require('./addon.node');"],
     ['has an addon', 'module.exports = 7;', { 'node_modules/lib/binding.gyp': '' }],
   ])('fails the start (%s), with a line that makes it work', async (problem, code, more) => {
@@ -156,6 +165,13 @@ describe('a package that cannot be copied', () => {
     const line = error.message.split('\n').at(-1);
     expect(line).toBe("  external: ['log', 'lib'],");
     expect((await app.runOnce(source(line), files)).value).toBe(7);
+  });
+
+  test('can be imported under an alias', async () => {
+    const manifest = { 'package.json': '{ "type": "module", "imports": { "#log": "lib" } }' };
+    const source = machineSource('pid', "import pid from '#log';", "external: ['lib'],");
+    const files = { ...manifest, ...lib('export default process.pid;') };
+    expect((await new TestApp().runOnce(source, files)).value).toBe(process.pid);
   });
 
   test('is guarded by the replay check', async () => {
@@ -199,7 +215,7 @@ describe('the guards', () => {
     ['lib()', 'called new Date()'],
   ])("refuse %s in the application's top-level code", async (expression, problem) => {
     const source = usingLib('x', `const x = ${expression};`);
-    const start = new TestApp().start(source, lib('module.exports = () => new Date();'));
+    const start = new TestApp().start(source, lib('(module.exports = () => new Date())();'));
     await expect(start).rejects.toThrow(problem);
     await expect(start).rejects.not.toThrow('external');
   });
@@ -247,6 +263,17 @@ describe('the guards', () => {
       await expect(node.commands.run(true)).rejects.toThrow('broken');
       await expect(node.commands.run(true)).rejects.toThrow('broken');
       expect(await node.commands.run()).toBe(value);
+    },
+  );
+
+  test.each(['Date.now()', 'Math.random()'])(
+    "keep a query's %s from the commands",
+    async (read) => {
+      const app = new TestApp();
+      const files = lib(`let first; export default (user) => (first ??= [user, ${read}])[0];`);
+      const source = usingLib("lib('command')", '', "queries: { read: () => lib('query') },");
+      const node = await app.start(source, files);
+      expect([await node.queries.read(), await node.commands.run()]).toEqual(['query', 'command']);
     },
   );
 

@@ -303,8 +303,7 @@ test('handlers get the time and random numbers of their context, and nothing els
       env: () => process.env.HOME,
       importedEnv: () => env.HOME,
     };`;
-  if (!('Temporal' in globalThis)) vi.stubGlobal('Temporal', { Now: { instant: () => 0 } });
-  onTestFinished(() => void vi.unstubAllGlobals());
+  const temporal = 'Temporal' in globalThis ? ['temporal'] : [];
   app.write(installed('clock', 'export const now = () => Date.now();'));
   const { machine } = await app.deploy(machineSource('sources[argument](context)', head));
   const node = await app.startMachine(machine);
@@ -313,7 +312,7 @@ test('handlers get the time and random numbers of their context, and nothing els
   const randoms = await node.commands.run('random');
   expect(new Set(randoms as number[]).size).toBe(2);
   for (const [names, advice] of [
-    [['performance', 'origin', 'temporal', 'imported', 'hrtime'], 'use `now` or `timeMs`'],
+    [['performance', 'origin', ...temporal, 'imported', 'hrtime'], 'use `now` or `timeMs`'],
     [['uuid', 'bytes', 'int'], 'use `random()`'],
     [['env', 'importedEnv'], 'pass the value as an argument'],
   ] as const)

@@ -157,11 +157,16 @@ export class Bundler {
 
   #keepExternal(build: Esbuild.PluginBuild): void {
     const sources = this.#sources;
-    build.onResolve({ filter: /^[^./]/, namespace: 'file' }, (args) => {
+    build.onResolve({ filter: /^[^./]/, namespace: 'file' }, async (args) => {
       const { kind, path: specifier, resolveDir } = args;
       if (specifier === 'process' || specifier === 'node:process')
         return sources.isOwn(args.importer) ? { path: ownProcessRequest, external: true } : null;
-      if (!this.#external.includes(packageNameOf(specifier) ?? '')) return null;
+      // A name from `imports` in package.json may stand for a package.
+      const alias =
+        specifier.startsWith('#') &&
+        (await build.resolve(specifier, { kind, resolveDir, namespace: 'alias' })).path;
+      const target = alias ? sources.packageOf(alias).name : packageNameOf(specifier);
+      if (!this.#external.includes(target ?? '')) return null;
       // Copy JSON, because a copy imports packages without the attribute that Node needs for it.
       if (args.with['type'] === 'json' || specifier.startsWith('@rsl/')) return null;
       const { name } = sources.packageOf(args.importer);

@@ -18,9 +18,12 @@ export function releaseIdOf({ code, inputs }: Bundle, index: number, sources: So
   // A word that occurs in a source file may be a string or a property, whose spelling matters.
   const texts = [...sources.texts.values()].filter((text) => derivedPart.test(text));
   const written = new Set(texts.flatMap((text) => text.match(derivedName) ?? []));
+  // So may a word that is not declared, because esbuild joins and unescapes strings.
+  const declarations = code.match(/\b(?:var |function[ *])[\w$,]+/g) ?? [];
+  const declared = new Set(declarations.join().match(derivedName));
   const numbers = new Map<string, number>();
   const withoutNames = withoutPaths.replace(derivedName, (name) => {
-    if (written.has(name)) return name;
+    if (written.has(name) || !declared.has(name)) return name;
     if (!numbers.has(name)) numbers.set(name, numbers.size);
     return `\0${numbers.get(name)}`;
   });
