@@ -85,6 +85,7 @@ catalog:
   commander: 14.0.3
   connect-redis: 9.0.0
   esbuild: 0.27.7
+  eslint-scope: 9.1.3
   etcd3: 1.1.2
   express-session: 1.19.0
   fast-check: 4.10.2

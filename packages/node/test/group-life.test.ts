@@ -53,7 +53,7 @@ test('a group keeps its data through a failover, a deploy and a restore', async 
   const dataDirOf = (id: number): string => join(app.dataDir, String(id));
   const servers = new Map<number, Server>();
   const server = (id: number): Server => servers.get(id) ?? expect.fail(`no server has ID ${id}`);
-  function start(id: number): Promise<void> {
+  function start(id: number): Promise<unknown> {
     servers.set(id, new Server(app.folder, { id, members, dataDir: dataDirOf(id) }));
     return server(id).nextReply();
   }

@@ -10,8 +10,12 @@ export const serverSource = `
   process.on('disconnect', () => process.exit(1));
   const node = await startNode({ machine, ...JSON.parse(process.argv[2]) });
   process.on('SIGTERM', () => node.close().then(() => process.exit()));
-  process.on('message', async ([method, ...args]) => process.send([await node[method](...args)]));
-  process.send([]);`;
+  process.on('message', async ([path, ...args]) => {
+    const [method, part] = path.split('.').reverse();
+    const result = (part ? node[part] : node)[method](...args);
+    process.send(await result.then((value) => ({ value }), (e) => ({ error: e.message })));
+  });
+  process.send({});`;
 
 export class Server {
   readonly #child: ChildProcess;
@@ -20,19 +24,26 @@ export class Server {
   stdout = '';
 
   constructor(cwd: string, options: object) {
-    this.#child = fork('server.js', [JSON.stringify(options)], { cwd, silent: true });
+    this.#child = fork('server.js', [JSON.stringify(options)], {
+      cwd,
+      silent: true,
+      serialization: 'advanced',
+    });
     this.#child.stderr?.on('data', (bytes) => (this.stderr += String(bytes)));
     this.#child.stdout?.on('data', (bytes) => (this.stdout += String(bytes)));
     this.#closed = once(this.#child, 'close');
     onTestFinished(() => this.kill());
   }
 
-  async nextReply(): Promise<void> {
+  async nextReply(): Promise<unknown> {
     const exited = this.#closed.then(() => expect.fail(`the server has exited: ${this.stderr}`));
-    await Promise.race([once(this.#child, 'message'), exited]);
+    const [{ error, value }] = await Promise.race([once(this.#child, 'message'), exited]);
+    if (error !== undefined) throw new Error(error);
+    return value;
   }
 
-  call(method: 'createGroup' | 'backup', ...args: unknown[]): Promise<void> {
+  /** `method` is a path in the node, such as `commands.buy`. */
+  call(method: string, ...args: unknown[]): Promise<unknown> {
     this.#child.send([method, ...args]);
     return this.nextReply();
   }

@@ -64,6 +64,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'acorn',
     'acorn-walk',
     'esbuild',
+    'eslint-scope',
     'globals',
     'valibot',
   ],

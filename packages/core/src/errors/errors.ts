@@ -195,9 +195,14 @@ export class CommandExceptionError extends RslError {
   /** The name of the command. */
   readonly command: string;
   readonly slot: number;
-  /** Omit `thrown` if the exception is no longer available. */
-  constructor(command: string, slot: number, thrown?: { readonly cause: unknown }) {
-    const detail = thrown ? messageOf(thrown.cause).slice(0, 500) : "see the replicas' logs";
+  /** If the exception is no longer available, omit `cause`. There may still be `advice`. */
+  constructor(
+    command: string,
+    slot: number,
+    thrown: { readonly cause?: unknown; readonly advice?: string | undefined } = {},
+  ) {
+    const hint = `see the replicas' logs${thrown.advice ? ` for the line, and ${thrown.advice}` : ''}`;
+    const detail = 'cause' in thrown ? messageOf(thrown.cause).slice(0, 500) : hint;
     const message = `the command ${command} threw an exception in slot ${slot}: ${detail}`;
     super('RSL_COMMAND_EXCEPTION', message, thrown);
     this.command = command;

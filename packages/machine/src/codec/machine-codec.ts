@@ -24,6 +24,7 @@ import {
   unpackTokens,
 } from '../values/tokens.ts';
 import { copyValue, readValue, tokensOf } from '../values/value-codec.ts';
+import { adviceFor } from '../guards/guard-error.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
 import { readCall, unpackCall } from './call-format.ts';
 import {
@@ -255,9 +256,9 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
       throw resultsFullError(typeof value === 'number' ? value : 0);
     if (kind === resultKinds.backlogFull)
       throw backlogFullError(typeof value === 'string' ? value : null);
-    const { command, slot } = (value ?? {}) as Record<string, unknown>;
+    const { command, mistake, slot } = (value ?? {}) as Record<string, unknown>;
     if (kind === resultKinds.exception && typeof command === 'string' && typeof slot === 'number')
-      throw new CommandExceptionError(command, slot);
+      throw new CommandExceptionError(command, slot, { advice: adviceFor(mistake) });
     throw createError(typeof value === 'string' ? value : 'the encoded result is malformed');
   }
 }

@@ -14,6 +14,7 @@ import {
 import { commandUnreadableError } from '@rsl/core/protocol';
 import { applicationErrorOf, type MachineCodec, resultKinds } from '../codec/machine-codec.ts';
 import { errorOfRefusal } from '../codec/refusals.ts';
+import { GuardError, type Mistake } from '../guards/guard-error.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
 import { StoreFaultError } from '../state/transactions.ts';
 import { UnsupportedValueError } from '../state/view.ts';
@@ -79,8 +80,13 @@ export function pushException(
   // replicated state, and replicas compare their errors.
   const error = new CommandExceptionError(command, slot, { cause: exception });
   results.recordError(errorNameOf(exception) ?? error.code, error);
-  results.push(codec.encodeResult(resultKinds.exception, { command, slot }), error);
+  const mistake = mistakeOf(exception);
+  const fields = { command, slot, ...(mistake && { mistake }) };
+  results.push(codec.encodeResult(resultKinds.exception, fields), error);
 }
+
+export const mistakeOf = (exception: unknown): Mistake | undefined =>
+  types.isNativeError(exception) && exception instanceof GuardError ? exception.mistake : undefined;
 
 /** Maps a stack to the source files, except that of an ApplicationError: nobody reads that one. */
 export function mapStack({ code }: ActiveRelease, exception: unknown): void {

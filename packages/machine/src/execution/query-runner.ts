@@ -20,7 +20,7 @@ import type { MachineParts } from '../releases/machine-releases.ts';
 import type { Transactions } from '../state/transactions.ts';
 import type { StateStorage } from '../storage/state-storage.ts';
 import { copyValue } from '../values/value-codec.ts';
-import { mapStack } from './command-errors.ts';
+import { mapStack, mistakeOf } from './command-errors.ts';
 
 export class QueryRunner {
   readonly #active: ActiveRelease;
@@ -86,6 +86,7 @@ export class QueryRunner {
 
   #queryErrorOf(query: string, cause: unknown): Error {
     mapStack(this.#active, cause);
+    if (mistakeOf(cause) === 'steps') this.#active.copies.onEndlessQuery?.(query, cause as Error);
     const fields = applicationErrorOf(cause);
     if (fields === undefined)
       return new QueryFailedError(`the query ${query} threw ${textOf(cause)}`, { cause, query });

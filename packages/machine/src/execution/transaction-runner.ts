@@ -3,10 +3,16 @@
  * the transactions of each slot in a checksum.
  */
 import type { SlotContext } from '@rsl/core';
-import { handlerRefusal, leaveHandler } from '../guards/determinism.ts';
+import { restoreBuiltIns } from '../guards/built-ins.ts';
+import { callRefusal, leaveHandler } from '../guards/determinism.ts';
 import { mix, mixPrimitive } from '../state/checksum.ts';
 import type { Transactions } from '../state/transactions.ts';
 import type { Origin, StagedWork } from '../work/staged-work.ts';
+
+function handlerRefusal(): Error | undefined {
+  restoreBuiltIns();
+  return callRefusal();
+}
 
 /** Returns why a handler has failed. It may have caught a refusal, and thrown something else. */
 export const failureOf = (thrown: unknown): unknown => handlerRefusal() ?? thrown;

@@ -2,20 +2,24 @@
 import nodeCrypto from 'node:crypto';
 import os from 'node:os';
 import perfHooks from 'node:perf_hooks';
+import { AsyncGuards } from './async-guards.ts';
+import { noteBuiltIns } from './built-ins.ts';
 import {
   checkUse,
   currentPhase,
-  NondeterminismError,
   readRandom,
   readTime,
   refuse,
+  refuseIfInCall,
   runSetUp,
   type SetUp,
   type Source,
 } from './determinism.ts';
 import { type Forbidden, forbidden, guardFunction } from './forbidden-functions.ts';
 import { runningCodeKind } from './global-patches.ts';
+import { GuardError } from './guard-error.ts';
 import { copyDate } from './guarded-date.ts';
+import { insertedChecks } from './inserted-checks.ts';
 
 const realRandom = Math.random;
 
@@ -31,6 +35,8 @@ export class CopyGuards {
   readonly modules: Record<string, object>;
   /** `process` for the application's own files, in which an empty `env` would hide a mistake. */
   readonly ownProcess: object;
+  readonly insertedChecks: Readonly<Record<string, unknown>> = insertedChecks;
+  readonly #async = new AsyncGuards((path) => this.#refuseAsync(path));
 
   constructor() {
     const { webcrypto } = nodeCrypto;
@@ -68,13 +74,30 @@ export class CopyGuards {
 
   /** Runs top-level code, which gets a fixed clock and fixed random numbers. */
   load<T>(run: () => T, onRead: SetUp['onRead']): T {
-    return runSetUp({ name: 'its top-level code', timeMs: 0, onRead }, run);
+    try {
+      return runSetUp({ name: 'its top-level code', isTopLevel: true, timeMs: 0, onRead }, run);
+    } finally {
+      noteBuiltIns(); // A polyfill is not the mistake of the call that loads it.
+    }
+  }
+
+  /** Adds the guards against asynchronous work to the global or the module that has `name`. */
+  guardAsync(name: string, value: unknown): unknown {
+    return this.#async.guard(name, value);
+  }
+
+  #refuseAsync(path: string): void {
+    // A package may remember that it has started to initialize itself.
+    this.#onUse();
+    if (/^process\.(?!nextTick)/.test(path)) refuseIfInCall('exit', `called ${path}()`);
+    if (path !== 'Promise') refuseIfInCall('async', `called ${path}()`);
+    refuseIfInCall('async', 'called an async function, or created a promise');
   }
 
   /** Throws RSL_INVALID_MACHINE. A handler fails even if it catches that error. */
-  refuse(message: string): never {
+  refuseImport(problem: string): never {
     this.#onUse();
-    return refuse(new NondeterminismError(message));
+    return refuse(() => new GuardError('import', problem));
   }
 
   readonly #onUse = (key?: string): void => {

@@ -4,20 +4,15 @@
  * sources. *Set-up code*, which is top-level code and `state()`, gets fixed values. Queries and
  * schemas run on one replica only, and get the real values.
  */
-import { RslError } from '@rsl/core';
+import { GuardError, type Mistake, NondeterminismError } from './guard-error.ts';
 
-/** Thrown if a state machine uses a source of values that differ between replicas. */
-export class NondeterminismError extends RslError {
-  constructor(message: string) {
-    super('RSL_INVALID_MACHINE', message);
-  }
-}
-
-export type Source = keyof typeof advice;
+export type Source = 'time' | 'uptime' | 'random' | 'environment';
 
 export interface SetUp {
   /** Identifies the code in errors. */
   readonly name: string;
+  /** True for top-level code, which may assign to its variables and start asynchronous work. */
+  readonly isTopLevel?: boolean;
   /** The fixed time, and the seed of the random numbers. */
   readonly timeMs: number;
   /** Is called before the code gets a fixed value, with the error that would refuse it. */
@@ -26,11 +21,13 @@ export interface SetUp {
 
 /** The name of the handler that is running. */
 let handler: string | undefined;
+/** The name of the query or the schema that is running in a copy. */
+let localCall: string | undefined;
 const seed = { slot: 0, timeMs: 0, stream: 0 };
 let random: (() => number) | undefined;
 let externalRandom: (() => number) | undefined;
-/** Fails the transaction even if the handler, or a package, has caught it. */
-let refusal: NondeterminismError | undefined;
+/** Fails the call even if the application, or a package, has caught it. */
+let refusal: GuardError | undefined;
 /** Takes precedence over `handler`, because a handler can load a file. */
 let setUp: (SetUp & { readonly random: () => number }) | undefined;
 /** Is called at each use of a real source. */
@@ -54,8 +51,16 @@ export function leaveHandler(): void {
   handler = refusal = undefined;
 }
 
-/** Returns the error of the first source that the running handler was refused. */
-export const handlerRefusal = (): Error | undefined => refusal;
+export function enterLocalCall(name: string): void {
+  localCall = name;
+}
+
+export function leaveLocalCall(): void {
+  localCall = refusal = undefined;
+}
+
+/** Returns the first error that a guard has thrown in the running call. */
+export const callRefusal = (): GuardError | undefined => refusal;
 
 export function runSetUp<T>(options: SetUp, run: () => T): T {
   const outer = setUp;
@@ -98,7 +103,7 @@ export function nextRandom(): number {
   if (handler !== undefined)
     return (random ??= createRandom(seed.slot, seed.stream, seed.timeMs))();
   const problem = "a context's random() was called after its handler had returned";
-  throw new NondeterminismError(`${problem}; call it in the handler`);
+  throw new NondeterminismError('random', problem, 'call it in the handler');
 }
 
 /** Returns the time in milliseconds, or undefined if the caller may use the real clock. */
@@ -134,29 +139,36 @@ export function noteRead(what: string, source: Source): void {
 
 /** Throws unless the running code may use the real source. */
 export function checkUse(what: string, source: Source): void {
-  if (currentPhase() !== 'local') refuse(errorOf(what, source));
+  if (currentPhase() !== 'local') refuse(() => errorOf(what, source));
   if (source !== 'environment') noteRealUse();
 }
 
-/** Throws `error`, which also fails the running handler's transaction. */
-export function refuse(error: NondeterminismError): never {
-  if (currentPhase() === 'handler') refusal ??= error;
-  throw error;
+/** Fails the running call. Does nothing in top-level code, or in a callback that it has left. */
+export function refuseIfInCall(mistake: Mistake, problem: string): void {
+  const name = setUp?.name ?? handler ?? localCall;
+  if (name !== undefined && setUp?.isTopLevel !== true)
+    refuse(() => new GuardError(mistake, `${name} ${problem}`));
 }
 
-const advice = {
-  time: 'use `now` or `timeMs` from the context',
-  uptime: 'use `now` or `timeMs` from the context',
-  random: 'use `random()` from the context, or pass the value as an argument',
-  environment: 'pass the value as an argument of a command',
-};
+/** Enough to find the application's line below the frames of a package. */
+const refusalFramesMax = 64;
+
+/** Throws the call's first refusal, which it creates if there is none yet. */
+export function refuse(create: () => GuardError): never {
+  const { stackTraceLimit } = Error;
+  Reflect.set(Error, 'stackTraceLimit', refusalFramesMax);
+  try {
+    if (setUp !== undefined || (handler ?? localCall) === undefined) throw create();
+    throw (refusal ??= create());
+  } finally {
+    Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
+  }
+}
 
 function errorOf(what: string, source: Source): NondeterminismError {
-  const action = setUp === undefined ? advice[source] : 'set that value in a command instead';
   const verb = what.endsWith('()') ? 'called' : 'read';
-  return new NondeterminismError(
-    `${setUp?.name ?? handler} ${verb} ${what}, which differs between replicas; ${action}`,
-  );
+  const problem = `${setUp?.name ?? handler} ${verb} ${what}, which differs between replicas`;
+  return new NondeterminismError(source, problem, setUp && 'set that value in a command instead');
 }
 
 /**

@@ -4,6 +4,7 @@
  */
 import nodeCrypto from 'node:crypto';
 import { inspect } from 'node:util';
+import { noteBuiltIns } from './built-ins.ts';
 import { callSitesOf } from './call-sites.ts';
 import { readExternalRandom, readRandom } from './determinism.ts';
 import { type Forbidden, forbidden, guardFunction } from './forbidden-functions.ts';
@@ -30,6 +31,7 @@ export function withPatchedGlobals<T>(kind: CodeKind | undefined, run: () => T):
 function patchFor(kind: CodeKind | undefined): void {
   if (kind === patchedFor) return;
   undoPatches?.();
+  if (patchedFor === undefined) noteBuiltIns();
   undoPatches = kind && (kind === 'copy' ? patchForCopy() : patchForImported());
   patchedFor = kind;
 }

@@ -4,9 +4,16 @@
  */
 import type { AnyDefinition, Schema } from '../definition/definition.ts';
 import { wrappedFunctions } from '../definition/handler-table.ts';
+import { restoreBuiltIns } from '../guards/built-ins.ts';
 import { CopyGuards } from '../guards/copy-guards.ts';
-import { countRealUses } from '../guards/determinism.ts';
+import {
+  callRefusal,
+  countRealUses,
+  enterLocalCall,
+  leaveLocalCall,
+} from '../guards/determinism.ts';
 import { runningCodeKind, withPatchedGlobals } from '../guards/global-patches.ts';
+import { resetSteps } from '../guards/steps.ts';
 
 interface Evaluation {
   readonly guards: CopyGuards;
@@ -15,8 +22,14 @@ interface Evaluation {
 
 type Method = (first?: unknown, second?: unknown, third?: unknown) => never;
 
+/** The guards of the evaluation in which a query or a schema is running. */
+let localGuards: CopyGuards | undefined;
+
 /** Calls `evaluate` at once, and returns a definition that stays valid when it is called again. */
-export function definitionOfCopy(evaluate: (guards: CopyGuards) => AnyDefinition): AnyDefinition {
+export function definitionOfCopy(
+  evaluate: (guards: CopyGuards) => AnyDefinition,
+  mapStack?: (error: unknown) => void,
+): AnyDefinition {
   const create = (): Evaluation =>
     withPatchedGlobals('copy', () => {
       const guards = new CopyGuards();
@@ -35,30 +48,68 @@ export function definitionOfCopy(evaluate: (guards: CopyGuards) => AnyDefinition
     }
     return forLocalCalls.definition;
   };
-  return delegateAll(replicated, (partOf, key) => {
+  return delegateAll(replicated, (name, partOf, key) => {
     const call = delegate(local, partOf, key);
-    const method: Method = (first, second) => {
+    const run = (first: unknown, second: unknown): never => {
+      local();
+      localGuards = forLocalCalls.guards;
+      enterLocalCall(name);
       const uses = countRealUses();
       try {
         return call(first, second);
       } finally {
         // A package may keep what it has read, as luxon keeps the time of its first use.
         if (countRealUses() !== uses) forLocalCalls.guards.usableFor = 'local';
+        throwIfRefused(endLocalCall(), mapStack);
       }
     };
+    const method: Method = (first, second) => withPatchedGlobals('copy', () => run(first, second));
     wrappedFunctions.set(method, wrappedFunctions.get(call) ?? call);
     return method;
   });
 }
 
-/** Like `delegate`, for a function that runs on one replica. */
-type DelegateLocal = (partOf: (definition: AnyDefinition) => unknown, key: string) => Method;
+/** Returns the call's refusal, which replaces whatever it has returned or thrown. */
+function endLocalCall(): Error | undefined {
+  restoreBuiltIns();
+  const refusal = callRefusal();
+  leaveLocalCall();
+  localGuards = undefined;
+  return refusal;
+}
+
+function throwIfRefused(refusal: Error | undefined, mapStack?: (error: unknown) => void): void {
+  if (refusal === undefined) return;
+  mapStack?.(refusal);
+  throw refusal;
+}
+
+/** Calls `run`, in which a timeout may end a schema without running its `finally` blocks. */
+export function runInterruptibly<T>(run: () => T): T {
+  try {
+    return withPatchedGlobals(runningCodeKind(), run);
+  } finally {
+    if (localGuards !== undefined) {
+      localGuards.usableFor = 'none';
+      endLocalCall();
+    }
+  }
+}
+
+/** Like `delegate`, for a function that runs on one replica. `name` identifies it in errors. */
+type DelegateLocal = (
+  name: string,
+  partOf: (definition: AnyDefinition) => unknown,
+  key: string,
+) => Method;
 
 function delegateAll(replicated: () => AnyDefinition, local: DelegateLocal): AnyDefinition {
   const definition = replicated();
   const { commands, effects, migrate, queries, schemas, sessionEnded, state } = definition;
   const schemaOf = (name: string): Schema => ({
-    '~standard': { validate: local((d) => d.schemas?.[name]?.['~standard'], 'validate') },
+    '~standard': {
+      validate: local(`the schema of ${name}`, (d) => d.schemas?.[name]?.['~standard'], 'validate'),
+    },
   });
   return {
     ...definition,
@@ -66,10 +117,12 @@ function delegateAll(replicated: () => AnyDefinition, local: DelegateLocal): Any
     commands: mapTable(commands, (name) => delegate(replicated, (d) => d.commands, name)),
     migrate: mapTable(migrate, (version) => delegate(replicated, (d) => d.migrate, version)),
     ...(sessionEnded && { sessionEnded: delegate(replicated, (d) => d, 'sessionEnded') }),
-    queries: mapTable(queries, (name) => local((d) => d.queries, name)),
+    queries: mapTable(queries, (name) => local(name, (d) => d.queries, name)),
     schemas: mapTable(schemas, schemaOf),
     effects: mapTable(effects, (name, effect) =>
-      effect.key ? { ...effect, key: local((d) => d.effects?.[name], 'key') } : effect,
+      effect.key
+        ? { ...effect, key: local(`the key of ${name}`, (d) => d.effects?.[name], 'key') }
+        : effect,
     ),
   };
 }
@@ -98,6 +151,7 @@ function delegate(
     // A slot patches the globals once for all of its commands.
     if (runningCodeKind() !== 'copy') return withPatches(first, second, third);
     if (found.definition !== current()) found = find(current());
+    resetSteps();
     return found.method.call(found.self, first, second, third);
   };
   wrappedFunctions.set(call, found.method);

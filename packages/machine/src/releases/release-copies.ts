@@ -12,6 +12,8 @@ export interface LoadedRelease {
   readonly kind: CodeKind;
   /** Makes the stack of an error point to the source files. Never throws. */
   mapStack?(error: unknown): void;
+  /** Evaluates a copy again, as a restart does. */
+  reload?(): LoadedRelease;
 }
 
 export interface ReleaseCopies {
@@ -21,6 +23,8 @@ export interface ReleaseCopies {
   readonly ids: readonly ReleaseId[];
   /** Returns undefined without such a copy. Throws RSL_INCOMPATIBLE if the copy cannot load. */
   load(id: ReleaseId): LoadedRelease | undefined;
+  /** Is called with a query that was ended, because it has blocked the node for seconds. */
+  onEndlessQuery?(query: string, error: Error): void;
   /** See `Releases.store`. */
   store(): Promise<void>;
   /** Is called with each slot before it executes, and with 0 after it. */

@@ -2,6 +2,7 @@
  * The view of an array in the state. Every method of `Array` would work through the traps, one
  * element at a time. The common ones, and those that move elements, work on the cell directly.
  */
+import { chargeScan, chargeSteps } from '../guards/steps.ts';
 import { type Contents, hole, holesMax, viewKey, withHoles } from '../values/contents.ts';
 import { Cell } from './cell.ts';
 import { createTarget, ProxyView } from './object-view.ts';
@@ -67,6 +68,7 @@ export class ArrayView extends ProxyView {
   }
 
   reach(item: unknown, index: number): unknown {
+    chargeScan(index);
     return item instanceof Cell ? this.owner.reach(this, index, item) : item;
   }
 
@@ -234,6 +236,7 @@ function define(names: string, run: (view: ArrayView, args: unknown[], native: M
       const view = typeof this === 'object' && this !== null ? viewOf(this) : undefined;
       return view instanceof ArrayView ? run(view, args, native) : native.apply(this, args);
     });
+    Object.freeze(methods.get(native)); // All views share it, and a caller's key can lead to it.
   }
 }
 
@@ -253,6 +256,7 @@ define('splice', (view, args) => {
 });
 
 define('includes indexOf lastIndexOf', ({ data, owner }, [value, ...rest], native) => {
+  chargeSteps(data.length >> 2);
   let item = owner.lookUp(value);
   // A query may have received the frozen data of a cell in place of a view.
   if (item === value && typeof value === 'object' && value !== null && Object.isFrozen(value))

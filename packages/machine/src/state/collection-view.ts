@@ -2,6 +2,7 @@
  * The view of a map or a set in the state. It is a real `Map` or `Set`, so that `instanceof` and
  * `assert.deepEqual` accept it, but it has methods of its own, which use the cell's `Table`.
  */
+import { chargeScan } from '../guards/steps.ts';
 import { type Contents, viewKey } from '../values/contents.ts';
 import { tags } from '../values/tokens.ts';
 import { Cell, createTable, toKey } from './cell.ts';
@@ -145,6 +146,7 @@ class TableIterator extends ViewIterator {
     if (position < 0) return { value: undefined, done: true };
     this.#position = position + table.width;
     this.#count += 1;
+    chargeScan(this.#count);
     const part = this.#part;
     if (part === 'values') {
       // A scan is much faster if it does not load the keys from memory.
@@ -204,9 +206,14 @@ const setAlgebra = /^(union|intersection|difference|symmetricDifference|is[A-Z]\
 /** Returns a replacement for every method that this runtime has, because none would work. */
 function propertiesOf(prototype: object, iteratedPart: Part) {
   const toMethod = (operation: Operation): PropertyDescriptor => ({
-    value(this: { [viewKey]: CollectionView }, first: unknown, second: unknown) {
+    // All views share the method, and a caller's key can lead to it.
+    value: Object.freeze(function (
+      this: { [viewKey]: CollectionView },
+      first: unknown,
+      second: unknown,
+    ) {
       return operation(this[viewKey], first, second);
-    },
+    }),
   });
   const fallbackFor =
     (name: string): Operation =>

@@ -1,5 +1,6 @@
 /** The view of a plain object in the state: a proxy, whose handler is the view itself. */
 import { SeededMap } from '@rsl/bytes';
+import { chargeScan } from '../guards/steps.ts';
 import { keyLengthMax, longNameProblem } from '../values/argument-limits.ts';
 import { type Contents, viewKey } from '../values/contents.ts';
 import { setProperty } from '../values/value-reader.ts';
@@ -40,7 +41,7 @@ export abstract class ProxyView extends View implements ProxyHandler<object> {
     if (typeof key === 'symbol') this.refuse(' has a symbol as its key', key);
     const setsPrototype = key === '__proto__' && this.getPrototypeOf() !== null;
     if (!setsPrototype || this.hasOwn(key)) this.assign(key, value);
-    else if (typeof value === 'object' || typeof value === 'function') this.setPrototypeOf();
+    else this.setPrototypeOf();
     return true;
   }
 
@@ -106,6 +107,7 @@ export class ObjectView extends ProxyView {
     const late = this.#lateKeys;
     this.owner.onRead(this, allKeys);
     const keys = Object.keys(data).filter((key) => data[key] !== deleted);
+    chargeScan(keys.length, 10 * (keys.length + 1)); // V8 checks each key that a proxy lists.
     if (late === undefined) return keys;
     // Let an object order the keys, because those that are integers stay first.
     const all = [...keys.filter((key) => !late.has(key)), ...late.keys()];

@@ -11,6 +11,7 @@
  * - A query gets the frozen data of a small object without cells, which is faster than a view.
  */
 import { RslError } from '@rsl/core';
+import { chargeSteps, countObject, stepCosts, withoutSteps } from '../guards/steps.ts';
 import { keyLengthMax, longNameProblem, startsWithDigit } from '../values/argument-limits.ts';
 import { type Contents, hole, readContents } from '../values/contents.ts';
 import { binaryTypes, type ObjectType, typeOf } from '../values/object-types.ts';
@@ -140,7 +141,7 @@ export class Tracker implements Transactions, ViewOwner {
     const { freeBytes, retainedBytes } = this.#meter;
     this.#isPeeking = true;
     try {
-      return read();
+      return withoutSteps(read);
     } finally {
       this.#isPeeking = wasPeeking;
       this.#meter.freeBytes = freeBytes;
@@ -168,6 +169,7 @@ export class Tracker implements Transactions, ViewOwner {
   // ---- reads
 
   onRead(view: View, key: unknown): void {
+    chargeSteps(stepCosts.read);
     this.#readSets.recording?.onRead(view, key);
   }
 
@@ -191,6 +193,7 @@ export class Tracker implements Transactions, ViewOwner {
     if (this.#isPeeking && this.#mode === 'write') return view.value;
     view.call = this.#call;
     view.onReached();
+    countObject();
     if (this.#mode === 'read') return view.value;
     updateId(view, parent?.id, parent?.originalKeyOf(key));
     const field = parent?.parent === undefined ? key : parent.field;

@@ -28,6 +28,8 @@ export const variables = {
   moduleMeta: '__rslModuleMeta',
   process: '__rslProcess',
   ownProcess: '__rslOwnProcess',
+  /** Stands for `Array.fromAsync`, because a copy shares `Array` with the application. */
+  fromAsync: '__rslFromAsync',
 };
 
 /** The name under which the application's own files require `node:process`. */

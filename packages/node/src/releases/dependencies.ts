@@ -8,12 +8,14 @@ import type * as TraceMapping from '@jridgewell/trace-mapping';
 import type * as Acorn from 'acorn';
 import type * as AcornWalk from 'acorn-walk';
 import type * as Esbuild from 'esbuild';
+import type * as EslintScope from 'eslint-scope';
 import type Globals from 'globals';
 
 interface Dependencies {
   '@jridgewell/trace-mapping': typeof TraceMapping;
   acorn: typeof Acorn;
   'acorn-walk': typeof AcornWalk;
+  'eslint-scope': typeof EslintScope;
   globals: typeof Globals;
 }
 

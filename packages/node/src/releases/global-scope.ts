@@ -3,6 +3,7 @@
  * Node. Packages such as zod keep settings there, which no other release must see.
  */
 import vm from 'node:vm';
+import type { CopyGuards } from '@rsl/machine/internal';
 import { loadDependency } from './dependencies.ts';
 
 export interface GlobalScope {
@@ -21,8 +22,7 @@ function needsPolyfill(name: string): boolean {
   return isStandard && !nativeNames.includes(name);
 }
 
-/** `guards` replace the globals of the same names. */
-export function createGlobalScope(guards: Readonly<Record<string, unknown>>): GlobalScope {
+export function createGlobalScope(guards: CopyGuards): GlobalScope {
   const { builtin, nodeBuiltin } = loadDependency('globals');
   const global: Record<string, unknown> = {};
   const define = (name: string | symbol, value: unknown): unknown =>
@@ -30,12 +30,13 @@ export function createGlobalScope(guards: Readonly<Record<string, unknown>>): Gl
   for (const name of Object.keys({ ...builtin, ...nodeBuiltin })) {
     if (!(name in globalThis)) continue;
     // Node loads many of its globals on first use.
-    const get = (): unknown => Reflect.get(globalThis, name);
+    const get = (): unknown => guards.guardAsync(name, Reflect.get(globalThis, name));
     const set = (value: unknown): void => void define(name, value);
     Object.defineProperty(global, name, { get, set, configurable: true });
   }
-  const replaced = { ...guards, global, globalThis: global };
-  for (const [name, value] of Object.entries(replaced)) define(name, value);
+  const replaced = { ...guards.globals, global, globalThis: global };
+  for (const [name, value] of Object.entries(replaced))
+    define(name, guards.guardAsync(name, value));
   // The application's polyfill is not part of the release, and a later deploy may remove it.
   for (const name of Object.getOwnPropertyNames(global).filter(needsPolyfill)) delete global[name];
   define(Symbol.toStringTag, 'global');

@@ -10,6 +10,7 @@ import {
   collectDefinitions,
   type CopyGuards,
   definitionOfCopy,
+  GuardError,
   type LoadedRelease,
   type Source,
 } from '@rsl/machine/internal';
@@ -41,11 +42,16 @@ export interface LoadOptions {
 /** Throws a LoadError. */
 export function loadCopy(copy: Copy, options: LoadOptions): LoadedRelease {
   const script = new CopyScript(copy, options);
-  return {
-    kind: 'copy',
-    definition: definitionOfCopy((guards) => script.evaluate(guards)),
-    mapStack: (error) => void script.map.mapStack(error),
+  const mapStack = (error: unknown): void => {
+    const at = script.map.mapStack(error).find(({ isOwn }) => isOwn);
+    if (at !== undefined && error instanceof GuardError)
+      error.message = `${relative(dirname(options.file), at.file)}:${at.line}: ${error.message}`;
   };
+  const reload = (): LoadedRelease => {
+    const definition = definitionOfCopy((guards) => script.evaluate(guards), mapStack);
+    return { kind: 'copy', definition, mapStack, reload };
+  };
+  return reload();
 }
 
 type Compiled = (fallback: object) => (...parameters: unknown[]) => () => void;
@@ -100,15 +106,17 @@ class CopyScript {
     const require = this.#createRequire(guards);
     for (const process of [guards.ownProcess, guards.globals['process']])
       Object.assign(process as object, { getBuiltinModule: getBuiltinWith(require) });
-    const { fallback, parameters } = createGlobalScope(guards.globals);
+    const { fallback, parameters } = createGlobalScope(guards);
     const scope: Record<string, unknown> = {
       ...parameters,
       ...createFileLoaders(load),
+      ...guards.insertedChecks,
       require,
       [variables.meta]: metaOf(importedFileName),
       [variables.moduleMeta]: metaOf(basename(this.#options.file)),
-      [variables.process]: guards.globals['process'],
-      [variables.ownProcess]: guards.ownProcess,
+      [variables.process]: require('process'),
+      [variables.ownProcess]: require(ownProcessRequest),
+      [variables.fromAsync]: guards.guardAsync('Array.fromAsync', Reflect.get(Array, 'fromAsync')),
     };
     const { names, run } = (this.#compiled ??= this.#compile(Object.keys(scope)));
     load(run(fallback)(...names.map((name) => scope[name])));
@@ -160,9 +168,10 @@ class CopyScript {
   #createRequire(guards: CopyGuards): (request: string) => unknown {
     const start = (): never => this.#refuse(new Error(`it ${startsNodeProblem}`));
     const require = (request: string): unknown => {
-      if (request === ownProcessRequest) return guards.ownProcess;
+      if (request === ownProcessRequest) return guards.guardAsync('process', guards.ownProcess);
+      const name = request.replace(/^node:/, '');
       if (isBuiltin(request))
-        return modules[request.replace(/^node:/, '')] ?? createRequire(import.meta.url)(request);
+        return guards.guardAsync(name, modules[name] ?? createRequire(import.meta.url)(request));
       const getExports = this.#options.imports.get(request);
       if (getExports === undefined) return this.#failRequest(request, guards);
       if (request !== '@rsl/node') return getExports();
@@ -176,14 +185,12 @@ class CopyScript {
 
   /** A package may look for an optional dependency, but must not miss one of its own files. */
   #failRequest(request: string, guards: CopyGuards): never {
-    const message =
-      `Cannot find module '${request}' in the copy of the machine's code. Import it by a literal ` +
-      'name, or list the package that needs it under `external`';
+    const message = `Cannot find module '${request}' in the copy of the machine's code`;
     const isOwnFile = /^\.|[\\/]rsl-release[\\/]/.test(request) && !request.endsWith('.node');
     if (!isOwnFile || Object.hasOwn(this.#copy.requests, request))
-      throw Object.assign(new Error(message), { code: 'MODULE_NOT_FOUND' });
+      throw Object.assign(new GuardError('import', message), { code: 'MODULE_NOT_FOUND' });
     try {
-      return guards.refuse(message);
+      return guards.refuseImport(message);
     } catch (error) {
       return this.#refuse(error);
     }

@@ -129,6 +129,8 @@ async function copiesAround(
       if (!inUse.has(id)) keep(copy);
       return loaded;
     },
+    onEndlessQuery: (query, err) =>
+      logger.error({ event: 'endless-query', query, err }, 'ended a query that ran too long'),
     async store() {
       for (const copy of inUse.values()) files?.save(copy);
       // `ids` has promised these copies.

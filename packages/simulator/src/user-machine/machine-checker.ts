@@ -7,7 +7,7 @@ import { InvalidOptionError, isRslError, type Slot, type StoredPosition } from '
 import { withInternalOptions } from '@rsl/core/internal';
 import type { Machine, MachineInstance } from '@rsl/machine';
 import type { SeededRandom } from '@rsl/testing';
-import { withReleases } from '../releases.ts';
+import { withNewEvaluation, withReleases } from '../releases.ts';
 import { Finding, show, showError } from './failure.ts';
 import { generateQuery, type GeneratorInput } from './generators.ts';
 import type { AnyMachine, AnyOptions } from './options.ts';
@@ -90,7 +90,7 @@ export class MachineChecker {
     const machine =
       deployed ?? (pair && withReleases(pair, 'next', new Set(['previous', 'failing'])));
     try {
-      const instance = (machine ?? this.machine).create(
+      const instance = (machine ?? withNewEvaluation(this.machine)).create(
         withInternalOptions({ comparesWholeSaves: true, ...(store && { store }) }),
       );
       if (instance.close !== undefined) this.#openInstances.push(instance);

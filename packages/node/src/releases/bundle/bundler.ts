@@ -3,6 +3,7 @@ import { basename, extname, join, relative, resolve, sep } from 'node:path';
 import type * as Esbuild from 'esbuild';
 import { ownProcessRequest, requestOf, variables } from '../copy.ts';
 import { type Import, ImportGraph } from './import-graph.ts';
+import { insertChecks } from './insert-checks.ts';
 import { packageNameOf, type Sources } from './sources.ts';
 
 export interface Bundle {
@@ -31,6 +32,7 @@ const define = {
   'import.meta': meta,
   __filename: `${meta}.filename`,
   __dirname: `${meta}.dirname`,
+  'Array.fromAsync': variables.fromAsync,
   process: variables.process,
   'global.process': variables.process,
   'globalThis.process': variables.process,
@@ -43,7 +45,13 @@ const commonOptions = {
   format: 'cjs',
   platform: 'node',
   target: 'node20',
-  supported: { 'dynamic-import': false },
+  supported: {
+    // The guards see the promises of these only if they are compiled to `new Promise`.
+    'async-await': false,
+    'async-generator': false,
+    'for-await': false,
+    'dynamic-import': false,
+  },
   external: ['@rsl/*'],
   define,
   // `sideEffects: false` in the application's package.json would drop the whole module.
@@ -144,7 +152,32 @@ export class Bundler {
     let declarations = file === sources.module ? `var ${meta}=${variables.moduleMeta};` : '';
     if (await this.#usesProcess(file))
       declarations += `var ${variables.process}=${variables.ownProcess};`;
-    return { contents: text.replace(/^\uFEFF?(#!.*\r?\n)?/, `$1${declarations}`), loader };
+    const code = await this.#withChecks(file);
+    // The build reports a syntax error, with its place.
+    if (code === undefined) return { contents: text, loader };
+    return { contents: code.replace(/^\uFEFF?(#!.*\r?\n)?/, `$1${declarations}`), loader: 'js' };
+  }
+
+  /** Resolves with undefined if esbuild cannot compile the file. */
+  async #withChecks(file: string): Promise<string | undefined> {
+    try {
+      if (loaderOf(file) === 'js') return insertChecks(this.#sources.read(file));
+    } catch {
+      // The file has newer syntax than the parser knows, such as decorators.
+    }
+    // Unlike a transform, a build reads the file's tsconfig.json.
+    const options = {
+      entryPoints: [file],
+      outfile: `${file}.js`,
+      write: false,
+      target: 'node20',
+      sourcemap: 'inline',
+      sourcesContent: false,
+      charset: 'utf8',
+      logLevel: 'silent',
+    } satisfies Esbuild.BuildOptions;
+    const compiled = await this.#esbuild.build(options).catch(() => undefined);
+    return compiled && insertChecks(compiled.outputFiles[0]?.text ?? '');
   }
 
   async #usesProcess(file: string): Promise<boolean> {

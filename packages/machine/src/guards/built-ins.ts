@@ -1,0 +1,90 @@
+/**
+ * Finds and undoes a call's changes to the built-in objects that a caller's key can lead to. The
+ * application's own files cannot get that far in a copy (see inserted-checks.ts), but packages can.
+ */
+import { compileFunction } from 'node:vm';
+import { refuseIfInCall } from './determinism.ts';
+
+const watched: Readonly<Record<string, object>> = {
+  Object,
+  'Object.prototype': Object.prototype,
+  'Array.prototype': Array.prototype,
+  'Function.prototype': Function.prototype,
+  Array,
+};
+const { defineProperty, deleteProperty, getOwnPropertyDescriptor, ownKeys } = Reflect;
+
+interface Baseline {
+  readonly properties: Map<string, Map<string | symbol, PropertyDescriptor>>;
+  readonly isIntact: () => boolean;
+}
+
+let baseline: Baseline | undefined;
+
+/** Accepts the current contents, which the application may have changed between two calls. */
+export function noteBuiltIns(): void {
+  if (baseline?.isIntact() === true) return;
+  const properties: Baseline['properties'] = new Map();
+  const values: unknown[] = [];
+  const tests: string[] = [];
+  for (const [name, object] of Object.entries(watched)) {
+    const descriptors = new Map(ownKeys(object).map((key) => [key, descriptorOf(object, key)]));
+    properties.set(name, descriptors);
+    const index = values.push(object) - 1;
+    for (const [key, { value }] of descriptors) {
+      if (typeof key !== 'string' || typeof value !== 'function') continue;
+      tests.push(`v${index}[${JSON.stringify(key)}] === v${values.push(value) - 1}`);
+      // Checking the properties of each method would be slow, and no correct program adds any.
+      const isInherited = name.endsWith('.prototype') && key !== 'constructor';
+      if (isInherited && isNative(value)) Object.preventExtensions(value);
+    }
+  }
+  // V8 optimizes these comparisons away, whereas a loop over the keys would take a microsecond.
+  const create = compileFunction(
+    `return () => ${tests.join(' && ')}`,
+    values.map((_, i) => `v${i}`),
+  );
+  const hasSameMethods = Reflect.apply(create, undefined, values) as () => boolean;
+  const count = countKeys();
+  baseline = { properties, isIntact: () => hasSameMethods() && countKeys() === count };
+}
+
+const isNative = (method: unknown): boolean => String(method).includes('[native code]');
+const emptyArray: object = [];
+
+/** An assignment adds an enumerable key, which these loops find on any of the prototypes. */
+function countKeys(): number {
+  let count = 0;
+  for (const _ in Object) count += 1;
+  for (const _ in Array) count += 1;
+  for (const _ in emptyArray) count += 1;
+  return count;
+}
+
+/** The result inherits nothing, because a call may add `get` to `Object.prototype`. */
+const descriptorOf = (object: object, key: string | symbol): PropertyDescriptor =>
+  ({ __proto__: null, ...getOwnPropertyDescriptor(object, key) }) as PropertyDescriptor;
+
+/** Undoes any change, and then fails the call. Until then, this can use no watched method. */
+export function restoreBuiltIns(): void {
+  if (baseline === undefined || baseline.isIntact()) return;
+  let changed = 'a built-in object';
+  baseline.properties.forEach((descriptors, name) => {
+    const object = watched[name] as object;
+    const keys = ownKeys(object);
+    for (let i = 0; i < keys.length; i += 1) {
+      const key = keys[i] as string | symbol;
+      if (!descriptors.has(key) && deleteProperty(object, key)) changed = `${name}.${String(key)}`;
+    }
+    descriptors.forEach((descriptor, key) => {
+      if (descriptorOf(object, key).value === descriptor.value) return;
+      defineProperty(object, key, descriptor);
+      changed = `${name}.${String(key)}`;
+    });
+  });
+  try {
+    refuseIfInCall('key', `changed ${changed.slice(0, 100)}, which all code shares`);
+  } catch {
+    // The caller takes the error from `callRefusal`.
+  }
+}

@@ -1,0 +1,83 @@
+/** The functions that a node inserts into the application's own files, when it copies them. */
+import { refuseIfInCall } from './determinism.ts';
+import { takeSteps } from './steps.ts';
+
+const builtInClasses = [
+  Object,
+  Function,
+  Array,
+  String,
+  Number,
+  Map,
+  Set,
+  Date,
+  Buffer,
+  Uint8Array,
+];
+const builtInPrototypes = new Set<object>([
+  ...builtInClasses.map(({ prototype }) => prototype as object),
+  Object.getPrototypeOf(Uint8Array.prototype) as object,
+]);
+const builtInNames = new Set([...builtInPrototypes].flatMap((one) => Reflect.ownKeys(one)));
+
+/** A caller can pass `['__proto__']` for a string. */
+const toKey = (key: unknown): unknown =>
+  typeof key === 'object' && key !== null ? String(key as unknown) : key;
+
+/** True if `object[key]` would give a prototype, a class, or a method that all objects share. */
+function leadsToBuiltIn(object: unknown, key: string): boolean {
+  if (object === undefined || object === null) return false;
+  let owner = Object(object) as object | null;
+  // The view of a stored collection has its methods as its own properties.
+  if (object instanceof Map || object instanceof Set) owner = Reflect.getPrototypeOf(object);
+  else if (Object.hasOwn(owner as object, key)) return false;
+  while (owner !== null && !Object.hasOwn(owner, key)) owner = Reflect.getPrototypeOf(owner);
+  if (owner === null) return false;
+  if (key === '__proto__' || key === 'constructor') return true;
+  const { value } = Reflect.getOwnPropertyDescriptor(owner, key) ?? {};
+  return builtInPrototypes.has(owner) && typeof value === 'function';
+}
+
+function checkKey(object: unknown, key: string): void {
+  if (leadsToBuiltIn(object, key))
+    refuseIfInCall('key', `used "${key}" as a key, which the object inherits from its prototype`);
+}
+
+let held: unknown;
+const identity = (value: unknown): unknown => value;
+
+/** The names are part of the format of a copy. */
+export const insertedChecks = {
+  /** Starts each function and each iteration of a loop. */
+  __rslStep: takeSteps,
+
+  /** `name = value` becomes `__rslAssign('name')(name = value)`, for a top-level variable. */
+  __rslAssign: (name: string): typeof identity => {
+    refuseIfInCall('variable', `assigned to the top-level variable ${name}, which is not saved`);
+    return identity;
+  },
+
+  /** `object[key]` becomes `object[__rslRead(object, key)]`. */
+  __rslRead: (object: unknown, given: unknown): unknown => {
+    const key = toKey(given);
+    if (typeof key === 'string' && builtInNames.has(key)) checkKey(object, key);
+    return key;
+  },
+
+  /** Like `__rslRead`, for a plain assignment. That stores any key but one. */
+  __rslWrite: (object: unknown, given: unknown): unknown => {
+    const key = toKey(given);
+    if (key === '__proto__') checkKey(object, key);
+    return key;
+  },
+
+  /** `f()[key]` becomes `__rslHold(f())[__rslRead(__rslHeld(), key)]`, which calls `f` once. */
+  __rslHold: (object: unknown): unknown => (held = object),
+  __rslHeld: (): unknown => held,
+
+  /** Starts each class, whose name the bundler may change. A static member `name` is writable. */
+  __rslName: (target: object, value: string): void => {
+    if (Reflect.getOwnPropertyDescriptor(target, 'name')?.writable === false)
+      Reflect.defineProperty(target, 'name', { value });
+  },
+};

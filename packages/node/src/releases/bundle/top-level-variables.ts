@@ -1,0 +1,52 @@
+/** Finds the places where the functions of a file assign to its top-level variables. */
+import type { AnyNode, Program } from 'acorn';
+import { loadDependency } from '../dependencies.ts';
+
+/** The temporaries and the caches of template literals that TypeScript, Babel and SWC generate. */
+const generatedName = /^(_[a-z]\d*|_ref\d*|_\w*\$[\w$]*|_?templateObject_?\d*)$/;
+/** An assignment to a property of these is how CommonJS and scripts spell such a variable. */
+const variableHolders: ReadonlySet<string> = new Set(['exports', 'global', 'globalThis']);
+
+export interface Names {
+  /** The identifiers that a function assigns to, and that name a top-level variable. */
+  readonly assigned: ReadonlySet<AnyNode>;
+  /** The uses of `variableHolders` inside functions. */
+  readonly holders: ReadonlySet<AnyNode>;
+  /** The identifiers that name a function of this file. */
+  readonly functions: ReadonlySet<AnyNode>;
+}
+
+const isFunction = (node: AnyNode | null | undefined): boolean =>
+  node?.type.includes('Function') === true;
+
+export function resolveNames(program: Program): Names {
+  const options = { ecmaVersion: 2025, sourceType: 'module', ignoreEval: true } as const;
+  const { scopes } = loadDependency('eslint-scope').analyze(program as never, options);
+  const names = {
+    assigned: new Set<AnyNode>(),
+    holders: new Set<AnyNode>(),
+    functions: new Set<AnyNode>(),
+  };
+  for (const reference of scopes.flatMap(({ references }) => references)) {
+    const { from, identifier, resolved } = reference;
+    const node = identifier as AnyNode;
+    const declaration = resolved?.defs.find(({ type }) => type !== 'Parameter')?.node as
+      | AnyNode
+      | undefined;
+    if (isFunction(declaration?.type === 'VariableDeclarator' ? declaration.init : declaration))
+      names.functions.add(node);
+    if (from.variableScope.type === 'module') continue;
+    if (resolved === null && variableHolders.has(identifier.name)) names.holders.add(node);
+    const isTopLevel = resolved === null || resolved.scope.variableScope.type === 'module';
+    if (isTopLevel && reference.isWrite() && !isGenerated(node, identifier.name, declaration))
+      names.assigned.add(node);
+  }
+  return names;
+}
+
+function isGenerated(use: AnyNode, name: string, declaration: AnyNode | undefined): boolean {
+  if (declaration === undefined) return false;
+  // A helper such as `__assign` or `_typeof` replaces itself in its first call.
+  if (declaration.start <= use.start && use.end <= declaration.end) return true;
+  return declaration.type === 'VariableDeclarator' && !declaration.init && generatedName.test(name);
+}

@@ -1,0 +1,132 @@
+/** Tests that the checks in a copy leave correct programs alone, and their less obvious cases. */
+import { machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
+import { patiently } from '@rsl/fixtures/node/test-group.ts';
+import { testMachine } from '@rsl/node';
+import { simulateMachine } from '@rsl/simulator';
+import { buildSync, transformSync } from 'esbuild';
+import ts from 'typescript';
+import { expect, test } from 'vitest';
+
+const program = `
+  let total = 0
+  const add = (n) => total += n
+  add(1);[2].forEach(add)
+  const tag = (parts, n) => parts.join('|') + n
+  const ready = (async () => { for await (const n of []) await n })
+  class Money { static zero() { return new Money() } }
+  function* count(n) { outer: for (let i = 0; ; i++) do if (i < n) yield i; else break outer
+    while (false) }
+  export function run(word = 'constructor', none) {
+    const own = Object.create(null), classes = { all: { Money } }, key = 'Money', rows = [[1, 2]]
+    own[word] = (own[word] ?? 0) + 1
+    const plain = {}; plain[word] = 1; plain[word]++
+    let i = 0, push = 'push'
+    ;[rows[i][i], rows[i][++i]] = [rows[i][i + 1], rows[i][i]]
+    rows[push]([]); rows[push].call(rows, [])
+    { let total; for (total of [1]) total++ }
+    return [
+      total, tag\`a\${i}b\`, { ...own, ...plain }, rows, Array.from(count(2)), (() => () => ({}))()(),
+      new classes.all[key]() instanceof Money, none?.a[none.b], none?.a?.[none.b], (0, rows)[(0, i)],
+      Money.zero().constructor.name, typeof ready,
+    ]
+  }`;
+
+const compile = (target: ts.ScriptTarget): string =>
+  ts.transpile(program, { target, module: ts.ModuleKind.CommonJS, downlevelIteration: true });
+const commonJs = (options: object): string =>
+  transformSync(program, { format: 'cjs', ...options }).code;
+
+test.each([
+  ['as written', 'js', () => program],
+  ['compiled by TypeScript', 'cjs', () => compile(ts.ScriptTarget.ES2017)],
+  ['compiled to ES5', 'cjs', () => compile(ts.ScriptTarget.ES5)],
+  ['compiled by esbuild', 'cjs', () => commonJs({ target: 'es2015', platform: 'node' })],
+  ['minified', 'cjs', () => commonJs({ minify: true, platform: 'node' })],
+])('a correct program gives the same result in a copy: %s', async (_, extension, create) => {
+  const app = new TestApp();
+  const source = machineSource('run()', `import { run } from './program.${extension}';`);
+  const { machine } = await app.deploy(source, { [`program.${extension}`]: create() });
+  const expected = await (await testMachine(machine)).commands.run();
+  expect(await (await app.startMachine(machine)).commands.run()).toEqual(expected);
+});
+
+test("in a bundle, only the application's variables are checked", async () => {
+  const app = new TestApp();
+  app.write({
+    'node_modules/lib/index.js': 'let last; export default (n) => (last = n);',
+    'lazy.js': 'export const rates = [2];',
+    'entry.js': machineSource(
+      "argument ? (mine = 1) : lib(require('./lazy.js').rates[0])",
+      "import lib from 'lib'; export let mine;",
+    ),
+  });
+  const options = { entryPoints: ['entry.js'], absWorkingDir: app.folder, external: ['@rsl/*'] };
+  const { outputFiles } = buildSync({ ...options, bundle: true, format: 'esm', write: false });
+  const node = await app.start(outputFiles[0]?.text ?? '');
+  expect(await node.commands.run()).toBe(2);
+  await expect(node.commands.run(true)).rejects.toThrow('top-level variable mine');
+});
+
+test("the synchronous parts of Node's modules work", async () => {
+  const head = `import net from 'node:net'; import { STATUS_CODES } from 'node:http';
+    import zlib from 'node:zlib'; import { createHash } from 'node:crypto';
+    import EventEmitter from 'node:events'; import { format } from 'node:util';`;
+  const results = `[net.isIP('::1'), STATUS_CODES[200], String(zlib.unzipSync(zlib.gzipSync('a'))),
+    createHash('md5').digest().length, new EventEmitter().once('a', () => {}).emit('a'),
+    format('%d', 1), new Blob(['é']).size, state instanceof Promise]`;
+  const { value } = await new TestApp().runOnce(machineSource(results, head));
+  expect(value).toEqual([6, 'OK', 'a', 16, true, '1', 2, false]);
+});
+
+test("a package's change of a built-in object is undone, and fails the call", async () => {
+  const app = new TestApp();
+  app.write({
+    'node_modules/set/index.js': `module.exports = (object, [first, second]) => {
+      (object[first] ??= {})[second] = 1;
+    };`,
+  });
+  const queries = 'queries: { read: (_, path) => set({}, path) },';
+  const source = machineSource('set(state, argument)', "import set from 'set';", queries);
+  const { machine } = await app.deploy(source);
+  const { toString } = Object.prototype as { toString: object };
+  const contents = () =>
+    [Object, Object.prototype, toString].map((one) => Object.getOwnPropertyDescriptors(one));
+  const before = contents();
+  const node = await app.startMachine(machine);
+  const paths = '__proto__.get __proto__.valueOf constructor.keys constructor.a toString.call';
+  for (const call of [
+    node.commands.run,
+    node.queries.read,
+    (await testMachine(machine)).commands.run,
+  ]) {
+    for (const path of paths.split(' ')) {
+      await expect(call(path.split('.')), path).rejects.toThrow(/use a Map|not extensible/);
+      expect(contents()).toEqual(before);
+    }
+  }
+});
+
+test("the simulator finds data in a module's Map", async () => {
+  const head = 'const seen = new Map();';
+  const id = '`${context.slot} ${context.offset}`';
+  const source = machineSource(`seen.get(${id}) ?? seen.set(${id}, seen.size).get(${id})`, head);
+  const { machine } = await new TestApp().deploy(source);
+  const options = { seed: 1, command: () => ({ name: 'run' as const }) };
+  await expect(simulateMachine(machine, options)).rejects.toThrow(/differ/);
+});
+
+test('the budget of steps allows for scanning and sorting a large state', async () => {
+  const rows = process.env['RSL_LONG'] === '1' ? 1_000_000 : 100_000;
+  const head = `const sorted = (rows) => [...rows.values()].sort(
+    (a, b) => a.customer.localeCompare(b.customer) || a.total - b.total)[0].total;
+    function fill(rows, from) {
+      for (let i = from; i < from + 50_000; i++)
+        rows.set(i, { customer: 'c' + ((i * 7919) % 1009), total: i });
+    }`;
+  const fields = `state: () => ({ values: [], rows: new Map() }),
+    queries: { read: ({ rows }) => sorted(rows) },`;
+  const expression = 'argument < 0 ? sorted(state.rows) : fill(state.rows, argument)';
+  const { commands, queries } = await new TestApp().start(machineSource(expression, head, fields));
+  for (let from = 0; from < rows; from += 50_000) await commands.run(from, patiently);
+  expect([await commands.run(-1, patiently), await queries.read(0, patiently)]).toEqual([0, 0]);
+});
