@@ -26,8 +26,8 @@ const program = `
     { let total; for (total of [1]) total++ }
     return [
       total, tag\`a\${i}b\`, { ...own, ...plain }, rows, Array.from(count(2)), (() => () => ({}))()(),
-      new classes.all[key]() instanceof Money, none?.a[none.b], none?.a?.[none.b], (0, rows)[(0, i)],
-      Money.zero().constructor.name, typeof ready,
+      new classes.all[key]() instanceof Money, none?.a[none.b], none?.a?.[none.b],
+      (0, rows)[(0, i)], Money.zero().constructor.name[0], typeof ready,
     ]
   }`;
 
@@ -81,6 +81,7 @@ test("the synchronous parts of Node's modules work", async () => {
 test("a package's change of a built-in object is undone, and fails the call", async () => {
   const app = new TestApp();
   app.write({
+    'node_modules/set/package.json': '{}',
     'node_modules/set/index.js': `module.exports = (object, [first, second]) => {
       (object[first] ??= {})[second] = 1;
     };`,
@@ -112,7 +113,7 @@ test("the simulator finds data in a module's Map", async () => {
   const source = machineSource(`seen.get(${id}) ?? seen.set(${id}, seen.size).get(${id})`, head);
   const { machine } = await new TestApp().deploy(source);
   const options = { seed: 1, command: () => ({ name: 'run' as const }) };
-  await expect(simulateMachine(machine, options)).rejects.toThrow(/differ/);
+  await expect(simulateMachine(machine, options)).rejects.toThrow('does not survive a snapshot');
 });
 
 test('the budget of steps allows for scanning and sorting a large state', async () => {
