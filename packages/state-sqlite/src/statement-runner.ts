@@ -31,7 +31,7 @@ const counterMax = '9000000000000000000';
 const statementSteps = 500;
 
 function chargeRows<T>(result: T): T {
-  if (Array.isArray(result)) chargeScan(result.length, 10 * result.length);
+  if (Array.isArray(result)) chargeScan(result.length, 5 * result.length);
   return result;
 }
 

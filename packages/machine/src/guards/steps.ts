@@ -7,16 +7,16 @@ import { currentPhase, refuseIfInCall } from './determinism.ts';
 
 export const stepCosts = {
   /** A property or a key of the state. */
-  read: 20,
+  read: 30,
   /** An element of a collection that is iterated. */
-  item: 10,
+  item: 15,
   /** A new `Date`, which stands for the work of the package that creates it. */
-  date: 200,
+  date: 400,
 } as const;
 
 const stepsMin = 1e9;
 /** The budget grows with the data that a call uses. This is enough to sort that data twice. */
-const stepsPerItem = 4_000;
+const stepsPerItem = 8_000;
 /** The steps between two checks of the budget. */
 const sliceSteps = 4_000;
 
