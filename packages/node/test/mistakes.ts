@@ -22,6 +22,37 @@ export interface Mistake {
 
 export const mistakes: readonly Mistake[] = [
   {
+    name: 'a listener of an event target',
+    kind: 'async',
+    head: "const bus = new EventTarget();\nbus.addEventListener('a', async () => {});",
+    body: "bus.dispatchEvent(new Event('a'));",
+  },
+  {
+    name: 'a client of another group',
+    kind: 'async',
+    head: "import { connect } from '@rsl/node';",
+    body: "connect({ addresses: ['127.0.0.1:1'] }).status();",
+  },
+  {
+    name: 'a patch with a prototype',
+    kind: 'key',
+    body: 'Object.assign({}, JSON.parse(arg));',
+    arg: '{"__proto__":{"isAdmin":true}}',
+  },
+  {
+    name: 'a key in an optional chain',
+    kind: 'key',
+    body: 'return state?.carts[arg];',
+    arg: 'constructor',
+    needs: 'state',
+  },
+  {
+    name: 'a static counter',
+    kind: 'variable',
+    head: 'class Order { static next = 1; id = Order.next++; }',
+    body: 'new Order();',
+  },
+  {
     name: 'a forgotten await',
     kind: 'async',
     head: "async function check() { throw new Error('poor'); }",

@@ -3,6 +3,7 @@
  * undone with its command, and an error in it would end every member, again at each replay.
  */
 import { promisify } from 'node:util';
+import { isTopLevel } from './determinism.ts';
 
 /** Throws in a call. `path` is a name such as `fs.promises.readFile`. */
 type Check = (path: string) => void;
@@ -23,7 +24,8 @@ const refused = patternOf([
   'crypto.(webcrypto.)?subtle.*',
   'events.(on|once)|util.callbackify',
   'stream.(pipeline|finished|compose|(Readable|Duplex).from|(promises|consumers|web).*)',
-  'zlib.create*',
+  'zlib.create*|assert(.strict)?.(rejects|doesNotReject)|Response.*',
+  '@rsl.node.(connect*|testMachine|hashPassword|restoreBackup|*Snapshot|withReleases)',
 ]);
 /** The exceptions to `refused`. */
 const harmless = patternOf(['net.(isIP*|BlockList|SocketAddress)|http.validate*|timers.clear*']);
@@ -33,11 +35,22 @@ const refusedWithCallback = patternOf(['(crypto|zlib).[a-z]\\w+']);
 const holders = patternOf([
   `${ioModules}(.promises(.scheduler)?)?`,
   'AbortSignal|Atomics|WebAssembly|process|events|util|zlib|crypto(.webcrypto)?(.subtle)?',
-  'stream(.(Readable|Writable|Duplex|Transform|PassThrough|promises|consumers|web))?',
+  'stream(.(promises|consumers|web))?|assert(.strict)?|@rsl.node',
 ]);
-/** The instances of these classes have methods that return promises. */
-const bodyClasses = patternOf(['Blob|File|Request|Response']);
-const bodyMethods = ['arrayBuffer', 'blob', 'bytes', 'formData', 'json', 'stream', 'text'];
+/** The `asyncMethods` of these classes return promises, or report errors in a later tick. */
+const asyncClasses = patternOf([
+  'Blob|File|Request|Response|EventTarget|AbortController',
+  'stream.(Readable|Writable|Duplex|Transform|PassThrough)',
+]);
+const asyncMethods = [
+  'arrayBuffer blob bytes formData json stream text dispatchEvent abort',
+  'write end destroy pipe push resume',
+].flatMap((names) => names.split(' '));
+/** What a package schedules while it loads never runs, so that all evaluations stay alike. */
+const schedulers = patternOf([
+  '(timers.)?set(Timeout|Interval|Immediate)|queueMicrotask|process.nextTick',
+]);
+const neverSettle = (): Promise<never> => new Promise(() => {});
 
 export class AsyncGuards {
   readonly #check: Check;
@@ -57,11 +70,10 @@ export class AsyncGuards {
   }
 
   #create(path: string, value: object): object | undefined {
-    if (holders.test(path)) return this.#guardHolder(path, value);
+    if (holders.test(path) || asyncClasses.test(path)) return this.#guardHolder(path, value);
     if (typeof value !== 'function' || harmless.test(path)) return undefined;
     if (path === 'Promise') return this.#guardPromise();
     if (path === 'util.promisify') return this.#guardPromisify();
-    if (bodyClasses.test(path)) return this.#guardBodyClass(path, value);
     if (refused.test(path)) return this.#guardFunction(path, value);
     if (!refusedWithCallback.test(path)) return undefined;
     return this.#guardFunction(path, value, (args) => typeof args.at(-1) === 'function');
@@ -69,11 +81,14 @@ export class AsyncGuards {
 
   #guardHolder(path: string, holder: object): object {
     return new Proxy(holder as new () => object, {
-      // Some parsers and hashes extend a class of streams, but are used synchronously.
       construct: (target, args, newTarget): object => {
-        if (path.startsWith('stream.') && newTarget.prototype === target.prototype)
-          this.#check(path);
-        return Reflect.construct(target, args, newTarget);
+        const instance = Reflect.construct(target, args, newTarget) as Record<string, unknown>;
+        for (const key of asyncClasses.test(path) ? asyncMethods : []) {
+          if (typeof instance[key] !== 'function') continue;
+          const value = this.#guardFunction(`${path}.${key}`, instance[key]);
+          Object.defineProperty(instance, key, { value, writable: true, configurable: true });
+        }
+        return instance;
       },
       get: (target, key): unknown => {
         const value: unknown = Reflect.get(target, key);
@@ -90,6 +105,8 @@ export class AsyncGuards {
     return new Proxy(original as (...args: unknown[]) => unknown, {
       apply: (target, self, args): unknown => {
         if (isRefused(args)) this.#check(path);
+        // The package may use the methods of the timer that it gets.
+        if (isTopLevel() && schedulers.test(path)) return setTimeout(() => {});
         return Reflect.apply(target, self, args);
       },
       construct: (target, args, newTarget): object => {
@@ -99,7 +116,7 @@ export class AsyncGuards {
     });
   }
 
-  /** The copy's async functions are compiled to use this class, and `then` constructs it too. */
+  /** The copy's async functions are compiled to use this class. */
   #guardPromise(): object {
     const check = this.#check;
     class GuardedPromise<T> extends Promise<T> {
@@ -113,6 +130,12 @@ export class AsyncGuards {
         return Function.prototype[Symbol.hasInstance].call(base, value);
       }
     }
+    function then(this: Promise<unknown>, ...callbacks: []): unknown {
+      check('Promise.then');
+      if (!isTopLevel()) return Promise.prototype.then.apply(this, callbacks);
+      return Promise.prototype.then.call(this, neverSettle, neverSettle);
+    }
+    Object.defineProperty(GuardedPromise.prototype, 'then', { value: then, writable: true });
     return Object.defineProperty(GuardedPromise, 'name', { value: 'Promise' });
   }
 
@@ -120,19 +143,6 @@ export class AsyncGuards {
   #guardPromisify(): object {
     return new Proxy(promisify, {
       apply: (...args) => this.#guardFunction('Promise', Reflect.apply(...args) as object),
-    });
-  }
-
-  #guardBodyClass(path: string, original: object): object {
-    return new Proxy(original as new () => object, {
-      construct: (target, args, newTarget): object => {
-        const body = Reflect.construct(target, args, newTarget) as Record<string, object>;
-        for (const key of bodyMethods.filter((name) => name in body)) {
-          const value = this.#guardFunction(`${path}.${key}`, body[key] as object);
-          Object.defineProperty(body, key, { value, writable: true, configurable: true });
-        }
-        return body;
-      },
     });
   }
 }

@@ -5,6 +5,13 @@
 import { compileFunction } from 'node:vm';
 import { refuseIfInCall } from './determinism.ts';
 
+/** The prototypes that the values of a state or of an argument lead to. */
+export const builtInPrototypes: ReadonlySet<object> = new Set([
+  ...[Object, Function, Array, String, Number, Boolean, BigInt].map(({ prototype }) => prototype),
+  ...[Map, Set, Date, Buffer, ArrayBuffer, DataView].map(({ prototype }) => prototype),
+  Object.getPrototypeOf(Uint8Array.prototype) as object,
+]);
+
 const watched: Readonly<Record<string, object>> = {
   Object,
   'Object.prototype': Object.prototype,
@@ -24,6 +31,7 @@ let baseline: Baseline | undefined;
 /** Accepts the current contents, which the application may have changed between two calls. */
 export function noteBuiltIns(): void {
   if (baseline?.isIntact() === true) return;
+  if (baseline === undefined) protectMethods();
   const properties: Baseline['properties'] = new Map();
   const values: unknown[] = [];
   const tests: string[] = [];
@@ -34,9 +42,6 @@ export function noteBuiltIns(): void {
     for (const [key, { value }] of descriptors) {
       if (typeof key !== 'string' || typeof value !== 'function') continue;
       tests.push(`v${index}[${JSON.stringify(key)}] === v${values.push(value) - 1}`);
-      // Checking the properties of each method would be slow, and no correct program adds any.
-      const isInherited = name.endsWith('.prototype') && key !== 'constructor';
-      if (isInherited && isNative(value)) Object.preventExtensions(value);
     }
   }
   // V8 optimizes these comparisons away, whereas a loop over the keys would take a microsecond.
@@ -49,7 +54,18 @@ export function noteBuiltIns(): void {
   baseline = { properties, isIntact: () => hasSameMethods() && countKeys() === count };
 }
 
-const isNative = (method: unknown): boolean => String(method).includes('[native code]');
+/** Checking the properties of each method would be slow, and no correct program adds any. */
+function protectMethods(): void {
+  for (const prototype of builtInPrototypes) {
+    for (const key of ownKeys(prototype).filter((name) => name !== 'constructor')) {
+      const { value } = descriptorOf(prototype, key);
+      // A test's spy is not native, and needs its properties.
+      const isNative = typeof value === 'function' && String(value).includes('[native code]');
+      if (isNative || prototype === Buffer.prototype) Object.preventExtensions(value);
+    }
+  }
+}
+
 const emptyArray: object = [];
 
 /** An assignment adds an enumerable key, which these loops find on any of the prototypes. */

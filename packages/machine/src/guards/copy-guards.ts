@@ -7,6 +7,8 @@ import { noteBuiltIns } from './built-ins.ts';
 import {
   checkUse,
   currentPhase,
+  isTopLevel,
+  noteTopLevelIo,
   readRandom,
   readTime,
   refuse,
@@ -87,10 +89,11 @@ export class CopyGuards {
   }
 
   #refuseAsync(path: string): void {
+    if (isTopLevel()) return checkTopLevel(path);
     // A package may remember that it has started to initialize itself.
     this.#onUse();
     if (/^process\.(?!nextTick)/.test(path)) refuseIfInCall('exit', `called ${path}()`);
-    if (path !== 'Promise') refuseIfInCall('async', `called ${path}()`);
+    if (!path.startsWith('Promise')) refuseIfInCall('async', `called ${path}()`);
     refuseIfInCall('async', 'called an async function, or created a promise');
   }
 
@@ -100,11 +103,21 @@ export class CopyGuards {
     return refuse(() => new GuardError('import', problem));
   }
 
+  /** A call was ended in a way that may have skipped its clean-up. */
+  onAborted(): void {
+    this.usableFor = 'none';
+  }
+
+  /** A query or a schema has used something that no other replica has. */
+  onLocalInput(): void {
+    if (this.usableFor === 'all') this.usableFor = 'local';
+  }
+
   readonly #onUse = (key?: string): void => {
     const phase = currentPhase();
     // A new evaluation takes milliseconds. Spare it the two common mistakes, which fill no pool.
     if (phase === 'handler' && key !== 'randomUUID' && key !== 'env') this.usableFor = 'none';
-    else if (phase === 'local' && runningCodeKind() === 'copy') this.usableFor = 'local';
+    else if (phase === 'local' && runningCodeKind() === 'copy') this.onLocalInput();
   };
 
   #guardsOf(object: object, functions: Forbidden): Record<string, object> {
@@ -132,6 +145,16 @@ export class CopyGuards {
     const guards = this.#guardsOf(Temporal.Now, { label: 'Temporal.Now', source: 'time', keys });
     return { Temporal: overlay(Temporal, { Now: overlay(Temporal.Now, guards) }) };
   }
+}
+
+/** A handler may run before or after work that top-level code has started, and must not see it. */
+function checkTopLevel(path: string): void {
+  if (path === 'Promise') return;
+  const what = path === 'Promise.then' ? 'waited for a promise' : `called ${path}()`;
+  const advice = 'move that to the file that starts the node, and pass its result in a command';
+  const refusal = new GuardError('async', `its top-level code ${what}`, advice);
+  if (/^(fetch|WebAssembly)/.test(path)) throw refusal;
+  noteTopLevelIo(refusal);
 }
 
 /** Returns a view of `object` in which `overrides` replace its properties, and take its writes. */

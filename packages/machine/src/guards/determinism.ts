@@ -11,12 +11,12 @@ export type Source = 'time' | 'uptime' | 'random' | 'environment';
 export interface SetUp {
   /** Identifies the code in errors. */
   readonly name: string;
-  /** True for top-level code, which may assign to its variables and start asynchronous work. */
+  /** True for top-level code, which may assign to its variables. */
   readonly isTopLevel?: boolean;
   /** The fixed time, and the seed of the random numbers. */
   readonly timeMs: number;
   /** Is called before the code gets a fixed value, with the error that would refuse it. */
-  onRead(source: Source, refusal: NondeterminismError): void;
+  onRead(source: Source, refusal: GuardError): void;
 }
 
 /** The name of the handler that is running. */
@@ -137,6 +137,13 @@ export function noteRead(what: string, source: Source): void {
   else setUp.onRead(source, errorOf(what, source));
 }
 
+export const isTopLevel = (): boolean => setUp?.isTopLevel === true;
+
+/** Like a read of the environment, this is allowed to a package, but not to the application. */
+export function noteTopLevelIo(error: GuardError): void {
+  setUp?.onRead('environment', error);
+}
+
 /** Throws unless the running code may use the real source. */
 export function checkUse(what: string, source: Source): void {
   if (currentPhase() !== 'local') refuse(() => errorOf(what, source));
@@ -146,7 +153,7 @@ export function checkUse(what: string, source: Source): void {
 /** Fails the running call. Does nothing in top-level code, or in a callback that it has left. */
 export function refuseIfInCall(mistake: Mistake, problem: string): void {
   const name = setUp?.name ?? handler ?? localCall;
-  if (name !== undefined && setUp?.isTopLevel !== true)
+  if (name !== undefined && !isTopLevel())
     refuse(() => new GuardError(mistake, `${name} ${problem}`));
 }
 

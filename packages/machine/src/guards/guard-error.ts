@@ -15,7 +15,7 @@ const advice = {
     'keep the handler and its helpers synchronous. Use `timers` from the context to run later, ' +
     'and do I/O in an effect or in the caller. List a logger under `external`',
   exit: 'throw an error instead of acting on the process',
-  key: 'use a Map for keys that come from callers, or check `Object.hasOwn` first',
+  key: 'use a Map for keys that come from callers, or `Reflect.get` if you mean the method',
   variable: 'keep changing data in the state, and make a cached value a top-level constant',
   steps: 'make sure that every loop ends, or spread the work over several calls',
 };

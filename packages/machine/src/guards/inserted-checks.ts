@@ -1,23 +1,8 @@
 /** The functions that a node inserts into the application's own files, when it copies them. */
+import { builtInPrototypes } from './built-ins.ts';
 import { refuseIfInCall } from './determinism.ts';
 import { takeSteps } from './steps.ts';
 
-const builtInClasses = [
-  Object,
-  Function,
-  Array,
-  String,
-  Number,
-  Map,
-  Set,
-  Date,
-  Buffer,
-  Uint8Array,
-];
-const builtInPrototypes = new Set<object>([
-  ...builtInClasses.map(({ prototype }) => prototype as object),
-  Object.getPrototypeOf(Uint8Array.prototype) as object,
-]);
 const builtInNames = new Set([...builtInPrototypes].flatMap((one) => Reflect.ownKeys(one)));
 
 /** A caller can pass `['__proto__']` for a string. */
@@ -69,6 +54,12 @@ export const insertedChecks = {
     const key = toKey(given);
     if (key === '__proto__') checkKey(object, key);
     return key;
+  },
+
+  /** Wraps each source of `Object.assign`, which would take this key for the prototype. */
+  __rslSource: (source: unknown): unknown => {
+    if (Object.hasOwn(source ?? {}, '__proto__')) checkKey({}, '__proto__');
+    return source;
   },
 
   /** `f()[key]` becomes `__rslHold(f())[__rslRead(__rslHeld(), key)]`, which calls `f` once. */

@@ -3,7 +3,7 @@
  * files counts *steps*, and so does each read of the state. A step stands for a few nanoseconds.
  * The counts decide which commands execute, so all versions must agree on the numbers here.
  */
-import { currentPhase, refuseIfInCall } from './determinism.ts';
+import { currentPhase, isTopLevel, refuseIfInCall } from './determinism.ts';
 
 export const stepCosts = {
   /** A property or a key of the state. */
@@ -29,8 +29,10 @@ const sliceMsMax = 1_000;
 const meter = { leftInSlice: sliceSteps, used: 0, objects: 0, longestScan: 0 };
 let elapsedMs = 0;
 let checkedAtMs = 0;
+let owner: { onAborted(): void } | undefined;
 
-export function resetSteps(): void {
+export function resetSteps(nextOwner: typeof owner): void {
+  owner = nextOwner;
   meter.leftInSlice = sliceSteps;
   meter.used = meter.objects = meter.longestScan = 0;
 }
@@ -68,9 +70,14 @@ export function takeSteps(count: number): void {
 }
 
 function endSlice(): void {
+  // A new evaluation of the copy may follow a call that has spent its budget.
+  if (isTopLevel()) {
+    meter.leftInSlice = sliceSteps;
+    return;
+  }
   const used = meter.used + sliceSteps - meter.leftInSlice;
   const stepsMax = stepsMin + stepsPerItem * Math.max(meter.objects, meter.longestScan);
-  if (used > stepsMax) refuseIfInCall('steps', `took more than ${stepsMax} steps`);
+  if (used > stepsMax) abort(`took more than ${stepsMax} steps`);
   if (currentPhase() === 'local') checkTime(used);
   meter.used = used;
   meter.leftInSlice = sliceSteps;
@@ -81,5 +88,10 @@ function checkTime(used: number): void {
   elapsedMs = meter.used === 0 ? 0 : elapsedMs + Math.min(nowMs - checkedAtMs, sliceMsMax);
   checkedAtMs = nowMs;
   if (elapsedMs > localMsMin + localMsPerStep * used)
-    refuseIfInCall('steps', `ran for more than ${Math.floor(elapsedMs / 1_000)} s`);
+    abort(`ran for more than ${Math.floor(elapsedMs / 1_000)} s`);
+}
+
+function abort(problem: string): void {
+  owner?.onAborted();
+  refuseIfInCall('steps', problem);
 }

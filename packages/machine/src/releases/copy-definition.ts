@@ -37,29 +37,29 @@ export function definitionOfCopy(
     });
   let forSlots = create();
   let forLocalCalls = forSlots;
-  const replicated = (): AnyDefinition => {
+  const replicated = (): Evaluation => {
     if (forSlots.guards.usableFor !== 'all') forSlots = create();
-    return forSlots.definition;
+    return forSlots;
   };
-  const local = (): AnyDefinition => {
+  const local = (): Evaluation => {
     if (forLocalCalls.guards.usableFor === 'none') {
       replicated();
       forLocalCalls = forSlots;
     }
-    return forLocalCalls.definition;
+    return forLocalCalls;
   };
   return delegateAll(replicated, (name, partOf, key) => {
     const call = delegate(local, partOf, key);
     const run = (first: unknown, second: unknown): never => {
-      local();
-      localGuards = forLocalCalls.guards;
+      const { guards } = local();
+      localGuards = guards;
       enterLocalCall(name);
       const uses = countRealUses();
       try {
         return call(first, second);
       } finally {
         // A package may keep what it has read, as luxon keeps the time of its first use.
-        if (countRealUses() !== uses) forLocalCalls.guards.usableFor = 'local';
+        if (countRealUses() !== uses) guards.onLocalInput();
         throwIfRefused(endLocalCall(), mapStack);
       }
     };
@@ -90,7 +90,7 @@ export function runInterruptibly<T>(run: () => T): T {
     return withPatchedGlobals(runningCodeKind(), run);
   } finally {
     if (localGuards !== undefined) {
-      localGuards.usableFor = 'none';
+      localGuards.onAborted();
       endLocalCall();
     }
   }
@@ -103,8 +103,8 @@ type DelegateLocal = (
   key: string,
 ) => Method;
 
-function delegateAll(replicated: () => AnyDefinition, local: DelegateLocal): AnyDefinition {
-  const definition = replicated();
+function delegateAll(replicated: () => Evaluation, local: DelegateLocal): AnyDefinition {
+  const { definition } = replicated();
   const { commands, effects, migrate, queries, schemas, sessionEnded, state } = definition;
   const schemaOf = (name: string): Schema => ({
     '~standard': {
@@ -135,23 +135,23 @@ const mapTable = <T, U>(
 
 /** Returns a function that calls the method `key` of a part of the `current` definition. */
 function delegate(
-  current: () => AnyDefinition,
+  current: () => Evaluation,
   partOf: (definition: AnyDefinition) => unknown,
   key: string,
 ): Method {
-  const find = (definition: AnyDefinition) => {
+  const find = ({ definition, guards }: Evaluation) => {
     const part = partOf(definition) as Record<string, Method>;
     // As without a copy, `this` in a migration is the definition.
     const self = part === definition.migrate ? definition : part;
-    return { definition, self, method: part[key] as Method };
+    return { guards, self, method: part[key] as Method };
   };
   let found = find(current());
   const withPatches: Method = (...args) => withPatchedGlobals('copy', () => call(...args));
   const call: Method = (first, second, third) => {
     // A slot patches the globals once for all of its commands.
     if (runningCodeKind() !== 'copy') return withPatches(first, second, third);
-    if (found.definition !== current()) found = find(current());
-    resetSteps();
+    if (found.guards !== current().guards) found = find(current());
+    resetSteps(found.guards);
     return found.method.call(found.self, first, second, third);
   };
   wrappedFunctions.set(call, found.method);

@@ -152,11 +152,11 @@ class CopyScript {
       // The frames beyond this one have only required the file that is loading.
       else if (sites.length > 0) break;
     }
-    const callers = sites.map((site) =>
-      this.map.find(site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1),
+    const callers = sites.flatMap(
+      (site) => this.map.find(site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1) ?? [],
     );
     const asksForTime = source === 'time' && !lodashFile.test(callers[0]?.file ?? '');
-    const own = (asksForTime ? callers : callers.slice(0, 1)).find((caller) => caller?.isOwn);
+    const own = (asksForTime ? callers : callers.slice(0, 1)).find((caller) => caller.isOwn);
     if (own !== undefined) this.#refuse(refusal, own);
   };
 
@@ -175,7 +175,11 @@ class CopyScript {
       const getExports = this.#options.imports.get(request);
       if (getExports === undefined) return this.#failRequest(request, guards);
       if (request !== '@rsl/node') return getExports();
-      return { ...(getExports() as object), startNode: start, startHost: start };
+      return guards.guardAsync(request, {
+        ...(getExports() as object),
+        startNode: start,
+        startHost: start,
+      });
     };
     // The real `createRequire` would lead to unguarded modules, and to files outside the copy.
     const module = Object.assign({}, Module, { createRequire: () => require });

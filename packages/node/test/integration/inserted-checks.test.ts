@@ -1,4 +1,5 @@
 /** Tests that the checks in a copy leave correct programs alone, and their less obvious cases. */
+import { writeFileSync } from 'node:fs';
 import { machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { patiently } from '@rsl/fixtures/node/test-group.ts';
 import { testMachine } from '@rsl/node';
@@ -12,7 +13,9 @@ const program = `
   const add = (n) => total += n
   add(1);[2].forEach(add)
   const tag = (parts, n) => parts.join('|') + n
-  const ready = (async () => { for await (const n of []) await n })
+  const ready = async () => { for await (const n of []) await n }
+  const curried = (a) => (b) => {}
+  [1].map(curried)
   class Money { static zero() { return new Money() } }
   function* count(n) { outer: for (let i = 0; ; i++) do if (i < n) yield i; else break outer
     while (false) }
@@ -25,7 +28,8 @@ const program = `
     rows[push]([]); rows[push].call(rows, [])
     { let total; for (total of [1]) total++ }
     return [
-      total, tag\`a\${i}b\`, { ...own, ...plain }, rows, Array.from(count(2)), (() => () => ({}))()(),
+      total, tag\`a\${i}b\`, { ...own, ...plain }, rows, Array.from(count(2)),
+      (() => () => ({}))()(),
       new classes.all[key]() instanceof Money, none?.a[none.b], none?.a?.[none.b],
       (0, rows)[(0, i)], Money.zero().constructor.name[0], typeof ready,
     ]
@@ -105,6 +109,45 @@ test("a package's change of a built-in object is undone, and fails the call", as
       expect(contents()).toEqual(before);
     }
   }
+});
+
+test.each([
+  ['let rate; (async () => { rate = await 2; })();', 'waited for a promise'],
+  ['setInterval(() => {}, 1e6).unref();', 'called setInterval()'],
+  ["import fs from 'fs'; fs.existsSync('rates');", 'called fs.existsSync()'],
+])("the application's top-level code cannot run %s", async (head, problem) => {
+  const start = new TestApp().start(machineSource('1', head));
+  await expect(start).rejects.toThrow(`index.js:1: its top-level code ${problem}`);
+});
+
+test('what a package schedules while it loads never runs', async () => {
+  const files = {
+    'node_modules/lib/package.json': '{}',
+    'node_modules/lib/index.js': `const add = () => module.exports.push(1);
+      module.exports = [];
+      (async () => add(await 0))(); process.nextTick(add); setTimeout(add).unref();`,
+  };
+  const source = machineSource('lib.length', "import lib from 'lib';");
+  expect((await new TestApp().runOnce(source, files)).value).toBe(0);
+});
+
+test('a command does not see what an endless query has failed to clean up', async () => {
+  const head = 'const modes = []; const leave = () => modes.pop();';
+  const loop = 'for (;;) state.values.includes(new Date(0))';
+  const queries = `queries: { read(state) { modes.push(1); try { ${loop} } finally { leave() } } }`;
+  const node = await new TestApp().start(machineSource('modes.length', head, queries));
+  await expect(node.queries.read(0, patiently)).rejects.toThrow('every loop ends');
+  expect(await node.commands.run(0, patiently)).toBe(0);
+});
+
+test('a refusal names the right line of TypeScript', async () => {
+  const app = new TestApp();
+  const steps = ['.map((a) => a)', '.map((a) => ({})[a])', '.map((a) => a)', '.map((a) => a)'];
+  const files = { 'chain.ts': `export default (key: string) => [key]\n${steps.join('\n')};` };
+  const { file, machine } = await app.deploy(machineSource('1'), files);
+  writeFileSync(file, machineSource('chain(argument)', "import chain from './chain.ts';"));
+  const node = await app.startMachine(machine);
+  await expect(node.commands.run('valueOf')).rejects.toThrow('chain.ts:3: run used "valueOf"');
 });
 
 test("the simulator finds data in a module's Map", async () => {

@@ -3,7 +3,8 @@ import { basename, extname, join, relative, resolve, sep } from 'node:path';
 import type * as Esbuild from 'esbuild';
 import { ownProcessRequest, requestOf, variables } from '../copy.ts';
 import { type Import, ImportGraph } from './import-graph.ts';
-import { insertChecks } from './insert-checks.ts';
+import { findChecks } from './insert-checks.ts';
+import { insertText } from './insert-text.ts';
 import { packageNameOf, type Sources } from './sources.ts';
 
 export interface Bundle {
@@ -152,16 +153,18 @@ export class Bundler {
     let declarations = file === sources.module ? `var ${meta}=${variables.moduleMeta};` : '';
     if (await this.#usesProcess(file))
       declarations += `var ${variables.process}=${variables.ownProcess};`;
-    const code = await this.#withChecks(file);
+    const contents = await this.#edit(file, (code) => {
+      const offset = /^\uFEFF?(#!.*\r?\n)?/.exec(code)?.[0].length ?? 0;
+      return insertText(file, code, [{ offset, text: declarations }, ...findChecks(code)]);
+    });
     // The build reports a syntax error, with its place.
-    if (code === undefined) return { contents: text, loader };
-    return { contents: code.replace(/^\uFEFF?(#!.*\r?\n)?/, `$1${declarations}`), loader: 'js' };
+    return contents === undefined ? { contents: text, loader } : { contents, loader: 'js' };
   }
 
-  /** Resolves with undefined if esbuild cannot compile the file. */
-  async #withChecks(file: string): Promise<string | undefined> {
+  /** Applies `edit` to a file as plain JavaScript. Resolves with undefined for a syntax error. */
+  async #edit(file: string, edit: (code: string) => string): Promise<string | undefined> {
     try {
-      if (loaderOf(file) === 'js') return insertChecks(this.#sources.read(file));
+      if (loaderOf(file) === 'js') return edit(this.#sources.read(file));
     } catch {
       // The file has newer syntax than the parser knows, such as decorators.
     }
@@ -177,7 +180,7 @@ export class Bundler {
       logLevel: 'silent',
     } satisfies Esbuild.BuildOptions;
     const compiled = await this.#esbuild.build(options).catch(() => undefined);
-    return compiled && insertChecks(compiled.outputFiles[0]?.text ?? '');
+    return compiled && edit(compiled.outputFiles[0]?.text ?? '');
   }
 
   async #usesProcess(file: string): Promise<boolean> {

@@ -1,10 +1,11 @@
 /**
  * Inserts the calls that count steps, and that check keys and assignments, into one of the
  * application's own files. `insertedChecks` in @rsl/machine has the functions. Text is only added,
- * and never a line break, so the lines of a source map stay right.
+ * and never a line break, so only the columns of a source map change.
  */
-import type { AnyNode, Comment, MemberExpression, Program } from 'acorn';
+import type { AnyNode, CallExpression, Comment, MemberExpression, Program } from 'acorn';
 import { loadDependency } from '../dependencies.ts';
+import type { Insertion } from './insert-text.ts';
 import { type Names, resolveNames } from './top-level-variables.ts';
 
 /** The steps of a function call or of an iteration, which stand for about a nanosecond each. */
@@ -13,17 +14,19 @@ const bodySteps = 2;
 const operationSteps = 20;
 /** A body with more operations probably has branches, and does not run them all. */
 const operationsMax = 3;
+/** Creating and throwing an error takes microseconds. */
+const catchSteps = 1_000;
 
 /** Throws a SyntaxError unless `code` is plain JavaScript. */
-export function insertChecks(code: string): string {
+export function findChecks(code: string): Insertion[] {
   const { comments, program } = parse(code);
-  const inserter = new CheckInserter(resolveNames(program));
+  const inserter = new CheckInserter(code, resolveNames(program));
   const isOwn = ownRegionsOf(comments, code);
   // The walk visits a node after its children.
   const { fullAncestor } = loadDependency('acorn-walk');
   for (const statement of program.body.filter(isOwn))
     fullAncestor(statement, (_node, _state, path) => inserter.visit(path.toReversed() as Path));
-  return inserter.applyTo(code);
+  return inserter.insertions;
 }
 
 function parse(code: string): { program: Program; comments: Comment[] } {
@@ -65,6 +68,7 @@ const isCounted = (node: AnyNode): node is Counted => /Function|^For|While/.test
 const nameOf = (node: AnyNode): string => (node.type === 'Identifier' ? node.name : '');
 
 class CheckInserter {
+  readonly #code: string;
   readonly #names: Names;
   /** The text to add at each offset: first what closes a node, and then what opens one. */
   readonly #insertions = new Map<number, { closing: string; opening: string }>();
@@ -72,7 +76,8 @@ class CheckInserter {
   /** The assignments to wrap once the walk has reached them, with the names of their variables. */
   readonly #assignments = new Map<AnyNode | undefined, string>();
 
-  constructor(names: Names) {
+  constructor(code: string, names: Names) {
+    this.#code = code;
     this.#names = names;
   }
 
@@ -86,16 +91,28 @@ class CheckInserter {
     if (node.type === 'ClassBody') this.#keepName(path);
     this.#checkAssignment(path);
     if (isCounted(node)) this.#countSteps(node);
+    if (node.type === 'CallExpression') this.#checkSources(node);
+    if (node.type === 'CatchClause') this.#wrap(node.body, `{__rslStep(${catchSteps});`, '}');
+    this.#keepEnd(path);
   }
 
-  applyTo(code: string): string {
-    let result = '';
-    let copied = 0;
-    for (const [offset, { closing, opening }] of [...this.#insertions].sort(([a], [b]) => a - b)) {
-      result += code.slice(copied, offset) + closing + opening;
-      copied = offset;
-    }
-    return result + code.slice(copied);
+  get insertions(): Insertion[] {
+    const sorted = [...this.#insertions].sort(([a], [b]) => a - b);
+    return sorted.map(([offset, { closing, opening }]) => ({ offset, text: closing + opening }));
+  }
+
+  /** An added parenthesis could join a statement that has no semicolon with the next line. */
+  #keepEnd([node, parent]: Path): void {
+    const insertion = this.#insertions.get(node.end);
+    const isLoopHead = parent?.type.startsWith('For') && 'body' in parent && parent.body !== node;
+    const isStatement = /(Statement|Declaration|PropertyDefinition)$/.test(node.type);
+    if (isStatement && !isLoopHead && insertion?.closing.endsWith(')')) insertion.closing += ';';
+  }
+
+  #checkSources({ arguments: args, callee }: CallExpression): void {
+    if (this.#code.slice(callee.start, callee.end) !== 'Object.assign') return;
+    for (const source of args.slice(1))
+      if (source.type !== 'SpreadElement') this.#wrap(source, '__rslSource((', '))');
   }
 
   /** Inner nodes must be wrapped first. */
@@ -140,7 +157,9 @@ class CheckInserter {
     const ids = ancestors
       .slice(0, 2)
       .map((one) => ('id' in one && !isCounted(one) && one.id ? nameOf(one.id) : ''));
-    const name = ids.find(Boolean);
+    // A compiler turns a class that refers to itself into an expression with such an alias.
+    const isAlias = ancestors[0]?.type === 'ClassExpression' && ids[0]?.startsWith('_');
+    const name = ids.find(Boolean)?.slice(isAlias ? 1 : 0);
     if (name === undefined) return;
     this.#wrap(
       { ...body, start: body.start + 1 },
@@ -150,7 +169,8 @@ class CheckInserter {
 
   #checkAssignment(path: Path): void {
     const [node] = path;
-    const isHeld = node.type === 'MemberExpression' && this.#names.holders.has(node.object);
+    const isHeld =
+      node.type === 'MemberExpression' && this.#names.holders.has(withoutExports(node.object));
     const isAssigned = isHeld ? isTarget(path) : this.#names.assigned.has(node);
     if (isAssigned && !path.some(isLazyFile)) {
       const assignment = path.find(({ type }) => /^(AssignmentE|Update|ForIn|ForOf)/.test(type));
@@ -175,11 +195,20 @@ class CheckInserter {
     const isConstructed = path.some(
       (one) => one.type === 'NewExpression' && node.end <= one.callee.end,
     );
-    if (isConstructed || (!node.optional && isInOptionalChain(object))) return;
+    if (isConstructed || (!node.optional && isInOptionalChain(object))) {
+      // A plain path can be evaluated twice. Anything else is left to the check of the built-ins.
+      const text = this.#code.slice(object.start, object.end);
+      if (/^[\w$?.[\]]+$/.test(text)) this.#wrap(property, `${check}(${text},(`, '))');
+      return;
+    }
     this.#wrap(object, '__rslHold((', '))');
     this.#wrap(property, `${check}(__rslHeld(),(`, '))');
   }
 }
+
+/** Returns `module` for `module.exports`. */
+const withoutExports = (node: AnyNode): AnyNode =>
+  node.type === 'MemberExpression' && nameOf(node.property) === 'exports' ? node.object : node;
 
 /** True for the function in which a bundler runs a file's top-level code on its first use. */
 const isLazyFile = (node: AnyNode): boolean =>

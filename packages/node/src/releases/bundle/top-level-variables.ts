@@ -5,12 +5,12 @@ import { loadDependency } from '../dependencies.ts';
 /** The temporaries and the caches of template literals that TypeScript, Babel and SWC generate. */
 const generatedName = /^(_[a-z]\d*|_ref\d*|_\w*\$[\w$]*|_?templateObject_?\d*)$/;
 /** An assignment to a property of these is how CommonJS and scripts spell such a variable. */
-const variableHolders: ReadonlySet<string> = new Set(['exports', 'global', 'globalThis']);
+const variableHolders: ReadonlySet<string> = new Set(['module', 'exports', 'global', 'globalThis']);
 
 export interface Names {
   /** The identifiers that a function assigns to, and that name a top-level variable. */
   readonly assigned: ReadonlySet<AnyNode>;
-  /** The uses of `variableHolders` inside functions. */
+  /** The uses of `variableHolders` and of top-level classes inside functions. */
   readonly holders: ReadonlySet<AnyNode>;
   /** The identifiers that name a function of this file. */
   readonly functions: ReadonlySet<AnyNode>;
@@ -36,7 +36,10 @@ export function resolveNames(program: Program): Names {
     if (isFunction(declaration?.type === 'VariableDeclarator' ? declaration.init : declaration))
       names.functions.add(node);
     if (from.variableScope.type === 'module') continue;
-    if (resolved === null && variableHolders.has(identifier.name)) names.holders.add(node);
+    const isClass =
+      declaration?.type === 'ClassDeclaration' && resolved?.scope.variableScope.type === 'module';
+    if (isClass || (resolved === null && variableHolders.has(identifier.name)))
+      names.holders.add(node);
     const isTopLevel = resolved === null || resolved.scope.variableScope.type === 'module';
     if (isTopLevel && reference.isWrite() && !isGenerated(node, identifier.name, declaration))
       names.assigned.add(node);
@@ -46,7 +49,9 @@ export function resolveNames(program: Program): Names {
 
 function isGenerated(use: AnyNode, name: string, declaration: AnyNode | undefined): boolean {
   if (declaration === undefined) return false;
-  // A helper such as `__assign` or `_typeof` replaces itself in its first call.
-  if (declaration.start <= use.start && use.end <= declaration.end) return true;
+  // A helper such as `__assign` or `_typeof` replaces itself in its first call. Its name may be
+  // minified.
+  if (declaration.start <= use.start && use.end <= declaration.end)
+    return isFunction(declaration) || /^(_|\w\w?$|ownKeys$|extendStatics$)/.test(name);
   return declaration.type === 'VariableDeclarator' && !declaration.init && generatedName.test(name);
 }
