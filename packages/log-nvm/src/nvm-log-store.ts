@@ -23,8 +23,6 @@ export class NvmLogStore implements LogStore {
   readonly #mode: string;
   #copyStatus: CopyStatus;
   #closing: Promise<void> | undefined;
-  /** Absent on persistent memory, where a write cannot hang. */
-  readonly probe?: (done: (error?: RslError) => void) => void;
 
   private constructor(
     path: string,
@@ -40,7 +38,6 @@ export class NvmLogStore implements LogStore {
     this.#copyStatus = copyStatus;
     this.#mode = describeMode(native, assumePmem);
     this.#committer = new Committer(path, native, state, context.clock);
-    if (native.flushInstruction === '') this.probe = (done) => this.#probe(done);
   }
 
   /** Tests pass `openNative` to replace the addon. */
@@ -95,7 +92,7 @@ export class NvmLogStore implements LogStore {
     else queueMicrotask(() => done(closedError()));
   }
 
-  #probe(done: (error?: RslError) => void): void {
+  probe(done: (error?: RslError) => void): void {
     if (this.#closing === undefined) this.#committer.probe(done);
     else queueMicrotask(() => done(closedError()));
   }

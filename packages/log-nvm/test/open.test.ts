@@ -92,6 +92,20 @@ test.each([true, false])(
   },
 );
 
+test.each([true, false])(
+  'a probe detects a truncated file (assumePmem: %s)',
+  async (assumePmem) => {
+    const file = createTempFilePath();
+    const log = await openLog(file, { bytes: MiB, assumePmem });
+    fs.truncateSync(file, layout.retainedAt);
+    const error = await new Promise((resolve) =>
+      log.probe ? log.probe(resolve) : resolve('none'),
+    );
+    expect(error).toMatchObject({ code: 'RSL_STORAGE_FAILED' });
+    await log.close();
+  },
+);
+
 test('reports a copy until it is opened with moved: true (S2a)', async () => {
   const file = createTempFilePath();
   const log = await openLog(file);
