@@ -47,7 +47,7 @@ export interface LogInfo {
    * Upper bounds on the votes that may be missing. Set if the log has ever lost its tail (its
    * newest durable records) under this store ID. For a slot whose vote may be missing, the replica
    * does not count toward a phase 1 quorum. It counts again once the log has the slot's decided
-   * value, or a vote at or above `lostTail.ballot`.
+   * value, or a vote at or above `lostTail.ballot`, which must not exceed the log's promise.
    */
   readonly lostTail?: VoteBounds | undefined;
   /** Describes how the store writes, for display: for example `file, O_DSYNC, writer thread`. */
@@ -76,7 +76,8 @@ export interface StoredValue {
  *
  * - Reject with RSL_LOG_CORRUPT.
  * - Durably set `LogInfo.lostTail`. Also use a separately stored copy to restore `position`,
- *   `firstSlot`, and the records listed under `truncate`, including the promise.
+ *   `firstSlot`, and the records listed under `truncate`, including the promise. The repair must
+ *   not raise `position` above that copy, or peers would miss the loss of even newer appends.
  *
  * Never restore a lost `decided-through` record. Suppose that the replica voted for A and later for
  * B in slot 7, and B was decided. If the vote for B is lost, "decided through 7" would select A.

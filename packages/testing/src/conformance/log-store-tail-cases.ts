@@ -73,15 +73,20 @@ async function createLostTail(store: LostTailLogStore): Promise<number> {
 const hasPromise = ({ records }: RecoveredLog, round: number): boolean =>
   compareBallots(promisedBy(records), ballotOf(round)) >= 0;
 
-function assertCovers(bounds: VoteBounds | undefined, lost: VoteBounds): void {
+function assertCovers({ info, records }: RecoveredLog, lost: VoteBounds): void {
+  const bounds = info.lostTail;
   assert.ok(
     bounds && bounds.through >= lost.through && compareBallots(bounds.ballot, lost.ballot) >= 0,
     `lostTail is ${JSON.stringify(bounds)}, which does not cover ${JSON.stringify(lost)}`,
   );
+  assert.ok(
+    compareBallots(bounds.ballot, promisedBy(records)) <= 0,
+    'lostTail exceeds the promise',
+  );
 }
 
 function assertRestored(recovered: RecoveredLog): void {
-  assertCovers(recovered.info.lostTail, lostTail);
+  assertCovers(recovered, lostTail);
   assert.ok(hasPromise(recovered, 5), 'the promise is restored');
   assertNewest(recovered.records, lostMetadata);
 }
@@ -95,7 +100,7 @@ const repairCases: readonly ConformanceCase<LostTailLogStore>[] = [
         const recovered = await openAndRecover(store.open);
         await recovered.log.close();
         assertRestored(recovered);
-        assert.ok(recovered.info.position >= position, 'the position is restored');
+        assert.equal(recovered.info.position, position);
         assert.deepEqual(votesOf(recovered.records), votesOf(survivingRecords));
         const decidedThrough = lastRecordOfKind(recovered.records, 'decided-through');
         assert.deepEqual(decidedThrough, { kind: 'decided-through', slot: 1 });
@@ -125,9 +130,9 @@ const repairCases: readonly ConformanceCase<LostTailLogStore>[] = [
       await (await openAndRecover(store.open)).log.close();
       // The first loss reached slot 4 in round 3. This one reaches only slot 2, but in round 6.
       await writeAndLose(store, ({ log }) => appendRecords(log, [voteRecord(2, 6)]));
-      const { log, info } = await openAndRecover(store.open);
-      await log.close();
-      assertCovers(info.lostTail, { through: 4, ballot: ballotOf(6) });
+      const recovered = await openAndRecover(store.open);
+      await recovered.log.close();
+      assertCovers(recovered, { through: 4, ballot: ballotOf(6) });
     },
   },
   {

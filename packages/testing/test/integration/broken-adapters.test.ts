@@ -21,6 +21,10 @@ const reporting =
     info: () => ({ ...log.info(), ...fields }),
     recover: async (visit) => ({ ...(await log.recover(visit)), ...fields }),
   });
+const afterRepair =
+  (fields: Partial<LogInfo>): LogChange =>
+  (log, disk) =>
+    disk.lostTail === undefined ? {} : reporting(fields)(log, disk);
 const forgetting =
   (kind: string): LogChange =>
   (log) => ({
@@ -39,6 +43,12 @@ const logFaults: Fault<LogChange>[] = [
   ['reports constant free space', 'bytesFree falls', reporting({ bytesFree: 2 ** 40 })],
   ['reports a constant position', 'position grows', reporting({ position: 1 })],
   ['hides a lost tail', 'reports a lost tail, and', reporting({ lostTail: undefined })],
+  ['raises its position in a repair', 'reports a lost tail, and', afterRepair({ position: 1_000 })],
+  [
+    'bounds a lost tail above its promise',
+    'reports a lost tail, and',
+    afterRepair({ lostTail: { through: 4, ballot: { configuration: 9, round: 9, proposer: 9 } } }),
+  ],
   ['loses firstSlot with its tail', 'restores firstSlot', reporting({ firstSlot: 1 })],
   ['counts a failed append', 'after a write fails', reporting({ lastSlot: 2 })],
   ['forgets the promise of a truncated vote', 'highest vote ballot', forgetting('promise')],
