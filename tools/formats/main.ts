@@ -5,6 +5,7 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { readFiles, writeArchive } from './archive.ts';
 import { writeHostFixture, writeLocalNodeFixture, writeNodeFixture } from './node-fixtures.ts';
 import { fixtureFile, listReleases, releasesFolder } from './releases.ts';
@@ -39,5 +40,6 @@ async function addRelease(release: string): Promise<void> {
   }
 }
 
+parseArgs({}); // Refuses any argument, so that `--help` does not add a release.
 fs.mkdirSync(releasesFolder, { recursive: true });
 await addRelease(String(Number(listReleases().at(-1) ?? 0) + 1));
