@@ -80,10 +80,10 @@ function contentsOf(container, packages) {
 function hasChangedSinceRelease({ name, version, contents }) {
   const tag = `refs/tags/${name}@${version}`;
   if (spawnSync('git', ['show-ref', '--verify', tag]).status !== 0) return false;
-  const folders = [...contents].flatMap(({ directory }) =>
-    ['src', 'native', 'dashboard'].map((folder) => `${directory}/${folder}`),
+  const sources = [...contents].flatMap(({ directory }) =>
+    ['src', 'native', 'dashboard', 'tsup.config.ts'].map((path) => `${directory}/${path}`),
   );
-  const paths = [...folders, ':!*.test.ts', ':!*/test/*'];
+  const paths = [...sources, ':!*.test.ts', ':!*/test/*'];
   return spawnSync('git', ['diff', '--quiet', tag, '--', ...paths]).status !== 0;
 }
 
