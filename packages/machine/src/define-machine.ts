@@ -115,13 +115,22 @@ export type State<M> = M extends Machine<infer S> ? S : never;
 export function defineMachine<
   S,
   C extends CommandHandlers<S, V, E, T>,
-  Q extends QueryHandlers<S>,
+  Q extends QueryHandlers<S, V>,
   V extends Readonly<Record<string, Schema>> = Record<never, never>,
   E = Record<never, never>,
   T = Record<never, never>,
 >(
-  definition: MachineDefinition<S, C, Q, V, E, T>,
-): Machine<S, CommandCalls<C, V>, string extends keyof Q ? Record<never, never> : QueryCalls<Q>, E>;
+  // A schema that belongs to no command must belong to a query.
+  definition: MachineDefinition<S, C, Q, V, E, T> &
+    NoInfer<
+      keyof V extends keyof C ? unknown : { queries: Record<Exclude<keyof V, keyof C>, unknown> }
+    >,
+): Machine<
+  S,
+  CommandCalls<C, V>,
+  string extends keyof Q ? Record<never, never> : QueryCalls<Q, V>,
+  E
+>;
 export function defineMachine(definition: AnyDefinition): Machine {
   checkDefinition(definition);
   collected?.push(definition);
@@ -231,7 +240,12 @@ function checkDefinition(definition: AnyDefinition): void {
   checkHandlers('queries', queries);
   checkTable('schemas', schemas, 'schema');
   for (const [name, schema] of Object.entries(schemas)) {
-    checkHandlerExists(`schemas.${name}`, name, Object.keys(commands));
+    checkHandlerExists(`schemas.${name}`, name, Object.keys({ ...commands, ...queries }));
+    if (Object.hasOwn(commands, name) && Object.hasOwn(queries, name))
+      throw new InvalidOptionError(
+        `schemas.${name}`,
+        'both a command and a query have this name; rename one of them',
+      );
     if (typeof schema?.['~standard']?.validate !== 'function')
       throw new InvalidOptionError(
         `schemas.${name}`,

@@ -6,7 +6,7 @@
  */
 export type SqlValue = null | number | bigint | string | Uint8Array;
 
-/** The value of one `?`, or an object with the values of the named parameters, such as `:id`. */
+/** The value of one `?`, or as the last parameter, the values of named ones such as `:id`. */
 export type SqlParameter = SqlValue | Readonly<Record<string, SqlValue>>;
 
 export const loneSurrogates = /\p{Surrogate}/gu;
@@ -18,13 +18,34 @@ function bindValue(value: unknown): unknown {
   return Number.isSafeInteger(value) && !Object.is(value, -0) ? BigInt(value as number) : value;
 }
 
-export function bindParameter(parameter: SqlParameter): unknown {
+/**
+ * Throws a TypeError unless each parameter is a single value, except that the last may hold the
+ * named ones. The driver spreads an array over several `?` and binds an object to none, so with
+ * either in place of a value, a caller could move the later values to other placeholders.
+ */
+export const bindParameters = (parameters: readonly SqlParameter[]): unknown[] =>
+  parameters.map((value, i) =>
+    i === parameters.length - 1 && isPlainObject(value)
+      ? bindNamed(value)
+      : bindValue(checkPositional(value, i + 1)),
+  );
+
+/** The driver itself refuses an array or an object for a name that the statement has. */
+const bindNamed = (values: object): object =>
+  Object.fromEntries(Object.entries(values).map(([key, one]) => [key, bindValue(one)]));
+
+const isPlainObject = (value: unknown): value is object =>
+  Object.prototype.toString.call(value) === '[object Object]';
+
+function checkPositional(value: unknown, position: number): unknown {
   // The driver would bind `undefined` as NULL, which hides a misspelled field.
-  if (parameter === undefined) throw new TypeError('a parameter is undefined; pass null for NULL');
-  if (typeof parameter !== 'object' || parameter === null || ArrayBuffer.isView(parameter))
-    return bindValue(parameter);
-  if (Array.isArray(parameter)) return parameter.map(bindParameter);
-  return Object.fromEntries(Object.entries(parameter).map(([key, one]) => [key, bindValue(one)]));
+  if (value === undefined) throw new TypeError('a parameter is undefined; pass null for NULL');
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value;
+  throw new TypeError(
+    `parameter ${position} is ${Array.isArray(value) ? 'an array' : 'an object'}; pass one ` +
+      'string, number, bigint, Buffer or null for each ?, and any named parameters last. ' +
+      'For a list, bind JSON.stringify(list) to json_each(?)',
+  );
 }
 
 /** Converts a row from the driver, which returns every INTEGER as a bigint, in place. */

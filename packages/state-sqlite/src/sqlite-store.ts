@@ -10,7 +10,7 @@ import { faultError, isDamage, toStatementError, unsupportedError } from './erro
 import { replaceFunctions } from './functions.ts';
 import { type Item, ItemLoader, saveItems } from './snapshot.ts';
 import { splitStatements } from './sql-tokens.ts';
-import { bindParameter, readRow, type SqlParameter, type SqlValue } from './sql-values.ts';
+import { bindParameters, readRow, type SqlParameter, type SqlValue } from './sql-values.ts';
 import { StatementRunner } from './statement-runner.ts';
 
 interface Connection {
@@ -79,7 +79,7 @@ export class SqliteStore implements Store {
 
   /** Runs one statement. Returns how many rows it has itself inserted, updated or deleted. */
   run(sql: string, ...parameters: SqlParameter[]): number {
-    const values = parameters.map(bindParameter);
+    const values = bindParameters(parameters);
     return this.#execute(sql, (statement, isData) => {
       const { changes } = statement.run(...values);
       return isData ? changes : 0;
@@ -88,7 +88,7 @@ export class SqliteStore implements Store {
 
   /** Runs one statement, and returns its first row, with a field for each column. */
   get<Row = Record<string, SqlValue>>(sql: string, ...parameters: SqlParameter[]): Row | undefined {
-    const values = parameters.map(bindParameter);
+    const values = bindParameters(parameters);
     const row = this.#execute(sql, (statement) =>
       // A write reports some violations only after its last row.
       statement.reader && statement.readonly
@@ -100,7 +100,7 @@ export class SqliteStore implements Store {
 
   /** Runs one statement, and returns all of its rows. */
   all<Row = Record<string, SqlValue>>(sql: string, ...parameters: SqlParameter[]): Row[] {
-    const values = parameters.map(bindParameter);
+    const values = bindParameters(parameters);
     return this.#execute(sql, (statement) => readAll(statement, values)).map(readRow) as Row[];
   }
 

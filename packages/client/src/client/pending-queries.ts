@@ -4,10 +4,12 @@
  * query never joins a request that was already sent, because that check may predate a write that
  * the query must see.
  *
- * A query can crash or hang the replica that runs it. A query that was in flight when a replica
- * went away is therefore a *suspect*, and fails if that happens to another replica, or to the same
- * one after a restart. Suspects are resent a few at a time, so that the others are not in flight
- * together with the one that is at fault.
+ * A query can crash or hang the replica that runs it, so a replica announces each request that it
+ * starts. If it then falls silent, the request is *stalled*: it is not sent again, and can be
+ * answered only by that replica. Any other query that was in flight when a replica went away is a
+ * *suspect*, and fails if that happens to another replica, or to the same one after a restart.
+ * Suspects are resent a few at a time, so that the others are not in flight together with the one
+ * that is at fault.
  */
 import { ensures } from '@rsl/contracts';
 import { OverloadedError, type ReadLevel, RslError, type Slot } from '@rsl/core';
@@ -17,6 +19,7 @@ import type { ClientRequest, ClientResponse, RequestDenied } from '../protocol/c
 import { encodeQueries, readResponse } from '../protocol/query-batch.ts';
 import { fromWireError } from '../protocol/wire-error.ts';
 import type { ClientLimits } from './client-options.ts';
+import type { LateResponse } from './connection/replica-connection.ts';
 import { isRetryableDenial, remainingMs, tooLargeError } from './pending-requests.ts';
 
 /** A consistency level as a Map key: `{ atLeast: 7 }` is represented as `7`. */
@@ -62,6 +65,7 @@ export class PendingQueries {
   /** The number of the last request with suspects. */
   #suspectRequest = 0;
   readonly #sent = new Map<number, SentBatch>();
+  readonly #stalled = new Map<number, SentBatch>();
   readonly #aborts = new AbortListeners<PendingQuery>((query, error) => this.#fail(query, error));
   #pendingBytes = 0;
   #nextDeadlineMs = Infinity;
@@ -149,6 +153,30 @@ export class PendingQueries {
     return true;
   }
 
+  /** Marks the request `number` as stalled. Returns undefined if its queries have all ended. */
+  markStalled(number: number): LateResponse | undefined {
+    const batch = this.#sent.get(number);
+    if (batch === undefined) return undefined;
+    this.#sent.delete(number);
+    this.#stalled.set(number, batch);
+    for (const query of batch.queries) this.#suspects.delete(query);
+    return {
+      isAwaited: () => batch.pendingCount > 0,
+      message: (message) => {
+        if (message.kind === 'response' && message.number === number) this.onResponse(message);
+        if (message.kind === 'denied' && message.number === number) this.onDenied(message);
+      },
+      closed: () => {
+        const error = stalledError();
+        for (const query of batch.queries) if (query.container === batch) this.#fail(query, error);
+      },
+    };
+  }
+
+  #isStalled({ container }: PendingQuery): boolean {
+    return container !== undefined && 'number' in container && this.#stalled.has(container.number);
+  }
+
   /** Makes suspects of the queries in flight, or fails them. `run` identifies a replica's run. */
   onReplicaGone(reason: string, run: number): void {
     const inFlight = [...this.#sent.values()].flatMap((batch) =>
@@ -179,7 +207,7 @@ export class PendingQueries {
    * no sent batch. Throws RSL_FRAME_INVALID if the response is malformed.
    */
   onResponse({ bytes, number, slot }: ClientResponse): void {
-    const batch = this.#sent.get(number);
+    const batch = this.#sent.get(number) ?? this.#stalled.get(number);
     if (batch === undefined) return;
     const { count, failures, offsets } = readResponse(bytes, batch.queries.length);
     this.seenThrough = Math.max(this.seenThrough, slot);
@@ -199,7 +227,7 @@ export class PendingQueries {
    * case the caller should back off.
    */
   onDenied({ error, number }: RequestDenied): boolean {
-    const batch = this.#sent.get(number);
+    const batch = this.#sent.get(number) ?? this.#stalled.get(number);
     if (batch === undefined) return false;
     if (isRetryableDenial(error)) {
       this.#requeue(batch, /* from */ 0);
@@ -215,7 +243,8 @@ export class PendingQueries {
     if (nowMs < this.#nextDeadlineMs) return;
     this.#nextDeadlineMs = Infinity;
     for (const query of this.#all()) {
-      if (query.deadlineMs <= nowMs) this.#fail(query, errorFor(query.consistency));
+      if (query.deadlineMs <= nowMs)
+        this.#fail(query, this.#isStalled(query) ? stalledError() : errorFor(query.consistency));
       else this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, query.deadlineMs);
     }
   }
@@ -226,7 +255,8 @@ export class PendingQueries {
 
   /** Returns a copy of the pending queries, which is safe to iterate while callbacks run. */
   #all(): PendingQuery[] {
-    const sent = [...this.#sent.values()].flatMap(({ queries }) => queries);
+    const batches = [...this.#sent.values(), ...this.#stalled.values()];
+    const sent = batches.flatMap(({ queries }) => queries);
     const unsent = [...this.#unsentSuspects.values(), ...this.#unsent.values()].flatMap(
       (queries) => [...queries],
     );
@@ -275,7 +305,9 @@ export class PendingQueries {
       if (container.size === 0) this.#queueOf(query).delete(query.consistency);
     } else if (container !== undefined) {
       container.pendingCount -= 1;
-      if (container.pendingCount === 0) this.#sent.delete(container.number);
+      if (container.pendingCount > 0) return;
+      this.#sent.delete(container.number);
+      this.#stalled.delete(container.number);
     }
   }
 
@@ -292,7 +324,7 @@ export class PendingQueries {
     this.#pendingBytes -= query.bytes.length;
     this.#aborts.delete(query, query.signal);
     ensures(
-      () => this.#unsent.size + this.#sent.size + this.#aborts.size === 0,
+      () => this.#unsent.size + this.#sent.size + this.#stalled.size + this.#aborts.size === 0,
       'queries-1: no batch or signal is retained when no query is pending',
       () => this.count === 0,
     );
@@ -336,6 +368,14 @@ export const abandonedError = (reason: string): RslError =>
     `the connection was lost repeatedly while this query was in flight (last: ${reason}), so the ` +
       'query is not sent again. The network may be at fault; before you retry, check in the ' +
       "replicas' logs that the query did not make them crash or hang",
+  );
+
+export const stalledError = (): RslError =>
+  new RslError(
+    'RSL_QUERY_ABANDONED',
+    'a replica stopped answering after it had started this query, or one that was sent together ' +
+      'with it, so the query is not sent to another replica. Before you retry, check that the ' +
+      'query did not make that replica hang or crash',
   );
 
 const overloadedError = (limit: string, max: number): RslError =>

@@ -1,8 +1,18 @@
 /** Tests that a client stops resending a query that crashes replicas, and spares other queries. */
+import type { RslError } from '@rsl/core';
 import { checkSubBatch, iterateCommands } from '@rsl/core/src/codec/sub-batch.ts';
-import { bytes, createConnectedFixtureAt, text } from '@rsl/fixtures/client/request-dispatcher.ts';
+import {
+  bytes,
+  createConnectedFixtureAt,
+  openSession,
+  text,
+} from '@rsl/fixtures/client/request-dispatcher.ts';
 import { expect, test } from 'vitest';
-import { closingCondition, noLeaderCondition } from '../protocol/client-messages.ts';
+import {
+  type ClientRequest,
+  closingCondition,
+  noLeaderCondition,
+} from '../protocol/client-messages.ts';
 import { executeQueryBatch } from '../protocol/query-batch.ts';
 import { defaultClientTimings } from './client-options.ts';
 
@@ -53,7 +63,19 @@ async function createFixtureAt(addresses: string[], queries: string[]) {
       }
     }
   }
-  return { ...fixture, answer, crash, hint, reconnect };
+  /** Announces the client's request. Returns a function that answers its first query. */
+  function start(replica = replicas.last) {
+    const [{ bytes: batch, number }] = replica.takeReceived('request') as [ClientRequest];
+    replica.send({ kind: 'starting', what: 'queries', number });
+    return (run: () => Uint8Array) =>
+      replica.send({
+        kind: 'response',
+        number,
+        slot: 1,
+        bytes: executeQueryBatch(batch, run, () => true),
+      });
+  }
+  return { ...fixture, start, answer, crash, hint, reconnect };
 }
 
 test.each(['crash', 'hang'])('only the query that makes two replicas %s fails', async (fault) => {
@@ -179,4 +201,69 @@ test('a probe that is unanswered because the client was blocked fails no query',
   }
   await answer();
   expect(outcomes).toEqual(['x: ok']);
+});
+
+test('a started query gets the late answer of its replica, and is not resent', async () => {
+  const { answer, outcomes, reconnect, start, wait } = await createFixture('slow', 'x');
+  const finish = start();
+  await reconnect();
+  await answer();
+  expect(outcomes).toEqual([]);
+  finish(() => {
+    throw new Error('ran too long');
+  });
+  await wait(20);
+  await answer();
+  expect(outcomes).toEqual(['slow: RSL_QUERY_FAILED', 'x: ok']);
+});
+
+test.each(['exits', 'hangs'])('a started query is abandoned if its replica %s', async (end) => {
+  const { answer, outcomes, reconnect, replicas, start, wait } = await createFixture('x');
+  const first = replicas.last;
+  start();
+  await reconnect();
+  await answer();
+  if (end === 'exits') first.on.closed(undefined);
+  else await wait(600_000);
+  expect(outcomes).toEqual(['x: RSL_QUERY_ABANDONED']);
+});
+
+test.each([
+  [20, 'ok'],
+  [260, 'RSL_QUERY_ABANDONED'],
+])('a query whose replica exits %i ms after its start ends with %s', async (ms, end) => {
+  const { answer, crash, outcomes, start, wait } = await createFixture('x');
+  start();
+  await wait(ms);
+  await crash();
+  await answer();
+  expect(outcomes).toEqual([`x: ${end}`]);
+});
+
+test('only the watches that a silent replica has announced are abandoned', async () => {
+  const { dispatcher, outcomes, reconnect, replicas, turn } = await createFixture();
+  for (const query of ['bad', 'x']) {
+    const onError = (error: unknown) => outcomes.push(`${query}: ${(error as RslError).code}`);
+    dispatcher.addWatch(bytes(query), { onResult() {}, onError });
+    await turn();
+  }
+  replicas.last.send({ kind: 'starting', what: 'watches', number: 1 });
+  await reconnect();
+  await turn();
+  expect(outcomes).toEqual(['bad: RSL_QUERY_ABANDONED']);
+  expect(replicas.last.takeReceived('watch').flatMap(({ added }) => added)).toEqual([2]);
+});
+
+test('only the commands that were sent on an earlier connection are marked', async () => {
+  const { crash, propose, replicas, turn } = await createFixture();
+  const takeMarks = () => replicas.last.takeReceived('commands').map((frame) => frame.isSuspect);
+  propose('a');
+  await turn();
+  await openSession(replicas.last, turn);
+  expect(takeMarks()).toEqual([undefined]);
+  await crash();
+  await turn();
+  propose('b');
+  await turn();
+  expect(takeMarks()).toEqual([true, undefined]);
 });

@@ -63,6 +63,8 @@ const closeTimeoutMs = 1_000;
 const tickDelayMsMax = 250;
 /** Once a confirmation of the watches is overdue, probes show whether the replica hangs. */
 const probedAfterMs = 1.5 * confirmIntervalMs;
+/** A replica that exits sooner after starting a query was more likely killed than crashed by it. */
+const blamedAfterMs = 250;
 
 /** A command that fails with one of these codes is resent after a backoff. */
 const retryableCodes: ReadonlySet<string> = new Set([
@@ -94,6 +96,11 @@ export class RequestDispatcher<C, R> {
   #isOpeningSession = false;
   /** A frame whose commands have left the queue, but which the connection has not yet accepted. */
   #unsentFrame: ClientCommands | undefined;
+  /** The last command that was sent at all, and the last that was sent on an earlier connection. */
+  #sentThrough = 0;
+  #suspectThrough = 0;
+  /** The request of queries that the replica has announced, if it has sent nothing since. */
+  #started: { readonly number: number; readonly atMs: number } | undefined;
   #sessionUsedAtMs = 0;
   readonly #runningMs: () => number;
   #pausedUntilMs = 0;
@@ -231,11 +238,12 @@ export class RequestDispatcher<C, R> {
     );
     const isWatching = this.#connection.isUp && this.#watches.count > 0;
     if (isWatching) this.#confirmationTimeout.onProgress(0, this.#connection.partialFrameBytes);
+    if (this.#connection.partialFrameBytes > 0) this.#started = undefined;
     const runningMs = this.#runningMs();
     const isUnconfirmed = this.#confirmationTimeout.checkExpired(isWatching, runningMs);
     if (this.#responseTimeout.checkExpired(this.#isAwaitingResponse, runningMs) || isUnconfirmed) {
-      const isReplicaGone = this.#probe.isOverdue(runningMs, this.#responseTimeout.roundTripMs);
-      this.#connection.disconnect('response timed out', { isReplicaGone });
+      const late = this.#started && this.#queries.markStalled(this.#started.number);
+      this.#connection.disconnect('response timed out', { isReplicaGone: this.#isSilent }, late);
     }
     const isAwaitingQueries = this.#connection.isUp && this.#queries.awaitsReplica;
     this.#probe.onTick(
@@ -271,6 +279,10 @@ export class RequestDispatcher<C, R> {
     return this.#connection.isUp && (count > queuedCount || hasRequests);
   }
 
+  get #isSilent(): boolean {
+    return this.#probe.isOverdue(this.#runningMs(), this.#responseTimeout.roundTripMs);
+  }
+
   /** Sends a request that changes nothing, and returns its number. */
   readonly #sendProbe = (): number => {
     const number = this.#requests.nextNumber();
@@ -283,6 +295,11 @@ export class RequestDispatcher<C, R> {
 
   #onDown(reason: string, lostRun: number | undefined): void {
     this.#options.logger.debug({ reason }, 'disconnected from replica');
+    if (this.#started !== undefined && this.#runningMs() - this.#started.atMs >= blamedAfterMs)
+      this.#queries.markStalled(this.#started.number)?.closed();
+    if (lostRun !== undefined && this.#isSilent) this.#watches.onReplicaSilent();
+    this.#started = undefined;
+    this.#suspectThrough = this.#sentThrough;
     this.#probe.reset();
     this.#resultPieces.clear();
     this.#confirmationTimeout.checkExpired(false, this.#runningMs());
@@ -307,7 +324,12 @@ export class RequestDispatcher<C, R> {
   }
 
   #onMessage(message: ClientMessage): void {
+    this.#started = undefined;
     switch (message.kind) {
+      case 'starting':
+        if (message.what === 'watches') return this.#watches.onAnnounced(message.number);
+        this.#started = { number: message.number, atMs: this.#runningMs() };
+        return;
       case 'results':
         return this.#onResults(message.subBatch);
       case 'piece':
@@ -495,11 +517,14 @@ export class RequestDispatcher<C, R> {
         this.#unsentFrame = undefined;
       }
       const { frameCommandsMax } = this.#options.limits;
+      const isSuspect = this.#sender.pending.firstQueued <= this.#suspectThrough;
       const subBatch = this.#sender.takeSubBatch(frameCommandsMax, this.#frameBytesMax);
       if (subBatch === undefined) return;
       const sentThrough = this.#sender.pending.firstQueued - 1;
       this.#responseTimeout.onCommandsSent(subBatch.length, sentThrough);
-      this.#unsentFrame = { kind: 'commands', timeoutMs: replicaSideTimeoutMs, subBatch };
+      this.#sentThrough = Math.max(this.#sentThrough, sentThrough);
+      const frame = { kind: 'commands', timeoutMs: replicaSideTimeoutMs, subBatch } as const;
+      this.#unsentFrame = isSuspect ? { ...frame, isSuspect } : frame;
     }
   }
 

@@ -58,6 +58,17 @@ const message: Arbitrary<ClientMessage> = fc.oneof(
   fc.record({ kind: kind('leader'), address: text, condition: text }),
   fc.record({ kind: kind('commands'), timeoutMs: u32, subBatch: bytes }),
   fc.record({ kind: kind('results'), subBatch: bytes }),
+  fc.record({
+    kind: kind('commands'),
+    timeoutMs: u32,
+    subBatch: bytes,
+    isSuspect: fc.constant(true as const),
+  }),
+  fc.record({
+    kind: kind('starting'),
+    what: fc.constantFrom('queries' as const, 'watches' as const),
+    number: u32,
+  }),
   fc.record({ kind: kind('piece'), bytes }),
   fc.record(
     { kind: kind('failed'), slot: u53, offset: u32, sequence: u53, error: wireError, call: u32 },

@@ -110,6 +110,8 @@ export interface ClientCommands {
   readonly kind: 'commands';
   readonly timeoutMs: number;
   readonly subBatch: Uint8Array;
+  /** Some of the commands went unanswered on an earlier connection, and may have hung a replica. */
+  readonly isSuspect?: true;
 }
 
 /** The results of consecutive commands of one session, packed in the same format as commands. */
@@ -173,6 +175,16 @@ export type RequestBody =
   | { readonly what: 'status' }
   | { readonly what: 'ping' };
 
+/**
+ * The replica is about to run the queries of the request `number`, or has received the watches up
+ * to the ID `number`. If it then falls silent, the client does not send them to another replica.
+ */
+export interface StartNotice {
+  readonly kind: 'starting';
+  readonly what: 'queries' | 'watches';
+  readonly number: number;
+}
+
 export interface ClientResponse {
   readonly kind: 'response';
   readonly number: number;
@@ -226,6 +238,7 @@ export type ClientMessage =
   | ResultPiece
   | CommandFailed
   | ClientRequest
+  | StartNotice
   | ClientResponse
   | RequestDenied
   | WatchRequest
@@ -247,6 +260,7 @@ export const clientMessageKinds = {
   watch: 11,
   changes: 12,
   piece: 13,
+  starting: 14,
 } as const satisfies Record<ClientMessageKind, number>;
 
 const kindOfCode = new Map<number, ClientMessageKind>(
@@ -269,13 +283,7 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
   const { fields } = out;
   switch (message.kind) {
     case 'hello':
-      fields.u16(message.version);
-      fields.u8(Number(message.isForAdmin === true));
-      writeText(message.group, out);
-      if (message.auth === undefined) return;
-      writeText(message.auth.username, out);
-      writeText(message.auth.password, out);
-      return message.auth.ticket && out.bytes(message.auth.ticket);
+      return writeHello(message, out);
     case 'welcome':
       return writeWelcome(message, out);
     case 'refused':
@@ -286,7 +294,8 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
       return writeGroupIdentity(message, out);
     case 'commands':
       fields.u32(message.timeoutMs);
-      return out.bytes(message.subBatch);
+      out.bytes(message.subBatch);
+      return message.isSuspect && fields.u8(1);
     case 'results':
       return out.bytes(message.subBatch);
     case 'failed':
@@ -302,6 +311,9 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
       fields.u32(message.timeoutMs);
       writeJson(message.body, out);
       return out.bytes(message.bytes);
+    case 'starting':
+      fields.u8(Number(message.what === 'watches'));
+      return fields.u32(message.number);
     case 'response':
       fields.u32(message.number);
       fields.u64(message.slot);
@@ -321,6 +333,16 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
     default:
       return unreachable(message);
   }
+}
+
+function writeHello(message: Hello, out: FrameWriter): void {
+  out.fields.u16(message.version);
+  out.fields.u8(Number(message.isForAdmin === true));
+  writeText(message.group, out);
+  if (message.auth === undefined) return;
+  writeText(message.auth.username, out);
+  writeText(message.auth.password, out);
+  if (message.auth.ticket) out.bytes(message.auth.ticket);
 }
 
 function writeWelcome(message: Welcome, out: FrameWriter): void {
@@ -385,7 +407,7 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
         ...readGroupIdentity(fields, next),
       };
     case 'commands':
-      return { kind, timeoutMs: fields.u32(), subBatch: next() };
+      return readCommands(fields, next);
     case 'results':
       return { kind, subBatch: values.nextView(fields) }; // Unlike `next`, does not copy.
     case 'failed': {
@@ -400,6 +422,8 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
       const timeoutMs = fields.u32();
       return { kind, number, timeoutMs, body: parseRequestBody(next()), bytes: next() };
     }
+    case 'starting':
+      return { kind, what: readBoolean(fields.u8()) ? 'watches' : 'queries', number: fields.u32() };
     case 'response':
       return { kind, number: fields.u32(), slot: fields.slot(), bytes: next() };
     case 'denied':
@@ -426,6 +450,13 @@ function readHello(fields: Frame['fields'], next: () => Uint8Array): Hello {
   if (fields.remaining === 0) return hello;
   const credentials = { username: textOf(next()), password: textOf(next()) };
   return { ...hello, auth: { ...credentials, ...(fields.remaining > 0 && { ticket: next() }) } };
+}
+
+function readCommands(fields: Frame['fields'], next: () => Uint8Array): ClientCommands {
+  const commands = { kind: 'commands', timeoutMs: fields.u32(), subBatch: next() } as const;
+  if (fields.remaining === 0) return commands;
+  if (fields.u8() !== 1) throw frameError('expected the mark of suspect commands');
+  return { ...commands, isSuspect: true };
 }
 
 const readTicket = (ticket: Uint8Array) => (ticket.length === 0 ? {} : { ticket });

@@ -16,6 +16,7 @@ let schemaRuns = 0;
 const bank = defineMachine({
   state: () => ({ accounts: new Map<string, Account>(), total: 0 }),
   schemas: {
+    text: z.number().nonnegative(),
     add: z
       .number()
       .positive()
@@ -243,4 +244,12 @@ test('rejects an unknown call option with a suggestion', async () => {
   ] as const) {
     await expect(call).rejects.toThrow(message);
   }
+});
+
+test("a query's schema checks local calls, remote calls and watches", async () => {
+  const { connect, local } = await startBank();
+  const { queries, watch } = connect();
+  for (const call of [local.queries.text, queries.text, (n: number) => watch.text(n).next()])
+    expect(await outcomeOf(call(-1))).toBe('RSL_INVALID_ARGUMENT');
+  expect((await watch.text(2).next()).value).toBe('xx');
 });

@@ -27,6 +27,11 @@ export interface RelayOptions {
   /** The client's role, which is checked against `StateMachine.commandRole`. Default: `admin`. */
   readonly role?: Role;
   /**
+   * The client has sent these commands before, and got no answer. Validating them may have hung a
+   * replica, so the codec should limit its time even where that is costly. Default: false.
+   */
+  readonly isSuspect?: boolean;
+  /**
    * Command `i` is a multicall, and its call number `call`, counted from 0, was refused or has
    * thrown. Called before the command's outcome is reported. That outcome may come from another
    * attempt, so only the command's result says whether the call has failed.

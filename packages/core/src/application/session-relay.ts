@@ -63,6 +63,7 @@ interface RelayedCall {
   readonly results: Required<ResultListener>;
   readonly options: { readonly timeoutMs?: number };
   readonly role: Role;
+  readonly isSuspect: boolean;
   readonly onCallFailed: RelayOptions['onCallFailed'];
   /** The commands as the client has sent them, and the role to check them for, if any. */
   readonly commands: CommandList;
@@ -112,7 +113,7 @@ export class LocalSessionRelay implements SessionRelay {
     { acknowledged, firstSequence, isExclusive = false, session }: SessionCommandRange,
     commands: CommandList,
     results: ResultListener,
-    { onCallFailed, role = 'admin', timeoutMs }: RelayOptions = {},
+    { isSuspect = false, onCallFailed, role = 'admin', timeoutMs }: RelayOptions = {},
   ): void {
     const { slot, offset } = parseKey(session);
     const firstSequenceMax = Number.MAX_SAFE_INTEGER - sessionWindowMax - commandCountOf(commands);
@@ -132,6 +133,7 @@ export class LocalSessionRelay implements SessionRelay {
       results: guarded,
       options,
       role,
+      isSuspect,
       onCallFailed,
       commands,
       checkedRole: skipsRoleCheck ? undefined : role,
@@ -151,10 +153,13 @@ export class LocalSessionRelay implements SessionRelay {
     return ref;
   }
 
-  /** Like `validate`, but first checks that `role` allows the command, if it is given. */
-  #validateForRole(role: Role | undefined, command: Uint8Array): Uint8Array | RslError {
-    if (role === undefined) return validate(command, this.#codec);
-    const validated = this.#roleErrorOf(role, command) ?? validate(command, this.#codec);
+  /** Like `validate`, but first checks that `checkedRole` allows the command, if it is given. */
+  #validateForRole(
+    { checkedRole: role, isSuspect }: RelayedCall,
+    command: Uint8Array,
+  ): Uint8Array | RslError {
+    if (role === undefined) return validate(command, this.#codec, isSuspect);
+    const validated = this.#roleErrorOf(role, command) ?? validate(command, this.#codec, isSuspect);
     if (validated === command || validated instanceof RslError) return validated;
     // The codec rewrote the command. Check the role again for the bytes that will execute.
     return this.#roleErrorOf(role, validated) ?? validated;
@@ -162,7 +167,7 @@ export class LocalSessionRelay implements SessionRelay {
 
   /** Like `validate`, for command `i` of `call`, which claims to hold `weight` calls. */
   #validateMulticall(
-    { firstSequence, onCallFailed, role, session }: RelayedCall,
+    { firstSequence, isSuspect, onCallFailed, role, session }: RelayedCall,
     i: number,
     command: Uint8Array,
     weight: number,
@@ -170,7 +175,7 @@ export class LocalSessionRelay implements SessionRelay {
     if (weight > multicallCallsMax || command.length > multicallBytesMax)
       return multicallTooLargeError(weight, command.length);
     const heapRefusal = this.#host.heapRefusalOf(session, firstSequence + i);
-    const validated = validate(command, this.#codec, {
+    const validated = validate(command, this.#codec, isSuspect, {
       refusalOf(required = 'read-write', freesMemory) {
         if (!hasRole(role, required)) return permissionDeniedError(role, required, 'this command');
         return freesMemory ? undefined : heapRefusal;
@@ -196,7 +201,7 @@ export class LocalSessionRelay implements SessionRelay {
   /** Validates command `i` of `call`, which is `command`. */
   #validate(call: RelayedCall, i: number, command: Uint8Array, weight: number | undefined) {
     return weight === undefined
-      ? this.#validateForRole(call.checkedRole, command)
+      ? this.#validateForRole(call, command)
       : this.#validateMulticall(call, i, command, weight);
   }
 
@@ -304,9 +309,14 @@ const commandErrorCodes: ReadonlySet<string> = new Set([
  * Validates a command. Returns the bytes to propose, or the error to reject it with. An undecodable
  * command must stay out of the log, because a state machine that throws on it stops the replica.
  */
-function validate(command: Uint8Array, codec: Decoder, gate?: CallGate): Uint8Array | RslError {
+function validate(
+  command: Uint8Array,
+  codec: Decoder,
+  isSuspect: boolean,
+  gate?: CallGate,
+): Uint8Array | RslError {
   try {
-    if (codec.validateCommand !== undefined) return codec.validateCommand(command, gate);
+    if (codec.validateCommand !== undefined) return codec.validateCommand(command, gate, isSuspect);
     codec.decodeCommand?.(command);
     return command;
   } catch (cause) {

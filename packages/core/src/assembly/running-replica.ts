@@ -122,6 +122,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#transferApi = new TransferApi(application, context.engine);
     const throwIfClosed = (): void => application.throwIfClosed();
     this.#election = new ElectionSettings({ ...options, ...context, throwIfClosed });
+    codec.setCommandBytesMax?.(this.limits.commandBytesMax);
     this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine, {
       lookUp: (id) => application.state.lookUpSession(id),
       expectedUsOf: application.costs.expectedUsOf,

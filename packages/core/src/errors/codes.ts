@@ -108,8 +108,8 @@ const descriptions = {
   RSL_QUERY_ABANDONED: {
     outcome: 'none',
     meaning:
-      'A client repeatedly lost its connection while this query was in flight, or the group of a ' +
-      'watch was restored from a backup.',
+      'This query may have made a replica hang or crash, or the group of a watch was restored ' +
+      'from a backup.',
     action:
       "Look in the replicas' logs for the cause. Retry only if it was not the query, which could " +
       'otherwise stop further replicas.',
@@ -123,7 +123,7 @@ const descriptions = {
   },
   RSL_COMMAND_TOO_LARGE: {
     outcome: 'not-executed',
-    meaning: 'A command is larger than `commandBytesMax`, or too expensive for its schema.',
+    meaning: 'A call is larger than `commandBytesMax`, or too expensive for its schema.',
     action: 'Split the command, or raise the limit on every replica before you send it again.',
   },
   RSL_COMMAND_UNREADABLE: {
@@ -134,7 +134,7 @@ const descriptions = {
   RSL_INVALID_ARGUMENT: {
     class: 'InvalidArgumentError',
     outcome: 'not-executed',
-    meaning: "The command's schema rejected its argument, threw, or returned a promise.",
+    meaning: "The call's schema rejected its argument, threw, or returned a promise.",
     action: 'Correct the parts of the argument that `issues` lists.',
   },
   RSL_UNSUPPORTED_VALUE: {

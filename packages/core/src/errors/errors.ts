@@ -178,7 +178,7 @@ export interface ArgumentIssue {
   readonly path: readonly (string | number)[];
 }
 
-/** A command's schema rejected its argument, or threw. */
+/** A call's schema rejected its argument, or threw. */
 export class InvalidArgumentError extends RslError {
   override readonly name = 'InvalidArgumentError';
   /** The first issues: at most 50, with about 4,000 characters in all. Long texts are cut off. */

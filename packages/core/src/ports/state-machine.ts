@@ -336,9 +336,11 @@ export interface CommandCodec<C, R> {
   /**
    * Validates a remote client's command, in place of `decodeCommand`, and returns the bytes to
    * propose. Throws an RslError to reject the command before it enters the log. `gate` is passed
-   * only for a multicall.
+   * only for a multicall. For `isSuspect`, see `RelayOptions.isSuspect`.
    */
-  validateCommand?(bytes: Uint8Array, gate?: CallGate): Uint8Array;
+  validateCommand?(bytes: Uint8Array, gate?: CallGate, isSuspect?: boolean): Uint8Array;
+  /** Receives the replica's `commandBytesMax` at its start, to refuse a larger command early. */
+  setCommandBytesMax?(bytes: number): void;
   /**
    * If the range [start, end) is a *multicall*, a command that holds many calls, returns their
    * number. The bytes are untrusted: `validateCommand` must verify the number, and this method must

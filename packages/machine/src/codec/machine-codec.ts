@@ -95,6 +95,10 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     if (this.validator !== undefined) this.countCalls = countCalls;
   }
 
+  setCommandBytesMax(bytes: number): void {
+    if (this.#active !== undefined) this.#active.argumentBytesMax = bytes;
+  }
+
   encodeCommand(call: Invocation): Uint8Array {
     checkInvocation('command', call);
     const active = this.#active;
@@ -113,8 +117,11 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
 
   #checkAndEncode(call: Invocation): Uint8Array {
     const { name, args } = call;
-    const handler = call instanceof ValidatedCall ? undefined : this.#active?.commands.get(name);
-    const tokens = this.tokenizeCall(name, handler ? validateArgument(handler, args) : args);
+    const active = call instanceof ValidatedCall ? undefined : this.#active;
+    const validArgs = active
+      ? validateArgument(active.commands.get(name), args, active.argumentBytesMax)
+      : args;
+    const tokens = this.tokenizeCall(name, validArgs);
     return packTokens(call instanceof FollowUp ? [null, ...tokens] : tokens);
   }
 
@@ -137,7 +144,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     return Array.isArray(decoded) ? command : this.encodeCommand(decoded as Invocation);
   }
 
-  validateCommand(bytes: Uint8Array, gate?: CallGate): Uint8Array {
+  validateCommand(bytes: Uint8Array, gate?: CallGate, isSuspect = false): Uint8Array {
     const { validator } = this;
     if (validator === undefined) {
       this.decodeCommand(bytes);
@@ -146,8 +153,8 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     // Without a gate, nothing would check the roles of a multicall's calls. It has no name, so
     // `validateCall` refuses it.
     if (gate === undefined || countCalls(bytes, 0, bytes.length) === undefined)
-      return validator.validateCall(bytes);
-    return validator.validateMulticall(bytes, gate);
+      return validator.validateCall(bytes, isSuspect);
+    return validator.validateMulticall(bytes, gate, isSuspect);
   }
 
   decodeCommand(bytes: Uint8Array): Invocation {

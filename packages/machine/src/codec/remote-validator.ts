@@ -6,7 +6,7 @@ import { type CallGate, isRslError, type Role, RslError } from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';
 import type { ActiveRelease } from '../releases/active-release.ts';
 import { callNameOf, handlerOfCall, readCall, unpackCall } from './call-format.ts';
-import { checkArgument, type Handler } from '../definition/handler-table.ts';
+import type { Handler } from '../definition/handler-table.ts';
 import {
   type CoalescedCalls,
   isMulticall,
@@ -16,7 +16,7 @@ import {
 } from '../multicalls/multicall-format.ts';
 import { ValueListWriter } from '../multicalls/value-lists.ts';
 import { encodeRefusal, isDeferred } from './refusals.ts';
-import { applySchemaWithinLimits } from './schemas.ts';
+import { tryAllSchemas, validateArgument } from './schemas.ts';
 import { ValidatedCommands } from './validated-commands.ts';
 import { argumentTokensMax, tooManyTokensProblem } from '../values/argument-limits.ts';
 import { packTokens } from '../values/tokens.ts';
@@ -35,23 +35,23 @@ export class RemoteValidator {
     this.#active = active;
   }
 
-  /** Returns the bytes to propose for a single call. */
-  validateCall(bytes: Uint8Array): Uint8Array {
+  /** Returns the bytes to propose for a single call. See `RelayOptions.isSuspect`. */
+  validateCall(bytes: Uint8Array, isSuspect: boolean): Uint8Array {
     try {
-      return this.#validateCall(bytes);
+      return this.#validateCall(bytes, isSuspect);
     } catch (error) {
       if (isDeferred(error, this.#active)) return encodeRefusal(error);
       throw error;
     }
   }
 
-  #validateCall(bytes: Uint8Array): Uint8Array {
+  #validateCall(bytes: Uint8Array, isSuspect: boolean): Uint8Array {
     const [handler, tokens, call] = decodeOrRefuse(() => {
       const found = handlerOfCall(this.#active.commands, bytes);
       const unpacked = unpackCall(bytes, 0, bytes.length);
       return [found, unpacked, readCall(unpacked)] as const;
     });
-    const args = this.#validateArgument(handler, call.args, tokens);
+    const args = this.#validateArgument(handler, call.args, isSuspect);
     if (handler.schema === undefined) {
       this.validated.add(bytes, tokens.length, returning(call));
       return bytes;
@@ -67,7 +67,7 @@ export class RemoteValidator {
    * Returns the bytes to propose for a multicall, whose number of calls `countCalls` could read.
    * Reports each refused call to `gate`, and throws if no call is left.
    */
-  validateMulticall(bytes: Uint8Array, gate: CallGate): Uint8Array {
+  validateMulticall(bytes: Uint8Array, gate: CallGate, isSuspect: boolean): Uint8Array {
     const tokens = decodeOrRefuse(() => unpackCall(bytes, 0, bytes.length));
     const calls = decodeOrRefuse(() => readMulticall(tokens));
     const handlers: Handler[] = [];
@@ -76,7 +76,8 @@ export class RemoteValidator {
       for (const { label } of calls) handlers.push(this.#active.commands.get(label as string));
       this.validated.add(bytes, tokens.length, returning(calls));
     } else {
-      const validTokens = this.#rewrite(calls, gate, handlers);
+      const hasSlowCall = isSuspect && !tryAllSchemas(this.#callsWithSchemas(tokens, gate));
+      const validTokens = this.#rewrite(calls, gate, handlers, hasSlowCall);
       if (!areSameTokens(validTokens, tokens)) result = packTokens(validTokens);
       else this.validated.add(bytes, tokens.length, readMulticall.bind(undefined, validTokens));
     }
@@ -119,15 +120,30 @@ export class RemoteValidator {
     return gate.refusalOf(handler.role, handler.freesMemory) === undefined;
   }
 
+  /** Decodes the permitted calls that have schemas again, as a schema may change its argument. */
+  #callsWithSchemas(tokens: unknown[], gate: CallGate): (readonly [Handler, unknown])[] {
+    return readMulticall(tokens).flatMap(({ isUndecodable, label, values }) => {
+      const handler = label === refusedLabel ? undefined : this.#active.commands.find(label);
+      if (handler?.schema === undefined || handler.isInternal || isUndecodable) return [];
+      if (gate.refusalOf(handler.role, handler.freesMemory) !== undefined) return [];
+      return values.map((args) => [handler, args] as const);
+    });
+  }
+
   /** Validates each call. Returns the tokens to propose, and fills `handlers`. */
-  #rewrite(calls: CoalescedCalls, gate: CallGate, handlers: Handler[]): unknown[] {
+  #rewrite(
+    calls: CoalescedCalls,
+    gate: CallGate,
+    handlers: Handler[],
+    isSuspect: boolean,
+  ): unknown[] {
     const writer = new ValueListWriter(multicallHeader, /* bytesMax */ Infinity);
     let firstError: RslError | undefined;
     let hasDeferred = false;
     for (const similar of calls) {
       for (const args of similar.values) {
         try {
-          const handler = this.#addCall(similar, args, gate, writer);
+          const handler = this.#addCall(similar, args, gate, writer, isSuspect);
           if (handler !== handlers.at(-1)) handlers.push(handler);
         } catch (cause) {
           const error = cause instanceof RslError ? cause : commandUnreadableError(cause);
@@ -146,27 +162,31 @@ export class RemoteValidator {
   }
 
   /** Adds one of the `similar` calls to `writer`, or throws its refusal. */
-  #addCall(similar: SimilarCalls, args: unknown, gate: CallGate, writer: ValueListWriter): Handler {
-    const { entry, isUndecodable, label } = similar;
+  #addCall(
+    similar: SimilarCalls,
+    args: unknown,
+    gate: CallGate,
+    writer: ValueListWriter,
+    isSuspect: boolean,
+  ): Handler {
+    const { isUndecodable, label } = similar;
     if (label === refusedLabel) throw new Error('the call has no name');
     const handler = this.#active.commands.get(label);
     const refusal = gate.refusalOf(handler.role, handler.freesMemory);
     if (refusal !== undefined) throw refusal;
     if (isUndecodable) throw commandUnreadableError(args);
-    const validArgs = this.#validateArgument(handler, args, entry);
+    const validArgs = this.#validateArgument(handler, args, isSuspect);
     if (!writer.tryAddToRun(label, validArgs)) writer.add(tokensOf(label, validArgs, 'args'));
     return handler;
   }
 
-  /** Returns the schema's output, if any. `tokens` are those of the call, or of a similar one. */
-  #validateArgument(handler: Handler, args: unknown, tokens: readonly unknown[]): unknown {
+  /** Returns the schema's output, if any. */
+  #validateArgument(handler: Handler, args: unknown, isSuspect: boolean): unknown {
     if (handler.isInternal) {
       const message = `the command ${handler.name} is internal, so no client may call it`;
       throw new RslError('RSL_PERMISSION_DENIED', message);
     }
-    checkArgument(handler, args);
-    if (handler.schema === undefined) return args;
-    return applySchemaWithinLimits(handler, args, tokens);
+    return validateArgument(handler, args, this.#active.argumentBytesMax, isSuspect);
   }
 }
 

@@ -1,19 +1,93 @@
-/** Validates the argument of a command with its schema, before the command enters the log. */
+/**
+ * Checks the argument of a command, query or watch, whether its caller is local or remote: first
+ * the size, and then the schema within a time limit.
+ */
 import { type Context, createContext, Script } from 'node:vm';
 import { type ArgumentIssue, InvalidArgumentError, RslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import { tags } from '../values/tokens.ts';
 import { plainBuilder } from '../values/value-reader.ts';
 import { propertyPath } from '../values/contents.ts';
-import { readValue } from '../values/value-codec.ts';
+import { argumentTokensMax, tooManyTokensProblem } from '../values/argument-limits.ts';
+import { readValue, tokensOf } from '../values/value-codec.ts';
 import { checkArgument, type Handler } from '../definition/handler-table.ts';
 import { discardIfPromise } from '../definition/synchronous.ts';
 import { runningCodeKind, withPatchedGlobals } from '../guards/global-patches.ts';
+import { ArgumentSize } from './argument-size.ts';
 
-/** Checks `args`, and returns the argument to propose: `args` itself, or its schema's output. */
-export function validateArgument(handler: Handler, args: unknown): unknown {
+/**
+ * A time limit starts a thread, which costs far more than a typical call. So a schema runs without
+ * one if its argument is within both of these sizes.
+ */
+const untimedItemsMax = 1_024;
+const untimedTextCostMax = 1_024 ** 2;
+
+/** A schema is refused once it has used `cpuMs` of processor time in each of `attempts` runs. */
+interface TimeLimit {
+  readonly cpuMs: number;
+  readonly attempts: number;
+}
+
+/**
+ * This limit is short because it also bounds memory. A schema reports every problem that it finds:
+ * for 300 KB of empty objects, zod needs 500 MB to list the ten fields that each one lacks. It is
+ * several times what zod needs for the largest valid array of records, but the garbage collector
+ * can use up one attempt.
+ */
+const manyItemsLimit: TimeLimit = { cpuMs: 80, attempts: 2 };
+const fewItemsLimit: TimeLimit = { cpuMs: 500, attempts: 1 };
+/** Ends the attempts of a schema that waits, and so uses no processor time. */
+const timeoutMsMax = 4_000;
+/** How many elements of binary values a schema may list, as it does if it expects an object. */
+const listedElementsMax = 8_192;
+
+/**
+ * Returns the argument for the handler: `args` itself, or its schema's output. `isSuspect` means
+ * that the schema may have hung another replica, and so is timed however small the argument is.
+ */
+export function validateArgument(
+  handler: Handler,
+  args: unknown,
+  bytesMax: number,
+  isSuspect = false,
+): unknown {
   checkArgument(handler, args);
-  return handler.schema === undefined ? args : applySchema(handler, args);
+  if (handler.schema === undefined) return args;
+  const size = new ArgumentSize(args);
+  checkSize(handler, size, bytesMax);
+  const limit = timeLimitFor(size) ?? (isSuspect ? fewItemsLimit : undefined);
+  if (size.binaryBytes > listedElementsMax) checkBinaryIsNotListed(handler, args, limit);
+  return limit === undefined ? applySchema(handler, args) : applySchemaInTime(handler, args, limit);
+}
+
+function checkSize({ name }: Handler, { bytes, items }: ArgumentSize, bytesMax: number): void {
+  if (items > argumentTokensMax)
+    throw new RslError('RSL_UNSUPPORTED_VALUE', `args${tooManyTokensProblem}`);
+  if (bytes <= bytesMax) return;
+  throw new RslError(
+    'RSL_COMMAND_TOO_LARGE',
+    `the argument of ${name} has at least ${bytes} bytes, which is larger than commandBytesMax, ` +
+      `${bytesMax} bytes; split the call`,
+  );
+}
+
+function timeLimitFor({ isComplete, items, textCost }: ArgumentSize): TimeLimit | undefined {
+  if (items > untimedItemsMax || !isComplete) return manyItemsLimit;
+  return textCost > untimedTextCostMax ? fewItemsLimit : undefined;
+}
+
+/** Runs the schemas of many calls under one time limit, and returns whether they all finish. */
+export function tryAllSchemas(calls: readonly (readonly [Handler, unknown])[]): boolean {
+  const applyAll = (): void => {
+    for (const [handler, args] of calls) {
+      try {
+        applySchema(handler, args);
+      } catch {
+        // `validateArgument` reports the error.
+      }
+    }
+  };
+  return calls.length === 0 || runInTime(applyAll, manyItemsLimit) !== undefined;
 }
 
 /** These limits keep an error small, because a few bytes from a client can cause it. */
@@ -82,64 +156,58 @@ function boundedIssuesOf(found: readonly SchemaIssue[]): ArgumentIssue[] {
   return issues;
 }
 
-/**
- * Like `applySchema`, for an untrusted argument that was decoded from the call `tokens`. Throws
- * RSL_COMMAND_TOO_LARGE if the schema would be too expensive. A schema reports every problem that
- * it finds, and Standard Schema has no way to stop at the first. For 300 KB of empty objects, zod
- * needs 500 MB to list the ten fields that each one lacks.
- */
-export function applySchemaWithinLimits(
-  handler: Handler,
-  args: unknown,
-  tokens: readonly unknown[],
-): unknown {
-  const apply = tokens.length > untimedTokensMax ? applySchemaInTime : applySchema;
-  let binaryBytes = 0;
-  for (const token of tokens) if (token instanceof Uint8Array) binaryBytes += token.length;
-  if (binaryBytes > listedElementsMax) {
-    let listedElements = 0;
-    const wrap = (tag: number, object: object): object =>
-      tag === tags.binary ? standInFor(object, (count) => (listedElements += count)) : object;
-    try {
-      apply(handler, readValue(tokens, 1, /* isArgument */ true, { ...plainBuilder, wrap }));
-    } catch {
-      // The schema may have recognized a stand-in. Its verdict on the real argument follows.
-    }
-    if (listedElements > listedElementsMax)
-      throw tooExpensiveError(handler, 'would check each byte of binary data as a property');
+function checkBinaryIsNotListed(handler: Handler, args: unknown, limit?: TimeLimit): void {
+  let listedElements = 0;
+  const wrap = (tag: number, object: object): object =>
+    tag === tags.binary ? standInFor(object, (count) => (listedElements += count)) : object;
+  try {
+    const tokens = tokensOf(handler.name, args, 'args');
+    const standIn = readValue(tokens, 1, /* isArgument */ true, { ...plainBuilder, wrap });
+    if (limit === undefined) applySchema(handler, standIn);
+    else applySchemaInTime(handler, standIn, limit);
+  } catch {
+    // The schema may have recognized a stand-in. Its verdict on the real argument follows.
   }
-  return apply(handler, args);
+  if (listedElements > listedElementsMax)
+    throw tooExpensiveError(handler, 'would check each byte of binary data as a property');
 }
 
-/** The schema of an argument with up to this many tokens runs without a time limit. */
-const untimedTokensMax = 1_024;
-/** Several times what zod needs for the largest valid array of records. */
-const schemaTimeoutMs = 80;
-/** A pause of the process or of the garbage collector can use up one attempt. */
-const schemaAttempts = 2;
-/** How many elements of binary values a schema may list, as it does if it expects an object. */
-const listedElementsMax = 8_192;
+function applySchemaInTime(handler: Handler, args: unknown, limit: TimeLimit): unknown {
+  const result = runInTime(() => applySchema(handler, args), limit);
+  if (result !== undefined) return result.value;
+  throw tooExpensiveError(handler, `did not finish within ${limit.cpuMs} ms`);
+}
 
 let timed: { readonly script: Script; readonly context: Context } | undefined;
 
-function applySchemaInTime(handler: Handler, args: unknown): unknown {
+/** Returns undefined if `run` exceeds `limit`. May interrupt `run` and call it again. */
+function runInTime(run: () => unknown, limit: TimeLimit): { value: unknown } | undefined {
   const { context, script } = (timed ??= { script: new Script('run()'), context: createContext() });
-  context['run'] = () => applySchema(handler, args);
+  let result: { value: unknown } | undefined;
+  let { attempts, cpuMs: timeout } = limit;
+  context['run'] = () => void (result = { value: run() });
   try {
-    for (let attempt = 0; attempt < schemaAttempts; attempt += 1) {
+    while (attempts > 0 && timeout <= timeoutMsMax) {
+      const usageBefore = process.cpuUsage();
       try {
         // A timeout skips the schema's `finally` blocks, so restore the globals from out here.
-        return withPatchedGlobals(runningCodeKind(), () =>
-          script.runInContext(context, { timeout: schemaTimeoutMs, displayErrors: false }),
+        withPatchedGlobals(runningCodeKind(), () =>
+          script.runInContext(context, { timeout, displayErrors: false }),
         );
       } catch (error) {
         if ((error as { code?: unknown }).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
       }
+      if (result !== undefined) break;
+      // The timeout also runs while the process is paused or waits for a processor. If it has lost
+      // more than a quarter of its time in that way, the attempt does not count.
+      const { system, user } = process.cpuUsage(usageBefore);
+      if ((system + user) / 1_000 >= 0.75 * limit.cpuMs) attempts -= 1;
+      else timeout *= 2;
     }
   } finally {
     context['run'] = undefined;
   }
-  throw tooExpensiveError(handler, `did not finish within ${schemaTimeoutMs} ms`);
+  return result;
 }
 
 /**
@@ -163,5 +231,6 @@ function standInFor(binary: object, onListed: (count: number) => void): object {
 const tooExpensiveError = ({ name }: Handler, problem: string): RslError =>
   new RslError(
     'RSL_COMMAND_TOO_LARGE',
-    `the schema of ${name} ${problem}; check the argument's type, or split the call`,
+    `the schema of ${name} ${problem}; check the argument's type, split the call, or look for ` +
+      'a regular expression that backtracks',
   );

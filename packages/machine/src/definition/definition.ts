@@ -64,7 +64,7 @@ export type CommandHandlers<S, V, E = unknown, T = unknown> = {
   /** If a command has no schema, annotate the type of `args` in its handler. */
   readonly [name: string]: (state: S, args: never, context: CommandContext<E, T>) => unknown;
 } & {
-  readonly [K in keyof V]: (
+  readonly [K in keyof V]?: (
     state: S,
     args: V[K] extends Schema<unknown, infer Output> ? Output : never,
     context: CommandContext<E, T>,
@@ -73,8 +73,16 @@ export type CommandHandlers<S, V, E = unknown, T = unknown> = {
   readonly [K in keyof T]: (state: S, args: T[K], context: CommandContext<E, T>) => unknown;
 };
 
-/** The handlers of queries. */
-export type QueryHandlers<S> = Readonly<Record<string, (state: S, args: never) => unknown>>;
+/** The query handlers for state `S` and schemas `V`. `args` is the validated argument. */
+export type QueryHandlers<S, V = unknown> = {
+  /** If a query has no schema, annotate the type of `args` in its handler. */
+  readonly [name: string]: (state: S, args: never) => unknown;
+} & {
+  readonly [K in keyof V]?: (
+    state: S,
+    args: V[K] extends Schema<unknown, infer Output> ? Output : never,
+  ) => unknown;
+};
 
 /** Turns a handler that returns a promise into a type error. */
 export type Synchronous<H> = {
@@ -114,8 +122,9 @@ export interface MachineDefinition<S, C, Q, V, E = unknown, T = unknown> {
    */
   readonly state: (() => S) | OnDisk<S>;
   /**
-   * Validators for the arguments of commands, by command name. A replica runs the validator before
-   * the command enters the log, and rejects an invalid command with RSL_INVALID_ARGUMENT.
+   * Validators for the arguments of commands and queries, by name. A replica runs the validator
+   * before a command enters the log or a query runs, also for a watch. An invalid call fails with
+   * RSL_INVALID_ARGUMENT, and one that is too expensive to check with RSL_COMMAND_TOO_LARGE.
    */
   readonly schemas?: V;
   /**
@@ -227,7 +236,7 @@ export type CommandCalls<C, V> = {
  * - RSL_NOT_LEADER or RSL_UNREACHABLE if, for `timeoutMs` plus one second, no quorum has confirmed
  *   that the last result is current. A client tries other nodes during that time.
  * - RSL_DIVERGED, on a node, if that is why the result could not be confirmed.
- * - RSL_QUERY_ABANDONED if two nodes go away before they answer it, or after a restore.
+ * - RSL_QUERY_ABANDONED if the query may have made a node hang or crash, or after a restore.
  * - RSL_OVERLOADED if the node has no memory left for it, and RSL_CLOSED if its node fails.
  */
 export interface Watch<Result> extends AsyncIterableIterator<Result> {
@@ -246,7 +255,11 @@ export type WatchCalls<Q> = {
     : never;
 };
 
-/** The functions that call the query handlers `Q`. */
-export type QueryCalls<Q> = {
-  readonly [K in keyof Q]: Call<ArgumentOf<Q[K]>, ResultOf<Q[K]>, QueryCallOptions>;
+/** The functions that call the query handlers `Q`, whose schemas are `V`. */
+export type QueryCalls<Q, V = unknown> = {
+  readonly [K in keyof Q]: Call<
+    K extends keyof V ? (V[K] extends Schema<infer Input> ? Input : never) : ArgumentOf<Q[K]>,
+    ResultOf<Q[K]>,
+    QueryCallOptions
+  >;
 };

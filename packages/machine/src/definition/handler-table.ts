@@ -63,7 +63,7 @@ export class HandlerTable {
   constructor(definition: AnyDefinition, kind: 'command' | 'query') {
     this.#kind = kind;
     const handlers = (kind === 'command' ? definition.commands : definition.queries) ?? {};
-    const schemas = new Map(kind === 'command' ? Object.entries(definition.schemas ?? {}) : []);
+    const schemas = new Map(Object.entries(definition.schemas ?? {}));
     const roles = new Map(Object.entries(definition.roles ?? {}));
     for (const [name, run] of Object.entries<Handler['run']>(handlers)) {
       const parameterCount = parameterCountOf(run);

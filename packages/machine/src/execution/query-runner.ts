@@ -9,6 +9,7 @@ import {
   resultKinds,
   withoutErrorData,
 } from '../codec/machine-codec.ts';
+import { validateArgument } from '../codec/schemas.ts';
 import { callsByName, consistencyOf } from '../definition/calls.ts';
 import type { QueryCallOptions } from '../definition/definition.ts';
 import { checkArgument } from '../definition/handler-table.ts';
@@ -53,9 +54,8 @@ export class QueryRunner {
   }
 
   query(bytes: Uint8Array): Uint8Array {
-    const handler = handlerOfCall(this.#active.queries, bytes);
+    handlerOfCall(this.#active.queries, bytes); // Refuses an unknown name before decoding.
     const call = this.#codec.decodeCommand(bytes);
-    checkArgument(handler, call.args);
     try {
       return this.#runQuery(call, (result) => this.#codec.encodeResult(resultKinds.value, result));
     } catch (error) {
@@ -66,8 +66,10 @@ export class QueryRunner {
   }
 
   /** `detach` must turn the result into a value that holds no part of the state. */
-  #runQuery<T>({ name, args }: Invocation, detach: (result: unknown) => T): T {
-    const run = this.#active.queries.get(name).run as (state: unknown, args: unknown) => unknown;
+  #runQuery<T>({ name, args: input }: Invocation, detach: (result: unknown) => T): T {
+    const handler = this.#active.queries.get(name);
+    const args = validateArgument(handler, input, this.#active.argumentBytesMax);
+    const run = handler.run as (state: unknown, args: unknown) => unknown;
     this.#storage.checkReadable();
     return this.#state.read((state) => {
       let result: unknown;

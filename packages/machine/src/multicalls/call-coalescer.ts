@@ -65,10 +65,12 @@ export class CallCoalescer {
     this.#callsInBurst += 1;
     try {
       const { args, name } = call;
-      const handler = this.#active?.commands.find(name);
+      const active = this.#active;
+      const handler = active?.commands.find(name);
       if (this.#mustGoAlone(handler, options)) return target.propose(call, options);
       const deadlineMs = options === undefined ? undefined : target.proposals.checkCall(options);
-      const validArgs = handler === undefined ? args : validateArgument(handler, args);
+      const validArgs =
+        active && handler ? validateArgument(handler, args, active.argumentBytesMax) : args;
       const multicall = this.#write(name, validArgs);
       if (multicall === undefined)
         return target.propose(new ValidatedCall(name, validArgs), options);

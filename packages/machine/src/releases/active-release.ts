@@ -1,5 +1,5 @@
 /** The release whose code checks a replica's calls, answers its queries and executes its slots. */
-import { type ReleaseId, RslError } from '@rsl/core';
+import { defaultLimits, type ReleaseId, RslError } from '@rsl/core';
 import type { AnyDefinition } from '../definition/definition.ts';
 import { HandlerTable } from '../definition/handler-table.ts';
 import type { LoadedRelease, ReleaseCopies } from './release-copies.ts';
@@ -15,6 +15,8 @@ export class ActiveRelease {
   isChosen = true;
   /** False until a local call has had a result. The replica may be switches behind until then. */
   hasCaughtUp = false;
+  /** The replica's `commandBytesMax`. No schema gets a larger argument. */
+  argumentBytesMax: number = defaultLimits.commandBytesMax;
 
   constructor(copies: ReleaseCopies) {
     this.copies = copies;

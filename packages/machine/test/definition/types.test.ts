@@ -213,3 +213,21 @@ test('wrong timers and keys do not compile', () => {
     effect<{ customer: string }>({ key: (mail) => mail }),
   ]).toBeFunction();
 });
+
+test("a query takes its schema's input, and its handler gets the output", () => {
+  const schemas = { find: z.string().transform(BigInt) };
+  const inferred = defineMachine({
+    state,
+    schemas: { ...schemas, run: z.number() },
+    commands: { run: (_s, n) => n },
+    queries: { find: (_s, id) => id },
+  });
+  expectTypeOf<Queries<typeof inferred>['find']>().parameter(0).toEqualTypeOf<string>();
+  expectTypeOf<Queries<typeof inferred>['find']>().returns.resolves.toEqualTypeOf<bigint>();
+  expectTypeOf<Commands<typeof inferred>['run']>().returns.resolves.toEqualTypeOf<number>();
+  expectTypeOf(() => [
+    defineMachine({ state, schemas, commands: {}, queries: { find: (_s, id) => id + 1n } }),
+    // @ts-expect-error The handler does not accept the schema's output.
+    defineMachine({ state, schemas, commands: {}, queries: { find: (_s, id: string) => id } }),
+  ]).toBeFunction();
+});

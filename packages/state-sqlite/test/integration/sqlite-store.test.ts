@@ -275,3 +275,21 @@ test('stalled saves fail once the WAL outgrows the free space, and the WAL shrin
     expect(() => items.next()).toThrow(expect.objectContaining({ code: 'RSL_STORAGE_FULL' }));
   expect(store.save()[0]).toMatchObject({ kind: 'header' });
 });
+
+test.each(['run', 'get', 'all'] as const)(
+  '%s refuses a value that would shift others',
+  (method) => {
+    const { db } = createStore();
+    const call =
+      (sql: string, ...values: unknown[]) =>
+      () =>
+        db[method](sql, ...(values as never[]));
+    expect(call('SELECT ?, ?, ?', ['%', 'ann'], 'ben', [])).toThrow('parameter 1 is an array');
+    expect(call('SELECT ?', [1])).toThrow('parameter 1 is an array');
+    for (const object of [{}, new Date(0), new Map(), new ArrayBuffer(1)])
+      expect(call('SELECT ?', object, 1)).toThrow('parameter 1 is an object');
+    expect(call('SELECT :a', { a: [1] })).toThrow('can only bind');
+    expect(call('SELECT ?', {})).toThrow('Too few');
+    expect(call('SELECT :a', { a: 1, unused: [] })).not.toThrow();
+  },
+);

@@ -87,6 +87,14 @@ interface Move {
   readonly drainUntilMs: number;
 }
 
+/** Awaits one more response from a replica that the client has left. */
+export interface LateResponse {
+  /** The connection stays open while this returns true. */
+  isAwaited(): boolean;
+  message(message: ClientMessage): void;
+  closed(): void;
+}
+
 const backoffExponentMax = 16;
 /** Each unfinished dial delays the next one by this much. */
 const dialDelayMs = 500;
@@ -113,6 +121,7 @@ export class ReplicaConnection {
   #current: Dial | undefined;
   /** The other connections. While there is a current one, only a redirect can be among them. */
   readonly #dials = new Set<Dial>();
+  readonly #lateResponses = new Map<Dial, LateResponse>();
   #move: Move | undefined;
   #isClosed = false;
   #nextIndex: number; // The index of the configured address to dial next.
@@ -229,6 +238,11 @@ export class ReplicaConnection {
       if (dial !== this.#move?.dial && runningMs() >= dial.startedAtMs + timings.connectTimeoutMs)
         this.#fail(dial, `handshake timed out after ${timings.connectTimeoutMs} ms`);
     }
+    for (const [dial, late] of this.#lateResponses) {
+      if (late.isAwaited()) continue;
+      this.#lateResponses.delete(dial);
+      dial.connection.close();
+    }
     if (this.isUp) this.#dialLeader();
     else if (clock.nowMs() >= this.#retryAtMs) this.#dialNext();
   }
@@ -277,6 +291,8 @@ export class ReplicaConnection {
   close(): void {
     this.#isClosed = true;
     this.#closeDials();
+    for (const { connection } of this.#lateResponses.keys()) connection.close();
+    this.#lateResponses.clear();
     this.#current?.connection.close();
     this.#current = undefined;
     this.#leaderAddress = '';
@@ -308,6 +324,7 @@ export class ReplicaConnection {
       frame: (bytes) => {
         if (dial === this.#current) this.#onMessage(readClientMessage(bytes));
         else if (this.#dials.has(dial)) this.#onHandshake(dial, readClientMessage(bytes));
+        else this.#lateResponses.get(dial)?.message(readClientMessage(bytes));
       },
       drain: () => void (dial === this.#current && on.drain()),
       closed: (error) => this.#onClosed(dial, error),
@@ -352,6 +369,7 @@ export class ReplicaConnection {
     const reason = error.message.replace(`${dial.address}: `, '');
     if (this.#dials.has(dial))
       this.#fail(dial, reason, { error, isRefusal: isOtherProtocol(error) });
+    this.#lateResponses.get(dial)?.closed();
     if (dial !== this.#current) return;
     const wasStable = clock.nowMs() - this.#upSinceMs >= timings.retryMsMin;
     this.disconnect(reason, { error, isReplicaGone: !this.#isReplicaClosing });
@@ -498,16 +516,22 @@ export class ReplicaConnection {
     return clock.nowMs() + halfMs + random.nextInt(halfMs);
   }
 
-  /** Closes the current connection. Moves to the leader if possible, and otherwise redials soon. */
-  disconnect(reason: string, { error = new Error(reason), isReplicaGone = false } = {}): void {
-    if (this.#current === undefined) return;
-    const { address, connection } = this.#current;
+  /** Leaves the current replica. Moves to the leader if possible, and otherwise redials soon. */
+  disconnect(
+    reason: string,
+    { error = new Error(reason), isReplicaGone = false } = {},
+    late?: LateResponse,
+  ): void {
+    const dial = this.#current;
+    if (dial === undefined) return;
+    const { address, connection } = dial;
     const nowMs = this.#options.clock.nowMs();
     this.#backoff.onDisconnect(address, nowMs - this.#upSinceMs, nowMs);
     this.#recordReplicaReached(reason, error);
     this.#leaderAddress = '';
     this.#current = undefined;
-    connection.close();
+    if (late === undefined) connection.close();
+    else this.#lateResponses.set(dial, late);
     this.#retryAtMs = this.#nextRetryAtMs(/* exponent */ 0);
     this.#options.on.down(reason, isReplicaGone ? this.#recordLostRun(address) : undefined);
     const move = this.#move;

@@ -46,7 +46,7 @@ export class ConnectionCommands {
       if (from > 0) yield;
       // To pause reading is not enough: one read can hold tens of thousands of calls.
       if (load.pendingCount >= context.commandsMax) yield load.whenBelowCommandsMax();
-      from = this.#proposePart(commands, from, message.timeoutMs);
+      from = this.#proposePart(commands, from, message);
     }
   }
 
@@ -58,7 +58,8 @@ export class ConnectionCommands {
   }
 
   /** Proposes some commands, starting at index `from`. Returns the index of the next one. */
-  #proposePart(commands: SubBatch, from: number, timeoutMs: number): number {
+  #proposePart(commands: SubBatch, from: number, message: ClientCommands): number {
+    const { isSuspect = false, timeoutMs } = message;
     const { context, load, principal, replies } = this.#client;
     const { bytes, header, offsets, sessionId } = commands;
     const session = header.session as NonNullable<typeof header.session>;
@@ -93,7 +94,8 @@ export class ConnectionCommands {
     try {
       checkSession(this.#client, range.session);
       load.account.checkAbandoned();
-      const options = { timeoutMs: clampTimeout(timeoutMs), role: principal.role, onCallFailed };
+      const { role } = principal;
+      const options = { timeoutMs: clampTimeout(timeoutMs), role, isSuspect, onCallFailed };
       const part = { bytes, offsets: offsets.subarray(from, to + 1) };
       relay.propose(range, part, results, options);
     } catch (error) {

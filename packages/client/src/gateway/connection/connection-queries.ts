@@ -12,6 +12,7 @@ import { checkQueryRole, clampTimeout, type ServedClient } from './served-client
 interface PendingRequest extends Pick<ClientRequest, 'bytes' | 'number'> {
   readonly timeoutMs: number;
   readonly reservedBytes: number;
+  writeWaits: number;
   failure?: { readonly error: unknown };
 }
 
@@ -22,6 +23,8 @@ interface AbortGroup {
 }
 
 const groupBarriersMax = 64;
+/** How many passes of the event loop a request waits for the connection's earlier writes. */
+const writeWaitsMax = 3;
 
 export class ConnectionQueries {
   /** The requests that are not answered yet. */
@@ -44,6 +47,7 @@ export class ConnectionQueries {
         number,
         reservedBytes: this.#reserve(bytes),
         timeoutMs: clampTimeout(timeoutMs),
+        writeWaits: 0,
       };
       this.count += 1;
       void this.#awaitBarrier(request, consistency);
@@ -125,7 +129,11 @@ export class ConnectionQueries {
     let [hasTurn, mayRead] = [false, start.mayRead];
     for (let next = this.#ready[0]; next !== undefined && this.#canSend; next = this.#ready[0]) {
       const request = next;
-      if (!hasTurn && lane.mustWait) {
+      if (!hasTurn && request.writeWaits < writeWaitsMax && !this.#tryFinishWrites()) {
+        request.writeWaits += 1;
+        await new Promise<void>((resolve) => lane.clock.defer(resolve));
+        mayRead = false;
+      } else if (!hasTurn && lane.mustWait) {
         await lane.turn(user);
         [hasTurn, mayRead] = [true, false];
       } else if (!mayRead) {
@@ -142,6 +150,14 @@ export class ConnectionQueries {
     this.#isServing = false;
   }
 
+  /** With TLS, a write ends only in the event loop, and would hold back the next start notice. */
+  #tryFinishWrites(): boolean {
+    const { connection } = this.#client.context;
+    if (connection.flush === undefined || connection.queuedBytes === 0) return true;
+    connection.flush();
+    return connection.queuedBytes === 0;
+  }
+
   #answer({ bytes: queries, failure, number, reservedBytes }: PendingRequest): void {
     const { context, load, replies } = this.#client;
     const lane = context.share.requests;
@@ -151,6 +167,7 @@ export class ConnectionQueries {
     load.account.release(reservedBytes, requestOverheadBytes);
     try {
       if (failure !== undefined) throw failure.error;
+      replies.announce('queries', number);
       const bytes = executeQueryBatch(queries, this.#runQuery, isTimeUp);
       // Report the current slot, because more slots may have executed since the barrier resolved.
       const slot = context.replica.executedThrough;
@@ -158,6 +175,8 @@ export class ConnectionQueries {
     } catch (error) {
       replies.deny(number, error);
     }
+    // Write the response now, or the client would blame its queries if something else hangs.
+    context.connection.flush?.();
     load.update();
     lane.charge(startMs, load.user);
   }

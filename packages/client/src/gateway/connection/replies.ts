@@ -1,6 +1,6 @@
 /** Puts one client's results, failures and responses in its outbox, and decides when to flush. */
 import { RslError } from '@rsl/core';
-import type { SessionKey, WireError } from '../../protocol/client-messages.ts';
+import type { SessionKey, StartNotice, WireError } from '../../protocol/client-messages.ts';
 import { toWireError } from '../../protocol/wire-error.ts';
 import type { ConnectionLoad } from './connection-load.ts';
 import type { GatewayContext } from './gateway-context.ts';
@@ -30,6 +30,14 @@ export class Replies {
 
   send(message: OutgoingMessage): void {
     if (!this.#load.isClosed && !this.#outbox.sendOrQueue(message)) this.#load.update();
+  }
+
+  /** Writes the notice at once, because the queries that it announces may never return. */
+  announce(what: StartNotice['what'], number: number): void {
+    const { connection } = this.#context;
+    if (connection.flush === undefined) return;
+    this.send({ kind: 'starting', what, number });
+    connection.flush();
   }
 
   deny(number: number, error: unknown): void {

@@ -1,0 +1,95 @@
+/** Tests that every kind of call checks its argument alike: the size, and then the schema. */
+import { errorWith, MachineGroup } from '@rsl/fixtures/machine/machines.ts';
+import { defineMachine, machineCodec, testMachine } from '@rsl/machine';
+import { describe, expect, test, vi } from 'vitest';
+import { z } from 'zod';
+import { multicallHeader } from '../../../src/multicalls/multicall-format.ts';
+import { ValueListWriter } from '../../../src/multicalls/value-lists.ts';
+import { packTokens } from '../../../src/values/tokens.ts';
+
+const onCheck = vi.fn((value: unknown) => value);
+const letters = z.preprocess(
+  (value) => onCheck(value),
+  z
+    .string()
+    .trim()
+    .regex(/^(a+)+$/),
+);
+const definition = defineMachine({
+  state: () => ({}),
+  schemas: { write: letters, read: letters },
+  commands: { write: (_, text) => text },
+  queries: { read: (_, text) => text },
+});
+const machine = definition.create();
+const { codec } = machine;
+const encode = (name: string, args: unknown) => machineCodec().encodeCommand({ name, args });
+const backtracking = (length: number): string => `${'a'.repeat(length)}!`;
+const tooSlow = errorWith('RSL_COMMAND_TOO_LARGE', 'did not finish');
+
+const callers: Record<string, (args: unknown) => Promise<unknown>> = {
+  'a local command': async (args) => (await testMachine(definition)).commands.write(args),
+  'a local query': async (args) => (await testMachine(definition)).queries.read(args),
+  'a remote command': async (args) =>
+    codec.decodeCommand?.(codec.validateCommand?.(encode('write', args)) as Uint8Array).args,
+  'a remote query': async (args) =>
+    codec.decodeQueryResult?.(machine.query?.(encode('read', args)) as Uint8Array),
+};
+
+describe.each(Object.entries(callers))('%s', (_, call) => {
+  test('passes through its schema', async () => {
+    expect(await call(' aa ')).toBe('aa');
+    await expect(call(1)).rejects.toEqual(errorWith('RSL_INVALID_ARGUMENT', 'string'));
+  });
+
+  test('is refused for its size before its schema runs', async () => {
+    onCheck.mockClear();
+    await expect(call(new Map([[1, ['a'.repeat(5_000_000)]]]))).rejects.toEqual(
+      errorWith('RSL_COMMAND_TOO_LARGE', 'commandBytesMax'),
+    );
+    await expect(call(Array.from({ length: 70_000 }, () => 0))).rejects.toThrow('items');
+    expect(onCheck).not.toHaveBeenCalled();
+  });
+
+  test('is interrupted in a pattern that backtracks', async () => {
+    await expect(call(backtracking(2_000))).rejects.toEqual(tooSlow);
+  });
+});
+
+test('a coalesced call is interrupted too, and fails alone', async () => {
+  const group = await new MachineGroup(definition).createGroup();
+  const client = group.connect();
+  for (const { write } of [group.commands(), client.commands]) {
+    await write('a');
+    const others = Array.from({ length: 40 }, () => write('a'));
+    await expect(write(backtracking(1_100))).rejects.toEqual(tooSlow);
+    expect(new Set(await Promise.all(others))).toEqual(new Set(['a']));
+  }
+});
+
+test('a pause of the process does not count against a schema', () => {
+  const cpuUsage = vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: 0, system: 0 });
+  onCheck.mockImplementationOnce(() =>
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0),
+  );
+  const call = { name: 'write', args: 'a'.repeat(2_000) };
+  expect(codec.decodeCommand?.(codec.encodeCommand(call))).toEqual(call);
+  expect(cpuUsage).toHaveBeenCalled();
+});
+
+test('a resent command is interrupted however small it is, and fails alone', () => {
+  const command = encode('write', backtracking(60));
+  expect(() => codec.validateCommand?.(command, undefined, /* isSuspect */ true)).toThrow(tooSlow);
+  const writer = new ValueListWriter(multicallHeader, /* bytesMax */ Infinity);
+  for (const text of ['a', backtracking(60), 'aa']) writer.add(['write', text]);
+  const gate = { refusalOf: () => undefined, onRefused: vi.fn() };
+  codec.validateCommand?.(packTokens(writer.end()), gate, /* isSuspect */ true);
+  expect(gate.onRefused.mock.calls).toEqual([[1, tooSlow]]);
+});
+
+test('a schema cannot belong to both a command and a query', () => {
+  const handlers = { commands: { both: () => 0 }, queries: { both: () => 0 } };
+  expect(() =>
+    defineMachine({ state: () => ({}), schemas: { both: letters }, ...handlers }),
+  ).toThrow('rename one');
+});
