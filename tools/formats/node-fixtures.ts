@@ -193,7 +193,7 @@ export async function writeLocalNodeFixture(folder: string, scratch: string): Pr
   fs.rmSync(join(dataDir, 'snapshots'), { recursive: true });
 
   const marker = join(dataDir, 'executing-slot');
-  const onExecuting = watchSlots(dataDir, silentLogger);
+  const { onExecuting } = watchSlots(dataDir, silentLogger);
   onExecuting(unfinishedSlot);
   await pWaitFor(() => (fs.statSync(marker, { throwIfNoEntry: false })?.size ?? 0) > 0);
   // Move the data before the slot ends, which would remove the marker.

@@ -229,8 +229,12 @@ export class RecordingStateMachine implements StateMachine {
     return this.#machine.wakeAtMs?.();
   }
 
-  slotSkipped(endedSessions: readonly SessionId[], context: SlotContext): void {
-    this.#machine.slotSkipped?.(endedSessions, context);
+  slotSkipped(
+    endedSessions: readonly SessionId[],
+    context: SlotContext,
+    commands?: readonly Uint8Array[],
+  ): void {
+    this.#machine.slotSkipped?.(endedSessions, context, commands);
   }
 
   backlogs(): Backlogs {

@@ -71,7 +71,15 @@ function workSamples(): Samples {
   return {
     ...samplesOf('work update kind', updateKinds),
     ...samplesOf('work record', {
-      'next ID': encodeRecord({ nextId: 6, memoryBytesMax: 2 ** 30 }),
+      'next ID': encodeRecord({ nextId: 6, memoryBytesMax: 2 ** 30, blocks: [] }),
+      blocks: encodeRecord({
+        nextId: 6,
+        memoryBytesMax: 2 ** 30,
+        blocks: [
+          { kind: 'call', name: 'add', slot: 7, digests: ['a', 'b'], isNarrowed: true },
+          { kind: 'timer', name: 'add', slot: 7, digests: [], isNarrowed: false },
+        ],
+      }),
       timer: encodeItem({ kind: 'timer', isRelative: true }),
       'waiting timer': encodeItem({ kind: 'timer', status: { ...initialStatus, waitsFor: 'a' } }),
       session: encodeItem({ kind: 'session', status: failure }),

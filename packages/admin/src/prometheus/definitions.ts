@@ -47,6 +47,7 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'release-failed': 0,
   'release-missing': 0,
   'timer-stuck': 0,
+  'calls-blocked': 0,
   'work-set-aside': 0,
   'backlog-full': 0,
   'timers-behind': 0,

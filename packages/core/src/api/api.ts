@@ -58,7 +58,8 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
    * Up to 1,024 slots whose commands are not executed. This is a last resort for a command that
    * crashes every replica. List only slots that no replica has executed, and list them on every
    * replica. Skipped commands fail with RSL_SLOT_SKIPPED. If the replica's snapshot shows that a
-   * listed slot was executed, startup fails with RSL_INVALID_OPTION.
+   * listed slot was executed, startup fails with RSL_INVALID_OPTION. A machine from `defineMachine`
+   * also refuses retries of the skipped calls, until the group switches to another release.
    *
    * Once the replica has skipped a slot, it also skips that slot after a restart without this
    * option. See docs/guide/operations.md, which also explains how to correct a wrong slot number.

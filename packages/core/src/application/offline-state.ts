@@ -27,8 +27,10 @@ async function openEmpty(machine: StateMachine): Promise<OpenedPosition | undefi
 
 /** How to execute a log, and what to verify the execution against. */
 export interface OfflineOptions extends Omit<JournalOptions, 'recorded'> {
-  /** Must match the replicas' `skip` option. */
+  /** Must include the slots that the replicas skip. */
   readonly skip?: ReadonlySet<Slot>;
+  /** Those of `skip` that the replicas do not skip. */
+  readonly skippedOffline?: readonly Slot[];
   /** What the slots produced originally. Slots without a record are not verified. */
   readonly outcomes?: readonly OutcomesRecord[];
 }
@@ -53,7 +55,7 @@ export class OfflineState {
   static async open(
     machine: StateMachine,
     group: string,
-    { outcomes = [], skip, ...journalOptions }: OfflineOptions = {},
+    { outcomes = [], skip, skippedOffline, ...journalOptions }: OfflineOptions = {},
   ): Promise<OfflineState> {
     const self = 1; // Any ID will do, because nothing is proposed.
     const noProposals = new ProposalQueue({ self, runId: 1, limits: defaultLimits });
@@ -62,7 +64,12 @@ export class OfflineState {
     for (const record of outcomes) collector.add(record);
     const recorded = collector.outcomes;
     const journal = new OutcomeJournal(machine.releases, { ...journalOptions, recorded });
-    const runner = new StateMachineRunner(machine, self, noProposals, { skip, stored, journal });
+    const runner = new StateMachineRunner(machine, self, noProposals, {
+      skip,
+      skippedOffline,
+      stored,
+      journal,
+    });
     return new OfflineState(machine, runner);
   }
 

@@ -55,6 +55,8 @@ export type ExecutingMachine = Pick<
 export interface RunnerOptions {
   /** The slots whose commands the operator has chosen to skip instead of executing. */
   readonly skip?: ReadonlySet<Slot> | undefined;
+  /** Those of `skip` that only this offline replay skips, and the group did not. */
+  readonly skippedOffline?: readonly Slot[] | undefined;
   readonly limits?: Pick<Limits, 'streamBytesMax' | 'pendingCallsMax'>;
   /** What is known about the state that the state machine keeps on disk, if any. */
   readonly stored?: StoredState;
@@ -92,6 +94,7 @@ export class StateMachineRunner {
   readonly executedSlots: ExecutedSlots;
   readonly timers: TimerMonitor;
   readonly #slotsToSkip: ReadonlySet<Slot>;
+  readonly #skippedOffline: readonly Slot[];
   readonly stored: StoredState;
   readonly journal: OutcomeJournal;
   #isVerifyingReplay: boolean;
@@ -133,6 +136,7 @@ export class StateMachineRunner {
       onException: (exception, code) => onException?.(exception, code, this.#plan),
     });
     this.#slotsToSkip = skip;
+    this.#skippedOffline = options.skippedOffline ?? [];
     this.executedSlots = new ExecutedSlots(limits);
   }
 
@@ -423,7 +427,15 @@ export class StateMachineRunner {
     if (isApplied) return;
     this.skippedBatches += 1;
     const endedSessions = [...this.#plan.closedSessions, ...expired].map(({ id }) => id);
-    this.#machine.slotSkipped?.(endedSessions, this.#copyContext());
+    const commands = this.#skippedOffline.includes(slot) ? undefined : this.#listCommands();
+    this.#machine.slotSkipped?.(endedSessions, this.#copyContext(), commands);
+  }
+
+  #listCommands(): Uint8Array[] {
+    const plan = this.#plan;
+    return Array.from({ length: plan.count }, (_, i) =>
+      plan.bytes.subarray(plan.start(i), plan.end(i)),
+    );
   }
 
   #resetTime(isApplied: boolean): void {

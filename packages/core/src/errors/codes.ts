@@ -384,8 +384,8 @@ const descriptions = {
   },
   RSL_SLOT_SKIPPED: {
     outcome: 'not-executed',
-    meaning: 'An operator skipped the slot of the command, so no replica executes it.',
-    action: 'Retry the command, unless it is the one that crashed the state machine.',
+    meaning: 'An operator skipped the slot of this call, or of an earlier call like it.',
+    action: 'Retry the call once the code that stopped the replicas has been fixed.',
   },
   RSL_STREAM_BEHIND: {
     class: 'StreamBehindError',

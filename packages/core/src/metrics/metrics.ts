@@ -275,8 +275,12 @@ export class InstrumentedStateMachine implements Omit<StateMachine, 'load' | 'sa
     return this.#machine.wakeAtMs?.();
   }
 
-  slotSkipped(endedSessions: readonly SessionId[], context: SlotContext): void {
-    this.#machine.slotSkipped?.(endedSessions, context);
+  slotSkipped(
+    endedSessions: readonly SessionId[],
+    context: SlotContext,
+    commands?: readonly Uint8Array[],
+  ): void {
+    this.#machine.slotSkipped?.(endedSessions, context, commands);
   }
 
   sessionEnded(session: SessionId, context: SlotContext): void {

@@ -28,6 +28,7 @@ export interface Alarm {
    * - `release-failed`: a switch to a release has failed and was undone, as when a migration threw.
    * - `release-missing`: this replica lacks the group's release, so it neither leads nor serves.
    * - `timer-stuck`: the machine's `wakeAtMs` stays in the past, and slots report no progress.
+   * - `calls-blocked`: calls like those of a skipped slot are refused until the next deploy.
    * - `work-set-aside`: timers, side effects or `sessionEnded` calls have failed, and wait for an
    *   operator to retry or drop them.
    * - `backlog-full`: so many side effects or timers are pending that commands which add more fail.
@@ -53,6 +54,7 @@ export interface Alarm {
     | 'release-failed'
     | 'release-missing'
     | 'timer-stuck'
+    | 'calls-blocked'
     | 'work-set-aside'
     | 'backlog-full'
     | 'timers-behind';

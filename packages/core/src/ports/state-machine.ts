@@ -292,9 +292,17 @@ export interface StateMachine {
   /**
    * Called in place of `execute`, `sessionEnded` and `endSlot` for a slot that an operator has
    * listed in the `skip` option, after any `timeReset`. `endedSessions` are the sessions that the
-   * slot has ended. Use it to keep due work that crashed or hung from running in the next slot.
+   * slot has ended. Use it to keep what crashed or hung from running again in a later slot.
+   *
+   * `commands` are those that the slot would have executed, and are valid only during the call.
+   * They are undefined if only an offline replay skips the slot. The group may then have executed
+   * the later slots, so the machine must not refuse their commands.
    */
-  slotSkipped?(endedSessions: readonly SessionId[], context: SlotContext): void;
+  slotSkipped?(
+    endedSessions: readonly SessionId[],
+    context: SlotContext,
+    commands?: readonly Uint8Array[],
+  ): void;
   /**
    * Called when `Replica.resetTime` has moved replicated time back from `previousTimeMs` to
    * `context.timeMs`, before the commands of that slot. Shift stored deadlines here.

@@ -55,6 +55,7 @@ export const resultKinds = {
   backlogFull: 6, // The value names the effect whose backlog is full, or is null for timers.
   unsupportedValue: 7, // The value says what the command could not store. It was undone.
   resultsFull: 8, // The value is `memoryBytesMax`. The command has had no effect.
+  blocked: 9, // The value is the message of an RSL_SLOT_SKIPPED.
 } as const;
 
 /** Stops the encoding of a query's result that holds one large value many times. */
@@ -251,6 +252,8 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     if (kind === resultKinds.unreadable) throw commandUnreadableError();
     if (kind === resultKinds.refused) throw errorOfRefusal(value);
     if (kind === resultKinds.unsupportedValue) throw unsupportedResultError(String(value));
+    if (kind === resultKinds.blocked && typeof value === 'string')
+      throw new RslError('RSL_SLOT_SKIPPED', value);
     if (kind === resultKinds.resultsFull)
       throw resultsFullError(typeof value === 'number' ? value : 0);
     if (kind === resultKinds.backlogFull)

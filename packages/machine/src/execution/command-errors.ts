@@ -18,6 +18,7 @@ import type { ActiveRelease } from '../releases/active-release.ts';
 import { StoreFaultError } from '../state/transactions.ts';
 import { UnsupportedValueError } from '../state/view.ts';
 import { backlogFullError } from '../work/limits.ts';
+import type { Block } from '../work/work-item.ts';
 
 type ResultEncoder = Pick<MachineCodec, 'encodeResult'>;
 
@@ -59,6 +60,19 @@ export function pushResultsFull(
   results.recordError('RSL_OVERLOADED');
   // Pass no error. A client would resend the command under its number, which is now used.
   results.push(codec.encodeResult(resultKinds.resultsFull, memoryBytesMax));
+}
+
+/** Fails a call that resembles one in a slot that an operator has skipped. */
+export function pushBlocked(
+  { isNarrowed, name, slot }: Block,
+  codec: ResultEncoder,
+  results: BatchResults,
+): void {
+  const message =
+    `the command ${name} did not run, because an operator has skipped slot ${slot}, which called ` +
+    `it${isNarrowed ? ' with the same argument' : ''}; retry once the fix is deployed`;
+  results.recordError('RSL_SLOT_SKIPPED');
+  results.push(codec.encodeResult(resultKinds.blocked, message));
 }
 
 /** Fails a command whose handler threw something other than an ApplicationError. */

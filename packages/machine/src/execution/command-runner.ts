@@ -24,6 +24,7 @@ import { TimerRunner } from '../work/timer-runner.ts';
 import { FollowUp, Report } from '../work/work-commands.ts';
 import {
   pushBacklogFull,
+  pushBlocked,
   pushDecodeError,
   pushException,
   pushRefusal,
@@ -51,6 +52,9 @@ export class CommandRunner {
   /** How many calls have run, and how many sessions have ended, in the current slot. */
   callCount = 0;
   #endedSessionCount = 0;
+  /** These two are set for each slot, and keep the cost of a call low. */
+  #hasBlocks = false;
+  #lastHandler: Handler | undefined;
 
   constructor(parts: MachineParts, releases: MachineReleases, validated: ValidatedCommands) {
     const active = (this.#active = parts.active);
@@ -68,10 +72,26 @@ export class CommandRunner {
 
   execute(batch: Batch, results: BatchResults): void {
     this.callCount = this.#endedSessionCount = 0;
+    this.#hasBlocks = this.#work.blocklist.blocks.length > 0;
+    this.#lastHandler = undefined;
     this.#meter.beginSlot(batch.memoryBytesMax);
     if (this.#active.isChosen) this.timers.runDue(batch);
     this.#codec.failures.beginSlot();
     for (let i = 0, { count } = batch; i < count; i += 1) this.#executeCommand(batch, i, results);
+  }
+
+  /** Blocks the calls in the commands of a skipped slot. */
+  block(commands: readonly Uint8Array[], { slot }: SlotContext): void {
+    for (const command of commands) {
+      let calls: Invocation[];
+      try {
+        calls = this.#codec.decodeCommands(command);
+      } catch {
+        continue; // The command would have run no handler.
+      }
+      const known = calls.filter(({ name }) => this.#active.commands.find(name) !== undefined);
+      this.#work.blockCalls(known, slot);
+    }
   }
 
   endSlot(): void {
@@ -170,6 +190,7 @@ export class CommandRunner {
     results: BatchResults,
     origin: Origin = 'call',
   ) {
+    if (this.#hasBlocks && this.#tryRefuseBlocked(handler, args, results)) return callFailed;
     if (this.#meter.isRefused(handler)) {
       this.callCount += 1;
       pushResultsFull(batch, this.#codec, results);
@@ -201,6 +222,14 @@ export class CommandRunner {
     }
   }
 
+  #tryRefuseBlocked({ name }: Handler, args: unknown, results: BatchResults): boolean {
+    const block = this.#work.blocklist.findForCall({ name, args });
+    if (block === undefined) return false;
+    this.callCount += 1;
+    pushBlocked(block, this.#codec, results);
+    return true;
+  }
+
   /** If `exception` is an ApplicationError, returns its code and the command's result. */
   #encodeApplicationError(handler: Handler, exception: unknown, isWanted: boolean) {
     const thrown = applicationErrorOf(exception);
@@ -217,7 +246,11 @@ export class CommandRunner {
   #runCommand(handler: Handler, state: object, args: unknown, batch: Batch, i?: number): unknown {
     const offset = this.callCount;
     this.callCount += 1;
-    handler.lastSlot = batch.slot;
+    if (handler !== this.#lastHandler) {
+      this.#lastHandler = handler;
+      handler.lastSlot = batch.slot;
+      this.#active.copies.onHandler?.(handler.name);
+    }
     enterHandler(handler.name, batch, offset);
     // Do not create an unused context, which often takes longer than running the handler.
     if (handler.ignoresContext) return (handler.run as ContextFreeHandler)(state, args);
@@ -230,6 +263,8 @@ export class CommandRunner {
     const { definition } = this.#active;
     const context = createHookContext(slot, this.#transactions.staged.servicesOf(definition));
     this.#releases.lastSlots.set('the hook sessionEnded', slot.slot);
+    this.#lastHandler = undefined;
+    this.#active.copies.onHandler?.(sessionHook);
     // Commands use the streams from 0 on, and migrations the even negative ones.
     enterHandler(sessionHook, slot, 1 - 2 * (this.#endedSessionCount += 1));
     checkSynchronous(sessionHook, definition.sessionEnded?.(state, session, context));

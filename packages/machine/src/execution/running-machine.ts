@@ -224,12 +224,18 @@ export class RunningMachine implements StateMachine {
   }
 
   /** A state on disk commits this with the next slot. A restart before that skips again. */
-  slotSkipped(endedSessions: readonly SessionId[], slot: SlotContext): void {
+  slotSkipped(
+    endedSessions: readonly SessionId[],
+    slot: SlotContext,
+    commands?: readonly Uint8Array[],
+  ): void {
     const { definition, isChosen } = this.#active;
     const hasHook = !isChosen || definition.sessionEnded !== undefined;
     this.work.setMemoryLimit(slot.memoryBytesMax);
     const wouldRunTimers = isChosen; // No timer runs before the group's first release.
-    this.#commands.timers.skip(hasHook ? endedSessions : [], wouldRunTimers, slot);
+    const blocksLater = isChosen && commands !== undefined;
+    this.#commands.timers.skip(hasHook ? endedSessions : [], slot, { blocksLater, wouldRunTimers });
+    if (blocksLater) this.#commands.block(commands, slot);
     this.#slot = slot.slot;
     this.#alarms.update(slot.timeMs);
   }
@@ -253,7 +259,8 @@ export class RunningMachine implements StateMachine {
       propose: (call, callOptions) => replica.propose(new FollowUp(call), callOptions),
     });
     const { effects = {} } = this.#active.own.definition;
-    return new LeaderEffectRunner(replica, { work, commands, effects }, options);
+    const release = this.#active;
+    return new LeaderEffectRunner(replica, { work, commands, effects, release }, options);
   }
 
   setAside(replica: SetAsideReplica): SetAside {

@@ -95,7 +95,10 @@ export class MachineReleases implements Releases {
     const { staged } = transactions;
     const previous = active.isChosen ? active.definition : undefined;
     let step = '`state()`';
-    const onMigration = (version: number): void => void (step = `migration ${version}`);
+    const onMigration = (version: number): void => {
+      step = `migration ${version}`;
+      active.copies.onHandler?.(step);
+    };
     const options = { slot, staged, version: this.stateVersion, previous, onMigration };
     const run = (state: object): void => migrate(release.definition, state, options);
     try {

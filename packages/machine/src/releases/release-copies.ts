@@ -25,6 +25,8 @@ export interface ReleaseCopies {
   store(): Promise<void>;
   /** Is called with each slot before it executes, and with 0 after it. */
   onExecuting?(slot: number): void;
+  /** Is called within a slot, with the name of the command, hook or migration that runs next. */
+  onHandler?(name: string): void;
 }
 
 /** For a machine that runs as it was defined. The source text of its functions stands for it. */

@@ -17,6 +17,7 @@ import {
 } from '@rsl/core/protocol';
 import type { Invocation } from '../definition/definition.ts';
 import type { Effect, EffectContext, Effects } from './effect.ts';
+import type { ActiveRelease } from '../releases/active-release.ts';
 import { type Job, JobQueue } from './job-queue.ts';
 import type { PendingWork } from './pending-work.ts';
 import { pause, Reporter } from './reporter.ts';
@@ -58,6 +59,7 @@ interface RunnerMachine {
   /** The value of `EffectContext.commands`. */
   readonly commands: object;
   readonly effects: Effects<Record<string, unknown>>;
+  readonly release: Pick<ActiveRelease, 'isOutdated'>;
 }
 
 interface Attempt {
@@ -113,6 +115,7 @@ export function checkEffectHandlers(effects: object, handlers: unknown = {}): vo
 export class LeaderEffectRunner implements EffectRunner {
   readonly #replica: EffectReplica;
   readonly #work: PendingWork;
+  readonly #release: RunnerMachine['release'];
   readonly #commands: unknown;
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -124,6 +127,8 @@ export class LeaderEffectRunner implements EffectRunner {
   #election: object | undefined;
   /** Defined once the replica has executed what the earlier leaders have reported. */
   #leadership: Leadership | undefined;
+  /** The last skipped slot for which this replica has proposed to narrow the blocks. */
+  #narrowedThrough = 0;
   #isUpdateDeferred = false;
   #stopTicks: (() => void) | undefined;
   #draining: { readonly untilMs: number; readonly resolves: (() => void)[] } | undefined;
@@ -137,6 +142,7 @@ export class LeaderEffectRunner implements EffectRunner {
     const { group, self, state } = replica.status();
     this.#replica = replica;
     this.#work = machine.work;
+    this.#release = machine.release;
     this.#commands = machine.commands;
     this.#clock = clock;
     this.#logger = logger ?? resolveLogger(undefined, group, self);
@@ -149,6 +155,7 @@ export class LeaderEffectRunner implements EffectRunner {
     this.#work.listener = {
       onEffectAdded: (effect) => this.#enqueue([effect]),
       onFailed: (item, err) => this.#onTimerFailed(item, err),
+      onCallsBlocked: () => this.#deferUpdate(),
       onLoaded: () => this.#election !== undefined && void this.#takeOver(),
     };
     replica.on('leading', () => this.#election === undefined && void this.#takeOver());
@@ -279,6 +286,17 @@ export class LeaderEffectRunner implements EffectRunner {
     });
   }
 
+  /**
+   * Lets the commands of a skipped slot run again with other arguments. A leader that was started
+   * with new code leaves them blocked, so that no call can stop the group before the switch.
+   */
+  #narrowBlocks(): void {
+    const slot = this.#work.blocklist.narrowableThrough;
+    if (slot <= this.#narrowedThrough || this.#release.isOutdated) return;
+    this.#narrowedThrough = slot;
+    this.#reporter.add([updateKinds.narrowed, slot, 0]);
+  }
+
   /** Does whatever is due, and keeps the timer running for as long as there is work. */
   readonly #update = (): void => {
     const nowMs = this.#clock.nowMs();
@@ -288,6 +306,7 @@ export class LeaderEffectRunner implements EffectRunner {
     let hasQueued = false;
     if (leadership !== undefined) {
       this.#reportMessages();
+      this.#narrowBlocks();
       this.#startDueJobs(leadership, nowMs);
       const { queues, trials } = leadership;
       hasQueued = !trials.isEmpty || [...queues.values()].some(({ dueAtMs }) => dueAtMs < Infinity);

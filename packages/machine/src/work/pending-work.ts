@@ -3,8 +3,9 @@
  * they failed. They are replicated state: every replica changes them in the same way in the same
  * slots, and snapshots contain them. See docs/decisions/0069-pending-work.md.
  */
-import type { Backlogs, SessionId } from '@rsl/core';
-import type { AnyDefinition } from '../definition/definition.ts';
+import type { Backlogs, SessionId, Slot } from '@rsl/core';
+import type { AnyDefinition, Invocation } from '../definition/definition.ts';
+import { Blocklist } from './blocklist.ts';
 import {
   addedTimersMaxOf,
   hasReached,
@@ -63,6 +64,7 @@ export interface WorkListener {
   onEffectAdded(effect: WorkItem): void;
   /** A timer or `sessionEnded` has thrown, in a slot that is not being replayed. */
   onFailed(item: WorkItem, exception: unknown): void;
+  onCallsBlocked?(): void;
   onLoaded(): void;
 }
 
@@ -82,6 +84,8 @@ export class PendingWork {
   #unstored: Set<number> | 'all' = 'all';
   /** 0 if the stored header is outdated for another reason. */
   #storedNextId = 1;
+  readonly blocklist = new Blocklist();
+  #storedBlocks = this.blocklist.blocks;
   timers = new Map<string, Backlog>();
   effects = new Map<string, Backlog>();
   timerUsages = new Usages();
@@ -137,6 +141,7 @@ export class PendingWork {
 
   /** Sets aside the work that the new release lacks, which must not run or block a deploy. */
   onSwitch(): void {
+    if (this.blocklist.blocks.length > 0) this.blocklist.blocks = [];
     for (const backlogs of [this.timers, this.effects]) {
       for (const { name, queue } of backlogs.values()) {
         const message = `the group has switched to a release that lacks ${name}`;
@@ -222,8 +227,21 @@ export class PendingWork {
     return { id: this.nextId - 1, ...call, ...times, isFromTimer: false, status: initialStatus };
   }
 
+  /** Blocks the calls of a slot that an operator has skipped. */
+  blockCalls(calls: readonly Invocation[], slot: Slot): void {
+    if (calls.length === 0) return;
+    for (const call of calls) this.blocklist.addCall(call, slot);
+    // Use up an ID, because the header that holds the blocks is saved only once one has been used.
+    this.nextId = Math.max(2, this.nextId);
+    this.listener?.onCallsBlocked?.();
+  }
+
   /** Applies an update from a report. Returns false if it does not apply to its item. */
   apply([kind, id, value]: Update, timeMs: number): boolean {
+    if (kind === updateKinds.narrowed) {
+      this.blocklist.narrowThrough(id);
+      return true;
+    }
     const item = this.#items.get(id);
     if (item === undefined) return false;
     const isRemoved =
@@ -250,6 +268,7 @@ export class PendingWork {
       const status = { ended, error: null, message: null, soloAttempts: 0 };
       const retried = this.change(item, status, times);
       if (item.kind === 'effect') this.listener?.onEffectAdded(retried);
+      else this.blocklist.remove('timer', item.name);
       return true;
     }
     const hasRoom = item.status.message === null && this.#messageCount < messagesMax;
@@ -368,13 +387,15 @@ export class PendingWork {
   }
 
   get #header(): WorkHeader {
-    return { nextId: this.nextId, memoryBytesMax: this.drainLimits.memoryBytesMax };
+    const { blocklist, drainLimits, nextId } = this;
+    return { nextId, memoryBytesMax: drainLimits.memoryBytesMax, blocks: blocklist.blocks };
   }
 
   /** Adds a record to an instance for `replaceWith`. Items must come in the order of their IDs. */
   addRecord(record: WorkRecord): void {
     if (!('nextId' in record)) return this.put(record);
     this.nextId = record.nextId;
+    this.blocklist.blocks = record.blocks;
     this.drainLimits = workLimitsOf(record.memoryBytesMax);
   }
 
@@ -388,6 +409,7 @@ export class PendingWork {
     this.effects = loaded.effects;
     this.timerUsages = loaded.timerUsages;
     this.nextId = loaded.nextId;
+    this.blocklist.blocks = loaded.blocklist.blocks;
     this.#unstored = 'all';
     this.localMessages.clear();
     this.limits = loaded.limits;
@@ -407,12 +429,15 @@ export class PendingWork {
     this.replaceWith(loaded);
     this.#unstored = new Set();
     this.#storedNextId = this.nextId;
+    this.#storedBlocks = this.blocklist.blocks;
   }
 
   /** Writes the changes since the last call. */
   writeTo(store: WorkStore): void {
     const unstored = this.#unstored;
-    const hasNewHeader = unstored === 'all' || this.nextId !== this.#storedNextId;
+    const { blocks } = this.blocklist;
+    const hasNewHeader =
+      unstored === 'all' || this.nextId !== this.#storedNextId || blocks !== this.#storedBlocks;
     if (!hasNewHeader && unstored.size === 0) return;
     if (unstored === 'all') store.clear();
     if (hasNewHeader && this.nextId > 1) store.set(String(headerKey), encodeRecord(this.#header));
@@ -422,6 +447,7 @@ export class PendingWork {
       else store.set(String(id), encodeRecord(item));
     }
     this.#storedNextId = this.nextId;
+    this.#storedBlocks = blocks;
     this.#unstored = new Set();
   }
 }

@@ -2,19 +2,31 @@
  * Runs the transactions that have no caller to fail: due timers, and `sessionEnded`. One that
  * throws is set aside.
  */
-import { type Batch, RslError, type SessionId, type SlotContext } from '@rsl/core';
+import { type Batch, RslError, type SessionId, type Slot, type SlotContext } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import { errorCodeOf, isStoreFault } from '../execution/command-errors.ts';
 import type { Invocation } from '../definition/definition.ts';
 import { mixPrimitive } from '../state/checksum.ts';
 import type { TransactionRunner } from '../execution/transaction-runner.ts';
-import type { PendingWork } from './pending-work.ts';
+import { type PendingWork, sessionHook } from './pending-work.ts';
 import { payloadOf, type WorkFields, type WorkItem } from './work-item.ts';
 
 export interface TimerHandlers {
   command(state: object, call: Invocation, batch: Batch): void;
   sessionEnded(state: object, session: SessionId, slot: SlotContext): void;
 }
+
+interface SkipOptions {
+  readonly wouldRunTimers: boolean;
+  /** True if later work with the same names must be set aside too. */
+  readonly blocksLater: boolean;
+}
+
+const skippedError = (slot: Slot): RslError =>
+  new RslError(
+    'RSL_SLOT_SKIPPED',
+    `an operator has skipped slot ${slot}, in which this handler was due; deploy a fix, then retry`,
+  );
 
 export class TimerRunner {
   readonly #work: PendingWork;
@@ -40,6 +52,7 @@ export class TimerRunner {
     const transactions = this.#transactions;
     transactions.addToChecksum(mixPrimitive(0, timer.id));
     try {
+      this.#checkNotBlocked(timer.name);
       transactions.run({ timer }, batch, (state) => {
         const args = payloadOf(timer);
         if (timer.kind === 'timer')
@@ -58,11 +71,17 @@ export class TimerRunner {
   endSession(session: SessionId, slot: SlotContext): void {
     const run = (state: object): void => this.#handlers.sessionEnded(state, session, slot);
     try {
+      this.#checkNotBlocked(sessionHook);
       this.#transactions.run('follow-up', slot, run);
     } catch (exception) {
       if (isStoreFault(exception)) throw exception;
       this.#onFailed(this.#work.createSessionItem(session, slot.timeMs), exception, slot);
     }
+  }
+
+  #checkNotBlocked(name: string): void {
+    const block = this.#work.blocklist.find('timer', name);
+    if (block !== undefined) throw skippedError(block.slot);
   }
 
   #onFailed(item: WorkFields, exception: unknown, slot: SlotContext): void {
@@ -76,9 +95,16 @@ export class TimerRunner {
   }
 
   /** Sets aside what a slot would have run: these sessions' hooks, and perhaps due timers. */
-  skip(sessions: readonly SessionId[], wouldRunTimers: boolean, slot: SlotContext): void {
-    const error = new RslError('RSL_SLOT_SKIPPED', `an operator has skipped slot ${slot.slot}`);
-    const setAside = (item: WorkFields): void => this.#setAside(item, error, slot);
+  skip(
+    sessions: readonly SessionId[],
+    slot: SlotContext,
+    { blocksLater, wouldRunTimers }: SkipOptions,
+  ): void {
+    const error = skippedError(slot.slot);
+    const setAside = (item: WorkFields): void => {
+      this.#setAside(item, error, slot);
+      if (blocksLater) this.#work.blocklist.addTimer(item.name, slot.slot);
+    };
     if (wouldRunTimers) this.#work.skipDueTimers(slot.timeMs, setAside);
     for (const session of sessions) setAside(this.#work.createSessionItem(session, slot.timeMs));
   }

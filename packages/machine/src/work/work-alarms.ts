@@ -6,6 +6,8 @@ import { dueSinceOf, type PendingWork } from './pending-work.ts';
 const lateMs = 10_000;
 
 const messages = {
+  'calls-blocked': (names: string) =>
+    `calls like those of a skipped slot are refused (${names}); deploy the fix to every member`,
   'work-set-aside': (names: string) =>
     `work that failed is set aside (${names}); see why with node.setAside.list(), and then retry ` +
     'or drop it',
@@ -32,7 +34,8 @@ export class WorkAlarms {
 
   /** Without the replicated time, no timer counts as late. */
   update(timeMs = -Infinity): void {
-    if (this.#work.items.size === 0 && this.list.length === 0) return;
+    const { blocklist, items } = this.#work;
+    if (items.size === 0 && blocklist.blocks.length === 0 && this.list.length === 0) return;
     this.#causes = this.#findCauses(timeMs);
     const list = Array.from(this.#causes, ([kind, causes]) => ({
       kind,
@@ -61,6 +64,8 @@ export class WorkAlarms {
       check('work-set-aside', `effect ${name}`, () => setAside > 0);
       check('backlog-full', `effect ${name}`, isFull);
     }
+    for (const { kind, name, slot } of this.#work.blocklist.blocks)
+      check('calls-blocked', `${name} in slot ${slot}`, () => kind === 'call');
     const { ofCalls, ofTimers } = timerUsages;
     const hasTooManyTimers = (share: number): boolean =>
       hasReached(ofCalls, limits.timers, share) ||

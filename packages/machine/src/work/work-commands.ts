@@ -21,6 +21,8 @@ export const updateKinds = {
   // From an operator. The value is unused.
   retried: 6,
   dropped: 7,
+  // From the leader; see `Blocklist.narrowThrough`. The ID is a slot, and the value is unused.
+  narrowed: 8,
 } as const;
 
 export type Update = readonly [kind: number, id: number, value: number | string];

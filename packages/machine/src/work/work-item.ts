@@ -1,6 +1,6 @@
 /**
  * An item of pending work, and its *record* in a snapshot or a `WorkStore`. A record is a
- * MessagePack array: either the item's fields and any status, or only the next free ID.
+ * MessagePack array: either the item's fields and any status, or the fields of the header.
  */
 import { createHash } from 'node:crypto';
 import { packTokens, unpackTokens } from '../values/tokens.ts';
@@ -124,17 +124,52 @@ const textLengthMax = 256;
 export const toErrorText = (text: string): string =>
   text.slice(0, textLengthMax).replace(/[\p{Surrogate}\ufeff]/gu, '?');
 
+/** Keeps a handler from running, because it may be why an operator had to skip `slot`. */
+export interface Block {
+  /** Blocked calls are refused. Blocked timers, which include `sessionEnded`, are set aside. */
+  readonly kind: 'call' | 'timer';
+  readonly name: string;
+  readonly slot: number;
+  /** The hashes of the skipped calls' arguments. Empty if the block is never narrowed. */
+  readonly digests: readonly string[];
+  /** True if only the arguments in `digests` are blocked. */
+  readonly isNarrowed: boolean;
+}
+
+const tokensPerBlock = 5;
+
+function encodeBlock({ digests, isNarrowed, kind, name, slot }: Block): unknown[] {
+  return [kind === 'call', name, slot, digests.join(' '), isNarrowed];
+}
+
+function decodeBlocks(tokens: readonly unknown[]): Block[] {
+  return Array.from({ length: tokens.length / tokensPerBlock }, (_, i) => {
+    const [isCall, name, slot, text, isNarrowed] = tokens.slice(
+      i * tokensPerBlock,
+      (i + 1) * tokensPerBlock,
+    );
+    const digests = text === '' ? [] : (text as string).split(' ');
+    return { kind: isCall ? 'call' : 'timer', name, slot, digests, isNarrowed } as Block;
+  });
+}
+
 /** What is saved besides the items. */
 export interface WorkHeader {
   readonly nextId: number;
   /** The limit that `PendingWork.drainLimits` follow from. */
   readonly memoryBytesMax: number;
+  readonly blocks: readonly Block[];
 }
 
 export type WorkRecord = WorkItem | WorkHeader;
 
 export function encodeRecord(record: WorkRecord): Uint8Array {
-  if ('nextId' in record) return packTokens([record.nextId, record.memoryBytesMax]);
+  if ('nextId' in record)
+    return packTokens([
+      record.nextId,
+      record.memoryBytesMax,
+      ...record.blocks.flatMap(encodeBlock),
+    ]);
   const { dueAtMs, id, isFromTimer, isRelative, kind, name, status, timeMs } = record;
   const payload = Buffer.from(record.payload, 'latin1');
   const tokens = [id, kinds.indexOf(kind), name, payload, timeMs, dueAtMs, isRelative, isFromTimer];
@@ -146,7 +181,7 @@ export function encodeRecord(record: WorkRecord): Uint8Array {
 /** The types of a record's tokens. `object` stands for bytes or for null. */
 const recordTypes = new RegExp(
   '^number number( string object number number boolean boolean' +
-    '(( number){3}( string| object){3})?)?$',
+    '(( number){3}( string| object){3})?|( boolean string number string boolean)*)$',
 );
 
 /** Throws if `bytes` is not a record. */
@@ -155,9 +190,17 @@ export function decodeRecord(bytes: Uint8Array): WorkRecord {
   const [id, kindIndex, name, packed, timeMs, dueAtMs, isRelative, isFromTimer, ...rest] = tokens;
   const kind = kinds[kindIndex as number];
   const isItem = kind !== undefined && packed instanceof Uint8Array;
-  if (!recordTypes.test(tokens.map((t) => typeof t).join(' ')) || isItem !== tokens.length > 2)
+  if (
+    !recordTypes.test(tokens.map((t) => typeof t).join(' ')) ||
+    isItem !== (typeof name === 'string')
+  )
     throw new Error('a stored timer or effect is malformed');
-  if (!isItem) return { nextId: id as number, memoryBytesMax: kindIndex as number };
+  if (!isItem)
+    return {
+      nextId: id as number,
+      memoryBytesMax: kindIndex as number,
+      blocks: decodeBlocks(tokens.slice(2)),
+    };
   const [started, ended, soloAttempts, waitsFor, error, message] = rest;
   const stored = { started, ended, soloAttempts, waitsFor, error, message } as WorkStatus;
   const status = rest.length === 0 ? initialStatus : shareStatus(stored);

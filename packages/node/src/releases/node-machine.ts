@@ -24,7 +24,7 @@ export async function prepareMachine(
   const copies = await openCopies(machine, dataDir, logger, sharedFiles);
   if (copies === undefined) return machine;
   if (dataDir === undefined || clock !== undefined) return withCopies(machine, copies);
-  return withCopies(machine, { ...copies, onExecuting: watchSlots(dataDir, logger) });
+  return withCopies(machine, { ...copies, ...watchSlots(dataDir, logger) });
 }
 
 /** Without stored copies, a group's code can never change, which is acceptable only in tests. */

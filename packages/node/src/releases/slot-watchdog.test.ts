@@ -1,8 +1,9 @@
-/** Tests how a start reads the marker of a slot that the previous process did not finish. */
+/** Tests how the marker of a slow slot is written, and how the next start reads it. */
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { silentLogger } from '@rsl/core';
+import { patiently } from '@rsl/fixtures/node/test-group.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { watchSlots } from './slot-watchdog.ts';
 
@@ -10,6 +11,7 @@ import { watchSlots } from './slot-watchdog.ts';
 test.each([
   ['1234 1234\n', [1234]],
   ['1234 1634\n', []],
+  ['1234 1234\npack\nshi', [1234]],
   ['12', []],
   ['', []],
 ])('names a slot only if the marker is intact: %j', (text, slots) => {
@@ -19,4 +21,19 @@ test.each([
   const error = vi.fn();
   watchSlots(dataDir, { ...silentLogger, error });
   expect(error.mock.calls.map(([fields]) => fields.slot)).toEqual(slots);
+});
+
+test('the marker names the slow handlers of a slot, and goes when the slot ends', async () => {
+  const dataDir = fs.mkdtempSync(join(tmpdir(), 'rsl-watchdog-'));
+  onTestFinished(() => fs.rmSync(dataDir, { recursive: true }));
+  const poll = (read: () => unknown) => expect.poll(read, { timeout: patiently.timeoutMs });
+  const readMarker = () => fs.readFileSync(join(dataDir, 'executing-slot'), 'utf8');
+  const { onExecuting, onHandler } = watchSlots(dataDir, silentLogger);
+  onExecuting(7);
+  onHandler('pack');
+  await poll(readMarker).toBe('7 7\npack\n');
+  onHandler('ship');
+  await poll(readMarker).toBe('7 7\npack\nship\n');
+  onExecuting(0);
+  await poll(() => fs.readdirSync(dataDir)).toEqual([]);
 });

@@ -1,14 +1,26 @@
 /**
- * Names the slot that hung a process or exhausted its memory. A worker thread keeps a marker file
- * in the node's directory while a slow slot executes, and the next start reports a leftover marker.
+ * Names the slot and the handler that hang a process or exhaust its memory. While a slow slot
+ * executes, a worker thread keeps a marker file in the node's directory, which the next start
+ * reports. The worker also reports a long slot on stderr, because the logger's thread is blocked.
  */
 import fs from 'node:fs';
 import { resolve } from 'node:path';
 import threads from 'node:worker_threads';
 import type { Logger } from '@rsl/core';
+import type { ReleaseCopies } from '@rsl/machine/internal';
 
 const pollMs = 50;
+const reportAfterMs = 5_000;
 const pathBytesMax = 32_768;
+/** The room for the names of all handlers. Any further handlers stay unnamed. */
+const namesBytesMax = 65_536;
+
+/** `SLOT` stands for the number of the slot. */
+const advice =
+  'If any member has executed this slot, do not skip it: restart the others, with as much memory ' +
+  'as that member has. If none gets past it, kill them all, and start every member with ' +
+  'skip: [SLOT] and, if you have it, the fixed code. That discards the calls in the slot and ' +
+  'refuses their retries; see "A command crashes every replica" in docs/guide/operations.md';
 
 /** The indexes of the shared integers. */
 const cells = {
@@ -17,12 +29,14 @@ const cells = {
   isAsleep: 1,
   isMarked: 2,
   pathBytes: 3,
+  /** Where the running handler's name starts. Each name ends with a 0, and the first is empty. */
+  nameOffset: 4,
 };
 
 /** This is text, so that the worker needs no file, loader or export conditions. */
 const workerCode = `
   const fs = require('node:fs');
-  const { flags, path, slot } = require('node:worker_threads').workerData;
+  const { advice, flags, names, path, slot } = require('node:worker_threads').workerData;
   const never = new Int32Array(new SharedArrayBuffer(4));
   const readSteps = () => Atomics.load(flags, ${cells.steps});
   function sleepWhile(steps) {
@@ -30,27 +44,56 @@ const workerCode = `
     while (readSteps() === steps) Atomics.wait(flags, ${cells.steps}, steps);
     Atomics.store(flags, ${cells.isAsleep}, 0);
   }
+  function readName() {
+    const start = Atomics.load(flags, ${cells.nameOffset});
+    return Buffer.from(names.slice(start, names.indexOf(0, start))).toString();
+  }
+  function report(file, number, name) {
+    fs.writeSync(2, new Date().toISOString() + ' rsl error: slot ' + number +
+      ' is still executing' + (name && ' (in ' + name + ')') +
+      ' after ${reportAfterMs} ms, and may hang. ' +
+      advice.replace('SLOT', number) + ' (event=stuck-slot, marker=' + file + ')\\n');
+  }
+  function markWhile(steps, file, number) {
+    let reportAtMs = performance.now() + ${reportAfterMs};
+    Atomics.store(flags, ${cells.isAsleep}, 1);
+    for (let marked, name = readName(); readSteps() === steps; name = readName()) {
+      // Append a new name, because a crash during a rewrite would lose the slot's number.
+      const text = (marked ? '' : number + ' ' + number + '\\n') + (name && name + '\\n');
+      const options = { mode: 0o600, flag: marked ? 'a' : 'w' };
+      try { if (!marked?.has(name)) fs.writeFileSync(file, text, options); } catch {}
+      (marked ??= new Set()).add(name);
+      if (performance.now() >= reportAtMs) {
+        reportAtMs = Infinity;
+        try { report(file, number, name); } catch {}
+      }
+      Atomics.wait(flags, ${cells.steps}, steps, ${pollMs});
+    }
+    Atomics.store(flags, ${cells.isAsleep}, 0);
+  }
   for (;;) {
     const steps = readSteps();
     Atomics.wait(never, 0, 0, ${pollMs});
     const file = Buffer.from(path.slice(0, flags[${cells.pathBytes}]));
-    const text = slot[0] + ' ' + slot[0] + '\\n';
+    const number = slot[0];
     if (readSteps() !== steps) continue;
     if ((steps & 1) === 0) {
       sleepWhile(steps);
       continue;
     }
     Atomics.store(flags, ${cells.isMarked}, 1);
-    try { fs.writeFileSync(file, text, { mode: 0o600 }); } catch {}
-    sleepWhile(steps);
+    markWhile(steps, file, number);
     try { fs.unlinkSync(file); } catch {}
   }`;
 
 /** One watchdog serves all nodes of a thread, because only one of their slots runs at a time. */
 class SlotWatchdog {
-  readonly #flags = new Int32Array(new SharedArrayBuffer(16));
+  readonly #flags = new Int32Array(new SharedArrayBuffer(20));
   readonly #slot = new Float64Array(new SharedArrayBuffer(8));
   readonly #path = new Uint8Array(new SharedArrayBuffer(pathBytesMax));
+  readonly #names = Buffer.from(new SharedArrayBuffer(namesBytesMax));
+  readonly #nameOffsets = new Map<string, number>();
+  #namesBytes = 1;
   /** The marker whose path is in `#path`. */
   #marker: Buffer | undefined;
   #steps = 0;
@@ -58,13 +101,31 @@ class SlotWatchdog {
   constructor(logger: Logger) {
     const warn = (err: unknown): void =>
       logger.warn({ err }, 'cannot watch for slots that hang; the next start will not name them');
-    const workerData = { flags: this.#flags, slot: this.#slot, path: this.#path };
+    const workerData = {
+      advice,
+      flags: this.#flags,
+      names: this.#names,
+      slot: this.#slot,
+      path: this.#path,
+    };
     try {
       const options = { eval: true, workerData, execArgv: [], env: {} };
       new threads.Worker(workerCode, options).on('error', warn).unref();
     } catch (error) {
       warn(error);
     }
+  }
+
+  onHandler(name: string): void {
+    this.#flags[cells.nameOffset] = this.#nameOffsets.get(name) ?? this.#addName(name);
+  }
+
+  #addName(name: string): number {
+    const offset = this.#namesBytes;
+    if (offset + Buffer.byteLength(name) >= namesBytesMax) return 0;
+    this.#namesBytes += this.#names.write(name, offset) + 1;
+    this.#nameOffsets.set(name, offset);
+    return offset;
   }
 
   /** `slot` is 0 when a slot has ended. */
@@ -77,6 +138,7 @@ class SlotWatchdog {
         flags[cells.pathBytes] = marker.length;
       }
       this.#slot[0] = slot;
+      flags[cells.nameOffset] = 0;
     }
     // A slot that has thrown may never report its end, so set the lowest bit explicitly.
     this.#steps = ((this.#steps | 1) + (slot === 0 ? 1 : 2)) | 0;
@@ -100,28 +162,39 @@ function removeMarker(marker: Buffer): void {
 
 /**
  * Logs the slot that was executing when the node's previous process ended, if it was slow. Returns
- * the function to call with each slot before it executes, and with 0 afterwards.
+ * the functions through which the machine reports what it executes.
  */
-export function watchSlots(dataDir: string, logger: Logger): (slot: number) => void {
+export function watchSlots(
+  dataDir: string,
+  logger: Logger,
+): Required<Pick<ReleaseCopies, 'onExecuting' | 'onHandler'>> {
   const marker = Buffer.from(resolve(dataDir, 'executing-slot')).subarray(0, pathBytesMax);
-  const slot = readMarker(marker);
+  const { handlers, slot } = readMarker(marker);
   if (slot > 0) {
+    const place = handlers.length > 0 ? ` (in ${handlers.join(', ')})` : '';
     logger.error(
-      { event: 'unfinished-slot', slot },
-      `the previous process ended while it was executing slot ${slot}, which may hang or exhaust ` +
-        `memory; if this happens again, start every member with skip: [${slot}]`,
+      { event: 'unfinished-slot', slot, handlers },
+      `the previous process ended while it was executing slot ${slot}${place}, which may hang or ` +
+        `exhaust memory. ${advice.replace('SLOT', String(slot))}`,
     );
     removeMarker(marker);
   }
   const shared = (watchdog ??= new SlotWatchdog(logger));
-  return (executing) => shared.onExecuting(marker, executing);
+  return {
+    onExecuting: (executing) => shared.onExecuting(marker, executing),
+    onHandler: (name) => shared.onHandler(name),
+  };
 }
 
-/** Returns 0 unless the marker is intact. It holds its slot twice, which reveals damage. */
-function readMarker(marker: Buffer): number {
+/**
+ * The slot is 0 unless the marker is intact. Its first line holds the slot twice, which reveals
+ * damage. Each further line names a handler that the worker has seen running.
+ */
+function readMarker(marker: Buffer): { slot: number; handlers: string[] } {
   try {
-    return Number(/^(\d+) \1\n$/.exec(fs.readFileSync(marker, 'utf8'))?.[1] ?? 0);
+    const [first = '', ...handlers] = fs.readFileSync(marker, 'utf8').split('\n').slice(0, -1);
+    return { slot: Number(/^(\d+) \1$/.exec(first)?.[1] ?? 0), handlers };
   } catch {
-    return 0;
+    return { slot: 0, handlers: [] };
   }
 }

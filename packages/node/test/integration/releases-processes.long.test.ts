@@ -116,12 +116,3 @@ test('a removed package fails the start only while an earlier release needs it',
   uninstall();
   expect((await app.exec('main.js')).stdout).toBe('[1,2,2]\n');
 });
-
-test('a slow slot that ends leaves no marker', async () => {
-  const app = new TestApp();
-  const marker = join(app.dataDir, 'executing-slot');
-  const wait = `import { existsSync } from 'node:fs';
-    const wait = () => { while (!existsSync(${JSON.stringify(marker)})); return 1; };`;
-  expect((await app.runOnce(machineSource('wait()', wait))).value).toBe(1);
-  await expect.poll(() => fs.existsSync(marker)).toBe(false);
-});

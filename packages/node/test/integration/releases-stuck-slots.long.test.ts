@@ -1,5 +1,4 @@
-/** The way out of a slot that never ends: the next start names it, a skip, and then the fix. */
-import { once } from 'node:events';
+/** The way out of a slot that never ends: the log names it, a skip, and then the fix. */
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { log, TestApp } from '@rsl/fixtures/node/test-app.ts';
@@ -10,7 +9,6 @@ type Place = 'command' | 'timer' | 'sessionEnded' | 'migration';
 
 /** Returns a machine that runs `body` in `place`, and then records that. */
 const sourceOf = (place: Place | undefined, body = ''): string => `
-  import { writeSync } from 'node:fs';
   import { defineMachine, timer } from '@rsl/node';
   function step(state, place) {
     if (place !== '${place}') return;
@@ -37,7 +35,8 @@ const main = `
   const { action, skip } = JSON.parse(process.argv[2]);
   const node = await startNode({ machine, dataDir: 'data', log: ${JSON.stringify(log)}, skip });
   if (action === 'sessionEnded') await (await node.openSession()).close();
-  if (action === 'command' || action === 'timer') await node.commands[action]();
+  if (action === 'command' || action === 'timer')
+    await node.commands[action](undefined, { timeoutMs: ${patiently.timeoutMs} });
   const setAside = await node.setAside.list();
   if (action === 'retry') await node.setAside.retry(setAside.map(({ id }) => id));
   while (node.status().timers.some(({ pending }) => pending > 0)) await new Promise(setImmediate);
@@ -46,16 +45,16 @@ const main = `
   console.log(JSON.stringify({ steps, setAside: setAside.length, hasFailed: failed === own }));
   await node.close();`;
 
-const hang = "writeSync(1, 'stuck'); for (;;);";
-const exhaust = "writeSync(1, 'stuck'); for (const all = []; ; ) all.push({ all });";
+const hang = "/^(a+)+$/.test('a'.repeat(64) + '!');";
+const exhaust = 'Array.from({ length: 10_000 }, () => new Array(100_000).fill(0.5));';
 
 test.each([
-  ['command', 'hangs', hang],
-  ['command', 'exhausts memory', exhaust],
-  ['timer', 'hangs', hang],
-  ['sessionEnded', 'hangs', hang],
-  ['migration', 'hangs', hang],
-] as const)('a %s that %s is named, skipped and fixed', async (place, _, body) => {
+  ['command', 'hangs', hang, 'command'],
+  ['command', 'exhausts memory', exhaust, 'command'],
+  ['timer', 'hangs', hang, 'due'],
+  ['sessionEnded', 'hangs', hang, 'sessionEnded'],
+  ['migration', 'hangs', hang, 'migration 2'],
+] as const)('a %s that %s is named, skipped and fixed', async (place, _, body, handler) => {
   const app = new TestApp();
   const run = (options: object) =>
     app.exec('--max-old-space-size=256', 'main.js', JSON.stringify(options));
@@ -66,24 +65,33 @@ test.each([
   const marker = join(app.dataDir, 'executing-slot');
   const stuck = run({ action: place });
   const ended = stuck.catch((error: unknown) => error);
+  let output = '';
+  stuck.child.stderr?.on('data', (text: string) => (output += text));
   try {
-    await Promise.race([once(stuck.child.stdout as never, 'data'), ended]);
     if (body === exhaust) await ended;
-    const readMarker = () => fs.readFileSync(marker, 'utf8');
-    await expect.poll(readMarker, { timeout: patiently.timeoutMs }).toMatch(/^(\d+) \1\n$/);
+    const expected = body === exhaust ? 'out of memory' : `is still executing (in ${handler})`;
+    await expect.poll(() => output, { timeout: patiently.timeoutMs }).toContain(expected);
   } finally {
     stuck.child.kill('SIGKILL');
-    expect(await ended).toMatchObject({ stdout: 'stuck' });
+    await ended;
   }
 
   const slot = Number.parseInt(fs.readFileSync(marker, 'utf8'), 10);
   const { stderr, stdout } = await run({ skip: [slot] });
   expect(stderr).toContain(`every member with skip: [${slot}]`);
+  expect(stderr).toContain(`slot ${slot} (in ${handler})`);
+  if (body === hang) expect(output).toContain(`every member with skip: [${slot}]`);
   const setAside = place === 'timer' || place === 'sessionEnded' ? 1 : 0;
   const hasFailed = place === 'migration';
   expect(JSON.parse(stdout)).toEqual({ steps: ['initial'], setAside, hasFailed });
 
+  // The caller tries again, after a restart without the option.
+  const retry = run({ action: place });
+  if (place === 'command') await expect(retry).rejects.toThrow('RSL_SLOT_SKIPPED');
+  else expect(JSON.parse((await retry).stdout)).toMatchObject({ setAside: 2 * setAside });
+
   app.write({ 'machine.js': sourceOf(place) });
   const fixed = await run({ action: setAside > 0 ? 'retry' : place });
-  expect(JSON.parse(fixed.stdout)).toMatchObject({ steps: ['initial', place], hasFailed: false });
+  const steps = setAside > 0 ? ['initial', place, place] : ['initial', place];
+  expect(JSON.parse(fixed.stdout)).toMatchObject({ steps, hasFailed: false });
 });

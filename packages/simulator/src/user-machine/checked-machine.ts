@@ -122,9 +122,13 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     );
   }
 
-  slotSkipped(endedSessions: readonly SessionId[], slot: SlotContext): void {
+  slotSkipped(
+    endedSessions: readonly SessionId[],
+    slot: SlotContext,
+    commands?: readonly Uint8Array[],
+  ): void {
     this.#runHook('slotSkipped', slot, (machine, context) =>
-      machine.slotSkipped?.(endedSessions, context),
+      machine.slotSkipped?.(endedSessions, context, commands),
     );
   }
 

@@ -68,6 +68,7 @@ export function openOfflineState(
   checkInteger('acceptMismatchAt', acceptMismatchAt ?? 1, 1, Number.MAX_SAFE_INTEGER);
   return OfflineState.open(stateMachine, log.name, {
     skip: new Set([...log.skippedSlots, ...skip]),
+    skippedOffline: skip.filter((slot) => !log.skippedSlots.includes(slot)),
     outcomes: log.outcomes,
     acceptMismatchAt,
     onMismatchAccepted: ({ code, slot }) =>

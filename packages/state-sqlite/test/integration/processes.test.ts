@@ -1,13 +1,11 @@
 /** Runs the store in processes of its own, on the production build. */
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { packagePath } from '@rsl/fixtures/paths.ts';
 import { expect, test } from 'vitest';
 
-const machine = `import { writeSync } from 'node:fs';
-  import { defineMachine, onDisk } from '@rsl/node';
+const machine = `import { defineMachine, onDisk } from '@rsl/node';
   export const machine = defineMachine({
     module: import.meta.url,
     state: onDisk(),
@@ -16,7 +14,6 @@ const machine = `import { writeSync } from 'node:fs';
       add: (db) => db.get('INSERT INTO t VALUES (NULL) RETURNING id').id,
       hang(db) {
         db.run('INSERT INTO t VALUES (NULL)');
-        writeSync(1, 'stuck');
         db.get('WITH RECURSIVE r AS (SELECT 1 UNION ALL SELECT 1 FROM r) SELECT count(*) FROM r');
       },
     },
@@ -53,8 +50,7 @@ test('the slot of an endless statement is named, and can be skipped', async () =
   const stuck = app.exec('main.js', 'data', 'hang');
   const ended = stuck.catch((error: unknown) => error);
   try {
-    await Promise.race([once(stuck.child.stdout as never, 'data'), ended]);
-    await expect.poll(readMarker, { timeout: 60_000 }).toMatch(/^(\d+) \1\n$/);
+    await expect.poll(readMarker, { timeout: 60_000 }).toMatch(/^(\d+) \1\nhang\n$/);
   } finally {
     stuck.child.kill('SIGKILL');
     await ended;
@@ -63,4 +59,6 @@ test('the slot of an endless statement is named, and can be skipped', async () =
   const { stderr, stdout } = await app.exec('main.js', 'data', 'add', `${slot}`);
   expect(stderr).toContain(`every member with skip: [${slot}]`);
   expect(stdout).toBe('2\n');
+  // This start does not execute the skipped slot, so the block must come from the database.
+  await expect(app.exec('main.js', 'data', 'hang')).rejects.toThrow('RSL_SLOT_SKIPPED');
 });

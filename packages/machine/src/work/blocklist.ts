@@ -1,0 +1,74 @@
+/**
+ * Keeps the calls and timers of a slot that an operator has skipped from stopping the group again
+ * in a later slot. The list is replicated state, and a switch of releases clears it. See
+ * docs/decisions/0017-skipped-slots.md.
+ */
+import { createHash } from 'node:crypto';
+import type { Slot } from '@rsl/core';
+import type { Invocation } from '../definition/definition.ts';
+import { type Block, toPayload } from './work-item.ts';
+
+/** A command that was skipped with more distinct arguments stays blocked for all arguments. */
+const digestsMax = 256;
+
+function digestOf(args: unknown): string {
+  try {
+    return createHash('sha256').update(toPayload(args), 'latin1').digest('base64').slice(0, 16);
+  } catch {
+    // A command that was proposed as raw bytes may exceed the limits of the encoder.
+    return 'unencodable';
+  }
+}
+
+export class Blocklist {
+  /** At most one block for each kind and name. A change replaces the array, and no block in it. */
+  blocks: readonly Block[] = [];
+
+  find(kind: Block['kind'], name: string): Block | undefined {
+    return this.blocks.find((block) => block.kind === kind && block.name === name);
+  }
+
+  /** Returns the block that refuses a call, if any. */
+  findForCall({ args, name }: Invocation): Block | undefined {
+    const block = this.find('call', name);
+    return block?.isNarrowed && !block.digests.includes(digestOf(args)) ? undefined : block;
+  }
+
+  /** Blocks every call of the command, until `narrowThrough` limits that to this argument. */
+  addCall({ args, name }: Invocation, slot: Slot): void {
+    const old = this.find('call', name);
+    const digest = digestOf(args);
+    if (old?.digests.length === 0 || old?.digests.includes(digest)) return;
+    // If a narrowed block has not prevented this skip, other arguments stop the group too.
+    const staysWide = old?.isNarrowed || old?.digests.length === digestsMax;
+    const digests = staysWide ? [] : [...(old?.digests ?? []), digest];
+    this.#put({ kind: 'call', name, slot, digests, isNarrowed: false });
+  }
+
+  addTimer(name: string, slot: Slot): void {
+    this.#put({ kind: 'timer', name, slot, digests: [], isNarrowed: false });
+  }
+
+  #put(block: Block): void {
+    this.remove(block.kind, block.name);
+    this.blocks = [...this.blocks, block];
+  }
+
+  remove(kind: Block['kind'], name: string): void {
+    const old = this.find(kind, name);
+    if (old !== undefined) this.blocks = this.blocks.filter((block) => block !== old);
+  }
+
+  /** The last skipped slot with a block that `narrowThrough` would change, or 0. */
+  get narrowableThrough(): Slot {
+    return this.blocks.findLast(canNarrow)?.slot ?? 0;
+  }
+
+  narrowThrough(slot: Slot): void {
+    this.blocks = this.blocks.map((block) =>
+      canNarrow(block) && block.slot <= slot ? { ...block, isNarrowed: true } : block,
+    );
+  }
+}
+
+const canNarrow = ({ digests, isNarrowed }: Block): boolean => !isNarrowed && digests.length > 0;
