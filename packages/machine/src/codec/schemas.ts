@@ -2,6 +2,7 @@
  * Checks the argument of a command, query or watch, whether its caller is local or remote: first
  * the size, and then the schema within a time limit.
  */
+import { types } from 'node:util';
 import { type Context, createContext, Script } from 'node:vm';
 import { type ArgumentIssue, InvalidArgumentError, RslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
@@ -12,7 +13,8 @@ import { argumentTokensMax, tooManyTokensProblem } from '../values/argument-limi
 import { readValue, tokensOf } from '../values/value-codec.ts';
 import { checkArgument, type Handler } from '../definition/handler-table.ts';
 import { discardIfPromise } from '../definition/synchronous.ts';
-import { runningCodeKind, withPatchedGlobals } from '../guards/global-patches.ts';
+import { GuardError } from '../guards/guard-error.ts';
+import { runInterruptibly } from '../releases/copy-definition.ts';
 import { ArgumentSize } from './argument-size.ts';
 
 /**
@@ -87,7 +89,8 @@ export function tryAllSchemas(calls: readonly (readonly [Handler, unknown])[]): 
       }
     }
   };
-  return calls.length === 0 || runInTime(applyAll, manyItemsLimit) !== undefined;
+  const [first] = calls.find(([{ schema }]) => schema !== undefined) ?? [];
+  return first === undefined || runInTime(first, applyAll, manyItemsLimit) !== undefined;
 }
 
 /** These limits keep an error small, because a few bytes from a client can cause it. */
@@ -114,9 +117,7 @@ function applySchema({ name, schema }: Handler, args: unknown): unknown {
       issues = boundedIssuesOf(result.issues);
     }
   } catch (cause) {
-    throw schemaFailedError(name, `threw: ${messageOf(cause).slice(0, messageLengthMax)}`, {
-      cause,
-    });
+    throw schemaFailedError(name, describeException(cause), { cause });
   }
   if (issues === undefined) {
     // Even a synchronous zod schema returns a promise if a transform or a refinement throws.
@@ -130,6 +131,14 @@ function applySchema({ name, schema }: Handler, args: unknown): unknown {
     return `args${steps.join('')}: ${message}`;
   });
   throw new InvalidArgumentError(`invalid argument for ${name}: ${shown.join('; ')}`, issues);
+}
+
+function describeException(cause: unknown): string {
+  if (!(types.isNativeError(cause) && cause instanceof GuardError))
+    return `threw: ${messageOf(cause).slice(0, messageLengthMax)}`;
+  // zod tries again asynchronously if a transform or a refinement throws.
+  const isAsync = cause.mistake === 'async';
+  return `${isAsync ? 'is asynchronous, or one of its functions ' : ''}threw: ${cause.message}`;
 }
 
 function schemaFailedError(name: string, problem: string, options?: ErrorOptions): RslError {
@@ -173,7 +182,7 @@ function checkBinaryIsNotListed(handler: Handler, args: unknown, limit?: TimeLim
 }
 
 function applySchemaInTime(handler: Handler, args: unknown, limit: TimeLimit): unknown {
-  const result = runInTime(() => applySchema(handler, args), limit);
+  const result = runInTime(handler, () => applySchema(handler, args), limit);
   if (result !== undefined) return result.value;
   throw tooExpensiveError(handler, `did not finish within ${limit.cpuMs} ms`);
 }
@@ -181,19 +190,23 @@ function applySchemaInTime(handler: Handler, args: unknown, limit: TimeLimit): u
 let timed: { readonly script: Script; readonly context: Context } | undefined;
 
 /** Returns undefined if `run` exceeds `limit`. May interrupt `run` and call it again. */
-function runInTime(run: () => unknown, limit: TimeLimit): { value: unknown } | undefined {
+function runInTime(
+  { schema }: Handler,
+  run: () => unknown,
+  limit: TimeLimit,
+): { value: unknown } | undefined {
   const { context, script } = (timed ??= { script: new Script('run()'), context: createContext() });
   let result: { value: unknown } | undefined;
   let { attempts, cpuMs: timeout } = limit;
   context['run'] = () => void (result = { value: run() });
   try {
     while (attempts > 0 && timeout <= timeoutMsMax) {
-      const usageBefore = process.cpuUsage();
+      let usageBefore: NodeJS.CpuUsage | undefined;
       try {
-        // A timeout skips the schema's `finally` blocks, so restore the globals from out here.
-        withPatchedGlobals(runningCodeKind(), () =>
-          script.runInContext(context, { timeout, displayErrors: false }),
-        );
+        runInterruptibly(schema, () => {
+          usageBefore = process.cpuUsage();
+          script.runInContext(context, { timeout, displayErrors: false });
+        });
       } catch (error) {
         if ((error as { code?: unknown }).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
       }

@@ -52,6 +52,14 @@ const schedulers = patternOf([
 ]);
 const neverSettle = (): Promise<never> => new Promise(() => {});
 
+type Executor<T> = ConstructorParameters<typeof Promise<T>>[0];
+
+/** Nothing can handle the rejection of a top-level promise, which would thus end the process. */
+const withoutRejection =
+  <T>(executor: Executor<T>): Executor<T> =>
+  (resolve) =>
+    void new Promise((_, reject) => executor(resolve, reject)).catch(() => {});
+
 export class AsyncGuards {
   readonly #check: Check;
   /** Keeps `timers.setTimeout === setTimeout`. */
@@ -120,9 +128,9 @@ export class AsyncGuards {
   #guardPromise(): object {
     const check = this.#check;
     class GuardedPromise<T> extends Promise<T> {
-      constructor(executor: ConstructorParameters<typeof Promise<T>>[0]) {
+      constructor(executor: Executor<T>) {
         check('Promise');
-        super(executor);
+        super(isTopLevel() ? withoutRejection(executor) : executor);
       }
 
       static override [Symbol.hasInstance](value: unknown): boolean {

@@ -56,7 +56,7 @@ export function enterLocalCall(name: string): void {
 }
 
 export function leaveLocalCall(): void {
-  localCall = refusal = undefined;
+  localCall = refusal = setUp = undefined;
 }
 
 /** Returns the first error that a guard has thrown in the running call. */

@@ -24,6 +24,8 @@ type Method = (first?: unknown, second?: unknown, third?: unknown) => never;
 
 /** The guards of the evaluation in which a query or a schema is running. */
 let localGuards: CopyGuards | undefined;
+/** For each function that runs on one replica, what gives it a usable evaluation. */
+const evaluators = new WeakMap<object, () => Evaluation>();
 
 /** Calls `evaluate` at once, and returns a definition that stays valid when it is called again. */
 export function definitionOfCopy(
@@ -65,6 +67,7 @@ export function definitionOfCopy(
     };
     const method: Method = (first, second) => withPatchedGlobals('copy', () => run(first, second));
     wrappedFunctions.set(method, wrappedFunctions.get(call) ?? call);
+    evaluators.set(method, local);
     return method;
   });
 }
@@ -84,10 +87,16 @@ function throwIfRefused(refusal: Error | undefined, mapStack?: (error: unknown) 
   throw refusal;
 }
 
-/** Calls `run`, in which a timeout may end a schema without running its `finally` blocks. */
-export function runInterruptibly<T>(run: () => T): T {
+/**
+ * Calls `run`, in which a timeout may end a schema without running its `finally` blocks. Whatever
+ * must not be interrupted happens before: a new evaluation of the copy, and patching the globals.
+ */
+export function runInterruptibly(schema: Schema | undefined, run: () => void): void {
+  const prepare = schema && evaluators.get(schema['~standard'].validate);
+  if (prepare === undefined) return run();
+  prepare();
   try {
-    return withPatchedGlobals(runningCodeKind(), run);
+    withPatchedGlobals('copy', run);
   } finally {
     if (localGuards !== undefined) {
       localGuards.onAborted();

@@ -146,15 +146,15 @@ class CopyScript {
   readonly #checkRead = (source: Source, refusal: Error, loadingPath?: string): void => {
     // This saves decoding the source map at most starts.
     if (loadingPath !== undefined && this.map.isPackageFile(loadingPath)) return;
-    const sites: NodeJS.CallSite[] = [];
+    const callers: SourcePosition[] = [];
     for (const site of callSitesOf(this.#checkRead)) {
-      if (site.getFileName() === this.map.script) sites.push(site);
+      const isInCopy = site.getFileName() === this.map.script;
       // The frames beyond this one have only required the file that is loading.
-      else if (sites.length > 0) break;
+      if (!isInCopy && callers.length > 0) break;
+      const caller =
+        isInCopy && this.map.find(site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1);
+      if (caller) callers.push(caller);
     }
-    const callers = sites.flatMap(
-      (site) => this.map.find(site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1) ?? [],
-    );
     const asksForTime = source === 'time' && !lodashFile.test(callers[0]?.file ?? '');
     const own = (asksForTime ? callers : callers.slice(0, 1)).find((caller) => caller.isOwn);
     if (own !== undefined) this.#refuse(refusal, own);

@@ -140,6 +140,20 @@ test('a command does not see what an endless query has failed to clean up', asyn
   expect(await node.commands.run(0, patiently)).toBe(0);
 });
 
+test('a schema that runs out of time leaves no trace', async () => {
+  const head = `const modes = [];
+    function validate(value) {
+      modes.push(1);
+      try { return { value: /^(a+)+$/.test(value) }; } finally { modes.pop(); }
+    }`;
+  const schemas = "schemas: { run: { '~standard': { validate } } },";
+  const node = await new TestApp().start(machineSource('modes.length', head, schemas));
+  const before = [Date, Math.random];
+  await expect(node.commands.run(`${'a'.repeat(9_000)}!`)).rejects.toThrow('did not finish');
+  expect([Date, Math.random]).toEqual(before);
+  expect(await node.commands.run('a', patiently)).toBe(0);
+});
+
 test('a refusal names the right line of TypeScript', async () => {
   const app = new TestApp();
   const steps = ['.map((a) => a)', '.map((a) => ({})[a])', '.map((a) => a)', '.map((a) => a)'];

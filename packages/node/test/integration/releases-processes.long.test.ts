@@ -103,7 +103,7 @@ test('a removed package fails the start only while an earlier release needs it',
   const install = { 'node_modules/old/index.js': 'module.exports = 1;' };
   const uninstall = (): void =>
     fs.rmSync(join(app.folder, 'node_modules/old'), { recursive: true });
-  const machine = machineSource('old', "import old from 'old';");
+  const machine = machineSource('old', "import old from 'old';", "external: ['old'],");
   app.write({ ...install, 'main.js': plainMain, 'machine.js': machine });
   await app.exec('main.js');
   uninstall();
