@@ -66,7 +66,7 @@ export function completeChangesets() {
 function contentsOf(container, packages) {
   const contents = new Set([container]);
   for (const { directory } of contents) {
-    for (const file of readdirSync(`${directory}/src`, { recursive: true })) {
+    for (const file of readdirSync(`${directory}/src`, { recursive: true, encoding: 'utf8' })) {
       if (!/(?<!\.test)\.tsx?$/.test(file)) continue;
       const code = readFileSync(`${directory}/src/${file}`, 'utf8');
       for (const name of code.match(/(?<=(?:from |import[ (])')@rsl\/[\w-]+/g) ?? [])

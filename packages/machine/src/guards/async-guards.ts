@@ -143,7 +143,7 @@ export class AsyncGuards {
       if (!isTopLevel()) return Promise.prototype.then.apply(this, callbacks);
       return Promise.prototype.then.call(this, neverSettle, neverSettle);
     }
-    Object.defineProperty(GuardedPromise.prototype, 'then', { value: then, writable: true });
+    Reflect.defineProperty(GuardedPromise.prototype, 'then', { value: then, writable: true });
     return Object.defineProperty(GuardedPromise, 'name', { value: 'Promise' });
   }
 

@@ -86,7 +86,7 @@ test("a package's change of a built-in object is undone, and fails the call", as
   const app = new TestApp();
   app.write({
     'node_modules/set/package.json': '{}',
-    'node_modules/set/index.js': `module.exports = (object, [first, second]) => {
+    'node_modules/set/index.js': `'use strict'; module.exports = (object, [first, second]) => {
       (object[first] ??= {})[second] = 1;
     };`,
   });

@@ -45,7 +45,11 @@ test('popular packages work as in plain Node, or fail their command', async () =
   }
   async function on<T>(id: number, use: (client: RslClient<Shop>) => Promise<T>): Promise<T> {
     const client = connect<Shop>({ addresses: addresses.slice(id - 1, id), connectTo: 'any' });
-    return use(client).finally(() => client.close());
+    try {
+      return await use(client);
+    } finally {
+      await client.close();
+    }
   }
   const history: unknown[] = [];
   async function useAll({ commands, queries }: RslClient<Shop>): Promise<void> {
@@ -165,7 +169,6 @@ test('the heap and the folder of releases do not grow in 100 deploys', async () 
   const expression = 'z.int().parse(_.sum([NUMBER, +fns.addDays(0, 0)]))';
   app.write({ 'machine.js': machineSource(expression, head), 'main.js': main }, folder);
   const { stdout } = await run(folder, process.execPath, '--expose-gc', 'main.js');
-  console.log(stdout);
   const [early, late] = JSON.parse(stdout);
   expect(late.disk / early.disk).toBeCloseTo(1, 3);
   expect(late.heap / early.heap).toBeLessThan(1.15);

@@ -264,7 +264,7 @@ export class WatchHub {
   }
 
   async #work(): Promise<void> {
-    const { changes, replica } = this.#options;
+    const { replica } = this.#options;
     const lane = this.#lane;
     let turn = lane.mustWait ? lane.turn(this) : undefined;
     do {
