@@ -3,6 +3,7 @@
  * the size, and then the schema within a time limit.
  */
 import { types } from 'node:util';
+import { getHeapStatistics } from 'node:v8';
 import { type Context, createContext, Script } from 'node:vm';
 import { type ArgumentIssue, InvalidArgumentError, RslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
@@ -10,7 +11,7 @@ import { tags } from '../values/tokens.ts';
 import { plainBuilder } from '../values/value-reader.ts';
 import { propertyPath } from '../values/contents.ts';
 import { argumentTokensMax, tooManyTokensProblem } from '../values/argument-limits.ts';
-import { readValue, tokensOf } from '../values/value-codec.ts';
+import { copyValue, readValue, tokensOf } from '../values/value-codec.ts';
 import { checkArgument, type Handler } from '../definition/handler-table.ts';
 import { discardIfPromise } from '../definition/synchronous.ts';
 import { GuardError } from '../guards/guard-error.ts';
@@ -30,16 +31,23 @@ interface TimeLimit {
   readonly attempts: number;
 }
 
-/**
- * This limit is short because it also bounds memory. A schema reports every problem that it finds:
- * for 300 KB of empty objects, zod needs 500 MB to list the ten fields that each one lacks. It is
- * several times what zod needs for the largest valid array of records, but the garbage collector
- * can use up one attempt.
- */
-const manyItemsLimit: TimeLimit = { cpuMs: 80, attempts: 2 };
 const fewItemsLimit: TimeLimit = { cpuMs: 500, attempts: 1 };
+
+/**
+ * This limit also bounds memory, so it is shorter if little heap is free. A schema reports every
+ * problem that it finds: for 300 KB of empty objects, zod needs 500 MB to list the ten fields that
+ * each one lacks. The garbage collector can use up one attempt.
+ */
+function manyItemsLimit(): TimeLimit {
+  const affordableMs = Math.floor(getHeapStatistics().total_available_size / heapBytesPerMs);
+  return { cpuMs: Math.min(Math.max(cpuMsMin, affordableMs), fewItemsLimit.cpuMs), attempts: 2 };
+}
+
+const heapBytesPerMs = 4_000_000;
+const cpuMsMin = 80;
 /** Ends the attempts of a schema that waits, and so uses no processor time. */
 const timeoutMsMax = 4_000;
+const singleRunLimit: TimeLimit = { cpuMs: timeoutMsMax, attempts: 1 };
 /** How many elements of binary values a schema may list, as it does if it expects an object. */
 const listedElementsMax = 8_192;
 
@@ -74,7 +82,7 @@ function checkSize({ name }: Handler, { bytes, items }: ArgumentSize, bytesMax: 
 }
 
 function timeLimitFor({ isComplete, items, textCost }: ArgumentSize): TimeLimit | undefined {
-  if (items > untimedItemsMax || !isComplete) return manyItemsLimit;
+  if (items > untimedItemsMax || !isComplete) return manyItemsLimit();
   return textCost > untimedTextCostMax ? fewItemsLimit : undefined;
 }
 
@@ -90,7 +98,10 @@ export function tryAllSchemas(calls: readonly (readonly [Handler, unknown])[]): 
     }
   };
   const [first] = calls.find(([{ schema }]) => schema !== undefined) ?? [];
-  return first === undefined || runInTime(first, applyAll, manyItemsLimit) !== undefined;
+  return (
+    first === undefined ||
+    runInTime(first, () => applyAll, { cpuMs: cpuMsMin, attempts: 1 }) !== undefined
+  );
 }
 
 /** These limits keep an error small, because a few bytes from a client can cause it. */
@@ -173,7 +184,7 @@ function checkBinaryIsNotListed(handler: Handler, args: unknown, limit?: TimeLim
     const tokens = tokensOf(handler.name, args, 'args');
     const standIn = readValue(tokens, 1, /* isArgument */ true, { ...plainBuilder, wrap });
     if (limit === undefined) applySchema(handler, standIn);
-    else applySchemaInTime(handler, standIn, limit);
+    else runInTime(handler, () => () => applySchema(handler, standIn), limit);
   } catch {
     // The schema may have recognized a stand-in. Its verdict on the real argument follows.
   }
@@ -181,26 +192,52 @@ function checkBinaryIsNotListed(handler: Handler, args: unknown, limit?: TimeLim
     throw tooExpensiveError(handler, 'would check each byte of binary data as a property');
 }
 
-function applySchemaInTime(handler: Handler, args: unknown, limit: TimeLimit): unknown {
-  const result = runInTime(handler, () => applySchema(handler, args), limit);
+/** The handlers whose schemas have run out of time since the node last did anything else. */
+const timedOut = new Set<Handler>();
+/** The usual limits of a burst would add up to minutes, on each node that it is sent to. */
+const restOfBurstLimit: TimeLimit = { cpuMs: 10, attempts: 1 };
+
+function applySchemaInTime(handler: Handler, args: unknown, usualLimit: TimeLimit): unknown {
+  const limit = timedOut.has(handler) ? restOfBurstLimit : usualLimit;
+  // A schema may change its argument in place, so each attempt needs its own copy.
+  let unused = tryCopy(args);
+  const isCopyable = unused !== undefined;
+  const prepare = () => {
+    const { value } = unused ?? tryCopy(args) ?? { value: args };
+    unused = undefined;
+    return () => applySchema(handler, value);
+  };
+  const result = runInTime(handler, prepare, isCopyable ? limit : singleRunLimit);
   if (result !== undefined) return result.value;
+  timedOut.add(handler);
+  void Promise.resolve().then(() => timedOut.clear());
   throw tooExpensiveError(handler, `did not finish within ${limit.cpuMs} ms`);
+}
+
+/** Returns undefined for a local caller's value that only its schema turns into plain data. */
+function tryCopy(args: unknown): { value: unknown } | undefined {
+  try {
+    return { value: copyValue(args, 'args') };
+  } catch {
+    return undefined;
+  }
 }
 
 let timed: { readonly script: Script; readonly context: Context } | undefined;
 
-/** Returns undefined if `run` exceeds `limit`. May interrupt `run` and call it again. */
+/** `prepare` returns the function of one attempt. Returns undefined if those exceed `limit`. */
 function runInTime(
   { schema }: Handler,
-  run: () => unknown,
+  prepare: () => () => unknown,
   limit: TimeLimit,
 ): { value: unknown } | undefined {
   const { context, script } = (timed ??= { script: new Script('run()'), context: createContext() });
   let result: { value: unknown } | undefined;
   let { attempts, cpuMs: timeout } = limit;
-  context['run'] = () => void (result = { value: run() });
   try {
     while (attempts > 0 && timeout <= timeoutMsMax) {
+      const run = prepare();
+      context['run'] = () => void (result = { value: run() });
       let usageBefore: NodeJS.CpuUsage | undefined;
       try {
         runInterruptibly(schema, () => {

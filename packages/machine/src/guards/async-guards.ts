@@ -18,7 +18,7 @@ const ioModules =
 const refused = patternOf([
   'setTimeout|setInterval|setImmediate|queueMicrotask|fetch|WebSocket|EventSource',
   'MessageChannel|BroadcastChannel|(Readable|Writable|Transform|Compression|Decompression)Stream',
-  'AbortSignal.timeout|Atomics.wait*|WebAssembly.(compile|instantiate)*|Array.fromAsync',
+  'AbortSignal.timeout|Atomics.waitAsync|WebAssembly.(compile|instantiate)*|Array.fromAsync',
   `${ioModules}.*`,
   'process.(nextTick|send|on|once|addListener|exit|reallyExit|abort|kill|chdir)',
   'crypto.(webcrypto.)?subtle.*',

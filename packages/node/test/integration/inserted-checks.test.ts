@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { patiently } from '@rsl/fixtures/node/test-group.ts';
-import { testMachine } from '@rsl/node';
+import { defineMachine, testMachine } from '@rsl/node';
 import { simulateMachine } from '@rsl/simulator';
 import { buildSync, transformSync } from 'esbuild';
 import ts from 'typescript';
@@ -152,6 +152,30 @@ test('a schema that runs out of time leaves no trace', async () => {
   await expect(node.commands.run(`${'a'.repeat(9_000)}!`)).rejects.toThrow('did not finish');
   expect([Date, Math.random]).toEqual(before);
   expect(await node.commands.run('a', patiently)).toBe(0);
+});
+
+test('a repeated schema gets an unchanged argument, and a burst gets less time', async () => {
+  let hangs = 1;
+  const validate = (value: unknown) => {
+    const prices = value as number[];
+    prices.forEach((price, i) => (prices[i] = 100 * price));
+    if ((hangs -= 1) >= 0) for (;;);
+    return { value: prices };
+  };
+  const { commands } = await testMachine(
+    defineMachine({
+      state: () => ({}),
+      schemas: { add: { '~standard': { validate } } },
+      commands: { add: (_, prices) => new Set(prices as number[]) },
+    }),
+  );
+  const add = () => commands.add(Array(2_000).fill(1));
+  expect(await add()).toEqual(new Set([100]));
+  hangs = 100;
+  const burst = await Promise.all([add(), add()].map((call) => call.catch(String)));
+  expect(burst.join()).toMatch(/did not finish.*did not finish within 10 ms/);
+  hangs = 0;
+  expect(await add()).toEqual(new Set([100]));
 });
 
 test('a refusal names the right line of TypeScript', async () => {
