@@ -39,11 +39,10 @@ export const jsRuntime = {
 };
 
 function describeLocale(): string {
-  const { locale, timeZone = 'Etc/Unknown' }: Partial<Intl.ResolvedDateTimeFormatOptions> =
-    new Intl.DateTimeFormat().resolvedOptions();
+  const { locale, timeZone } = new Intl.DateTimeFormat().resolvedOptions();
   // A zone such as `TZ=EST5` has no name, so its offsets in winter and summer stand for it.
   const offsets = [0, 6].map((month) => /GMT\S*/.exec(String(new Date(2025, month)))?.[0]);
-  const name = timeZone === 'Etc/Unknown' ? [...new Set(offsets)].join('/') : timeZone;
+  const name = !timeZone || timeZone === 'Etc/Unknown' ? [...new Set(offsets)].join('/') : timeZone;
   const isUtc = /^(Etc\/)?(UTC|GMT)?(\+00:?00)?$/.test(name);
   return `time zone ${isUtc ? 'UTC' : name} and locale ${locale}`;
 }

@@ -172,7 +172,9 @@ test('a repeated schema gets an unchanged argument, and a burst gets less time',
   const add = () => commands.add(Array(2_000).fill(1));
   expect(await add()).toEqual(new Set([100]));
   hangs = 100;
-  const burst = await Promise.all([add(), add()].map((call) => call.catch(String)));
+  const burst = await Promise.all(
+    [add(), add()].map((call) => call.then(() => 'accepted', String)),
+  );
   expect(burst.join()).toMatch(/did not finish.*did not finish within 10 ms/);
   hangs = 0;
   expect(await add()).toEqual(new Set([100]));

@@ -102,12 +102,12 @@ async function checkUpgrades(options: ReleaseOptions, apps: readonly TutorialApp
       }),
     );
 
-  step('release a patch of one adapter; add it, and install anew');
+  step('release a patch of one adapter; add it, and install from scratch');
   await releaseAlone('@rsl/log-nvm', 'patch');
   await upgrade('add @rsl/log-nvm@latest');
   await install('after-adapter');
 
-  step('release a compatible core; upgrade, and install anew');
+  step('release a compatible core; upgrade, and install from scratch');
   await releaseAlone('@rsl/core', 'minor');
   await upgrade('update');
   await install('after-core');
