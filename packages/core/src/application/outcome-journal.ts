@@ -15,6 +15,7 @@ import {
   type RecordedOutcomes,
   recordedRuntimeOf,
 } from '../codec/recorded-outcomes.ts';
+import { InvalidOptionError } from '../errors/errors.ts';
 import { ReplayMismatchError } from '../errors/replay-mismatch.ts';
 import type { OutcomesRecord } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -88,6 +89,23 @@ export class OutcomeJournal {
       const checksum = recordedChecksumOf(recorded, earlier);
       if (checksum !== 0) this.#record(earlier, checksum, recordedRuntimeOf(recorded, earlier));
     }
+  }
+
+  /**
+   * Throws RSL_INVALID_OPTION if a machine with releases has executed `slot`. It blocks the retries
+   * of a skipped slot, so a skip would also undo calls in later slots.
+   */
+  checkMaySkip(slot: Slot): void {
+    const checksum = recordedChecksumOf(this.#recorded, slot);
+    const hasExecuted = checksum !== 0 && checksum !== checksumOf(skippedSlotHash);
+    const isAccepted = slot >= (this.#options.acceptMismatchAt ?? Infinity);
+    if (this.#releases === undefined || !hasExecuted || isAccepted) return;
+    throw new InvalidOptionError(
+      'skip',
+      `this replica has executed slot ${slot}. Skipping it would undo its acknowledged calls, ` +
+        'and all later calls of the same commands. Start every member with ' +
+        `unskip: [${slot}] instead. To lose those calls, add acceptMismatchAt: ${slot}`,
+    );
   }
 
   /** Throws ReplayMismatchError if `onExecuted` would, but records nothing. */

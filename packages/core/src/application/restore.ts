@@ -106,14 +106,14 @@ function acceptWithoutSnapshots(
 /**
  * Throws if the restored state already includes a slot that was newly added to the `skip` option.
  * This replica has executed that slot, so skipping it in a later replay would discard commands that
- * have taken effect.
+ * have taken effect. The recorded outcomes can show the same for a later slot.
  */
 export function checkSkippedSlotsNotExecuted(
   slotsToCheck: readonly Slot[],
   runner: StateMachineRunner,
 ): void {
   const slot = slotsToCheck.find((skipped) => runner.hasApplied(skipped));
-  if (slot === undefined) return;
+  if (slot === undefined) return slotsToCheck.forEach((one) => runner.journal.checkMaySkip(one));
   const problem = `this replica has executed slot ${slot}, and its saved state includes that slot`;
   throw new InvalidOptionError('skip', `${problem}; check the slot number, or remove it from skip`);
 }

@@ -149,26 +149,48 @@ describe.each([false, true])('with a worker: %s', (useWorker) => {
     expect(follower.status().reason).toBeUndefined();
   });
 
-  test.each(['acceptMismatchAt', 'skip'])('%s changes history once', async (option) => {
+  /** Returns a stopped replica that has added 0, 5 and 1, and the slot of the 5. */
+  async function startWithHistory() {
     const cluster = await start();
     await addOn(cluster.replica(1), 0);
     const slot = await addOn(cluster.replica(1), 5);
     await addOn(cluster.replica(1), 1);
     await cluster.replica(1).close();
-    const factor = option === 'skip' ? 1 : 2;
+    return { cluster, slot };
+  }
+
+  test('acceptMismatchAt changes history once', async () => {
+    const { cluster, slot } = await startWithHistory();
     cluster.acceptMismatchAt = slot + 1;
     await expect(restart(cluster, 1, { factor: 2 })).rejects.toMatchObject(mismatch(slot));
 
-    cluster.acceptMismatchAt = option === 'skip' ? undefined : slot;
-    cluster.skip = option === 'skip' ? [slot] : [];
-    await (await restart(cluster, 1, { factor })).close();
+    cluster.acceptMismatchAt = slot;
+    await (await restart(cluster, 1, { factor: 2 })).close();
     cluster.acceptMismatchAt = undefined;
+    await expect(restart(cluster, 1, { factor: 3 })).rejects.toMatchObject(mismatch(slot));
+    await restart(cluster, 1, { factor: 2 });
+    expect(await at(cluster, 1).propose(add(0))).toBe(12);
+  });
+
+  test('skipping an executed slot is refused, unless its mismatch is accepted', async () => {
+    const { cluster, slot } = await startWithHistory();
+    cluster.skip = [slot];
+    await expect(restart(cluster, 1)).rejects.toThrow(`acceptMismatchAt: ${slot}`);
     cluster.skip = [];
-    await expect(restart(cluster, 1, { factor: 3 })).rejects.toMatchObject(
-      mismatch(option === 'skip' ? slot + 1 : slot),
-    );
-    await restart(cluster, 1, { factor });
-    expect(await at(cluster, 1).propose(add(0))).toBe(option === 'skip' ? 1 : 12);
+    await restart(cluster, 1);
+    expect(await at(cluster, 1).propose(add(0))).toBe(6);
+    await cluster.replica(1).close();
+
+    cluster.skip = [slot];
+    cluster.acceptMismatchAt = slot;
+    await (await restart(cluster, 1)).close();
+    cluster.skip = [];
+    cluster.acceptMismatchAt = undefined;
+    await expect(restart(cluster, 1, { hiddenStep: 2 })).rejects.toMatchObject(mismatch(slot - 1));
+    await restart(cluster, 1);
+    await expect(at(cluster, 1).propose(add(5))).rejects.toMatchObject({
+      code: 'RSL_SLOT_SKIPPED',
+    });
   });
 
   test('a diverged replica replaces its record before it clears the divergence', async () => {

@@ -2,7 +2,7 @@
  * Loads the libraries that only copies need, on first use. Bundlers do not follow these calls, so a
  * bundled client includes none of them.
  */
-import { statSync } from 'node:fs';
+import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import type * as TraceMapping from '@jridgewell/trace-mapping';
 import type * as Acorn from 'acorn';
@@ -26,7 +26,7 @@ export const loadDependency = <Name extends keyof Dependencies>(name: Name): Dep
 
 function createLoader(): NodeJS.Require {
   // Node stops following links if its latest `stat` was of a socket, such as a directory's lock.
-  statSync(new URL(import.meta.url));
+  fs.statSync(new URL(import.meta.url));
   return createRequire(import.meta.url);
 }
 
