@@ -66,6 +66,8 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
   readonly codec: CommandCodec<Invocation, unknown>;
   readonly releases: Releases;
   readonly changes: ChangeFeed;
+  /** True if the active release can call code that no time limit interrupts, such as an addon. */
+  callsNativeCode(): boolean;
   /** For tests and debugging: a new deep copy of a state in memory, or a state on disk itself. */
   readonly state: S;
   /**

@@ -89,7 +89,7 @@ export const clientMessages: ClientMessage[] = [
   { kind: 'failed', slot: 6, offset: 7, sequence: 8, error },
   { kind: 'failed', slot: 6, offset: 7, sequence: 8, call: 9, error },
   { kind: 'piece', bytes: queries },
-  { kind: 'starting', what: 'watches', number: 7 },
+  { kind: 'starting', mayCrash: false, what: 'watches', ids: [7] },
   { kind: 'commands', timeoutMs: 10_000, subBatch: queries, isSuspect: true },
   { kind: 'response', number: 1, slot: 2, bytes: queries },
   { kind: 'denied', number: 1, error: { ...error, fields: { limit: 'pendingReadsMax' } } },

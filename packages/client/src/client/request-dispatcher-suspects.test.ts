@@ -66,7 +66,7 @@ async function createFixtureAt(addresses: string[], queries: string[]) {
   /** Announces the client's request. Returns a function that answers its first query. */
   function start(replica = replicas.last) {
     const [{ bytes: batch, number }] = replica.takeReceived('request') as [ClientRequest];
-    replica.send({ kind: 'starting', what: 'queries', number });
+    replica.send({ kind: 'starting', mayCrash: false, what: 'queries', number });
     return (run: () => Uint8Array) =>
       replica.send({
         kind: 'response',
@@ -240,6 +240,15 @@ test.each([
   expect(outcomes).toEqual([`x: ${end}`]);
 });
 
+test('a query that may crash its replica at once is not resent', async () => {
+  const { answer, crash, outcomes, replicas } = await createFixture('x');
+  const [{ number }] = replicas.last.takeReceived('request') as [ClientRequest];
+  replicas.last.send({ kind: 'starting', mayCrash: true, what: 'queries', number });
+  await crash();
+  await answer();
+  expect(outcomes).toEqual(['x: RSL_QUERY_ABANDONED']);
+});
+
 test('only the watches that a silent replica has announced are abandoned', async () => {
   const { dispatcher, outcomes, reconnect, replicas, turn } = await createFixture();
   for (const query of ['bad', 'x']) {
@@ -247,7 +256,7 @@ test('only the watches that a silent replica has announced are abandoned', async
     dispatcher.addWatch(bytes(query), { onResult() {}, onError });
     await turn();
   }
-  replicas.last.send({ kind: 'starting', what: 'watches', number: 1 });
+  replicas.last.send({ kind: 'starting', mayCrash: false, what: 'watches', ids: [1] });
   await reconnect();
   await turn();
   expect(outcomes).toEqual(['bad: RSL_QUERY_ABANDONED']);

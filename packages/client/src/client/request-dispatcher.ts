@@ -29,6 +29,7 @@ import type {
   ClientMessage,
   RequestBody,
   RequestDenied,
+  StartNotice,
   WatchChanges,
   WatchRequest,
   Welcome,
@@ -63,7 +64,7 @@ const closeTimeoutMs = 1_000;
 const tickDelayMsMax = 250;
 /** Once a confirmation of the watches is overdue, probes show whether the replica hangs. */
 const probedAfterMs = 1.5 * confirmIntervalMs;
-/** A replica that exits sooner after starting a query was more likely killed than crashed by it. */
+/** JavaScript needs longer to exhaust a heap, so a replica that exits sooner was killed. */
 const blamedAfterMs = 250;
 
 /** A command that fails with one of these codes is resent after a backoff. */
@@ -99,8 +100,8 @@ export class RequestDispatcher<C, R> {
   /** The last command that was sent at all, and the last that was sent on an earlier connection. */
   #sentThrough = 0;
   #suspectThrough = 0;
-  /** The request of queries that the replica has announced, if it has sent nothing since. */
-  #started: { readonly number: number; readonly atMs: number } | undefined;
+  /** The work that the replica has announced, if it has sent nothing since. */
+  #started: { readonly notice: StartNotice; readonly atMs: number } | undefined;
   #sessionUsedAtMs = 0;
   readonly #runningMs: () => number;
   #pausedUntilMs = 0;
@@ -131,7 +132,8 @@ export class RequestDispatcher<C, R> {
       up: (welcome: Welcome, roundTripMs: number) => this.#onUp(welcome, roundTripMs),
       down: (reason: string, lostRun: number | undefined) => this.#onDown(reason, lostRun),
       // Leaving would hide whether the replica survives the query.
-      mustStay: () => this.#queries.awaitsReplica || this.#watches.awaitsReplica,
+      mustStay: () =>
+        this.#started !== undefined || this.#queries.awaitsReplica || this.#watches.awaitsReplica,
       isBusy: () => this.#isAwaitingResponse,
       refused: () => this.#failAll((mayExecute) => this.#connection.refusalError(mayExecute)),
       message: (message: ClientMessage) => this.#onMessage(message),
@@ -242,7 +244,9 @@ export class RequestDispatcher<C, R> {
     const runningMs = this.#runningMs();
     const isUnconfirmed = this.#confirmationTimeout.checkExpired(isWatching, runningMs);
     if (this.#responseTimeout.checkExpired(this.#isAwaitingResponse, runningMs) || isUnconfirmed) {
-      const late = this.#started && this.#queries.markStalled(this.#started.number);
+      const notice = this.#started?.notice;
+      const late =
+        notice?.what === 'queries' ? this.#queries.markStalled(notice.number) : undefined;
       this.#connection.disconnect('response timed out', { isReplicaGone: this.#isSilent }, late);
     }
     const isAwaitingQueries = this.#connection.isUp && this.#queries.awaitsReplica;
@@ -295,9 +299,9 @@ export class RequestDispatcher<C, R> {
 
   #onDown(reason: string, lostRun: number | undefined): void {
     this.#options.logger.debug({ reason }, 'disconnected from replica');
-    if (this.#started !== undefined && this.#runningMs() - this.#started.atMs >= blamedAfterMs)
-      this.#queries.markStalled(this.#started.number)?.closed();
-    if (lostRun !== undefined && this.#isSilent) this.#watches.onReplicaSilent();
+    const { atMs = 0, notice } = this.#started ?? {};
+    if (notice && (notice.mayCrash || this.#runningMs() - atMs >= blamedAfterMs))
+      this.#abandon(notice);
     this.#started = undefined;
     this.#suspectThrough = this.#sentThrough;
     this.#probe.reset();
@@ -305,6 +309,16 @@ export class RequestDispatcher<C, R> {
     this.#confirmationTimeout.checkExpired(false, this.#runningMs());
     this.#watches.onDisconnected(reason, lostRun);
     if (lostRun !== undefined) this.#queries.onReplicaGone(reason, lostRun);
+  }
+
+  #abandon(work: StartNotice): void {
+    if (work.what === 'queries') this.#queries.markStalled(work.number)?.closed();
+    if (work.what === 'watches') this.#watches.abandon(work.ids);
+    if (work.what !== 'schemas') return;
+    const error = stalledSchemaError();
+    const through = Math.min(work.firstSequence + work.count - 1, this.#sentThrough);
+    for (let sequence = work.firstSequence; sequence <= through; sequence += 1)
+      this.#sender.pending.reject(sequence, error);
   }
 
   #onUp(welcome: Welcome, roundTripMs: number): void {
@@ -327,8 +341,8 @@ export class RequestDispatcher<C, R> {
     this.#started = undefined;
     switch (message.kind) {
       case 'starting':
-        if (message.what === 'watches') return this.#watches.onAnnounced(message.number);
-        this.#started = { number: message.number, atMs: this.#runningMs() };
+        if (message.what !== 'nothing')
+          this.#started = { notice: message, atMs: this.#runningMs() };
         return;
       case 'results':
         return this.#onResults(message.subBatch);
@@ -566,6 +580,14 @@ function memoizeErrors(createError: ErrorFactory): ErrorFactory {
   const errors: RslError[] = [];
   return (mayExecute) => (errors[Number(mayExecute)] ??= createError(mayExecute));
 }
+
+const stalledSchemaError = (): RslError =>
+  new RslError(
+    'RSL_OUTCOME_UNKNOWN',
+    'a replica stopped answering while it checked this command, or one that was sent together ' +
+      'with it, so the command is not sent to another replica. Before you retry, check that its ' +
+      'schema did not make that replica hang or crash',
+  );
 
 const closedError: ErrorFactory = (mayExecute) =>
   mayExecute

@@ -4,9 +4,9 @@ import { type Clock, type Logger, QueryFailedError, RslError, type StateMachine 
 import { ExceptionLogLimit } from '@rsl/core/protocol';
 import type { MachineInstance } from '@rsl/machine';
 
-/** `changes` exists only in a machine from `defineMachine`. */
+/** The optional members exist only in a machine from `defineMachine`. */
 export type QueryMachine = Pick<StateMachine, 'query' | 'queryRole'> &
-  Partial<Pick<MachineInstance, 'changes'>>;
+  Partial<Pick<MachineInstance, 'callsNativeCode' | 'changes'>>;
 
 export type Query = (bytes: Uint8Array) => Uint8Array;
 

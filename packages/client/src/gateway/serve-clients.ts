@@ -142,6 +142,7 @@ class Gateway<C, R> implements ClientServer {
     const query =
       stateMachine?.query && withExceptionLog(stateMachine.query.bind(stateMachine), logger, clock);
     const queryRole = stateMachine?.queryRole?.bind(stateMachine);
+    const callsNativeCode = stateMachine?.callsNativeCode?.bind(stateMachine);
     const access = new AccessControl(options.users, logger, clock);
     const leaderHint = (): LeaderHint => {
       // A status takes longer than the rest of a login, and a failover brings thousands of logins.
@@ -158,6 +159,7 @@ class Gateway<C, R> implements ClientServer {
         connection,
         onClosed,
         administer,
+        callsNativeCode,
         ...sharedOptions,
       });
       this.#connections.add(gatewayConnection);

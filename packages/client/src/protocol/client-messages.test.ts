@@ -64,11 +64,17 @@ const message: Arbitrary<ClientMessage> = fc.oneof(
     subBatch: bytes,
     isSuspect: fc.constant(true as const),
   }),
-  fc.record({
-    kind: kind('starting'),
-    what: fc.constantFrom('queries' as const, 'watches' as const),
-    number: u32,
-  }),
+  fc
+    .tuple(
+      fc.record({ kind: kind('starting'), mayCrash: fc.boolean() }),
+      fc.oneof(
+        fc.record({ what: kind('queries'), number: u32 }),
+        fc.record({ what: kind('watches'), ids: fc.array(u32) }),
+        fc.record({ what: kind('schemas'), firstSequence: u32, count: fc.nat(0xffff) }),
+        fc.record({ what: kind('nothing') }),
+      ),
+    )
+    .map(([notice, work]) => ({ ...notice, ...work })),
   fc.record({ kind: kind('piece'), bytes }),
   fc.record(
     { kind: kind('failed'), slot: u53, offset: u32, sequence: u53, error: wireError, call: u32 },

@@ -175,15 +175,21 @@ export type RequestBody =
   | { readonly what: 'status' }
   | { readonly what: 'ping' };
 
+/** Work that runs the application's code on one replica, and so may hang or crash that replica. */
+export type AnnouncedWork =
+  | { readonly what: 'queries'; readonly number: number }
+  | { readonly what: 'watches'; readonly ids: readonly number[] }
+  | { readonly what: 'schemas'; readonly firstSequence: number; readonly count: number }
+  /** Ends the previous notice, as any other message does. */
+  | { readonly what: 'nothing' };
+
 /**
- * The replica is about to run the queries of the request `number`, or has received the watches up
- * to the ID `number`. If it then falls silent, the client does not send them to another replica.
+ * The replica is about to start this work. If it then falls silent, the client does not take the
+ * work to another replica. `mayCrash` means that the work can end the process at once.
  */
-export interface StartNotice {
-  readonly kind: 'starting';
-  readonly what: 'queries' | 'watches';
-  readonly number: number;
-}
+export type StartNotice = AnnouncedWork & { readonly kind: 'starting'; readonly mayCrash: boolean };
+
+const announcedKinds = ['queries', 'watches', 'schemas', 'nothing'] as const;
 
 export interface ClientResponse {
   readonly kind: 'response';
@@ -312,8 +318,7 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
       writeJson(message.body, out);
       return out.bytes(message.bytes);
     case 'starting':
-      fields.u8(Number(message.what === 'watches'));
-      return fields.u32(message.number);
+      return writeNotice(message, out);
     case 'response':
       fields.u32(message.number);
       fields.u64(message.slot);
@@ -423,7 +428,7 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
       return { kind, number, timeoutMs, body: parseRequestBody(next()), bytes: next() };
     }
     case 'starting':
-      return { kind, what: readBoolean(fields.u8()) ? 'watches' : 'queries', number: fields.u32() };
+      return { kind, mayCrash: readBoolean(fields.u8()), ...readAnnouncedWork(fields, next) };
     case 'response':
       return { kind, number: fields.u32(), slot: fields.slot(), bytes: next() };
     case 'denied':
@@ -462,6 +467,26 @@ function readCommands(fields: Frame['fields'], next: () => Uint8Array): ClientCo
 const readTicket = (ticket: Uint8Array) => (ticket.length === 0 ? {} : { ticket });
 
 const idsMax = 4_096;
+
+function writeNotice(notice: StartNotice, out: FrameWriter): void {
+  out.fields.u8(Number(notice.mayCrash));
+  out.fields.u8(announcedKinds.indexOf(notice.what));
+  if (notice.what === 'queries') out.fields.u32(notice.number);
+  if (notice.what === 'watches') writeIds(notice.ids, out);
+  if (notice.what === 'schemas') {
+    out.fields.u64(notice.firstSequence);
+    out.fields.u32(notice.count);
+  }
+}
+
+function readAnnouncedWork(fields: Frame['fields'], next: () => Uint8Array): AnnouncedWork {
+  const what = announcedKinds[fields.u8()];
+  if (what === undefined) throw frameError('a start notice names an unknown kind of work');
+  if (what === 'queries') return { what, number: fields.u32() };
+  if (what === 'watches') return { what, ids: readIds(next()) };
+  if (what === 'schemas') return { what, firstSequence: fields.slot(), count: fields.u32() };
+  return { what };
+}
 
 function writeIds(ids: readonly number[], out: FrameWriter): void {
   const bytes = new Uint8Array(4 * ids.length);

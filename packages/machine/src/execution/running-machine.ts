@@ -286,6 +286,10 @@ export class RunningMachine implements StateMachine {
     return this.#queries.functionsFor(replica);
   }
 
+  callsNativeCode(): boolean {
+    return this.#active.code.callsNativeCode === true;
+  }
+
   queryRole(query: Uint8Array): Role | undefined {
     const { definition, queries } = this.#active;
     return definition.roles && queries.find(callNameOf(query))?.role;

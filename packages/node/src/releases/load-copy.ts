@@ -14,7 +14,13 @@ import {
   type LoadedRelease,
   type Source,
 } from '@rsl/machine/internal';
-import { type Copy, ownProcessRequest, startsNodeProblem, variables } from './copy.ts';
+import {
+  type Copy,
+  ownProcessRequest,
+  parseRequest,
+  startsNodeProblem,
+  variables,
+} from './copy.ts';
 import { createFileLoaders } from './file-loaders.ts';
 import { createGlobalScope } from './global-scope.ts';
 import type { Imports } from './imports.ts';
@@ -47,11 +53,27 @@ export function loadCopy(copy: Copy, options: LoadOptions): LoadedRelease {
     if (at !== undefined && error instanceof GuardError)
       error.message = `${relative(dirname(options.file), at.file)}:${at.line}: ${error.message}`;
   };
+  const callsNativeCode = canCallNativeCode(copy);
   const reload = (): LoadedRelease => {
     const definition = definitionOfCopy((guards) => script.evaluate(guards), mapStack);
-    return { kind: 'copy', definition, mapStack, reload };
+    return { kind: 'copy', definition, callsNativeCode, mapStack, reload };
   };
   return reload();
+}
+
+/** The functions of `crypto` whose arguments decide how long they take. */
+const slowFunctions = /\b(argon2|pbkdf2|scrypt|(check|generate)Prime|generateKeyPair)Sync\b/;
+
+/** An addon's package, or the package of its platform, has the name of an external package. */
+function canCallNativeCode({ code, requests }: Copy): boolean {
+  const addons = Object.keys(createRequire(import.meta.url).cache)
+    .filter((path) => path.endsWith('.node'))
+    .map((path) => path.replaceAll('\\', '/'));
+  const hasAddon = Object.keys(requests).some((request) => {
+    const name = /^(@[^/]+\/)?[^/]+/.exec(parseRequest(request)?.specifier ?? '')?.[0];
+    return name !== undefined && addons.some((path) => path.includes(`/${name}`));
+  });
+  return hasAddon || slowFunctions.test(code);
 }
 
 type Compiled = (fallback: object) => (...parameters: unknown[]) => () => void;

@@ -54,6 +54,7 @@ const workerCode = `
       ' after ${reportAfterMs} ms, and may hang. ' +
       advice.replace('SLOT', number) + ' (event=stuck-slot, marker=' + file + ')\\n');
   }
+  // A full disk or a closed stderr must not end the worker, which has nowhere to report that.
   function markWhile(steps, file, number) {
     let reportAtMs = performance.now() + ${reportAfterMs};
     Atomics.store(flags, ${cells.isAsleep}, 1);

@@ -3,10 +3,10 @@
  * again after a reconnect. The new replica starts each with a linearizable result, which cannot be
  * older than any result from another replica.
  *
- * A query can crash or hang the replica that runs it. So a watch fails if a replica announces it,
- * and then falls silent before the first result. As in pending-queries.ts, any other watch that
- * awaited its first result when a replica went away is a *suspect*, and fails if that happens
- * again. Suspects are resent a few at a time, so that the others do not fail with the one at fault.
+ * A query can crash or hang the replica that runs it. So a watch fails if a replica announces its
+ * evaluation, and then falls silent. As in pending-queries.ts, any other watch that awaited its
+ * first result when a replica went away is a *suspect*, and fails if that happens again. Suspects
+ * are resent a few at a time, so that the others do not fail with the one at fault.
  */
 import { RslError, type Slot } from '@rsl/core';
 import type { WatchChanges, WatchRequest } from '../../protocol/client-messages.ts';
@@ -36,8 +36,6 @@ export class RemoteWatches {
   readonly #unsentSuspects = new Set<Subscription>();
   /** The watches that were sent on this connection, and have no result from it yet. */
   readonly #unanswered = new Set<Subscription>();
-  /** The IDs that were sent but are neither announced nor answered, in the order of sending. */
-  readonly #unannounced = new Set<number>();
   /** The watches whose last result came from an earlier connection. */
   readonly #carriedOver = new Set<Subscription>();
   #unansweredSuspectCount = 0;
@@ -97,7 +95,6 @@ export class RemoteWatches {
 
   #markAnswered(subscription: Subscription): void {
     this.#carriedOver.delete(subscription);
-    this.#unannounced.delete(subscription.id);
     if (!this.#unanswered.delete(subscription) || subscription.suspicion === undefined) return;
     this.#unansweredSuspectCount -= 1;
     subscription.suspicion = undefined;
@@ -112,21 +109,12 @@ export class RemoteWatches {
     for (const subscription of this.#subscriptions.values()) this.#fail(subscription, error);
   }
 
-  /** The replica has received the watches up to the one with the ID `lastId`. */
-  onAnnounced(lastId: number): void {
-    if (!this.#unannounced.has(lastId)) return;
-    for (const id of this.#unannounced) {
-      this.#unannounced.delete(id);
-      if (id === lastId) return;
-    }
-  }
-
-  /** Fails the watches whose first evaluation may be why the replica has fallen silent. */
-  onReplicaSilent(): void {
-    let error: RslError | undefined;
-    for (const subscription of this.#unanswered) {
-      if (!this.#unannounced.has(subscription.id))
-        this.#fail(subscription, (error ??= stalledError()));
+  /** Fails the watches whose evaluation may be why the replica has gone away. */
+  abandon(ids: readonly number[]): void {
+    const error = stalledError();
+    for (const id of ids) {
+      const subscription = this.#subscriptions.get(id);
+      if (subscription !== undefined) this.#fail(subscription, error);
     }
   }
 
@@ -139,7 +127,6 @@ export class RemoteWatches {
       if (suspicion.run !== lostRun || suspicion.losses >= lossesMax) repeated.push(subscription);
     }
     this.#unanswered.clear();
-    this.#unannounced.clear();
     this.#unansweredSuspectCount = 0;
     for (const subscription of this.#subscriptions.values()) {
       this.#queueOf(subscription).add(subscription);
@@ -180,7 +167,6 @@ export class RemoteWatches {
       for (const subscription of added) {
         this.#queueOf(subscription).delete(subscription);
         this.#unanswered.add(subscription);
-        this.#unannounced.add(subscription.id);
         if (subscription.suspicion !== undefined) this.#unansweredSuspectCount += 1;
       }
     }

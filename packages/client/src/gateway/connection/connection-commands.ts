@@ -46,8 +46,19 @@ export class ConnectionCommands {
       if (from > 0) yield;
       // To pause reading is not enough: one read can hold tens of thousands of calls.
       if (load.pendingCount >= context.commandsMax) yield load.whenBelowCommandsMax();
+      const isAnnounced = context.callsNativeCode?.() === true;
+      if (isAnnounced) yield* this.#announce(session.firstSequence + from, count - from);
       from = this.#proposePart(commands, from, message);
+      if (isAnnounced) this.#client.replies.announce({ what: 'nothing' });
     }
+  }
+
+  /** No time limit can end a schema in native code, so its command must reach no other replica. */
+  *#announce(firstSequence: number, count: number): FrameSteps {
+    const { context, replies } = this.#client;
+    for (let waits = 0; !replies.tryFinishWrites(waits); waits += 1)
+      yield new Promise((resolve) => context.share.requests.clock.defer(resolve));
+    replies.announce({ what: 'schemas', firstSequence, count });
   }
 
   /** Waits for the slot that opened a session. Until then, its owner cannot be checked. */

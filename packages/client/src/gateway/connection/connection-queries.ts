@@ -23,8 +23,6 @@ interface AbortGroup {
 }
 
 const groupBarriersMax = 64;
-/** How many passes of the event loop a request waits for the connection's earlier writes. */
-const writeWaitsMax = 3;
 
 export class ConnectionQueries {
   /** The requests that are not answered yet. */
@@ -129,7 +127,7 @@ export class ConnectionQueries {
     let [hasTurn, mayRead] = [false, start.mayRead];
     for (let next = this.#ready[0]; next !== undefined && this.#canSend; next = this.#ready[0]) {
       const request = next;
-      if (!hasTurn && request.writeWaits < writeWaitsMax && !this.#tryFinishWrites()) {
+      if (!hasTurn && !this.#client.replies.tryFinishWrites(request.writeWaits)) {
         request.writeWaits += 1;
         await new Promise<void>((resolve) => lane.clock.defer(resolve));
         mayRead = false;
@@ -150,14 +148,6 @@ export class ConnectionQueries {
     this.#isServing = false;
   }
 
-  /** With TLS, a write ends only in the event loop, and would hold back the next start notice. */
-  #tryFinishWrites(): boolean {
-    const { connection } = this.#client.context;
-    if (connection.flush === undefined || connection.queuedBytes === 0) return true;
-    connection.flush();
-    return connection.queuedBytes === 0;
-  }
-
   #answer({ bytes: queries, failure, number, reservedBytes }: PendingRequest): void {
     const { context, load, replies } = this.#client;
     const lane = context.share.requests;
@@ -167,7 +157,7 @@ export class ConnectionQueries {
     load.account.release(reservedBytes, requestOverheadBytes);
     try {
       if (failure !== undefined) throw failure.error;
-      replies.announce('queries', number);
+      replies.announce({ what: 'queries', number });
       const bytes = executeQueryBatch(queries, this.#runQuery, isTimeUp);
       // Report the current slot, because more slots may have executed since the barrier resolved.
       const slot = context.replica.executedThrough;

@@ -106,11 +106,9 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (this.isForAdmin !== (message.kind === 'request' && message.body.what === 'admin'))
       throw frameError('admin requests need a connection of their own');
     if (message.kind === 'commands') yield* state.commands.propose(message);
-    else if (message.kind === 'watch') {
-      const lastId = message.added.at(-1);
-      if (lastId !== undefined) this.#replies.announce('watches', lastId);
+    else if (message.kind === 'watch')
       yield* (state.watches ??= createWatches(state.client, this.end)).onRequest(message);
-    } else if (message.kind !== 'request')
+    else if (message.kind !== 'request')
       throw frameError(`unexpected ${message.kind} message from a client`);
     else if (message.body.what === 'queries') state.queries.add(message, message.body.consistency);
     else void answerRequest(state.client, message, message.body);
@@ -252,7 +250,7 @@ function createWatches(client: ServedClient, close: () => void): ConnectionWatch
   const { connection, hub, replica, share } = context;
   return new ConnectionWatches({
     hub,
-    owner: { account: load.account, user: load.user },
+    owner: { account: load.account, user: load.user, announcer: client.replies },
     share,
     connection,
     checkRole: (query) => checkQueryRole(client, query),

@@ -21,6 +21,8 @@ export interface GatewayContext {
   readonly query: Query | undefined;
   /** Returns the role that a client needs for a query. */
   readonly queryRole?: ((query: Uint8Array) => Role | undefined) | undefined;
+  /** See `MachineInstance.callsNativeCode`. */
+  readonly callsNativeCode?: (() => boolean) | undefined;
   readonly hub?: WatchHub | undefined;
   readonly administer?: Administer | undefined;
   readonly access: AccessControl;

@@ -1,6 +1,6 @@
 /** Puts one client's results, failures and responses in its outbox, and decides when to flush. */
 import { RslError } from '@rsl/core';
-import type { SessionKey, StartNotice, WireError } from '../../protocol/client-messages.ts';
+import type { SessionKey, AnnouncedWork, WireError } from '../../protocol/client-messages.ts';
 import { toWireError } from '../../protocol/wire-error.ts';
 import type { ConnectionLoad } from './connection-load.ts';
 import type { GatewayContext } from './gateway-context.ts';
@@ -10,6 +10,9 @@ import { type Outbox, type OutgoingMessage, slowReaderBytes } from './outbox.ts'
 const directFailuresMax = 8;
 /** A larger result is measured at once, because each duplicate in a slot gets a copy of it. */
 const unmeasuredResultBytes = 4 * 1024;
+
+/** A client that does not read must not delay its own work for ever. */
+const writeWaitsMax = 3;
 
 export class Replies {
   readonly #context: GatewayContext;
@@ -32,12 +35,23 @@ export class Replies {
     if (!this.#load.isClosed && !this.#outbox.sendOrQueue(message)) this.#load.update();
   }
 
-  /** Writes the notice at once, because the queries that it announces may never return. */
-  announce(what: StartNotice['what'], number: number): void {
-    const { connection } = this.#context;
+  /** Writes the notice at once, because the work that it announces may never return. */
+  announce(work: AnnouncedWork): void {
+    const { callsNativeCode, connection } = this.#context;
     if (connection.flush === undefined) return;
-    this.send({ kind: 'starting', what, number });
+    this.send({ kind: 'starting', mayCrash: callsNativeCode?.() === true, ...work });
     connection.flush();
+  }
+
+  /**
+   * With TLS, a write ends only in the event loop, and would hold back the next notice. Returns
+   * false if the caller should try again after one pass of the loop. `waits` counts such passes.
+   */
+  tryFinishWrites(waits: number): boolean {
+    const { connection } = this.#context;
+    if (connection.flush === undefined || connection.queuedBytes === 0) return true;
+    connection.flush();
+    return connection.queuedBytes === 0 || waits >= writeWaitsMax;
   }
 
   deny(number: number, error: unknown): void {

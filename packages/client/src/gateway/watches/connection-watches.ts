@@ -111,6 +111,7 @@ export class ConnectionWatches {
     this.#hasNewWatch = true;
     const { checkRole, hub, owner } = this.#options;
     const subscriber = {
+      id,
       onResult: this.#onResult.bind(this, id),
       onError: this.#onError.bind(this, id),
     };
