@@ -66,8 +66,8 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
   readonly codec: CommandCodec<Invocation, unknown>;
   readonly releases: Releases;
   readonly changes: ChangeFeed;
-  /** True if the active release can call code that no time limit interrupts, such as an addon. */
-  callsNativeCode(): boolean;
+  /** The kind of code that the active release can call, and no time limit interrupts. */
+  nativeCode(): 'addon' | 'built-in' | undefined;
   /** For tests and debugging: a new deep copy of a state in memory, or a state on disk itself. */
   readonly state: S;
   /**

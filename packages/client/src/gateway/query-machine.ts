@@ -6,7 +6,7 @@ import type { MachineInstance } from '@rsl/machine';
 
 /** The optional members exist only in a machine from `defineMachine`. */
 export type QueryMachine = Pick<StateMachine, 'query' | 'queryRole'> &
-  Partial<Pick<MachineInstance, 'callsNativeCode' | 'changes'>>;
+  Partial<Pick<MachineInstance, 'nativeCode' | 'changes'>>;
 
 export type Query = (bytes: Uint8Array) => Uint8Array;
 

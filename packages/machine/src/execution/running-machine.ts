@@ -286,8 +286,8 @@ export class RunningMachine implements StateMachine {
     return this.#queries.functionsFor(replica);
   }
 
-  callsNativeCode(): boolean {
-    return this.#active.code.callsNativeCode === true;
+  nativeCode(): 'addon' | 'built-in' | undefined {
+    return this.#active.code.nativeCode;
   }
 
   queryRole(query: Uint8Array): Role | undefined {

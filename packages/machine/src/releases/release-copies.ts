@@ -10,8 +10,8 @@ import type { CodeKind } from '../guards/global-patches.ts';
 export interface LoadedRelease {
   readonly definition: AnyDefinition;
   readonly kind: CodeKind;
-  /** See `MachineInstance.callsNativeCode`. */
-  readonly callsNativeCode?: boolean;
+  /** See `MachineInstance.nativeCode`. */
+  readonly nativeCode?: 'addon' | 'built-in' | undefined;
   /** Makes the stack of an error point to the source files. Never throws. */
   mapStack?(error: unknown): void;
   /** Evaluates a copy again, as a restart does. */

@@ -53,10 +53,9 @@ export function loadCopy(copy: Copy, options: LoadOptions): LoadedRelease {
     if (at !== undefined && error instanceof GuardError)
       error.message = `${relative(dirname(options.file), at.file)}:${at.line}: ${error.message}`;
   };
-  const callsNativeCode = canCallNativeCode(copy);
   const reload = (): LoadedRelease => {
     const definition = definitionOfCopy((guards) => script.evaluate(guards), mapStack);
-    return { kind: 'copy', definition, callsNativeCode, mapStack, reload };
+    return { kind: 'copy', definition, nativeCode: nativeCodeOf(copy), mapStack, reload };
   };
   return reload();
 }
@@ -65,7 +64,7 @@ export function loadCopy(copy: Copy, options: LoadOptions): LoadedRelease {
 const slowFunctions = /\b(argon2|pbkdf2|scrypt|(check|generate)Prime|generateKeyPair)Sync\b/;
 
 /** An addon's package, or the package of its platform, has the name of an external package. */
-function canCallNativeCode({ code, requests }: Copy): boolean {
+function nativeCodeOf({ code, requests }: Copy): LoadedRelease['nativeCode'] {
   const addons = Object.keys(createRequire(import.meta.url).cache)
     .filter((path) => path.endsWith('.node'))
     .map((path) => path.replaceAll('\\', '/'));
@@ -73,7 +72,8 @@ function canCallNativeCode({ code, requests }: Copy): boolean {
     const name = /^(@[^/]+\/)?[^/]+/.exec(parseRequest(request)?.specifier ?? '')?.[0];
     return name !== undefined && addons.some((path) => path.includes(`/${name}`));
   });
-  return hasAddon || slowFunctions.test(code);
+  if (hasAddon) return 'addon';
+  return slowFunctions.test(code) ? 'built-in' : undefined;
 }
 
 type Compiled = (fallback: object) => (...parameters: unknown[]) => () => void;

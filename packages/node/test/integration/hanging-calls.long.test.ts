@@ -62,10 +62,13 @@ describe.each(['TLS', 'plaintext'])('over %s', (mode) => {
   test('a watch that hangs after a change of the state fails, and others go on', async () => {
     const { commands, watch } = await start();
     const matches = watch.matches(undefined, patiently);
+    const again = watch.matches(undefined, patiently);
+    await again.next();
     const other = watch.other(undefined, patiently);
     expect([(await matches.next()).value, (await other.next()).value]).toEqual([false, 0]);
     await commands.set(`${'a'.repeat(64)}!`, patiently);
-    await expect(matches.next()).rejects.toMatchObject({ code: 'RSL_QUERY_ABANDONED' });
+    for (const hanging of [matches, again])
+      await expect(hanging.next()).rejects.toMatchObject({ code: 'RSL_QUERY_ABANDONED' });
     expect(await commands.set('next', patiently)).toBe('next');
     expect((await other.next()).value).toBe(1);
   });

@@ -46,9 +46,10 @@ export class ConnectionCommands {
       if (from > 0) yield;
       // To pause reading is not enough: one read can hold tens of thousands of calls.
       if (load.pendingCount >= context.commandsMax) yield load.whenBelowCommandsMax();
-      const isAnnounced = context.callsNativeCode?.() === true;
-      if (isAnnounced) yield* this.#announce(session.firstSequence + from, count - from);
-      from = this.#proposePart(commands, from, message);
+      const part = partAt(commands, from, context.replica.relay, context.commandsMax);
+      const isAnnounced = context.nativeCode?.() !== undefined;
+      if (isAnnounced) yield* this.#announce(session.firstSequence + from, part.to - from);
+      from = this.#proposePart(commands, from, part, message);
       if (isAnnounced) this.#client.replies.announce({ what: 'nothing' });
     }
   }
@@ -69,13 +70,17 @@ export class ConnectionCommands {
   }
 
   /** Proposes some commands, starting at index `from`. Returns the index of the next one. */
-  #proposePart(commands: SubBatch, from: number, message: ClientCommands): number {
+  #proposePart(
+    commands: SubBatch,
+    from: number,
+    { to, weight }: ReturnType<typeof partAt>,
+    message: ClientCommands,
+  ): number {
     const { isSuspect = false, timeoutMs } = message;
     const { context, load, principal, replies } = this.#client;
     const { bytes, header, offsets, sessionId } = commands;
     const session = header.session as NonNullable<typeof header.session>;
     const { relay } = context.replica;
-    const { to, weight } = partAt(commands, from, relay, context.commandsMax);
     load.addPendingCount(weight * (to - from));
     const onSettled = this.#chargePart(commands, to - from);
     const firstSequence = session.firstSequence + from;

@@ -6,7 +6,7 @@ import type { AccessControl } from '../access/access-control.ts';
 import type { Administer } from '../admin-requests.ts';
 import type { MemoryBudget } from '../budgets/memory-budget.ts';
 import type { WorkShare } from '../budgets/work-share.ts';
-import type { Query } from '../query-machine.ts';
+import type { Query, QueryMachine } from '../query-machine.ts';
 import type { WatchHub } from '../watches/watch-hub.ts';
 
 export interface GatewayContext {
@@ -21,8 +21,7 @@ export interface GatewayContext {
   readonly query: Query | undefined;
   /** Returns the role that a client needs for a query. */
   readonly queryRole?: ((query: Uint8Array) => Role | undefined) | undefined;
-  /** See `MachineInstance.callsNativeCode`. */
-  readonly callsNativeCode?: (() => boolean) | undefined;
+  readonly nativeCode?: QueryMachine['nativeCode'];
   readonly hub?: WatchHub | undefined;
   readonly administer?: Administer | undefined;
   readonly access: AccessControl;

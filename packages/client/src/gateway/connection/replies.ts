@@ -24,6 +24,7 @@ export class Replies {
   #newFailureCount = 0;
   /** Set until the next flush, because many commands often fail with one error. */
   #lastFailure: { readonly cause: unknown; readonly error: WireError } | undefined;
+  #hasAnnounced = false;
 
   constructor(context: GatewayContext, outbox: Outbox, load: ConnectionLoad) {
     this.#context = context;
@@ -37,9 +38,13 @@ export class Replies {
 
   /** Writes the notice at once, because the work that it announces may never return. */
   announce(work: AnnouncedWork): void {
-    const { callsNativeCode, connection } = this.#context;
+    const { connection, nativeCode } = this.#context;
     if (connection.flush === undefined) return;
-    this.send({ kind: 'starting', mayCrash: callsNativeCode?.() === true, ...work });
+    // A notice behind other output would come too late, and pile up if the client does not read.
+    const isUseful = work.what === 'nothing' ? this.#hasAnnounced : this.tryFinishWrites(0);
+    this.#hasAnnounced = isUseful;
+    if (!isUseful) return;
+    this.send({ kind: 'starting', mayCrash: nativeCode?.() === 'addon', ...work });
     connection.flush();
   }
 
@@ -49,9 +54,9 @@ export class Replies {
    */
   tryFinishWrites(waits: number): boolean {
     const { connection } = this.#context;
-    if (connection.flush === undefined || connection.queuedBytes === 0) return true;
-    connection.flush();
-    return connection.queuedBytes === 0 || waits >= writeWaitsMax;
+    if (connection.flush === undefined) return true;
+    if (connection.queuedBytes > 0) connection.flush();
+    return (connection.queuedBytes === 0 && !this.#outbox.hasMessages) || waits >= writeWaitsMax;
   }
 
   deny(number: number, error: unknown): void {

@@ -52,7 +52,8 @@ const barrierTimeoutMs = 10_000;
 /** The number of subscribers that are notified in one step. */
 const notificationsPerStep = 256;
 /** The most entries that an owner's turn evaluates, and so announces together. */
-const turnEntriesMax = 64;
+const turnEntriesMax = 128;
+const announcedPerEntryMax = 8;
 const untrackedReads: ReadSet = {
   record: (query) => query(),
   isPolled: true,
@@ -328,16 +329,16 @@ export class WatchHub {
   }
 
   /**
-   * Announces the turn's evaluations, or puts the turn off. An entry with several subscriptions is
-   * left out: it stands for several calls, which may be on other replicas already.
+   * Announces the turn's evaluations, or puts the turn off. Other clients that watch the same
+   * query get no notice, because thousands of them would multiply the writes.
    */
   #tryStartTurn(owner: QueueOwner, queue: ReadonlySet<WatchEntry>): boolean {
     const ids: number[] = [];
     let count = 0;
     for (const entry of queue) {
-      const { payer, subscriptions } = entry;
-      const id = payer?.owner === owner && subscriptions.length === 1 && payer.subscriber.id;
-      if (typeof id === 'number' && this.#isStale(entry)) ids.push(id);
+      const due = this.#isStale(entry) ? entry.subscriptions.slice(0, announcedPerEntryMax) : [];
+      for (const { owner: itsOwner, subscriber } of due)
+        if (itsOwner === owner && subscriber.id !== undefined) ids.push(subscriber.id);
       count += 1;
       if (count === turnEntriesMax) break;
     }
