@@ -37,12 +37,8 @@ export class Checkpointer {
 
   /** True if the disk may lack the room to copy the WAL, should the WAL grow any further. */
   get isWalTooLarge(): boolean {
-    const walBytes = this.#walBytes;
+    const walBytes = walBytesOf(this.#db.name);
     return walBytes > inlineBytesMax && walBytes > readFreeBytes(this.#db.name);
-  }
-
-  get #walBytes(): number {
-    return statSync(`${this.#db.name}-wal`, { throwIfNoEntry: false })?.size ?? 0;
   }
 
   onSaveStart(): void {
@@ -52,7 +48,7 @@ export class Checkpointer {
 
   onSaveEnd(): void {
     if (this.#pauses > 1 || !this.#db.open) return this.#resume();
-    if (this.#walBytes <= inlineBytesMax) return this.#resume();
+    if (walBytesOf(this.#db.name) <= inlineBytesMax) return this.#resume();
     this.#thread = checkpointOnThread(this.#db.name)
       // A failed checkpoint loses nothing, and the connection's next commit repeats it.
       .catch(() => {})
@@ -65,6 +61,9 @@ export class Checkpointer {
     this.#db.exec(`PRAGMA wal_autocheckpoint = ${checkpointPages}`);
   }
 }
+
+export const walBytesOf = (file: string): number =>
+  statSync(`${file}-wal`, { throwIfNoEntry: false })?.size ?? 0;
 
 /** Returns Infinity if the file system cannot be asked. */
 function readFreeBytes(file: string): number {

@@ -1,5 +1,5 @@
 /** Tells the errors of a statement, which every replica gets, from the faults of one node. */
-import { ApplicationError } from '@rsl/core';
+import { ApplicationError, RslError } from '@rsl/core';
 import Database from 'better-sqlite3';
 
 /** Refuses SQL whose effect could differ between replicas, or could not be saved. */
@@ -31,13 +31,27 @@ export function toStatementError(error: unknown): unknown {
   return new ApplicationError('sql', message.replace(/^(no such cursor).*/, '$1'));
 }
 
-export const isDamage = (error: unknown): boolean =>
-  /^SQLITE_(CORRUPT|NOTADB|IOERR)/.test(codeOf(error) ?? '') ||
+const isDamage = (error: unknown): boolean =>
+  /^SQLITE_(CORRUPT|NOTADB)/.test(codeOf(error) ?? '') ||
   (codeOf(error) === 'SQLITE_ERROR' && (error as Error).message.startsWith('invalid fts5 file'));
 
+export const isFileFault = (error: unknown): boolean =>
+  isDamage(error) || codeOf(error)?.startsWith('SQLITE_IOERR') === true;
+
 /** Describes a fault of the database in `file`. */
-export function faultError(file: string, cause: unknown): Error {
+export function faultError(file: string, cause: unknown): RslError {
   const problem = `${file}: ${codeOf(cause) ?? 'error'}: ${(cause as Error).message}`;
-  const advice = '. If the file is damaged, delete it: the node rebuilds it from a snapshot';
-  return new Error(isDamage(cause) ? problem + advice : problem, { cause });
+  return new RslError('RSL_STORAGE_FAILED', `${problem}; ${adviceFor(cause)}`, { cause });
+}
+
+function adviceFor(fault: unknown): string {
+  // If the node has also lost its snapshots or its log, the file may be the last copy of the data.
+  if (isDamage(fault))
+    return (
+      'the file is damaged. Move it and its -wal file away, and restart this node, which ' +
+      'rebuilds it from its snapshot and its log. Keep both files until the data is back'
+    );
+  if (codeOf(fault)?.startsWith('SQLITE_BUSY'))
+    return 'make sure that no other program or node uses the file, and restart this node';
+  return 'check the disk, the permissions, and the free space and memory, and restart this node';
 }

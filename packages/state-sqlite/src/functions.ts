@@ -2,7 +2,9 @@
 import Database from 'better-sqlite3';
 import { unsupportedError } from './errors.ts';
 
-const clockReason = 'replicas have different clocks and time zones; bind context.timeMs instead';
+const clockReason =
+  'replicas have different clocks and time zones; bind context.timeMs instead, ' +
+  "as in datetime(? / 1000, 'unixepoch')";
 const forAll = (names: string, reason: string) =>
   names.split(' ').map((name) => [name, reason] as const);
 

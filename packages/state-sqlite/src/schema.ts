@@ -1,4 +1,5 @@
 /** Reads the application's part of a database's schema. */
+import { ApplicationError } from '@rsl/core';
 import type Database from 'better-sqlite3';
 import { unsupportedError } from './errors.ts';
 
@@ -69,4 +70,18 @@ export function readLayout(db: Database.Database, { name, tree }: SchemaEntry): 
     computed: namesOf(({ hidden }) => hidden === 2),
     notNull: namesOf(({ notnull }) => notnull === 1),
   };
+}
+
+/** Throws an ApplicationError if a row refers to one that does not exist. */
+export function checkForeignKeys(db: Database.Database): void {
+  type Violation = { table: string; rowid: bigint | null; parent: string };
+  const violation = db.prepare<[], Violation>('PRAGMA foreign_key_check').safeIntegers().get();
+  if (violation === undefined) return;
+  const { parent, rowid, table } = violation;
+  throw new ApplicationError(
+    'constraint',
+    `FOREIGN KEY constraint failed: ${rowid === null ? 'a row' : `row ${rowid}`} of ${table} ` +
+      `refers to a row that ${parent} lacks. To rebuild a table, copy all rows to a new one, ` +
+      'drop the old one, and rename the new one. ON DELETE and ON UPDATE do not act in migrations',
+  );
 }

@@ -5,7 +5,7 @@
  * The tables in which FTS5 keeps its index are copied like any other, so that a loaded index has
  * the same segments, and needs no content to be rebuilt from.
  */
-import type Database from 'better-sqlite3';
+import Database from 'better-sqlite3';
 import {
   holdsRows,
   isApplicationEntry,
@@ -34,6 +34,17 @@ const headerFields = ['user_version', 'application_id'];
 /** The library can pause only between items. */
 const itemBytesMax = 256 * 1024;
 const counters = 'sqlite_sequence';
+
+/** Opens a read transaction on a connection of its own, which sees none of the later commits. */
+export function openView(file: string): Database.Database {
+  const view = new Database(file, { readonly: true });
+  try {
+    return view.exec('PRAGMA cell_size_check = ON; BEGIN');
+  } catch (error) {
+    view.close();
+    throw error;
+  }
+}
 
 /** `db` must be in a read transaction. */
 export function* saveItems(db: Database.Database): Generator<Item> {

@@ -1,14 +1,17 @@
 /** Keeps a machine's state in a SQLite file, and gives its handlers deterministic SQL. */
-import { mkdirSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { InvalidOptionError, RslError, type StoredPosition } from '@rsl/core';
+import { incompleteResetHistory } from '@rsl/core/internal';
 import type { Store, WorkStore } from '@rsl/machine';
 import Database from 'better-sqlite3';
 import { Checkpointer } from './checkpointer.ts';
-import { faultError, isDamage, toStatementError, unsupportedError } from './errors.ts';
+import { DamageScanner } from './damage-scanner.ts';
+import { faultError, isFileFault, toStatementError, unsupportedError } from './errors.ts';
 import { replaceFunctions } from './functions.ts';
-import { type Item, ItemLoader, saveItems } from './snapshot.ts';
+import { checkForeignKeys } from './schema.ts';
+import { type Item, ItemLoader, openView, saveItems } from './snapshot.ts';
 import { splitStatements } from './sql-tokens.ts';
 import { bindParameters, readRow, type SqlParameter, type SqlValue } from './sql-values.ts';
 import { StatementRunner } from './statement-runner.ts';
@@ -24,6 +27,7 @@ const sqliteVersion = '3.53.2';
 /** Bounds the rows of one statement, which may be endless, long before they fill the heap. */
 const resultBytesMax = 256 * 1024 * 1024;
 const cellBytes = 32;
+const fileSuffixes = ['', '-wal', '-shm'];
 const emptyPosition: StoredPosition = { slot: 0, version: 1 };
 
 // WAL mode lets a save read while commands write. A power loss may undo the latest commits, which
@@ -50,15 +54,23 @@ export type SqlDatabase = Pick<SqliteStore, 'run' | 'get' | 'all' | 'exec'>;
  * - `unsupported-sql`: its effect could differ between replicas, or could not be saved.
  * - `sql`: any other error in the statement, such as a missing table.
  *
+ * Migrations run with foreign keys off, and fail with `constraint` if they leave one violated.
+ *
  * An error of the disk or a damaged file stops the node with RSL_STORAGE_FAILED, even if the
  * handler catches it.
  */
 export class SqliteStore implements Store {
   readonly #file: string;
   #connection: Connection | undefined;
+  /** False during a load, which also has a connection. */
+  #isOpen = false;
   #position = emptyPosition;
   /** Once this is set, every call throws it, so a handler cannot hide a fault by catching it. */
   #fault: Error | undefined;
+  #onFault: ((error: Error) => void) | undefined;
+  #scanner: DamageScanner | undefined;
+  /** True from the end of a migration that has written, until its changes are committed. */
+  #hasUncommittedMigration = false;
   /** The saves that have begun, and have neither ended nor been canceled. */
   readonly #saves = new Set<Generator<unknown>>();
 
@@ -70,7 +82,7 @@ export class SqliteStore implements Store {
     exec: this.exec.bind(this),
   });
 
-  /** Creates `file` and its folder when the node starts. Put it in the node's `dataDir`. */
+  /** Creates `file` and its folder at the start, for their owner only. Put it in `dataDir`. */
   constructor(file: string) {
     if (typeof file !== 'string' || file.trim() === '' || file === ':memory:')
       throw new InvalidOptionError('file', `expected the path of a file, got "${String(file)}"`);
@@ -110,13 +122,19 @@ export class SqliteStore implements Store {
   }
 
   #execute<T>(sql: string, use: (statement: Database.Statement, isData: boolean) => T): T {
-    const { db, runner } = this.#connected();
+    // An offline edit runs statements without `begin`.
+    this.#commitMigrationEarly();
+    const { runner } = this.#connected();
     try {
       return runner.run(sql, use);
     } catch (error) {
-      const statementError = db.inTransaction ? toStatementError(error) : undefined;
-      throw statementError ?? this.#fail(error);
+      throw this.#statementErrorOrFault(error);
     }
+  }
+
+  #statementErrorOrFault(error: unknown): unknown {
+    const statementError = this.#connected().db.inTransaction ? toStatementError(error) : undefined;
+    return statementError ?? this.#fail(error);
   }
 
   #connected(): Connection {
@@ -127,6 +145,12 @@ export class SqliteStore implements Store {
 
   #fail(cause: unknown): Error {
     return (this.#fault ??= faultError(this.#file, cause));
+  }
+
+  #failInBackground(cause: unknown): Error {
+    const fault = this.#fail(cause);
+    this.#onFault?.(fault);
+    return fault;
   }
 
   /** Runs the store's own statements, of which any error is a fault. */
@@ -154,15 +178,17 @@ export class SqliteStore implements Store {
       const select = runner.own('SELECT slot, version, history FROM _rsl_position');
       const row = select.get() as StoredPosition | undefined;
       this.#position = row ? { ...row, history: row.history ?? undefined } : emptyPosition;
+      this.#isOpen = true;
+      if (this.#onFault !== undefined) this.watch(this.#onFault);
       return this.#position;
     } catch (cause) {
       this.#disconnect();
-      throw new RslError('RSL_STORAGE_FAILED', faultError(this.#file, cause).message, { cause });
+      throw faultError(this.#file, cause);
     }
   }
 
   #connect(): Connection {
-    mkdirSync(dirname(this.#file), { recursive: true });
+    createPrivateFile(this.#file);
     const db = new Database(this.#file);
     this.#connection = { db, runner: new StatementRunner(db), checkpointer: new Checkpointer(db) };
     replaceFunctions(db);
@@ -170,19 +196,77 @@ export class SqliteStore implements Store {
     return this.#connection;
   }
 
+  /** Starts to look for damage in the background. Also reports the damage that a save finds. */
+  watch(onFault: (error: Error) => void): void {
+    this.#onFault = onFault;
+    this.#scanner?.stop();
+    if (this.#fault !== undefined) onFault(this.#fault);
+    else if (this.#isOpen)
+      this.#scanner = new DamageScanner(this.#file, (cause) => this.#failInBackground(cause));
+  }
+
   /** Opens the savepoint of a call. */
   begin(): void {
+    this.#commitMigrationEarly();
     this.#guard((runner) => runner.begin());
+  }
+
+  /** Like `begin`, with foreign keys off, so that dropping a table deletes no rows of others. */
+  beginMigration(): void {
+    this.#commitMigrationEarly();
+    this.#commitAndSetForeignKeys('OFF');
+    this.begin();
+    this.#connected().runner.isMigrating = true;
+  }
+
+  /** Throws an `ApplicationError` if the migrations have left a foreign key violated. */
+  checkMigration(): void {
+    const { db, runner } = this.#connected();
+    try {
+      if (runner.hasWritten) checkForeignKeys(db);
+    } catch (error) {
+      throw this.#statementErrorOrFault(error);
+    }
   }
 
   /** Keeps the changes of a call. */
   release(): void {
     this.#write('RELEASE handler');
+    this.#endCall();
   }
 
   /** Discards the changes of a call. */
   rollBack(): void {
     this.#guard((runner) => runner.rollBack('handler'));
+    this.#endCall();
+  }
+
+  #endCall(): void {
+    const { runner } = this.#connected();
+    if (!runner.isMigrating) return;
+    runner.isMigrating = false;
+    if (runner.hasWritten) this.#hasUncommittedMigration = true;
+    else this.#commitAndSetForeignKeys('ON');
+  }
+
+  /** SQLite ignores this pragma within a transaction. */
+  #commitAndSetForeignKeys(value: 'ON' | 'OFF'): void {
+    const { db } = this.#connected();
+    this.#guard(() => db.exec(`COMMIT; PRAGMA foreign_keys = ${value}; BEGIN`));
+    this.#hasUncommittedMigration = false;
+  }
+
+  /**
+   * A timer or a hook in the slot of a migration needs foreign keys, which only a commit can turn
+   * on. That commit holds part of a slot, so it gets a position that matches no log. If the node
+   * crashes before the slot ends, it then rebuilds the database, and does not migrate it twice.
+   */
+  #commitMigrationEarly(): void {
+    if (!this.#hasUncommittedMigration) return;
+    const { slot, version } = this.#position;
+    // Slot 0 would claim that the database is empty.
+    if (slot === 0) this.commit({ slot: 1, version, history: incompleteResetHistory });
+    else this.commit({ slot, version, history: 'incomplete migration' });
   }
 
   /** True for the error that stops this node. */
@@ -203,9 +287,13 @@ export class SqliteStore implements Store {
   commit(position: StoredPosition): void {
     const { history = null, slot, version } = position;
     this.#write('REPLACE INTO _rsl_position VALUES (1, ?, ?, ?)', slot, version, history);
-    this.#write('COMMIT');
-    this.#write('BEGIN');
+    if (this.#hasUncommittedMigration) this.#commitAndSetForeignKeys('ON');
+    else {
+      this.#write('COMMIT');
+      this.#write('BEGIN');
+    }
     this.#position = position;
+    this.#scanner?.onCommit();
     // The check belongs here, because a save that has stalled asks for no more items.
     if (this.#saves.size === 0 || !this.#connected().checkpointer.isWalTooLarge) return;
     for (const items of this.#saves) items.return(undefined);
@@ -226,7 +314,8 @@ export class SqliteStore implements Store {
       this.#saves.delete(items);
     }
     const problem = `the save was canceled, because ${this.#file}-wal outgrew the free space`;
-    throw new RslError('RSL_STORAGE_FULL', `${problem}; free or add space, or write less`);
+    const advice = 'keep that file, which shrinks by itself, and free or add space, or write less';
+    throw new RslError('RSL_STORAGE_FULL', `${problem}; ${advice}`);
   }
 
   *#readItems(): Generator<unknown> {
@@ -234,12 +323,10 @@ export class SqliteStore implements Store {
     checkpointer.onSaveStart();
     let view: Database.Database | undefined;
     try {
-      // A transaction on a connection of its own sees none of the later commits.
-      view = new Database(this.#file, { readonly: true });
-      view.exec('PRAGMA cell_size_check = ON; BEGIN');
+      view = openView(this.#file);
       yield* saveItems(view);
     } catch (error) {
-      throw isDamage(error) ? this.#fail(error) : error;
+      throw isFileFault(error) ? this.#failInBackground(error) : error;
     } finally {
       view?.close();
       checkpointer.onSaveEnd();
@@ -251,7 +338,7 @@ export class SqliteStore implements Store {
     // Start from a new file, because deleting gigabytes of rows would block the event loop.
     await this.close();
     // Delete the main file first. Without its WAL, it could hold half of a checkpoint.
-    for (const suffix of ['', '-wal', '-shm']) await rm(this.#file + suffix, { force: true });
+    for (const suffix of fileSuffixes) await rm(this.#file + suffix, { force: true });
     const { db } = this.#connect();
     // The rows have passed their checks before, and a row may precede the one that it refers to.
     db.unsafeMode().exec('PRAGMA foreign_keys = OFF; PRAGMA ignore_check_constraints = ON; BEGIN');
@@ -272,8 +359,24 @@ export class SqliteStore implements Store {
   }
 
   #disconnect(): void {
+    this.#scanner?.stop();
+    this.#isOpen = this.#hasUncommittedMigration = false;
     this.#connection?.db.close();
     this.#connection = undefined;
+  }
+}
+
+/** SQLite gives its other files the mode of the main one. */
+function createPrivateFile(file: string): void {
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+  // Do not open an existing file, because closing it would release this process's locks on it.
+  if (!existsSync(file)) writeFileSync(file, '', { flag: 'a', mode: 0o600 });
+  for (const suffix of fileSuffixes) {
+    try {
+      if (statSync(file + suffix).isFile()) chmodSync(file + suffix, 0o600);
+    } catch {
+      // The file does not exist yet, or another account owns it and has chosen to share it.
+    }
   }
 }
 

@@ -16,24 +16,35 @@ export interface StatementFacts {
   readonly addsColumn: boolean;
 }
 
+interface StatementContext {
+  readonly fullTextTables: readonly string[];
+  readonly isMigrating: boolean;
+}
+
 const dataKeywords = ['select', 'values', 'with', 'insert', 'replace', 'update', 'delete'];
-const transactionReason = 'each command is already a transaction; throw to undo it';
+const transactionReason = 'each command or migration is already a transaction; throw to undo it';
 const localReason = 'it is not part of the replicated state';
-/** The pragmas that depend only on the schema, or on a field that snapshots include. */
-const pragmas = /^(user_version|application_id|table_x?info|index_(list|x?info)|foreign_key_list)$/;
+/** The pragmas that depend only on what snapshots include. */
+const pragmas =
+  /^(user_version|application_id|table_x?info|index_(list|x?info)|foreign_key_(list|check))$/;
+/** These have no effect in a migration, which is a transaction with foreign keys off. */
+const migrationPragmas = /^(defer_)?foreign_keys$/;
+/** Unlike a pragma such as `case_sensitive_like`, these do not change what a statement does. */
+const tuningPragmas =
+  /^(journal_mode|synchronous|(cache|mmap|page)_size|temp_store|busy_timeout|optimize|wal_\w+)$/;
 /** The store's own tables, and the tables that describe one node's file or connection. */
 const reservedNames = /^(_rsl|sqlite_|pragma_|(dbstat|bytecode|tables_used)$)/;
 /** After these tokens, a name and a parenthesis are a table and its columns, and not a call. */
 const beforeTableNames = ['table', 'exists', 'into', 'references', 'view', 'on', 'with', '.'];
 
 /** Throws an ApplicationError with the code `unsupported-sql` unless `source` may run. */
-export function checkStatement(source: string, fullTextTables: readonly string[]): StatementFacts {
+export function checkStatement(source: string, context: StatementContext): StatementFacts {
   if (source.includes('\0') || source.search(loneSurrogates) >= 0) {
     const what = 'a NUL or a lone surrogate in the text of a statement';
     throw unsupportedError(what, 'bind the value as a parameter');
   }
   const tokens = tokenize(source);
-  const kind = kindOf(tokens);
+  const kind = kindOf(tokens, context);
   const has = (keyword: string): boolean => tokens.some((token) => syntaxOf(token) === keyword);
   const isDefinition = kind === 'create' || kind === 'alter';
   const addsCheck = kind === 'alter' && has('check');
@@ -44,23 +55,30 @@ export function checkStatement(source: string, fullTextTables: readonly string[]
     // A call in any other statement fails when it is evaluated.
     if (isDefinition) checkCall(tokens, i);
     if (addsCheck && dateFunctions.has(token.text) && syntaxOf(tokens[i + 1]) === '(') {
-      const reason = 'SQLite would let it read the clock; put the CHECK in a CREATE TABLE';
+      const reason = 'SQLite would let it read the clock; rebuild the table in a migration';
       throw unsupportedError(`${token.text}() in an ALTER TABLE with a CHECK`, reason);
     }
   }
-  if (kind === 'data' || has('select')) checkHiddenColumns(tokens, fullTextTables);
+  if (kind === 'data' || has('select')) checkHiddenColumns(tokens, context.fullTextTables);
   return { kind, namesRank: namesRank(tokens), addsColumn: kind === 'alter' && has('add') };
 }
 
 export const namesRank = (tokens: readonly Token[]): boolean =>
   tokens.some(({ text }) => text === 'rank');
 
-function kindOf(tokens: readonly Token[]): StatementFacts['kind'] {
+function kindOf(
+  tokens: readonly Token[],
+  { isMigrating }: StatementContext,
+): StatementFacts['kind'] {
   const [first = '', second = '', third] = tokens.slice(0, 3).map(syntaxOf);
   if (dataKeywords.includes(first)) return 'data';
   if (first === 'pragma') {
-    if (pragmas.test(second) && third !== '.') return first;
-    throw unsupportedError(`PRAGMA ${tokens[1]?.text}`, `${localReason}; remove the statement`);
+    const isAllowed = pragmas.test(second) || (isMigrating && migrationPragmas.test(second));
+    if (isAllowed && third !== '.') return first;
+    const name = tokens[third === '.' ? 3 : 1]?.text ?? '';
+    if (name !== second)
+      throw unsupportedError('a quoted or qualified pragma', `write PRAGMA ${name}`);
+    throw unsupportedError(`PRAGMA ${name}`, explainPragma(name));
   }
   if (/^(begin|commit|end|rollback|savepoint|release)$/.test(first))
     throw unsupportedError(first.toUpperCase(), transactionReason);
@@ -75,6 +93,16 @@ function kindOf(tokens: readonly Token[]): StatementFacts['kind'] {
     throw unsupportedError('a temporary object', `${localReason}; create an ordinary one`);
   if (second === 'virtual') checkVirtualTable(tokens);
   return first;
+}
+
+function explainPragma(name: string): string {
+  if (tuningPragmas.test(name)) return 'the store manages its own file; remove the statement';
+  if (!migrationPragmas.test(name))
+    return `${localReason}; rewrite any SQL that relies on it, so that it is right without it`;
+  return (
+    'outside a migration, foreign keys are always on, so dropping a table can delete the rows ' +
+    'that refer to it; move any SQL that needs them off to a migration'
+  );
 }
 
 /** Refuses the clauses that act on SQLite's transaction, which spans several commands. */

@@ -46,6 +46,9 @@ export class StatementRunner {
   #hasTriggerWithRank = false;
   /** The connection may have cached a schema or FTS5 settings that a rollback would undo. */
   #hasCachedChanges = false;
+  isMigrating = false;
+  /** True if a statement has written since `begin`. */
+  hasWritten = false;
 
   constructor(db: Database.Database) {
     this.#db = db;
@@ -60,12 +63,13 @@ export class StatementRunner {
 
   begin(): void {
     this.own('SAVEPOINT handler').run();
-    this.#hasCachedChanges = false;
+    this.#hasCachedChanges = this.hasWritten = false;
   }
 
   rollBack(savepoint: 'handler' | 'statement'): void {
     this.own(`ROLLBACK TO ${savepoint}`).run();
     this.own(`RELEASE ${savepoint}`).run();
+    if (savepoint === 'handler') this.hasWritten = false;
     try {
       if (this.#hasCachedChanges) this.reloadSchema();
     } catch (cause) {
@@ -80,6 +84,7 @@ export class StatementRunner {
     const { kind, statement } = prepared;
     chargeSteps(statementSteps);
     if (statement.readonly) return chargeRows(use(statement, false));
+    this.hasWritten = true;
     const changesSchema = kind !== 'data' && kind !== 'pragma';
     const hasFullText = this.#fullTextTables.length > 0;
     const mayConfigure = hasFullText && (prepared.namesRank || this.#hasTriggerWithRank);
@@ -110,7 +115,8 @@ export class StatementRunner {
     const cached = this.#prepared.get(source);
     if (cached !== undefined) return cached;
     // Check first, because preparing some pragmas already executes them.
-    const facts = checkStatement(source, this.#fullTextTables);
+    const { isMigrating } = this;
+    const facts = checkStatement(source, { fullTextTables: this.#fullTextTables, isMigrating });
     const prepared = { ...facts, statement: this.#db.prepare(source).safeIntegers() };
     // A pragma's result, and whether a DROP … IF EXISTS writes, are fixed when it is prepared.
     if (facts.kind !== 'data') return prepared;

@@ -123,6 +123,10 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const throwIfClosed = (): void => application.throwIfClosed();
     this.#election = new ElectionSettings({ ...options, ...context, throwIfClosed });
     codec.setCommandBytesMax?.(this.limits.commandBytesMax);
+    // Defer the stop, because the engine may be in the middle of a turn.
+    options.stateMachine.watchStore?.((error) =>
+      this.#clock.defer(() => context.engine.fail(error)),
+    );
     this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine, {
       lookUp: (id) => application.state.lookUpSession(id),
       expectedUsOf: application.costs.expectedUsOf,

@@ -248,6 +248,11 @@ export interface StateMachine {
    */
   open?(): Promise<Slot | (Partial<StoredPosition> & { readonly slot: Slot })>;
   /**
+   * Called once the replica has started. Call `onFault` if the machine's own store turns out to be
+   * unusable between slots, as in a query. The replica then stops with that error.
+   */
+  watchStore?(onFault: (error: RslError) => void): void;
+  /**
    * Releases the machine's resources. Called once, when the replica has closed, failed or failed to
    * start, even if `open` has not run, and when an offline tool such as `replay` has finished. All
    * saves and loads have ended by then, and the machine is not used again. An exception is logged,

@@ -66,8 +66,9 @@ export class RunningMachine implements StateMachine {
   readonly releases: MachineReleases;
   readonly changes: ReadSets;
   readonly work = new PendingWork();
-  /** These two are defined only for a state on disk. */
+  /** These three are defined only for a state on disk. */
   declare readonly open?: () => Promise<StoredPosition>;
+  declare readonly watchStore?: (onFault: (error: RslError) => void) => void;
   declare readonly close?: () => Promise<void>;
   readonly #active: ActiveRelease;
   readonly #validator: RemoteValidator;
@@ -110,7 +111,8 @@ export class RunningMachine implements StateMachine {
     } else {
       if (typeof store !== 'function') throw missingStoreError();
       const created = (this.#store = checkStore(createObject('store', store)));
-      this.#state = new StoreTransactions(created);
+      const savepoints = (this.#state = new StoreTransactions(created));
+      this.watchStore = (onFault) => savepoints.watch(onFault);
       this.open = () => this.#open();
       this.close = () => this.#storage.close();
     }

@@ -32,7 +32,10 @@ export class TransactionRunner {
 
   /** Returns the state for the handler. */
   begin(origin: Origin, { memoryBytesMax, timeMs }: SlotContext): object {
-    const state = this.#state.begin(memoryBytesMax);
+    const state =
+      origin === 'migration' && this.#state.beginMigration !== undefined
+        ? this.#state.beginMigration()
+        : this.#state.begin(memoryBytesMax);
     this.staged.begin(origin, timeMs);
     return state;
   }

@@ -1,5 +1,5 @@
 /** Runs each call of a machine as a transaction, on a state in memory or on disk. */
-import { QueryFailedError, RslError } from '@rsl/core';
+import { isRslError, QueryFailedError, RslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import type { Store } from '../storage/store.ts';
 import { checkSynchronous } from '../definition/synchronous.ts';
@@ -7,6 +7,8 @@ import { checkSynchronous } from '../definition/synchronous.ts';
 export interface Transactions {
   /** Starts a transaction under the group's limit, and returns the state for its handler. */
   begin(memoryBytesMax: number): object;
+  /** If present, replaces `begin` for a switch of releases. */
+  beginMigration?(): object;
   /** Keeps the changes, and returns their checksum. If this throws, the caller must roll back. */
   commit(): number;
   /** Discards the changes of a handler that has thrown `exception`. May throw StoreFaultError. */
@@ -22,7 +24,8 @@ export class StoreFaultError extends RslError {
   constructor(cause: unknown) {
     const problem = `the store of the state has failed: ${messageOf(cause)}`;
     const advice = 'repair the disk or free some space, and restart this node';
-    super('RSL_STORAGE_FAILED', `${problem}; ${advice}`, { cause });
+    const hasAdvice = isRslError(cause, 'RSL_STORAGE_FAILED');
+    super('RSL_STORAGE_FAILED', hasAdvice ? problem : `${problem}; ${advice}`, { cause });
   }
 }
 
@@ -31,17 +34,39 @@ export class StoreTransactions implements Transactions {
   readonly #store: Store;
   /** After a fault, the store may hold changes that were to be undone, so all calls fail. */
   #fault: StoreFaultError | undefined;
+  #onFault: ((error: RslError) => void) | undefined;
+  #isMigrating = false;
 
   constructor(store: Store) {
     this.#store = store;
   }
 
+  /** See `StateMachine.watchStore`. */
+  watch(onFault: (error: RslError) => void): void {
+    this.#onFault = onFault;
+    this.#store.watch?.((cause) => this.#fail(cause));
+  }
+
+  #fail(cause: unknown): StoreFaultError {
+    this.#fault ??= new StoreFaultError(cause);
+    this.#onFault?.(this.#fault);
+    return this.#fault;
+  }
+
   begin(): object {
+    this.#isMigrating = false;
     this.#call('begin');
     return this.#store.facade ?? this.#store;
   }
 
+  beginMigration(): object {
+    this.#isMigrating = true;
+    this.#call(this.#store.beginMigration === undefined ? 'begin' : 'beginMigration');
+    return this.#store.facade ?? this.#store;
+  }
+
   commit(): number {
+    if (this.#isMigrating) checkSynchronous('store.checkMigration', this.#store.checkMigration?.());
     this.#call('release');
     return 0;
   }
@@ -55,7 +80,7 @@ export class StoreTransactions implements Transactions {
     try {
       if (this.#fault === undefined && this.#store.isStoreFault(exception)) throw exception;
     } catch (cause) {
-      this.#fault = new StoreFaultError(cause);
+      this.#fail(cause);
     }
   }
 
@@ -75,12 +100,12 @@ export class StoreTransactions implements Transactions {
     if (this.#fault !== undefined) throw this.#fault;
   }
 
-  #call(name: 'begin' | 'release' | 'rollBack'): void {
+  #call(name: 'begin' | 'beginMigration' | 'release' | 'rollBack'): void {
     if (this.#fault !== undefined) throw this.#fault;
     try {
-      checkSynchronous(`store.${name}`, this.#store[name]());
+      checkSynchronous(`store.${name}`, this.#store[name]?.());
     } catch (cause) {
-      throw (this.#fault = new StoreFaultError(cause));
+      throw this.#fail(cause);
     }
   }
 }

@@ -22,6 +22,13 @@ export interface Store {
   open(): StoredPosition | Promise<StoredPosition>;
   /** Opens a savepoint, before each command, query, hook and switch of releases. */
   begin(): NotPromise;
+  /**
+   * If present, replaces `begin` for a switch of releases, which runs the new migrations, if any. A
+   * switch is the first transaction of its slot, and others may follow before the `commit`.
+   */
+  beginMigration?(): NotPromise;
+  /** Runs before the `release` of a switch. An exception counts as one of the last migration. */
+  checkMigration?(): NotPromise;
   /** Closes the savepoint, and keeps the changes since then for the next `commit`. */
   release(): NotPromise;
   /** Closes the savepoint, and discards the changes since then. Every query ends in this way. */
@@ -31,6 +38,11 @@ export interface Store {
    * replicas would not fail the command, so this node stops with RSL_STORAGE_FAILED instead.
    */
   isStoreFault(exception: unknown): boolean;
+  /**
+   * Runs once the node has started. Call `onFault` if the store finds a fault outside a handler,
+   * such as a damaged file. The node then stops with RSL_STORAGE_FAILED, even if it is idle.
+   */
+  watch?(onFault: (error: unknown) => void): void;
   /**
    * Atomically stores `position` together with all changes since the previous call. Runs after each
    * slot that has passed all checks, and before, during and after a `load`. Until a load has
@@ -80,13 +92,14 @@ export const onDisk = <S extends Store>(): OnDisk<S extends { facade: infer F } 
   Object.freeze({ kind: 'on-disk' });
 
 const synchronousMethods = ['begin', 'release', 'rollBack', 'isStoreFault', 'commit', 'save'];
+const optionalMethods = ['beginMigration', 'checkMigration', 'watch', 'close'] as const;
 const workMethods = ['values', 'set', 'delete', 'clear'] as const;
 const usedStores = new WeakSet<object>();
 
 /** Throws RSL_INVALID_OPTION unless `value` is a store that no other replica has used. */
 export function checkStore(value: object): Store {
   const store = value as Store;
-  const optional = store.close === undefined ? [] : ['close'];
+  const optional = optionalMethods.filter((name) => store[name] !== undefined);
   for (const name of [...synchronousMethods, 'open', 'load', ...optional]) {
     const method: unknown = Reflect.get(store, name);
     if (typeof method !== 'function')

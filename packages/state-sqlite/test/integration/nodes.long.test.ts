@@ -16,8 +16,13 @@ const log = { sync: 'none' } as const;
 const marker = 'a row to damage';
 const setUp = ['CREATE TABLE t (a)', `INSERT INTO t VALUES ('${marker}')`];
 
-async function start(dataDir: string, id: number, members: MemberAddresses) {
-  const store = () => new SqliteStore(fileOf(dataDir));
+/** Leaves it to the handlers to find damage. */
+class UnscannedStore extends SqliteStore {
+  override watch(): void {}
+}
+
+async function start(dataDir: string, id: number, members: MemberAddresses, Store = SqliteStore) {
+  const store = () => new Store(fileOf(dataDir));
   const options = { machine, store, log, id, members, dataDir, logger: silentLogger };
   const node = await startNode({ ...options, isolation: 'inline' });
   onTestFinished(() => node.close());
@@ -54,7 +59,7 @@ test('a backup restores added and generated columns and a full-text index', asyn
 test('damage stops a node even if its handler catches it, and renewal repairs it', async () => {
   const folder = createFolder();
   const members = { 1: await freeAddress(), 2: await freeAddress(), 3: await freeAddress() };
-  const startMember = (id: number) => start(join(folder, `${id}`), id, members);
+  const startMember = (id: number) => start(join(folder, `${id}`), id, members, UnscannedStore);
   const [first, , third] = await Promise.all([startMember(1), startMember(2), startMember(3)]);
   await first.createGroup(patiently);
   await third.commands.run(setUp, patiently);
@@ -79,6 +84,46 @@ test('damage stops a node even if its handler catches it, and renewal repairs it
     await expect.poll(storeOfThird).toBe(renewed.status().store);
     await renewed.close();
   }
+});
+
+test.each(['a query', 'the scan'])('damage that %s finds stops an idle node', async (finder) => {
+  const [dataDir, members] = [createFolder(), { 1: await freeAddress() }];
+  const first = await start(dataDir, 1, members);
+  await first.createGroup(patiently);
+  await first.commands.run(setUp, patiently);
+  await first.close();
+  damage(fileOf(dataDir));
+  const damaged = await start(
+    dataDir,
+    1,
+    members,
+    finder === 'a query' ? UnscannedStore : undefined,
+  );
+  const failure = once(damaged, 'error');
+  if (finder === 'a query') await damaged.queries.all('SELECT * FROM t', patiently).catch(() => {});
+  const message = expect.stringMatching(/Move it and its -wal file away.*is back$/);
+  expect(await failure).toMatchObject([{ code: 'RSL_STORAGE_FAILED', message }]);
+  await damaged.close();
+
+  rmSync(fileOf(dataDir));
+  const repaired = await start(dataDir, 1, members);
+  expect(await repaired.queries.all('SELECT * FROM t', patiently)).toEqual([{ a: marker }]);
+});
+
+test('a node rebuilds a database that holds only part of the slot of a migration', async () => {
+  const [dataDir, members] = [createFolder(), { 1: await freeAddress() }];
+  const first = await start(dataDir, 1, members);
+  await first.createGroup(patiently);
+  await first.commands.run(setUp, patiently);
+  await first.close();
+  const { db } = new TestStore(dataDir);
+  db.beginMigration();
+  db.run('DELETE FROM t');
+  db.release();
+  db.begin();
+  await db.close();
+  const restarted = await start(dataDir, 1, members);
+  expect(await restarted.queries.all('SELECT * FROM t', patiently)).toEqual([{ a: marker }]);
 });
 
 test('a state on disk gets the engine thread, unless an option rules it out', async () => {

@@ -203,7 +203,7 @@ test.each(["UPDATE f_data SET block = x'ffffffffffffff' WHERE id = 10", 'DELETE 
       await store.restart();
       return store.command("INSERT INTO f VALUES ('fox')");
     };
-    await expect(use()).rejects.toThrow('If the file is damaged');
+    await expect(use()).rejects.toThrow('the file is damaged');
   },
 );
 
