@@ -5,7 +5,7 @@ import { z } from 'zod';
 export const store = defineMachine({
   module: import.meta.url,
   state: () => ({ values: new Map<string, string>() }),
-  schemas: { put: z.object({ key: z.string().min(1).max(100), value: z.string() }) },
+  schemas: { put: z.strictObject({ key: z.string().min(1).max(100), value: z.string() }) },
   commands: {
     put({ values }, { key, value }) {
       values.set(key, value);

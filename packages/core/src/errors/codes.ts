@@ -298,7 +298,8 @@ const descriptions = {
   RSL_VERSION_NOT_ACTIVE: {
     outcome: 'not-executed',
     meaning:
-      "The group's release lacks the command or query. With a byte-level machine, the command " +
+      "The group's release lacks the command or query, or its schema would drop a key that the " +
+      "member's own release accepts. With a byte-level machine, the command " +
       'needs an application version that some voter lacks, or that `groupVersionMax` holds back.',
     action: 'Finish the deploy, then retry. `status().members` shows what each member runs.',
   },

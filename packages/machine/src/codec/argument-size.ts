@@ -16,6 +16,8 @@ export class ArgumentSize {
   binaryBytes = 0;
   /** The sum of the strings' squared lengths. A pattern's time can grow faster than a length. */
   textCost = 0;
+  /** A hash of the lengths and depths of the property names. */
+  shape = 0;
   /** False if the argument has too many items, is nested too deeply, or threw when it was read. */
   isComplete = true;
 
@@ -48,8 +50,11 @@ export class ArgumentSize {
       this.bytes += object.byteLength;
       this.binaryBytes += object.byteLength;
     } else {
-      for (const key in object)
-        this.#addEntry(key, (object as Record<string, unknown>)[key], depth);
+      for (const key in object) {
+        const item = (object as Record<string, unknown>)[key];
+        if (item !== undefined) this.shape = (31 * this.shape + 8 * key.length + depth) & 0xffffff;
+        this.#addEntry(key, item, depth);
+      }
     }
   }
 

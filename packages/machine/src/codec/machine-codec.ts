@@ -120,9 +120,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   #checkAndEncode(call: Invocation): Uint8Array {
     const { name, args } = call;
     const active = call instanceof ValidatedCall ? undefined : this.#active;
-    const validArgs = active
-      ? validateArgument(active.commands.get(name), args, active.argumentBytesMax)
-      : args;
+    const validArgs = active ? validateArgument(active.commands.get(name), args, active) : args;
     const tokens = this.tokenizeCall(name, validArgs);
     return packTokens(call instanceof FollowUp ? [null, ...tokens] : tokens);
   }

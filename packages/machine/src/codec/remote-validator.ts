@@ -186,7 +186,7 @@ export class RemoteValidator {
       const message = `the command ${handler.name} is internal, so no client may call it`;
       throw new RslError('RSL_PERMISSION_DENIED', message);
     }
-    return validateArgument(handler, args, this.#active.argumentBytesMax, isSuspect);
+    return validateArgument(handler, args, this.#active, isSuspect);
   }
 }
 

@@ -1,6 +1,7 @@
 /**
  * Checks the argument of a command, query or watch, whether its caller is local or remote: first
- * the size, and then the schema within a time limit.
+ * the size, and then the schema within a time limit. During a deploy, it also refuses an argument
+ * from which the group's release would strip a key that the replica's own release accepts.
  */
 import { types } from 'node:util';
 import { getHeapStatistics } from 'node:v8';
@@ -11,12 +12,14 @@ import { tags } from '../values/tokens.ts';
 import { plainBuilder } from '../values/value-reader.ts';
 import { propertyPath } from '../values/contents.ts';
 import { argumentTokensMax, tooManyTokensProblem } from '../values/argument-limits.ts';
-import { copyValue, readValue, tokensOf } from '../values/value-codec.ts';
+import { readValue, tokensOf } from '../values/value-codec.ts';
 import { checkArgument, type Handler } from '../definition/handler-table.ts';
 import { discardIfPromise } from '../definition/synchronous.ts';
 import { GuardError } from '../guards/guard-error.ts';
+import type { ActiveRelease } from '../releases/active-release.ts';
 import { runInterruptibly } from '../releases/copy-definition.ts';
 import { ArgumentSize } from './argument-size.ts';
+import { copyArgument, SchemaResult, tryCopy } from './stripped-keys.ts';
 
 /**
  * A time limit starts a thread, which costs far more than a typical call. So a schema runs without
@@ -50,6 +53,8 @@ const timeoutMsMax = 4_000;
 const singleRunLimit: TimeLimit = { cpuMs: timeoutMsMax, attempts: 1 };
 /** How many elements of binary values a schema may list, as it does if it expects an object. */
 const listedElementsMax = 8_192;
+/** How often a schema is tried without some keys of its argument, to see whether it uses them. */
+const triesMax = { untimed: 32, timed: 8, timedForLog: 1 };
 
 /**
  * Returns the argument for the handler: `args` itself, or its schema's output. `isSuspect` means
@@ -58,14 +63,69 @@ const listedElementsMax = 8_192;
 export function validateArgument(
   handler: Handler,
   args: unknown,
-  bytesMax: number,
+  active: ActiveRelease,
   isSuspect = false,
 ): unknown {
   checkArgument(handler, args);
   if (handler.schema === undefined) return args;
   const size = new ArgumentSize(args);
-  checkSize(handler, size, bytesMax);
+  checkSize(handler, size, active.argumentBytesMax);
   const limit = timeLimitFor(size) ?? (isSuspect ? fewItemsLimit : undefined);
+  const inspectsKeys =
+    active.isOutdated ||
+    (active.copies.onStrippedKey !== undefined && handler.sampler.tryPick(size.shape));
+  return inspectsKeys && size.isComplete && typeof args === 'object'
+    ? runSchemaAndInspectKeys(handler, args, active, size, limit)
+    : runSchema(handler, args, size, limit);
+}
+
+function runSchemaAndInspectKeys(
+  handler: Handler,
+  args: unknown,
+  active: ActiveRelease,
+  size: ArgumentSize,
+  limit: TimeLimit | undefined,
+): unknown {
+  const { kind, name, sampler } = handler;
+  const isSampled = !active.isOutdated || sampler.tryPick(size.shape);
+  const validate = (input: unknown): unknown => {
+    if (isSampled) sampler.chargePasses(Math.ceil(size.items / untimedItemsMax));
+    return runSchema(handler, input, size, limit);
+  };
+  // A schema may delete keys in place. Under a time limit, it already gets a copy.
+  const original = limit === undefined ? copyArgument(args) : args;
+  const output = validate(args);
+  const result = new SchemaResult(validate, original, output);
+  const own = active.isOutdated ? active.ownHandlers[kind].find(name) : undefined;
+  if (own !== undefined) {
+    const tries = limit === undefined ? triesMax.untimed : triesMax.timed;
+    const path = result.findStrippedButUsedBy((input) => runSchema(own, input, size, limit), tries);
+    if (path !== undefined) throw strippedKeyError(name, path);
+  }
+  if (!isSampled) return output;
+  sampler.onInspected(size.shape);
+  try {
+    const tries = limit === undefined ? triesMax.untimed : triesMax.timedForLog;
+    for (const path of result.findStripped(tries)) active.copies.onStrippedKey?.(name, path);
+  } catch {
+    // A further run of the schema has timed out. It served only the log, so the call goes on.
+  }
+  return output;
+}
+
+const strippedKeyError = (name: string, path: string): RslError =>
+  new RslError(
+    'RSL_VERSION_NOT_ACTIVE',
+    `the schema of ${name} in the group's release would drop ${path}, which this member's ` +
+      'release accepts. If the key is new, retry after the deploy',
+  );
+
+function runSchema(
+  handler: Handler,
+  args: unknown,
+  size: ArgumentSize,
+  limit?: TimeLimit,
+): unknown {
   if (size.binaryBytes > listedElementsMax) checkBinaryIsNotListed(handler, args, limit);
   return limit === undefined ? applySchema(handler, args) : applySchemaInTime(handler, args, limit);
 }
@@ -212,15 +272,6 @@ function applySchemaInTime(handler: Handler, args: unknown, usualLimit: TimeLimi
   timedOut.add(handler);
   void Promise.resolve().then(() => timedOut.clear());
   throw tooExpensiveError(handler, `did not finish within ${limit.cpuMs} ms`);
-}
-
-/** Returns undefined for a local caller's value that only its schema turns into plain data. */
-function tryCopy(args: unknown): { value: unknown } | undefined {
-  try {
-    return { value: copyValue(args, 'args') };
-  } catch {
-    return undefined;
-  }
 }
 
 let timed: { readonly script: Script; readonly context: Context } | undefined;

@@ -1,6 +1,7 @@
 /** Finds the handler of a command or query, either by name or directly from the encoded call. */
 import { InvalidOptionError, type Role, RslError } from '@rsl/core';
 import { suggestName } from '@rsl/core/internal';
+import { CallSampler } from '../codec/call-sampler.ts';
 import { firstTokenAt } from '../values/tokens.ts';
 import { queryOptionNames } from './calls.ts';
 import type { AnyDefinition, CommandContext, Schema } from './definition.ts';
@@ -11,10 +12,12 @@ import type { AnyDefinition, CommandContext, Schema } from './definition.ts';
 export const nameBytesMax = 64;
 
 export interface Handler {
+  readonly kind: 'command' | 'query';
   readonly name: string;
   readonly nameBytes: Uint8Array;
   readonly run: (state: unknown, args: unknown, context: CommandContext) => unknown;
   readonly schema: Schema | undefined;
+  readonly sampler: CallSampler;
   /** The role that a remote client needs, if the definition names one. */
   readonly role: Role | undefined;
   /** True if no remote client may call the handler. */
@@ -69,10 +72,12 @@ export class HandlerTable {
       const parameterCount = parameterCountOf(run);
       const role = roles.get(name);
       const handler: Handler = {
+        kind,
         name,
         nameBytes: Buffer.from(name),
         run: run.bind(handlers), // So that one handler can call another through `this`.
         schema: schemas.get(name),
+        sampler: new CallSampler(),
         role: role === 'internal' ? undefined : role,
         isInternal: role === 'internal',
         freesMemory: definition.freesMemory?.includes(name) === true,

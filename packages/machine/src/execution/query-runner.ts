@@ -68,7 +68,7 @@ export class QueryRunner {
   /** `detach` must turn the result into a value that holds no part of the state. */
   #runQuery<T>({ name, args: input }: Invocation, detach: (result: unknown) => T): T {
     const handler = this.#active.queries.get(name);
-    const args = validateArgument(handler, input, this.#active.argumentBytesMax);
+    const args = validateArgument(handler, input, this.#active);
     const run = handler.run as (state: unknown, args: unknown) => unknown;
     this.#storage.checkReadable();
     return this.#state.read((state) => {

@@ -69,8 +69,7 @@ export class CallCoalescer {
       const handler = active?.commands.find(name);
       if (this.#mustGoAlone(handler, options)) return target.propose(call, options);
       const deadlineMs = options === undefined ? undefined : target.proposals.checkCall(options);
-      const validArgs =
-        active && handler ? validateArgument(handler, args, active.argumentBytesMax) : args;
+      const validArgs = active && handler ? validateArgument(handler, args, active) : args;
       const multicall = this.#write(name, validArgs);
       if (multicall === undefined)
         return target.propose(new ValidatedCall(name, validArgs), options);

@@ -1,12 +1,13 @@
 /** The release whose code checks a replica's calls, answers its queries and executes its slots. */
 import { defaultLimits, type ReleaseId, RslError } from '@rsl/core';
 import type { AnyDefinition } from '../definition/definition.ts';
-import { HandlerTable } from '../definition/handler-table.ts';
+import { type Handler, HandlerTable } from '../definition/handler-table.ts';
 import type { LoadedRelease, ReleaseCopies } from './release-copies.ts';
 
 export class ActiveRelease {
   readonly copies: ReleaseCopies;
   readonly own: LoadedRelease;
+  readonly ownHandlers: Readonly<Record<Handler['kind'], HandlerTable>>;
   /** The replica's own release while the group has none. */
   code: LoadedRelease;
   commands: HandlerTable;
@@ -23,6 +24,7 @@ export class ActiveRelease {
     this.code = this.own = this.load(copies.own);
     this.commands = new HandlerTable(this.definition, 'command');
     this.queries = new HandlerTable(this.definition, 'query');
+    this.ownHandlers = { command: this.commands, query: this.queries };
   }
 
   get definition(): AnyDefinition {

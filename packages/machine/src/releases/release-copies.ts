@@ -27,6 +27,8 @@ export interface ReleaseCopies {
   load(id: ReleaseId): LoadedRelease | undefined;
   /** Is called with a query that was ended, because it has blocked the node for seconds. */
   onEndlessQuery?(query: string, error: Error): void;
+  /** Is called for some of the calls from whose argument the schema has stripped a key. */
+  onStrippedKey?(handler: string, path: string): void;
   /** See `Releases.store`. */
   store(): Promise<void>;
   /** Is called with each slot before it executes, and with 0 after it. */

@@ -23,6 +23,7 @@ import { type Copy, moduleError } from './copy.ts';
 import { type Imports, importAll } from './imports.ts';
 import { type LoadError, loadCopy } from './load-copy.ts';
 import { makeCopy } from './make-copy.ts';
+import { createStrippedKeyLog } from './stripped-key-log.ts';
 
 interface Release {
   readonly copy: Copy;
@@ -131,6 +132,7 @@ async function copiesAround(
     },
     onEndlessQuery: (query, err) =>
       logger.error({ event: 'endless-query', query, err }, 'ended a query that ran too long'),
+    onStrippedKey: createStrippedKeyLog(logger),
     async store() {
       for (const copy of inUse.values()) files?.save(copy);
       // `ids` has promised these copies.
