@@ -17,7 +17,7 @@ export function commitFailedError(path: string, status: NativeStatus): RslError 
 
 /** This error is not fatal: no part of the append was stored, and later appends may succeed. */
 export function logFullError(path: string, bytes: number): RslError {
-  const advice = 'truncate the log, or enlarge it with growNvmLog';
+  const advice = 'save a snapshot, or stop the replica and enlarge the log with growNvmLog';
   return new RslError('RSL_STORAGE_FULL', `${path}: no space for ${bytes} bytes; ${advice}`);
 }
 
@@ -70,7 +70,7 @@ export function toStorageError(path: string, cause: unknown): unknown {
   }
   const isLocked = errorNumber === errnoWouldBlock;
   const advice = isLocked
-    ? 'the log is already open; stop the process that uses it, or use another file'
+    ? 'the log is already open; stop the process that uses it, or give each replica its own file'
     : "check the device, and the file's path, owner and mode";
   const code = isLocked ? 'RSL_STORAGE_LOCKED' : 'RSL_STORAGE_UNUSABLE';
   return new RslError(code, `${path}: ${advice} (${(cause as Error).message})`, { cause });

@@ -103,7 +103,7 @@ class RingInspector {
     if (!isFormerVote || slot <= decidedAtIdChange)
       this.#summary.applyValue(slot, ballot, /* raisesPromise */ !isFormerVote, isValueCorrupt);
     if (isValueCorrupt)
-      this.#damage.add(this.#path, position, `the value of slot ${slot} fails its checksum`);
+      this.#damage.add(this.#path, position, `the value of slot ${slot} fails its checksum`, slot);
     const kind = ballot === undefined ? 'decided' : 'vote';
     const value = isValueCorrupt ? undefined : storedValueOf(memory, header);
     this.#add({ kind, slot, ballot, bytes, checksum, value }, position);

@@ -43,7 +43,8 @@ test.each([
     damageCount: 1,
     stores: [{ lastSlot: 4, lost }],
   });
-  await expect(locked.openDecidedLog()).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
+  const reading = locked.openDecidedLog().then((log) => log.read(2, 3, () => {}));
+  await expect(reading).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
 });
 
 test('reads the records before a lost tail', async () => {

@@ -1,20 +1,22 @@
 /** Collects the problems found while inspecting a log or snapshot directory. */
-import { InvalidOptionError, RslError } from '@rsl/core';
+import { InvalidOptionError, RslError, type Slot } from '@rsl/core';
 
 const listedProblemsMax = 1_000;
 
 /** Lists the first 1,000 problems and only counts the rest. */
 export class DamageList {
-  readonly list: { file: string; offset: number; problem: string }[] = [];
+  readonly list: { file: string; offset: number; problem: string; slot?: Slot }[] = [];
   count = 0;
 
   get isFull(): boolean {
     return this.count >= listedProblemsMax;
   }
 
-  add(file: string, offset: number, problem: string): void {
+  /** Pass `slot` if only the value of that slot is damaged. */
+  add(file: string, offset: number, problem: string, slot?: Slot): void {
     this.count += 1;
-    if (this.list.length < listedProblemsMax) this.list.push({ file, offset, problem });
+    if (this.list.length < listedProblemsMax)
+      this.list.push({ file, offset, problem, ...(slot === undefined ? {} : { slot }) });
   }
 
   /** Retains only the first `count` problems. */

@@ -120,7 +120,7 @@ interface Holder {
 const anotherProcess = 'another process';
 
 function lockedError(directory: string, { cause, description = anotherProcess }: Holder): RslError {
-  const advice = 'stop that process, or use another directory';
+  const advice = 'stop that process. If it runs a different replica, give each its own directory';
   const message = `${directory} is used by ${description}; ${advice}`;
   return new RslError('RSL_STORAGE_LOCKED', message, { cause });
 }

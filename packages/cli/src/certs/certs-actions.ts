@@ -30,6 +30,7 @@ const initialClients = [
 ] as const;
 const reloadAdvice =
   'reload every node (reloadTls, or SIGHUP for rsl-server) or restart it, and then the clients';
+const rotationAdvice = `Before each of the two, distribute the changed files, ${reloadAdvice}`;
 
 export async function init({ days, dir, group, host, members }: InitOptions): Promise<void> {
   const directory = new CertificateDirectory(dir);
@@ -97,7 +98,7 @@ export async function rotateAuthority({ dir }: DirectoryOptions): Promise<void> 
   const directory = new CertificateDirectory(dir);
   const old = directory.readAuthority();
   if (directory.readTrusted().length > 1) {
-    const advice = 'finish it with `certs renew` and `certs retire-ca`';
+    const advice = `finish it with \`certs renew\` and \`certs retire-ca\`. ${rotationAdvice}`;
     throw new InvalidOptionError('--dir', `a CA rotation is in progress in ${dir}; ${advice}`);
   }
   const { cert, key } = await createAuthority(newAuthorityName());
@@ -131,7 +132,8 @@ export function retireAuthority({ dir }: DirectoryOptions): void {
   const stale = directory.readIssued().filter(({ certificate }) => !certificate.verify(publicKey));
   if (stale.length > 0) {
     const names = stale.map(({ name }) => name).join(', ');
-    throw new InvalidOptionError('--dir', `the old CA signed ${names}; run \`certs renew\` first`);
+    const advice = `run \`certs renew\` first, and then \`certs retire-ca\`. ${rotationAdvice}`;
+    throw new InvalidOptionError('--dir', `the old CA signed ${names}; ${advice}`);
   }
   directory.writeCertificates('ca', cert);
   removeFileSync(directory.pathOf('ca-old.key'));

@@ -46,6 +46,7 @@ const adviceByCode: Readonly<Partial<Record<RslErrorCode, string>>> = {
   RSL_CLIENT_REFUSED: addressAdvice,
   RSL_UNREACHABLE: addressAdvice,
   RSL_INVALID_OPTION: '',
+  RSL_LOG_CORRUPT: '',
   RSL_DEVICE_UNAVAILABLE: '',
   RSL_STATE_MACHINE_FAILED: '',
   RSL_UNSUPPORTED_ENVIRONMENT: '',

@@ -176,8 +176,9 @@ const descriptions = {
     action:
       'Create a group only once, not at every start. Compare your member list with ' +
       '`status().members`. Never delete the log of a replica that has a group. If an attempt ' +
-      'failed halfway, and all members are running but none has a group, empty all of their ' +
-      'data directories, and start over.',
+      'failed halfway, and all members are running but none has a group, stop them, and start ' +
+      'over with new data directories. If the old ones were restored or recovered, first ' +
+      'restore the same backup or recovered snapshot into each new one.',
   },
   RSL_CREATION_INCOMPLETE: {
     outcome: 'none',
@@ -201,7 +202,9 @@ const descriptions = {
     class: 'RetiredError',
     outcome: 'not-executed',
     meaning: 'This replica was removed from its group, and no other member needs its data.',
-    action: "Use one of the members listed in the message. This replica's data can be deleted.",
+    action:
+      "Use one of the members listed in the message. This replica's data can be deleted. On a " +
+      'host, use `deleteGroup`, because other groups share the directory.',
   },
   RSL_LOG_TRUNCATED: {
     class: 'LogTruncatedError',
@@ -215,7 +218,10 @@ const descriptions = {
     class: 'CorruptionError',
     outcome: 'none',
     meaning: 'Durable log data failed its checksum. This is damage, not an interrupted write.',
-    action: 'Keep the files for diagnosis. Replace this member, or restore the affected file.',
+    action:
+      'Keep the files, and do not put older copies in their place. Replace this member only if ' +
+      'a majority of the voters runs without it. Otherwise follow "The log is corrupt" in ' +
+      'docs/guide/operations.md.',
   },
   RSL_LOG_UNSYNCED: {
     outcome: 'none',
@@ -223,8 +229,8 @@ const descriptions = {
       'The log was written without fsync and the machine has since rebooted, so the replica may ' +
       'have lost promises and votes.',
     action:
-      'Restart the replica with an empty directory. Then make it a voter again with a membership ' +
-      'change that lists it under `renew`.',
+      'Keep the data directory. If a majority of the voters runs without this replica, start it ' +
+      'with a new one, and `renew` it. Otherwise use `rsl recover`; see docs/guide/backup.md.',
   },
   RSL_SNAPSHOT_CORRUPT: {
     class: 'SnapshotCorruptError',
@@ -258,8 +264,8 @@ const descriptions = {
       'package, runtime or processor that has changed. The data is intact.',
     action:
       'Start with the previous packages and runtime again, then follow the guide that the ' +
-      'message names. If nothing reproduces the log, replace the member, or as a last resort ' +
-      'set `acceptMismatchAt`.',
+      'message names. If nothing reproduces the log, replace the member, provided that a ' +
+      'majority of the voters serves without it. As a last resort, set `acceptMismatchAt`.',
   },
   RSL_UPGRADE_FAILED: {
     outcome: 'not-executed',
@@ -320,7 +326,7 @@ const descriptions = {
   RSL_STORAGE_LOCKED: {
     outcome: 'none',
     meaning: 'Another process is using the directory.',
-    action: 'Stop that process or use a different directory.',
+    action: 'Stop that process. If it runs a different replica, give each its own directory.',
   },
   RSL_STORAGE_STALLED: {
     outcome: 'unknown',
@@ -341,8 +347,8 @@ const descriptions = {
       'the log, and no snapshot can replace it. It may be left over from another group, or from ' +
       'an earlier group of the same name. Offline tools report this error for any stored state.',
     action:
-      "Check that the data directory is the right one. If it is, move away the state machine's " +
-      'files. The replica then rebuilds the state from its log or from another member.',
+      'Check that the data directory is the right one, and then do what the message says. Keep ' +
+      "the state machine's files, which may be the last copy of their data.",
   },
   RSL_WRONG_STORE: {
     outcome: 'none',
@@ -359,7 +365,8 @@ const descriptions = {
       'Because it may have lost promises and votes, it no longer counts as a voter.',
     action:
       'Restart the replica, which rejoins as a non-voter. Then make it a voter again with a ' +
-      'membership change that lists it under `renew`.',
+      'membership change that lists it under `renew`. That needs a majority of the voters ' +
+      'without this replica. If there is none, see docs/guide/backup.md.',
   },
   RSL_STATE_MACHINE_FAILED: {
     class: 'StateMachineFailedError',

@@ -82,7 +82,7 @@ export class CorruptionError extends RslError {
     file: string,
     offset: number,
     problem: string,
-    advice = 'keep the file for diagnosis, and replace this member or restore the file',
+    advice = 'keep the files, and follow "The log is corrupt" in docs/guide/operations.md',
   ) {
     super('RSL_LOG_CORRUPT', `${file}, byte ${offset}: ${problem}; ${advice}`);
     this.file = file;

@@ -117,10 +117,10 @@ export function toStorageError(directory: string, cause: unknown): unknown {
   const advice: Record<string, string> = {
     ENOTDIR: 'a component of the path is a file; pass the path of a directory',
     EEXIST: 'the path is a file; pass the path of a directory',
-    EROFS: 'the file system is read-only; mount it writable, or use another directory',
+    EROFS: 'the file system is read-only; check the disk, and mount it writable',
     EACCES: 'permission denied; check owner and mode',
     EPERM: 'permission denied; check owner and mode',
-    ENOENT: 'the directory cannot be created; use another path',
+    ENOENT: 'the directory cannot be created; check the path, and that its volume is mounted',
     ENAMETOOLONG: 'the path is too long; use a shorter one',
     EMFILE: 'too many open files; raise the limit (ulimit -n)',
   };

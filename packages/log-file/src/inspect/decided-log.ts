@@ -13,7 +13,7 @@ const logIn = (directory: string): InspectableLog => ({
  * Opens the decided prefix of the log in `directory`, for `replay` in `@rsl/snapshot/offline`.
  * Rejects with the errors of `inspectLog`, and with `RSL_LOG_CORRUPT` if the log is damaged,
  * because an unreadable record might supersede an earlier vote. A log that only lacks its last
- * records is accepted.
+ * records is accepted, and a corrupt value fails only a `read` of its slot.
  */
 export async function openDecidedLog(
   directory: string,

@@ -105,7 +105,7 @@ export class RecordCollector {
       const isCorrupt = corruptOffsets.has(stored.at);
       if (isCorrupt) {
         const problem = `the value of slot ${stored.slot} fails its checksum`;
-        this.#damage.add(file, header.offset + stored.valueAt - groupAt, problem);
+        this.#damage.add(file, header.offset + stored.valueAt - groupAt, problem, stored.slot);
       }
       const record = this.#applyRecord(segment, stored, memory, header, isCorrupt);
       const summary = this.#summaries.get(stored.ownerId);

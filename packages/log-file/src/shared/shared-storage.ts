@@ -254,7 +254,7 @@ export class SharedStorage {
       throw tooManyGroupsError(this.directory);
     if (this.#nextOwnerId > ownerIdMax) {
       const problem = `${ownerIdMax} groups have been created in ${this.directory}`;
-      throw new RslError('RSL_STORAGE_FULL', `${problem}; use another directory`);
+      throw new RslError('RSL_STORAGE_FULL', `${problem}; create new ones on another host`);
     }
     const id = this.#nextOwnerId++;
     const entry: OwnerEntry = {
@@ -318,14 +318,14 @@ export class SharedStorage {
 function tooManyGroupsError(directory: string): RslError {
   const problem = `${directory} already holds the maximum of ${groupsMax} groups`;
   const cause = new OverloadedError('groupsMax', problem);
-  return new RslError('RSL_STORAGE_FULL', `${problem}; delete one, or use another directory`, {
+  return new RslError('RSL_STORAGE_FULL', `${problem}; create new ones on another host`, {
     cause,
   });
 }
 
 function alreadyOpenError(directory: string, group: string): RslError {
   const problem = `the log of ${JSON.stringify(group)} is already open in this process`;
-  const advice = 'close it, or use another directory';
+  const advice = 'close it first';
   return new RslError('RSL_STORAGE_LOCKED', `${directory}: ${problem}; ${advice}`);
 }
 

@@ -7,7 +7,8 @@ import type { WriteBuffer } from './write-buffer.ts';
 /** The size limit for a single append. */
 export const appendBytesMax = 128 * 1024 * 1024;
 
-export const diskFullAdvice = 'free up disk space, raise storeBytesMax, or truncate the log';
+export const diskFullAdvice =
+  "free up disk space, raise storeBytesMax, or save a snapshot; never delete the log's files";
 
 function logStoppedError(problem: string, cause: Error): RslError {
   const advice = 'the log has stopped; repair the disk, then restart';

@@ -83,6 +83,8 @@ async function syncAllFiles(directory: string): Promise<void> {
 
 function lostWritesError(directory: string): RslError {
   const problem = `${directory} was not synced before a reboot, so promises and votes may be lost`;
-  const advice = 'restart with an empty directory, then use `renew` to let this member vote again';
+  const advice =
+    'keep the data directory. If a majority of the voters runs without this member, start it ' +
+    'with a new one, and `renew` it. Otherwise use `rsl recover`; see docs/guide/backup.md';
   return new RslError('RSL_LOG_UNSYNCED', `${problem}; ${advice}`);
 }

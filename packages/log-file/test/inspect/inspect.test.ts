@@ -170,6 +170,7 @@ describe('a damaged log', () => {
         file: segmentPath(directory),
         offset,
         problem: `the value of slot ${2 * i + 2} fails its checksum`,
+        slot: 2 * i + 2,
       })),
     );
     expect(records.map(({ record }) => 'value' in record && record.value !== undefined)).toEqual([

@@ -45,11 +45,12 @@ export class ActiveRelease {
   load(id: ReleaseId): LoadedRelease {
     const release = this.copies.load(id);
     if (release !== undefined) return release;
-    const advice =
+    const remedy =
       this.own.kind === 'copy'
-        ? 'start it once with that release, or replace the member'
-        : 'a machine without `module` cannot change once its group has data. Undo the change, or ' +
-          'delete the data';
+        ? 'start it once with that release, or replace the member if a majority of the voters ' +
+          'serves without it. If that release has no `module`, start with it'
+        : 'a machine without `module` cannot change once its group has data. Undo the change';
+    const advice = `${remedy}, take a backup, and restore that for the new code`;
     const problem = `the data needs release ${id}, of which this member has no copy`;
     throw new RslError('RSL_RELEASE_MISSING', `${problem}; ${advice}; see docs/guide/upgrades.md`);
   }

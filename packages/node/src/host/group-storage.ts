@@ -139,7 +139,11 @@ export class GroupStorage {
     await this.finishDeletion(group);
     if (this.#has(group)) {
       const problem = `this host already has group ${JSON.stringify(group)}`;
-      throw new InvalidOptionError('group', `${problem}; delete it first, or use another name`);
+      throw new InvalidOptionError(
+        'group',
+        `${problem}; restore under another name. Delete the existing group only once that has ` +
+          'worked, because a deletion also removes its snapshots',
+      );
     }
     return this.#withStorageErrors(() =>
       writeGroupDirectory(this.directoryOf(group), (to) => restoreBackup({ ...options, to })),

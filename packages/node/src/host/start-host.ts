@@ -94,7 +94,8 @@ function checkNotSingleNode(dataDir: string): void {
   throw new RslError(
     'RSL_WRONG_STORE',
     `${dataDir} belongs to a single node; open it with startNode, or give the host another ` +
-      'directory. To move the group to a host, pass its snapshot to host.restoreBackup()',
+      'directory. To move the group to a host, stop its clients, call node.backup(), and pass ' +
+      'that backup to host.restoreBackup()',
   );
 }
 

@@ -35,7 +35,8 @@ function logMembershipProblems(
         'this member cannot vote, because its data was lost or is a copy; if voting does not ' +
           `resume automatically, let member ${self} vote again with node.members.renew() or ` +
           '`rsl members renew`. That needs a majority of the voters; if the group has none, ' +
-          'restart this member with its previous data directory and log',
+          'restart this member with the original data directory and log that it last voted ' +
+          'with. If a majority has lost those, keep the copies, and use `rsl recover`',
       );
     }
   };

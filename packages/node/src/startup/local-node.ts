@@ -94,14 +94,18 @@ export function markLocalDirectory(dataDir: string): () => void {
 }
 
 /** Creates the group if needed, and waits until it runs this node's release, or never will. */
-export async function startLocalGroup(node: RunningNode, logger: Logger): Promise<void> {
+export async function startLocalGroup(
+  node: RunningNode,
+  dataDir: string,
+  logger: Logger,
+): Promise<void> {
   const { members, store } = node.status();
   // A custom log is outside `dataDir`, so the marker does not vouch for it.
   if (members.some(({ addresses }) => addresses['local'] !== address))
     throw memberDataError('the log');
   // A copied log gets a new store ID, and cannot vote until a majority has admitted that ID.
   if (members.some((member) => member.store !== store)) throw copiedDataError();
-  if (members.length === 0) await node.createGroup();
+  await createGroupOnce(node, dataDir);
   // This only saves an election timeout. The loop below finds out why a node cannot lead.
   node.campaign().catch(() => {});
   // Until the node has recovered, it may still execute a switch that its log holds.
@@ -120,18 +124,38 @@ export async function startLocalGroup(node: RunningNode, logger: Logger): Promis
   }
 }
 
+/** The marker is empty until the group exists. From then on, a log without a group is a loss. */
+async function createGroupOnce(node: RunningNode, dataDir: string): Promise<void> {
+  const marker = markerOf(dataDir);
+  const hadGroup = withStorageErrors(`read ${marker}`, () => fs.statSync(marker).size > 0);
+  if (node.status().members.length === 0) {
+    if (hadGroup) throw lostLogError(dataDir);
+    await node.createGroup();
+  }
+  if (!hadGroup) withStorageErrors(`write ${marker}`, () => replaceFile(marker, 'created\n'));
+}
+
+const lostLogError = (dataDir: string): RslError =>
+  new RslError(
+    'RSL_WRONG_STORE',
+    `the node in ${dataDir} has run before, but its log is empty; mount the log's volume, or ` +
+      'put the log back in place of the empty one. If it is lost, restore a backup into a new ' +
+      'directory. To start without any data, use a new directory',
+  );
+
 const copiedDataError = (): RslError =>
   new RslError(
     'RSL_WRONG_STORE',
-    'dataDir is a copy, which a single local node cannot use. Start with the original, or make a ' +
-      'new copy and start with `log: { moved: true }`. If only this copy is left, run ' +
-      '`rsl recover --data COPY --to NEW`, and start with NEW',
+    'dataDir is a copy, which a single local node cannot use. Start with the original, or ' +
+      'copy the stopped original again and start with `log: { moved: true }`. If only this copy ' +
+      'is left, run `rsl recover --data COPY --to NEW`, and start with NEW',
   );
 
 /** A local node has no peer to catch up from. */
 const missingCopyError = (id: string): RslError =>
   new RslError(
     'RSL_RELEASE_MISSING',
-    `the data needs release ${id}, of which this node has no copy; start once with that code, or ` +
-      'use a new directory. Only a machine with `module: import.meta.url` keeps copies',
+    `the data needs release ${id}, of which this node has no copy; start once with that code. ` +
+      'If it has no `module: import.meta.url`, no copy is kept, so then take a backup, and ' +
+      'restore that for the new code',
   );

@@ -43,6 +43,11 @@ export type LoadResult =
   /** The state must come from a peer. */
   | { readonly kind: 'awaiting-snapshot' };
 
+const missingLogAdvice =
+  "check the log's path, and that its volume is mounted. If the log is lost, keep the " +
+  'snapshots. Start with a new data directory if a majority of the voters runs without this ' +
+  'replica, and see docs/guide/backup.md if not';
+
 export class SnapshotLoader {
   readonly #context: SnapshotLoaderContext;
 
@@ -103,9 +108,8 @@ export class SnapshotLoader {
     const location = await this.#context.catalog.store.findQuarantined?.();
     if (location === undefined) return;
     const problem =
-      'the log has no group, but a snapshot is quarantined. Either a restored backup is corrupt, ' +
-      'or only the log directory was emptied. Empty the log and snapshot directories, and ' +
-      'restore the backup again if there was one';
+      'the log has no group, but a snapshot is quarantined. If this is a restored backup, it is ' +
+      `corrupt: restore again, into a new data directory. Otherwise ${missingLogAdvice}`;
     throw new SnapshotCorruptError(location, 0, problem);
   }
 
@@ -200,7 +204,11 @@ function checkSameGroup(
     foreign.membership.number === emptyMembership.number
       ? `${snapshot} is a restored backup, but ${log}, which did not start from that backup`
       : `${snapshot} belongs to group ${foreign.membership.group}, but ${log}`;
-  const remedy = 'move the snapshots away, or restore the matching log';
+  const remedy =
+    group === undefined
+      ? missingLogAdvice
+      : 'check the paths of both. Move that snapshot away only if the log has the group that you ' +
+        'want. A backup must be restored into a new data directory';
   throw new RslError('RSL_WRONG_STORE', `${problem}; ${remedy}`);
 }
 

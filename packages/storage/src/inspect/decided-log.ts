@@ -74,7 +74,7 @@ export async function scanValues(
   let locations = new SlotLocations();
   let outcomes: OutcomesRecord[] = [];
   let hasDeletion = false;
-  const { damage, identity, stores } = await log.inspect({
+  const { damage, damageCount, identity, stores } = await log.inspect({
     onProgress,
     visit: (writeGroup) => {
       for (const { group: recordGroup, offset, record } of writeGroup.records) {
@@ -90,7 +90,11 @@ export async function scanValues(
     },
   });
   // Tolerate damage at the end of the log, because the decided slots before it are still correct.
-  const firstDamage = damage.find(({ isAtTail }) => !isAtTail);
+  // A corrupt value fails only a read of its slot, unless it may hide damage that is not listed.
+  const isAllListed = damageCount === damage.length;
+  const firstDamage = damage.find(
+    ({ isAtTail, slot }) => !isAtTail && (slot === undefined || !isAllListed),
+  );
   if (firstDamage !== undefined) {
     throw new CorruptionError(firstDamage.file, firstDamage.offset, firstDamage.problem);
   }
@@ -199,6 +203,7 @@ export class ScannedLog implements DecidedLog {
         await buffer.flush();
       },
     });
+    if (buffer.corruption !== undefined) throw buffer.corruption;
     // If a slot is missing now, a running replica must have truncated it since the first scan.
     if (buffer.nextSlot <= to) throw new LogTruncatedError(buffer.nextSlot, buffer.nextSlot + 1);
   }
@@ -207,6 +212,8 @@ export class ScannedLog implements DecidedLog {
 /** Accepts values in log order and emits them in slot order. */
 class ReorderBuffer {
   nextSlot: Slot;
+  /** The first corrupt value. It is not thrown, because a scan lists such errors and goes on. */
+  corruption: CorruptionError | undefined;
   readonly #to: Slot;
   readonly #consume: ValueConsumer;
   readonly #buffered = new Map<Slot, Value>();
@@ -219,8 +226,11 @@ class ReorderBuffer {
   }
 
   add({ checksum, slot, value }: InspectedValue, file: string, offset: number): void {
+    if (this.corruption !== undefined) return;
     if (value === undefined) {
-      throw new CorruptionError(file, offset, `the value of slot ${slot} fails its checksum`);
+      const problem = `the value of slot ${slot} fails its checksum`;
+      this.corruption = new CorruptionError(file, offset, problem);
+      return;
     }
     this.#bytes += value.length;
     if (this.#bytes > reorderBytesMax) {

@@ -11,6 +11,8 @@ export interface Damage {
   readonly problem: string;
   /** True if only the end of the log is affected. The records before the damage are usable. */
   readonly isAtTail?: boolean;
+  /** Set if only the value of this slot is affected. All other records are usable. */
+  readonly slot?: Slot;
 }
 
 /** One of the files (segments) that make up the log. */

@@ -122,7 +122,8 @@ export class ReceivedRefusals {
           `two groups have the same name: replica ${member} belongs to another group than this ` +
           'replica. They share no data, and clients may reach either. If one was created by ' +
           'mistake, stop its members, move their data away, and start them with the member list ' +
-          'of the other group. If they are unrelated, correct their addresses';
+          'of the other group, which discards every command that the mistaken group ' +
+          'acknowledged. If they are unrelated, correct their addresses';
         return { kind: 'other-group', member, message };
       });
     const notAdmittedRefusal = refusals.find(([, { reason }]) => reason !== 'other-group');

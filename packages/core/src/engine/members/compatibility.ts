@@ -240,7 +240,8 @@ export class Compatibility implements Component {
         `two groups have the same name: replica ${member} belongs to ${group}, and this replica ` +
         `to ${membership.group}. They share no data, and clients may reach either. If one ` +
         'was created by mistake, stop its members, move their data away, and start them with ' +
-        'the member list of the other group. If they are unrelated, correct their addresses';
+        'the member list of the other group, which discards every command that the mistaken ' +
+        'group acknowledged. If they are unrelated, correct their addresses';
       alarms.push({ kind: 'other-group', member, message });
     }
     this.#deps.alarms.set(this, alarms);

@@ -30,8 +30,10 @@ export function checkLostVotes(
     `lost the votes in ${slots.length} slots, starting at slot ${first}; they may hold ` +
     'acknowledged commands, and the group has no other voter to repair them';
   const advice =
-    'keep the files and check the disk; to continue without those commands, follow the procedure ' +
-    'for a lost majority (`rsl recover`, or `rsl-server recover` for the Redis server)';
+    'keep the files and check the disk; to continue without the commands from that slot on, ' +
+    'follow the procedure for a lost majority (`rsl recover`, or `rsl-server recover` for ' +
+    'the Redis server). If that finds a corrupt value, run `replay --to BACKUP` with ' +
+    `\`--through ${first - 1}\`, and restore that backup`;
   const unknownOffset = 0;
   const error = new CorruptionError('log', unknownOffset, problem, advice);
   if (membership.members.length === 1) throw error;

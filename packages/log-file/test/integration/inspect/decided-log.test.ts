@@ -105,11 +105,21 @@ describe('openDecidedLog', () => {
     await expect(readDecided(directory, 2)).rejects.toMatchObject({ code: 'RSL_LOG_TRUNCATED' });
   });
 
-  test('rejects a log with any damage', async () => {
+  test('rejects only the reads that include a corrupt value', async () => {
     const corrupted = vote(2);
     const directory = await createClosedLog([vote(1), corrupted, vote(3), decidedThroughRecord(3)]);
     modifyFile(segmentPath(directory), (bytes) => {
       const offset = bytes.indexOf(valueOf(corrupted).bytes);
+      bytes[offset] = (bytes[offset] as number) ^ 1;
+    });
+    await expect(readDecided(directory, 1)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
+    expect(await readDecided(directory, 3)).toEqual([lineOf(vote(3))]);
+  });
+
+  test('rejects a log with a corrupt record header', async () => {
+    const directory = await createClosedLog([vote(1)], [vote(2)], [decidedThroughRecord(2)]);
+    modifyFile(segmentPath(directory), (bytes) => {
+      const offset = bytes.indexOf(valueOf(vote(1)).bytes) - 1;
       bytes[offset] = (bytes[offset] as number) ^ 1;
     });
     await expect(openDecidedLog(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });

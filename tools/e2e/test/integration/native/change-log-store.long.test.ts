@@ -103,7 +103,7 @@ test('a group that lost its quorum to two moves at once resumes with an old log'
   await group.stop(1, 2);
   for (const id of [1, 2]) await group.start(id, ids, { ...common, ...onNvm(group, id) });
   const advice = () => group.warnings.find((text) => text.startsWith('2: this member cannot vote'));
-  await expect.poll(advice, eventually).toContain('restart this member with its previous data');
+  await expect.poll(advice, eventually).toContain('restart this member with the original data');
   expect((await group.node(3).replica.canStop()).canStop).toBe(false);
 
   await group.stop(2);
