@@ -26,7 +26,9 @@ async function writeValues({ snapshotAfter = '' } = {}): Promise<void> {
 
 async function readValue(directory: string): Promise<unknown> {
   const node = await startNode({ machine, dataDir: at(directory), logger });
-  return node.queries.get().finally(() => node.close());
+  const value = await node.queries.get();
+  await node.close();
+  return value;
 }
 
 function corrupt(file: string, text: string): void {

@@ -134,7 +134,7 @@ export async function assembleNode(
   await finishStart(node, async () => {
     if (ownsLog) recordLogLocation(dataDir, log);
     if (ownsLog) warnOfFileSystem(dataDir, logger);
-    if (isLocal) await startLocalGroup(node, dataDir, logger);
+    if (isLocal && ownsLog) await startLocalGroup(node, dataDir, logger);
     const gateway = { administer: createAdministration(node, members, logger), clock, logger };
     node.clients = await serve(replica, network, { ...gateway, stateMachine, users });
   });
