@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { addOfflineCommands } from './backup/offline-commands.ts';
 import type { BuiltInMachine } from './backup/replay.ts';
 import { addCallCommands } from './calls/call-commands.ts';
+import { addWorkCommands } from './calls/work-commands.ts';
 import { addCertsCommands } from './certs/certs-command.ts';
 import { exitCodeOf, formatFailure } from './common/failure.ts';
 import { printJson, printToStderr, setJsonOutput, setProgramName } from './common/output.ts';
@@ -46,6 +47,7 @@ export function addOperatorCommands(root: Command, options: OperatorCommandOptio
   addMembersCommands(root);
   addLeaderCommands(root);
   addCallCommands(root);
+  addWorkCommands(root);
   addSnapshotCommands(root);
   addOfflineCommands(root, options.machine);
   addInspectCommands(root);

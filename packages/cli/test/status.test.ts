@@ -65,6 +65,7 @@ test('shows alarms and progress, but does not present a stale report as current'
     address: 'h:1',
     executedThrough: 4,
     lagSlots: 5,
+    release: 'abc',
     report,
   } as const;
   const catchUp = { fromSlot: 0, targetSlot: 9 };
@@ -85,13 +86,34 @@ test('shows alarms and progress, but does not present a stale report as current'
   expect(lines.slice(2)).toEqual([
     'leader 1, configuration 1, election timeout 300 ms, vote timeout 400 ms',
     '',
-    'id  role   state        voting  address  executed  lag  version  log    free   certificate',
-    '1   voter  follower     yes     h:1      4         5    1.2.3    1 MiB  1 GiB  3 days',
-    '2   voter  unreachable  no      h:1      4         5    1.2.3    -      -      3 days',
+    'id  role   state        voting  address  executed  lag ' +
+      ' release  version  log    free   certificate',
+    '1   voter  follower     yes     h:1      4         5   ' +
+      ' abc      1.2.3    1 MiB  1 GiB  3 days',
+    '2   voter  unreachable  no      h:1      4         5   ' +
+      ' abc      1.2.3    -      -      3 days',
     '',
     'member 1: alarm log-full: no room',
     'member 1: copying the snapshot of slot 8, 1 KiB of 2 KiB',
     'member 1: catching up, at slot 4 of 9',
     'member 2: timed out',
+  ]);
+});
+
+test('shows an unfinished deploy, and the work that is pending or set aside', () => {
+  const idle = { name: 'idle', pending: 0, failing: 0, setAside: 0, backlogMax: 500 };
+  const answer = answerOf(1, {
+    atMs: 300_000,
+    release: { active: 'a', next: 'b', waitsFor: [2, 3] },
+    effects: [idle, { ...idle, name: 'mail', pending: 200, failing: 7, oldestAtMs: 0 }],
+    timers: [{ name: 'expire', pending: 1, setAside: 2, dueAtMs: 400_000 }],
+  });
+  const lines = formatStatus(answer.overview, compareAnswers([answer])).split('\n');
+  expect([...lines.slice(3, 5), ...lines.slice(-3)]).toEqual([
+    'the group runs release a',
+    'a deploy is unfinished: release b is not on members 2, 3',
+    'work          pending  failing  set aside  longest wait',
+    'effect mail   200      7        0          5 min',
+    'timer expire  1        -        2          -',
   ]);
 });

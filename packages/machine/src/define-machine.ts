@@ -37,7 +37,7 @@ import { RunningMachine } from './execution/running-machine.ts';
 import type { ChangeFeed } from './state/read-sets.ts';
 import type { EffectReplica, EffectRunner, RunEffectsOptions } from './work/effect-runner.ts';
 import { effect, type EffectHandlers, type Effects } from './work/effect.ts';
-import type { SetAside, SetAsideReplica } from './work/set-aside.ts';
+import type { FailedWorkReplica, FailingEffects, SetAside } from './work/failed-work.ts';
 
 /**
  * A machine's definition. `S` is its state, `C` and `Q` are its command and query functions, and
@@ -87,7 +87,9 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
    */
   runEffects(replica: EffectReplica, options: RunEffectsOptions): EffectRunner;
   /** Returns the functions that list, retry and drop the work that is set aside. */
-  setAside(replica: SetAsideReplica): SetAside;
+  setAside(replica: FailedWorkReplica): SetAside;
+  /** Returns the functions that list and drop the side effects that are failing. */
+  failingEffects(replica: FailedWorkReplica): FailingEffects;
 }
 
 /** The command functions of a machine, as in `Commands<typeof bank>`. */

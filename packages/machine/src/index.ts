@@ -53,10 +53,14 @@ export {
 } from './work/effect.ts';
 export type { PendingItem, PendingWorkEditor, WorkStore } from './work/work-item.ts';
 export type {
-  ListSetAsideOptions,
+  DropWorkOptions,
+  FailedWorkReplica,
+  FailingEffect,
+  FailingEffects,
+  ListWorkOptions,
   SetAside,
-  SetAsideReplica,
   SetAsideWork,
-} from './work/set-aside.ts';
+  WorkSelection,
+} from './work/failed-work.ts';
 export { type Schedulers, type Timer, timer, type TimerId, type Timers } from './work/timer.ts';
 export { type OnDisk, onDisk, type Store } from './storage/store.ts';

@@ -27,6 +27,7 @@ import type {
   Invocation,
   Machine,
   Queries,
+  FailingEffects,
   SetAside,
   WatchCalls,
 } from '@rsl/machine';
@@ -221,6 +222,8 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
   readonly watch: WatchCalls<QueriesOf<M>>;
   /** Lists, retries and drops the timers and side effects that have failed and are set aside. */
   readonly setAside: SetAside;
+  /** Lists and drops the side effects that have failed, and that the leader keeps trying. */
+  readonly failingEffects: FailingEffects;
   /** Lists and changes the members of the group. */
   readonly members: Members;
   /** Saves, fetches, lists and reads the snapshots of this node. */

@@ -135,7 +135,8 @@ const administer = createAdministration(
     replica,
     members: { change: changed, list: () => members, configChange: {} },
     snapshots: { list: [] },
-    setAside: { list: resolving([]), retry: resolving(0) },
+    setAside: { list: resolving([]), retry: resolving(0), drop: resolving(0) },
+    failingEffects: { list: resolving([]), drop: resolving(0) },
   } as never,
   [],
   silentLogger,
@@ -150,13 +151,13 @@ const adminRequests: Decoder = {
       'leader.transfer {"to":2}',
       'leader.configure {"priority":-3,"canLead":false,"withholdFrom":[1,2]}',
       'set-aside.list {"after":0}',
-      'set-aside.retry {"ids":[1]}',
+      'set-aside.retry {"items":[1]}',
     ]),
   async run(input, measure) {
     const [name = ''] = bufferOf(input).toString('latin1').split(' ');
     // The fakes lack what the other operations need.
     const operation = /^(group|snapshot|node)\./.test(name) ? 'snapshot.read' : name;
-    const client = { user: 'ann', role: 'admin', memberIds: undefined } as const;
+    const client = { user: 'ann', role: 'admin', isNonMember: false } as const;
     const request = { ...client, operation, timeoutMs: 1, signal: replica.ended };
     const bytes = input.subarray(name.length + 1);
     await measure(() => answerAdminRequest(administer, request, { bytes, pendingCount: 1 }));

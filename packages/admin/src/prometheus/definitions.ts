@@ -46,10 +46,13 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'snapshot-space': 0,
   'release-failed': 0,
   'release-missing': 0,
+  'deploy-unfinished': 0,
   'timer-stuck': 0,
   'calls-blocked': 0,
   'work-set-aside': 0,
   'backlog-full': 0,
+  'effects-failing': 0,
+  'effects-behind': 0,
   'timers-behind': 0,
 };
 

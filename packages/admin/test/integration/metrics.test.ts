@@ -47,7 +47,7 @@ test('the metrics and the status show the backlog of each effect', async () => {
   let attempts = 0;
   const send = () => new Promise((_, reject) => attempts++ === 0 && reject(new Error('down')));
   const node = await startSingleNode({ machine, effects: { send, idle() {} } } as never);
-  await expect.poll(() => node.status().effects[0]?.failures).toBe(1);
+  await expect.poll(() => node.status().effects[0]?.failing).toBe(1);
   const oldestAtMs = node.status().effects[0]?.oldestTimeMs ?? Number.NaN;
   const handler = adminHandler(node);
   const now = vi.spyOn(Date, 'now').mockReturnValue(oldestAtMs + 90_000);
@@ -68,8 +68,8 @@ test('the metrics and the status show the backlog of each effect', async () => {
   ]);
   const { body } = await (await serve(handler)).get('/status');
   expect(JSON.parse(body).effects).toEqual([
-    { name: 'send', pending: 1, setAside: 0, backlogMax: 7, oldestAtMs },
-    { name: 'idle', pending: 0, setAside: 0, backlogMax: 10_000 },
+    { name: 'send', pending: 1, failing: 1, setAside: 0, backlogMax: 7, oldestAtMs },
+    { name: 'idle', pending: 0, failing: 0, setAside: 0, backlogMax: 10_000 },
   ]);
 });
 
@@ -81,7 +81,7 @@ test('the metrics and the status show timers, and work that is set aside', async
     { name: 'early', pending: 1, setAside: 0, dueAtMs: 200_000 },
     { name: 'idle', pending: 0, setAside: 0, dueAtMs: undefined },
   ];
-  const send = { name: 'send', pending: 0, setAside: 4, backlogMax: 7, failures: 0 };
+  const send = { name: 'send', pending: 0, failing: 0, setAside: 4, backlogMax: 7, failures: 0 };
   const effects = [{ ...send, oldestTimeMs: undefined }];
   vi.spyOn(replica, 'status').mockReturnValue({ ...replica.status(), effects, timers });
   const now = vi.spyOn(Date, 'now').mockReturnValue(100_000);

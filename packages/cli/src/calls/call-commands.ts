@@ -1,19 +1,18 @@
-/** Defines the subcommands that use the group's machine: `call`, `query`, `watch`, `set-aside`. */
+/** Defines the subcommands that use the group's machine: `call`, `query` and `watch`. */
 import { inspect } from 'node:util';
 import { InvalidOptionError } from '@rsl/core';
 import { connect, type RslClient } from '@rsl/node';
 import { fromTaggedJson, toTaggedJson } from '@rsl/node/internal';
 import type { HostPort } from '@rsl/transport-tcp';
-import { type Command, InvalidArgumentError } from 'commander';
+import type { Command } from 'commander';
 import { toPrintable } from '../common/format.ts';
-import { parseBoundedInteger, timeoutOption } from '../common/option-parsers.ts';
+import { timeoutOption } from '../common/option-parsers.ts';
 import { printJson, printLine } from '../common/output.ts';
 import {
   connectOptionsOf,
   type RemoteFlags,
   remoteCommand,
   type TimedFlags,
-  withAnyNode,
 } from '../common/remote.ts';
 import { toFlagError } from '../common/tls-files.ts';
 
@@ -50,7 +49,6 @@ export function addCallCommands(root: Command): void {
     for await (const result of client.watch(call, { timeoutMs: 1_000 * flags.timeout }))
       printValue(result, flags);
   });
-  addSetAsideCommands(root);
 }
 
 function connectClient(flags: CallFlags): RslClient {
@@ -63,48 +61,6 @@ function connectClient(flags: CallFlags): RslClient {
   } catch (error) {
     throw toFlagError(error);
   }
-}
-
-function addSetAsideCommands(root: Command): void {
-  const setAside = root
-    .command('set-aside')
-    .description('Manages the timers and side effects that have failed and were set aside.');
-  remoteCommand(setAside, 'list', { isDefault: true })
-    .description('Prints each item, with its error and its argument.')
-    .action((flags: RemoteFlags) =>
-      withAnyNode(flags, async (node) => {
-        for (let after: number | undefined = 0; after !== undefined; ) {
-          const page: readonly { id: number; argsJson: string }[] = await node.call(
-            'set-aside.list',
-            { after },
-          );
-          for (const { argsJson, ...item } of page) {
-            const args: unknown = JSON.parse(argsJson);
-            if (flags.json) printJson({ ...item, args });
-            else printValue({ ...item, args }, flags);
-          }
-          after = page.at(-1)?.id;
-        }
-      }),
-    );
-  for (const [name, description] of [
-    ['retry', 'Runs items again, and prints how many. One that fails is set aside again.'],
-    ['drop', 'Removes items for good, and prints how many.'],
-  ] as const) {
-    remoteCommand(setAside, name)
-      .description(description)
-      .argument('<ids>', 'IDs from `rsl set-aside list`: ID,ID,…', parseIds)
-      .action(async (ids: readonly number[], flags: RemoteFlags) => {
-        const count = await withAnyNode(flags, (node) => node.call(`set-aside.${name}`, { ids }));
-        printJson({ count });
-      });
-  }
-}
-
-function parseIds(text: string): readonly number[] {
-  const ids = text.split(',').map((part) => parseBoundedInteger(part, 0, Number.MAX_SAFE_INTEGER));
-  if (ids.length <= 1_000) return ids;
-  throw new InvalidArgumentError(`Expected at most 1000 IDs, got ${ids.length}.`);
 }
 
 function parseValue(text: string): unknown {
@@ -126,7 +82,7 @@ function refuseRounding(_: string, value: unknown): unknown {
   throw new InvalidOptionError('argument', `a number near ${value} may be rounded; ${advice}`);
 }
 
-function printValue(value: unknown, { json }: RemoteFlags): void {
+export function printValue(value: unknown, { json }: RemoteFlags): void {
   if (json) return printJson(toTaggedJson(value));
   const text = inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null });
   printLine(text.split('\n').map(toPrintable).join('\n'));

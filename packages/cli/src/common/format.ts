@@ -13,6 +13,11 @@ export function formatTimeLeft(ms: number): string {
   return ms < 2 * dayMs ? `${Math.floor(ms / 3_600_000)} h` : `${Math.floor(ms / dayMs)} days`;
 }
 
+export function formatAge(ms: number): string {
+  if (ms < 120_000) return `${Math.floor(ms / 1_000)} s`;
+  return ms < 7_200_000 ? `${Math.floor(ms / 60_000)} min` : formatTimeLeft(ms);
+}
+
 /** Replaces control characters with spaces, so that text from the network is safe to print. */
 export const toPrintable = (text: string): string => text.replaceAll(/\p{Cc}/gu, ' ');
 

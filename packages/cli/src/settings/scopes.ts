@@ -27,6 +27,10 @@ const unsharedFlags = new Set([
   'slot',
   'new-group',
   'local',
+  'all',
+  'effects drop --name',
+  'set-aside drop --name',
+  'set-aside retry --name',
   // These have the same name as a flag of other commands, but a different meaning.
   'inspect log --group',
   'users add --password-file',

@@ -1,6 +1,12 @@
 /** Formats the tables that `rsl status` prints. */
 import type { GroupOverview, MemberOverview } from '@rsl/node/internal';
-import { formatBytes, formatTable, formatTimeLeft, toPrintable } from '../common/format.ts';
+import {
+  formatAge,
+  formatBytes,
+  formatTable,
+  formatTimeLeft,
+  toPrintable,
+} from '../common/format.ts';
 import type { EndpointResult, GroupReport } from './group-report.ts';
 
 const headings = [
@@ -11,6 +17,7 @@ const headings = [
   'address',
   'executed',
   'lag',
+  'release',
   'version',
   'log',
   'free',
@@ -29,8 +36,10 @@ export function formatStatus(overview: GroupOverview, report: GroupReport): stri
       `group ${group}, as member ${self} sees it: ${health.kind}`,
       health.message,
       ...(configuration === 0 ? [] : [summary]),
+      ...describeReleases(overview),
     ],
     formatTable([headings, ...members.map((member) => toMemberRow(member, overview))]),
+    formatWork(overview),
     members.flatMap((member) => [...notesOf(member)].map((note) => `member ${member.id}: ${note}`)),
     endpoints.length > 1 ? formatTable(endpointRows) : [],
     disagreements.map((text) => `warning: ${text}`),
@@ -39,6 +48,27 @@ export function formatStatus(overview: GroupOverview, report: GroupReport): stri
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.map(toPrintable).join('\n'))
     .join('\n\n');
+}
+
+function* describeReleases({ release }: GroupOverview): Generator<string> {
+  const { active, failed, next, waitsFor = [] } = release ?? {};
+  if (active !== undefined) yield `the group runs release ${active}`;
+  if (failed !== undefined) yield `the switch to release ${failed} has failed`;
+  if (next === undefined || waitsFor.length === 0) return;
+  const members = `${waitsFor.length === 1 ? 'member' : 'members'} ${waitsFor.join(', ')}`;
+  yield `a deploy is unfinished: release ${next} is not on ${members}`;
+}
+
+function formatWork({ atMs, effects, timers }: GroupOverview): readonly string[] {
+  const hasItems = (backlog: { pending: number; setAside: number }): boolean =>
+    backlog.pending + backlog.setAside > 0;
+  const waitSince = (ms = Infinity): string => (ms > atMs ? '-' : formatAge(atMs - ms));
+  const rows = [['work', 'pending', 'failing', 'set aside', 'longest wait']];
+  for (const { failing, name, oldestAtMs, pending, setAside } of effects.filter(hasItems))
+    rows.push([`effect ${name}`, pending, failing, setAside, waitSince(oldestAtMs)].map(String));
+  for (const { dueAtMs, name, pending, setAside } of timers.filter(hasItems))
+    rows.push([`timer ${name}`, pending, '-', setAside, waitSince(dueAtMs)].map(String));
+  return rows.length > 1 ? formatTable(rows) : [];
 }
 
 function toMemberRow(member: MemberOverview, { atMs }: GroupOverview): readonly string[] {
@@ -52,6 +82,7 @@ function toMemberRow(member: MemberOverview, { atMs }: GroupOverview): readonly 
     member.address,
     member.executedThrough,
     member.lagSlots,
+    member.release,
     member.report?.version,
     report && formatBytes(report.disk.usedBytes),
     report && formatBytes(report.disk.freeBytes),

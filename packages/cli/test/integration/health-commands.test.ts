@@ -98,6 +98,7 @@ async function startWithOutsider() {
   const { cert, key } = await issue(2);
   return {
     group,
+    memberTls: { ca: authority.cert, cert, key },
     login: { tlsCa, user: 'root', passwordFile },
     password: [`--tls-ca=${tlsCa}`, '--user=root', `--password-file=${passwordFile}`],
     member: [
@@ -143,4 +144,22 @@ test("a member's certificate can read the status, but cannot use the machine", a
         message: expect.stringContaining('identifies member 2, not a client'),
       });
   expect(await group.balanceOn(1)).toBeUndefined();
+});
+
+test("a member's certificate reads any amount of status, until the member is removed", async () => {
+  const { group, memberTls: tls } = await startWithOutsider();
+  const connect = async () => {
+    const connection = await connectAdmin({ address: group.address(1), tls });
+    onTestFinished(() => connection.close());
+    return connection;
+  };
+  const member = await connect();
+  for (let bytes = 0; bytes < 64 * 1024; )
+    bytes += JSON.stringify(await member.call('node.status')).length;
+
+  await group.node(1).members.remove(2, { timeoutMs: patience.timeout });
+  const identify = () => member.call('node.identity').catch((error: unknown) => error);
+  await expect.poll(identify, patience).toBeInstanceOf(Error);
+  const removed = await connect();
+  await expect(removed.call('node.status')).rejects.toThrow('not in the group');
 });

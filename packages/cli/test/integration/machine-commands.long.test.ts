@@ -86,7 +86,7 @@ test('timers that were set aside are listed, retried and dropped', async () => {
   expect(await rsl('set-aside', 'list', at)).toContain("name: 'fire'");
 
   await node.commands.fix();
-  expect(await rslJson('set-aside', 'drop', `${first},999`, at)).toEqual({ count: 1 });
+  expect(await rslJson('set-aside', 'drop', `${first},999`, '--force', at)).toEqual({ count: 1 });
   expect(await rslJson('set-aside', 'retry', `${first},${second}`, at)).toEqual({ count: 1 });
   await expect.poll(() => node.queries.fired(), pollOptions).toEqual([2n]);
   expect(await list()).toEqual([]);
@@ -111,7 +111,7 @@ test('an effect that a deploy has set aside is listed and dropped', async () => 
   await expect.poll(() => rsl('set-aside', at), pollOptions).toContain("kind: 'effect'");
   const item = (await rslJson('set-aside', at)) as { id: number };
   expect(item).toMatchObject({ name: 'mail', args: { $set: ['ann'] } });
-  expect(await rslJson('set-aside', 'drop', `${item.id}`, at)).toEqual({ count: 1 });
+  expect(await rslJson('set-aside', 'drop', `${item.id}`, '--force', at)).toEqual({ count: 1 });
   expect(await rsl('set-aside', at)).toBe('');
 });
 

@@ -1,5 +1,5 @@
 /** Hands a client's `admin` requests, such as those of the `rsl` command, to the node. */
-import { InvalidOptionError, OverloadedError, type Role } from '@rsl/core';
+import { InvalidOptionError, OverloadedError, type Replica, type Role } from '@rsl/core';
 import { parseJsonObject } from '../protocol/client-messages.ts';
 
 /** One operation that an authenticated client has asked for. Its role is not checked yet. */
@@ -11,8 +11,8 @@ export interface AdminRequest {
   /** The name of the user or certificate. Undefined if the listener authenticates nobody. */
   readonly user: string | undefined;
   readonly role: Role;
-  /** Set if the client has a member's certificate. Those IDs may no longer be in the group. */
-  readonly memberIds: readonly number[] | undefined;
+  /** True if the client has the certificate of a replica that was removed, or has yet to join. */
+  readonly isNonMember: boolean;
   /** Aborts when the connection closes. All requests of a connection have the same signal. */
   readonly signal: AbortSignal;
 }
@@ -23,6 +23,20 @@ export type Administer = (request: AdminRequest) => Promise<unknown>;
 /** Enough for the longest list of members, or for a membership's cookie. */
 const argumentBytesMax = 64 * 1024;
 const pendingRequestsMax = 8;
+
+/**
+ * True if the client has a member's certificate, but none of its IDs is in the group. Until the
+ * replica has a group, every such certificate is accepted.
+ */
+export function hasNonMemberCertificate(
+  { memberIds }: { readonly memberIds?: readonly number[] },
+  replica: Pick<Replica, 'status'>,
+): boolean {
+  if (memberIds === undefined) return false;
+  const { members, self } = replica.status();
+  const ids = [self, ...members.map(({ id }) => id)];
+  return members.length > 0 && !memberIds.some((id) => ids.includes(id));
+}
 
 /** `pendingCount` is the number of the connection's requests, including this one. */
 export async function answerAdminRequest(

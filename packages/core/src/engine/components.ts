@@ -27,6 +27,7 @@ import { ElectionControl } from './leadership/election-control.ts';
 import { TransferCalls } from './leadership/transfer-calls.ts';
 import { ClockMonitor } from './members/clock-monitor.ts';
 import { Compatibility } from './members/compatibility.ts';
+import { DeployMonitor } from './members/deploy-monitor.ts';
 import { HeapRelay } from './members/heap-relay.ts';
 import { MemberMonitor } from './members/member-monitor.ts';
 import { ReleaseMonitor } from './members/release-monitor.ts';
@@ -69,6 +70,7 @@ export const inHookOrder = (c: EngineComponents): readonly Component[] => [
   c.readGate,
   c.divergence,
   c.releases,
+  c.deploys,
   c.election,
   c.transferCalls,
   c.batcher,
@@ -144,6 +146,7 @@ function createMonitors(context: EngineContext, rollbackDetector: RollbackDetect
     clocks: new ClockMonitor({ ...deps, divergence }),
     compatibility: new Compatibility(deps),
     releases: new ReleaseMonitor(deps),
+    deploys: new DeployMonitor(deps),
     logSpace: new LogSpace(deps),
   };
   const responder = new StatusResponder({ ...deps, ...readers });

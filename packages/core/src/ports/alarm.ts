@@ -27,11 +27,15 @@ export interface Alarm {
    * - `snapshot-space`: the snapshot store has no room for `alarmHeadroomSnapshots` more snapshots.
    * - `release-failed`: a switch to a release has failed and was undone, as when a migration threw.
    * - `release-missing`: this replica lacks the group's release, so it neither leads nor serves.
+   * - `deploy-unfinished`: the group does not run this replica's release, and no member has changed
+   *   its release for two minutes.
    * - `timer-stuck`: the machine's `wakeAtMs` stays in the past, and slots report no progress.
    * - `calls-blocked`: calls like those of a skipped slot are refused until the next deploy.
    * - `work-set-aside`: timers, side effects or `sessionEnded` calls have failed, and wait for an
    *   operator to retry or drop them.
    * - `backlog-full`: so many side effects or timers are pending that commands which add more fail.
+   * - `effects-failing`: a pending side effect has failed eight times or more.
+   * - `effects-behind`: a side effect is still pending after both a minute and its `timeoutMs`.
    * - `timers-behind`: timers run long after they were due.
    */
   readonly kind:
@@ -53,10 +57,13 @@ export interface Alarm {
     | 'snapshot-space'
     | 'release-failed'
     | 'release-missing'
+    | 'deploy-unfinished'
     | 'timer-stuck'
     | 'calls-blocked'
     | 'work-set-aside'
     | 'backlog-full'
+    | 'effects-failing'
+    | 'effects-behind'
     | 'timers-behind';
   readonly member?: ReplicaId;
   /** What is wrong and what to do. */

@@ -44,7 +44,13 @@ import {
 } from '../work/effect-runner.ts';
 import { tooManyFailedSessionsError } from '../work/limits.ts';
 import { PendingWork, sessionHook } from '../work/pending-work.ts';
-import { createSetAside, type SetAside, type SetAsideReplica } from '../work/set-aside.ts';
+import {
+  createFailingEffects,
+  createSetAside,
+  type FailedWorkReplica,
+  type FailingEffects,
+  type SetAside,
+} from '../work/failed-work.ts';
 import { StagedWork } from '../work/staged-work.ts';
 import { WorkAlarms } from '../work/work-alarms.ts';
 import { FollowUp } from '../work/work-commands.ts';
@@ -265,8 +271,12 @@ export class RunningMachine implements StateMachine {
     return new LeaderEffectRunner(replica, { work, commands, effects, release }, options);
   }
 
-  setAside(replica: SetAsideReplica): SetAside {
+  setAside(replica: FailedWorkReplica): SetAside {
     return createSetAside(replica, () => this.work);
+  }
+
+  failingEffects(replica: FailedWorkReplica): FailingEffects {
+    return createFailingEffects(replica, this.work);
   }
 
   backlogs(): Backlogs {

@@ -1,7 +1,7 @@
 /** The types of `testMachine`, which runs a machine in a unit test. */
 import type { SessionId } from '@rsl/core';
 import type { Commands, EffectsOf, Machine, Queries, State } from '../define-machine.ts';
-import type { SetAside } from '../work/set-aside.ts';
+import type { SetAside } from '../work/failed-work.ts';
 import type { TimerId } from '../work/timer.ts';
 
 /** Options for `testMachine`. `S` is the machine's state. */

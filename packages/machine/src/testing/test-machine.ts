@@ -18,7 +18,7 @@ import type { Machine, State } from '../define-machine.ts';
 import type { Invocation, QueryCallOptions } from '../definition/definition.ts';
 import { checkEffectHandlers } from '../work/effect-runner.ts';
 import type { EffectHandlers } from '../work/effect.ts';
-import { createSetAside, type SetAside, type SetAsideReplica } from '../work/set-aside.ts';
+import { createSetAside, type FailedWorkReplica, type SetAside } from '../work/failed-work.ts';
 import {
   encodeReport,
   FollowUp,
@@ -94,7 +94,7 @@ class TestedMachine {
     this.commands = this.#commandsIn(undefined);
     const names = Object.keys(this.#executor.machine.queries({ barrier: async () => 0 }));
     this.queries = callsByName(names, (call, callOptions) => this.#query(call, callOptions));
-    const replica: SetAsideReplica = {
+    const replica: FailedWorkReplica = {
       limits: defaultLimits,
       barrier: async () => this.#ready().slot,
       proposeMany: ([command], listener) =>

@@ -23,7 +23,7 @@ import type { PendingWork } from './pending-work.ts';
 import { pause, Reporter } from './reporter.ts';
 import { isAttemptOpen, isGuilty, isSuspect, Trials } from './suspects.ts';
 import { updateKinds } from './work-commands.ts';
-import { effectIdsOf, isSetAside, payloadOf, type WorkItem } from './work-item.ts';
+import { effectIdsOf, isSetAside, payloadOf, toErrorText, type WorkItem } from './work-item.ts';
 
 /** The part of a replica that is needed to run effects. */
 export interface EffectReplica
@@ -109,6 +109,16 @@ export function checkEffectHandlers(effects: object, handlers: unknown = {}): vo
     if (typeof Reflect.get(handlers as object, name) === 'function') continue;
     const reason = 'expected the function that runs this effect, because any node may come to lead';
     throw new InvalidOptionError(`effects.${name}`, reason);
+  }
+}
+
+/** Includes the cause, because the message of a failed `fetch` says nothing without it. */
+function describeFailure(thrown: unknown): string {
+  try {
+    const { cause, message = thrown } = Object(thrown) as { cause?: unknown; message?: unknown };
+    return String(message) + (cause instanceof Error ? `: ${cause.message}` : '');
+  } catch {
+    return 'an exception that cannot be converted to text';
   }
 }
 
@@ -412,8 +422,8 @@ export class LeaderEffectRunner implements EffectRunner {
       if (attempt.timeoutAtMs > nowMs) return;
       const message = `the effect did not finish within its timeoutMs of ${timeoutMs}`;
       const error = new RslError('RSL_ABORTED', message);
-      this.#retry(attempt, error, /* hasHung */ true);
       this.#abort(attempt, error);
+      this.#retry(attempt, error, /* hasHung */ true);
     }
   }
 
@@ -434,6 +444,9 @@ export class LeaderEffectRunner implements EffectRunner {
     const next = Math.max(attempt, current.status.started) + 1;
     queue.add({ effect, attempt: next, dueAtMs, hasHung, quotas: undefined, position: 0 });
     this.#work.backlogOf('effect', effect.name).failures += 1;
+    const message = this.#fitIntoReport(toErrorText(describeFailure(err)));
+    if (message !== current.status.message && this.#work.canDescribeFailure(current))
+      this.#reporter.add([updateKinds.describedFailing, effect.id, message]);
     this.#warn('effect-failed', effect, { attempt, retryInMs, err }, 'a side effect failed');
   }
 
@@ -455,14 +468,16 @@ export class LeaderEffectRunner implements EffectRunner {
 
   /** Replicates this replica's messages of errors, so that they outlast it. */
   #reportMessages(): void {
-    const { localMessages } = this.#work;
-    // A character takes at most three bytes.
-    const lengthMax = Math.floor((this.#replica.limits.commandBytesMax - 24) / 3);
-    for (const [id, message] of localMessages) {
+    for (const [id, message] of this.#work.localMessages) {
       if (message.isReported) continue;
       message.isReported = true;
-      this.#reporter.add([updateKinds.described, id, message.text.slice(0, lengthMax)]);
+      this.#reporter.add([updateKinds.described, id, this.#fitIntoReport(message.text)]);
     }
+  }
+
+  #fitIntoReport(text: string): string {
+    // A character takes at most three bytes.
+    return text.slice(0, Math.floor((this.#replica.limits.commandBytesMax - 24) / 3));
   }
 
   #warnOfSuspect(effect: WorkItem, attempt: number): void {

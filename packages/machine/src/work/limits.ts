@@ -56,7 +56,7 @@ export const addedTimersMaxOf = ({ bytes, count }: Usage, { headroom }: WorkLimi
 export const successorBytes = 256;
 /** One slot runs at most this many timers, so that commands and heartbeats get their turn. */
 export const timerBatchMax: Usage = { count: 128, bytes: mebibyte };
-/** Only this many of the items that are set aside keep the message of their error. */
+/** Only this many items that are set aside, and as many failing effects, keep their messages. */
 export const messagesMax = 1_000;
 
 /** `effect` names the effect whose backlog is full, or is null if too many timers are pending. */

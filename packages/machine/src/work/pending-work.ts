@@ -22,6 +22,7 @@ import {
   decodeRecord,
   encodeRecord,
   initialStatus,
+  isFailing,
   isSetAside,
   shareStatus,
   toErrorText,
@@ -53,6 +54,9 @@ export interface Backlog {
   /** All timers share one object. */
   readonly usages: Usages;
   setAside: number;
+  /** The effects in `queue` that have failed at least once, and `persistentFailuresMin` times. */
+  failing: number;
+  failingPersistently: number;
   /** For effects: the limit on each of `usages`, and the attempts that failed on this replica. */
   limit: Usage;
   failures: number;
@@ -68,6 +72,8 @@ export interface WorkListener {
   onLoaded(): void;
 }
 
+/** The waits between this many attempts at an effect add up to 13 s. */
+export const persistentFailuresMin = 8;
 export const sessionHook = 'sessionEnded';
 /** The key under which a `WorkStore` has the `WorkHeader`. */
 const headerKey = 0;
@@ -79,7 +85,9 @@ export class PendingWork {
   /** That of the active release. Undefined in an instance that is being loaded. */
   #definition: AnyDefinition | undefined;
   #items = new Map<number, WorkItem>();
+  /** How many of the items that are set aside have a message, and how many of the others. */
   #messageCount = 0;
+  #failureMessageCount = 0;
   /** What the `WorkStore` has yet to learn: the changed IDs, or everything. */
   #unstored: Set<number> | 'all' = 'all';
   /** 0 if the stored header is outdated for another reason. */
@@ -162,7 +170,8 @@ export class PendingWork {
     if (backlog !== undefined) return backlog;
     const usages = kind === 'effect' ? new Usages() : this.timerUsages;
     const queue = new PriorityQueue(runsBefore);
-    backlog = { name, queue, usages, setAside: 0, limit: this.#limitOf(name), failures: 0 };
+    const counts = { setAside: 0, failing: 0, failingPersistently: 0, failures: 0 };
+    backlog = { name, queue, usages, limit: this.#limitOf(name), ...counts };
     backlogs.set(name, backlog);
     return backlog;
   }
@@ -173,6 +182,16 @@ export class PendingWork {
     const count = Object.hasOwn(effects, name) ? effects[name]?.backlogMax : undefined;
     const bytes = count === undefined ? Infinity : this.limits.backlogBytes;
     return { count: count ?? Infinity, bytes };
+  }
+
+  /** The `timeoutMs` of an effect, or 0 if the active release lacks it. */
+  timeoutMsOf(name: string): number {
+    return this.#definition?.effects?.[name]?.timeoutMs ?? 0;
+  }
+
+  /** True if there is room for the message of the effect's last failure. */
+  canDescribeFailure({ status }: WorkItem): boolean {
+    return status.message !== null || this.#failureMessageCount < messagesMax;
   }
 
   // ---- changes
@@ -200,6 +219,11 @@ export class PendingWork {
       this.localMessages.delete(item.id);
     } else if (sign > 0) backlog.queue.add(item);
     else backlog.queue.remove(item);
+    if (isFailing(item)) {
+      backlog.failing += sign;
+      if (item.status.ended >= persistentFailuresMin) backlog.failingPersistently += sign;
+      if (item.status.message !== null) this.#failureMessageCount += sign;
+    }
     if (this.#unstored !== 'all') this.#unstored.add(item.id);
   }
 
@@ -213,7 +237,7 @@ export class PendingWork {
 
   /** `error` must be the same on all replicas, but `message` need not be. */
   setAside(item: WorkFields, error: string, message: string): WorkItem {
-    const changed = this.change(item, { error: toErrorText(error), waitsFor: null });
+    const changed = this.change(item, { error: toErrorText(error), message: null, waitsFor: null });
     if (this.localMessages.size + this.#messageCount < messagesMax)
       this.localMessages.set(item.id, { text: toErrorText(message), isReported: false });
     return changed;
@@ -291,6 +315,14 @@ export class PendingWork {
       this.change(item, { started: attempt, soloAttempts: soloAttempts + (isSolo ? 1 : 0) });
     else if (kind === updateKinds.failed && attempt > ended)
       this.change(item, { started: Math.max(started, attempt), ended: attempt, soloAttempts: 0 });
+    else return isFailing(item) && this.#applyToFailing(item, kind, value);
+    return true;
+  }
+
+  #applyToFailing(item: WorkItem, kind: number, value: Update[2]): boolean {
+    if (kind === updateKinds.droppedFailing) this.remove(item.id);
+    else if (kind === updateKinds.describedFailing && this.canDescribeFailure(item))
+      this.change(item, { message: toErrorText(value as string) });
     else return false;
     return true;
   }
@@ -372,6 +404,7 @@ export class PendingWork {
       })),
       effects: Array.from(this.effects.values(), (backlog) => ({
         ...countsOf(backlog),
+        failing: backlog.failing,
         backlogMax: backlog.limit.count,
         oldestTimeMs: backlog.queue.first?.timeMs,
         failures: backlog.failures,
@@ -405,6 +438,7 @@ export class PendingWork {
       loaded.backlogOf('effect', name).failures = failures;
     this.#items = loaded.#items;
     this.#messageCount = loaded.#messageCount;
+    this.#failureMessageCount = loaded.#failureMessageCount;
     this.timers = loaded.timers;
     this.effects = loaded.effects;
     this.timerUsages = loaded.timerUsages;

@@ -1,16 +1,24 @@
 /** Derives a machine's alarms from its pending work. */
 import type { Alarm } from '@rsl/core';
 import { addedTimersMaxOf, hasReached } from './limits.ts';
-import { dueSinceOf, type PendingWork } from './pending-work.ts';
+import { dueSinceOf, type PendingWork, persistentFailuresMin } from './pending-work.ts';
 
 const lateMs = 10_000;
+/** An effect is late after this time, or after its `timeoutMs` if that is longer. */
+const effectLateMs = 60_000;
 
 const messages = {
   'calls-blocked': (names: string) =>
     `calls like those of a skipped slot are refused (${names}); deploy the fix to every member`,
   'work-set-aside': (names: string) =>
-    `work that failed is set aside (${names}); see why with node.setAside.list(), and then retry ` +
-    'or drop it',
+    `work that failed is set aside (${names}); see why with \`rsl set-aside list\`, fix the ` +
+    'cause, and then run `rsl set-aside retry --all`',
+  'effects-failing': (names: string) =>
+    `side effects have failed ${persistentFailuresMin} times or more (${names}); see why with ` +
+    '`rsl effects list`, and fix the cause. The leader keeps trying them',
+  'effects-behind': (names: string) =>
+    `side effects have been pending for over ${effectLateMs / 1_000} s (${names}); look for ` +
+    'failures with `rsl effects list`, and if there are none, wait or raise their concurrencyMax',
   'backlog-full': (names: string) =>
     `a backlog is full (${names}), so calls that add to it are refused, and timers that do wait ` +
     "or fail; look in the leader's log for why the work fails or is slow",
@@ -32,7 +40,7 @@ export class WorkAlarms {
     this.#work = work;
   }
 
-  /** Without the replicated time, no timer counts as late. */
+  /** Without the replicated time, no work counts as late. */
   update(timeMs = -Infinity): void {
     const { blocklist, items } = this.#work;
     if (items.size === 0 && blocklist.blocks.length === 0 && this.list.length === 0) return;
@@ -58,11 +66,15 @@ export class WorkAlarms {
       check('work-set-aside', backlog.name, () => backlog.setAside > 0);
       check('timers-behind', backlog.name, (share) => lateByMs > share * lateMs);
     }
-    for (const { limit, name, setAside, usages } of effects.values()) {
+    for (const { failingPersistently, limit, name, queue, setAside, usages } of effects.values()) {
+      const ageMs = timeMs - (queue.first?.timeMs ?? Infinity);
+      const ageMsMax = Math.max(effectLateMs, this.#work.timeoutMsOf(name));
       const isFull = (share: number): boolean =>
         hasReached(usages.ofCalls, limit, share) || hasReached(usages.ofTimers, limit, share);
       check('work-set-aside', `effect ${name}`, () => setAside > 0);
       check('backlog-full', `effect ${name}`, isFull);
+      check('effects-failing', name, () => failingPersistently > 0);
+      check('effects-behind', name, (share) => ageMs > share * ageMsMax);
     }
     for (const { kind, name, slot } of this.#work.blocklist.blocks)
       check('calls-blocked', `${name} in slot ${slot}`, () => kind === 'call');

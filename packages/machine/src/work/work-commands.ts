@@ -23,6 +23,9 @@ export const updateKinds = {
   dropped: 7,
   // From the leader; see `Blocklist.narrowThrough`. The ID is a slot, and the value is unused.
   narrowed: 8,
+  // Like `described` and `dropped`, for an effect that is failing instead of set aside.
+  describedFailing: 9,
+  droppedFailing: 10,
 } as const;
 
 export type Update = readonly [kind: number, id: number, value: number | string];
@@ -85,7 +88,10 @@ export class Report {
   constructor(tokens: readonly unknown[]) {
     for (let i = 1; i < tokens.length; i += 3) {
       const [kind, id, value] = tokens.slice(i, i + 3);
-      const hasText = kind === updateKinds.setAside || kind === updateKinds.described;
+      const hasText =
+        kind === updateKinds.setAside ||
+        kind === updateKinds.described ||
+        kind === updateKinds.describedFailing;
       const isValueValid = hasText ? typeof value === 'string' : Number.isSafeInteger(value);
       if (typeof kind !== 'number' || typeof id !== 'number' || !isValueValid)
         throw new Error('the report on pending work is malformed');

@@ -56,7 +56,7 @@ export interface WorkStatus {
   readonly waitsFor: string | null;
   /** The code or the name of the error for which the item is set aside, or null if it is not. */
   readonly error: string | null;
-  /** The error's message on one leader. Each replica's own may differ, as runtimes do. */
+  /** The message of that error, or of an effect's last failure, as one leader saw it. */
   readonly message: string | null;
 }
 
@@ -107,6 +107,10 @@ export function createItem(fields: WorkFields): WorkItem {
 }
 
 export const isSetAside = ({ status }: WorkFields): boolean => status.error !== null;
+
+/** True for an effect that the leader keeps trying after a failed attempt. */
+export const isFailing = ({ status }: WorkFields): boolean =>
+  status.ended > 0 && status.error === null;
 
 const toLatin1 = ({ buffer, byteOffset, length }: Uint8Array): string =>
   Buffer.from(buffer, byteOffset, length).toString('latin1');

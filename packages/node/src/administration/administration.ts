@@ -1,12 +1,6 @@
 /** Checks the role and the arguments of a client's request, and runs its operation. */
-import type { Administer, AdminRequest } from '@rsl/client';
-import {
-  InvalidOptionError,
-  type Logger,
-  type PeerAddress,
-  type ReplicaStatus,
-  RslError,
-} from '@rsl/core';
+import type { Administer } from '@rsl/client';
+import { InvalidOptionError, type Logger, type PeerAddress, RslError } from '@rsl/core';
 import { checkRole } from '@rsl/core/internal';
 import { checkOptionNames } from '@rsl/core/protocol';
 import { type Operation, type OperationContext, operations } from './operations.ts';
@@ -30,7 +24,10 @@ export function createAdministration(
       throw new InvalidOptionError('operation', `${problem}; use the node's version of rsl`);
     }
     if (operation.role !== 'any') {
-      if (request.memberIds !== undefined) checkIsMember(request, replica.status());
+      if (request.isNonMember) {
+        const problem = `the certificate identifies ${user}, which is not in the group`;
+        throw new RslError('RSL_PERMISSION_DENIED', `${problem}; use a client's certificate`);
+      }
       checkRole(request.role, operation.role, `the operation ${name}`);
     }
     checkOptionNames(args, operation.argNames);
@@ -42,12 +39,4 @@ export function createAdministration(
     const client = { name: user ?? 'anonymous', role: request.role };
     return operation.run({ ...shared, client, call: { timeoutMs, signal } }, args);
   };
-}
-
-/** Until the node has a group, any member's certificate is accepted. */
-function checkIsMember({ memberIds = [], user }: AdminRequest, status: ReplicaStatus): void {
-  const ids = [status.self, ...status.members.map(({ id }) => id)];
-  if (status.members.length === 0 || memberIds.some((id) => ids.includes(id))) return;
-  const problem = `the certificate identifies ${user}, which is not in the group`;
-  throw new RslError('RSL_PERMISSION_DENIED', `${problem}; use a client's certificate`);
 }

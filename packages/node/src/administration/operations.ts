@@ -8,6 +8,7 @@ import {
   RslError,
 } from '@rsl/core';
 import { checkInteger, type OptionNames } from '@rsl/core/protocol';
+import type { DropWorkOptions, WorkSelection } from '@rsl/machine';
 import { descriptorBudget } from '@rsl/transport-tcp';
 import { checkId, describeValue } from '../addresses.ts';
 import type { RslNode } from '../api.ts';
@@ -21,7 +22,7 @@ import { toTaggedJson } from './tagged-json.ts';
 
 export type AdministeredNode = Pick<
   RslNode,
-  'createGroup' | 'members' | 'setAside' | 'snapshots' | 'tlsStatus'
+  'createGroup' | 'failingEffects' | 'members' | 'setAside' | 'snapshots' | 'tlsStatus'
 >;
 
 export interface OperationContext {
@@ -59,7 +60,12 @@ const withArgs =
   });
 const reading = withArgs<NoArgs>('read-only', {});
 const changing = withArgs<NoArgs>('admin', {});
-const changingItems = withArgs<{ ids: readonly number[] }>('admin', { ids: true });
+/** The items hold the application's data, which no query may expose, so this needs `admin`. */
+const listingWork = withArgs<{ after: number }>('admin', { after: true });
+const droppingWork = withArgs<DropWorkOptions & { items: WorkSelection }>('admin', {
+  items: true,
+  force: true,
+});
 
 type ChangeArgs = MembersChange & Pick<AddOptions, 'force' | 'role'>;
 const changeNames: OptionNames<ChangeArgs> = {
@@ -186,23 +192,34 @@ export const operations = {
     },
   ),
 
-  /** The items hold the application's data, which no query may expose, so this needs `admin`. */
-  'set-aside.list': withArgs<{ after: number }>('admin', { after: true })(
-    async ({ call, node }, { after }) => {
-      const page = [];
-      let characters = 0;
-      for (const { args, ...item } of await node.setAside.list({ after, ...call })) {
-        const argsJson = JSON.stringify(toTaggedJson(args));
-        characters += argsJson.length;
-        if (characters > pageCharactersMax && page.length > 0) break;
-        page.push({ ...item, argsJson });
-      }
-      return page;
-    },
+  'set-aside.list': listingWork(async ({ call, node }, { after }) =>
+    toPage(await node.setAside.list({ after, ...call })),
   ),
-  'set-aside.retry': changingItems(({ node }, { ids }) => node.setAside.retry(ids)),
-  'set-aside.drop': changingItems(({ node }, { ids }) => node.setAside.drop(ids)),
+  'set-aside.retry': withArgs<{ items: WorkSelection }>('admin', { items: true })(
+    ({ node }, { items }) => node.setAside.retry(items),
+  ),
+  'set-aside.drop': droppingWork(({ node }, { items, ...options }) =>
+    node.setAside.drop(items, options),
+  ),
+  'effects.list': listingWork(async ({ call, node }, { after }) =>
+    toPage(await node.failingEffects.list({ after, ...call })),
+  ),
+  'effects.drop': droppingWork(({ node }, { items, ...options }) =>
+    node.failingEffects.drop(items, options),
+  ),
 };
+
+function toPage<Item extends { readonly args: unknown }>(items: readonly Item[]) {
+  const page = [];
+  let characters = 0;
+  for (const { args, ...item } of items) {
+    const argsJson = JSON.stringify(toTaggedJson(args));
+    characters += argsJson.length;
+    if (characters > pageCharactersMax && page.length > 0) break;
+    page.push({ ...item, argsJson });
+  }
+  return page;
+}
 
 /** Unlike `RslNode.createGroup`, this may be repeated after the node has restarted. */
 async function createGroup({ call, listedMembers, node, replica }: OperationContext) {

@@ -66,8 +66,9 @@ export class GroupMonitor {
     const status = replica.status();
     const { configuration, group, groupId, leader, self, state, timeouts, timers } = status;
     const health = checked ?? status.health;
-    const effects = status.effects.map(({ backlogMax, name, oldestTimeMs, pending, setAside }) => {
-      return { name, pending, setAside, backlogMax, oldestAtMs: oldestTimeMs };
+    const effects = status.effects.map((backlog) => {
+      const { backlogMax, failing, name, oldestTimeMs, pending, setAside } = backlog;
+      return { name, pending, failing, setAside, backlogMax, oldestAtMs: oldestTimeMs };
     });
     const { active, failed, next, waitsFor = [] } = status.release ?? {};
     const release = status.release && { active, failed, next, waitsFor };

@@ -58,6 +58,8 @@ export interface ReleaseOverview {
 export interface EffectOverview {
   readonly name: string;
   readonly pending: number;
+  /** The pending effects with a failed attempt. */
+  readonly failing: number;
   /** The effects that wait for an operator to retry or drop them. Not counted in `pending`. */
   readonly setAside: number;
   /** The number of pending effects at which a command that records another one fails. */

@@ -18,7 +18,13 @@ import type {
   Session,
   SessionOptions,
 } from '@rsl/core';
-import type { EffectRunner, Invocation, MachineInstance, SetAside } from '@rsl/machine';
+import type {
+  EffectRunner,
+  FailingEffects,
+  Invocation,
+  MachineInstance,
+  SetAside,
+} from '@rsl/machine';
 import { InvalidOptionError } from '@rsl/core';
 import { checkOptionNames } from '@rsl/core/protocol';
 import type { ClientServer, Users } from '@rsl/client';
@@ -57,8 +63,8 @@ export interface NodeParts {
 }
 
 const noMethods = Object.freeze({});
-/** Only a machine from `defineMachine` sets work aside. */
-const nothingSetAside: SetAside = {
+/** Only a machine from `defineMachine` has timers and side effects. */
+const noFailedWork: FailingEffects & SetAside = {
   list: async () => [],
   retry: async () => 0,
   drop: async () => 0,
@@ -86,6 +92,7 @@ export class RunningNode extends NodeEventEmitter {
   readonly queries: unknown;
   readonly watch: unknown;
   readonly setAside: SetAside;
+  readonly failingEffects: FailingEffects;
   readonly members: Members;
   readonly snapshots: Snapshots;
   readonly replica: NodeReplica;
@@ -108,7 +115,8 @@ export class RunningNode extends NodeEventEmitter {
     this.queries = instance?.queries(replica) ?? noMethods;
     this.watch = instance ? localWatches(replica, instance, { clock, logger }) : noMethods;
     this.#effectRunner = instance?.runEffects(replica, { handlers: effects ?? {}, clock, logger });
-    this.setAside = instance?.setAside(replica) ?? nothingSetAside;
+    this.setAside = instance?.setAside(replica) ?? noFailedWork;
+    this.failingEffects = instance?.failingEffects(replica) ?? noFailedWork;
     this.members = createMembers(replica, configChange, { isLocal: parts.isLocal });
     this.snapshots = snapshots;
     this.replica = replica;

@@ -72,7 +72,7 @@ export class NodeApplication implements Application {
     this.#isResolving = true;
     const resolve = async (): Promise<void> => {
       const ids = (await setAside.list({ timeoutMs: 4_000 })).map(({ id }) => id);
-      await (random.chance(40) ? setAside.retry(ids) : setAside.drop(ids));
+      await (random.chance(40) ? setAside.retry(ids) : setAside.drop(ids, { force: true }));
     };
     const onError = (error: unknown): void =>
       checkers.runGuarded(() => check(error instanceof RslError, () => String(error)));

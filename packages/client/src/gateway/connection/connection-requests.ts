@@ -2,7 +2,7 @@
 import { unreachable } from '@rsl/contracts';
 import { checkRole, encodeSessionId } from '@rsl/core/internal';
 import type { ClientRequest, RequestBody } from '../../protocol/client-messages.ts';
-import { answerAdminRequest } from '../admin-requests.ts';
+import { answerAdminRequest, hasNonMemberCertificate } from '../admin-requests.ts';
 import { checkSession, clampTimeout, type ServedClient } from './served-client.ts';
 
 type Body = Exclude<RequestBody, { readonly what: 'queries' }>;
@@ -41,7 +41,7 @@ async function runRequest(
 ): Promise<Uint8Array> {
   const { context, load, outbox, principal, signal } = client;
   const { relay } = context.replica;
-  const { memberIds, name: user, owner, role } = principal;
+  const { name: user, owner, role } = principal;
   const options = { timeoutMs: clampTimeout(timeoutMs) };
   if ('session' in body) checkSession(client, body.session);
   switch (body.what) {
@@ -59,7 +59,8 @@ async function runRequest(
       outbox.flush(() => false);
       return emptyBytes;
     case 'admin': {
-      const request = { ...options, operation: body.operation, user, role, memberIds, signal };
+      const isNonMember = hasNonMemberCertificate(principal, context.replica);
+      const request = { ...options, operation: body.operation, user, role, isNonMember, signal };
       const input = { bytes, pendingCount: load.pendingCount };
       return await answerAdminRequest(context.administer, request, input);
     }

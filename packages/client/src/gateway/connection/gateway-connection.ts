@@ -14,6 +14,7 @@ import {
 import { toWireError } from '../../protocol/wire-error.ts';
 import type { Principal, RefusalEvent } from '../access/access-control.ts';
 import { ConnectionWatches } from '../watches/connection-watches.ts';
+import { hasNonMemberCertificate } from '../admin-requests.ts';
 import { ConnectionCommands } from './connection-commands.ts';
 import { ConnectionLoad } from './connection-load.ts';
 import { ConnectionQueries } from './connection-queries.ts';
@@ -61,6 +62,8 @@ export class GatewayConnection implements ClientConnectionEvents {
   readonly #abort = new AbortController();
   #state: State = { kind: 'awaiting-hello' };
   #loginTicks = 0;
+  /** Set once the transport no longer limits or evicts the connection. */
+  #admitted: Principal | undefined;
 
   constructor(context: GatewayContext) {
     this.#context = context;
@@ -126,6 +129,9 @@ export class GatewayConnection implements ClientConnectionEvents {
   onTick(): void {
     // Measure on every tick, because the send queue can shrink without emitting an event.
     this.#load.update();
+    // Disconnect a member that has been removed since its login.
+    if (this.#admitted && hasNonMemberCertificate(this.#admitted, this.#context.replica))
+      this.end();
     if (this.#state.kind === 'serving' || this.#state.kind === 'closed') return;
     this.#loginTicks += 1;
     if (this.#loginTicks < loginTicksMax) return;
@@ -199,7 +205,8 @@ export class GatewayConnection implements ClientConnectionEvents {
     // Disconnect the client if its user is removed or changed, so that it must log in again.
     principal.revoked?.addEventListener('abort', this.end);
     // A removed member keeps its certificate, so it must not be able to crowd out clients.
-    connection.setAuthenticated?.(principal.memberIds === undefined);
+    if (!hasNonMemberCertificate(principal, replica)) this.#admitted = principal;
+    connection.setAuthenticated?.(this.#admitted !== undefined);
     const { commandBytesMax, pendingBytesMax, pendingCommandsMax } = replica.limits;
     const { multicallBytesMax } = replica.relay;
     const limits = { commandBytesMax, multicallBytesMax, pendingBytesMax, pendingCommandsMax };

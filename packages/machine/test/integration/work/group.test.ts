@@ -302,3 +302,48 @@ test('timers and the commands of effects run while the heap is full', async () =
   await until('the effect', () => backlog()?.pending === 0);
   expect((await group.states())[0]).toEqual({ fired: 2 });
 });
+
+test('effects that keep failing raise an alarm until they succeed or are dropped', async () => {
+  let isFixed = false;
+  const tried: string[] = [];
+  const { backlog, crash, group, leader } = await startGroup((to) => {
+    tried.push(to);
+    if (!isFixed) throw new Error('fetch failed', { cause: new Error('no route') });
+  });
+  const { ids } = group.cluster;
+  const alarms = () => ids.flatMap((id) => group.replica(id).status().alarms);
+  const failing = (id = 1) => group.machine(id).failingEffects(group.replica(id));
+  await group.commands().send({ to: 'ann', count: 2 });
+  await wait(5_000);
+  expect([backlog()?.failing, alarms()]).toEqual([2, []]);
+  await wait(10_000);
+  expect(alarms()).toMatchObject(ids.map(() => ({ kind: 'effects-failing' })));
+  const first = { id: 1, args: 'ann 0', failures: 8, message: 'fetch failed: no route' };
+  for (const id of ids) expect(await failing(id).list({ limit: 1 })).toMatchObject([first]);
+
+  await expect(failing().drop([1])).rejects.toThrow('would never run (1 of send)');
+  const item = { id: 1, name: 'send' };
+  await expect(failing().drop(item, { force: true })).rejects.toThrow('expected an array');
+  expect(await failing().drop([1], { force: true })).toBe(1);
+  tried.length = 0;
+  await wait(15_000);
+  isFixed = true;
+  await crash(await leader());
+  await until('the alarms to end', () => backlog()?.pending === 0 && alarms().length === 0);
+  expect([tried, backlog()?.failing]).toEqual([['ann 1', 'ann 1'], 0]);
+});
+
+test('effects that wait raise an alarm, and untried ones are not dropped', async () => {
+  const { backlog, group } = await startGroup(never, { concurrencyMax: 1 });
+  const replica = group.replica(1);
+  await group.commands().send({ to: 'ann', count: 5 });
+  await wait(55_000);
+  expect(replica.status().alarms).toEqual([]);
+  await wait(10_000);
+  expect(replica.status().alarms).toMatchObject([{ kind: 'effects-behind' }]);
+  const failing = group.machine(1).failingEffects(replica);
+  expect((await failing.list())[0]?.message).toContain('timeoutMs');
+  expect(await failing.drop('all', { force: true })).toBe(2);
+  await proposeReport(replica, [[updateKinds.droppedFailing, /* id */ 5, 0]]);
+  expect(backlog()).toMatchObject({ pending: 3, failing: 0 });
+});

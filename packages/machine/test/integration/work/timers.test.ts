@@ -145,7 +145,8 @@ test('a timer that throws is undone and set aside, until it is retried or droppe
   ]);
   await tested.restart();
   await tested.commands.setBroken(false);
-  expect(await tested.setAside.drop([1, 4, 99])).toBe(1);
+  await expect(tested.setAside.drop([1, 4, 99])).rejects.toThrow('would never run (1 of note)');
+  expect(await tested.setAside.drop([1, 4, 99], { force: true })).toBe(1);
   expect(await tested.commands.cancel(2)).toBe(true);
   expect(await tested.setAside.retry([1, 2, 3])).toBe(1);
   await tested.advanceTime(0);
