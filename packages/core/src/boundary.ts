@@ -4,7 +4,7 @@
  * each other directly. If the engine has a worker thread, each side calls a proxy in `worker/`.
  */
 import type { PeerReport, ReplicaHistograms, ReplicaMetrics, ReplicaStatus } from './api/api.ts';
-import type { GroupHealth } from './api/health.ts';
+import type { GroupHealth, PendingMigration } from './api/health.ts';
 import type { ChecksumHistory } from './codec/checksum-history.ts';
 import type { ReportMessage } from './codec/engine-codec.ts';
 import type { GroupSettings } from './codec/group-settings.ts';
@@ -166,6 +166,7 @@ export interface EngineCalls {
   /** Sets the report that future status requests carry. If `isUrgent`, sends requests now. */
   setHeapReport(report: HeapReport, isUrgent: boolean): Promise<void>;
   checkHealth(): Promise<GroupHealth>;
+  migrationAfterStop(member: ReplicaId): Promise<PendingMigration | undefined>;
   peerReports(): Promise<readonly PeerReport[]>;
   setElectionPolicy(policy: ElectionPolicy): Promise<void>;
   /**

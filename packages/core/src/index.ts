@@ -11,11 +11,17 @@ export type { RelayOptions, SessionCommandRange, SessionLookup } from './api/rel
 export type {
   GroupHealth,
   MemberHealth,
+  PendingMigration,
   ReleaseStatus,
   StopVerdict,
   TimeoutStatus,
 } from './api/health.ts';
-export type { GroupRelease, GroupSettings, ReleaseId } from './codec/group-settings.ts';
+export type {
+  GroupMigration,
+  GroupRelease,
+  GroupSettings,
+  ReleaseId,
+} from './codec/group-settings.ts';
 export type {
   AlarmMessage,
   CommandMessage,

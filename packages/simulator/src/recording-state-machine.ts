@@ -71,7 +71,7 @@ function isRefusal(command: Uint8Array): boolean {
 export const wrapReleases = (releases: Releases, overrides: Partial<Releases>): Releases => ({
   own: releases.own,
   available: releases.available,
-  store: () => releases.store(),
+  store: (retained) => releases.store(retained),
   check: (id) => releases.check(id),
   activate: (id) => releases.activate(id),
   switchTo: (id, context) => releases.switchTo(id, context),

@@ -102,6 +102,8 @@ export type SnapshotRequest =
    * an older snapshot would need. Response: `verified` on success, and otherwise none.
    */
   | { readonly kind: 'verify-newest' }
+  /** The log had no room for the slots that are needed to undo a recent migration. */
+  | { readonly kind: 'recovery-point-lost' }
   /** Sent by core, when the result of comparing the members' states changes. No response. */
   | DivergenceRequest
   /**
@@ -122,6 +124,8 @@ export type SnapshotResponse =
   /** The committed snapshots, newest first. Sent at startup and on every change. */
   | {
       readonly kind: 'snapshots';
+      /** The log after this slot is needed to undo a recent migration. */
+      readonly recoverySlot?: Slot | undefined;
       readonly snapshots: readonly SnapshotMeta[];
       /** Only at startup: the snapshot that an interrupted copy belongs to. */
       readonly partialCopy?: SnapshotKey | undefined;

@@ -34,6 +34,12 @@ export const defaultSnapshotsOptions = {
   /** How many snapshots are retained. The oldest is deleted once a new one is durable. */
   keep: 2,
   /**
+   * For this much leader time (see `everyMs`) after the latest migration, the last snapshot before
+   * it and the log from there on are retained too, so that the migration can be undone. They are
+   * given up if disk space is short, or at `retainSlotsMax` or `retainBytesMax`. 0 disables this.
+   */
+  retainMigrationMs: 72 * 3_600_000,
+  /**
    * The rate limit for a save and, separately, for computing a digest. It bounds their disk and CPU
    * load. 0 means unlimited. A slower save uses more memory, because the old version of any data
    * that changes stays in memory until it has been saved.
@@ -74,6 +80,7 @@ const ranges: Readonly<Record<keyof NumericOptions, readonly [min: number, max: 
   compareEverySlots: [0, Number.MAX_SAFE_INTEGER],
   compareEveryMs: [0, 2 ** 40],
   keep: [1, 64],
+  retainMigrationMs: [0, 2 ** 40],
   saveBytesPerSecondMax: [0, Number.MAX_SAFE_INTEGER],
   alarmBytes: [0, Number.MAX_SAFE_INTEGER],
   alarmHeadroomSnapshots: [0, 1_024],

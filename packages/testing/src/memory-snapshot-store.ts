@@ -72,11 +72,12 @@ class MemorySnapshotStore implements SnapshotStore {
     return openReader(this.#disk, snapshot);
   }
 
-  async discardBefore(before: Slot): Promise<void> {
+  async discardBefore(before: Slot, except?: Slot): Promise<void> {
     this.#assertOpen();
     checkWritable(this.#disk);
     const { snapshots } = this.#disk;
-    for (const slot of snapshots.keys()) if (slot < before) snapshots.delete(slot);
+    for (const slot of snapshots.keys())
+      if (slot < before && slot !== except) snapshots.delete(slot);
   }
 
   async quarantine({ digest, slot }: SnapshotMeta): Promise<void> {

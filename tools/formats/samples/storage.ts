@@ -77,7 +77,7 @@ const controls: ByKind<Control> = {
   'keep-alive': { kind: 'keep-alive', key, acknowledged: 9 },
   settings: { kind: 'settings', settings: initialGroupSettings },
   'reset-time': { kind: 'reset-time' },
-  switch: { kind: 'switch', number: 3, id: release.id, version: 2 },
+  switch: { kind: 'switch', number: 3, id: release.id, version: 2, migratesFrom: 'ef'.repeat(8) },
 };
 
 const segmentHeader: segments.SegmentHeader = {
@@ -166,6 +166,11 @@ function slotValueSamples(): Samples {
     ...samplesOf('control', mapValues(controls, encodeControl)),
     ...samplesOf('settings', {
       'failed release': encodeSettings(release),
+      'after a migration': encodeSettings({
+        ...release,
+        failedMemoryBytesMax: 2 ** 34,
+        migration: { slot: 2 ** 32, leaderTimeMs: 2 ** 35, previousId: 'ef'.repeat(8) },
+      }),
       'no active release': encodeSettings({ ...release, id: undefined }),
       'release stamp': releaseStampOf({ ...initialGroupSettings, release }),
     }),

@@ -53,6 +53,7 @@ export function addOfflineCommands(root: Command, builtIn: BuiltInMachine | unde
     return command.option('--machine <path>', machineHelp).addOption(store);
   };
   addReplaying('replay', 'Executes the log of a stopped node without modifying its data.')
+    .option('--backup <path>', "backup file or directory to start from (default: --data's own)")
     .option('--through <slot>', 'last slot to execute (default: last decided slot)', parseSlot)
     .option('--to <directory>', 'new or empty directory for a snapshot of the resulting state')
     .action((options: ReplayOptions) => runReplay({ ...options, builtIn }));

@@ -42,6 +42,8 @@ export interface SourceOptions {
 export interface ReplayOptions extends SourceOptions {
   /** The last slot to execute. Defaults to the last slot known to be decided. */
   readonly through?: number;
+  /** A backup, or a directory of backups, to start from instead of the node's snapshots. */
+  readonly backup?: string;
   /** If set, a snapshot of the resulting state is written to this directory. */
   readonly to?: string;
 }
@@ -53,10 +55,24 @@ export function runReplay(options: ReplayOptions): Promise<void> {
   return withLogReader(logPathOf(options), async (reader) => {
     const log = await withProgress(() => reader.openDecidedLog(logOptionsOf(options)));
     const limits = { ...(through !== undefined && { through }), ...(to !== undefined && { to }) };
-    const print = ({ baseSnapshot, counts, saved, slot, timeMs }: Replayed): void => {
+    const print = ({
+      baseSnapshot,
+      counts,
+      migrationSlot,
+      saved,
+      slot,
+      timeMs,
+    }: Replayed): void => {
       const savedFields = saved && { digest: saved.meta.digest, location: saved.location };
       const time = new Date(timeMs).toISOString();
-      printJson({ slot, time, ...counts, from: baseSnapshot?.slot ?? 0, ...savedFields });
+      printJson({
+        slot,
+        time,
+        ...counts,
+        from: baseSnapshot?.slot ?? 0,
+        migrationSlot,
+        ...savedFields,
+      });
     };
     await withProgress(() => replayLog(options, { log, ...limits }, print));
   });
@@ -70,7 +86,7 @@ export const logOptionsOf = ({ data, group }: SourceOptions) => ({
 
 /** Executes the log, and calls `use` while the state machine is still open. */
 export async function replayLog(
-  source: SourceOptions,
+  source: SourceOptions & Pick<ReplayOptions, 'backup'>,
   options: Pick<LibraryOptions, 'log' | 'through' | 'to'>,
   use: (replayed: Replayed) => unknown,
 ): Promise<void> {
@@ -90,6 +106,7 @@ export async function replayLog(
       beforeClose: (result) => use({ ...result, counts: describe?.() ?? {} }),
       ...(acceptMismatchAt !== undefined && { acceptMismatchAt }),
       ...(existsSync(snapshots) && { snapshots }),
+      ...(source.backup !== undefined && { snapshots: source.backup }),
     });
   } finally {
     if (scratch !== undefined) rmSync(scratch, { recursive: true, force: true });

@@ -42,6 +42,17 @@ export interface StopVerdict {
   readonly canStop: boolean;
   /** Full sentences that give the reason. */
   readonly message: string;
+  /** Present if the stop would trigger a migration. It does not affect `canStop`. */
+  readonly migration?: PendingMigration;
+}
+
+/** A deploy that changes the data as soon as the last voter without its release stops. */
+export interface PendingMigration {
+  readonly release: string;
+  /** The number of the release's last migration. */
+  readonly version: number;
+  /** The voters that have started with the release. */
+  readonly members: readonly ReplicaId[];
 }
 
 /** The timeouts in effect on a replica, and the delays that they follow, in milliseconds. */
@@ -68,7 +79,11 @@ export const stoppedHealth = (self: ReplicaId, failure: Error | undefined): Grou
   unavailableHealth(`Member ${self} has stopped${failure ? `: ${failure.message}` : ''}.`);
 
 /** Answers whether member `id` can be stopped, given the group's health. */
-export function stopVerdictOf(health: GroupHealth, id: ReplicaId): StopVerdict {
+export function stopVerdictOf(
+  health: GroupHealth,
+  id: ReplicaId,
+  migration: PendingMigration | undefined,
+): StopVerdict {
   const member = health.members.find((other) => other.id === id);
   // The ID may be mistyped, or belong to a removed member that still has the only copy of the data.
   if (member === undefined && health.members.length > 0) {
@@ -83,7 +98,13 @@ export function stopVerdictOf(health: GroupHealth, id: ReplicaId): StopVerdict {
   const answer = canStop
     ? `Member ${id} can be stopped.`
     : `Member ${id} must not be stopped: the others are not known to work without it.`;
-  return { canStop, message: `${answer} ${health.message}` };
+  if (migration === undefined) return { canStop, message: `${answer} ${health.message}` };
+  const { members, release, version } = migration;
+  const warning =
+    `Stopping it switches the group to release ${release} and runs migration ${version}, which ` +
+    'deploying the previous code does not undo. To abort the deploy instead, keep member ' +
+    `${id} running, and restart members ${members.join(', ')} in turn with the previous code.`;
+  return { canStop, message: `${answer} ${warning} ${health.message}`, migration };
 }
 
 /** The releases of the state machine's code that matter to a replica, by their hashes. */
@@ -92,7 +113,7 @@ export interface ReleaseStatus {
   readonly own: string;
   /** The one that executes the slots. Undefined until the group's first slot. */
   readonly active: string | undefined;
-  /** The one whose switch was undone, and is not tried again; see the alarm `release-failed`. */
+  /** The one whose switch was undone; see the alarm `release-failed`. */
   readonly failed: string | undefined;
   /** The one that this replica needs, and has no copy of; see the alarm `release-missing`. */
   readonly missing: string | undefined;

@@ -10,6 +10,7 @@ import type { CallOptions, CommandList, ResultListener } from '../api/api.ts';
 import {
   applicationVersionMax,
   type GroupRelease,
+  isRetriedWith,
   releaseStampOf,
 } from '../codec/group-settings.ts';
 import type { RecordedOutcomes } from '../codec/recorded-outcomes.ts';
@@ -68,6 +69,8 @@ export interface LocalApplicationOptions {
   /** A random number that identifies this run of the replica. It changes with every restart. */
   readonly runId: number;
   readonly limits: Limits;
+  /** This replica's offer for the group's `memoryBytesMax`. */
+  readonly memoryBytesMax?: number;
   /** The slots whose commands the operator has chosen to skip instead of executing. */
   readonly skip: ReadonlySet<Slot>;
   /**
@@ -125,6 +128,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   #machineAlarms: readonly Alarm[] = [];
   #alarmsLastRead: StateMachine['alarms'];
   #wasTimerStuck = false;
+  #releaseAtStart: GroupRelease | undefined;
   #releaseLastRead: GroupRelease | undefined;
   /** Set while this replica lacks the group's release, or the group's first release has failed. */
   #releaseError: RslError | undefined;
@@ -435,9 +439,24 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     if (live && slotDiagnostics.hasSubscribers) this.#executeAndPublish(slot, value);
     else this.#runner.execute(slot, value, live);
     this.#heapGuard?.afterSlot(value.bytes.length);
+    if (this.#runner.settings.release?.slot === slot) this.#logSwitch(slot);
     this.#updateMachineAlarms();
     if (this.isReadable) this.#barriers.onExecuted(slot);
     this.#options.snapshots?.onExecuted(slot, value);
+  }
+
+  #logSwitch(slot: Slot): void {
+    const { logger, stateMachine } = this.#options;
+    const { settings, stored, switchFailure } = this.#runner;
+    if (switchFailure !== undefined || slot <= stored.appliedThrough) return;
+    const { applicationVersion: version, release } = settings;
+    if (release?.migration?.slot === slot) logger.info({ slot, version }, 'migrated the state');
+    const fields = stateMachine.releases?.unusedFields ?? [];
+    if (fields.length === 0) return;
+    const message =
+      'the state has data in fields that state() no longer has; the data is kept, so if a field ' +
+      'was renamed, merge it into the new one in a migration';
+    logger.warn({ slot, release: release?.id, fields }, message);
   }
 
   #updateMachineAlarms(): void {
@@ -460,7 +479,10 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     const isAffected = [release?.id, release?.failedId].includes(stateMachine.releases?.own);
     const failure = isAffected && release?.failedId && describeFailure(release, switchFailure);
     if (failure) alarms.push({ kind: 'release-failed', message: failure });
-    const isStopped = failure && release.id === undefined;
+    // After a restart with a larger heap, calls wait for the next attempt.
+    const awaitsRetry =
+      release === this.#releaseAtStart && isRetriedWith(release, this.#options.memoryBytesMax ?? 0);
+    const isStopped = failure && release.id === undefined && !awaitsRetry;
     if (!this.#isReleaseMissing)
       this.#setReleaseError(isStopped ? new RslError('RSL_UPGRADE_FAILED', failure) : undefined);
     this.#machineAlarms = alarms;
@@ -483,7 +505,8 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
 
   /** Call before the replica joins its group. */
   async onReplayEnded(): Promise<void> {
-    await this.#options.stateMachine.releases?.store();
+    await this.#options.stateMachine.releases?.store(this.state.migration?.previousId);
+    this.#releaseAtStart = this.#runner.settings.release;
     this.#runner.endReplay();
     this.#updateMachineAlarms();
   }

@@ -55,6 +55,10 @@ export class LocalReplicatedState implements ReplicatedState {
     return this.#runner.sessions.leaderTimeMs;
   }
 
+  get migration(): ReplicatedState['migration'] {
+    return this.#runner.settings.release?.migration;
+  }
+
   get replayCostMs(): number {
     return this.#runner.replayCostMs;
   }

@@ -323,7 +323,8 @@ export class StateMachineRunner {
   }
 
   /** Attempts a switch of releases, and records its outcome in the settings. */
-  #switch({ id, number, version }: Switch, isApplied: boolean, isSkipped: boolean): void {
+  #switch(control: Switch, isApplied: boolean, isSkipped: boolean): void {
+    const { id, migratesFrom: previousId, number, version } = control;
     const plan = this.#plan;
     const { applicationVersion, release } = plan.settings;
     const releases = this.#releases;
@@ -339,9 +340,16 @@ export class StateMachineRunner {
     this.switchFailure = failure;
     // After this snapshot, no replica needs the previous release, or the one that has failed.
     if (release?.id !== undefined && release.id !== id && !isSkipped) plan.requestSnapshot();
-    const attempt = { number: number + 1, slot: plan.slot };
+    const { memoryBytesMax, slot } = plan;
+    const { leaderTimeMs } = this.sessions;
+    const hasMigrated = failure === undefined && previousId !== undefined;
+    const migration = hasMigrated ? { slot, leaderTimeMs, previousId } : release?.migration;
+    const attempt = { number: number + 1, slot, ...(migration && { migration }) };
     if (failure !== undefined) {
-      plan.settings = { ...plan.settings, release: { ...attempt, id: release?.id, failedId: id } };
+      // A skipped switch is not attempted again, because it may have crashed every member.
+      const limit = !isSkipped && { failedMemoryBytesMax: memoryBytesMax };
+      const failed = { ...attempt, id: release?.id, failedId: id, ...limit };
+      plan.settings = { ...plan.settings, release: failed };
       return;
     }
     const next = { ...attempt, id, failedId: undefined };

@@ -330,7 +330,8 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
 
   async canStop(id: ReplicaId = this.id): Promise<StopVerdict> {
     checkInteger('id', id, 1, 65_535);
-    return stopVerdictOf(await this.checkHealth(), id);
+    const health = await this.checkHealth();
+    return stopVerdictOf(health, id, await this.#context.engine.call('migrationAfterStop', id));
   }
 
   setPriority(priority: number): Promise<void> {

@@ -142,6 +142,7 @@ async function assemble<C, R>(
       skip: new Set(skips.slots),
       acceptMismatchAt,
       position,
+      memoryBytesMax: resolved.support.memoryBytesMax,
       heap,
       snapshots,
       configChange,
@@ -150,9 +151,8 @@ async function assemble<C, R>(
       emit: events.emit,
     };
     const starting = host.connect(applicationOptions, instrumentation);
-    const { application } = starting;
+    const application = (opened.application = starting.application);
     const { engine } = application;
-    opened.application = application;
     const log = { ...host.log, logger, checksumAt: host.checksumAt };
     await restoreState(log, application.progress, {
       startAndLoadSnapshot: async (firstSlot) =>

@@ -24,6 +24,19 @@ export interface GroupRelease {
   readonly id: ReleaseId | undefined;
   /** The release that the attempt was for, if it failed. */
   readonly failedId: ReleaseId | undefined;
+  /** The `memoryBytesMax` under which the attempt failed. A higher limit brings another attempt. */
+  readonly failedMemoryBytesMax?: number | undefined;
+  /** The latest switch that has migrated the data of an earlier release, if any. */
+  readonly migration?: GroupMigration | undefined;
+}
+
+/** A switch of releases that has run migrations. */
+export interface GroupMigration {
+  readonly slot: Slot;
+  /** For how long the group had had a leader by then, in total. */
+  readonly leaderTimeMs: number;
+  /** The release that executed the slot before. */
+  readonly previousId: ReleaseId;
 }
 
 /** The versions, the size limits and the release that are in effect in a group. */
@@ -62,6 +75,10 @@ export const firstReleaseStamp = applicationVersionMax + 2;
 export const releaseStampOf = ({ release }: GroupSettings): number =>
   firstReleaseStamp + (release?.number ?? 0);
 
+/** True if a failed switch is attempted again once the group's limit is `memoryBytesMax`. */
+export const isRetriedWith = (release: GroupRelease | undefined, memoryBytesMax: number): boolean =>
+  memoryBytesMax > (release?.failedMemoryBytesMax ?? Infinity);
+
 export function writeGroupSettings(settings: GroupSettings, out: ByteWriter): void {
   out.u16(settings.protocolVersion);
   out.u16(settings.applicationVersion);
@@ -73,6 +90,12 @@ export function writeGroupSettings(settings: GroupSettings, out: ByteWriter): vo
   out.u64(release.slot);
   out.shortText(release.id ?? '');
   out.shortText(release.failedId ?? '');
+  out.u64(release.failedMemoryBytesMax ?? 0);
+  const { migration } = release;
+  out.shortText(migration?.previousId ?? '');
+  if (migration === undefined) return;
+  out.u64(migration.slot);
+  out.u64(migration.leaderTimeMs);
 }
 
 export function readGroupSettings(reader: ByteReader): GroupSettings {
@@ -83,6 +106,12 @@ export function readGroupSettings(reader: ByteReader): GroupSettings {
   if (number === 0) return settings;
   const readId = (): ReleaseId | undefined => reader.shortText() || undefined;
   const release = { number, slot: reader.slot(), id: readId(), failedId: readId() };
+  const [failedMemoryBytesMax, previousId] = [reader.u64(), readId()];
+  if (failedMemoryBytesMax > 0) Object.assign(release, { failedMemoryBytesMax });
+  if (previousId !== undefined) {
+    const migration = { slot: reader.slot(), leaderTimeMs: reader.u64(), previousId };
+    Object.assign(release, { migration });
+  }
   return Object.assign(settings, { release }); // In Node 20, a spread is 30 times slower.
 }
 

@@ -18,7 +18,7 @@ export const nonWakingCalls: ReadonlySet<keyof EngineCalls> = new Set([
 
 export function createCalls(components: EngineComponents): EngineCalls {
   const { groupCreator, clock, election, health, heapRelay, lifecycle, outcomeWriter } = components;
-  const { poller, responder, send, transferCalls, userData } = components;
+  const { poller, releases, responder, send, transferCalls, userData } = components;
   return {
     transfer: (call) => transferCalls.add(call),
     cancelTransfer: async (id) => transferCalls.cancel(id),
@@ -36,6 +36,7 @@ export function createCalls(components: EngineComponents): EngineCalls {
       if (isUrgent) poller.requestAll();
     },
     checkHealth: () => health.check(),
+    migrationAfterStop: async (member) => releases.migrationAfterStop(member),
     peerReports: async () => poller.peerReports(),
   };
 }

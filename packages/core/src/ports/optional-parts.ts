@@ -7,7 +7,7 @@
  * and must support structured cloning.
  */
 import type { Frame, FrameWriter } from '../codec/frame.ts';
-import type { GroupSettings } from '../codec/group-settings.ts';
+import type { GroupMigration, GroupSettings } from '../codec/group-settings.ts';
 import type { Capabilities } from '../codec/status-codec.ts';
 import type { DivergenceFinding, RslError } from '../errors/errors.ts';
 import type { Limits, Timings } from '../limits.ts';
@@ -213,6 +213,8 @@ export interface ReplicatedState {
    * and never decreases.
    */
   readonly leaderTimeMs: number;
+  /** The latest migration that the state has been through, if any. */
+  readonly migration?: GroupMigration | undefined;
   /**
    * The time that the state machine has spent executing slots since this replica started, including
    * the log replay. It differs between replicas, and never decreases. It stays 0 for a state

@@ -54,10 +54,10 @@ export interface SnapshotStore {
   /** Opens a snapshot for reading. Rejects with RSL_SNAPSHOT_GONE unless `list` includes it. */
   open(meta: SnapshotMeta): Promise<SnapshotReader>;
   /**
-   * Deletes the snapshots of slots below `before`. If such a snapshot is open, it disappears from
-   * `list` immediately, but stays readable and is deleted when it is closed.
+   * Deletes the snapshots of slots below `before`, but not that of slot `except`. An open snapshot
+   * disappears from `list` immediately, but stays readable and is deleted when it is closed.
    */
-  discardBefore(before: Slot): Promise<void>;
+  discardBefore(before: Slot, except?: Slot): Promise<void>;
   /**
    * Excludes a snapshot that failed verification from `list`, even after a restart. The most
    * recently quarantined snapshot is retained for inspection.

@@ -394,8 +394,11 @@ export interface Releases {
   readonly own: ReleaseId;
   /** The releases that it can run, including `own`. Fixed until the replica restarts. */
   readonly available: readonly ReleaseId[];
-  /** Called after the replay, before the replica announces `own`. Makes that release durable. */
-  store(): Promise<void>;
+  /**
+   * Called after the replay, before the replica announces `own`. Makes that release durable. It may
+   * delete old releases, except for `retained`, which is needed to undo the latest migration.
+   */
+  store(retained?: ReleaseId): Promise<void>;
   /** Throws RSL_RELEASE_MISSING, or RSL_INCOMPATIBLE with a reason, unless `id` can run. */
   check(id: ReleaseId): void;
   /**
@@ -408,6 +411,8 @@ export interface Releases {
    * the active release, and returns the reason. It must fail on all replicas or on none.
    */
   switchTo(id: ReleaseId, context: SlotContext): string | undefined;
+  /** The top-level fields that have data, but that the switch just executed has left undeclared. */
+  readonly unusedFields?: readonly string[];
   /**
    * Takes a command that `codec.encodeCommand` returned under an earlier release, and returns what
    * to propose under the active one. Throws an RslError to fail the command.

@@ -22,7 +22,10 @@ const commands: readonly (readonly [Control, string])[] = [
     { kind: 'keep-alive', key, acknowledged: 2 ** 53 - 1 },
     '03' + '0605040302010000' + '0d0c0b0a' + 'ffffffffffff1f00',
   ],
-  [{ kind: 'switch', number: 258, version: 3, id: 'ab' }, '06' + '02010000' + '0300' + '026162'],
+  [
+    { kind: 'switch', number: 258, version: 3, id: 'ab', migratesFrom: 'c' },
+    '06' + '02010000' + '0300' + '026162' + '0163',
+  ],
 ];
 
 test.each(commands)('encodes and decodes the documented bytes: %j', (command, bytes) => {

@@ -9,7 +9,7 @@
  *   keep-alive        u8 3; key; u64 acknowledged      result: empty
  *   settings          u8 4; settings                   result: empty
  *   reset-time        u8 5                             result: empty
- *   switch            u8 6; u32; u16 version; release  result: empty
+ *   switch            u8 6; u32; u16; two releases     result: empty
  * A key identifies a session, and is encoded as: u64 slot; u32 offset. An owner identifies the
  * user who may use the session, and is encoded as: u8 length; ASCII characters.
  */
@@ -40,6 +40,11 @@ export interface Switch {
   readonly number: number;
   readonly id: ReleaseId;
   readonly version: number;
+  /**
+   * The active release, if the switch migrates its data. The leader supplies it, because a replica
+   * whose state on disk is ahead of its replay can only guess which earlier switches succeeded.
+   */
+  readonly migratesFrom?: ReleaseId | undefined;
 }
 
 export type Control =
@@ -89,6 +94,7 @@ export function encodeControl(control: Control): Uint8Array {
       out.u32(control.number);
       out.u16(control.version);
       out.shortText(control.id);
+      out.shortText(control.migratesFrom ?? '');
   }
   return out.copy();
 }
@@ -111,8 +117,10 @@ function readControl(reader: ByteReader): Control {
     return { kind: 'keep-alive', key: readKey(reader), acknowledged: reader.u64() };
   if (kind === tags.settings) return { kind: 'settings', settings: readGroupSettings(reader) };
   if (kind === tags.resetTime) return { kind: 'reset-time' };
-  if (kind === tags.switch)
-    return { kind: 'switch', number: reader.u32(), version: reader.u16(), id: reader.shortText() };
+  if (kind === tags.switch) {
+    const [number, version, id] = [reader.u32(), reader.u16(), reader.shortText()];
+    return { kind: 'switch', number, version, id, migratesFrom: reader.shortText() || undefined };
+  }
   throw frameError(`unknown control command kind ${kind}`);
 }
 

@@ -128,7 +128,7 @@ export class RunningMachine implements StateMachine {
     const tracker = this.#tracker;
     this.#storage = new StateStorage(comparesWholeSaves, { work, tracker, store: this.#store });
     const parts = { active, changes, codec, tracker, transactions, work };
-    this.releases = new MachineReleases(parts);
+    this.releases = new MachineReleases(parts, this.#storage);
     this.#commands = new CommandRunner(parts, this.releases, this.#validator.validated);
     this.#queries = new QueryRunner(parts, this.#state, this.#storage);
   }

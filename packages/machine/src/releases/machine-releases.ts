@@ -1,15 +1,31 @@
 /** Switches one instance of a machine between releases of its code; see `Releases`. */
-import { type ReleaseId, type Releases, RslError, type Slot, type SlotContext } from '@rsl/core';
+import {
+  isRslError,
+  type ReleaseId,
+  type Releases,
+  RslError,
+  type Slot,
+  type SlotContext,
+} from '@rsl/core';
 import type { ActiveRelease } from './active-release.ts';
 import { isStoreFault } from '../execution/command-errors.ts';
 import { withPatchedGlobals } from '../guards/global-patches.ts';
 import { createInitialState } from '../execution/initial-state.ts';
 import type { MachineCodec } from '../codec/machine-codec.ts';
-import { describeFailure, findVersionProblem, migrate } from './migration.ts';
+import {
+  addNewFields,
+  describeFailure,
+  findUnusedFields,
+  findVersionProblem,
+  initialStateOf,
+  type InitialStates,
+  migrate,
+} from './migration.ts';
 import { type LoadedRelease, versionOf } from './release-copies.ts';
 import { mixValue } from '../state/checksum.ts';
 import type { ReadSets } from '../state/read-sets.ts';
 import type { Tracker } from '../state/tracker.ts';
+import type { StateStorage } from '../storage/state-storage.ts';
 import type { TransactionRunner } from '../execution/transaction-runner.ts';
 import type { PendingWork } from '../work/pending-work.ts';
 
@@ -30,6 +46,7 @@ const shownSuspectsMax = 12;
 
 export class MachineReleases implements Releases {
   readonly #parts: MachineParts;
+  readonly #storage: StateStorage;
   readonly own: ReleaseId;
   readonly available: readonly ReleaseId[];
   /** The last slot in which `sessionEnded` and a switch ran. */
@@ -37,15 +54,17 @@ export class MachineReleases implements Releases {
   /** The version to which the state has been migrated. */
   stateVersion = noState;
   slotChecksum = 0;
+  unusedFields: readonly string[] = [];
 
-  constructor(parts: MachineParts) {
+  constructor(parts: MachineParts, storage: StateStorage) {
+    this.#storage = storage;
     this.#parts = parts;
     this.own = parts.active.copies.own;
     this.available = parts.active.copies.ids;
   }
 
-  store(): Promise<void> {
-    return this.#parts.active.copies.store();
+  store(retained?: ReleaseId): Promise<void> {
+    return this.#parts.active.copies.store(retained);
   }
 
   check(id: ReleaseId): void {
@@ -60,6 +79,7 @@ export class MachineReleases implements Releases {
     const { active, changes, work } = this.#parts;
     if (id !== undefined) this.check(id);
     active.use(id === undefined ? active.own : active.load(id));
+    this.unusedFields = [];
     active.isChosen = id !== undefined;
     work.setDefinition(active.definition);
     changes.onReplaced();
@@ -74,24 +94,28 @@ export class MachineReleases implements Releases {
     const { definition } = release;
     active.copies.onExecuting?.(slot.slot);
     this.lastSlots.set(`the switch to release ${id}`, slot.slot);
+    let unusedFields: readonly string[] = [];
     if (this.stateVersion === noState && typeof definition.state === 'function') {
       const initial = createInitialState(definition.state);
       tracker?.replace(initial);
       transactions.addToChecksum(mixValue(0, initial));
     } else {
       this.stateVersion ||= 1; // A store that is still opening is empty.
-      const failure =
+      const outcome =
         findVersionProblem(definition, this.stateVersion) ?? this.#tryMigrate(release, slot);
-      if (failure !== undefined) return failure;
+      if (typeof outcome === 'string') return outcome;
+      ({ unusedFields } = outcome);
     }
     this.stateVersion = versionOf(definition);
     this.activate(id);
+    this.unusedFields = unusedFields;
     work.onSwitch();
     return undefined;
   }
 
-  #tryMigrate(release: LoadedRelease, slot: SlotContext): string | undefined {
-    const { active, transactions } = this.#parts;
+  /** After a failure, nothing has changed, and the result is the reason. */
+  #tryMigrate(release: LoadedRelease, slot: SlotContext): string | { unusedFields: string[] } {
+    const { active, tracker, transactions } = this.#parts;
     const { staged } = transactions;
     const previous = active.isChosen ? active.definition : undefined;
     let step = '`state()`';
@@ -99,15 +123,50 @@ export class MachineReleases implements Releases {
       step = `migration ${version}`;
       active.copies.onHandler?.(step);
     };
-    const options = { slot, staged, version: this.stateVersion, previous, onMigration };
-    const run = (state: object): void => migrate(release.definition, state, options);
+    let initial: InitialStates | undefined;
+    const run = (state: object, version: number, through: number): void => {
+      if (version === this.stateVersion) {
+        const next = initialStateOf(release.definition);
+        initial = next && { next, previous: initialStateOf(previous) };
+        if (initial !== undefined) addNewFields(state, initial);
+      }
+      migrate(release.definition, state, { slot, staged, version, through, onMigration });
+    };
     try {
-      withPatchedGlobals(release.kind, () => transactions.run('migration', slot, run));
-      return undefined;
+      this.#migrateAtomically(versionOf(release.definition), (version, through) =>
+        withPatchedGlobals(release.kind, () =>
+          transactions.run('migration', slot, (state) => run(state, version, through)),
+        ),
+      );
     } catch (error) {
       if (isStoreFault(error)) throw error;
       release.mapStack?.(error);
       return describeFailure(`${step} failed`, error);
+    }
+    const find = (state: object) => initial && findUnusedFields(state, initial);
+    return { unusedFields: tracker?.read(find, /* memoryBytesMax */ Infinity) ?? [] };
+  }
+
+  /**
+   * Runs the migrations through `last` as one transaction. A backup may need the migrations of many
+   * deploys, so if they exceed a transaction's memory limit together, each gets its own. A group
+   * that is serving does not do that, because the checkpoint would block it for a whole save.
+   */
+  #migrateAtomically(last: number, transact: (version: number, through: number) => void): void {
+    const { active, tracker } = this.#parts;
+    try {
+      return transact(this.stateVersion, last);
+    } catch (error) {
+      const canSplit = !active.isChosen && tracker !== undefined && last > this.stateVersion + 1;
+      if (!canSplit || !isRslError(error, 'RSL_UNSUPPORTED_VALUE')) throw error;
+    }
+    const undo = this.#storage.checkpoint(this.stateVersion);
+    try {
+      for (let version = this.stateVersion; version < last; version += 1)
+        transact(version, version + 1);
+    } catch (error) {
+      undo();
+      throw error;
     }
   }
 

@@ -22,29 +22,63 @@ export function findVersionProblem(definition: AnyDefinition, version: number): 
 interface MigrationOptions {
   readonly slot: SlotContext;
   readonly staged: StagedWork;
-  /** The version of the state. */
+  /** The version of the state, and the last migration to run. */
   readonly version: number;
-  /** The release that the group leaves, unless the data comes from a backup. */
-  readonly previous: AnyDefinition | undefined;
+  readonly through: number;
   readonly onMigration: (version: number) => void;
 }
 
-/** Adds the new top-level fields of `state()`, and runs the newer migrations. */
+/** The results of `state()` in the two releases of a switch. */
+export interface InitialStates {
+  readonly next: object;
+  /** Undefined if the data comes from a backup. */
+  readonly previous: object | undefined;
+}
+
+/** Returns undefined for a state on disk. */
+export const initialStateOf = (definition: AnyDefinition | undefined): object | undefined =>
+  typeof definition?.state === 'function' ? createInitialState(definition.state) : undefined;
+
+export function addNewFields(state: object, { next, previous = {} }: InitialStates): void {
+  // If the state lacks a field of `previous`, a command has deleted it.
+  for (const [key, value] of Array.isArray(next) ? [] : Object.entries(next))
+    if (!Object.hasOwn(state, key) && !Object.hasOwn(previous, key)) Reflect.set(state, key, value);
+}
+
+const unusedFieldsMax = 32;
+
+/** Returns the top-level fields that have data, but that `state()` no longer has. */
+export function findUnusedFields(state: object, { next, previous }: InitialStates): string[] {
+  // A state that starts without fields is a dictionary, whose keys are the application's data.
+  if (Array.isArray(next) || Object.keys(previous ?? next).length === 0) return [];
+  return Object.keys(previous ?? state)
+    .filter((key) => !Object.hasOwn(next, key) && hasData(state, previous, key))
+    .slice(0, unusedFieldsMax);
+}
+
+/** False if `parent[key]` is empty, or still as in `initial`. `depthMax` ends a cycle. */
+function hasData(parent: object, initial: unknown, key: string, depthMax = 4): boolean {
+  const value: unknown = Reflect.get(parent, key);
+  const before: unknown = Reflect.get(Object(initial), key);
+  if (value === undefined || value === null) return false;
+  if (typeof value !== 'object') return !Object.is(value, before);
+  if (value instanceof Map || value instanceof Set) return value.size > 0;
+  if (Array.isArray(value)) return value.length > 0;
+  if (depthMax === 0 || Object.getPrototypeOf(value) !== Object.prototype) return true;
+  const isNew = (inner: string): boolean => !Object.hasOwn(Object(before), inner);
+  return Object.keys(value).some(
+    (inner) => isNew(inner) || hasData(value, before, inner, depthMax - 1),
+  );
+}
+
 export function migrate(
   definition: AnyDefinition,
   state: object,
-  { onMigration, previous, slot, staged, version }: MigrationOptions,
+  { onMigration, slot, staged, through, version }: MigrationOptions,
 ): void {
-  if (typeof definition.state === 'function') {
-    const initial = createInitialState(definition.state);
-    // If the state lacks one of these fields, a command has deleted it.
-    const known = typeof previous?.state === 'function' ? createInitialState(previous.state) : {};
-    for (const [key, value] of Array.isArray(initial) ? [] : Object.entries(initial))
-      if (!Object.hasOwn(state, key) && !Object.hasOwn(known, key)) Reflect.set(state, key, value);
-  }
   const pendingWork = staged.editorFor(definition);
   const context = { ...createHookContext(slot, staged.servicesOf(definition)), pendingWork };
-  for (let next = version + 1; next <= versionOf(definition); next += 1) {
+  for (let next = version + 1; next <= through; next += 1) {
     // Commands use the streams from 0 on, and `sessionEnded` the odd negative ones.
     enterHandler(`migration ${next}`, slot, -2 * next);
     onMigration(next);

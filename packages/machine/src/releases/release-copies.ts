@@ -30,7 +30,7 @@ export interface ReleaseCopies {
   /** Is called for some of the calls from whose argument the schema has stripped a key. */
   onStrippedKey?(handler: string, path: string): void;
   /** See `Releases.store`. */
-  store(): Promise<void>;
+  store(retained?: ReleaseId): Promise<void>;
   /** Is called with each slot before it executes, and with 0 after it. */
   onExecuting?(slot: number): void;
   /** Is called within a slot, with the name of the command, hook or migration that runs next. */

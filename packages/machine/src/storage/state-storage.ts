@@ -139,6 +139,23 @@ export class StateStorage {
     }).chunks;
   }
 
+  /**
+   * Encodes a state in memory and its pending work, outside the heap. Returns a function that puts
+   * them back, which undoes any number of transactions.
+   */
+  checkpoint(version: number): () => void {
+    const chunks = [...(this.save({ slot: 0, version }) as Iterable<Uint8Array>)];
+    return () => {
+      this.#releaseState();
+      const work = new PendingWork();
+      const loader = new StateLoader(cellBuilder, (record) => work.addRecord(decodeRecord(record)));
+      for (const chunk of chunks) loader.add(chunk);
+      this.#state.tracker?.replace(loader.loaded?.state as object);
+      this.#state.work.replaceWith(work);
+      this.#isIncomplete = false;
+    };
+  }
+
   #callSave(): Items {
     const items: unknown = this.#state.store?.save();
     const isIterable = isObject(items) && (Symbol.iterator in items || isAsync(items as Items));

@@ -114,6 +114,45 @@ describe('the state', () => {
   });
 });
 
+test.each<[boolean, unknown, unknown]>([
+  [true, new Set(), new Set([1])],
+  [true, 0, 5],
+  [true, {}, { ann: null }],
+  [true, { ids: [] }, { ids: [1] }],
+  [false, new Map(), new Map()],
+  [false, { ids: [], next: 1 }, { ids: [], next: 1 }],
+])('a dropped field counts as unused data (%s) if it went from %o to %o', (isUnused, old, args) => {
+  const set = (state: State, value: unknown) => void (state['old'] = state['dynamic'] = value);
+  const first = release({ state: () => ({ log: [], old }), commands: { note, set } });
+  const unusedAfter = (next: Machine) => {
+    const solo = start(first, next);
+    solo.execute({ name: 'set', args });
+    expect(solo.switchTo(1)).toBeUndefined();
+    return solo.machine.releases.unusedFields;
+  };
+  expect(unusedAfter(release())).toEqual(isUnused ? ['old'] : []);
+  expect(unusedAfter(migrating((state) => delete state['old']))).toEqual([]);
+});
+
+test('a backup runs migrations that only fit the limit separately, or else none of them', () => {
+  const large: Migration = (state, context) => {
+    for (let n = 0; n < 80_000; n += 1) state['count'] = n;
+    plan(state, undefined, context);
+    note(state, 'ran');
+  };
+  const failing = release({ migrate: { 2: large, 3: large, 4: () => expect.fail('broken') } });
+  const solo = start(release(), failing, release({ migrate: { 2: large, 3: large } }));
+  solo.execute({ name: 'plan' });
+  const { releases } = solo.machine;
+  const context = { ...solo.context, memoryBytesMax: 2 ** 25 };
+  const items = itemsOf(solo);
+  releases.activate(undefined);
+  expect(releases.switchTo('1', context)).toContain('migration 4 failed: broken');
+  expect([solo.machine.state, itemsOf(solo)]).toEqual([{ log: [] }, items]);
+  expect(releases.switchTo('2', context)).toBeUndefined();
+  expect([solo.machine.state.log, itemsOf(solo).length]).toEqual([['ran', 'ran'], 9]);
+});
+
 describe('a switch that fails', () => {
   const changeAll: Migration = (state, context) => {
     note(state, 'half');

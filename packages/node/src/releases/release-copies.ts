@@ -133,10 +133,10 @@ async function copiesAround(
     onEndlessQuery: (query, err) =>
       logger.error({ event: 'endless-query', query, err }, 'ended a query that ran too long'),
     onStrippedKey: createStrippedKeyLog(logger),
-    async store() {
+    async store(retained = own.id) {
       for (const copy of inUse.values()) files?.save(copy);
       // `ids` has promised these copies.
-      for (const copy of files?.prune(new Set(inUse.keys())) ?? [])
+      for (const copy of files?.prune(new Set([...inUse.keys(), retained])) ?? [])
         if (!all.has(copy.id)) all.set(copy.id, { copy });
       isStored = true;
     },

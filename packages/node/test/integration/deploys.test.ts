@@ -183,6 +183,31 @@ describe.each([false, true])('with a worker: %s', (usesWorker) => {
     expect(await group.member(3).commands['charge']?.(2)).toBe(4);
   });
 
+  test('canStop says which stop would trigger a migration, and its advice aborts it', async () => {
+    const group = await createGroup('a');
+    const ask = (id: number, asked = id) => group.member(asked).replica.canStop(id);
+    const upgrade = async (id: number, release: keyof typeof releases) => {
+      await group.restart(id, release);
+      await wait(2_000);
+    };
+    for (const id of [1, 2]) await upgrade(id, 'b');
+    for (const id of [1, 2]) {
+      expect(await ask(3)).not.toHaveProperty('migration');
+      await upgrade(id, 'migrated');
+    }
+    for (const asked of group.ids)
+      expect(await ask(3, asked)).toEqual({
+        canStop: true,
+        message: expect.stringMatching(/runs migration 2.*restart members 1, 2/),
+        migration: { release: 'migrated', version: 2, members: [1, 2] },
+      });
+    for (const id of [1, 2]) {
+      expect(await ask(id)).not.toHaveProperty('migration');
+      await upgrade(id, 'a');
+    }
+    expect(await group.member(3).queries['log']?.()).toEqual([]);
+  });
+
   test('a member that slept through a release catches up from a snapshot', async () => {
     const group = await createGroup('a');
     await group.stop(3);
@@ -253,4 +278,75 @@ test('a switch does not bring back a top-level field that a command has deleted'
   await group.deploy('reseeded');
   await group.untilActive('reseeded');
   expect(group.member(1).instance.state).toEqual({ guest: 2 });
+});
+
+test('a switch warns of a renamed field that has data', async () => {
+  const renamed = defineMachine({ state: () => ({ entries: [] }), commands: { touch() {} } });
+  const group = await new DeployedGroup({ ...releases, renamed }).create('a');
+  await group.member(1).commands['charge']?.(0);
+  await group.deploy('renamed');
+  await group.untilActive('renamed');
+  const warnings = group.warnings.filter((warning) => 'fields' in warning);
+  expect(warnings).toMatchObject(group.ids.map(() => ({ fields: ['log'], release: 'renamed' })));
+});
+
+test('a migration that lacked memory runs once every member has more', async () => {
+  const large = defineMachine({
+    ...base(6),
+    migrate: {
+      2({ log }) {
+        for (let n = 0; n < 140_000; n += 1) log[0] = n;
+      },
+    },
+  });
+  const group = new DeployedGroup({ ...releases, large });
+  group.memoryBytesMax = 2 ** 25;
+  await group.create('a');
+  await group.deploy('large');
+  await until('the failure', () => group.status(3).release?.failed === 'large');
+  expect(group.status(3).alarms[0]?.message).toContain('give every member a larger heap');
+  group.memoryBytesMax = 2 ** 27;
+  await group.deploy('large');
+  await group.untilActive('large');
+  expect(alarmsOf(group, 3)).toEqual([]);
+});
+
+describe('the snapshot and the log from before a migration', () => {
+  async function migrateAndRollBack(options: DeployedGroup<string>['snapshotOptions']) {
+    const group = new DeployedGroup(releases);
+    group.snapshotOptions = { retainSlots: 0, ...options };
+    await group.create('a');
+    const save = async (): Promise<number> => {
+      await group.member(1).commands['charge']?.(0);
+      return (await group.member(1).snapshots.saveNow()).meta.slot;
+    };
+    const slot = await save();
+    await group.deploy('migrated');
+    await group.untilActive('migrated');
+    await group.deploy('a');
+    const findRetained = async () => {
+      for (let i = 0; i < 3; i += 1) await save();
+      await wait(2_000);
+      const { list } = group.member(1).snapshots;
+      const hasLog = group.status(1).firstSlot <= slot + 1;
+      return { count: list.length, hasSnapshot: list.at(-1)?.slot === slot, hasLog };
+    };
+    expect(await findRetained()).toEqual({ count: 3, hasSnapshot: true, hasLog: true });
+    const countWarnings = () => group.warnings.filter((w) => w.message.includes('undoing')).length;
+    return { countWarnings, findRetained, group };
+  }
+
+  test('outlast restarts and switches, until retainMigrationMs has passed', async () => {
+    const { countWarnings, findRetained } = await migrateAndRollBack({ retainMigrationMs: 20_000 });
+    await wait(20_000);
+    expect(await findRetained()).toEqual({ count: 2, hasSnapshot: false, hasLog: false });
+    expect(countWarnings()).toBe(0);
+  });
+
+  test('are given up with a warning if the log exceeds its budget', async () => {
+    const { countWarnings, findRetained, group } = await migrateAndRollBack({ retainSlotsMax: 30 });
+    for (let i = 0; i < 30; i += 1) await group.member(1).commands['charge']?.(0);
+    expect(await findRetained()).toMatchObject({ hasLog: false });
+    expect(countWarnings()).toBe(1);
+  });
 });

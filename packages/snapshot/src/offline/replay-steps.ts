@@ -1,4 +1,5 @@
 /** The steps of an offline replay: listing snapshots, loading one, and executing the log. */
+import fs from 'node:fs/promises';
 import { type Logger, LogTruncatedError, RslError, type Slot, type StateMachine } from '@rsl/core';
 import { OfflineState } from '@rsl/core/internal';
 import {
@@ -37,8 +38,7 @@ export async function listSnapshots(
 ): Promise<readonly SnapshotFile[]> {
   if (snapshots === undefined) return [];
   checkPath('snapshots', snapshots);
-  const report = await inspectSnapshots(snapshots);
-  const files = report.snapshots.flatMap(({ file, group, meta }) =>
+  const files = (await readSnapshotsAt(snapshots)).flatMap(({ file, group, meta }) =>
     meta === undefined || isEmptyState(meta) ? [] : [{ file, group, meta }],
   );
   for (const { file, group, meta } of files) {
@@ -48,6 +48,14 @@ export async function listSnapshots(
     throw new RslError('RSL_WRONG_STORE', `${problem}; both must come from the same replica`);
   }
   return files;
+}
+
+async function readSnapshotsAt(path: string) {
+  const stats = await fs.stat(path).catch(() => undefined); // `inspectSnapshots` reports the error.
+  if (stats?.isFile() !== true) return (await inspectSnapshots(path)).snapshots;
+  const { group, reader } = await openSnapshotFile(path);
+  await reader.close();
+  return [{ file: path, group, meta: reader.meta }];
 }
 
 /**
@@ -114,7 +122,7 @@ export async function executeLog(
   const next = offline.state.executedThrough + 1;
   if (next > through) return;
   if (next < log.firstSlot) {
-    const advice = `pass a snapshot of a slot from ${log.firstSlot - 1} to ${through}`;
+    const advice = `pass a snapshot of a slot from ${log.firstSlot - 1} to ${through} (--backup)`;
     throw new LogTruncatedError(next, log.firstSlot, through < log.firstSlot ? undefined : advice);
   }
   const onExecuted = progressReporter(options, 'executing', through - next + 1);

@@ -45,7 +45,10 @@ export interface ReplayOptions {
   readonly beforeClose?: (result: ReplayResult) => unknown;
   /** The result of `openDecidedLog(directory)` from `@rsl/log-file/inspect`. */
   readonly log: DecidedLog;
-  /** The replica's snapshot directory. Without it, the log must still contain slot 1. */
+  /**
+   * The replica's snapshot directory, or a backup of its group: a file or a directory. Without it,
+   * the log must still contain slot 1.
+   */
   readonly snapshots?: string;
   /** The last slot to execute. Defaults to the last slot known to be decided. */
   readonly through?: Slot;
@@ -72,6 +75,8 @@ export interface ReplayResult {
   readonly timeMs: number;
   /** How many of the executed slots had a record of their original outcomes, and matched it. */
   readonly verifiedSlots: number;
+  /** The slot of the latest migration up to `slot`, if any. */
+  readonly migrationSlot: Slot | undefined;
   /** The snapshot that the replay started from, if any. */
   readonly baseSnapshot: SnapshotMeta | undefined;
   /** The snapshot written to `to`, and the path of its file. */
@@ -158,6 +163,7 @@ async function replayOnOpenMachine(
     slot,
     timeMs,
     verifiedSlots: offline.verifiedSlots,
+    migrationSlot: offline.state.migration?.slot,
     baseSnapshot,
     saved,
     async writeInitialState(target) {

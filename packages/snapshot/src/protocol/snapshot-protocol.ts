@@ -42,6 +42,8 @@ export class SnapshotProtocol implements Protocol {
   readonly #connected = new Set<ReplicaId>();
   readonly #notifier = new MembershipNotifier();
   readonly #out = new SnapshotOutbox();
+  /** The slot from which a replay can undo a recent migration, if any. */
+  #recoverySlot: Slot | undefined;
   #lastTruncateAtMs = -Infinity;
   /** Whether the protocol was last told that the state machine is loading a snapshot. */
   #isLoading = false;
@@ -297,6 +299,7 @@ export class SnapshotProtocol implements Protocol {
     this.#initialCatchUp.onResponse(response);
     this.#endRequestedFetchIfDone(this.#requestedFetch?.onResponse(response, nowMs), nowMs);
     if (response.kind === 'snapshots') {
+      this.#recoverySlot = response.recoverySlot;
       this.#fetcher.onPartialCopy(response.partialCopy);
       this.#truncateLog(nowMs);
     }
@@ -371,7 +374,13 @@ export class SnapshotProtocol implements Protocol {
     const snapshots = this.#server.snapshots.map(({ slot }) => slot);
     const { pinnedSlots } = this.#server;
     const retention = { snapshots, pinned: pinnedSlots, executedThrough, logSizes: this.#logSizes };
-    const before = this.#chooseTruncationPoint(retention);
+    // Once a slot of that replay is gone, the rest is of no use.
+    if (firstSlot > (this.#recoverySlot ?? Infinity) + 1) this.#recoverySlot = undefined;
+    const before = this.#chooseTruncationPoint({ ...retention, recoverySlot: this.#recoverySlot });
+    if (before > (this.#recoverySlot ?? Infinity) + 1) {
+      this.#recoverySlot = undefined;
+      this.#out.sendToApplication({ kind: 'recovery-point-lost' });
+    }
     if (before > firstSlot) {
       this.#logSizes.truncateBefore(before);
       this.#stepInner({ kind: 'truncate', before }, nowMs);

@@ -9,6 +9,8 @@ export interface RetentionState {
   readonly snapshots: readonly Slot[];
   /** The slots of the snapshots that peers are copying from this replica, or catching up from. */
   readonly pinned: readonly Slot[];
+  /** The slot from which a replay can undo a recent migration, if any. */
+  readonly recoverySlot?: Slot | undefined;
   readonly executedThrough: Slot;
   /** How many already snapshotted slots the log has space to keep. Default: no limit. */
   readonly slotsThatFit?: number;
@@ -22,15 +24,16 @@ type Options = Pick<
 
 /**
  * Returns the first slot to retain, or 0 if there is no snapshot. Slots after the newest snapshot
- * are always retained. Earlier slots are retained for three reasons:
+ * are always retained. Earlier slots are retained for four reasons:
  *
  * 1. Slightly lagging followers should not need a snapshot. Up to `retainSlots` slots or
  *    `retainBytes` bytes are retained for them.
  * 2. The newest snapshot may be corrupt. The log reaches back to `spareSnapshots` older snapshots.
  * 3. A peer is copying a snapshot or has just copied it, and needs the slots that follow. Without
  *    them, the peer would install the snapshot only to start over with a newer one, forever.
+ * 4. An operator may have to undo a recent migration. The log reaches back to `recoverySlot`.
  *
- * At most `slotsThatFit` slots are retained for reasons 1 and 2. `retainSlotsMax` and
+ * At most `slotsThatFit` slots are retained for reasons 1, 2 and 4. `retainSlotsMax` and
  * `retainBytesMax` apply whatever the reason.
  */
 export function computeTruncationPoint(retention: RetentionState, options: Options): Slot {
@@ -41,8 +44,9 @@ export function computeTruncationPoint(retention: RetentionState, options: Optio
     Math.max(newest + 1 - slotsMax, logSizes.firstSlotWithinBytes(bytesMax, newest));
   const firstForFollowers = firstSlotUnderLimits(options.retainSlots, options.retainBytes);
   const oldestSpare = snapshots[Math.min(options.spareSnapshots, snapshots.length - 1)] ?? newest;
+  const oldestBase = Math.min(oldestSpare, retention.recoverySlot ?? Infinity);
   const firstThatFits = newest + 1 - (retention.slotsThatFit ?? Infinity);
-  const firstIgnoringPins = Math.max(Math.min(firstForFollowers, oldestSpare + 1), firstThatFits);
+  const firstIgnoringPins = Math.max(Math.min(firstForFollowers, oldestBase + 1), firstThatFits);
   const firstWanted = Math.min(firstIgnoringPins, ...pinned.map((slot) => slot + 1));
   const firstWithinCap = firstSlotUnderLimits(options.retainSlotsMax, options.retainBytesMax);
   const first = Math.min(Math.max(firstWanted, firstWithinCap, 0), newest + 1, executedThrough + 1);

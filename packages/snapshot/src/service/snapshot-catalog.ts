@@ -1,12 +1,23 @@
 /** Caches the list of stored snapshots, deletes old ones and quarantines (sets aside) bad ones. */
 import type { Logger, Slot } from '@rsl/core';
-import { emptyMembership, type SnapshotMeta, type SnapshotStore } from '@rsl/core/protocol';
+import {
+  emptyMembership,
+  type ReplicatedState,
+  type SnapshotMeta,
+  type SnapshotStore,
+} from '@rsl/core/protocol';
 import { isEmptyState } from '../empty-state.ts';
 import type { ProgressReporter } from './progress.ts';
+import type { SaveOptions } from './save-options.ts';
+
+/** What decides which snapshots are retained. */
+interface Retention extends Pick<SaveOptions, 'keep' | 'retainMigrationMs'> {
+  readonly state: Pick<ReplicatedState, 'leaderTimeMs' | 'migration'>;
+}
 
 export class SnapshotCatalog {
   readonly store: SnapshotStore;
-  readonly #keepCount: number;
+  readonly #retention: Retention;
   readonly #logger: Logger;
   readonly #reporter: ProgressReporter;
   readonly #onChanged: (metas: readonly SnapshotMeta[]) => void;
@@ -17,13 +28,13 @@ export class SnapshotCatalog {
 
   constructor(
     store: SnapshotStore,
-    keepCount: number,
+    retention: Retention,
     logger: Logger,
     reporter: ProgressReporter,
     onChanged: (metas: readonly SnapshotMeta[]) => void,
   ) {
     this.store = store;
-    this.#keepCount = keepCount;
+    this.#retention = retention;
     this.#logger = logger;
     this.#reporter = reporter;
     this.#onChanged = onChanged;
@@ -50,13 +61,26 @@ export class SnapshotCatalog {
     return this.snapshots;
   }
 
-  /** Call after committing a snapshot. Deletes all but the newest `keepCount` snapshots. */
+  /**
+   * The slot of the last snapshot before the latest migration, or 0 without such a snapshot. A
+   * replay from there undoes the migration. Undefined unless the migration is recent.
+   */
+  get recoverySlot(): Slot | undefined {
+    const { retainMigrationMs, state } = this.#retention;
+    const { leaderTimeMs, migration } = state;
+    if (migration === undefined || leaderTimeMs - migration.leaderTimeMs >= retainMigrationMs)
+      return undefined;
+    return this.snapshots.find(({ slot }) => slot < migration.slot)?.slot ?? 0;
+  }
+
+  /** Call after committing a snapshot. Retains the newest `keep`, and that of `recoverySlot`. */
   async onAdded(): Promise<void> {
     await this.refresh();
-    const oldestRetained = this.snapshots[this.#keepCount - 1];
-    if (oldestRetained !== undefined && this.snapshots.length > this.#keepCount) {
+    const { keep } = this.#retention;
+    const oldestRetained = this.snapshots[keep - 1];
+    if (oldestRetained !== undefined && this.snapshots.length > keep) {
       try {
-        await this.store.discardBefore(oldestRetained.slot);
+        await this.store.discardBefore(oldestRetained.slot, this.recoverySlot);
       } catch (err) {
         this.#logger.warn({ err }, 'failed to delete old snapshots; check the disk');
       }

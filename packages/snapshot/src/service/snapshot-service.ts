@@ -43,6 +43,7 @@ const immediateKinds = [
   'save-needed',
   'space-needed',
   'verify-newest',
+  'recovery-point-lost',
   'diverged',
   'divergence-ended',
 ] as const;
@@ -120,7 +121,8 @@ export class SnapshotService implements SnapshotsService {
     const partialCopy = await catalog.store.findPartialCopy();
     this.#isStartupLoadDone = true;
     alarms.onSnapshots(catalog.snapshots);
-    this.#sendToEngine({ kind: 'snapshots', snapshots: catalog.snapshots, partialCopy });
+    const { recoverySlot, snapshots } = catalog;
+    this.#sendToEngine({ kind: 'snapshots', snapshots, recoverySlot, partialCopy });
     space.onSnapshots();
     if (result.kind !== 'awaiting-snapshot' && !this.#isWaitOptional) return;
     this.#isAwaitingSnapshot = true;
@@ -263,7 +265,7 @@ export class SnapshotService implements SnapshotsService {
 
   #createComponents(replica: SnapshotsServiceContext): Components {
     const { clock, logger } = this.#context;
-    const { keep, onProgress, readersMax } = this.#options;
+    const { onProgress, readersMax } = this.#options;
     const { state } = replica;
     const reporter = new ProgressReporter(onProgress, this.#context);
     const options = this.#options;
@@ -273,11 +275,12 @@ export class SnapshotService implements SnapshotsService {
       options,
       setAlarms: (active) => replica.setAlarms(active),
     });
-    const catalog = new SnapshotCatalog(this.#store, keep, logger, reporter, (snapshots) => {
+    const retention = { ...options, state };
+    const catalog = new SnapshotCatalog(this.#store, retention, logger, reporter, (snapshots) => {
       // During startup, the snapshots are not verified yet. Do not report them, because the engine
       // would then truncate the log.
       if (!this.#isStartupLoadDone) return;
-      this.#sendToEngine({ kind: 'snapshots', snapshots });
+      this.#sendToEngine({ kind: 'snapshots', snapshots, recoverySlot: catalog.recoverySlot });
       alarms.onSnapshots(snapshots);
       this.#startedComponents().space.onSnapshots();
     });
@@ -375,6 +378,8 @@ export class SnapshotService implements SnapshotsService {
       }
       case 'verify-newest':
         return space.verifyNewest();
+      case 'recovery-point-lost':
+        return space.onRecoveryPointLost();
       case 'diverged':
       case 'divergence-ended':
         divergence.onRequest(request);

@@ -83,6 +83,13 @@ export class SpaceReclaimer {
     this.#schedule('verify');
   }
 
+  onRecoveryPointLost(): void {
+    const message =
+      'deleted the log or the snapshot from before the latest migration to save disk space; ' +
+      'undoing that migration now needs another member or a backup';
+    this.#context.logger.warn({}, message);
+  }
+
   onSpaceNeeded(isCritical: boolean): void {
     if (this.#isFootprintStale) this.#schedule('measure');
     this.#schedule(isCritical ? 'free' : 'free-if-short');
@@ -175,6 +182,7 @@ export class SpaceReclaimer {
     if (slots.length === 0 || !(await this.#verify(newest))) return;
     await enqueue(async () => {
       if (mayBeDiverged() || catalog.findByDigest(newest.digest) === undefined) return;
+      const { recoverySlot } = catalog;
       try {
         await catalog.discardBefore(newest);
         await catalog.store.reclaim?.({ partialCopy: false });
@@ -182,6 +190,7 @@ export class SpaceReclaimer {
         return this.#onFailure(err);
       }
       logger.info({ slots }, 'deleted older snapshots, because disk space is short');
+      if (catalog.recoverySlot !== recoverySlot) this.onRecoveryPointLost();
       onFreed();
     });
   }

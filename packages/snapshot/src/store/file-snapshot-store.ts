@@ -257,9 +257,9 @@ export class FileSnapshotStore implements SnapshotStore {
   }
 
   /** Deletes the snapshots below `before`. Open readers can still read the unlinked files. */
-  async discardBefore(before: Slot): Promise<void> {
+  async discardBefore(before: Slot, except?: Slot): Promise<void> {
     this.#assertOpen();
-    const slots = [...this.#committed.keys()].filter((slot) => slot < before);
+    const slots = [...this.#committed.keys()].filter((slot) => slot < before && slot !== except);
     for (const slot of slots) this.#committed.delete(slot);
     // Sync the directory only once, after the final deletion.
     const last = slots.pop();

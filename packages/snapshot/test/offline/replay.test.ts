@@ -74,6 +74,16 @@ describe('replay', () => {
     expect({ slot, timeMs }).toEqual({ slot: 8, timeMs: standalone.state.timeMs });
   });
 
+  test('starts from the file of a backup, unless it is from another group', async () => {
+    execute(commands.slice(0, 3));
+    const [own, foreign] = [await saveSnapshot(), await saveSnapshot(undefined, 'ab'.repeat(8))];
+    const entries = execute(commands.slice(3)).at(-1);
+    const replayed = await runReplay({ snapshots: own.file });
+    expect(replayed).toMatchObject({ baseSnapshot: own.meta, entries });
+    const refused = runReplay({ snapshots: foreign.file });
+    await expect(refused).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
+  });
+
   test('starts from the newest snapshot at or before the target slot', async () => {
     const states = execute(commands.slice(0, 3));
     const { directory } = await saveSnapshot();

@@ -100,6 +100,7 @@ export class FakeSnapshotService {
       case 'divergence-ended':
       case 'save-needed':
       case 'space-needed':
+      case 'recovery-point-lost':
       case 'verify-newest':
       case 'fetch-ended':
         return;

@@ -395,6 +395,16 @@ const readCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
     },
   },
   {
+    name: 'discardBefore keeps the snapshot that is excepted',
+    async run(open) {
+      const store = await open();
+      for (const slot of [1, 2, 3, 4]) await commitSnapshot(store, slot, 10);
+      await store.discardBefore(4, 2);
+      await store.close();
+      assert.deepEqual(slotsOf(await (await open()).list()), [4, 2]);
+    },
+  },
+  {
     name: 'quarantine durably hides only the matching snapshot',
     async run(open) {
       const store = await open();

@@ -3,8 +3,8 @@
  * chooses the release to switch to. On any replica, it stops execution before a switch to a release
  * that the replica lacks, and says which snapshots would get it past that.
  */
-import type { ReleaseStatus } from '../../api/health.ts';
-import type { GroupRelease, ReleaseId } from '../../codec/group-settings.ts';
+import type { PendingMigration, ReleaseStatus } from '../../api/health.ts';
+import { type GroupRelease, isRetriedWith, type ReleaseId } from '../../codec/group-settings.ts';
 import type { StatusReply } from '../../codec/status-codec.ts';
 import { missingReleaseError } from '../../errors/missing-release.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
@@ -41,11 +41,35 @@ export class ReleaseMonitor implements Component, ExecutionGate {
   nextSwitch(): Switch | undefined {
     const { application, support } = this.#deps;
     const id = support.releases?.own;
-    const { failedId, id: activeId, number = 0 } = application.progress.settings.release ?? {};
-    // A return to the active release forgets the failed one, so that it can be deployed again.
-    if (id === undefined || id === (failedId ?? activeId)) return undefined;
+    const { applicationVersion, release } = application.progress.settings;
+    const { id: activeId, number = 0 } = release ?? {};
+    if (id === undefined || !this.#needsSwitchTo(id)) return undefined;
     if (activeId !== undefined && this.#votersAwaitedFor(id).length > 0) return undefined;
-    return { kind: 'switch', number, id, version: support.applicationVersion };
+    const version = support.applicationVersion;
+    const migratesFrom = version > applicationVersion ? activeId : undefined;
+    return { kind: 'switch', number, id, version, migratesFrom };
+  }
+
+  #needsSwitchTo(id: ReleaseId): boolean {
+    const { memoryBytesMax, release } = this.#deps.application.progress.settings;
+    // A return to the active release forgets the failed one, so that it can be deployed again.
+    return id !== (release?.failedId ?? release?.id) || isRetriedWith(release, memoryBytesMax);
+  }
+
+  /** Returns the migration that the group would run once `member` has stopped, if any. */
+  migrationAfterStop(member: ReplicaId): PendingMigration | undefined {
+    const { application, poller, self, support, tracker } = this.#deps;
+    const { size, voters } = tracker.quorum;
+    const others = voters.filter((id) => id !== member && (id === self || poller.isConnected(id)));
+    const [other = self] = others;
+    const release = this.#releaseOf(other);
+    if (release === undefined || !this.#needsSwitchTo(release)) return undefined;
+    if (others.length < size || others.some((id) => this.#releaseOf(id) !== release))
+      return undefined;
+    const supported = other === self ? support : poller.lastReplyOf(other)?.supported;
+    const version = supported?.applicationVersion ?? 0;
+    const isNewer = version > application.progress.settings.applicationVersion;
+    return isNewer ? { release, version, members: others } : undefined;
   }
 
   /** Every connected voter must have the release, and so must a quorum. */
