@@ -104,6 +104,7 @@ export function randomStorageOptions(
     retainBytes: random.pick([0, 16 * KiB, 1_024 * KiB]),
     spareSnapshots: random.pick([0, 1]),
     // Must exceed the slots executed during a copy, or a lagging replica never catches up.
+    retainMigrationMs: 2_000,
     retainSlotsMax: random.pick([1_000, 10_000]),
     bytesPerSecondMax: random.pick([0, 0, 64 * KiB]),
   });

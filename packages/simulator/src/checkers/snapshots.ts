@@ -82,9 +82,11 @@ export class SnapshotChecker {
   }
 
   /** Returns true if a node has no more snapshots than it should keep, plus those in transit. */
-  static isWithinBound({ data, options }: SimProcess): boolean {
+  static isWithinBound({ data, options, stateMachine }: SimProcess): boolean {
     const { keep = 2 } = (options.node.snapshots ?? {}) as { readonly keep?: number };
-    return data.snapshotSlots.length <= keep + extraSnapshotsMax;
+    // With releases, the snapshot from before the latest migration is kept too.
+    const retained = stateMachine?.releases === undefined ? keep : keep + 1;
+    return data.snapshotSlots.length <= retained + extraSnapshotsMax;
   }
 
   #stateListenerFor(process: SimProcess, runGuarded: (run: () => void) => void): OnState {

@@ -228,6 +228,7 @@ function groupOptionsOf(options: AnyOptions): Omit<InternalSimulationOptions, 's
       everySlots: 10 + 3 * replica,
       keep: 2,
       retainSlots: 0,
+      retainMigrationMs: 2_000,
       retainBytes: 0,
       followersOnly: false,
       bytesPerSecondMax: 0,
