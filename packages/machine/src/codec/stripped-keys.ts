@@ -48,7 +48,7 @@ export class SchemaResult {
 
   /**
    * Returns the path of a key that this schema strips, and that `validate` keeps or uses. Throws
-   * RSL_INVALID_ARGUMENT if `validate` rejects the value of a stripped key.
+   * RSL_INVALID_ARGUMENT if `validate` rejects the argument, and checks a stripped key.
    */
   findStrippedButUsedBy(validate: Validate, triesMax: number): string | undefined {
     if (this.#missing.length === 0) return undefined;
@@ -61,6 +61,15 @@ export class SchemaResult {
       );
       const rejected = new Set(paths);
       if (findAmong(this.#missing.filter(({ path }) => rejected.has(path)))) throw output;
+      // There is no output to look at, but a bad value changes the issues only for a known key.
+      const isChecked = (group: KeyGroup): boolean => {
+        const spoiled = copyArgument(this.#args, namesByParent(group), Number.NaN);
+        const other = outputOrRejection(validate, spoiled);
+        return !(
+          other instanceof InvalidArgumentError && isDeepStrictEqual(other.issues, output.issues)
+        );
+      };
+      if (findAmong(this.#missing, isChecked)) throw output;
       return undefined;
     }
     if (isDeepStrictEqual(output, this.#output)) return undefined;
@@ -132,15 +141,25 @@ function valuesIn(root: unknown): Set<unknown> {
   return values;
 }
 
-/** Unlike `copyValue`, this accepts the class instances that a local caller may give a schema. */
-export function copyArgument(value: unknown, omitted?: Map<object, Set<unknown>>): unknown {
+/**
+ * Leaves out `keys`, or gives them the value `replacement`. Unlike `copyValue`, this accepts the
+ * class instances that a local caller may give a schema.
+ */
+export function copyArgument(
+  value: unknown,
+  keys?: Map<object, Set<unknown>>,
+  replacement?: number,
+): unknown {
   if (!isObject(value)) return value;
   if (value instanceof Date || value instanceof Uint8Array) return tryCopy(value)?.value ?? value;
   const children = childrenOf(value);
-  const names = omitted?.get(value);
+  const names = keys?.get(value);
   const entries = [...children]
-    .filter(([name]) => !names?.has(name))
-    .map(([name, child]) => [name, copyArgument(child, omitted)] as const);
+    .filter(([name]) => replacement !== undefined || !names?.has(name))
+    .map(
+      ([name, child]) =>
+        [name, names?.has(name) ? replacement : copyArgument(child, keys, replacement)] as const,
+    );
   if (value instanceof Map) return new Map(entries);
   if (value instanceof Set) return new Set(entries.map(([, child]) => child));
   if (Array.isArray(value)) return entries.map(([, child]) => child);

@@ -87,6 +87,15 @@ describe('an upgraded member', () => {
     await expect(commands.order({ id: 'a', n: 10 })).rejects.toEqual(invalid);
   });
 
+  test.each<[string, Schema, object]>([
+    ['an unknown key', next.strict(), { other: 1 }],
+    ['a missing key', next.extend({ unit: z.string() }), {}],
+    ['a rule for the whole object', next.refine(({ id, n }) => id !== 'a' || n < 3), {}],
+  ])('does not drop a new key if its own schema fails on %s', async (_, own, fields) => {
+    const call = startDeploy(old, own).commands.order({ ...order, ...fields });
+    await expect(call).rejects.toMatchObject({ code: 'RSL_INVALID_ARGUMENT' });
+  });
+
   test.each<[string, Schema, Schema, object]>([
     ['omits the new key', old, next, {}],
     ['leaves the new key undefined', old, next, { n: undefined }],
