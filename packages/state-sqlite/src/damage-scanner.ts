@@ -38,14 +38,18 @@ export class DamageScanner {
 
   onCommit(): void {
     this.#commits += 1;
-    if (this.#steps !== undefined && walBytesOf(this.#file) > this.#walBytesMax)
-      this.#rest(restMsMin);
+    if (this.#steps !== undefined && walBytesOf(this.#file) > this.#walBytesMax) this.#endScan();
   }
 
   stop(): void {
     clearTimeout(this.#timer);
     this.#steps?.return(undefined);
     this.#steps = undefined;
+  }
+
+  /** An interrupted scan also rests in full, or one that never finishes would run all the time. */
+  #endScan(): void {
+    this.#rest(Math.min(Math.max(restMsMin, restFactor * this.#spentMs), restMsMax));
   }
 
   #rest(ms: number): void {
@@ -71,7 +75,7 @@ export class DamageScanner {
       isDone = true; // An error such as a lack of file descriptors says nothing about the file.
     }
     this.#spentMs += performance.now() - startMs;
-    if (isDone) this.#rest(Math.min(Math.max(restMsMin, restFactor * this.#spentMs), restMsMax));
+    if (isDone) this.#endScan();
     else this.#timer = setTimeout(() => this.#read(), pauseMs).unref();
   }
 }

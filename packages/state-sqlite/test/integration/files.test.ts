@@ -78,3 +78,18 @@ test('a scan does not make the write-ahead log grow, and ends with the store', a
   await store.db.close();
   expect(vi.getTimerCount()).toBe(0);
 });
+
+test('a scan that writes have interrupted rests as long as one that has finished', async () => {
+  const { store } = await startWatching();
+  let nowMs = 0;
+  const now = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 1_000));
+  onTestFinished(() => now.mockRestore());
+  store.db.watch(() => {});
+  vi.advanceTimersToNextTimer(); // Reads one page, in two seconds.
+  store.command('INSERT INTO t VALUES (2, zeroblob(5e6))');
+  now.mockClear();
+  vi.advanceTimersByTime(399_000);
+  expect(now).not.toHaveBeenCalled();
+  vi.advanceTimersByTime(1_000);
+  expect(now).toHaveBeenCalled();
+});
