@@ -168,3 +168,10 @@ test('refuses a config file or a secret that is too large', async () => {
   const flags = (await parse('status --password-file /dev/zero', host)) as RemoteFlags;
   expect(() => connectOptionsOf(flags.address[0] as HostPort, flags)).toThrow('16 MiB');
 });
+
+test('`replay` does not inherit --backup', async () => {
+  const flags = await parse('replay', host, { RSL_BACKUP: 'old' });
+  expect(flags).toHaveProperty('data');
+  expect(flags).not.toHaveProperty('backup');
+  expect(await parse('replay', `${host}backup: { to: b }`)).toContain('commands.backup');
+});

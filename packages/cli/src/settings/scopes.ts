@@ -24,6 +24,7 @@ const unsharedFlags = new Set([
   'to',
   'from',
   'through',
+  'backup',
   'slot',
   'new-group',
   'local',

@@ -1,12 +1,5 @@
 /** Switches one instance of a machine between releases of its code; see `Releases`. */
-import {
-  isRslError,
-  type ReleaseId,
-  type Releases,
-  RslError,
-  type Slot,
-  type SlotContext,
-} from '@rsl/core';
+import { type ReleaseId, type Releases, RslError, type Slot, type SlotContext } from '@rsl/core';
 import type { ActiveRelease } from './active-release.ts';
 import { isStoreFault } from '../execution/command-errors.ts';
 import { withPatchedGlobals } from '../guards/global-patches.ts';
@@ -158,7 +151,8 @@ export class MachineReleases implements Releases {
       return transact(this.stateVersion, last);
     } catch (error) {
       const canSplit = !active.isChosen && tracker !== undefined && last > this.stateVersion + 1;
-      if (!canSplit || !isRslError(error, 'RSL_UNSUPPORTED_VALUE')) throw error;
+      // Any error may stem from the limit, because a migration can wrap what it catches.
+      if (!canSplit) throw error;
     }
     const undo = this.#storage.checkpoint(this.stateVersion);
     try {

@@ -136,7 +136,11 @@ test.each<[boolean, unknown, unknown]>([
 
 test('a backup runs migrations that only fit the limit separately, or else none of them', () => {
   const large: Migration = (state, context) => {
-    for (let n = 0; n < 80_000; n += 1) state['count'] = n;
+    try {
+      for (let n = 0; n < 80_000; n += 1) state['count'] = n;
+    } catch (cause) {
+      throw new Error('cannot convert the count', { cause });
+    }
     plan(state, undefined, context);
     note(state, 'ran');
   };
