@@ -8,6 +8,7 @@ export {
   parseNvmLogPath,
   parsePriority,
   parseReplicaId,
+  parseSlot,
 } from './common/option-parsers.ts';
 export { readOptionFile, wasAnyOptionPiped } from './common/read-secret.ts';
 export {

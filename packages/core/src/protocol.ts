@@ -34,7 +34,12 @@ export type { Effect } from './paxos/effect.ts';
 export type { ReadId, Input } from './paxos/input.ts';
 export type { Delays, LinkView } from './paxos/links/link-view.ts';
 export { electionTimeoutOf, type TimeoutSources, voteTimeoutOf } from './paxos/links/timeouts.ts';
-export type { LogRecord, OutcomesRecord, StoreVersion } from './paxos/log-record.ts';
+export type {
+  LogRecord,
+  OutcomesRecord,
+  RecordedDivergence,
+  StoreVersion,
+} from './paxos/log-record.ts';
 export {
   type InitialState,
   noGroup,

@@ -306,6 +306,7 @@ export class SimGroup {
   }
 
   #handleExpectedStop(process: SimProcess, error: RslError): boolean {
+    if (this.operator.repairs.handleRefusal(process, error)) return true;
     if (error.code === 'RSL_DIVERGED') return this.faults.divergence.handleStop(process);
     if (error.code === 'RSL_REPLAY_MISMATCH')
       return this.faults.carelessDeploy.handleMismatch(process, error as ReplayMismatchError);

@@ -119,7 +119,7 @@ function fileLogSamples(): Samples {
     'other divergences': (['values', 'outcomes', undefined] as const).map((subject) =>
       encodeFileRecord({
         kind: 'divergence',
-        difference: subject && { suspectAfter: 1, slot: 2, subject },
+        difference: subject && { suspectAfter: 1, slot: 2, subject, isOutvoted: true },
       }),
     ),
     ...mapValues(fileRecords, encodeFileRecord),

@@ -33,8 +33,22 @@ export const versionMutants: readonly Mutant[] = [
   {
     name: 'V5: accepts a replay with other results',
     file: 'packages/core/src/application/outcome-journal.ts',
-    find: 'if (expected !== 0) {',
-    replace: 'if (expected < 0) {',
+    find: 'if (slot !== this.#options.acceptMismatchAt) throw mismatch;',
+    replace: '',
+    killer: 'packages/core/src/application/outcome-journal.test.ts',
+  },
+  {
+    name: 'V5: stores the skip of a slot that it has executed',
+    file: 'packages/core/src/application/restore.ts',
+    find: 'runner.journal.checkSkipChange(added, removed);',
+    replace: '',
+    killer: 'packages/simulator/test/integration/simulate-repairs.test.ts',
+  },
+  {
+    name: 'V5: executes a slot that it has skipped, and served after',
+    file: 'packages/core/src/application/outcome-journal.ts',
+    find: ', ...removed.filter(wasSkipped)',
+    replace: '',
     killer: 'packages/core/src/application/outcome-journal.test.ts',
   },
   {

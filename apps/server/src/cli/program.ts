@@ -14,6 +14,7 @@ import {
   parseNvmLogPath,
   parsePriority,
   parseReplicaId,
+  parseSlot,
 } from 'rsl/internal';
 import { addAdminOptions } from '../admin/admin-options.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
@@ -120,7 +121,8 @@ function addReplicaOptions(command: Command): Command {
     .option('--moved', 'pass once after moving --data; never start from the old copy', false)
     .option('--renew-lost-stores', 'automatically rejoin as a voter after losing the disk', false)
     .option('--skip-slot <n>', 'skip this slot; see docs/guide/operations.md', collectSkipSlot, [])
-    .option('--unskip-slot <n>', 'undo a mistaken --skip-slot', collectSkipSlot, []);
+    .option('--unskip-slot <n>', 'undo a mistaken --skip-slot', collectSkipSlot, [])
+    .option('--accept-mismatch-at <slot>', 'let history change from this slot on', parseSlot);
   return command;
 }
 

@@ -42,6 +42,8 @@ export interface StartSettings extends SecuritySettings, NumberSettings {
   readonly skipSlots: readonly number[];
   /** Slots to execute after all, although an earlier run listed them in `skipSlots`. */
   readonly unskipSlots: readonly number[];
+  /** The slot from which a replay may differ from the original execution. */
+  readonly acceptMismatchAt?: number;
   /** Keeps the group at or below this application version, so that a downgrade stays possible. */
   readonly groupVersionMax?: number;
   readonly lease?: LeaseOptions;

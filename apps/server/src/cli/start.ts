@@ -143,6 +143,7 @@ function openNode(
     snapshots: { ...snapshotOptionsOf(settings), onProgress: snapshots.onProgress },
     skip: settings.skipSlots,
     unskip: settings.unskipSlots,
+    ...(settings.acceptMismatchAt !== undefined && { acceptMismatchAt: settings.acceptMismatchAt }),
     limits: { slotsInFlightMax: settings.window },
     timings: { ...scaleTimings(settings.electionTimeoutMs), diskStallMsMax: settings.diskStallMs },
     slow: scaleSlowThresholds(settings.electionTimeoutMs),

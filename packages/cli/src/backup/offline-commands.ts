@@ -9,6 +9,7 @@ import { isHostDirectory, prepareTarget } from '../common/offline-log.ts';
 import { collectSkipSlot, parseGroupName, parseSlot } from '../common/option-parsers.ts';
 import { printJson } from '../common/output.ts';
 import { showOfflineProgress, withProgress } from '../common/progress.ts';
+import { checkNoLaterSlots } from './check-backup.ts';
 import { type RecoverOptions, recover } from './recover.ts';
 import { type BuiltInMachine, type ReplayOptions, runReplay } from './replay.ts';
 
@@ -72,6 +73,7 @@ async function restore(backup: string, options: RestoreOptions): Promise<void> {
   const isHost = onHost || isHostDirectory(data);
   if (isHost && options.group === undefined)
     throw new InvalidOptionError('--group', `required, because ${data} belongs to a host`);
+  await checkNoLaterSlots(backup);
   const log = join(data, 'log');
   const lock = isHost && existsSync(join(log, 'identity')) ? await lockLog(log) : undefined;
   try {

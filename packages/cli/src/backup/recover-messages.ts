@@ -43,6 +43,14 @@ function formatUncertainSlots({ log, replayResult }: Survivor): readonly string[
   if (omittedSlots > 0) {
     lines.push(`  ${omittedSlots} later slot(s) are omitted because an earlier slot is missing.`);
   }
+  if (log.skippedSlots.length > 0)
+    lines.push(`  The calls in the slots that this replica skips: ${log.skippedSlots.join(', ')}.`);
+  if (log.divergence !== undefined) {
+    lines.push(
+      `  This replica diverged after slot ${log.divergence.suspectAfter}, so the others may have`,
+      '  acknowledged other results. The state that each one served is in its snapshots/diverged.',
+    );
+  }
   return lines;
 }
 

@@ -57,19 +57,23 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
   /**
    * Up to 1,024 slots whose commands are not executed. This is a last resort for a command that
    * crashes every replica. List only slots that no replica has executed, and list them on every
-   * replica. Skipped commands fail with RSL_SLOT_SKIPPED. If the replica's snapshot shows that a
-   * listed slot was executed, startup fails with RSL_INVALID_OPTION. A machine from `defineMachine`
+   * replica. Skipped commands fail with RSL_SLOT_SKIPPED. If the replica has executed a listed
+   * slot, startup fails with RSL_INVALID_OPTION, and stores nothing. A machine from `defineMachine`
    * also refuses retries of the skipped calls, until the group switches to another release.
    *
    * Once the replica has skipped a slot, it also skips that slot after a restart without this
    * option. See docs/guide/operations.md, which also explains how to correct a wrong slot number.
    */
   readonly skip?: readonly Slot[];
-  /** Slots to stop skipping, to correct a mistake in an earlier `skip` option. */
+  /**
+   * Slots to stop skipping, to correct a mistake in an earlier `skip` option. If the replica has
+   * served since it skipped a listed slot, startup fails with RSL_INVALID_OPTION.
+   */
   readonly unskip?: readonly Slot[];
   /**
-   * The `slot` of an RSL_REPLAY_MISMATCH to accept, as a last resort: history then changes from
-   * that slot on. A mismatch in another slot is still refused. See docs/guide/upgrades.md.
+   * The slot of an RSL_REPLAY_MISMATCH, or of a refused `skip` or `unskip`, to accept as a last
+   * resort: history then changes from that slot on. A mismatch in another slot is still refused.
+   * See docs/guide/upgrades.md.
    */
   readonly acceptMismatchAt?: Slot;
   /** From @rsl/snapshot. All members or none need it; to add it, see docs/guide/upgrades.md. */

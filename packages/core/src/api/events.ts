@@ -42,6 +42,8 @@ type Listener = Parameters<EventEmitter['on']>[1];
 
 /** How long a replica may take to close before its unhandled error ends the process anyway. */
 const closeMsMax = 5_000;
+/** Closing a diverged replica includes a save of its whole state. */
+const divergedCloseMsMax = 600_000;
 
 /** True if the replica stopped because it was removed from its group, which is not a failure. */
 const isRemoval = (error: RslError): boolean => error.code === 'RSL_RETIRED';
@@ -155,6 +157,13 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
     const closing = this.close();
     closing.catch(() => {}); // The error is logged, and any other caller of `close` gets it too.
     this.#ended.abort(error ?? new RslError('RSL_CLOSED', 'the replica was closed'));
+    // A listener may end the process, so let a diverged replica finish the backup of its state.
+    if (error?.code !== 'RSL_DIVERGED') return this.#emitStop(stop, closing);
+    this.#onceClosed(closing, divergedCloseMsMax, () => this.#emitStop(stop, closing));
+  }
+
+  #emitStop(stop: EventPayload<'stopped'>, closing: Promise<void>): void {
+    const { error } = stop;
     if (error !== undefined && !isRemoval(error)) {
       // The error ends the process only if there is no `error` listener and no `stopped` listener.
       if (this.listenerCount('error') > 0) runListeners(() => this.emit('error', error));
@@ -166,20 +175,26 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
     runListeners(() => this.emit('stopped', stop));
   }
 
-  /**
-   * Emits `error` once the replica has closed or `closeMsMax` has passed. Emitting it may end the
-   * process, so closing comes first: that is when a replica with a wrong state marks its snapshots
-   * as unusable. Otherwise every restart would load them and fail again.
-   */
+  /** Emits `error` only after closing, because emitting it may end the process. */
   #raiseOnceClosed(error: RslError, closing: Promise<void>): void {
-    const raise = (): void => {
-      stopTimer();
+    this.#onceClosed(closing, closeMsMax, () => {
       if (this.#isStopHandled) return;
       this.#isStopHandled = true;
       runListeners(() => this.emit('error', error));
+    });
+  }
+
+  /** Calls `run` once, when the replica has closed or `waitMsMax` has passed. */
+  #onceClosed(closing: Promise<void>, waitMsMax: number, run: () => void): void {
+    let hasRun = false;
+    const finish = (): void => {
+      stopTimer();
+      if (hasRun) return;
+      hasRun = true;
+      run();
     };
-    const stopTimer = this.#clock.everyMs(closeMsMax, raise);
-    closing.then(raise, raise);
+    const stopTimer = this.#clock.everyMs(waitMsMax, finish);
+    closing.then(finish, finish);
   }
 }
 

@@ -387,7 +387,9 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     }
     this.#counts.divergences += 1;
     logger.error({ alarm: 'diverged', member, code: error.code, err: error }, error.message);
-    this.#barriers.rejectAll(error);
+    // Acknowledge nothing more, so that the backup has every result that this replica has returned.
+    this.#rejectCalls(error);
+    this.#options.snapshots?.onDiverged?.();
     this.#reportAlarms();
   }
 
@@ -518,7 +520,10 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
 
   #setReleaseError(error: RslError | undefined): void {
     this.#releaseError = error;
-    if (error === undefined) return;
+    if (error !== undefined) this.#rejectCalls(error);
+  }
+
+  #rejectCalls(error: RslError): void {
     const unknown = new RslError('RSL_OUTCOME_UNKNOWN', error.message, { cause: error });
     this.#proposals.pending.rejectEach((mayExecute) => (mayExecute ? unknown : error));
     this.#barriers.rejectAll(error);
@@ -613,12 +618,14 @@ function createJournal(options: LocalApplicationOptions): OutcomeJournal {
   const { acceptMismatchAt, logger, outcomes, recordedDivergence, stateMachine } = options;
   const journal = new OutcomeJournal(stateMachine.releases, {
     recorded: outcomes,
+    divergence: recordedDivergence,
     acceptMismatchAt,
     onMismatchAccepted: ({ code, slot }) =>
       logger.warn({ code, slot }, 'accepting a replay that differs from the original execution'),
   });
-  // What a diverged replica has recorded may be wrong. A quorum verifies its replay instead.
-  if (recordedDivergence !== undefined) journal.discard();
+  // A quorum verifies the replay of an outvoted replica. Any other keeps its records, or else a
+  // restart of all members could make them agree on results that no caller has received.
+  if (recordedDivergence?.isOutvoted === true) journal.discard();
   return journal;
 }
 
@@ -629,8 +636,9 @@ function recordedDivergenceError({
 }: RecordedDivergence): DivergedError {
   const remedy =
     'the replica serves again once a quorum agrees with its rebuilt state; if this error ' +
-    'continues, stop the replica, delete any state that its state machine keeps on disk, move ' +
-    `aside the snapshots that it saved after slot ${suspectAfter}, and start it again`;
+    'continues while a quorum is serving, stop the replica, move aside any state that its state ' +
+    `machine keeps on disk and the snapshots that it saved after slot ${suspectAfter}, and start ` +
+    'it again';
   return new DivergedError({ slot, subject, verdict: 'unknown', others: [] }, remedy);
 }
 

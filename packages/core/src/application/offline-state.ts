@@ -26,7 +26,7 @@ async function openEmpty(machine: StateMachine): Promise<OpenedPosition | undefi
 }
 
 /** How to execute a log, and what to verify the execution against. */
-export interface OfflineOptions extends Omit<JournalOptions, 'recorded'> {
+export interface OfflineOptions extends Omit<JournalOptions, 'isOffline' | 'recorded'> {
   /** Must include the slots that the replicas skip. */
   readonly skip?: ReadonlySet<Slot>;
   /** Those of `skip` that the replicas do not skip. */
@@ -63,7 +63,11 @@ export class OfflineState {
     const collector = new OutcomeCollector();
     for (const record of outcomes) collector.add(record);
     const recorded = collector.outcomes;
-    const journal = new OutcomeJournal(machine.releases, { ...journalOptions, recorded });
+    const journal = new OutcomeJournal(machine.releases, {
+      ...journalOptions,
+      recorded,
+      isOffline: true,
+    });
     const runner = new StateMachineRunner(machine, self, noProposals, {
       skip,
       skippedOffline,

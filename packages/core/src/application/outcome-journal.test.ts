@@ -106,13 +106,58 @@ describe('a replay', () => {
   });
 });
 
+describe('a change of the skipped slots', () => {
+  test('needs the override of exactly the first slot that contradicts the record', () => {
+    const check = (added: number[], removed: number[], acceptMismatchAt?: number) => () =>
+      new Run(logOf(10, 20, skip, 40), { acceptMismatchAt }).journal.checkSkipChange(
+        added,
+        removed,
+      );
+    for (const other of [undefined, 1, 4])
+      expect(check([4, 2], [], other)).toThrow(/executed slot 2\..*through 4\./);
+    expect(check([4], [3])).toThrow('has skipped slot 3');
+    expect(check([4, 2], [3], 2)).not.toThrow();
+    expect(check([3, 5], [2, 6])).not.toThrow();
+  });
+
+  test('needs the override in a gap of the record too', () => {
+    const log = logOf(10);
+    new Run(log).with({ slot: 2 }).execute(30).write();
+    expect(() => new Run(log).journal.checkSkipChange([2], [])).toThrow('executed slot 2');
+    expect(() => new Run(log, { acceptMismatchAt: 2 }).execute(10, skip, 31)).not.toThrow();
+  });
+
+  test('can be undone until a new slot executes', () => {
+    const log: OutcomesRecord[] = [];
+    const unskip = () => new Run(log).journal.checkSkipChange([], [1]);
+    const run = new Run(log).with({ slot: 1 });
+    run.journal.onExecuted(1, skip, /* isNew */ false);
+    run.write();
+    expect(unskip).not.toThrow();
+    run.execute(20).write();
+    expect(unskip).toThrow('has served since');
+  });
+});
+
+test.each([
+  ['outcomes', 3],
+  ['state', 2],
+] as const)('offline, a divergence of %s makes slot %i unverifiable', (subject, slot) => {
+  const options = { divergence: { suspectAfter: 1, slot: 4, subject }, isOffline: true };
+  const replay = (acceptMismatchAt?: number) => () =>
+    new Run(logOf(10, 20), { ...options, acceptMismatchAt }).execute(10, 20, 30, 40);
+  expect(replay()).toThrow(mismatch(slot, 'cannot be verified'));
+  expect(replay(slot)).not.toThrow();
+});
+
 describe('a new record', () => {
   test.each([
     ['skipping', [10, 20, 30], [10, skip, 31]],
     ['no longer skipping', [10, skip, 30], [10, 20, 31]],
   ])('starts after %s a slot, and is verified in turn', (_, before, after) => {
     const log = logOf(...before);
-    new Run(log).execute(...after).write();
+    expect(() => new Run(log).execute(...after)).toThrow(mismatch(2, 'acceptMismatchAt: 2'));
+    new Run(log, { acceptMismatchAt: 2 }).execute(...after).write();
     expect(new Run(log).execute(...after).journal.verifiedSlots).toBe(3);
     expect(() => new Run(log).execute(...after.with(2, 30))).toThrow(mismatch(3));
     expect(() => new Run(log).execute(11)).toThrow(mismatch(1));
@@ -120,8 +165,8 @@ describe('a new record', () => {
 
   test('starts again if an earlier slot is then skipped too', () => {
     const log = logOf(10, 20, 30);
-    new Run(log).execute(10, skip, 31).write();
-    new Run(log).execute(skip, skip, 32).write();
+    new Run(log, { acceptMismatchAt: 2 }).execute(10, skip, 31).write();
+    new Run(log, { acceptMismatchAt: 1 }).execute(skip, skip, 32).write();
     expect(new Run(log).execute(skip, skip, 32).journal.verifiedSlots).toBe(3);
   });
 

@@ -16,8 +16,13 @@ import {
   recordedRuntimeOf,
 } from '../codec/recorded-outcomes.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
-import { ReplayMismatchError } from '../errors/replay-mismatch.ts';
-import type { OutcomesRecord } from '../paxos/log-record.ts';
+import {
+  type MismatchKind,
+  overrideOf,
+  ReplayMismatchError,
+  unskipAdviceOf,
+} from '../errors/replay-mismatch.ts';
+import type { OutcomesRecord, RecordedDivergence } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Releases } from '../ports/state-machine.ts';
 import { jsRuntime } from '../system/js-runtime.ts';
@@ -32,7 +37,16 @@ const pendingRecordsMax = 256;
 /** 0 means "not recorded", so no checksum has that value. */
 const checksumOf = (hash: number): number => mixHash(0, hash) >>> 0 || 1;
 
+const skippedChecksum = checksumOf(skippedSlotHash);
+
 export interface JournalOptions {
+  /** The unresolved divergence that the log records, if any. */
+  readonly divergence?: RecordedDivergence | undefined;
+  /**
+   * True if no quorum will compare the result. A slot that may have caused `divergence` then counts
+   * as a mismatch unless the records can verify it.
+   */
+  readonly isOffline?: boolean;
   readonly recorded?: RecordedOutcomes | undefined;
   /** See the option of the same name. */
   readonly acceptMismatchAt?: Slot | undefined;
@@ -48,12 +62,20 @@ export class OutcomeJournal {
   /** The records of a new generation must outlast the older ones that they supersede. */
   #retainThrough: Slot = 0;
   #pending: OutcomeRun[] = [];
+  /** Set only offline, and only until a mismatch has been accepted. */
+  #divergence: RecordedDivergence | undefined;
+  /**
+   * True from the first replay of a skipped slot until a new slot executes. No result depends on
+   * the skip until then, so nothing is recorded, and `unskip` needs no override.
+   */
+  #isSkipTentative = false;
   /** The number of slots whose outcomes have matched their record. */
   verifiedSlots = 0;
 
   constructor(releases: Releases | undefined, options: JournalOptions = {}) {
     this.#releases = releases;
     this.#options = options;
+    this.#divergence = options.isOffline === true ? options.divergence : undefined;
     this.#recorded = options.recorded ?? noOutcomes;
     this.#generation = this.#recorded.generation;
   }
@@ -64,7 +86,7 @@ export class OutcomeJournal {
   }
 
   get hasPending(): boolean {
-    return this.#pending.length > 0;
+    return this.#pending.length > 0 && !this.#isSkipTentative;
   }
 
   /** Disregards all existing records, now and after a restart, because they may be wrong. */
@@ -83,6 +105,8 @@ export class OutcomeJournal {
    */
   #discardFrom(slot: Slot): void {
     const recorded = this.#recorded;
+    this.#divergence = undefined;
+    this.#isSkipTentative = false;
     this.discard();
     const first = Math.max(1, slot - slotsPerRecordMax * pendingRecordsMax);
     for (let earlier = first; earlier < slot; earlier += 1) {
@@ -92,41 +116,63 @@ export class OutcomeJournal {
   }
 
   /**
-   * Throws RSL_INVALID_OPTION if a machine with releases has executed `slot`. It blocks the retries
-   * of a skipped slot, so a skip would also undo calls in later slots.
+   * Throws RSL_INVALID_OPTION if a change to the list of skipped slots contradicts the records,
+   * unless `acceptMismatchAt` is the first slot that does.
    */
-  checkMaySkip(slot: Slot): void {
-    const checksum = recordedChecksumOf(this.#recorded, slot);
-    const hasExecuted = checksum !== 0 && checksum !== checksumOf(skippedSlotHash);
-    const isAccepted = slot >= (this.#options.acceptMismatchAt ?? Infinity);
-    if (this.#releases === undefined || !hasExecuted || isAccepted) return;
+  checkSkipChange(added: readonly Slot[], removed: readonly Slot[]): void {
+    const last = this.#lastRecordedSlot;
+    const wasSkipped = (slot: Slot): boolean =>
+      recordedChecksumOf(this.#recorded, slot) === skippedChecksum;
+    // A slot in a gap of the records has executed too.
+    const executed = added.filter((slot) => slot <= last && !wasSkipped(slot));
+    const slot = Math.min(...executed, ...removed.filter(wasSkipped));
+    if (slot === Infinity || slot === this.#options.acceptMismatchAt) return;
+    const loss = `may change the acknowledged results of all slots through ${last}`;
+    const override = `To accept that loss, add ${overrideOf(slot)}`;
+    if (executed.includes(slot))
+      throw new InvalidOptionError(
+        'skip',
+        `this replica has executed slot ${slot}. Skipping it would undo its calls, and ${loss}. ` +
+          `Nothing was changed here. ${unskipAdviceOf(slot)}. ${override}`,
+      );
     throw new InvalidOptionError(
-      'skip',
-      `this replica has executed slot ${slot}. Skipping it would undo its acknowledged calls, ` +
-        'and all later calls of the same commands. Start every member with ' +
-        `unskip: [${slot}] instead. To lose those calls, add acceptMismatchAt: ${slot}`,
+      'unskip',
+      `this replica has skipped slot ${slot}, and has served since. Executing that slot now ` +
+        `${loss}. Remove the option. ${override}`,
     );
+  }
+
+  get #lastRecordedSlot(): Slot {
+    return this.#recorded.runtimeRanges.reduce((last, { through }) => Math.max(last, through), 0);
   }
 
   /** Throws ReplayMismatchError if `onExecuted` would, but records nothing. */
   verify(slot: Slot, outcomesHash: number): void {
     if (slot === this.#options.acceptMismatchAt) return;
-    if (this.#isMismatch(slot, checksumOf(outcomesHash))) throw this.#mismatchErrorOf(slot);
+    const mismatch = this.#findMismatch(slot, checksumOf(outcomesHash));
+    if (mismatch !== undefined) throw mismatch;
   }
 
-  /** Call right after `slot` has executed. Throws ReplayMismatchError. */
-  onExecuted(slot: Slot, outcomesHash: number): void {
+  /**
+   * Call right after `slot` has executed. `isNew` is false during log replay. Throws
+   * ReplayMismatchError.
+   */
+  onExecuted(slot: Slot, outcomesHash: number, isNew = true): void {
     const checksum = checksumOf(outcomesHash);
-    const expected = recordedChecksumOf(this.#recorded, slot);
-    if (expected === checksum) {
+    const mismatch = this.#findMismatch(slot, checksum);
+    if (isNew) this.#isSkipTentative = false;
+    if (mismatch !== undefined) {
+      if (slot !== this.#options.acceptMismatchAt) throw mismatch;
+      this.#options.onMismatchAccepted?.(mismatch);
+      this.#discardFrom(slot);
+    } else if (recordedChecksumOf(this.#recorded, slot) === checksum) {
       this.verifiedSlots += 1;
       return;
-    }
-    if (expected !== 0) {
-      this.verify(slot, outcomesHash);
-      if (this.#isMismatch(slot, checksum))
-        this.#options.onMismatchAccepted?.(this.#mismatchErrorOf(slot));
-      this.#discardFrom(slot);
+    } else if (checksum === skippedChecksum) {
+      // An accepted skip in a gap of the records changes the recorded slots after that gap.
+      if (slot === this.#options.acceptMismatchAt) this.#discardFrom(slot);
+      // Never hold back the records that supersede discarded ones.
+      this.#isSkipTentative = !isNew && this.#retainThrough === 0;
     }
     this.#record(slot, checksum, this.#jsRuntime);
   }
@@ -142,23 +188,30 @@ export class OutcomeJournal {
     run.checksums.push(checksum);
   }
 
-  #isMismatch(slot: Slot, checksum: number): boolean {
+  #findMismatch(slot: Slot, checksum: number): ReplayMismatchError | undefined {
     const expected = recordedChecksumOf(this.#recorded, slot);
-    if (expected === 0 || expected === checksum) return false;
-    // An operator who changes the list of skipped slots means to change what follows.
-    return ![expected, checksum].includes(checksumOf(skippedSlotHash));
-  }
-
-  #mismatchErrorOf(slot: Slot): ReplayMismatchError {
+    let kind: MismatchKind = this.#options.divergence === undefined ? 'changed' : 'diverged';
+    if (expected === 0 || expected === checksum) {
+      if (!this.#isUnverifiable(slot, expected)) return undefined;
+      kind = 'unverifiable';
+    } else if (checksum === skippedChecksum) kind = 'skipped';
+    else if (expected === skippedChecksum) kind = 'unskipped';
     const suspects = this.#releases?.describeSlotsAfter(slot - 1);
     const original = recordedRuntimeOf(this.#recorded, slot);
     const jsRuntimes = { original, current: this.#jsRuntime };
-    return new ReplayMismatchError({ slot, suspects, jsRuntimes });
+    return new ReplayMismatchError({ kind, slot, suspects, jsRuntimes });
+  }
+
+  /** If only the states differed, then equal outcomes do not show that a replay is faithful. */
+  #isUnverifiable(slot: Slot, expected: number): boolean {
+    const divergence = this.#divergence;
+    if (divergence === undefined || slot <= divergence.suspectAfter) return false;
+    return divergence.subject === 'state' || (expected === 0 && slot <= divergence.slot);
   }
 
   /** Returns the records to append. */
   take(): OutcomesRecord[] {
-    const runs = this.#pending.splice(0);
+    const runs = this.hasPending ? this.#pending.splice(0) : [];
     return runs.map((run) => encodeOutcomes(this.#generation, run, this.#retainThrough));
   }
 }

@@ -87,6 +87,11 @@ export class LocalReplicatedState implements ReplicatedState {
     return status === 'empty' || status === 'untrusted' ? status : undefined;
   }
 
+  get untrustedSlot(): Slot | undefined {
+    const { stored } = this.#runner;
+    return stored.status === 'untrusted' && stored.hasExecuted ? stored.position.slot : undefined;
+  }
+
   get isSnapshotRequested(): boolean {
     return this.#runner.isSnapshotRequested;
   }

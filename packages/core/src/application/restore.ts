@@ -2,6 +2,7 @@
 import { InvalidOptionError } from '../errors/errors.ts';
 import { missingSlotError } from '../errors/missing-slot.ts';
 import { missingSnapshotsError } from '../errors/missing-snapshots.ts';
+import { unskipAdviceOf } from '../errors/replay-mismatch.ts';
 import { mayPeersReplaceState, type Membership, type StoreId } from '../paxos/membership.ts';
 import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -104,18 +105,28 @@ function acceptWithoutSnapshots(
 }
 
 /**
- * Throws if the restored state already includes a slot that was newly added to the `skip` option.
- * This replica has executed that slot, so skipping it in a later replay would discard commands that
- * have taken effect. The recorded outcomes can show the same for a later slot.
+ * Throws RSL_INVALID_OPTION if a change to the list of skipped slots would change what this replica
+ * has executed. A slot that the restored state includes has no override, because it is not replayed.
  */
-export function checkSkippedSlotsNotExecuted(
-  slotsToCheck: readonly Slot[],
+export function checkSkipChange(
+  { added, removed }: Readonly<Record<'added' | 'removed', readonly Slot[]>>,
   runner: StateMachineRunner,
 ): void {
-  const slot = slotsToCheck.find((skipped) => runner.hasApplied(skipped));
-  if (slot === undefined) return slotsToCheck.forEach((one) => runner.journal.checkMaySkip(one));
-  const problem = `this replica has executed slot ${slot}, and its saved state includes that slot`;
-  throw new InvalidOptionError('skip', `${problem}; check the slot number, or remove it from skip`);
+  const slot = [...added, ...removed].find((changed) => runner.hasApplied(changed));
+  if (slot !== undefined && added.includes(slot))
+    throw new InvalidOptionError(
+      'skip',
+      `this replica has executed slot ${slot}, and its saved state includes that slot. ` +
+        unskipAdviceOf(slot),
+    );
+  if (slot !== undefined)
+    throw new InvalidOptionError(
+      'unskip',
+      `this replica has skipped slot ${slot}, and its saved state depends on that. If a majority ` +
+        'has executed the slot, move away the data of this replica, and follow "A disk is lost" ' +
+        'in docs/guide/operations.md. Otherwise remove the option',
+    );
+  runner.journal.checkSkipChange(added, removed);
 }
 
 /** Executes the decided slots that follow the loaded state, and passes them to `snapshots`. */

@@ -103,6 +103,11 @@ export class StoredState {
     return `${this.#group}/${slot}/${(checksum >>> 0).toString(16).padStart(8, '0')}`;
   }
 
+  /** True if the stored history names a batch. One that a load has left behind does not. */
+  get hasExecuted(): boolean {
+    return this.position.history?.includes(`/${this.position.slot}/`) === true;
+  }
+
   /** True if the stored history is that of the value with this checksum in the stored slot. */
   matches(checksum: number): boolean {
     return this.position.history === this.historyOf(this.position.slot, checksum);

@@ -11,7 +11,7 @@ import type { RslError } from '../errors/errors.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import { openPosition } from '../application/stored-state.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
-import { checkSkippedSlotsNotExecuted, restoreState } from '../application/restore.ts';
+import { checkSkipChange, restoreState } from '../application/restore.ts';
 import type { GroupId, Membership } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { systemClock } from '../system/system-clock.ts';
@@ -164,7 +164,7 @@ async function assemble<C, R>(
       submit: (submission) => engine.sendToWrapper({ kind: 'change-submission', submission }),
       fail: (error) => engine.fail(asRslError(error)),
     });
-    checkSkippedSlotsNotExecuted(skips.slotsToCheck, application.progress);
+    checkSkipChange(skips.change, application.progress);
     await starting.start();
     application.guardHeap();
     return { application, engine, store, close };

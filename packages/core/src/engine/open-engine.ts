@@ -190,13 +190,13 @@ export interface OpenedLog
   extends Pick<RecoveredState, 'membership' | 'outcomes' | 'recordedDivergence'>,
     Pick<RestoredState, 'decidedThrough' | 'firstSlot'> {
   readonly store: StoreId;
-  readonly skips: Pick<SkipPlan, 'slots' | 'slotsToCheck'>;
+  readonly skips: Pick<SkipPlan, 'slots' | 'change'>;
 }
 
 export function describeLog({ recovered, skipPlan }: EngineResources): OpenedLog {
   const { info, membership, outcomes = noOutcomes, recordedDivergence } = recovered;
   const { decidedThrough, firstSlot } = recovered.restored;
-  const skips = { slots: skipPlan.slots, slotsToCheck: skipPlan.slotsToCheck };
+  const skips = { slots: skipPlan.slots, change: skipPlan.change };
   const history = { outcomes, recordedDivergence, decidedThrough, firstSlot, skips };
   return { store: info.store, membership, ...history };
 }

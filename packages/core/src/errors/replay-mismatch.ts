@@ -2,33 +2,65 @@
 import type { Slot } from '../paxos/slot.ts';
 import { RslError, runtimeAdvice } from './errors.ts';
 
+/**
+ * - `changed`: the slot gives other outcomes than the recorded ones.
+ * - `diverged`: the same, on a replica that has recorded a divergence.
+ * - `unverifiable`: the slot may have caused a divergence, and no record can verify its replay.
+ * - `skipped`: the slot has executed before, and is skipped now. `unskipped` is the reverse.
+ */
+export type MismatchKind = 'changed' | 'diverged' | 'unverifiable' | 'skipped' | 'unskipped';
+
+interface Mismatch {
+  readonly kind?: MismatchKind;
+  readonly slot: Slot;
+  /** Names what the slot ran. */
+  readonly suspects: string | undefined;
+  /** The JavaScript runtime and the processor of the original execution, and of the replay. */
+  readonly jsRuntimes: { readonly original: string; readonly current: string };
+}
+
+export const overrideOf = (slot: Slot): string =>
+  `acceptMismatchAt: ${slot} (--accept-mismatch-at ${slot})`;
+
+/** For a replica that refuses a skip, which the members that crashed in the slot may have stored. */
+export const unskipAdviceOf = (slot: Slot): string =>
+  `Start every member with unskip: [${slot}] (--unskip-slot ${slot}) in place of the skip, and ` +
+  'give those that failed in the slot the memory and runtime of this one';
+
 /** Executing the log again gave other results or writes than it did originally. */
 export class ReplayMismatchError extends RslError {
   override readonly name = 'ReplayMismatchError';
-  /** The first slot known to differ. */
+  /** The first slot that is known to differ, or that cannot be verified after a divergence. */
   readonly slot: Slot;
 
-  /** `suspects` names what the slot ran. */
-  constructor(finding: {
-    readonly slot: Slot;
-    readonly suspects: string | undefined;
-    /** The JavaScript runtime and the processor of the original execution, and of the replay. */
-    readonly jsRuntimes: { readonly original: string; readonly current: string };
-  }) {
-    const { slot, suspects } = finding;
-    const { original, current } = finding.jsRuntimes;
-    const runtimeChange =
-      `The slot originally ran on ${original}, and now runs on ${current}. ${runtimeAdvice}. ` +
-      'If the replay fails on the original runtime too, then either';
-    super(
-      'RSL_REPLAY_MISMATCH',
-      `replaying slot ${slot} gives other results or writes than the slot gave originally. ` +
-        (suspects === undefined ? '' : `That slot ran ${suspects}. `) +
-        (original === current ? 'Either' : runtimeChange) +
-        ' an external package of the machine was changed, or the code of a byte-level machine, ' +
-        'or the code breaks a rule in docs/guide/machines.md, as by keeping a counter outside ' +
-        'the state. The data is intact: undo that change, and see docs/guide/upgrades.md',
-    );
-    this.slot = slot;
+  constructor(mismatch: Mismatch) {
+    super('RSL_REPLAY_MISMATCH', describeMismatch(mismatch));
+    this.slot = mismatch.slot;
   }
+}
+
+function describeMismatch({ jsRuntimes, kind = 'changed', slot, suspects }: Mismatch): string {
+  const { original, current } = jsRuntimes;
+  const difference =
+    `replaying slot ${slot} gives other results or writes than the slot gave originally. ` +
+    (suspects === undefined ? '' : `That slot ran ${suspects}. `);
+  const runtimeChange =
+    `The slot originally ran on ${original}, and now runs on ${current}. ${runtimeAdvice}. ` +
+    'If the replay fails on the original runtime too, then either';
+  const override = `To give up the acknowledged results from that slot on, add ${overrideOf(slot)}`;
+  const restore =
+    'To keep the state that it served, restore its backup in snapshots/diverged; see ' +
+    `"Divergence" in docs/guide/operations.md. ${override}`;
+  return {
+    changed:
+      difference +
+      (original === current ? 'Either' : runtimeChange) +
+      ' an external package of the machine was changed, or the code of a byte-level machine, ' +
+      'or the code breaks a rule in docs/guide/machines.md, as by keeping a counter outside ' +
+      'the state. The data is intact: undo that change, and see docs/guide/upgrades.md',
+    diverged: `${difference}This replica has diverged. ${restore}`,
+    unverifiable: `this replica has diverged, and its slot ${slot} cannot be verified. ${restore}`,
+    skipped: `slot ${slot} has executed, so skipping it would undo its calls. ${override}`,
+    unskipped: `slot ${slot} was skipped, so executing it may change later results. ${override}`,
+  }[kind];
 }

@@ -55,6 +55,8 @@ export interface RecordedDivergence {
   readonly slot: Slot;
   /** What differs: the decided values, the results and errors of commands, or the whole state. */
   readonly subject: 'values' | 'outcomes' | 'state';
+  /** Set if a quorum has agreed on another history, which thus replaces this replica's. */
+  readonly isOutvoted?: true;
 }
 
 /**

@@ -1,5 +1,5 @@
 /** The interface through which offline tools read a log, without a running replica. */
-import type { OutcomesRecord } from '../paxos/log-record.ts';
+import type { OutcomesRecord, RecordedDivergence } from '../paxos/log-record.ts';
 import type { GroupId, Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
@@ -26,10 +26,11 @@ export interface DecidedLog {
   readonly skippedSlots: readonly Slot[];
   /**
    * The intact `outcomes` records from `firstSlot` on, against which a replay can be verified. They
-   * are in no particular order, and may include duplicates. Empty if the replica has recorded a
-   * divergence, because its outcomes may then be wrong.
+   * are in no particular order, and may include duplicates.
    */
   readonly outcomes: readonly OutcomesRecord[];
+  /** Set if the replica has recorded a divergence that is still unresolved. */
+  readonly divergence?: RecordedDivergence | undefined;
   /**
    * Calls `visit` in order for the slots `from` … `to`, which must be decided, and awaits each
    * call. `visit` may keep the value's bytes. Rejects with RSL_LOG_TRUNCATED if a slot is below

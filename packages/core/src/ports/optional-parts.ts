@@ -178,6 +178,11 @@ export interface SnapshotsService {
   onRequest(request: object): void;
   /** Called synchronously after each slot is executed, before the next one. */
   onExecuted(slot: Slot, value: Value): void;
+  /**
+   * Called between slots when the replica begins to refuse calls because its state may be wrong.
+   * For a divergence from before the restart, the call precedes `start`.
+   */
+  onDiverged?(): void;
   /** Resolves when all work has ended. `failure` is the error that stopped the replica. */
   close(failure?: RslError): Promise<void>;
 }
@@ -233,6 +238,8 @@ export interface ReplicatedState {
    * - Undefined: there is no such state, or it can be used.
    */
   readonly storedState: 'empty' | 'untrusted' | undefined;
+  /** The slot of an `untrusted` stored state, if its history shows that it executed that slot. */
+  readonly untrustedSlot?: Slot | undefined;
   /** True if the state machine called `requestSnapshot` in the slot `executedThrough`. */
   readonly isSnapshotRequested: boolean;
   /**

@@ -68,6 +68,12 @@ export interface SnapshotStore {
    * snapshot by itself, as when it opens, may omit this method.
    */
   findQuarantined?(): Promise<string | undefined>;
+  /**
+   * Opens a separate store for the states that the replica saves when it diverges. Nothing that is
+   * done to either store affects the other's snapshots. The caller closes the new store first. If
+   * this method is omitted, those states are not saved.
+   */
+  openDivergedStore?(): Promise<SnapshotStore>;
   /** Returns the free space for new snapshots. A store that cannot tell may omit this method. */
   bytesFree?(): Promise<number>;
   /**

@@ -91,6 +91,7 @@ test('streams a skipped slot without its commands', async () => {
   const slot = Number(textOf(await cluster.replica(1).propose(bytesOf('poison'))).split('.')[0]);
   await cluster.stop(1);
   cluster.skip = [slot];
+  cluster.acceptMismatchAt = slot;
   await cluster.start(1);
   await cluster.leader();
   await cluster.replica(1).propose(bytesOf('b'));

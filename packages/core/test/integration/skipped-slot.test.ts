@@ -77,6 +77,31 @@ test('skipping the slot of a poison command recovers the group with equal states
   expect(before).not.toBe(0);
 });
 
+test('if only one replica fails, the others refuse the skip, and unskip repairs it', async () => {
+  let isFixed = false;
+  const machine = (id: number) =>
+    id === 3 && !isFixed ? new PoisonableMachine() : new DigestMachine();
+  cluster = await new Cluster({ machine }).createGroup();
+  await proposeAll(cluster.replica(1), ['poison', 'later']);
+  await until('replica 3 to fail', () => reasonOf(3) !== '');
+  await cluster.replica(2).barrier('linearizable');
+  const slot = Number(/failed at slot (\d+)/.exec(reasonOf(3))?.[1]);
+  for (const id of cluster.ids) await cluster.stop(id);
+  cluster.disks.get(3)?.persist([{ kind: 'decided-through', slot }]);
+
+  cluster.skip = [slot];
+  for (const id of [1, 2]) await expect(cluster.start(id)).rejects.toThrow(`unskip: [${slot}]`);
+  expect((await cluster.start(3)).status().counters['skips']).toBe(1);
+
+  isFixed = true;
+  Object.assign(cluster, { skip: [], unskip: [slot] });
+  await restart();
+  await proposeAll(cluster.replica(3), ['after']);
+  await waitForSameSlot();
+  expect(new Set(cluster.ids.map((id) => cluster.digest(id))).size).toBe(1);
+  expect(cluster.replica(3).status().counters['skips']).toBe(0);
+});
+
 test('a command that is decided in a skipped slot fails with RSL_SLOT_SKIPPED', async () => {
   cluster = new Cluster({ replicas: 1 });
   // The empty first batch of the leader takes one of these slots, and commands take the rest.
@@ -116,7 +141,7 @@ describe.each(['inline', 'thread'])('the record of skipped slots, with isolation
 
   /** Restarts the only replica, and returns the slots that it reports as skipped. */
   async function restartWith(skip: number[], unskip: number[] = []): Promise<readonly number[]> {
-    Object.assign(cluster, { skip, unskip });
+    Object.assign(cluster, { skip, unskip, acceptMismatchAt: skip[0] ?? unskip[0] });
     executed = [];
     await restart();
     return cluster.replica(1).status().skippedSlots;
@@ -147,7 +172,8 @@ describe.each(['inline', 'thread'])('the record of skipped slots, with isolation
     failingSlot = 2;
     await expect(restartWith([3])).rejects.toMatchObject({ code: 'RSL_STATE_MACHINE_FAILED' });
     failingSlot = 0;
-    expect(await restartWith([])).toEqual([3]);
+    cluster.skip = [];
+    expect((await cluster.start(1)).status().skippedSlots).toEqual([3]);
   });
 
   test('loses the slots in unskip for good', async () => {
@@ -169,6 +195,7 @@ describe.each(['inline', 'thread'])('the record of skipped slots, with isolation
     await restartWith([2]);
     appliedThrough = 4;
     await expect(restartWith([4])).rejects.toThrow(/has executed slot 4/);
+    await expect(restartWith([], [2])).rejects.toThrow(/has skipped slot 2/);
     expect(await restartWith([2])).toEqual([2]);
   });
 

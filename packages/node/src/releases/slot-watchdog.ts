@@ -17,10 +17,11 @@ const namesBytesMax = 65_536;
 
 /** `SLOT` stands for the number of the slot. */
 const advice =
-  'If any member has executed this slot, do not skip it: restart the others, with as much memory ' +
-  'as that member has. If none gets past it, kill them all, and start every member with ' +
-  'skip: [SLOT] and, if you have it, the fixed code. That discards the calls in the slot and ' +
-  'refuses their retries; see "A command crashes every replica" in docs/guide/operations.md';
+  'If only some members fail in this slot, do not skip it, because the others have acknowledged ' +
+  'its calls: restart the failing ones with as much memory as the others. Only if no member gets ' +
+  'past it (see `rsl status`), kill them all, and start every member with skip: [SLOT] and, if ' +
+  'you have it, the fixed code. That discards the calls in the slot and refuses their retries; ' +
+  'see "A command crashes every replica" in docs/guide/operations.md';
 
 /** The indexes of the shared integers. */
 const cells = {

@@ -63,9 +63,14 @@ describe.each([
   }
 
   test.each([10, 20, 30])('a restore replaces the stored total %i, also later', async (total) => {
-    const { backup, expectTotal, pathOf, swapIn } = await setUp();
+    const { backup, expectTotal, pathOf, start, swapIn } = await setUp();
     await restoreBackup({ backup, dataDir: pathOf('new') });
     swapIn(total);
+    if (total > 20 && variant.storesHistory) {
+      await expect(start('new')).rejects.toThrow('which the restored backup lacks');
+      expect(readFileSync(pathOf('state'))).toEqual(readFileSync(pathOf('state-30')));
+      rmSync(pathOf('state'));
+    }
     await expectTotal('new', 20);
     await expectTotal('new', 21);
     swapIn(total);

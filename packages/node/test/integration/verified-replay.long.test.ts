@@ -114,7 +114,11 @@ test('an offline replay verifies the log, up to a skipped slot or an accepted mi
       verifiedSlots,
       total: 20,
     });
-    expect(await run({}, { skip: [error.slot] })).toEqual({ verifiedSlots, total: 5 });
+    await expect(run({}, { skip: [error.slot] })).rejects.toThrow('would undo its calls');
+    expect(await run({}, { skip: [error.slot], acceptMismatchAt: error.slot })).toEqual({
+      verifiedSlots,
+      total: 5,
+    });
   }));
 
 test('the records of a member that has diverged do not keep the right code from its data', () =>
@@ -126,7 +130,9 @@ test('the records of a member that has diverged do not keep the right code from 
     await group.until('node 1 stops', () => group.failures.has(1));
     await group.stop(1);
     const dataDir = group.hosts.dataDir(1);
-    expect((await inspectLog(join(dataDir, 'log'))).stores).toMatchObject([{ hasDiverged: true }]);
+    expect((await inspectLog(join(dataDir, 'log'))).stores).toMatchObject([
+      { divergence: { isOutvoted: true } },
+    ]);
     await group.start(1, {});
     const { replica } = group.node(1);
     await group.until('node 1 serves', () =>

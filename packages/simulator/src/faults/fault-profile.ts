@@ -76,6 +76,7 @@ export const faultKinds = {
   vanishedClient: "a client's host loses power, and none of its connections is closed",
   carelessDeploy: 'one member, or all, restart with code that gives other results for old slots',
   killerEffect: 'a side effect kills the process of each leader that runs it',
+  needlessRepair: 'an executed slot is skipped, or an intact member renewed, without an override',
 } as const;
 
 /** The name of a kind of fault. */
@@ -100,6 +101,7 @@ const disasterKinds: readonly FaultKind[] = ['restore', 'majorityLoss'];
 const builtInMachineKinds: readonly FaultKind[] = [
   'versionChange',
   'carelessDeploy',
+  'needlessRepair',
   'throwingCommand',
   'killerEffect',
   'divergence',

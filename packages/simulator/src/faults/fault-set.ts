@@ -84,7 +84,7 @@ export class FaultSet {
     this.clock.tick();
     this.election.tick();
     this.forgery.tick();
-    // With some replicas diverged, the group may not tolerate the failure of a disk. A diverged
+    // With some replicas diverged, the group may not tolerate the failure of a disk. An outvoted
     // replica also disregards its record of outcomes, and so need not notice a careless deploy.
     if (this.divergence.hasStarted) return;
     this.disk.tick();

@@ -94,6 +94,7 @@ export class DataDirectory {
       if (writes.length > 2 * writesRetained) writes.splice(0, writesRetained);
     };
     disk.hooks.beforeUnlink = (path, to) => {
+      if (path.startsWith(`${this.snapshotDirectory}/diverged/`)) return;
       if (path.startsWith(this.snapshotDirectory)) return this.onSnapshotUnlinking(path, to);
       const inode = disk.find(path);
       this.#writes = this.#writes.filter(({ file }) => file !== inode);

@@ -119,6 +119,10 @@ export class SimProcess {
   outdatedAddress: string | undefined;
   /** The other entries of the `members` option. */
   peers: MemberAddresses;
+  /** If set, the next start calls this for its `skip` option, and then clears it. */
+  nextSkip: (() => readonly number[]) | undefined;
+  /** The `skip` option with which the process was last started. */
+  startedSkip: readonly number[] = [];
   /** The `peers` with which the process was last started. */
   startedPeers: MemberAddresses = {};
   /** While true, `start` does nothing, as for a service that an operator has stopped. */
@@ -220,6 +224,8 @@ export class SimProcess {
     on.starting?.();
     const running = this.host.spawn();
     this.startedPeers = this.peers;
+    this.startedSkip = this.nextSkip?.() ?? [];
+    this.nextSkip = undefined;
     this.isClosing = false;
     this.#running = running;
     this.limits = this.nextLimits;
@@ -265,7 +271,7 @@ export class SimProcess {
         limits: withInternalOptions(this.limits),
         logger: this.#createLogger(running),
       },
-      node: { ...node, ...this.electionOptions, machine, reports: false },
+      node: { ...node, ...this.electionOptions, machine, reports: false, skip: this.startedSkip },
       log: log?.(this.limits) ?? {},
       observeTransport: (transport) =>
         this.transport.observe(transport, {

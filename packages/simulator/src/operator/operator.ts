@@ -1,12 +1,13 @@
 /**
  * The simulated operator of one group. It takes only steps that the guides describe, through the
- * public API, but it also repeats steps and abandons them halfway.
+ * public API, but it also repeats steps, abandons them halfway, and takes them without need.
  */
 import { AddressChanges } from './address-changes.ts';
 import { Backups } from './backups.ts';
 import { Deploys } from './deploys.ts';
 import { GroupCreation } from './group-creation.ts';
 import { MembershipChanges } from './membership-changes.ts';
+import { NeedlessRepairs } from './needless-repairs.ts';
 import { OperatorContext, type OperatorOptions } from './operator-context.ts';
 import { Restarts } from './restarts.ts';
 import { Upgrades } from './upgrades.ts';
@@ -21,6 +22,7 @@ export class Operator {
   readonly upgrades: Upgrades;
   readonly deploys: Deploys;
   readonly backups: Backups;
+  readonly repairs: NeedlessRepairs;
   readonly #addresses: AddressChanges;
   readonly #restarts: Restarts;
   #hasCreatedGroup = false;
@@ -32,6 +34,7 @@ export class Operator {
     this.upgrades = new Upgrades(context);
     this.deploys = new Deploys(context);
     this.backups = new Backups(context);
+    this.repairs = new NeedlessRepairs(context);
     this.#addresses = new AddressChanges(context);
     this.#restarts = new Restarts(context);
   }
@@ -64,6 +67,7 @@ export class Operator {
     this.membership.tick();
     this.#addresses.tick();
     this.backups.tick();
+    this.repairs.tick();
   }
 
   /** Finishes what the faults have interrupted, and checks that the configuration is up to date. */

@@ -9,6 +9,7 @@ import { isReadable, readMetadata, readHeader } from '../store/read-metadata.ts'
 import {
   committedPath,
   quarantineFileName,
+  divergedDirectoryName,
   isCommittedFileName,
   isCopyFileName,
   isDraftFileName,
@@ -65,6 +66,7 @@ export async function inspectSnapshots(
 }
 
 const isSnapshotStoreFile = (name: string): boolean =>
+  name === divergedDirectoryName ||
   [isCommittedFileName, isCopyFileName, isQuarantined].some((test) => test(name));
 
 /** An empty snapshot store contains only these files. A log has files with the same names. */

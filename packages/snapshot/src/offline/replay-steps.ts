@@ -78,6 +78,7 @@ export function openOfflineState(
     skip: new Set([...log.skippedSlots, ...skip]),
     skippedOffline: skip.filter((slot) => !log.skippedSlots.includes(slot)),
     outcomes: log.outcomes,
+    divergence: log.divergence,
     acceptMismatchAt,
     onMismatchAccepted: ({ code, slot }) =>
       logger?.warn({ code, slot }, 'accepting a replay that differs from the original execution'),

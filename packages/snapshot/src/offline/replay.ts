@@ -107,8 +107,8 @@ const optionNames: OptionNames<ReplayOptions> = {
  * slot. Does not contact other replicas, and modifies neither the log nor the snapshots.
  *
  * Like a starting replica, it rejects with RSL_REPLAY_MISMATCH if a slot gives other results or
- * writes than the log has recorded. Nothing is verified after a slot that only `skip` lists,
- * or if the replica has recorded a divergence.
+ * writes than the log has recorded. That includes an executed slot that `skip` lists, and a slot
+ * that may have caused a divergence but cannot be verified.
  *
  * Rejects with RSL_INVALID_OPTION if `through` is not known to be decided, RSL_LOG_TRUNCATED if
  * slots are missing between the snapshot and the log, RSL_WRONG_STORE if the snapshots belong to

@@ -3,6 +3,7 @@ import { toInitialStateImage } from '@rsl/core/internal';
 import type { GroupId, Slot } from '@rsl/core';
 import { checkInteger, emptyMembership, type InitialState, noGroup } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
+import { skippedSlotCount } from '../restored-slots.ts';
 import { writeSnapshot } from './write-snapshot.ts';
 
 /** The new replica that receives an initial state. */
@@ -22,11 +23,6 @@ export interface RestoreTarget {
 
 /** The highest `RestoreTarget.slot`. It leaves half of the safe integers for the new group. */
 const targetSlotMax = 2 ** 52;
-/**
- * The old group may have used any number of slots after the saved state. The new group skips this
- * many, or three years of 10,000 slots per second. A power of ten keeps the old slot legible.
- */
-const skippedSlotCount = 10 ** 12;
 
 /** The initial state that was written for a new replica. */
 export interface RestoredBackup {

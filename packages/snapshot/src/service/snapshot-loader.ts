@@ -19,6 +19,7 @@ import {
 import { emptyStateDescriptor, isEmptyState } from '../empty-state.ts';
 import { toError, errorCodeOf } from '../errors.ts';
 import { checkLayoutIsKnown } from '../image-layout.ts';
+import { skippedSlotCount } from '../restored-slots.ts';
 import { streamContent } from '../stream-content.ts';
 import { paceChunks } from './pace-chunks.ts';
 import { saveImage } from './save-image.ts';
@@ -81,6 +82,7 @@ export class SnapshotLoader {
     }
     for (const meta of candidates) {
       if (meta.slot < firstSlot - 1) break;
+      if (log.group === undefined) this.#refuseToEraseLaterState(meta);
       try {
         await this.install(meta, 'verify');
         return isEmptyState(meta) ? { kind: 'none' } : { kind: 'loaded', meta };
@@ -101,6 +103,19 @@ export class SnapshotLoader {
     if (lastError !== undefined) logger.warn({}, 'no usable snapshot; replaying the whole log');
     if (state.storedState === 'empty') await this.#saveEmptyState();
     return { kind: 'none' };
+  }
+
+  /** A database that is left from the old group may be the last copy of its latest commands. */
+  #refuseToEraseLaterState({ membership, slot }: SnapshotMeta): void {
+    const { untrustedSlot } = this.#context.state;
+    if (membership.number !== emptyMembership.number || untrustedSlot === undefined) return;
+    if (untrustedSlot <= slot - skippedSlotCount) return;
+    throw new RslError(
+      'RSL_WRONG_STATE',
+      `the state machine's stored state includes slot ${untrustedSlot}, which the restored ` +
+        'backup lacks, and loading the backup would erase it. To go back to the backup, move ' +
+        'away the files in which the state machine keeps its state, and start again',
+    );
   }
 
   /** A store quarantines a file with a corrupt header or footer before this class can see it. */

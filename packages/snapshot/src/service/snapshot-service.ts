@@ -18,6 +18,7 @@ import {
 import { toError, errorCodeOf } from '../errors.ts';
 import type { SnapshotResponse, SnapshotRequest } from '../messages.ts';
 import { CopyWriter } from './copy-writer.ts';
+import { DivergenceBackup } from './divergence-backup.ts';
 import { DivergenceHandler } from './divergence-handler.ts';
 import { FetchCall } from './fetch-call.ts';
 import { SnapshotAlarms } from './snapshot-alarms.ts';
@@ -81,6 +82,9 @@ export class SnapshotService implements SnapshotsService {
   readonly #fetchCall: FetchCall;
   readonly #appliedMembership = new AppliedMembership();
   #components: Components | undefined;
+  #divergenceBackup: DivergenceBackup | undefined;
+  /** The newest membership that the engine has reported. */
+  #latestMembership: Membership | undefined;
   #queue: Promise<void> = Promise.resolve();
   #queueLength = 0;
   /** True while the replica has no usable state, and waits for a snapshot from a peer. */
@@ -165,6 +169,21 @@ export class SnapshotService implements SnapshotsService {
     if (replica.state.isSnapshotRequested) saver.onSaveRequested();
     saver.saveIfDue();
     if (this.#policy.isDownloadDue) void this.#downloadInsteadOfSaving();
+  }
+
+  onDiverged(): void {
+    // A replica that had diverged before its start no longer has the state that it served.
+    if (this.#components === undefined || this.#closing !== undefined) return;
+    const { replica } = this.#components;
+    this.#divergenceBackup ??= new DivergenceBackup({
+      ...this.#context,
+      replica,
+      store: this.#store,
+      saveRetryMs: this.#options.saveRetryMs,
+      // A restore uses only the group's ID, so the membership need not be that of the slot.
+      membership: () => this.#latestMembership ?? replica.membership,
+    });
+    this.#divergenceBackup.onDiverged();
   }
 
   /** If this fails, or no follower has a newer snapshot, the next interval brings another try. */
@@ -359,6 +378,7 @@ export class SnapshotService implements SnapshotsService {
     const { catalog, divergence, reporter, saver, space } = this.#startedComponents();
     switch (request.kind) {
       case 'membership-changed':
+        this.#latestMembership = request.membership;
         this.#appliedMembership.onMembershipChanged(request);
         this.#staggerSaves(request.membership);
         saver.onMembership(request.membership);
@@ -493,6 +513,7 @@ export class SnapshotService implements SnapshotsService {
       return this.#sendToEngine({ kind: 'install-failed', code: 'RSL_SNAPSHOT_GONE' });
     }
     await Promise.all([saver.suspend(), hasher.suspend()]);
+    if (this.#divergenceBackup !== undefined) await this.#divergenceBackup.finish();
     try {
       // While the replica is awaiting a snapshot, `meta` may be a local file that failed to load at
       // startup, so verify it. Otherwise it was copied from a peer, and verified on commit.
@@ -527,6 +548,7 @@ export class SnapshotService implements SnapshotsService {
       await components?.space.close();
       await this.#queue;
       if (failure?.code === 'RSL_DIVERGED') await components?.catalog.quarantineAll(failure);
+      await this.#divergenceBackup?.finish();
       await components?.copyWriter.suspend();
       await components?.readers.close();
     } catch (err) {

@@ -5,6 +5,7 @@
  *   draft-<n>               a save in progress; deleted when the store opens
  *   copy-<slot>-<digest>    a partial download of a snapshot, in progress or resumable
  *   condemned               the last snapshot that was quarantined as corrupt or diverged
+ *   diverged/               backups of the state that the replica had when it diverged
  *   lock.*                  see @rsl/storage/directory-lock
  */
 import path from 'node:path';
@@ -33,6 +34,7 @@ export function parseCopyFileName(name: string): SnapshotKey {
   return { slot: Number(slot), digest };
 }
 
+export const divergedDirectoryName = 'diverged';
 export const quarantineFileName = 'condemned';
 export const quarantinePath = (directory: string): string =>
   path.join(directory, quarantineFileName);

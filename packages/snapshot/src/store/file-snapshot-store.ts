@@ -29,7 +29,7 @@ import { type FileSystem, nodeFileSystem, type OpenFile } from './file-system.ts
 import { ThrottledDeleter } from './throttled-deleter.ts';
 import { type SnapshotFileInfo, isReadable, readMetadata } from './read-metadata.ts';
 import { committedPath, quarantinePath, copyPath, draftPath } from './file-names.ts';
-import { quarantineFileName } from './file-names.ts';
+import { divergedDirectoryName, quarantineFileName } from './file-names.ts';
 import {
   isCommittedFileName,
   isCopyFileName,
@@ -316,6 +316,13 @@ export class FileSnapshotStore implements SnapshotStore {
     } finally {
       await this.#lock?.release();
     }
+  }
+
+  async openDivergedStore(): Promise<SnapshotStore> {
+    this.#assertOpen();
+    const directory = this.#pathOf(divergedDirectoryName);
+    const options = { ...this.#options, locksDirectory: false }; // This store's lock covers it.
+    return FileSnapshotStore.open(directory, options, this.#context, this.#files);
   }
 
   async findQuarantined(): Promise<string | undefined> {

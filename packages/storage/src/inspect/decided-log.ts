@@ -150,7 +150,7 @@ export class ScannedLog implements DecidedLog {
     this.#store = store;
     this.#locations = locations;
     this.decidedThrough = decidedThrough;
-    this.outcomes = store.hasDiverged ? [] : outcomes.filter(({ slot }) => slot >= store.firstSlot);
+    this.outcomes = outcomes.filter(({ slot }) => slot >= store.firstSlot);
   }
 
   /** The group's name, as given in the replica's options. */
@@ -179,6 +179,10 @@ export class ScannedLog implements DecidedLog {
 
   get firstSlot(): Slot {
     return this.#store.firstSlot;
+  }
+
+  get divergence() {
+    return this.#store.divergence;
   }
 
   get skippedSlots(): readonly Slot[] {

@@ -1,6 +1,6 @@
 /** The result types of `inspectLog`. They are plain data, apart from the bytes of values. */
 import type { Ballot, Membership, ReplicaId, Slot, StoreId } from '@rsl/core';
-import type { LogRecord, StoreVersion, VoteBounds } from '@rsl/core/protocol';
+import type { LogRecord, RecordedDivergence, StoreVersion, VoteBounds } from '@rsl/core/protocol';
 import type { LostTailRecord, SharedRecord, StoreIdentity } from './stored-types.ts';
 
 /** A part of the log that is corrupt, unreadable or missing. */
@@ -86,7 +86,7 @@ export interface InspectedStore {
    */
   readonly lostTail: VoteBounds | undefined;
   /** True if the replica has recorded that its state may differ from the other members'. */
-  readonly hasDiverged?: true;
+  readonly divergence?: RecordedDivergence;
 }
 
 /** The end of the log, where the next write goes. */

@@ -89,8 +89,9 @@ export class StoreSummary {
     const findRecord = <K extends LogRecord['kind']>(kind: K) =>
       records.find((record): record is Extract<LogRecord, { kind: K }> => record.kind === kind);
     const start = findRecord('start');
+    const divergence = findRecord('divergence')?.difference;
     return {
-      ...(findRecord('divergence')?.difference && { hasDiverged: true as const }),
+      ...(divergence && { divergence }),
       group,
       replica,
       store,

@@ -141,7 +141,12 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
     name: 'retains the latest divergence record after truncation and changeStoreId',
     async run(open) {
       const log = await openTestLog(open);
-      const difference = { suspectAfter: 0, slot: 2 ** 40, subject: 'state' } as const;
+      const difference = {
+        suspectAfter: 0,
+        slot: 2 ** 40,
+        subject: 'state',
+        isOutvoted: true,
+      } as const;
       const latest: LogRecord = { kind: 'divergence', difference };
       const cleared: LogRecord = { kind: 'divergence', difference: undefined };
       await appendRecords(log, [cleared, latest]);

@@ -432,6 +432,24 @@ const readCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
     },
   },
   {
+    name: 'openDivergedStore, if present, keeps its snapshots apart, also after reopening',
+    async run(open) {
+      const store = await open();
+      const diverged = await store.openDivergedStore?.();
+      if (diverged === undefined) return;
+      await commitSnapshot(diverged, 1, 10);
+      await diverged.close();
+      await store.close();
+      const reopened = await open();
+      assert.deepEqual(await reopened.list(), []);
+      await reopened.discardBefore(2);
+      await reopened.reclaim?.({ partialCopy: true });
+      const kept = await reopened.openDivergedStore?.();
+      assert.deepEqual(slotsOf((await kept?.list()) ?? []), [1]);
+      await kept?.close();
+    },
+  },
+  {
     name: 'close aborts writers, closes readers and is idempotent',
     async run(open) {
       const store = await open();

@@ -193,7 +193,7 @@ export class DivergenceMonitor implements Component {
     const suspects = this.#deps.application.describeSlotsAfter?.(divergence.suspectAfter);
     const error = this.#errorOf({ ...divergence, suspects });
     this.#deps.application.setDivergence(error);
-    this.#deps.record.set('verdict', divergence, () => {
+    this.#deps.record.set('verdict', { ...divergence, isOutvoted: true }, () => {
       throw error;
     });
   }

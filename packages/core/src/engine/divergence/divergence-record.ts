@@ -80,6 +80,7 @@ export class DivergenceRecord {
       suspectAfter: Math.min(...all.map(({ suspectAfter }) => suspectAfter)),
       slot: Math.max(...all.map(({ slot }) => slot)),
       subject: all.some(({ subject }) => subject === 'state') ? 'state' : all[0].subject,
+      ...(all.some(({ isOutvoted }) => isOutvoted) && { isOutvoted: true as const }),
     };
     this.#persist({ kind: 'divergence', difference: combined }, then);
   }

@@ -14,10 +14,10 @@ export interface SkipPlan {
   /** The slots to skip, in ascending order. */
   readonly slots: readonly Slot[];
   /**
-   * The slots that `skip` has just added, except those past the end of the log. Startup fails if
-   * the restored state already includes one of them; see `checkSkippedSlotsNotExecuted`.
+   * The slots within the log that the options have just added and removed. Startup fails if that
+   * would change what the replica has executed; see `checkSkipChange`.
    */
-  readonly slotsToCheck: readonly Slot[];
+  readonly change: Readonly<Record<'added' | 'removed', readonly Slot[]>>;
   /** Makes `slots` durable, unless the log already lists them. Call it before replaying the log. */
   record(): Promise<void>;
 }
@@ -28,7 +28,7 @@ export interface SkipPlan {
  */
 export function planSkips(
   log: Pick<LogStore, 'append'>,
-  { info, restored, skippedSlots: recorded }: RecoveredState,
+  { info, outcomes, restored, skippedSlots: recorded }: RecoveredState,
   { skip, unskip }: SkipOptions,
   { limits, logger }: Pick<OpenContext, 'limits' | 'logger'>,
 ): SkipPlan {
@@ -67,5 +67,9 @@ export function planSkips(
         error === undefined ? resolve() : reject(error),
       );
     });
-  return { slots, slotsToCheck: added.filter((slot) => slot <= lastSlot), record };
+  // A crash can lose the newest votes, and yet leave the outcomes of their slots.
+  const reached = Math.max(lastSlot, outcomes?.through ?? 0);
+  const isInLog = (slot: Slot): boolean => restored.firstSlot <= slot && slot <= reached;
+  const change = { added: added.filter(isInLog), removed: removed.filter(isInLog) };
+  return { slots, change, record };
 }

@@ -74,14 +74,18 @@ test('a replica recovers by restarting once the cause is gone', async () => {
   expect(cluster.ids.flatMap((id) => cluster.replica(id).status().alarms)).toEqual([]);
 });
 
-test('a group without an agreeing quorum recovers by a rolling restart with a fix', async () => {
+test('without an agreeing quorum, a restart with a fix changes results only if told to', async () => {
   const fixed = new Set<number>();
   const cluster = await startGroup(counters((id) => !fixed.has(id)));
   await at(cluster, 1).propose(fault);
+  const slot = at(cluster, 1).executedThrough;
   await reach(cluster, 'refusing', 'refusing', 'refusing');
   for (const id of cluster.ids) {
     fixed.add(id);
-    await restart(cluster, id);
+    cluster.acceptMismatchAt = undefined;
+    await expect(restart(cluster, id)).rejects.toThrow(`acceptMismatchAt: ${slot}`);
+    cluster.acceptMismatchAt = slot;
+    await cluster.start(id);
     await pass(2_000);
   }
   expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'serving']);
@@ -234,7 +238,7 @@ test.each([false, true])(
       await restart(cluster, 3);
       expect(await callCodesOf(at(cluster, 3))).toEqual(refusals);
       await pass(2_000);
-      await expect(at(cluster, 3).barrier('local')).rejects.toThrow(/delete any state/);
+      await expect(at(cluster, 3).barrier('local')).rejects.toThrow(/move aside any state/);
       expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'refusing']);
     }
     await cluster.stop(3);
