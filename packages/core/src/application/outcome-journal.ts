@@ -138,7 +138,7 @@ export class OutcomeJournal {
     throw new InvalidOptionError(
       'unskip',
       `this replica has skipped slot ${slot}, and has served since. Executing that slot now ` +
-        `${loss}. Remove the option. ${override}`,
+        `${loss}. Remove the option, unless a majority has executed the slot. ${override}`,
     );
   }
 

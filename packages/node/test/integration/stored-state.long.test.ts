@@ -106,6 +106,10 @@ describe.each([
     });
     const target = { group: log.name, to: pathOf('new/snapshots') };
     await replay({ ...options, stateMachine, beforeClose: (end) => end.writeInitialState(target) });
+    if (variant.storesHistory) {
+      await expect(expectTotal('new', 10)).rejects.toMatchObject(wrongState);
+      rmSync(pathOf('state'));
+    }
     await expectTotal('new', 10);
   });
 

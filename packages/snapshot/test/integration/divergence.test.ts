@@ -114,7 +114,7 @@ describe.each([
       await group.start(id);
     }
     await group.replica(1).createGroup(group.ids.map(memberAt));
-    for (let i = 0; i < 10; i += 1) await group.replica(1).propose(Uint8Array.of(i));
+    while (group.replica(1).executedThrough < 10) await group.replica(1).propose(Uint8Array.of(0));
     await until('replica 3 refuses calls', () => isStopped(3) || alarmsOf(3) === '3');
     const { alarms, reason } = group.replica(3).status();
     const { message = '' } = reason ?? alarms.find(({ kind }) => kind === 'diverged') ?? {};

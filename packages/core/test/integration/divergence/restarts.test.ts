@@ -80,15 +80,19 @@ test('without an agreeing quorum, a restart with a fix changes results only if t
   await at(cluster, 1).propose(fault);
   const slot = at(cluster, 1).executedThrough;
   await reach(cluster, 'refusing', 'refusing', 'refusing');
-  for (const id of cluster.ids) {
+  for (const id of [1, 2]) {
     fixed.add(id);
     cluster.acceptMismatchAt = undefined;
     await expect(restart(cluster, id)).rejects.toThrow(`acceptMismatchAt: ${slot}`);
     cluster.acceptMismatchAt = slot;
     await cluster.start(id);
-    await pass(2_000);
   }
-  expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'serving']);
+  // A quorum now outvotes the last replica, which thus needs no override.
+  await reach(cluster, 'serving', 'serving', diverged);
+  fixed.add(3);
+  cluster.acceptMismatchAt = undefined;
+  await restart(cluster, 3);
+  await reach(cluster, 'serving', 'serving', 'serving');
   expect(await at(cluster, 1).propose(fine)).toBe(2);
 });
 
