@@ -268,6 +268,7 @@ describe('a diverged replica with a complete log and a quarantined snapshot', ()
     await until('no quorum agrees', () => [1, 2].every(doubtsItself));
     for (const id of [1, 2]) await group.stop(id);
     faults = {};
+    group.overrides.set(2, { acceptMismatchAt: 10 });
     for (const id of [1, 2]) {
       group.snapshotDisk(id).snapshots.clear();
       expect((await group.start(id)).executedThrough).toBe(0);
