@@ -106,7 +106,7 @@ function acceptWithoutSnapshots(
 
 /**
  * Throws RSL_INVALID_OPTION if a change to the list of skipped slots would change what this replica
- * has executed. A slot that the restored state includes has no override, because it is not replayed.
+ * has executed. A slot in the restored state has no override, because it is not replayed.
  */
 export function checkSkipChange(
   { added, removed }: Readonly<Record<'added' | 'removed', readonly Slot[]>>,

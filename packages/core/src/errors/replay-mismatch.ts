@@ -22,7 +22,7 @@ interface Mismatch {
 export const overrideOf = (slot: Slot): string =>
   `acceptMismatchAt: ${slot} (--accept-mismatch-at ${slot})`;
 
-/** For a replica that refuses a skip, which the members that crashed in the slot may have stored. */
+/** For a replica that refuses a skip, which members that crashed in the slot may have stored. */
 export const unskipAdviceOf = (slot: Slot): string =>
   `Start every member with unskip: [${slot}] (--unskip-slot ${slot}) in place of the skip, and ` +
   'give those that failed in the slot the memory and runtime of this one';

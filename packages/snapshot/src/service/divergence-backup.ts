@@ -1,6 +1,6 @@
 /**
- * Saves the live state of a replica that has diverged, apart from its snapshots. Its code may not be
- * deterministic, so no replay can be relied on to reproduce the results that callers have received.
+ * Saves the live state of a diverged replica, apart from its snapshots. Its code may not be
+ * deterministic, so a replay need not reproduce the results that callers have received.
  */
 import type { Clock, Logger, Membership } from '@rsl/core';
 import type { SnapshotsServiceContext, SnapshotStore } from '@rsl/core/protocol';

@@ -74,7 +74,7 @@ test('a replica recovers by restarting once the cause is gone', async () => {
   expect(cluster.ids.flatMap((id) => cluster.replica(id).status().alarms)).toEqual([]);
 });
 
-test('without an agreeing quorum, a restart with a fix changes results only if told to', async () => {
+test('if no quorum agrees, a restart with a fix changes results only if told to', async () => {
   const fixed = new Set<number>();
   const cluster = await startGroup(counters((id) => !fixed.has(id)));
   await at(cluster, 1).propose(fault);
