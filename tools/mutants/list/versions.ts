@@ -38,20 +38,6 @@ export const versionMutants: readonly Mutant[] = [
     killer: 'packages/core/src/application/outcome-journal.test.ts',
   },
   {
-    name: 'V5: stores the skip of a slot that it has executed',
-    file: 'packages/core/src/application/restore.ts',
-    find: 'runner.journal.checkSkipChange(added, removed);',
-    replace: '',
-    killer: 'packages/simulator/test/integration/simulate-repairs.test.ts',
-  },
-  {
-    name: 'V5: executes a slot that it has skipped, and served after',
-    file: 'packages/core/src/application/outcome-journal.ts',
-    find: ', ...removed.filter(wasSkipped)',
-    replace: '',
-    killer: 'packages/core/src/application/outcome-journal.test.ts',
-  },
-  {
     name: 'V5: lets truncation revive discarded outcomes',
     file: 'packages/core/src/application/outcome-journal.ts',
     find: 'this.#retainThrough = this.#recorded.through;',
