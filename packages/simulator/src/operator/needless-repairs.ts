@@ -12,11 +12,17 @@ import { groupName, logDirectory } from '../nodes/data-directory.ts';
 import type { SimProcess } from '../nodes/process.ts';
 import { SimMachine } from '../sim-machine.ts';
 import { runTool } from './offline-tool.ts';
-import type { OperatorContext } from './operator-context.ts';
+import type { CallOutcome, OperatorContext } from './operator-context.ts';
 
 /** A replica can protect only the slots whose outcomes its log has recorded, and not lost. */
 const isProtected = ({ data, log }: SimProcess, slot: Slot): boolean =>
   log.hasOutcomesOf(slot) && !log.wasDamaged && !data.wasRolledBack;
+
+/** The offline tools pass on the system errors that the disk faults inject. */
+function ignoreDiskFault(error: NodeJS.ErrnoException): CallOutcome<never> {
+  if (/^E[A-Z]+$/.test(error.code ?? '')) return {};
+  throw error;
+}
 
 export class NeedlessRepairs {
   readonly #context: OperatorContext;
@@ -70,7 +76,7 @@ export class NeedlessRepairs {
       const stateMachine = Object.assign(machine, { slotSkipped: () => void (hasSkipped = true) });
       const log = await openSurvivorLog(logDirectory, { group: groupName });
       return replay({ stateMachine, log, snapshots: data.snapshotDirectory, skip: [slot] });
-    });
+    }).catch(ignoreDiskFault);
     if (!hasSkipped || store !== process.log.store || !isProtected(process, slot)) return;
     check(value === undefined, () => `a recovery from node ${id} left out executed slot ${slot}`);
     if (isRslError(error, 'RSL_REPLAY_MISMATCH')) context.count('offlineSkipsRefused');
