@@ -9,6 +9,7 @@ export type { MembersState } from './administration/members-state.ts';
 export { fromTaggedJson, toTaggedJson } from './administration/tagged-json.ts';
 export type { NodeMachine, NodeSnapshotOptions } from './api.ts';
 export { writeBackup } from './storage/backup.ts';
+export { checkNoLaterSlots } from './storage/check-backup.ts';
 export { groupDirectoryOf, markRecovered, writeGroupDirectory } from './host/group-storage.ts';
 export { openHost } from './host/start-host.ts';
 export { assembleNode } from './startup/start-node.ts';

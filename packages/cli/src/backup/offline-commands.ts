@@ -3,13 +3,13 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import { lockLog } from '@rsl/log-file';
+import { checkNoLaterSlots } from '@rsl/node/internal';
 import { restoreBackup } from '@rsl/snapshot/offline';
 import { type Command, Option } from 'commander';
 import { isHostDirectory, prepareTarget } from '../common/offline-log.ts';
 import { collectSkipSlot, parseGroupName, parseSlot } from '../common/option-parsers.ts';
 import { printJson } from '../common/output.ts';
 import { showOfflineProgress, withProgress } from '../common/progress.ts';
-import { checkNoLaterSlots } from './check-backup.ts';
 import { type RecoverOptions, recover } from './recover.ts';
 import { type BuiltInMachine, type ReplayOptions, runReplay } from './replay.ts';
 

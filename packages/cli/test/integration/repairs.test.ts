@@ -1,10 +1,10 @@
 /** The offline repairs refuse to lose results, and a diverged member leaves a backup. */
 import { once } from 'node:events';
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, readdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { rsl } from '@rsl/fixtures/cli/run.ts';
 import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
-import { defineMachine, startNode } from '@rsl/node';
+import { defineMachine, restoreBackup, startNode } from '@rsl/node';
 import { expect, onTestFinished, test } from 'vitest';
 import { recover } from '../../src/backup/recover.ts';
 
@@ -76,5 +76,11 @@ test("restore takes a node's outdated snapshot only if given the file", async ()
   await node.close();
   const refused = restoreIds(group, join(group.dataDir(1), 'snapshots'));
   await expect(refused).rejects.toThrow(`\`rsl recover\`. To lose them, pass ${location}`);
+  // This stands for the backup of a divergence that has ended since.
+  cpSync(location, join(group.dataDir(1), 'snapshots/diverged', basename(location)));
+  for (const name of ['snapshots', 'snapshots/diverged']) {
+    const options = { backup: join(group.dataDir(1), name), dataDir: group.dataDir(4) };
+    await expect(restoreBackup(options)).rejects.toThrow('goes on to slot');
+  }
   expect(await restoreIds(group, location)).toEqual(['a0']);
 });

@@ -206,3 +206,9 @@ test('bounds the size and the number of pending records, and keeps the newest', 
   );
   expect(log.at(-1)?.slot).toBe(run.slot);
 });
+
+test('refuses to skip an unrecorded slot before the one in which the process ended', () => {
+  const journal = new OutcomeJournal({ unfinishedSlot: 5 } as Releases);
+  expect(() => journal.checkSkipChange([4, 5], [])).toThrow('has executed slot 4');
+  expect(() => journal.checkSkipChange([5], [])).not.toThrow();
+});

@@ -120,7 +120,8 @@ export class OutcomeJournal {
    * unless `acceptMismatchAt` is the first slot that does.
    */
   checkSkipChange(added: readonly Slot[], removed: readonly Slot[]): void {
-    const last = this.#lastRecordedSlot;
+    // A slot that hangs or crashes keeps the slots just before it from being recorded.
+    const last = Math.max(this.#lastRecordedSlot, (this.#releases?.unfinishedSlot ?? 0) - 1);
     const wasSkipped = (slot: Slot): boolean =>
       recordedChecksumOf(this.#recorded, slot) === skippedChecksum;
     // A slot in a gap of the records has executed too.

@@ -25,7 +25,9 @@ export const overrideOf = (slot: Slot): string =>
 /** For a replica that refuses a skip, which members that crashed in the slot may have stored. */
 export const unskipAdviceOf = (slot: Slot): string =>
   `Start every member with unskip: [${slot}] (--unskip-slot ${slot}) in place of the skip, and ` +
-  'give those that failed in the slot the memory and runtime of this one';
+  'give those that failed in the slot the memory and runtime of this one. If they have served ' +
+  'since the skip, copy the data of this replica, which alone may have those results, and see ' +
+  '"A command crashes every replica" in docs/guide/operations.md';
 
 /** Executing the log again gave other results or writes than it did originally. */
 export class ReplayMismatchError extends RslError {

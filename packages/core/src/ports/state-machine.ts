@@ -424,6 +424,8 @@ export interface Releases {
    * not depend on restarts, loads, queries, saves, or which results are wanted.
    */
   readonly slotChecksum: number;
+  /** The slot in which an earlier process ended, or 0 if unknown. All before it have executed. */
+  readonly unfinishedSlot?: Slot;
   /** Names what has run after `slot`, for an error message: `the command add, migration 2`. */
   describeSlotsAfter(slot: Slot): string;
 }

@@ -168,6 +168,10 @@ export class MachineReleases implements Releases {
     return this.#parts.codec.recheck(command);
   }
 
+  get unfinishedSlot(): Slot {
+    return this.#parts.active.copies.unfinishedSlot ?? 0;
+  }
+
   describeSlotsAfter(slot: Slot): string {
     const { commands } = this.#parts.active;
     const ran = commands.names.map((n) => [`the command ${n}`, commands.get(n).lastSlot] as const);

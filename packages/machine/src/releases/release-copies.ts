@@ -31,6 +31,8 @@ export interface ReleaseCopies {
   onStrippedKey?(handler: string, path: string): void;
   /** See `Releases.store`. */
   store(retained?: ReleaseId): Promise<void>;
+  /** See `Releases.unfinishedSlot`. */
+  readonly unfinishedSlot?: number;
   /** Is called with each slot before it executes, and with 0 after it. */
   onExecuting?(slot: number): void;
   /** Is called within a slot, with the name of the command, hook or migration that runs next. */

@@ -16,6 +16,7 @@ import { InvalidOptionError, type Logger, RslError } from '@rsl/core';
 import type { OpenSharedLog } from '@rsl/log-file';
 import { type RestoredBackup, restoreBackup } from '@rsl/snapshot/offline';
 import { retryIfOpen, syncDirectory } from '@rsl/platform';
+import { checkNoLaterSlots } from '../storage/check-backup.ts';
 import { replaceFile } from '../storage/replace-file.ts';
 import type { HostedRestoreOptions } from './api.ts';
 import { directoryNameOf, groupOf } from './directory-names.ts';
@@ -145,6 +146,7 @@ export class GroupStorage {
           'worked, because a deletion also removes its snapshots',
       );
     }
+    await checkNoLaterSlots(options.backup);
     return this.#withStorageErrors(() =>
       writeGroupDirectory(this.directoryOf(group), (to) => restoreBackup({ ...options, to })),
     );

@@ -37,3 +37,15 @@ test('the marker names the slow handlers of a slot, and goes when the slot ends'
   onExecuting(0);
   await poll(() => fs.readdirSync(dataDir)).toEqual([]);
 });
+
+test('the marker outlasts the starts that do not reach its slot', () => {
+  const dataDir = fs.mkdtempSync(join(tmpdir(), 'rsl-watchdog-'));
+  onTestFinished(() => fs.rmSync(dataDir, { recursive: true }));
+  fs.writeFileSync(join(dataDir, 'executing-slot'), '7 7\n');
+  watchSlots(dataDir, silentLogger);
+  const { onExecuting, unfinishedSlot } = watchSlots(dataDir, silentLogger);
+  expect(unfinishedSlot).toBe(7);
+  onExecuting(7);
+  onExecuting(0);
+  expect(watchSlots(dataDir, silentLogger).unfinishedSlot).toBe(0);
+});

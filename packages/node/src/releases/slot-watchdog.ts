@@ -19,9 +19,11 @@ const namesBytesMax = 65_536;
 const advice =
   'If only some members fail in this slot, do not skip it, because the others have acknowledged ' +
   'its calls: restart the failing ones with as much memory as the others. Only if no member gets ' +
-  'past it (see `rsl status`), kill them all, and start every member with skip: [SLOT] and, if ' +
-  'you have it, the fixed code. That discards the calls in the slot and refuses their retries; ' +
-  'see "A command crashes every replica" in docs/guide/operations.md';
+  'past it (see `rsl status`), stop them all, killing only those that hang. Then start every ' +
+  'member with skip: [SLOT] and, if you have it, the fixed code. Begin with any that you have ' +
+  'not seen fail in this slot, and go no further if one refuses. The skip discards the calls in ' +
+  'the slot and refuses their retries; see "A command crashes every replica" in ' +
+  'docs/guide/operations.md';
 
 /** The indexes of the shared integers. */
 const cells = {
@@ -169,7 +171,7 @@ function removeMarker(marker: Buffer): void {
 export function watchSlots(
   dataDir: string,
   logger: Logger,
-): Required<Pick<ReleaseCopies, 'onExecuting' | 'onHandler'>> {
+): Required<Pick<ReleaseCopies, 'onExecuting' | 'onHandler' | 'unfinishedSlot'>> {
   const marker = Buffer.from(resolve(dataDir, 'executing-slot')).subarray(0, pathBytesMax);
   const { handlers, slot } = readMarker(marker);
   if (slot > 0) {
@@ -179,11 +181,19 @@ export function watchSlots(
       `the previous process ended while it was executing slot ${slot}${place}, which may hang or ` +
         `exhaust memory. ${advice.replace('SLOT', String(slot))}`,
     );
-    removeMarker(marker);
   }
+  let hasOldMarker = slot > 0;
   const shared = (watchdog ??= new SlotWatchdog(logger));
   return {
-    onExecuting: (executing) => shared.onExecuting(marker, executing),
+    unfinishedSlot: slot,
+    onExecuting(executing) {
+      // Keep the marker until now, so that a start that refuses a skip also does so when repeated.
+      if (hasOldMarker && executing >= slot) {
+        hasOldMarker = false;
+        removeMarker(marker);
+      }
+      shared.onExecuting(marker, executing);
+    },
     onHandler: (name) => shared.onHandler(name),
   };
 }

@@ -5,6 +5,7 @@ import { jsRuntime } from '@rsl/core/protocol';
 import * as offline from '@rsl/snapshot/offline';
 import { describeValue } from '../addresses.ts';
 import { defaultGroup } from '../startup/options.ts';
+import { checkNoLaterSlots } from './check-backup.ts';
 
 /** The node that receives the state. */
 export interface NewNode extends Pick<offline.RestoreTarget, 'slot'> {
@@ -14,7 +15,10 @@ export interface NewNode extends Pick<offline.RestoreTarget, 'slot'> {
   readonly group?: string;
 }
 
-/** A snapshot file, or a directory of snapshots, in which case the newest is used. */
+/**
+ * A snapshot file, or a directory of snapshots, in which case the newest is used. A node's own
+ * directory is refused with RSL_INVALID_OPTION if that node's log may have later commands.
+ */
 export type BackupSource = Pick<offline.RestoreBackupOptions, 'backup'>;
 
 /**
@@ -34,6 +38,7 @@ export async function restoreBackup(
   options: NewNode & BackupSource,
 ): Promise<offline.RestoredBackup> {
   const { dataDir: _, ...rest } = { ...options };
+  await checkNoLaterSlots(rest.backup);
   return offline.restoreBackup({ ...rest, ...(await targetOf({ ...options })) });
 }
 
@@ -42,6 +47,7 @@ export async function rewriteSnapshot<S>(
   options: NewNode & BackupSource & offline.ContentChange<S>,
 ): Promise<offline.RestoredBackup> {
   const { dataDir: _, ...rest } = { ...options };
+  await checkNoLaterSlots(rest.backup);
   return offline.rewriteSnapshot({ ...rest, ...(await targetOf({ ...options })) });
 }
 

@@ -77,6 +77,9 @@ test.each([
   }
 
   const slot = Number.parseInt(fs.readFileSync(marker, 'utf8'), 10);
+  // The timer hangs before the outcome of the call that has set it is recorded.
+  if (place === 'timer')
+    await expect(run({ skip: [slot - 1, slot] })).rejects.toThrow(`has executed slot ${slot - 1}`);
   const { stderr, stdout } = await run({ skip: [slot] });
   expect(stderr).toContain(`every member with skip: [${slot}]`);
   expect(stderr).toContain(`slot ${slot} (in ${handler})`);
