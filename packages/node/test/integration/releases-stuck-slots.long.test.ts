@@ -37,9 +37,11 @@ const main = `
   if (action === 'sessionEnded') await (await node.openSession()).close();
   if (action === 'command' || action === 'timer')
     await node.commands[action](undefined, { timeoutMs: ${patiently.timeoutMs} });
+  const hasTimers = () => node.status().timers.some(({ pending }) => pending > 0);
+  while (hasTimers()) await new Promise(setImmediate);
   const setAside = await node.setAside.list();
   if (action === 'retry') await node.setAside.retry(setAside.map(({ id }) => id));
-  while (node.status().timers.some(({ pending }) => pending > 0)) await new Promise(setImmediate);
+  while (hasTimers()) await new Promise(setImmediate);
   const { failed, own } = node.status().release;
   const steps = await node.queries.steps();
   console.log(JSON.stringify({ steps, setAside: setAside.length, hasFailed: failed === own }));
