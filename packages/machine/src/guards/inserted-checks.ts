@@ -13,8 +13,9 @@ const toKey = (key: unknown): unknown =>
 function leadsToBuiltIn(object: unknown, key: string): boolean {
   if (object === undefined || object === null) return false;
   let owner = Object(object) as object | null;
-  // The view of a stored collection has its methods as its own properties.
-  if (object instanceof Map || object instanceof Set) owner = Reflect.getPrototypeOf(object);
+  // The view of a stored collection has methods of its own, which count as the built-in ones.
+  if (object instanceof Map) owner = Map.prototype;
+  else if (object instanceof Set) owner = Set.prototype;
   else if (Object.hasOwn(owner as object, key)) return false;
   while (owner !== null && !Object.hasOwn(owner, key)) owner = Reflect.getPrototypeOf(owner);
   if (owner === null) return false;

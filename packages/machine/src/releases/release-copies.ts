@@ -12,6 +12,11 @@ export interface LoadedRelease {
   readonly kind: CodeKind;
   /** See `MachineInstance.nativeCode`. */
   readonly nativeCode?: 'addon' | 'built-in' | undefined;
+  /**
+   * True if the code is known to have no deep comparison that looks at prototypes. It then gets
+   * stored maps and sets as instances of subclasses, which are much faster to create.
+   */
+  readonly maySubclass?: boolean;
   /** Makes the stack of an error point to the source files. Never throws. */
   mapStack?(error: unknown): void;
   /** Evaluates a copy again, as a restart does. */

@@ -4,6 +4,7 @@
  */
 import { chargeScan, chargeSteps } from '../guards/steps.ts';
 import { type Contents, hole, holesMax, viewKey, withHoles } from '../values/contents.ts';
+import { costBytes } from './call-meter.ts';
 import { Cell } from './cell.ts';
 import { createTarget, ProxyView } from './object-view.ts';
 import { allKeys, ViewIterator, viewOf, type ViewOwner } from './view.ts';
@@ -24,6 +25,11 @@ function indexOf(key: string): number {
 
 const toInteger = (value: unknown): number => Math.trunc(Number(value)) || 0;
 
+function toStart(value: unknown, length: number): number {
+  const from = toInteger(value);
+  return from < 0 ? Math.max(0, length + from) : Math.min(from, length);
+}
+
 /** Like `splice`, but takes any number of items, and keeps their holes. */
 function replaceRange(data: unknown[], start: number, count: number, items: unknown[]): unknown[] {
   if (items.length <= spreadItemsMax && !items.includes(undefined))
@@ -41,19 +47,18 @@ function replaceRange(data: unknown[], start: number, count: number, items: unkn
 export class ArrayView extends ProxyView {
   /** The splices of this call that have moved elements, oldest first. */
   #moves: Move[] | undefined;
+  /** The memory of the undo steps for this array, or `whole` once one of them restores it all. */
+  #undoBytes: number | 'whole' = 0;
 
   constructor(owner: ViewOwner, cell: Cell) {
     super(owner, cell, arrayTarget);
+    this.value = new Proxy(arrayTarget, this);
   }
 
   /** Any read counts as a read of the whole array. */
   get data(): unknown[] {
     this.owner.onRead(this, allKeys);
     return this.cell.data as unknown[];
-  }
-
-  override onReached(): void {
-    this.#moves = undefined;
   }
 
   override originalKeyOf(key: unknown): unknown {
@@ -70,6 +75,17 @@ export class ArrayView extends ProxyView {
   reach(item: unknown, index: number): unknown {
     chargeScan(index);
     return item instanceof Cell ? this.owner.reach(this, index, item) : item;
+  }
+
+  /** Returns an ordinary array with what a handler gets for these elements. */
+  slice(start = 0, end?: number): unknown[] {
+    const items = this.data.slice(start, end);
+    chargeScan(start + items.length, items.length);
+    for (let i = 0; i < items.length; i += 1) {
+      const item = items[i];
+      if (item instanceof Cell) items[i] = this.owner.reach(this, start + i, item);
+    }
+    return items;
   }
 
   get(_: object, key: string | symbol): unknown {
@@ -93,9 +109,7 @@ export class ArrayView extends ProxyView {
   }
 
   override readInto(contents: Contents): void {
-    const items = (contents.items = withHoles(this.data.slice()));
-    for (let i = 0; i < items.length; i += 1)
-      if (typeof items[i] === 'object') items[i] = this.reach(items[i], i);
+    contents.items = withHoles(this.slice());
   }
 
   assign(key: string, value: unknown): void {
@@ -107,7 +121,9 @@ export class ArrayView extends ProxyView {
     const item = owner.prepare(this, index, value);
     this.#beginElementWrite(index);
     owner.addToChecksum(item);
+    const old = data[index];
     data[index] = item;
+    owner.onRemoved(old);
   }
 
   deleteProperty(_: object, key: string | symbol): boolean {
@@ -119,12 +135,39 @@ export class ArrayView extends ProxyView {
     return Reflect.deleteProperty(this.data, key);
   }
 
+  /**
+   * Starts a write that replaces `removed` elements by `added` others, and returns whether it needs
+   * an undo step. A library may move all elements once for each that it removes, so a copy of the
+   * array takes the place of further steps as soon as that is smaller.
+   */
+  #beginWrite(removed: number, added: number): boolean {
+    const { data, owner } = this;
+    const growthBytes = added > removed ? costBytes.write + costBytes.item * added : 0;
+    if (this.#undoBytes === 'whole') {
+      owner.beginWrite(this, allKeys, growthBytes);
+      return false;
+    }
+    const wholeBytes = costBytes.write + costBytes.item * data.length;
+    if (this.#undoBytes <= wholeBytes) {
+      const bytes = costBytes.write + costBytes.item * (removed + added);
+      owner.beginWrite(this, allKeys, bytes);
+      this.#undoBytes += bytes;
+      return true;
+    }
+    owner.beginWrite(this, allKeys, growthBytes + wholeBytes);
+    const copy = data.slice();
+    owner.undoSteps.push(() => void replaceRange(data, 0, data.length, copy));
+    this.#undoBytes = 'whole';
+    return false;
+  }
+
   #beginElementWrite(index: number): void {
     const { data, owner } = this;
     const { length } = data;
     const old = data[index];
-    owner.beginWrite(this, allKeys);
+    const needsUndo = this.#beginWrite(index < length ? 1 : 0, 1);
     owner.addToChecksum(index);
+    if (!needsUndo) return;
     if (index >= length) owner.undoSteps.push(() => void (data.length = length));
     else if (index in data) owner.undoSteps.push(() => void (data[index] = old));
     else owner.undoSteps.push(() => void Reflect.deleteProperty(data, index));
@@ -153,7 +196,7 @@ export class ArrayView extends ProxyView {
     const { data, owner } = this;
     if (count === 0 && values.length === 0) return [];
     const items = values.map((value, i) => owner.prepare(this, start + i, value));
-    owner.beginWrite(this, allKeys);
+    const needsUndo = this.#beginWrite(count, items.length);
     owner.addToChecksum(~start);
     owner.addToChecksum(count);
     for (const item of items) owner.addToChecksum(item);
@@ -172,10 +215,11 @@ export class ArrayView extends ProxyView {
     )
       removed = [start === 0 ? data.shift() : data.pop()];
     else removed = replaceRange(data, start, count, items);
-    owner.undoSteps.push(() => void replaceRange(data, start, items.length, removed));
-    owner.chargeUndoItems(items.length + removed.length);
+    if (needsUndo)
+      owner.undoSteps.push(() => void replaceRange(data, start, items.length, removed));
     const result = isWanted ? removed.map((item, i) => this.reach(item, start + i)) : [];
     if (movesElements) this.#addMove(start, count, items.length);
+    for (const item of removed) owner.onRemoved(item);
     return result;
   }
 
@@ -188,20 +232,19 @@ export class ArrayView extends ProxyView {
   /** Runs `sort` or `reverse` on a copy, and then puts the elements in the copy's order. */
   reorder(method: Method, args: unknown[]): object {
     const { data, owner } = this;
-    const copy = data.map((item, i) => this.reach(item, i));
-    const stepCount = owner.undoSteps.length;
+    const copy = this.slice();
+    const { writeCount } = owner;
     method.apply(copy, args);
     // A query learns that it cannot sort the state even if the elements are in order.
-    owner.beginWrite(this, allKeys);
+    const needsUndo = this.#beginWrite(data.length, copy.length);
     owner.addToChecksum('reorder');
     // A comparison that writes may have moved an element, which then ends up in two places.
-    const hasWritten = owner.undoSteps.length > stepCount;
+    const hasWritten = owner.writeCount > writeCount + 1;
     const items = copy.map((v, i) => (hasWritten ? owner.prepare(this, i, v) : owner.lookUp(v)));
     for (let i = 0; i < items.length; i += 1) owner.addToChecksum(i in items ? items[i] : hole);
     const count = Math.min(items.length, data.length); // The comparison may have removed some.
     const removed = replaceRange(data, 0, count, items);
-    owner.undoSteps.push(() => void replaceRange(data, 0, items.length, removed));
-    owner.chargeUndoItems(items.length + removed.length);
+    if (needsUndo) owner.undoSteps.push(() => void replaceRange(data, 0, items.length, removed));
     return this.value;
   }
 }
@@ -247,21 +290,30 @@ define('shift', (view) => view.replace(0, Math.min(1, view.data.length), [])[0])
 define('pop', (view) => view.replace(view.data.length - 1, Math.min(1, view.data.length), [])[0]);
 define('sort reverse', (view, args, native) => view.reorder(native, args));
 
+define('slice', (view, [from, end]) => view.slice(toStart(from, view.data.length), end as number));
+
+define('concat flat toReversed toSorted toSpliced with', (view, args, native) =>
+  native.apply(view.slice(), args),
+);
+
+define('reduce reduceRight', (view, args, native) => {
+  const [visit, initial] = args;
+  if (typeof visit !== 'function' || args.length < 2) return native.apply(view.value, args);
+  const add = (sum: unknown, item: unknown, i: number) =>
+    visit(sum, view.reach(item, i), i, view.value);
+  return native.call(view.data, add, initial);
+});
+
 define('splice', (view, args) => {
   const { length } = view.data;
-  const from = toInteger(args[0]);
-  const start = from < 0 ? Math.max(0, length + from) : Math.min(from, length);
+  const start = toStart(args[0], length);
   const count = args.length === 1 ? length : Math.max(0, toInteger(args[1]));
   return view.replace(start, Math.min(count, length - start), args.slice(2));
 });
 
 define('includes indexOf lastIndexOf', ({ data, owner }, [value, ...rest], native) => {
   chargeSteps(data.length >> 2);
-  let item = owner.lookUp(value);
-  // A query may have received the frozen data of a cell in place of a view.
-  if (item === value && typeof value === 'object' && value !== null && Object.isFrozen(value))
-    item = data.find((other) => other instanceof Cell && other.data === value) ?? value;
-  return native.call(data, item, ...rest);
+  return native.call(data, owner.lookUp(value), ...rest);
 });
 
 const visitors = 'forEach map flatMap some every findIndex findLastIndex find findLast filter';

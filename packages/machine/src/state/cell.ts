@@ -8,14 +8,7 @@ import { Table } from './table.ts';
 export type Fields = Record<string, unknown>;
 
 const tagMask = 0x1f;
-export const cellFlags = {
-  /** More than one place may refer to the cell. The flag stays when a reference is removed. */
-  shared: 0x20,
-  /** `data` is frozen, because a query has received it. */
-  frozen: 0x40,
-  /** Queries cannot receive `data` itself, for example because it has held a cell. */
-  neverFrozen: 0x80,
-} as const;
+const sharedFlag = 0x20;
 const generationShift = 8;
 /** Generations wrap around at this number, so that `bits` stays a small integer. */
 export const generationCount = 2 ** 22;
@@ -27,12 +20,12 @@ export class Cell {
    */
   data: unknown;
   /**
-   * The index of the cell's view among the views of the slot. If no view of this cell is at that
-   * index, the cell has none. A pointer would cost more: the end of the slot would have to clear
+   * The index of the cell's view among the views of the call. If no view of this cell is at that
+   * index, the cell has none. A pointer would cost more: the end of the call would have to clear
    * it, and V8 records every pointer from an old object to a new one.
    */
   viewIndex: number;
-  /** Holds the tag, the flags and the generation in one field, because there are many cells. */
+  /** Holds the tag, a flag and the generation in one field, because there are many cells. */
   bits: number;
 
   constructor(tag: number, data: unknown) {
@@ -55,8 +48,13 @@ export class Cell {
     this.bits = (this.bits & ((1 << generationShift) - 1)) | (generation << generationShift);
   }
 
-  has(flag: number): boolean {
-    return (this.bits & flag) !== 0;
+  /** More than one place may refer to the cell. This stays true when a reference is removed. */
+  get isShared(): boolean {
+    return (this.bits & sharedFlag) !== 0;
+  }
+
+  markShared(): void {
+    this.bits |= sharedFlag;
   }
 
   /** Returns a copy of the elements, or of the alternating keys and values, or else `[data]`. */
@@ -72,12 +70,3 @@ export class Cell {
 }
 
 export const createTable = (tag: number): Table => new Table(tag === tags.set ? 1 : 2);
-
-/**
- * Prepares a key for a `Table`. A query that had received the data of a key's cell could not look
- * it up, because nothing leads from the data back to its cell.
- */
-export function toKey(key: unknown): unknown {
-  if (key instanceof Cell) key.bits |= cellFlags.neverFrozen;
-  return key;
-}

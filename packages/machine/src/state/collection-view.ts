@@ -1,11 +1,12 @@
 /**
- * The view of a map or a set in the state. It is a real `Map` or `Set`, so that `instanceof` and
- * `assert.deepEqual` accept it, but it has methods of its own, which use the cell's `Table`.
+ * The view of a map or a set in the state. It is a real `Map` or `Set`, so that libraries
+ * recognize it, but its methods use the cell's `Table`.
  */
 import { chargeScan } from '../guards/steps.ts';
 import { type Contents, viewKey } from '../values/contents.ts';
+import { addSubtype } from '../values/object-types.ts';
 import { tags } from '../values/tokens.ts';
-import { Cell, createTable, toKey } from './cell.ts';
+import { Cell, createTable } from './cell.ts';
 import { mix } from './checksum.ts';
 import type { Table } from './table.ts';
 import {
@@ -29,19 +30,13 @@ export class CollectionView extends View {
   deletionCount = 0;
 
   constructor(owner: ViewOwner, cell: Cell) {
+    super(owner, cell, cell);
     const isMap = cell.tag === tags.map;
-    super(owner, cell, isMap ? new Map().set(uncloneable, 0) : new Set().add(uncloneable));
-    for (const [name, descriptor] of isMap ? mapProperties : setProperties)
-      Object.defineProperty(this.value, name, descriptor);
-    Object.preventExtensions(Object.defineProperty(this.value, viewKey, { value: this }));
-  }
-
-  override get isCopy(): boolean {
-    return false;
-  }
-
-  override onReached(): void {
-    this.deletionCount = 0;
+    this.value = isMap ? new StoredMap(this) : new StoredSet(this);
+    if (owner.maySubclass) return;
+    // A strict comparison looks at the prototype. Hiding the subclass takes microseconds.
+    Object.setPrototypeOf(this.value, isMap ? Map.prototype : Set.prototype);
+    Object.preventExtensions(Object.defineProperties(this.value, isMap ? mapMethods : setMethods));
   }
 
   get table(): Table {
@@ -73,7 +68,7 @@ export class CollectionView extends View {
 
   put(key: unknown, value: unknown): object {
     const { owner, table } = this;
-    const keyItem = toKey(owner.prepare(this, storedKey, key === 0 ? 0 : key));
+    const keyItem = owner.prepare(this, storedKey, key === 0 ? 0 : key);
     const item = owner.prepare(this, this.#placeOf(keyItem), value);
     const position = table.find(keyItem);
     if (position >= 0 && table.width === 1) return this.value;
@@ -84,6 +79,7 @@ export class CollectionView extends View {
     owner.undoSteps.push(() =>
       position < 0 ? table.deleteLast() : table.put(position, keyItem, old),
     );
+    owner.onRemoved(old);
     return this.value;
   }
 
@@ -99,6 +95,7 @@ export class CollectionView extends View {
     this.deletionCount += 1;
     owner.undoSteps.push(() => table.put(position, keyItem, old));
     owner.commitSteps.push(() => table.completeDeletion(keyItem));
+    owner.onRemoved(old);
     return true;
   }
 
@@ -148,11 +145,6 @@ class TableIterator extends ViewIterator {
     this.#count += 1;
     chargeScan(this.#count);
     const part = this.#part;
-    if (part === 'values') {
-      // A scan is much faster if it does not load the keys from memory.
-      const data = view.owner.frozenDataOf(view, table.items[position + table.width - 1]);
-      if (data !== undefined) return { value: data, done: false };
-    }
     let key = table.items[position];
     if (key instanceof Cell) {
       const number = mix(mix(this.#count, this.#deletionCount), view.deletionCount);
@@ -204,7 +196,7 @@ const operations: Readonly<Record<string, Operation>> = {
 const setAlgebra = /^(union|intersection|difference|symmetricDifference|is[A-Z]\w*)$/;
 
 /** Returns a replacement for every method that this runtime has, because none would work. */
-function propertiesOf(prototype: object, iteratedPart: Part) {
+function methodsOf(prototype: object, iteratedPart: Part): PropertyDescriptorMap {
   const toMethod = (operation: Operation): PropertyDescriptor => ({
     // All views share the method, and a caller's key can lead to it.
     value: Object.freeze(function (
@@ -230,13 +222,62 @@ function propertiesOf(prototype: object, iteratedPart: Part) {
     Reflect.get(prototype, name) === Reflect.get(prototype, Symbol.iterator)
       ? iterator
       : toMethod(operations[name] ?? fallbackFor(name));
-  return new Map<string | symbol, PropertyDescriptor>([
-    ...names.map((name) => [name, methodOf(name)] as const),
-    [Symbol.iterator, iterator],
-    ['size', { get: toMethod((view) => view.size).value as () => number }],
-    [inspectKey, { value: inspectView }],
-  ]);
+  return {
+    ...Object.fromEntries(names.map((name) => [name, methodOf(name)])),
+    [Symbol.iterator]: iterator,
+    size: { get: toMethod((view) => view.size).value as () => number },
+    [inspectKey]: { value: inspectView },
+  };
 }
 
-const mapProperties = propertiesOf(Map.prototype, 'entries');
-const setProperties = propertiesOf(Set.prototype, 'values');
+/** Makes `prototype` stand in for that of `Base`. Returns the properties that a view needs. */
+function completePrototype(prototype: object, Base: MapConstructor | SetConstructor, part: Part) {
+  const methods = {
+    ...methodsOf(Base.prototype, part),
+    [viewKey]: Object.getOwnPropertyDescriptor(prototype, viewKey) as PropertyDescriptor,
+  };
+  const set = (): never => {
+    throw new TypeError(`a ${Base.name} in the state cannot get properties; use its methods`);
+  };
+  Object.defineProperties(prototype, { ...methods, constructor: { value: Base } });
+  Object.setPrototypeOf(
+    prototype,
+    new Proxy(Object.freeze(Object.create(Base.prototype)), { set }),
+  );
+  addSubtype(Object.freeze(prototype), Base.prototype);
+  return methods;
+}
+
+const addToMap = Reflect.get(Map.prototype, 'set');
+const addToSet = Reflect.get(Set.prototype, 'add');
+
+class StoredMap extends Map {
+  readonly #view: CollectionView;
+
+  constructor(view: CollectionView) {
+    super();
+    this.#view = view;
+    addToMap.call(this, uncloneable, 0);
+  }
+
+  get [viewKey](): CollectionView {
+    return this.#view;
+  }
+}
+
+class StoredSet extends Set {
+  readonly #view: CollectionView;
+
+  constructor(view: CollectionView) {
+    super();
+    this.#view = view;
+    addToSet.call(this, uncloneable);
+  }
+
+  get [viewKey](): CollectionView {
+    return this.#view;
+  }
+}
+
+const mapMethods = completePrototype(StoredMap.prototype, Map, 'entries');
+const setMethods = completePrototype(StoredSet.prototype, Set, 'values');

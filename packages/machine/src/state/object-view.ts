@@ -4,7 +4,7 @@ import { chargeScan } from '../guards/steps.ts';
 import { keyLengthMax, longNameProblem } from '../values/argument-limits.ts';
 import { type Contents, viewKey } from '../values/contents.ts';
 import { setProperty } from '../values/value-reader.ts';
-import { Cell, cellFlags, type Fields } from './cell.ts';
+import { Cell, type Fields } from './cell.ts';
 import { allKeys, inspectKey, inspectView, View, type ViewOwner } from './view.ts';
 
 /** Holds the place of a deleted property until the commit, so that an undo restores the order. */
@@ -18,19 +18,6 @@ const objectTarget = createTarget({});
 
 /** The traps that objects and arrays share. Each name of a trap is reserved in this class. */
 export abstract class ProxyView extends View implements ProxyHandler<object> {
-  constructor(owner: ViewOwner, cell: Cell, target: object) {
-    super(owner, cell, target);
-    this.value = new Proxy(target, this);
-    // V8 searches for a trap at every access, without a cache, and finds an own property sooner.
-    const traps: Pick<ProxyView, 'get' | 'set'> = new.target.prototype;
-    this.get = traps.get;
-    this.set = traps.set;
-  }
-
-  override get isCopy(): boolean {
-    return false;
-  }
-
   abstract get(target: object, key: string | symbol): unknown;
   abstract hasOwn(key: string): boolean;
   abstract assign(key: string, value: unknown): void;
@@ -82,10 +69,14 @@ const none = Object.create(null) as object;
 
 export class ObjectView extends ProxyView {
   /** The keys that were added since a deleted key was added again. The commit moves them last. */
-  #lateKeys: SeededMap<string, true> | undefined;
+  declare lateKeys: SeededMap<string, true> | undefined;
 
   constructor(owner: ViewOwner, cell: Cell) {
     super(owner, cell, objectTarget);
+    this.value = new Proxy(objectTarget, this);
+    // V8 searches for a trap at every access, without a cache, and finds an own property sooner.
+    this.get = objectTraps.get;
+    this.lateKeys = undefined;
   }
 
   get(_: object, key: string | symbol): unknown {
@@ -104,7 +95,7 @@ export class ObjectView extends ProxyView {
 
   ownKeys(): string[] {
     const data = this.cell.data as Fields;
-    const late = this.#lateKeys;
+    const late = this.lateKeys;
     this.owner.onRead(this, allKeys);
     const keys = Object.keys(data).filter((key) => data[key] !== deleted);
     chargeScan(keys.length, 10 * (keys.length + 1)); // V8 checks each key that a proxy lists.
@@ -122,7 +113,8 @@ export class ObjectView extends ProxyView {
     const { owner } = this;
     if (key.length > keyLengthMax) this.refuse(longNameProblem);
     const item = owner.prepare(this, key, value);
-    const data = this.#beginWrite(key);
+    const data = this.cell.data as Fields;
+    owner.beginWrite(this, key);
     owner.addToChecksum(item);
     const exists = Object.hasOwn(data, key);
     const old = exists ? data[key] : deleted;
@@ -133,15 +125,16 @@ export class ObjectView extends ProxyView {
       setProperty(data, key, item);
       owner.undoSteps.push(() => void delete data[key]);
     }
-    if (old === deleted && (exists || this.#lateKeys !== undefined)) this.#addLateKey(data, key);
+    if (old === deleted && (exists || this.lateKeys !== undefined)) this.addLateKey(data, key);
+    owner.onRemoved(old);
   }
 
-  #addLateKey(data: Fields, key: string): void {
-    if (this.#lateKeys !== undefined) return void this.#lateKeys.set(key, true);
-    const keys = (this.#lateKeys = new SeededMap<string, true>().set(key, true));
-    this.owner.undoSteps.push(() => (this.#lateKeys = undefined));
+  addLateKey(data: Fields, key: string): void {
+    if (this.lateKeys !== undefined) return void this.lateKeys.set(key, true);
+    const keys = (this.lateKeys = new SeededMap<string, true>().set(key, true));
+    this.owner.undoSteps.push(() => (this.lateKeys = undefined));
     this.owner.commitSteps.push(() => {
-      this.#lateKeys = undefined;
+      this.lateKeys = undefined;
       for (const late of keys.keys()) {
         const item = data[late];
         delete data[late];
@@ -152,23 +145,17 @@ export class ObjectView extends ProxyView {
 
   deleteProperty(_: object, key: string | symbol): boolean {
     if (typeof key === 'symbol' || !this.hasOwn(key)) return true;
-    const data = this.#beginWrite(key);
+    const data = this.cell.data as Fields;
+    this.owner.beginWrite(this, key);
     const old = data[key];
     this.owner.addToChecksum(deleted);
     data[key] = deleted;
-    this.#lateKeys?.delete(key);
+    this.lateKeys?.delete(key);
     this.owner.undoSteps.push(() => void (data[key] = old));
     this.owner.commitSteps.push(() => void (data[key] === deleted && delete data[key]));
+    this.owner.onRemoved(old);
     return true;
   }
-
-  #beginWrite(key: string): Fields {
-    const { cell, owner } = this;
-    owner.beginWrite(this, key);
-    if (cell.has(cellFlags.frozen)) {
-      cell.data = { ...(cell.data as Fields) };
-      cell.bits &= ~cellFlags.frozen;
-    }
-    return cell.data as Fields;
-  }
 }
+
+const objectTraps: { readonly get: ObjectView['get'] } = ObjectView.prototype;

@@ -1,6 +1,7 @@
 /** Records what each watched query has read, and tells its watch when any of that is written. */
 import { indexKeyOf } from '@rsl/bytes';
 import { runNotingClocks } from '../guards/determinism.ts';
+import { tags } from '../values/tokens.ts';
 import { Cell } from './cell.ts';
 import { allKeys, type View } from './view.ts';
 
@@ -71,10 +72,10 @@ export class ReadSets implements ChangeFeed {
     }
   }
 
-  onWrite({ cell, field, parent }: View, key: unknown): void {
+  onWrite(view: View, key: unknown): void {
     if (this.readers.size === 0) return;
-    this.#onWrite(cell, key);
-    this.#onWrite(underRoot, parent === undefined ? key : field);
+    this.#onWrite(view.cell, key);
+    if (this.readers.has(underRoot)) this.#onWrite(underRoot, rootFieldOf(view, key));
   }
 
   onReplaced(): void {
@@ -120,6 +121,21 @@ export class ReadSets implements ChangeFeed {
     byKey.delete(readers.key);
     if (byKey.size === 0) this.readers.delete(readers.cell);
   }
+}
+
+/** Bounds the time of a write at the end of a long linked list. */
+const searchedParentsMax = 32;
+
+/** Returns the field of the root under which a write is, or `allKeys` if there may be several. */
+function rootFieldOf(written: View, key: unknown): unknown {
+  if (written.parent === undefined) return key;
+  let view = written;
+  for (let count = 0; count < searchedParentsMax && !view.cell.isShared; count += 1) {
+    const parent = view.parent as View;
+    if (parent.parent === undefined) return parent.cell.tag >= tags.object ? view.key : allKeys;
+    view = parent;
+  }
+  return allKeys;
 }
 
 /** Copies a string, which may be a slice that keeps a much longer one in memory. */

@@ -7,7 +7,7 @@ import type { Heap } from '@rsl/core';
 import { Contents, readContents, withHoles } from '../values/contents.ts';
 import type { PausableSource } from '../values/state-codec.ts';
 import { tags } from '../values/tokens.ts';
-import { type Cell, cellFlags, generationCount } from './cell.ts';
+import { type Cell, generationCount } from './cell.ts';
 import { Table } from './table.ts';
 
 /** The approximate size of a copy, and of its entry in the table. */
@@ -72,13 +72,13 @@ export class SaveSource implements PausableSource {
   }
 
   numberOf(object: object): number | undefined {
-    const position = (object as Cell).has(cellFlags.shared) ? this.#numbers.find(object) : -1;
+    const position = (object as Cell).isShared ? this.#numbers.find(object) : -1;
     return position < 0 ? undefined : (this.#numbers.items[position + 1] as number);
   }
 
   registerAndRead(object: object, number: number): Contents {
     const cell = object as Cell;
-    if (cell.has(cellFlags.shared)) this.#numbers.set(cell, number);
+    if (cell.isShared) this.#numbers.set(cell, number);
     const items = this.#takeCopy(cell) ?? cell.copyItems();
     const saves = this.#saves;
     // If no other save may need the cell, its next change need not copy it.

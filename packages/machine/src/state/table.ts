@@ -21,8 +21,6 @@ export class Table {
   readonly width: number;
   items: unknown[] = [];
   size = 0;
-  /** The view of a large map or set, which the tracker keeps from slot to slot. */
-  keptView: unknown = undefined;
   /**
    * Maps `indexKeyOf(key)`, which clients cannot make collide, to the key's *position*. That is its
    * index in `items`, or was until a deletion.

@@ -23,21 +23,25 @@ export class EntryKey {
 
 /** What views need from the tracker of their state. */
 export interface ViewOwner {
-  /** Returns what a handler gets for `item`, which the cell of `parent` holds at `key`. */
-  reach(parent: View, key: unknown, item: unknown): unknown;
-  /** Returns what `reach` would if that is frozen data, which needs no key. Else undefined. */
-  frozenDataOf(parent: View, item: unknown): unknown;
+  /** See `LoadedRelease.maySubclass`. */
+  readonly maySubclass: boolean;
+  /** Counts the calls of `beginWrite`. */
+  readonly writeCount: number;
+  /** Counts bytes towards the call's limit. */
+  readonly meter: { add(bytes: number): void };
+  /** Returns what a handler gets for `cell`, which the cell of `parent` holds at `key`. */
+  reach(parent: View, key: unknown, cell: Cell): object;
   /** Returns the primitive or the cell that stands for `value`, or `value` if there is none. */
   lookUp(value: unknown): unknown;
   /** Like `lookUp`, for a value that is about to be stored at `key`. Throws if it cannot be. */
   prepare(parent: View, key: unknown, value: unknown): unknown;
+  /** May follow the removal of `item` from one place, so that the commit need not copy it. */
+  onRemoved(item: unknown): void;
   /** Returns the `id` of the cell's view, or 0 if it has none. */
   idOf(cell: Cell): number;
   onRead(view: View, key: unknown): void;
   /** Must precede each change of a cell. `key` is `allKeys` or the changed key. */
-  beginWrite(view: View, key: unknown): void;
-  /** Counts the array elements that the latest undo step holds towards the call's limit. */
-  chargeUndoItems(count: number): void;
+  beginWrite(view: View, key: unknown, undoBytes?: number): void;
   /** Adds a primitive or a cell that describes the change to the checksum. */
   addToChecksum(item: unknown): void;
   /**
@@ -63,41 +67,26 @@ export class View implements ReadableView {
   declare readonly cell: Cell;
   /** What handlers see. */
   declare value: object;
-  /** The call in which a handler last reached the view. The next four fields say how it did. */
-  declare call: number;
+  /** Where the call first reached the view. */
   declare parent: View | undefined;
   declare key: unknown;
   /** A hash of the path, by which the checksum says which object was written. */
   declare id: number;
-  /** The field of the root under which the cell is, or `allKeys` if it may be under others too. */
-  declare field: unknown;
-  /** What `id` was computed from. */
-  declare idOfParent: number | undefined;
-  declare idKey: unknown;
 
   constructor(owner: ViewOwner, cell: Cell, value: object) {
     this.owner = owner;
     this.cell = cell;
     this.value = value;
-    this.call = this.id = 0;
-    this.parent = this.key = this.idOfParent = this.idKey = undefined;
-    this.field = allKeys;
+    this.id = 0;
+    this.parent = this.key = undefined;
   }
-
-  /** True if `value` is an ordinary object, whose changes reach the cell only at the commit. */
-  get isCopy(): boolean {
-    return true;
-  }
-
-  /** Called when a call first reaches the view. */
-  onReached(): void {}
 
   /** Returns the key at which the item that is now at `key` was when the call began. */
   originalKeyOf(key: unknown): unknown {
     return key;
   }
 
-  /** Fills `contents` for the encoder. A copy is never asked to. */
+  /** Fills `contents` for the encoder. A draft is never asked to. */
   readInto(_contents: Contents): void {}
 
   /** Returns an expression such as `state.accounts.get("alice")`, for the item at `keys[0]`. */
@@ -135,7 +124,7 @@ function stepOf(tag: number, key: unknown): string {
   return typeof key === 'string' ? propertyPath(key) : `[${String(key)}]`;
 }
 
-/** Returns the view whose value is `object`, unless that view is a copy. */
+/** Returns the view whose value is `object`, unless that view is a draft. */
 export function viewOf(object: object): View | undefined {
   try {
     const view = (object as { [viewKey]?: View })[viewKey];

@@ -3,7 +3,7 @@
  */
 import { isDeepStrictEqual, types } from 'node:util';
 import { isRslError } from '@rsl/core';
-import { typeOf } from './object-types.ts';
+import { typeWith } from './object-types.ts';
 import { tags } from './tokens.ts';
 
 /** Stands for a missing element of a sparse array. */
@@ -14,6 +14,7 @@ export class Contents {
   tag: number = tags.object;
   /** The name of the type. */
   name = '';
+  prototype: object | null = null;
   /** Elements, or alternating keys and values. A date or binary value has one item, its data. */
   items: unknown[] = [];
   /**
@@ -41,11 +42,14 @@ export const propertyPath = (key: string): string =>
 const keyPath = (key: string | symbol): string =>
   typeof key === 'string' ? propertyPath(key) : `[${String(key)}]`;
 
+/** A `quick` read calls getters, and overlooks symbols and non-enumerable properties. */
+type Care = 'quick' | 'thorough';
+
 /** Returns a shallow copy of `object`. Failures go to `problem`, except that of a call's limit. */
-export function readContents(object: object): Contents {
+export function readContents(object: object, care: Care = 'thorough'): Contents {
   const contents = new Contents();
   try {
-    contents.problem = read(object, contents);
+    contents.problem = read(object, contents, care);
   } catch (error) {
     if (types.isNativeError(error) && isRslError(error, 'RSL_UNSUPPORTED_VALUE')) throw error;
     contents.problem = ' throws when it is read; use plain data instead';
@@ -54,8 +58,9 @@ export function readContents(object: object): Contents {
 }
 
 /** Fills `contents`. Like its helpers, returns the `problem`, or undefined on success. */
-function read(object: object, contents: Contents): string | undefined {
-  const type = typeOf(object);
+function read(object: object, contents: Contents, care: Care): string | undefined {
+  contents.prototype = Reflect.getPrototypeOf(object);
+  const type = typeWith(contents.prototype);
   if (typeof type === 'string') return type;
   const { name, tag } = type;
   contents.tag = tag;
@@ -65,14 +70,16 @@ function read(object: object, contents: Contents): string | undefined {
     view.readInto(contents);
     return undefined;
   }
-  if (tag >= tags.object) return readProperties(object, contents);
+  if (tag >= tags.object)
+    return care === 'quick' ? readEnumerable(object, contents) : readProperties(object, contents);
   if (!isGenuine(object, contents))
     return ` is a Proxy or an imitation of ${name}; use a real ${name} instead`;
-  if (tag === tags.array) return readElements(object as unknown[], contents);
+  if (tag === tags.array) return readElements(object as unknown[], contents, care);
   if (tag === tags.binary) return readBinary(object, contents);
-  if (Reflect.ownKeys(object).length > 0) return extraPropertyProblem(object, name);
+  const keys = care === 'quick' ? Object.keys(object) : Reflect.ownKeys(object);
+  if (keys.length > 0) return extraPropertyProblem(object, name);
   const { items } = contents;
-  if (tag === tags.date) items.push((object as Date).getTime());
+  if (tag === tags.date) contents.items = [(object as Date).getTime()];
   else if (tag === tags.set) for (const element of object as Set<unknown>) items.push(element);
   else for (const [key, value] of object as Map<unknown, unknown>) items.push(key, value);
   return undefined;
@@ -88,6 +95,17 @@ function isGenuine(object: object, { name, tag }: Contents): boolean {
   if (name === 'DataView') return types.isDataView(object);
   const actualName = (object as Uint8Array)[Symbol.toStringTag] as string | undefined;
   return actualName === (name === 'Buffer' ? 'Uint8Array' : name);
+}
+
+function readEnumerable(object: object, contents: Contents): undefined {
+  let count = 0;
+  for (const _ in object) count += 2;
+  const items = (contents.items = new Array<unknown>(count));
+  count = 0;
+  for (const key in object) {
+    items[count++] = key;
+    items[count++] = (object as Record<string, unknown>)[key];
+  }
 }
 
 function readProperties(object: object, contents: Contents): string | undefined {
@@ -109,11 +127,6 @@ function readProperties(object: object, contents: Contents): string | undefined 
     : undefined;
 }
 
-/**
- * Arrays up to this length have their keys counted, which is slow. A longer array is only compared
- * with its `slice()`, which misses non-enumerable properties.
- */
-const inspectedElementsMax = 16;
 /** Holes are encoded one by one, so a huge sparse array is refused. */
 export const holesMax = 1_048_576;
 
@@ -121,18 +134,19 @@ export const holesMax = 1_048_576;
 export const withHoles = (array: unknown[]): unknown[] =>
   array.includes(undefined) ? Array.from(array, (item, i) => (i in array ? item : hole)) : array;
 
-function readElements(array: unknown[], { items }: Contents): string | undefined {
+/** Overlooks non-enumerable names, since finding those would turn each index into a string. */
+function readElements(array: unknown[], contents: Contents, care: Care): string | undefined {
   const { length } = array;
-  let holes = 0;
-  for (let i = 0; i < length; i += 1) {
-    if (i in array) items.push(array[i]);
-    else if ((holes += 1) <= holesMax) items.push(hole);
-    else return ` is an array with more than ${holesMax} holes; use a Map`;
+  const values = (contents.items = Object.values(array));
+  if (length - values.length > holesMax)
+    return ` is an array with more than ${holesMax} holes; use a Map`;
+  let elementCount = length;
+  if (values.length !== length || Array.prototype.includes.call(array, undefined)) {
+    contents.items = Array.from({ length }, (_, i) => (i in array ? array[i] : hole));
+    elementCount = contents.items.filter((item) => item !== hole).length;
   }
-  const hasOnlyElements =
-    length <= inspectedElementsMax
-      ? Reflect.ownKeys(array).length === length - holes + 1 // The extra key is `length`.
-      : isDeepStrictEqual(array, array.slice());
+  const hasSymbols = care === 'thorough' && Object.getOwnPropertySymbols(array).length > 0;
+  const hasOnlyElements = values.length === elementCount && !hasSymbols;
   return hasOnlyElements ? undefined : extraPropertyProblem(array, 'Array');
 }
 

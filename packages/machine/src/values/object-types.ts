@@ -56,12 +56,22 @@ const typesInOtherRealms = new WeakMap<object, ObjectType>();
  */
 export function typeOf(object: object): ObjectType | string {
   try {
-    const prototype = Object.getPrototypeOf(object) as object;
-    if (prototype === Object.prototype) return plainObject;
-    return builtInTypes.get(prototype) ?? typesInOtherRealms.get(prototype) ?? findType(prototype);
+    return typeWith(Reflect.getPrototypeOf(object));
   } catch {
     return ' throws when it is read; use plain data instead';
   }
+}
+
+/** Like `typeOf`, for an object with this prototype. May throw. */
+export function typeWith(prototype: object | null): ObjectType | string {
+  if (prototype === Object.prototype) return plainObject;
+  const type = builtInTypes.get(prototype) ?? typesInOtherRealms.get(prototype as object);
+  return type ?? findType(prototype as object);
+}
+
+/** Lets the objects with `prototype` count as those with the built-in prototype `base`. */
+export function addSubtype(prototype: object, base: object): void {
+  builtInTypes.set(prototype, builtInTypes.get(base) as ObjectType);
 }
 
 function findType(prototype: object): ObjectType | string {

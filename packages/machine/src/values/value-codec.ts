@@ -32,7 +32,10 @@ export class LiveSource implements ObjectSource {
 }
 
 /** An argument is a tree, so its objects are not remembered. */
-const treeSource: ObjectSource = { numberOf: () => undefined, registerAndRead: readContents };
+const treeSource: ObjectSource = {
+  numberOf: () => undefined,
+  registerAndRead: (object) => readContents(object),
+};
 
 /** What error messages call a value. The limits of argument-limits.ts apply to `args`. */
 export type ValueName = 'args' | 'result' | 'error' | 'error.data' | 'item' | 'value' | 'state';

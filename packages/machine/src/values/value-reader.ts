@@ -289,7 +289,7 @@ export const createStateArray = (length: unknown): unknown[] =>
  * `Object`, because V8 may put that name in an error message, which must not differ after a load.
  */
 const smallObjectConstructors = new Map<unknown, new () => object>(
-  [2, 4, 6].map((itemCount) => {
+  [2, 4, 6, 10, 12, 14, 16, 18, 20].map((itemCount) => {
     const { Object: constructor } = { Object: function (this: void) {} };
     constructor.prototype = Object.prototype;
     return [itemCount, constructor as unknown as new () => object];
@@ -298,7 +298,7 @@ const smallObjectConstructors = new Map<unknown, new () => object>(
 
 /** Creates a plain object that will take no more memory than a literal with these items. */
 export function createStateObject(itemCount: unknown): object {
-  const SmallObject = smallObjectConstructors.get(itemCount);
+  const SmallObject = smallObjectConstructors.get(Math.min(Number(itemCount), 20));
   return SmallObject === undefined ? {} : new SmallObject();
 }
 

@@ -53,12 +53,24 @@ export function loadCopy(copy: Copy, options: LoadOptions): LoadedRelease {
     if (at !== undefined && error instanceof GuardError)
       error.message = `${relative(dirname(options.file), at.file)}:${at.line}: ${error.message}`;
   };
+  const maySubclass = !strictComparisons.test(copy.code);
   const reload = (): LoadedRelease => {
     const definition = definitionOfCopy((guards) => script.evaluate(guards), mapStack);
-    return { kind: 'copy', definition, nativeCode: nativeCodeOf(copy), mapStack, reload };
+    return {
+      kind: 'copy',
+      definition,
+      nativeCode: nativeCodeOf(copy),
+      maySubclass,
+      mapStack,
+      reload,
+    };
   };
   return reload();
 }
+
+/** The functions of `assert` and `util`, and code such as remeda's, that compare prototypes. */
+const strictComparisons =
+  /eepStrictEqual|assert\/strict|\.strict\.|getPrototypeOf\(\w+\) [!=]==? (Map|Set|\w+\.getP)/;
 
 /** The functions of `crypto` whose arguments decide how long they take. */
 const slowFunctions = /\b(argon2|pbkdf2|scrypt|(check|generate)Prime|generateKeyPair)Sync\b/;

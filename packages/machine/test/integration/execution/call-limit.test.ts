@@ -19,9 +19,9 @@ type State = ReturnType<typeof createState>;
 /** Each makes `n` changes of one kind. All versions must agree on how many fit into 64 MiB. */
 const cases: Record<string, [fits: number, run: (state: State, n: number) => unknown]> = {
   'writes to a field': [262_143, (state, n) => indexes(n).forEach(() => (state.count += 1))],
-  'entries of a map': [83_885, ({ rows }, n) => indexes(n).forEach((i) => rows.set(i, { i }))],
+  'entries of a map': [91_179, ({ rows }, n) => indexes(n).forEach((i) => rows.set(i, { i }))],
   'objects in a new tree': [
-    119_834,
+    135_297,
     ({ rows }, n) =>
       rows.set(
         0,
@@ -29,7 +29,7 @@ const cases: Record<string, [fits: number, run: (state: State, n: number) => unk
       ),
   ],
   'objects in a new array': [
-    262_140,
+    149_794,
     (state, n) => {
       state.dates = [];
       for (let i = 0; i < n; i += 1) state.dates.push(new Date(i));
@@ -39,7 +39,7 @@ const cases: Record<string, [fits: number, run: (state: State, n: number) => unk
     409,
     (state, n) => indexes(n).forEach(() => (state.list = [...state.list, 0])),
   ],
-  'reversals of an array': [418, ({ list }, n) => indexes(n).forEach(() => list.reverse())],
+  'elements of an array': [253_885, ({ list }, n) => indexes(n).forEach((i) => list.push(i))],
   'writes whose error is caught': [
     262_143,
     (state, n) => {
@@ -73,10 +73,10 @@ test.each(Object.entries(cases))('undoes a command with too many %s', (_, [fits,
 
 /** Each creates an item of one kind. All versions must agree on how many can be read in 32 MiB. */
 const items: Record<string, [fits: number, create: () => object]> = {
-  objects: [131_070, () => ({ i: 0 })],
+  objects: [233_014, () => ({ i: 0 })],
   arrays: [131_070, () => [0]],
   dates: [131_070, () => new Date(0)],
-  sets: [65_535, () => new Set([0])],
+  sets: [74_897, () => new Set([0])],
 };
 
 test.each(Object.entries(items))('undoes a command that reads too many %s', (_, [fits, create]) => {

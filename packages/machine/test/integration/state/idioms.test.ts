@@ -1,0 +1,91 @@
+/** Common ways to use a state behave alike at every size, and stay within the limit of a call. */
+import { errorWith, Solo } from '@rsl/fixtures/machine/machines.ts';
+import { withSubclasses } from '@rsl/fixtures/machine/subclassing.ts';
+import { copyOf, defineMachine } from '@rsl/machine';
+import { describe, expect, test } from 'vitest';
+
+const createState = (length: number) => ({
+  rows: Array.from({ length }, (_, id) => ({ id })),
+  amounts: new Map(Array.from({ length }, (_, id) => [id, 1])),
+  prices: Object.fromEntries(Array.from({ length }, (_, id) => [`old${id}`, id])) as object,
+});
+type State = ReturnType<typeof createState>;
+
+function start(length: number, run: (state: State) => unknown) {
+  const state = () => createState(length);
+  const solo = new Solo(
+    withSubclasses(defineMachine({ state, commands: { run }, queries: { run } })).create(),
+  );
+  solo.switchTo();
+  solo.memoryBytesMax = 32 * 1024 * 1024;
+  return solo;
+}
+
+describe.each([1, 1_000])('with %i entries', (length) => {
+  test('no call gets an object that an earlier call has got, even in one slot', async () => {
+    const seen = new WeakSet<object>();
+    const solo = start(length, (state) => {
+      const parts = [state, state.amounts, state.rows, state.rows[0] as object];
+      const knownCount = parts.filter((part) => seen.has(part)).length;
+      for (const part of parts) seen.add(part);
+      return knownCount;
+    });
+    expect(solo.execute({ name: 'run' }, { name: 'run' })).toEqual([0, 0]);
+    expect([await solo.queries.run(), await solo.queries.run()]).toEqual([0, 0]);
+  });
+
+  test('a write in a query fails even where a frozen object would ignore it', async () => {
+    const { queries } = start(length, ({ rows }) => Reflect.set(rows[0] as object, 'limit', 1));
+    await expect(queries.run()).rejects.toThrow(errorWith('RSL_QUERY_FAILED', 'state.rows[0]'));
+  });
+
+  test('a map can be copied, but gets no properties and is not cloned as empty', async () => {
+    await start(length, ({ amounts }) => {
+      const plain = createState(length).amounts;
+      expect([copyOf(amounts), new Map(amounts)]).toStrictEqual([plain, plain]);
+      expect([amounts instanceof Map, amounts.constructor]).toEqual([true, Map]);
+      for (const key of ['x', '0', '__proto__'])
+        expect(() => Reflect.set(amounts, key, {})).toThrow('cannot get properties');
+      expect(() => structuredClone(amounts)).toThrow('copyOf');
+    }).commands.run();
+  });
+});
+
+test.each([false, true])(
+  'a library can remove elements in place (undone: %s)',
+  async (isUndone) => {
+    // Like lodash, this calls the native method, which moves the elements one by one.
+    function removeOdd({ rows }: State): void {
+      for (let i = rows.length - 1; i >= 0; i -= 2) Array.prototype.splice.call(rows, i, 1);
+    }
+    const solo = start(1_200, (state) => {
+      removeOdd(state);
+      if (isUndone) throw new Error('undone');
+    });
+    const outcome = await solo.commands.run().catch(({ code }) => code);
+    const expected = createState(1_200);
+    if (!isUndone) removeOdd(expected);
+    expect(outcome).toBe(isUndone ? 'RSL_COMMAND_EXCEPTION' : undefined);
+    expect(solo.machine.state).toEqual(expected);
+  },
+);
+
+test('the commit ignores a new object that has been replaced, unless it has another place', async () => {
+  const solo = start(0, (state) => {
+    const kept = (state.prices = { id: 1 });
+    state.prices = { notStorable: () => {} };
+    state.prices = { kept };
+  });
+  await solo.commands.run();
+  expect(solo.machine.state.prices).toEqual({ kept: { id: 1 } });
+});
+
+test('spreads of a record count with the memory of their hash tables', async () => {
+  const spread = (count: number) =>
+    start(2_740, (state) => {
+      for (let i = 0; i < count; i += 1) state.prices = { ...state.prices, [`new${i}`]: i };
+      return Object.keys(state.prices).length;
+    }).commands.run();
+  expect(await spread(100)).toBe(2_840);
+  await expect(spread(345)).rejects.toThrow(errorWith('RSL_UNSUPPORTED_VALUE', 'memoryBytesMax'));
+});
