@@ -29,7 +29,7 @@ export class QueryRunner {
   readonly #state: Transactions;
   readonly #storage: StateStorage;
   /** A query runs only here, so its limit is this node's share of its heap, and not the group's. */
-  readonly #memoryBytesMax = (processHeap()?.sizeBytes ?? 2 ** 32) * 0.4;
+  readonly #memoryBytesMax = (processHeap()?.sizeBytes ?? 2 ** 32) / 3;
 
   constructor({ active, codec }: MachineParts, state: Transactions, storage: StateStorage) {
     this.#active = active;

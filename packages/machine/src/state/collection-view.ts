@@ -33,10 +33,13 @@ export class CollectionView extends View {
     super(owner, cell, cell);
     const isMap = cell.tag === tags.map;
     this.value = isMap ? new StoredMap(this) : new StoredSet(this);
-    if (owner.maySubclass) return;
-    // A strict comparison looks at the prototype. Hiding the subclass takes microseconds.
-    Object.setPrototypeOf(this.value, isMap ? Map.prototype : Set.prototype);
-    Object.preventExtensions(Object.defineProperties(this.value, isMap ? mapMethods : setMethods));
+    if (!owner.maySubclass) {
+      // A strict comparison looks at the prototype. Hiding the subclass takes microseconds.
+      Object.setPrototypeOf(this.value, isMap ? Map.prototype : Set.prototype);
+      Object.defineProperties(this.value, isMap ? mapMethods : setMethods);
+    }
+    // A property would be lost. This also makes the view count as frozen, so that Immer skips it.
+    Object.preventExtensions(this.value);
   }
 
   get table(): Table {
@@ -234,16 +237,9 @@ function methodsOf(prototype: object, iteratedPart: Part): PropertyDescriptorMap
 function completePrototype(prototype: object, Base: MapConstructor | SetConstructor, part: Part) {
   const methods = {
     ...methodsOf(Base.prototype, part),
-    [viewKey]: Object.getOwnPropertyDescriptor(prototype, viewKey) as PropertyDescriptor,
-  };
-  const set = (): never => {
-    throw new TypeError(`a ${Base.name} in the state cannot get properties; use its methods`);
+    [viewKey]: { ...Object.getOwnPropertyDescriptor(prototype, viewKey), configurable: false },
   };
   Object.defineProperties(prototype, { ...methods, constructor: { value: Base } });
-  Object.setPrototypeOf(
-    prototype,
-    new Proxy(Object.freeze(Object.create(Base.prototype)), { set }),
-  );
   addSubtype(Object.freeze(prototype), Base.prototype);
   return methods;
 }

@@ -46,6 +46,8 @@ export class Tracker implements Transactions, ViewOwner {
   #root: Cell;
   #mode: 'idle' | 'read' | 'write' = 'idle';
   #isPeeking = false;
+  /** True while new objects are read, which can run a getter or a proxy of the application. */
+  #isReadingDrafts = false;
   #checksum = 0;
   /** The views of the current or the latest call; see `Cell.viewIndex`. */
   #views: View[] = [];
@@ -89,6 +91,7 @@ export class Tracker implements Transactions, ViewOwner {
   #startCall(mode: 'read' | 'write', memoryBytesMax: number): void {
     this.#dropViews();
     this.#mode = mode;
+    this.#isReadingDrafts = false;
     this.meter.begin(mode, memoryBytesMax);
     this.#checksum = this.#leavesChecksum = this.#newCellCount = this.writeCount = 0;
   }
@@ -237,13 +240,13 @@ export class Tracker implements Transactions, ViewOwner {
   // ---- writes
 
   beginWrite(view: View, key: unknown, bytes: number = costBytes.write): void {
+    this.#checkMayWrite(view);
     this.#announceWrite(view, key, bytes);
     this.#checksum = mix(this.#checksum, view.id);
     if (key !== allKeys) this.addToChecksum(key);
   }
 
   #announceWrite(view: View, key: unknown, bytes: number): void {
-    this.#checkMayWrite(view);
     this.meter.add(bytes);
     this.writeCount += 1;
     this.saves.preserve(view.cell);
@@ -253,6 +256,7 @@ export class Tracker implements Transactions, ViewOwner {
   #checkMayWrite(view: View): void {
     if (this.#mode === 'idle' || !this.#isCurrent(view)) throw keptViewError();
     if (this.#mode === 'read') throw readOnlyError(view);
+    if (this.#isReadingDrafts) view.refuse(' cannot be changed by a getter of a stored object');
   }
 
   addToChecksum(item: unknown): void {
@@ -264,9 +268,14 @@ export class Tracker implements Transactions, ViewOwner {
   prepare(parent: View, key: unknown, value: unknown): unknown {
     if (!isObject(value)) return checkPrimitive(parent, key, value);
     this.#checkMayWrite(parent);
-    return this.#place(
-      this.#findView(value) ?? this.#keepOriginals(this.#createNew(parent, key, value)),
-    );
+    const view = this.#findView(value);
+    if (view !== undefined) return this.#place(view);
+    this.#isReadingDrafts = true;
+    try {
+      return this.#place(this.#keepOriginals(this.#createNew(parent, key, value)));
+    } finally {
+      this.#isReadingDrafts = false;
+    }
   }
 
   onRemoved(item: unknown): void {
@@ -315,6 +324,7 @@ export class Tracker implements Transactions, ViewOwner {
   }
 
   #copyAllIn(drafts: readonly Draft[]): void {
+    this.#isReadingDrafts = true;
     const queue = drafts.filter((draft) => !draft.isNew || draft.placeCount > 0);
     for (let i = 0; i < queue.length; i += 1) this.#copyIn(queue[i] as Draft, queue);
   }

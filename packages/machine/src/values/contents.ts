@@ -98,13 +98,11 @@ function isGenuine(object: object, { name, tag }: Contents): boolean {
 }
 
 function readEnumerable(object: object, contents: Contents): undefined {
-  let count = 0;
-  for (const _ in object) count += 2;
-  const items = (contents.items = new Array<unknown>(count));
-  count = 0;
-  for (const key in object) {
-    items[count++] = key;
-    items[count++] = (object as Record<string, unknown>)[key];
+  const keys = Object.keys(object);
+  const items = (contents.items = new Array<unknown>(2 * keys.length));
+  for (let i = 0; i < keys.length; i += 1) {
+    const key = (items[2 * i] = keys[i] as string);
+    items[2 * i + 1] = (object as Record<string, unknown>)[key];
   }
 }
 

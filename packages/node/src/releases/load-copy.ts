@@ -53,7 +53,7 @@ export function loadCopy(copy: Copy, options: LoadOptions): LoadedRelease {
     if (at !== undefined && error instanceof GuardError)
       error.message = `${relative(dirname(options.file), at.file)}:${at.line}: ${error.message}`;
   };
-  const maySubclass = !strictComparisons.test(copy.code);
+  const maySubclass = !strictComparisons.some((pattern) => pattern.test(copy.code));
   const reload = (): LoadedRelease => {
     const definition = definitionOfCopy((guards) => script.evaluate(guards), mapStack);
     return {
@@ -69,8 +69,10 @@ export function loadCopy(copy: Copy, options: LoadOptions): LoadedRelease {
 }
 
 /** The functions of `assert` and `util`, and code such as remeda's, that compare prototypes. */
-const strictComparisons =
-  /eepStrictEqual|assert\/strict|\.strict\.|getPrototypeOf\(\w+\) [!=]==? (Map|Set|\w+\.getP)/;
+const strictComparisons = [
+  /[dD]eepStrictEqual|\.(notD|d)eepEqual\b|\bdeepEqual[,:}]/,
+  /getPrototypeOf\([\w$.]+\)\s*[!=]==?\s*(Map\b|Set\b|\w+\.getPrototypeOf)/,
+];
 
 /** The functions of `crypto` whose arguments decide how long they take. */
 const slowFunctions = /\b(argon2|pbkdf2|scrypt|(check|generate)Prime|generateKeyPair)Sync\b/;

@@ -214,3 +214,21 @@ test('the budget of steps allows for scanning and sorting a large state', async 
   for (let from = 0; from < rows; from += 50_000) await commands.run(from, patiently);
   expect([await commands.run(-1, patiently), await queries.read(0, patiently)]).toEqual([0, 0]);
 });
+
+test.each([
+  ["import { isDeepStrictEqual as equal } from 'node:util';", true],
+  [
+    "import { deepEqual } from 'node:assert/strict'; const equal = (a, b) => !deepEqual(a, b);",
+    true,
+  ],
+  ['const equal = (a, b) => Object.getPrototypeOf(a) === Object.getPrototypeOf(b);', true],
+  ["const equal = (a) => Object.hasOwn(a, 'add');", false],
+])('a stored set has the native prototype only if the code can tell: %s', async (head, result) => {
+  const app = new TestApp();
+  const { machine } = await app.deploy(
+    machineSource('argument ?? equal(state.values[0], new Set([1]))', head),
+  );
+  const { commands } = await app.startMachine(machine);
+  await commands.run(new Set([1]));
+  expect(await commands.run()).toBe(result);
+});

@@ -24,8 +24,8 @@ const changes = {
     for (const row of rows.values()) if (row.at[0] < 0) row.x = 0;
   },
   copyAll: (state) => void copyOf(state),
-  sortOften({ list }) {
-    for (let i = 0; i < 5_000; i += 1) list.reverse();
+  copyOften(state) {
+    for (let i = 0; i < 5_000; i += 1) state.list = state.list.toReversed();
   },
 };
 export const machine = defineMachine({
@@ -60,7 +60,7 @@ await node.close();`;
 const fillAndChange = `
 const usedShare = () => (gc(), getHeapStatistics().used_heap_size / 2 ** 27);
 while (usedShare() < 0.35) await node.commands.fill(undefined, patiently);
-for (const name of ['restructure', 'setField', 'replaceAll', 'readAll', 'copyAll', 'sortOften'])
+for (const name of ['restructure', 'setField', 'replaceAll', 'readAll', 'copyAll', 'copyOften'])
   console.log(await node.commands[name](undefined, patiently).catch(({ code }) => code));
 console.log(await node.queries.scan(undefined, patiently).catch(({ code }) => code));`;
 

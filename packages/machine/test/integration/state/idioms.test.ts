@@ -45,7 +45,8 @@ describe.each([1, 1_000])('with %i entries', (length) => {
       expect([copyOf(amounts), new Map(amounts)]).toStrictEqual([plain, plain]);
       expect([amounts instanceof Map, amounts.constructor]).toEqual([true, Map]);
       for (const key of ['x', '0', '__proto__'])
-        expect(() => Reflect.set(amounts, key, {})).toThrow('cannot get properties');
+        expect(() => Object.assign(amounts, { [key]: {} })).toThrow('not extensible');
+      expect(Object.isFrozen(amounts)).toBe(true);
       expect(() => structuredClone(amounts)).toThrow('copyOf');
     }).commands.run();
   });
@@ -88,4 +89,16 @@ test('spreads of a record count with the memory of their hash tables', async () 
     }).commands.run();
   expect(await spread(100)).toBe(2_840);
   await expect(spread(345)).rejects.toThrow(errorWith('RSL_UNSUPPORTED_VALUE', 'memoryBytesMax'));
+});
+
+test('a getter of a new object cannot change the state while that object is stored', async () => {
+  const solo = start(3, ({ rows }) =>
+    rows.push({
+      get id() {
+        return rows.shift()?.id ?? 0;
+      },
+    }),
+  );
+  await expect(solo.commands.run()).rejects.toThrow(errorWith('RSL_UNSUPPORTED_VALUE', 'getter'));
+  expect(solo.machine.state).toEqual(createState(3));
 });
