@@ -12,12 +12,12 @@ import { ValueListWriter } from '@rsl/machine/src/multicalls/value-lists.ts';
 import { packTokens, tags } from '@rsl/machine/src/values/tokens.ts';
 import { encodeReport, FollowUp, updateKinds } from '@rsl/machine/src/work/work-commands.ts';
 import {
-  createItem,
   effectIdsOf,
   encodeRecord,
   initialStatus,
   toPayload,
   type WorkFields,
+  WorkItem,
 } from '@rsl/machine/src/work/work-item.ts';
 import { markRecovered } from '@rsl/node/src/host/group-storage.ts';
 import { CopyFiles } from '@rsl/node/src/releases/copy-files.ts';
@@ -65,15 +65,16 @@ function workSamples(): Samples {
   const times = { timeMs: 1_700_000_000_000, dueAtMs: 1_700_000_000_001, isRelative: false };
   const effect: WorkFields = { ...call, ...times, kind: 'effect', isFromTimer: false };
   const encodeItem = (fields: Partial<WorkFields>): Uint8Array =>
-    encodeRecord(createItem({ ...effect, ...fields }));
+    encodeRecord(new WorkItem({ ...effect, ...fields }));
   const attempts = { ...initialStatus, started: 3, ended: 2, soloAttempts: 1 };
   const failure = { ...initialStatus, error: 'TypeError', message: 'text' };
   return {
     ...samplesOf('work update kind', updateKinds),
     ...samplesOf('work record', {
-      'next ID': encodeRecord({ nextId: 6, memoryBytesMax: 2 ** 30, blocks: [] }),
+      'next ID': encodeRecord({ nextId: 6, extraTimers: 3, memoryBytesMax: 2 ** 30, blocks: [] }),
       blocks: encodeRecord({
         nextId: 6,
+        extraTimers: 3,
         memoryBytesMax: 2 ** 30,
         blocks: [
           { kind: 'call', name: 'add', slot: 7, digests: ['a', 'b'], isNarrowed: true },

@@ -7,6 +7,9 @@ type HookContext = MachineContext<Record<string, unknown>, Record<string, unknow
 /** The parts of a context that belong to the machine instead of the slot. */
 export type ContextServices = Pick<HookContext, 'effects' | 'timers'>;
 
+/** While handlers run, the global `Date` is a proxy, which is slow to construct. */
+const UnguardedDate = Date;
+
 /** Creates a command's context. It must be a plain object, because handlers may spread it. */
 export function createCommandContext(
   { requestSnapshot, slot, timeMs }: SlotContext,
@@ -14,7 +17,7 @@ export function createCommandContext(
   offset: number,
   session: SessionId | undefined,
 ): CommandContext {
-  const now = new Date(timeMs);
+  const now = new UnguardedDate(timeMs);
   return { now, timeMs, random, slot, effects, timers, requestSnapshot, offset, session };
 }
 
@@ -22,5 +25,5 @@ export function createHookContext(
   { requestSnapshot, slot, timeMs }: SlotContext,
   services: ContextServices,
 ): HookContext {
-  return { now: new Date(timeMs), timeMs, random, slot, requestSnapshot, ...services };
+  return { now: new UnguardedDate(timeMs), timeMs, random, slot, requestSnapshot, ...services };
 }

@@ -54,7 +54,7 @@ import {
 import { StagedWork } from '../work/staged-work.ts';
 import { WorkAlarms } from '../work/work-alarms.ts';
 import { FollowUp } from '../work/work-commands.ts';
-import { createItem } from '../work/work-item.ts';
+import { WorkItem } from '../work/work-item.ts';
 import { mapStack } from './command-errors.ts';
 import { CommandRunner } from './command-runner.ts';
 import { checkRepeatable, createInitialState, createObject, editState } from './initial-state.ts';
@@ -226,7 +226,7 @@ export class RunningMachine implements StateMachine {
     const { definition, isChosen } = this.#active;
     // Leave the call to the first release, as a timer.
     if (!isChosen)
-      return this.work.put(createItem(this.work.createSessionItem(session, slot.timeMs)));
+      return this.work.put(new WorkItem(this.work.createSessionItem(session, slot.timeMs)));
     if (definition.sessionEnded !== undefined)
       this.#changeState(() => this.#commands.timers.endSession(session, slot));
   }

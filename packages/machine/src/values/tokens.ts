@@ -69,14 +69,26 @@ type PackBuffer = Buffer & { readonly start: number; readonly end: number };
 const pack = (tokens: readonly unknown[]): PackBuffer =>
   packr.pack(tokens, REUSE_BUFFER_MODE) as PackBuffer;
 
-function viewOfOutput({ buffer, byteOffset, end, start }: PackBuffer): Uint8Array {
+function releaseIfLarge({ end, start }: PackBuffer): void {
   if (end - start > retainedOutputBytesMax)
     packr.useBuffer(Buffer.allocUnsafeSlow(packBufferBytes));
+}
+
+function viewOfOutput(output: PackBuffer): Uint8Array {
+  const { buffer, byteOffset, end, start } = output;
+  releaseIfLarge(output);
   return new Uint8Array(buffer, byteOffset + start, end - start);
 }
 
 /** Packs `tokens`. Returns a view into msgpackr's buffer, which later calls do not overwrite. */
 export const packTokens = (tokens: readonly unknown[]): Uint8Array => viewOfOutput(pack(tokens));
+
+/** Like `packTokens`, but returns a string with one character for each byte. */
+export function packTokensToLatin1(tokens: readonly unknown[]): string {
+  const output = pack(tokens);
+  releaseIfLarge(output);
+  return output.toString('latin1', output.start, output.end);
+}
 
 /** Reusable arrays for outputs of 0 to 32 bytes. They avoid the cost of creating a view. */
 const smallOutputs = Array.from({ length: 33 }, (_, length) => new Uint8Array(length));

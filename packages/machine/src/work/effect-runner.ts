@@ -1,12 +1,10 @@
 /**
  * Runs a machine's pending effects while its replica leads, and reports their outcomes to the log.
  *
- * Attempts start only right after a linearizable read barrier, or after a report of their start has
- * executed. The replica has then executed every success that was decided earlier, so neither a
- * replay nor a new leader repeats a completed effect, and a leader without a quorum starts none.
- *
- * The first attempt at an effect that was recorded under this leader needs only the barrier. Every
- * other start is reported, so that the next leader knows of it if this process dies.
+ * The first attempt at an effect that was recorded under this leader needs an `EffectLease`. Every
+ * other attempt starts right after a report of its start has executed, so that the next leader
+ * knows of it if this process dies. Either way the replica has just had a quorum, and has executed
+ * the successes that were decided earlier, so it does not repeat a completed effect.
  */
 import { type Clock, InvalidOptionError, type Logger, type Replica, RslError } from '@rsl/core';
 import {
@@ -18,11 +16,12 @@ import {
 import type { Invocation } from '../definition/definition.ts';
 import type { Effect, EffectContext, Effects } from './effect.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
-import { type Job, JobQueue } from './job-queue.ts';
+import { EffectLease, leaseWaitMs } from './effect-lease.ts';
+import { type Job, JobQueue, needsReport } from './job-queue.ts';
 import type { PendingWork } from './pending-work.ts';
 import { pause, Reporter } from './reporter.ts';
 import { isAttemptOpen, isGuilty, isSuspect, Trials } from './suspects.ts';
-import { updateKinds } from './work-commands.ts';
+import { updateKinds, updatesPerReportMax } from './work-commands.ts';
 import { effectIdsOf, isSetAside, payloadOf, toErrorText, type WorkItem } from './work-item.ts';
 
 /** The part of a replica that is needed to run effects. */
@@ -65,7 +64,9 @@ interface RunnerMachine {
 interface Attempt {
   readonly job: Job;
   readonly queue: JobQueue;
+  /** Its `signal` is created on first use, which takes longer than the rest of an attempt. */
   readonly controller: AbortController;
+  isAborted: boolean;
   readonly timeoutAtMs: number;
 }
 
@@ -84,8 +85,11 @@ interface Leadership {
   readonly trials: Trials;
   /** An earlier leader may have tried the effects with lower IDs. */
   readonly firstOwnId: number;
-  /** `starting` while jobs are queued or await a barrier or report; `trial` while suspects run. */
-  phase: 'open' | 'starting' | 'trial';
+  /** The local time from which those effects may run. */
+  readonly inheritsAtMs: number;
+  readonly lease: EffectLease;
+  /** `queuing` until all inherited effects are in `queues`, and `trial` while suspects run. */
+  phase: 'queuing' | 'open' | 'trial';
 }
 
 const tickMs = 50;
@@ -94,7 +98,9 @@ const defaultBackoffMsMax = 60_000;
 const drainMs = 1_000;
 const reportAbortsMs = 500;
 /** No attempt starts while this many updates are unreported. A crash repeats their effects. */
-const unreportedMax = 256;
+const unreportedMax = 2 * updatesPerReportMax;
+/** Attempts start one after another for this long, before the event loop gets a turn. */
+const sliceMs = 10;
 /** A new leader queues a large backlog over several turns, so that its heartbeats go on. */
 const enqueuedPerTurn = 4_096;
 const guiltyMessage = 'two leaders died while this effect ran alone';
@@ -122,6 +128,16 @@ function describeFailure(thrown: unknown): string {
   }
 }
 
+function createJob(
+  { firstOwnId, inheritsAtMs }: Leadership,
+  fields: Pick<Job, 'attempt' | 'dueAtMs' | 'effect' | 'hasHung'>,
+): Job {
+  const { attempt, effect, hasHung } = fields;
+  const isInherited = effect.id < firstOwnId;
+  const dueAtMs = isInherited ? Math.max(fields.dueAtMs, inheritsAtMs) : fields.dueAtMs;
+  return { effect, attempt, isInherited, dueAtMs, hasHung, quotas: undefined, position: 0 };
+}
+
 export class LeaderEffectRunner implements EffectRunner {
   readonly #replica: EffectReplica;
   readonly #work: PendingWork;
@@ -140,6 +156,7 @@ export class LeaderEffectRunner implements EffectRunner {
   /** The last skipped slot for which this replica has proposed to narrow the blocks. */
   #narrowedThrough = 0;
   #isUpdateDeferred = false;
+  #sliceEndMs = -Infinity;
   #stopTicks: (() => void) | undefined;
   #draining: { readonly untilMs: number; readonly resolves: (() => void)[] } | undefined;
 
@@ -187,8 +204,15 @@ export class LeaderEffectRunner implements EffectRunner {
     const queues = new Map<string, JobQueue>();
     for (const [name, kind] of this.#kinds) queues.set(name, new JobQueue(kind, onKeyFailed));
     const { items, nextId } = this.#work;
-    const trials = new Trials();
-    const leadership: Leadership = { queues, trials, firstOwnId: nextId, phase: 'starting' };
+    const barrier = (): Promise<void> => this.#awaitBarrier(() => this.#election === election);
+    const leadership: Leadership = {
+      queues,
+      trials: new Trials(),
+      firstOwnId: nextId,
+      inheritsAtMs: this.#clock.nowMs() + leaseWaitMs,
+      lease: new EffectLease(this.#clock, barrier, this.#update),
+      phase: 'queuing',
+    };
     this.#leadership = leadership;
     const runningIds = new Set(this.#attempts.map(({ job }) => job.effect.id));
     const [suspects, others]: [WorkItem[], WorkItem[]] = [[], []];
@@ -251,6 +275,8 @@ export class LeaderEffectRunner implements EffectRunner {
 
   get #isRunning(): boolean {
     for (const { running } of this.#kinds.values()) if (running.size > 0) return true;
+    for (const { starting } of this.#leadership?.queues.values() ?? [])
+      if (starting.size > 0) return true;
     return false;
   }
 
@@ -272,7 +298,7 @@ export class LeaderEffectRunner implements EffectRunner {
     for (const effect of effects) {
       const queue = leadership.queues.get(effect.name);
       const attempt = effect.status.started + 1;
-      const job = { effect, attempt, dueAtMs, hasHung: false, quotas: undefined, position: 0 };
+      const job = createJob(leadership, { effect, attempt, dueAtMs, hasHung: false });
       if (queue === undefined) this.#warnOfUnknown(effect);
       else if (isGuilty(effect)) this.#setAside(effect);
       else if (isSuspect(effect)) suspects.push(job);
@@ -310,6 +336,7 @@ export class LeaderEffectRunner implements EffectRunner {
   /** Does whatever is due, and keeps the timer running for as long as there is work. */
   readonly #update = (): void => {
     const nowMs = this.#clock.nowMs();
+    this.#sliceEndMs = nowMs + sliceMs;
     for (const kind of this.#kinds.values()) this.#expireAttempts(kind, nowMs);
     this.#updateDrain(nowMs);
     const leadership = this.#draining === undefined ? this.#leadership : undefined;
@@ -319,7 +346,7 @@ export class LeaderEffectRunner implements EffectRunner {
       this.#narrowBlocks();
       this.#startDueJobs(leadership, nowMs);
       const { queues, trials } = leadership;
-      hasQueued = !trials.isEmpty || [...queues.values()].some(({ dueAtMs }) => dueAtMs < Infinity);
+      hasQueued = !trials.isEmpty || [...queues.values()].some(({ isEmpty }) => !isEmpty);
     }
     if (hasQueued || this.#isBusy) this.#stopTicks ??= this.#clock.everyMs(tickMs, this.#update);
     else {
@@ -335,86 +362,121 @@ export class LeaderEffectRunner implements EffectRunner {
       leadership.phase = 'open';
     }
     if (leadership.phase !== 'open' || this.#reporter.size >= unreportedMax) return;
-    const jobs = trials.tryReserve(nowMs)
-      ? []
-      : [...queues].flatMap(([name, queue]) => {
-          const { concurrencyMax, running } = this.#kindOf(name);
-          return queue.take(concurrencyMax - running.size, nowMs);
-        });
-    if (jobs.length > 0) void this.#start(leadership, jobs, 'open');
-    else if (!this.#isRunning && !trials.isEmpty)
-      void this.#start(leadership, trials.take(nowMs), 'trial');
+    let needsLease = false;
+    for (const queue of queues.values()) needsLease ||= queue.needsLease;
+    if (needsLease) leadership.lease.renewIfDue(nowMs);
+    const hasTrials = !trials.isEmpty && nowMs >= leadership.inheritsAtMs;
+    if (!hasTrials || !trials.tryReserve(nowMs))
+      for (const name of queues.keys()) this.#startJobsOf(name, leadership);
+    // A trial need not wait for its turn if no other effect runs, or is about to.
+    if (!hasTrials || this.#isRunning || (needsLease && !trials.tryReserve(nowMs))) return;
+    leadership.phase = 'trial';
+    const jobs = trials.take(nowMs);
+    for (const job of jobs) queues.get(job.effect.name)?.starting.add(job);
+    void this.#reportAndStart(leadership, jobs);
+  }
+
+  #startJobsOf(name: string, leadership: Leadership): void {
+    const { concurrencyMax, running } = this.#kindOf(name);
+    const { lease, queues } = leadership;
+    const queue = queues.get(name) as JobQueue;
+    if (queue.isEmpty) return;
+    const reported: Job[] = [];
+    let untilMs: number | undefined;
+    // An effect's function runs within this loop, and may take long or close the node.
+    while (running.size + queue.starting.size < concurrencyMax && this.#mayStart(leadership)) {
+      const startMs = this.#clock.nowMs();
+      if (startMs >= (untilMs ??= startMs + sliceMs)) {
+        this.#deferUpdate();
+        break;
+      }
+      const job = queue.take(startMs, lease.isHeld(startMs));
+      if (job === undefined) break;
+      if (needsReport(job)) {
+        queue.starting.add(job);
+        reported.push(job);
+      } else if (this.#isPendingEffect(this.#work.items.get(job.effect.id)))
+        void this.#attempt(job, queue, startMs);
+      else queue.release(job);
+    }
+    if (reported.length > 0) void this.#reportAndStart(leadership, reported);
+  }
+
+  #mayStart(leadership: Leadership): boolean {
+    return this.#leadership === leadership && this.#draining === undefined;
   }
 
   // ---- attempts
 
-  async #start(leadership: Leadership, jobs: Job[], phase: 'open' | 'trial'): Promise<void> {
-    leadership.phase = 'starting';
-    const isSolo = phase === 'trial' && jobs.length === 1;
-    const isReported = ({ attempt, effect }: Job): boolean =>
-      attempt > 1 || effect.id < leadership.firstOwnId;
+  async #reportAndStart(leadership: Leadership, jobs: Job[]): Promise<void> {
+    const isSolo = leadership.phase === 'trial' && jobs.length === 1;
     const kind = isSolo ? updateKinds.startedSolo : updateKinds.started;
-    const reported = jobs.filter(isReported);
-    for (const { attempt, effect } of reported) this.#reporter.add([kind, effect.id, attempt]);
-    const isLeading = (): boolean => this.#leadership === leadership;
-    await (reported.length > 0 ? this.#reporter.flush() : this.#awaitBarrier(isLeading));
+    for (const { attempt, effect } of jobs) this.#reporter.add([kind, effect.id, attempt]);
+    await this.#reporter.flush();
     for (const job of jobs) {
       const { attempt, effect } = job;
       const queue = leadership.queues.get(effect.name) as JobQueue;
+      queue.starting.delete(job);
       const current = this.#work.items.get(effect.id);
-      const mayStart =
-        isLeading() && this.#draining === undefined && this.#isPendingEffect(current);
-      if (mayStart && (!isReported(job) || isAttemptOpen(current as WorkItem, attempt))) {
+      const mayStart = this.#mayStart(leadership) && this.#isPendingEffect(current);
+      if (mayStart && isAttemptOpen(current as WorkItem, attempt)) {
         if (isSolo) this.#warnOfSuspect(effect, attempt);
-        void this.#attempt(job, queue);
+        void this.#attempt(job, queue, this.#clock.nowMs());
         continue;
       }
       queue.release(job);
-      if (isReported(job)) this.#reporter.add([updateKinds.failed, effect.id, attempt]);
+      this.#reportFailure(job);
       // A former leader has used this number, so the log would not count a death in the attempt.
       if (mayStart) this.#enqueue([current as WorkItem]);
     }
-    leadership.phase = phase;
-    this.#update();
+    this.#deferUpdate();
   }
 
-  async #attempt(job: Job, queue: JobQueue): Promise<void> {
+  async #attempt(job: Job, queue: JobQueue, startMs: number): Promise<void> {
     const { effect } = job;
     const kind = this.#kindOf(effect.name);
     const controller = new AbortController();
-    const attempt = { job, queue, controller, timeoutAtMs: this.#clock.nowMs() + kind.timeoutMs };
+    const timeoutAtMs = startMs + kind.timeoutMs;
+    const attempt: Attempt = { job, queue, controller, isAborted: false, timeoutAtMs };
     kind.running.add(attempt);
     const context = {
       id: this.#idOf(effect),
       attempt: job.attempt,
       recordedAtMs: effect.timeMs,
-      signal: controller.signal,
       commands: this.#commands,
+      get signal() {
+        return controller.signal;
+      },
     };
     // Make an exception a rejection, so that it is handled after the other attempts have started.
     const run = async (): Promise<unknown> => kind.handler(payloadOf(effect), context);
     try {
       await run();
       // The function may have returned because of the abort, without having done its work.
-      controller.signal.throwIfAborted();
+      if (attempt.isAborted) controller.signal.throwIfAborted();
       kind.running.delete(attempt);
       queue.release(job);
       this.#reporter.add([updateKinds.succeeded, effect.id, job.attempt]);
     } catch (error) {
-      if (!controller.signal.aborted) this.#reportFailure(job);
+      if (!attempt.isAborted) this.#reportFailure(job);
       if (kind.running.has(attempt)) this.#retry(attempt, error, /* hasHung */ false);
     }
     this.#deferUpdate();
+    const leadership = this.#leadership;
+    const nowMs = this.#clock.nowMs();
+    if (leadership !== undefined && this.#mayStart(leadership) && nowMs < this.#sliceEndMs)
+      this.#startDueJobs(leadership, nowMs);
   }
 
   #reportFailure({ attempt, effect }: Job): void {
     this.#reporter.add([updateKinds.failed, effect.id, attempt]);
   }
 
-  #abort({ controller, job }: Attempt, error: RslError): void {
-    if (controller.signal.aborted) return;
-    this.#reportFailure(job);
-    controller.abort(error);
+  #abort(attempt: Attempt, error: RslError): void {
+    if (attempt.isAborted) return;
+    attempt.isAborted = true;
+    this.#reportFailure(attempt.job);
+    attempt.controller.abort(error);
   }
 
   #expireAttempts({ running, timeoutMs }: Kind, nowMs: number): void {
@@ -436,13 +498,14 @@ export class LeaderEffectRunner implements EffectRunner {
     // A migration has rewritten the effect, or another leader has ended it.
     if (current?.name !== effect.name || current.payload !== effect.payload)
       return this.#enqueue(this.#isPendingEffect(current) ? [current as WorkItem] : []);
-    const queue = this.#leadership?.queues.get(effect.name);
-    if (queue === undefined) return;
+    const leadership = this.#leadership;
+    if (leadership === undefined) return;
     const retryInMs = Math.min(backoffMsMax, backoffMsMin * 2 ** (attempt - 1));
     const dueAtMs = this.#clock.nowMs() + retryInMs;
     // Other leaders may have made attempts while this one was running.
     const next = Math.max(attempt, current.status.started) + 1;
-    queue.add({ effect, attempt: next, dueAtMs, hasHung, quotas: undefined, position: 0 });
+    const job = createJob(leadership, { effect, attempt: next, dueAtMs, hasHung });
+    leadership.queues.get(effect.name)?.add(job);
     this.#work.backlogOf('effect', effect.name).failures += 1;
     const message = this.#fitIntoReport(toErrorText(describeFailure(err)));
     if (message !== current.status.message && this.#work.canDescribeFailure(current))

@@ -13,6 +13,8 @@ export interface Job extends Positioned {
   readonly effect: WorkItem;
   /** Counts from 1. */
   readonly attempt: number;
+  /** True if the effect was recorded under an earlier leader, which may have tried it. */
+  readonly isInherited: boolean;
   /** The local time from which the attempt may start. */
   readonly dueAtMs: number;
   /** True if the previous attempt timed out. */
@@ -33,6 +35,9 @@ const noQuotas: readonly string[] = [];
 /** `take` passes over at most this many jobs, because finding a key decodes the payload. */
 const passedJobsMax = 2_000;
 
+/** True if the start of the attempt must be in the log before the attempt runs. */
+export const needsReport = (job: Job): boolean => job.attempt > 1 || job.isInherited;
+
 function startsBefore(a: Job, b: Job): boolean {
   const order =
     Math.min(a.attempt, 2) - Math.min(b.attempt, 2) ||
@@ -48,43 +53,71 @@ export const concurrencyPerKeyOf = ({ concurrencyMax, key }: Effect): number =>
 export class JobQueue {
   readonly #effect: Effect;
   readonly #onKeyFailed: (effect: WorkItem, exception: unknown) => void;
-  readonly #jobs = new PriorityQueue(startsBefore);
+  /** The first attempts at this leader's own effects, and the jobs that need a report. */
+  readonly #own = new PriorityQueue(startsBefore);
+  readonly #reported = new PriorityQueue(startsBefore);
+  /** The size of `#own`, plus such jobs that wait for a quota. */
+  #ownCount = 0;
   /** Only the quotas with running or waiting jobs. */
   readonly #quotas = new Map<string, Quota>();
+  /** The jobs that have been taken, and wait for the report of their start. */
+  readonly starting = new Set<Job>();
 
   constructor(effect: Effect, onKeyFailed: (effect: WorkItem, exception: unknown) => void) {
     this.#effect = effect;
     this.#onKeyFailed = onKeyFailed;
   }
 
-  /** When `take` may return a job, unless one ends before. */
-  get dueAtMs(): number {
-    return this.#jobs.first?.dueAtMs ?? Infinity;
+  /** Leaves out the jobs that wait for a quota. */
+  get isEmpty(): boolean {
+    return this.#own.size + this.#reported.size === 0;
+  }
+
+  get needsLease(): boolean {
+    return this.#ownCount > 0;
   }
 
   add(job: Job): void {
-    this.#jobs.add(job);
+    if (!needsReport(job)) this.#ownCount += 1;
+    this.#insert(job);
   }
 
-  /** Removes up to `count` jobs that may start. Call `release` when each has ended. */
-  take(count: number, nowMs: number): Job[] {
-    const taken: Job[] = [];
-    for (let passed = 0; taken.length < count && passed < passedJobsMax; ) {
-      if (this.dueAtMs > nowMs) break;
-      const job = this.#jobs.take() as Job;
+  #insert(job: Job): void {
+    (needsReport(job) ? this.#reported : this.#own).add(job);
+  }
+
+  /**
+   * A job is idle for a round trip while its start is reported. Such jobs leave half of the
+   * concurrency to the others, or an inherited backlog would slow down all new effects.
+   */
+  #takeNext(nowMs: number, hasLease: boolean): Job | undefined {
+    const own = this.#own.first;
+    const reported = this.#reported.first;
+    if (reported !== undefined && reported.dueAtMs <= nowMs) {
+      const hasRoom = this.starting.size < this.#effect.concurrencyMax / 2;
+      if (own === undefined || (hasRoom && startsBefore(reported, own)))
+        return this.#reported.take();
+    }
+    return hasLease ? this.#own.take() : undefined;
+  }
+
+  /** Removes a job that may start, if there is one. Call `release` when it has ended. */
+  take(nowMs: number, hasLease: boolean): Job | undefined {
+    for (let passed = 0; passed < passedJobsMax; passed += 1) {
+      const job = this.#takeNext(nowMs, hasLease);
+      if (job === undefined) break;
       const names = (job.quotas ??= this.#quotasOf(job));
       const exhausted = names.find((name) => !this.#hasRoom(name));
       if (exhausted === undefined) {
         for (const name of names) this.#quotaOf(name).running += 1;
-        taken.push(job);
-        continue;
+        if (!needsReport(job)) this.#ownCount -= 1;
+        return job;
       }
-      passed += 1;
       this.#quotaOf(exhausted).waiting.add(job);
       // The job may have been woken to use the room in its other quota.
       for (const name of names) this.#wake(name);
     }
-    return taken;
+    return undefined;
   }
 
   release({ quotas = noQuotas }: Job): void {
@@ -98,7 +131,7 @@ export class JobQueue {
     const quota = this.#quotas.get(name);
     if (quota === undefined || !this.#hasRoom(name)) return;
     const job = quota.waiting.take();
-    if (job !== undefined) this.#jobs.add(job);
+    if (job !== undefined) this.#insert(job);
     else if (quota.running === 0) this.#quotas.delete(name);
   }
 

@@ -56,6 +56,11 @@ export const addedTimersMaxOf = ({ bytes, count }: Usage, { headroom }: WorkLimi
 export const successorBytes = 256;
 /** One slot runs at most this many timers, so that commands and heartbeats get their turn. */
 export const timerBatchMax: Usage = { count: 128, bytes: mebibyte };
+/**
+ * While timers are overdue, those that the calls of one slot schedule enlarge the next slot's
+ * batch, up to these numbers. Otherwise busy slots would add timers faster than they run them.
+ */
+export const extraTimersMax = { perCall: 4, perSlot: 8_192 };
 /** Only this many items that are set aside, and as many failing effects, keep their messages. */
 export const messagesMax = 1_000;
 

@@ -8,6 +8,7 @@ import type { AnyDefinition, Invocation } from '../definition/definition.ts';
 import { Blocklist } from './blocklist.ts';
 import {
   addedTimersMaxOf,
+  extraTimersMax,
   hasReached,
   messagesMax,
   timerBatchMax,
@@ -18,7 +19,7 @@ import { PriorityQueue } from './priority-queue.ts';
 import { isGuilty } from './suspects.ts';
 import { type Update, updateKinds } from './work-commands.ts';
 import {
-  createItem,
+  changedItem,
   decodeRecord,
   encodeRecord,
   initialStatus,
@@ -92,6 +93,10 @@ export class PendingWork {
   #unstored: Set<number> | 'all' = 'all';
   /** 0 if the stored header is outdated for another reason. */
   #storedNextId = 1;
+  /** See `WorkHeader.extraTimers`. */
+  #extraTimers = 0;
+  /** True if the current slot has run a full batch of timers. */
+  #isBatchFull = false;
   readonly blocklist = new Blocklist();
   #storedBlocks = this.blocklist.blocks;
   timers = new Map<string, Backlog>();
@@ -230,7 +235,7 @@ export class PendingWork {
   /** Returns the changed item. */
   change(item: WorkFields, status: Partial<WorkStatus>, fields?: Partial<WorkFields>): WorkItem {
     const newStatus = shareStatus({ ...item.status, ...status });
-    const changed = createItem({ ...item, ...fields, status: newStatus });
+    const changed = changedItem(item, { ...fields, status: newStatus });
     this.put(changed);
     return changed;
   }
@@ -331,7 +336,7 @@ export class PendingWork {
   shiftTimers(ms: number): void {
     for (const item of this.#items.values()) {
       const { dueAtMs, isRelative, timeMs } = item;
-      if (isRelative) this.put(createItem({ ...item, dueAtMs: dueAtMs + ms, timeMs: timeMs + ms }));
+      if (isRelative) this.put(changedItem(item, { dueAtMs: dueAtMs + ms, timeMs: timeMs + ms }));
     }
   }
 
@@ -361,18 +366,33 @@ export class PendingWork {
     return [...this.timers.values()].filter(isDue);
   }
 
+  /** Call at the start of each slot. Returns the limit on the timers that it runs. */
+  beginTimerBatch(): Usage {
+    this.#isBatchFull = false;
+    if (this.#extraTimers === 0) return timerBatchMax;
+    const count = timerBatchMax.count + this.#extraTimers;
+    this.#extraTimers = this.#storedNextId = 0;
+    return { ...timerBatchMax, count };
+  }
+
+  onCallScheduledTimers(count: number): void {
+    if (!this.#isBatchFull) return;
+    const { perCall, perSlot } = extraTimersMax;
+    this.#extraTimers = Math.min(perSlot, this.#extraTimers + Math.min(perCall, count));
+  }
+
   /**
    * Yields the timers of one slot, in order. The caller must remove, set aside or block each.
    *
-   * They are all among the first `timerBatchMax.count` of a backlog that was due when the slot
+   * They are all among the first `limit.count` of a backlog that was due when the slot
    * began, which `skipDueTimers` relies on. So a timer that is canceled meanwhile counts against
    * the batch, and the batch ends before one that has been scheduled or unblocked meanwhile.
    */
-  *dueTimers(timeMs: number): Generator<WorkItem, void, void> {
+  *dueTimers(timeMs: number, limit: Usage): Generator<WorkItem, void, void> {
     const backlogs = this.#dueBacklogs(timeMs);
     const { nextId } = this;
     const batch: Usage = { count: 0, bytes: 0 };
-    while (!hasReached(batch, timerBatchMax)) {
+    while (!hasReached(batch, limit)) {
       const timer = this.nextTimer();
       if (timer === undefined || timer.dueAtMs > timeMs || timer.id >= nextId) return;
       if (!backlogs.includes(this.backlogOf(timer.kind, timer.name))) return;
@@ -382,12 +402,14 @@ export class PendingWork {
       batch.count += Math.max(1, this.nextId - this.#items.size - removedBefore);
       batch.bytes += timer.payload.length;
     }
+    this.#isBatchFull = true;
   }
 
   /** Sets aside every timer that a slot at `timeMs` might have run. */
   skipDueTimers(timeMs: number, setAside: (timer: WorkItem) => void): void {
+    const { count } = this.beginTimerBatch();
     for (const { queue } of this.#dueBacklogs(timeMs))
-      for (let i = 0; i < timerBatchMax.count && (queue.first?.dueAtMs ?? Infinity) <= timeMs; i++)
+      for (let i = 0; i < count && (queue.first?.dueAtMs ?? Infinity) <= timeMs; i++)
         setAside(queue.first as WorkItem);
   }
 
@@ -421,13 +443,15 @@ export class PendingWork {
 
   get #header(): WorkHeader {
     const { blocklist, drainLimits, nextId } = this;
-    return { nextId, memoryBytesMax: drainLimits.memoryBytesMax, blocks: blocklist.blocks };
+    const { memoryBytesMax } = drainLimits;
+    return { nextId, memoryBytesMax, extraTimers: this.#extraTimers, blocks: blocklist.blocks };
   }
 
   /** Adds a record to an instance for `replaceWith`. Items must come in the order of their IDs. */
   addRecord(record: WorkRecord): void {
     if (!('nextId' in record)) return this.put(record);
     this.nextId = record.nextId;
+    this.#extraTimers = record.extraTimers;
     this.blocklist.blocks = record.blocks;
     this.drainLimits = workLimitsOf(record.memoryBytesMax);
   }
@@ -443,6 +467,7 @@ export class PendingWork {
     this.effects = loaded.effects;
     this.timerUsages = loaded.timerUsages;
     this.nextId = loaded.nextId;
+    this.#extraTimers = loaded.#extraTimers;
     this.blocklist.blocks = loaded.blocklist.blocks;
     this.#unstored = 'all';
     this.localMessages.clear();

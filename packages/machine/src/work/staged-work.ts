@@ -17,14 +17,14 @@ import {
 } from './limits.ts';
 import { type PendingWork, Usages } from './pending-work.ts';
 import {
-  createItem,
+  changedItem,
   initialStatus,
   payloadOf,
   type PendingItem,
   type PendingWorkEditor,
   toPayload,
   type WorkFields,
-  type WorkItem,
+  WorkItem,
 } from './work-item.ts';
 
 /**
@@ -42,9 +42,9 @@ export class StagedWork {
   #origin: Origin | undefined;
   #timeMs = 0;
   #added: WorkItem[] = [];
-  readonly #canceled = new Set<number>();
+  #canceled: Set<number> | undefined;
   /** The items that a migration has changed. */
-  readonly #rewritten = new Map<number, WorkItem>();
+  #rewritten: Map<number, WorkItem> | undefined;
   /** The timers among `#added`. */
   #usages = new Usages();
   /** The timer among `#added` that takes the place of the running one. */
@@ -79,7 +79,7 @@ export class StagedWork {
       if (name !== undefined && !Object.hasOwn(item.kind === 'timer' ? commands : effects, name))
         throw new InvalidOptionError('name', `this release has no ${item.kind} named ${name}`);
       const changes = { name: name ?? item.name, payload: toPayload(args) };
-      this.#rewritten.set(id, createItem({ ...item, ...changes }));
+      (this.#rewritten ??= new Map()).set(id, changedItem(item, changes));
     };
     return {
       timers: () => this.#list('timer'),
@@ -109,21 +109,27 @@ export class StagedWork {
 
   /** Makes the staged changes, and adds them to `checksum`. */
   commit(checksum: number): number {
-    const isMigration = this.#origin === 'migration';
+    const origin = this.#origin;
+    const added = this.#added;
     this.#origin = undefined;
-    if (this.#added.length + this.#canceled.size + this.#rewritten.size === 0) return checksum;
+    if (added.length === 0 && !this.#canceled && !this.#rewritten) return checksum;
+    const isMigration = origin === 'migration';
     const work = this.#work;
     let mixed = checksum;
-    work.nextId += this.#added.length;
-    for (const item of [...this.#added, ...this.#rewritten.values()]) {
-      mixed = [item.kind, item.name, item.payload, item.dueAtMs].reduce(mixPrimitive, mixed);
+    work.nextId += added.length;
+    if (origin === 'call') work.onCallScheduledTimers(this.#usages.ofCalls.count);
+    for (const item of this.#rewritten ? [...added, ...this.#rewritten.values()] : added) {
+      mixed = mixPrimitive(mixPrimitive(mixed, item.kind), item.name);
+      mixed = mixPrimitive(mixPrimitive(mixed, item.payload), item.dueAtMs);
       mixed = mix(mixed, item.isRelative ? 1 : 0);
       work.put(item);
       if (item.kind === 'effect' && !isMigration) work.listener?.onEffectAdded(item);
     }
-    for (const id of this.#canceled) {
-      mixed = mixPrimitive(mixed, id);
-      work.remove(id);
+    if (this.#canceled) {
+      for (const id of this.#canceled) {
+        mixed = mixPrimitive(mixed, id);
+        work.remove(id);
+      }
     }
     if (isMigration) work.listener?.onLoaded();
     this.discard();
@@ -133,8 +139,7 @@ export class StagedWork {
   discard(): void {
     this.#origin = undefined;
     this.#added = [];
-    this.#canceled.clear();
-    this.#rewritten.clear();
+    this.#canceled = this.#rewritten = undefined;
     this.#usages = new Usages();
     this.#successor = undefined;
   }
@@ -155,7 +160,7 @@ export class StagedWork {
     const id = this.#work.nextId + this.#added.length;
     const timeMs = this.#timeMs;
     const status = initialStatus;
-    const item = createItem({
+    const item = new WorkItem({
       id,
       kind,
       name,
@@ -212,7 +217,7 @@ export class StagedWork {
   }
 
   #countAsAdded(timer: WorkItem): void {
-    const added = createItem({ ...timer, isFromTimer: true });
+    const added = changedItem(timer, { isFromTimer: true });
     this.#added[timer.id - this.#work.nextId] = added;
     this.#usages.add(timer, -1);
     this.#usages.add(added);
@@ -235,17 +240,17 @@ export class StagedWork {
   /** Returns an item as this transaction sees it. A running timer does not see itself. */
   #find(id: unknown, kinds: readonly string[]): WorkItem | undefined {
     const origin = this.#checkedOrigin();
-    if (typeof id !== 'number' || this.#canceled.has(id)) return undefined;
+    if (typeof id !== 'number' || this.#canceled?.has(id)) return undefined;
     if (typeof origin === 'object' && origin.timer.id === id) return undefined;
     const { items, nextId } = this.#work;
     const item =
-      this.#rewritten.get(id) ?? (id < nextId ? items.get(id) : this.#added[id - nextId]);
+      this.#rewritten?.get(id) ?? (id < nextId ? items.get(id) : this.#added[id - nextId]);
     return item && kinds.includes(item.kind) ? item : undefined;
   }
 
   #cancel(id: unknown, kinds: readonly string[]): boolean {
     const item = this.#find(id, kinds);
-    if (item !== undefined) this.#canceled.add(item.id);
+    if (item !== undefined) (this.#canceled ??= new Set()).add(item.id);
     return item !== undefined;
   }
 }
@@ -263,14 +268,17 @@ function createServices(
   { cancel, record, schedule }: WorkFunctions,
 ): ContextServices {
   const timerNames = Object.keys(timers);
+  // To copy an object is faster than to add its properties one by one.
+  const template = { ...timers };
   const schedulersOf = (option: string, ms: unknown, isRelative: boolean) => {
     if (typeof ms !== 'number' || !(Math.abs(ms) <= timeMsMax)) {
       const actual = typeof ms === 'number' ? ms : typeof ms;
       throw new InvalidOptionError(option, `expected a number of milliseconds, got ${actual}`);
     }
-    return Object.fromEntries(
-      timerNames.map((name) => [name, (args: unknown) => schedule(name, args, ms, isRelative)]),
-    );
+    const schedulers: Record<string, unknown> = { ...template };
+    for (const name of timerNames)
+      schedulers[name] = (args: unknown) => schedule(name, args, ms, isRelative);
+    return schedulers as ReturnType<ContextServices['timers']['at']>;
   };
   const recorders = Object.keys(effects).map(
     (name) => [name, (payload: unknown) => record(name, payload)] as const,

@@ -40,9 +40,10 @@ export class TimerRunner {
   }
 
   runDue(batch: Batch): void {
+    const limit = this.#work.beginTimerBatch();
     if ((this.#work.nextTimer()?.dueAtMs ?? Infinity) > batch.timeMs) return;
     batch.reportProgress?.();
-    for (const timer of this.#work.dueTimers(batch.timeMs)) {
+    for (const timer of this.#work.dueTimers(batch.timeMs, limit)) {
       this.#run(timer, batch);
       batch.warnIfSlow?.();
     }

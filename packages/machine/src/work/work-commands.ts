@@ -31,12 +31,15 @@ export const updateKinds = {
 export type Update = readonly [kind: number, id: number, value: number | string];
 
 /** A command holds a limited number of values. */
-export const updatesPerReportMax = 256;
+export const updatesPerReportMax = 2_048;
 const reportHeaderByte = 0xc2; // `false` in MessagePack.
 const followUpHeaderByte = 0xc0; // nil
 
-export const encodeReport = (updates: readonly Update[]): Uint8Array =>
-  packTokens([false, ...updates.flat()]);
+export function encodeReport(updates: readonly Update[]): Uint8Array {
+  const tokens: unknown[] = [false];
+  for (const [kind, id, value] of updates) tokens.push(kind, id, value);
+  return packTokens(tokens);
+}
 
 /** The part of a replica that is needed to propose reports. */
 export type ReportTarget = Pick<Replica, 'limits' | 'proposeMany'>;
@@ -87,7 +90,9 @@ export class Report {
 
   constructor(tokens: readonly unknown[]) {
     for (let i = 1; i < tokens.length; i += 3) {
-      const [kind, id, value] = tokens.slice(i, i + 3);
+      const kind = tokens[i];
+      const id = tokens[i + 1];
+      const value = tokens[i + 2];
       const hasText =
         kind === updateKinds.setAside ||
         kind === updateKinds.described ||

@@ -3,8 +3,8 @@
  * MessagePack array: either the item's fields and any status, or the fields of the header.
  */
 import { createHash } from 'node:crypto';
-import { packTokens, unpackTokens } from '../values/tokens.ts';
-import { readValue, writeValue } from '../values/value-codec.ts';
+import { packTokens, packTokensToLatin1, unpackTokens } from '../values/tokens.ts';
+import { readValue, tokensOf } from '../values/value-codec.ts';
 import type { Positioned } from './priority-queue.ts';
 
 /**
@@ -98,12 +98,73 @@ export interface WorkFields {
   readonly status: WorkStatus;
 }
 
-export type WorkItem = WorkFields & Positioned;
+/** The fields that many items have in common. */
+type Traits = Pick<WorkFields, 'isFromTimer' | 'isRelative' | 'kind' | 'name' | 'status'>;
 
-/** Gives all items one shape, whatever the order of `fields`. */
-export function createItem(fields: WorkFields): WorkItem {
-  const { dueAtMs, id, isFromTimer, isRelative, kind, name, payload, status, timeMs } = fields;
-  return { id, kind, name, payload, timeMs, dueAtMs, isRelative, isFromTimer, status, position: 0 };
+/** By name, the latest traits with each combination of kind and flags. */
+const recentTraits = new Map<string, Traits[]>();
+const recentNamesMax = 1_024;
+
+function shareTraits({ isFromTimer, isRelative, kind, name, status }: Traits): Traits {
+  let variants = recentTraits.get(name);
+  if (variants === undefined) {
+    if (recentTraits.size === recentNamesMax) recentTraits.clear();
+    recentTraits.set(name, (variants = []));
+  }
+  const flags = (isFromTimer ? 4 : 0) + (isRelative ? 2 : 0) + (status === initialStatus ? 0 : 1);
+  const index = 8 * kinds.indexOf(kind) + flags;
+  const recent = variants[index];
+  if (recent?.status === status) return recent;
+  return (variants[index] = { kind, name, isRelative, isFromTimer, status });
+}
+
+/** Holds `WorkFields` in little heap, because an application may have a timer for each row. */
+export class WorkItem implements WorkFields, Positioned {
+  readonly id: number;
+  readonly payload: string;
+  readonly dueAtMs: number;
+  /** Unlike a time, this is usually a small integer, which needs no allocation of its own. */
+  readonly #delayMs: number;
+  readonly #traits: Traits;
+  position = 0;
+
+  constructor(fields: WorkFields) {
+    this.id = fields.id;
+    this.payload = fields.payload;
+    this.dueAtMs = fields.dueAtMs;
+    this.#delayMs = fields.dueAtMs - fields.timeMs;
+    this.#traits = shareTraits(fields);
+  }
+
+  get timeMs(): number {
+    return this.dueAtMs - this.#delayMs;
+  }
+
+  get kind(): WorkFields['kind'] {
+    return this.#traits.kind;
+  }
+
+  get name(): string {
+    return this.#traits.name;
+  }
+
+  get isRelative(): boolean {
+    return this.#traits.isRelative;
+  }
+
+  get isFromTimer(): boolean {
+    return this.#traits.isFromTimer;
+  }
+
+  get status(): WorkStatus {
+    return this.#traits.status;
+  }
+}
+
+export function changedItem(item: WorkFields, changes: Partial<WorkFields>): WorkItem {
+  const { dueAtMs, id, isFromTimer, isRelative, kind, name, payload, status, timeMs } = item;
+  const fields = { id, kind, name, payload, timeMs, dueAtMs, isRelative, isFromTimer, status };
+  return new WorkItem(Object.assign(fields, changes));
 }
 
 export const isSetAside = ({ status }: WorkFields): boolean => status.error !== null;
@@ -117,7 +178,7 @@ const toLatin1 = ({ buffer, byteOffset, length }: Uint8Array): string =>
 
 /** Throws unless `value` is allowed as the argument of a command. */
 export const toPayload = (value: unknown): string =>
-  toLatin1(packTokens(writeValue([], value, 'args')));
+  packTokensToLatin1(tokensOf('unused header', value, 'args').slice(1));
 
 export const payloadOf = ({ payload }: WorkFields): unknown =>
   readValue(unpackTokens(Buffer.from(payload, 'latin1'), 0, payload.length), /* position */ 0);
@@ -162,6 +223,8 @@ export interface WorkHeader {
   readonly nextId: number;
   /** The limit that `PendingWork.drainLimits` follow from. */
   readonly memoryBytesMax: number;
+  /** How many timers the next slot may run beyond `timerBatchMax`. */
+  readonly extraTimers: number;
   readonly blocks: readonly Block[];
 }
 
@@ -172,6 +235,7 @@ export function encodeRecord(record: WorkRecord): Uint8Array {
     return packTokens([
       record.nextId,
       record.memoryBytesMax,
+      record.extraTimers,
       ...record.blocks.flatMap(encodeBlock),
     ]);
   const { dueAtMs, id, isFromTimer, isRelative, kind, name, status, timeMs } = record;
@@ -185,7 +249,7 @@ export function encodeRecord(record: WorkRecord): Uint8Array {
 /** The types of a record's tokens. `object` stands for bytes or for null. */
 const recordTypes = new RegExp(
   '^number number( string object number number boolean boolean' +
-    '(( number){3}( string| object){3})?|( boolean string number string boolean)*)$',
+    '(( number){3}( string| object){3})?| number( boolean string number string boolean)*)$',
 );
 
 /** Throws if `bytes` is not a record. */
@@ -203,14 +267,15 @@ export function decodeRecord(bytes: Uint8Array): WorkRecord {
     return {
       nextId: id as number,
       memoryBytesMax: kindIndex as number,
-      blocks: decodeBlocks(tokens.slice(2)),
+      extraTimers: name as number,
+      blocks: decodeBlocks(tokens.slice(3)),
     };
   const [started, ended, soloAttempts, waitsFor, error, message] = rest;
   const stored = { started, ended, soloAttempts, waitsFor, error, message } as WorkStatus;
   const status = rest.length === 0 ? initialStatus : shareStatus(stored);
   const payload = toLatin1(packed);
   const fields = { id, kind, name, payload, timeMs, dueAtMs, isRelative, isFromTimer, status };
-  return createItem(fields as WorkFields);
+  return new WorkItem(fields as WorkFields);
 }
 
 /**
@@ -219,5 +284,11 @@ export function decodeRecord(bytes: Uint8Array): WorkRecord {
  */
 export function effectIdsOf(group: string): (effect: WorkFields) => string {
   const prefix = createHash('sha256').update(group).digest('hex').slice(0, 16);
-  return ({ id, timeMs }) => `${prefix}-${Math.floor(timeMs).toString(36)}-${id}`;
+  // The effects of a slot have the same time, which is slow to format.
+  let last = { timeMs: Number.NaN, text: '' };
+  return ({ id, timeMs }) => {
+    if (timeMs !== last.timeMs)
+      last = { timeMs, text: `${prefix}-${Math.floor(timeMs).toString(36)}-` };
+    return `${last.text}${id}`;
+  };
 }

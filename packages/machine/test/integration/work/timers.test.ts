@@ -187,6 +187,23 @@ test('overdue timers run in bounded batches, beside commands, and raise an alarm
   expect(alarmsOf(solo)).toEqual([]);
 });
 
+test('timers keep up with busy slots, also on a replica that loads or skips', async () => {
+  const solo = startSolo();
+  const call = { name: 'schedule', args: { name: 'note', ms: 0, count: 2 } };
+  for (let i = 0; i < 10; i += 1) solo.execute(...Array.from({ length: 150 }, () => call));
+  expect(countsOf(solo, 'note')?.pending).toBeLessThan(600);
+
+  while (countsOf(solo, 'note')?.pending !== 0) solo.execute();
+  for (let i = 0; i < 2; i += 1) solo.execute(...Array.from({ length: 150 }, () => call));
+  const loaded = await startSolo().restoreFrom(solo);
+  const skipping = await startSolo().restoreFrom(solo);
+  solo.execute();
+  loaded.execute();
+  skipping.machine.slotSkipped?.([], skipping.context);
+  const pending = [solo, loaded, skipping].map((one) => countsOf(one, 'note')?.pending);
+  expect(pending).toEqual(pending.map(() => 600 - 128 - (128 + 300)));
+});
+
 test('a skip sets aside every timer that the slot would have run', async () => {
   const source = startSolo();
   // The first timer cancels the second, which lets the slot reach further into the backlog.

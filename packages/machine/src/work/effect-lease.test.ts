@@ -1,0 +1,38 @@
+/** How long a read barrier lets a leader start effects. */
+import { setImmediate } from 'node:timers/promises';
+import { expect, test } from 'vitest';
+import { EffectLease } from './effect-lease.ts';
+
+async function renew(barrierMs: number) {
+  const time = { nowMs: 0, wallMs: 0 };
+  const clock = {
+    nowMs: () => time.nowMs,
+    wallMs: () => time.wallMs,
+    everyMs: () => () => {},
+    defer() {},
+  };
+  let wasHeld = false;
+  const barrier = async (): Promise<void> => void (time.nowMs = barrierMs);
+  const lease: EffectLease = new EffectLease(clock, barrier, () => {
+    wasHeld = lease.isHeld(time.nowMs);
+  });
+  lease.renewIfDue(0);
+  expect(lease.isHeld(0)).toBe(false);
+  await setImmediate();
+  return { lease, time, wasHeld };
+}
+
+test.each([
+  [0, 60],
+  [30, 150],
+  [1_000, 250],
+])('a barrier of %i ms grants its own turn, and %i ms from its start', async (barrierMs, ms) => {
+  const { lease, wasHeld } = await renew(barrierMs);
+  expect([wasHeld, lease.isHeld(ms - 1), lease.isHeld(ms)]).toEqual([true, true, false]);
+});
+
+test('a lease ends while the computer is suspended', async () => {
+  const { lease, time } = await renew(0);
+  time.wallMs = 1_000;
+  expect(lease.isHeld(0)).toBe(false);
+});

@@ -1,0 +1,57 @@
+/**
+ * Says when a leader may make the first attempt at an effect that was recorded under it. A read
+ * barrier for each attempt would limit the effects to `concurrencyMax` per round trip, so a barrier
+ * grants a short lease. A new leader waits out its predecessor's lease before it runs the effects
+ * that it has inherited, so none of those completes while the predecessor may still start it.
+ */
+import type { Clock } from '@rsl/core';
+
+/** Counts from the start of the barrier, at which no later leader can have been elected. */
+const leaseMsMax = 250;
+/** How long a new leader leaves inherited effects alone. It allows for clocks that drift. */
+export const leaseWaitMs = 300;
+const renewAfterMs = 20;
+/** A lease also ends if its renewal is this late, so that a leader without a quorum stops soon. */
+const graceMs = 60;
+
+export class EffectLease {
+  readonly #clock: Clock;
+  readonly #barrier: () => Promise<void>;
+  readonly #onRenewed: () => void;
+  #untilMs = -Infinity;
+  /** The monotonic clock may stand still while the computer is suspended. */
+  #untilWallMs = -Infinity;
+  #renewAtMs = -Infinity;
+  /** True in the microtasks that follow a barrier, so that even the slowest one starts effects. */
+  #isJustRenewed = false;
+
+  /** `barrier` must not reject. */
+  constructor(clock: Clock, barrier: () => Promise<void>, onRenewed: () => void) {
+    this.#clock = clock;
+    this.#barrier = barrier;
+    this.#onRenewed = onRenewed;
+  }
+
+  isHeld(nowMs: number): boolean {
+    if (this.#isJustRenewed) return true;
+    return nowMs < this.#untilMs && this.#clock.wallMs() < this.#untilWallMs;
+  }
+
+  renewIfDue(nowMs: number): void {
+    if (nowMs >= this.#renewAtMs) void this.#renew(nowMs);
+  }
+
+  async #renew(startMs: number): Promise<void> {
+    const startWallMs = this.#clock.wallMs();
+    this.#renewAtMs = Infinity;
+    await this.#barrier();
+    // Cover this barrier, and a next one that takes twice as long.
+    const leaseMs = Math.min(leaseMsMax, 3 * (this.#clock.nowMs() - startMs) + graceMs);
+    this.#untilMs = startMs + leaseMs;
+    this.#untilWallMs = startWallMs + leaseMs;
+    this.#renewAtMs = startMs + renewAfterMs;
+    this.#isJustRenewed = true;
+    process.nextTick(() => (this.#isJustRenewed = false));
+    this.#onRenewed();
+  }
+}
