@@ -16,6 +16,7 @@ import {
 import type { Invocation } from '../definition/definition.ts';
 import type { Effect, EffectContext, Effects } from './effect.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
+import { AttemptContext } from './attempt-context.ts';
 import { EffectLease, leaseWaitMs } from './effect-lease.ts';
 import { type Job, JobQueue, needsReport } from './job-queue.ts';
 import type { PendingWork } from './pending-work.ts';
@@ -64,8 +65,8 @@ interface RunnerMachine {
 interface Attempt {
   readonly job: Job;
   readonly queue: JobQueue;
-  /** Its `signal` is created on first use, which takes longer than the rest of an attempt. */
   readonly controller: AbortController;
+  /** Saves reading `controller.signal`, which would create the signal. */
   isAborted: boolean;
   readonly timeoutAtMs: number;
 }
@@ -100,7 +101,7 @@ const reportAbortsMs = 500;
 /** No attempt starts while this many updates are unreported. A crash repeats their effects. */
 const unreportedMax = 2 * updatesPerReportMax;
 /** Attempts start one after another for this long, before the event loop gets a turn. */
-const sliceMs = 10;
+const sliceMs = 20;
 /** A new leader queues a large backlog over several turns, so that its heartbeats go on. */
 const enqueuedPerTurn = 4_096;
 const guiltyMessage = 'two leaders died while this effect ran alone';
@@ -439,15 +440,7 @@ export class LeaderEffectRunner implements EffectRunner {
     const timeoutAtMs = startMs + kind.timeoutMs;
     const attempt: Attempt = { job, queue, controller, isAborted: false, timeoutAtMs };
     kind.running.add(attempt);
-    const context = {
-      id: this.#idOf(effect),
-      attempt: job.attempt,
-      recordedAtMs: effect.timeMs,
-      commands: this.#commands,
-      get signal() {
-        return controller.signal;
-      },
-    };
+    const context = new AttemptContext(this.#idOf(effect), job, controller, this.#commands);
     // Make an exception a rejection, so that it is handled after the other attempts have started.
     const run = async (): Promise<unknown> => kind.handler(payloadOf(effect), context);
     try {
