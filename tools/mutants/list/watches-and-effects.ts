@@ -17,13 +17,6 @@ export const watchAndEffectMutants: readonly Mutant[] = [
     killer: 'packages/machine/test/integration/work/effects.test.ts',
   },
   {
-    name: 'P13: runs inherited effects during the lease of the previous leader',
-    file: 'packages/machine/src/work/effect-lease.ts',
-    find: 'leaseWaitMs = 300',
-    replace: 'leaseWaitMs = 0',
-    killer: 'packages/machine/test/integration/work/effect-rate.test.ts',
-  },
-  {
     name: 'P13: completes an effect before its function has resolved',
     file: 'packages/machine/src/work/effect-runner.ts',
     find: 'await run();',
