@@ -57,9 +57,11 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
   /**
    * Up to 1,024 slots whose commands are not executed. This is a last resort for a command that
    * crashes every replica. List only slots that no replica has executed, and list them on every
-   * replica. Skipped commands fail with RSL_SLOT_SKIPPED. If the replica has executed a listed
-   * slot, startup fails with RSL_INVALID_OPTION, and stores nothing. A machine from `defineMachine`
-   * also refuses retries of the skipped calls, until the group switches to another release.
+   * replica. Skipped commands fail with RSL_SLOT_SKIPPED. A machine from `defineMachine` also
+   * refuses retries of the skipped calls, until the group switches to another release.
+   *
+   * If the replica's own data shows that it has executed a listed slot, startup fails with
+   * RSL_INVALID_OPTION, and stores nothing. The other replicas are not asked.
    *
    * Once the replica has skipped a slot, it also skips that slot after a restart without this
    * option. See docs/guide/operations.md, which also explains how to correct a wrong slot number.

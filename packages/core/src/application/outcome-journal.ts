@@ -17,6 +17,7 @@ import {
 } from '../codec/recorded-outcomes.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import {
+  keepSkipAdvice,
   type MismatchKind,
   overrideOf,
   ReplayMismatchError,
@@ -139,7 +140,7 @@ export class OutcomeJournal {
     throw new InvalidOptionError(
       'unskip',
       `this replica has skipped slot ${slot}, and has served since. Executing that slot now ` +
-        `${loss}. Remove the option, unless a majority has executed the slot. ${override}`,
+        `${loss}. ${keepSkipAdvice}. ${override}`,
     );
   }
 

@@ -2,7 +2,7 @@
 import { InvalidOptionError } from '../errors/errors.ts';
 import { missingSlotError } from '../errors/missing-slot.ts';
 import { missingSnapshotsError } from '../errors/missing-snapshots.ts';
-import { unskipAdviceOf } from '../errors/replay-mismatch.ts';
+import { keepSkipAdvice, unskipAdviceOf } from '../errors/replay-mismatch.ts';
 import { mayPeersReplaceState, type Membership, type StoreId } from '../paxos/membership.ts';
 import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -122,9 +122,8 @@ export function checkSkipChange(
   if (slot !== undefined)
     throw new InvalidOptionError(
       'unskip',
-      `this replica has skipped slot ${slot}, and its saved state depends on that. If a majority ` +
-        'has executed the slot, move away the data of this replica, and follow "A disk is lost" ' +
-        'in docs/guide/operations.md. Otherwise remove the option',
+      `this replica has skipped slot ${slot}, and its saved state depends on that. ` +
+        keepSkipAdvice,
     );
   runner.journal.checkSkipChange(added, removed);
 }

@@ -111,11 +111,15 @@ export class OutcomeWriter {
     for (const record of application.takeOutcomes()) if (!disk.isLow) groupCommit.add([record], []);
   }
 
-  /** Called when the engine stops. Writes the last records, unless the replica has failed. */
+  /**
+   * Called when the engine stops. Writes the last records after a normal close, and after a failure
+   * of the state machine, which an operator may answer by skipping the wrong slot.
+   */
   close(failure: RslError | undefined): void {
     const { application, disk, lifecycle, persist } = this.#deps;
     this.#closing?.resolve();
-    if (failure !== undefined || disk.isLow || lifecycle.isRolledBack) return;
+    if (failure !== undefined && failure.code !== 'RSL_STATE_MACHINE_FAILED') return;
+    if (disk.isLow || lifecycle.isRolledBack) return;
     for (const record of application.takeOutcomes()) persist(record, () => {});
   }
 }

@@ -22,12 +22,20 @@ interface Mismatch {
 export const overrideOf = (slot: Slot): string =>
   `acceptMismatchAt: ${slot} (--accept-mismatch-at ${slot})`;
 
+const twoHistoriesAdvice =
+  'there are two histories: stop all members, copy their data, and choose one as in "A command ' +
+  'crashes every replica" in docs/guide/operations.md';
+
 /** For a replica that refuses a skip, which members that crashed in the slot may have stored. */
 export const unskipAdviceOf = (slot: Slot): string =>
   `Start every member with unskip: [${slot}] (--unskip-slot ${slot}) in place of the skip, and ` +
-  'give those that failed in the slot the memory and runtime of this one. If they have served ' +
-  'since the skip, copy the data of this replica, which alone may have those results, and see ' +
-  '"A command crashes every replica" in docs/guide/operations.md';
+  'give those that failed in the slot the memory and runtime of this one. But if a majority has ' +
+  `run with the skip, ${twoHistoriesAdvice}`;
+
+/** For a replica that refuses to undo a skip. */
+export const keepSkipAdvice =
+  `If another replica has executed the slot, ${twoHistoriesAdvice}. ` +
+  'Otherwise remove the option';
 
 /** Executing the log again gave other results or writes than it did originally. */
 export class ReplayMismatchError extends RslError {

@@ -308,6 +308,9 @@ export class EngineProxy implements Engine {
     // Before `start`, it is enough to fail the startup, which closes everything.
     if (this.#stopTicks === undefined) return this.#options.onFailure(failure);
     logStopReason(this.#options.logger, failure);
+    const { isVerifyingReplay } = this.#options.application.progress;
+    // See `OutcomeWriter.close`.
+    if (failure.code === 'RSL_STATE_MACHINE_FAILED' && !isVerifyingReplay) this.#sendOutcomes();
     this.stopWith(failure);
     this.#options.onFailure(failure);
   }

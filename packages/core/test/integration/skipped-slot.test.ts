@@ -11,10 +11,16 @@ afterEach(async () => {
   await cluster.close();
 });
 
-/** Always throws on the command `poison`. */
+/** Throws on the command `poison`. */
 class PoisonableMachine extends DigestMachine {
+  readonly #isAffected: () => boolean;
+  constructor(isAffected = () => true) {
+    super();
+    this.#isAffected = isAffected;
+  }
   override execute(batch: Batch, results: BatchResults): void {
-    if (Buffer.from(batch.bytes).includes('poison')) throw new Error('cannot execute poison');
+    if (this.#isAffected() && Buffer.from(batch.bytes).includes('poison'))
+      throw new Error('cannot execute poison');
     super.execute(batch, results);
   }
 }
@@ -102,6 +108,34 @@ test('if only one replica fails, the others refuse the skip, and unskip repairs 
   expect(cluster.replica(3).status().counters['skips']).toBe(0);
 });
 
+test('a majority that has gone on with a refused skip can return to the slot', async () => {
+  let failing: number[] = [];
+  const machine = (id: number) => new PoisonableMachine(() => failing.includes(id));
+  cluster = await new Cluster({ machine }).createGroup();
+  const leader = (await cluster.leader()).status().self;
+  failing = cluster.ids.filter((id) => id !== leader);
+  await proposeAll(cluster.replica(leader), ['poison']);
+  await until('the majority to fail', () => failing.every((id) => reasonOf(id) !== ''));
+  const slot = Number(/failed at slot (\d+)/.exec(failing.map(reasonOf).join())?.[1]);
+  for (const id of cluster.ids) await cluster.stop(id);
+
+  cluster.skip = [slot];
+  for (const id of failing) await cluster.start(id);
+  for (const id of failing) await proposeAll(cluster.replica(id), ['later']);
+  await expect(cluster.start(leader)).rejects.toThrow(`has executed slot ${slot}`);
+
+  failing = [];
+  Object.assign(cluster, { skip: [], unskip: [slot] });
+  await expect(restart()).rejects.toThrow('If another replica has executed the slot');
+  cluster.acceptMismatchAt = slot;
+  await restart();
+  await proposeAll(cluster.replica(leader), ['after']);
+  await waitForSameSlot();
+  expect(new Set(cluster.ids.map((id) => cluster.digest(id))).size).toBe(1);
+  for (const id of cluster.ids)
+    expect(cluster.replica(id).status().counters).toMatchObject({ skips: 0, commands: 4 });
+});
+
 test('a command that is decided in a skipped slot fails with RSL_SLOT_SKIPPED', async () => {
   cluster = new Cluster({ replicas: 1 });
   // The empty first batch of the leader takes one of these slots, and commands take the rest.
@@ -174,6 +208,19 @@ describe.each(['inline', 'thread'])('the record of skipped slots, with isolation
     failingSlot = 0;
     cluster.skip = [];
     expect((await cluster.start(1)).status().skippedSlots).toEqual([3]);
+  });
+
+  test('refuses the last slot before a failure of the state machine', async () => {
+    const replica = await cluster.start(1);
+    await proposeAll(replica, ['first']);
+    await proposeAll(replica, ['last']);
+    const slot = Math.max(...executed);
+    failingSlot = slot + 1;
+    await expect(replica.propose(bytesOf('poison'))).rejects.toThrow('injected failure');
+    cluster.skip = [slot, failingSlot];
+    await expect(restart()).rejects.toThrow(`has executed slot ${slot}`);
+    cluster.skip = [failingSlot];
+    await proposeAll(await cluster.start(1), ['after']);
   });
 
   test('loses the slots in unskip for good', async () => {
