@@ -38,7 +38,7 @@ function machineSamples(): Samples {
     Uint8Array.from(codec.encodeResult(resultKinds.value, create())),
   ];
   const multicall = new ValueListWriter(multicalls.multicallHeader, 1_024);
-  for (const args of [{ amount: 1 }, 2, undefined]) {
+  for (const args of [{ amount: 1 }, 2, undefined, { id: 'a', lines: [3, 4] }, 5]) {
     multicall.add(codec.tokenizeCall('add', args));
     multicall.tryAddToRun('add', args);
   }

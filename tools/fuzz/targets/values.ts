@@ -17,6 +17,7 @@ const codec = new MachineCodec();
 const argumentSeeds = (): unknown[] => [
   'text',
   { id: 'a', amount: 1.5 },
+  { at: new Date(5), note: null, lines: [{ item: 'a', count: 1, price: 2 }] },
   [null, undefined, -0, Number.NaN, 1n, 2n ** 70n, '\ud800', 'é€😀', 'x'.repeat(70)],
   [Object.assign([], { length: 2 }), new Date(5), new Date(Number.NaN)],
   [Buffer.of(7), Float64Array.of(1), new DataView(new ArrayBuffer(2)), new ArrayBuffer(1)],
@@ -69,7 +70,7 @@ const calls: Decoder = {
 const multicalls: Decoder = {
   seeds: () =>
     argumentSeeds().map((args) =>
-      encodeMulticall(['a', 'a', 'a', 'b'].map((name) => ({ name, args }))),
+      encodeMulticall(['a', 'a', 'b', 'a'].map((name) => ({ name, args }))),
     ),
   run(input, measure) {
     const decoded = measure(() => codec.decodeCommands(input));

@@ -188,11 +188,6 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     return tokensOf(name, args, 'args');
   }
 
-  /** Returns `label` and the tokens of a result. Throws RSL_UNSUPPORTED_VALUE. */
-  tokenizeResult(label: number, value: unknown): unknown[] {
-    return tokensOf(label, value, 'result');
-  }
-
   /**
    * Decodes each call's outcome; see multicall-results.ts. Throws the error of a multicall that has
    * failed as a whole.

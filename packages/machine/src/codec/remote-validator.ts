@@ -5,6 +5,7 @@
 import { type CallGate, isRslError, type Role, RslError } from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';
 import type { ActiveRelease } from '../releases/active-release.ts';
+import { runManySchemas } from '../releases/copy-definition.ts';
 import { callNameOf, handlerOfCall, readCall, unpackCall } from './call-format.ts';
 import type { Handler } from '../definition/handler-table.ts';
 import {
@@ -77,7 +78,9 @@ export class RemoteValidator {
       this.validated.add(bytes, tokens.length, returning(calls));
     } else {
       const hasSlowCall = isSuspect && !tryAllSchemas(this.#callsWithSchemas(tokens, gate));
-      const validTokens = this.#rewrite(calls, gate, handlers, hasSlowCall);
+      const validTokens = runManySchemas(this.#active.definition, () =>
+        this.#rewrite(calls, gate, handlers, hasSlowCall),
+      );
       if (!areSameTokens(validTokens, tokens)) result = packTokens(validTokens);
       else this.validated.add(bytes, tokens.length, readMulticall.bind(undefined, validTokens));
     }
@@ -137,7 +140,7 @@ export class RemoteValidator {
     handlers: Handler[],
     isSuspect: boolean,
   ): unknown[] {
-    const writer = new ValueListWriter(multicallHeader, /* bytesMax */ Infinity);
+    const writer = new ValueListWriter(multicallHeader);
     let firstError: RslError | undefined;
     let hasDeferred = false;
     for (const similar of calls) {

@@ -14,6 +14,7 @@ import {
 import { mixToken } from '../state/checksum.ts';
 import { UnsupportedValueError } from '../state/view.ts';
 import { isObject } from '../values/contents.ts';
+import { utf8BytesOf } from '../values/tokens.ts';
 import { tokensOf, type ValueName, ValueTooLargeError } from '../values/value-codec.ts';
 
 /** What a token counts as, besides the length of its text or its bytes. */
@@ -29,8 +30,7 @@ const slotMessagesLengthMax = 1024 * 1024;
 const shortTextLength = 64;
 
 /** `tokenBytes` nearly covers the encoding of a short string, which is not worth measuring. */
-const bytesOfText = (text: string): number =>
-  text.length <= 4 ? text.length : Buffer.byteLength(text);
+const bytesOfText = (text: string): number => (text.length <= 4 ? text.length : utf8BytesOf(text));
 
 /** Unwinds a transaction whose result has no room. Never reaches a caller. */
 export const slotFull = new Error('the results of the slot are too large');

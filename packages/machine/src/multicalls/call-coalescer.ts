@@ -16,7 +16,7 @@ import { type MachineCodec, ValidatedCall } from '../codec/machine-codec.ts';
 import { validateArgument } from '../codec/schemas.ts';
 import { kindOf, multicallHeader } from './multicall-format.ts';
 import { PendingMulticall } from './pending-multicall.ts';
-import { bytesMaxOfEntry, ValueListWriter } from './value-lists.ts';
+import { bytesMaxOfTokens, ValueListWriter } from './value-lists.ts';
 
 /**
  * After a burst of this many times the target's `singleCallsPerBurst`, the next burst is coalesced
@@ -30,7 +30,6 @@ interface OpenMulticall {
   readonly writer: ValueListWriter;
   readonly calls: PendingMulticall;
   readonly callsMax: number;
-  readonly bytesMax: number;
   /** The sum of `MulticallTarget.callShareOf` over its calls. */
   share: number;
 }
@@ -99,11 +98,9 @@ export class CallCoalescer {
     let multicall = this.#open;
     if (multicall?.writer.tryAddToRun(name, args) !== true) {
       const tokens = this.#codec.tokenizeCall(name, args);
-      multicall = this.#multicallFor(bytesMaxOfEntry(tokens));
-      if (multicall === undefined) return undefined;
-      multicall.writer.add(tokens);
+      multicall = this.#open?.writer.add(tokens) === true ? this.#open : this.#openWith(tokens);
     }
-    multicall.share += share;
+    if (multicall !== undefined) multicall.share += share;
     return multicall;
   }
 
@@ -114,18 +111,16 @@ export class CallCoalescer {
     return (this.#lastShare = this.#target.callShareOf(kind));
   }
 
-  /** Returns a multicall with room for `bytes`, or undefined if the call should go alone. */
-  #multicallFor(bytes: number): OpenMulticall | undefined {
-    const open = this.#open;
-    if (open !== undefined && bytes > open.bytesMax / 2) return undefined;
-    if (open !== undefined && bytes <= open.writer.freeBytes) return open;
+  /** Returns a new multicall that holds the call, or undefined if the call should go alone. */
+  #openWith(tokens: readonly unknown[]): OpenMulticall | undefined {
     this.#flush();
     this.#target.proposals.beforeNextProposal(this.#flush);
     const { bytes: bytesMax, calls: callsMax } = this.#target.multicallCapacity();
     const writer = new ValueListWriter(multicallHeader, bytesMax);
-    if (callsMax === 0 || bytes > Math.min(bytesMax / 2, writer.freeBytes)) return undefined;
+    if (callsMax === 0 || bytesMaxOfTokens(tokens) > bytesMax / 2 || !writer.add(tokens))
+      return undefined;
     const calls = new PendingMulticall(this.#codec, this.#target.proposals, this.#explainFailure);
-    return (this.#open = { writer, calls, callsMax, bytesMax, share: 0 });
+    return (this.#open = { writer, calls, callsMax, share: 0 });
   }
 
   readonly #endBurst = (): void => {

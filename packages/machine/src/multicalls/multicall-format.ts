@@ -3,7 +3,7 @@
  * each labeled with the name of its command; see value-lists.ts. See docs/decisions/0046.
  */
 import { endOfScalar, firstTokenAt, packTokens, unsignedAt } from '../values/tokens.ts';
-import { type LabeledValues, readValueList } from './value-lists.ts';
+import { type LabeledValues, readValueList, runPrefixTokens } from './value-lists.ts';
 
 /** The first token of a multicall, in place of a call's name. */
 export const multicallHeader = true;
@@ -62,18 +62,21 @@ export function forEachCall(
     // The name of a call from a side effect follows a nil.
     if (bytes[first] !== multicallHeaderByte)
       return visit(kindAt(bytes, bytes[first] === 0xc0 ? first + 1 : first), 1);
+    const entryKinds: number[] = [];
     for (let position = skipTokens(bytes, first, end, 2); position < end; ) {
-      const length = unsignedAt(bytes, position, end) ?? 0;
-      const labelAt = endOfScalar(bytes, position);
-      position = skipTokens(bytes, labelAt, end, length);
-      const hasRun = position < end && bytes[position] === runMarkerByte;
-      const runCount = hasRun
-        ? Math.min(unsignedAt(bytes, position + 1, end) ?? 0, end - start)
-        : 0;
-      // An entry for an object has four tokens, and two for each property.
-      const width = Math.max(1, (length - 4) / 2);
-      if (hasRun) position = skipTokens(bytes, position, end, 2 + runCount * width);
-      visit(kindAt(bytes, labelAt), 1 + runCount);
+      if (bytes[position] === runMarkerByte) {
+        const kind = entryKinds[unsignedAt(bytes, position + 1, end) ?? 0] ?? 0;
+        const countAt = endOfScalar(bytes, position + 1);
+        const count = Math.min(unsignedAt(bytes, countAt, end) ?? 0, end - start);
+        const width = unsignedAt(bytes, endOfScalar(bytes, countAt), end) ?? 0;
+        position = skipTokens(bytes, position, end, runPrefixTokens + count * Math.max(1, width));
+        visit(kind, Math.max(1, count));
+      } else {
+        const kind = kindAt(bytes, endOfScalar(bytes, position));
+        position = skipTokens(bytes, position, end, 1 + (unsignedAt(bytes, position, end) ?? 0));
+        entryKinds.push(kind);
+        visit(kind, 1);
+      }
     }
   } catch {
     // The command is malformed, so it fails without running a handler.

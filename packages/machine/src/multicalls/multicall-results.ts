@@ -6,6 +6,7 @@ import type { BatchResults, RslError, Slot } from '@rsl/core';
 import { type MachineCodec, resultKinds } from '../codec/machine-codec.ts';
 import type { ResultMeter } from '../execution/result-meter.ts';
 import { packTokens, packTokensIntoScratch } from '../values/tokens.ts';
+import { tokensOf } from '../values/value-codec.ts';
 import { ValueListWriter } from './value-lists.ts';
 
 /** The label of each call's value in the list. */
@@ -41,9 +42,7 @@ export class MulticallResults implements BatchResults {
     this.#header = `${slot}.${offset}`;
     this.#results = results;
     this.#codec = codec;
-    this.#writer = results.isWanted(i)
-      ? new ValueListWriter(this.#header, /* bytesMax */ Infinity)
-      : undefined;
+    this.#writer = results.isWanted(i) ? new ValueListWriter(this.#header) : undefined;
     this.#offset = offset;
   }
 
@@ -72,8 +71,9 @@ export class MulticallResults implements BatchResults {
 
   #add(outcome: number, value: unknown, tokens?: unknown[]): void {
     const writer = this.#writer;
-    if (writer !== undefined && !writer.tryAddToRun(outcome, value))
-      writer.add(tokens ?? this.#codec.tokenizeResult(outcome, value));
+    if (tokens !== undefined) writer?.add(tokens);
+    else if (writer?.tryAddToRun(outcome, value) === false)
+      writer.add(tokensOf(outcome, value, 'result'));
     this.#offset += 1;
   }
 

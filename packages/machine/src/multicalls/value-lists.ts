@@ -1,70 +1,51 @@
 /**
  * Encodes the many values of a multicall as one array of tokens (see values/tokens.ts). Each value
- * has a label: the command name for an argument, or the result kind for a result. Consecutive
- * values tend to have the same label and property names, so these are not repeated.
+ * has a label: the command name for an argument, or the result kind for a result. Values tend to
+ * differ only in their *leaves*: the strings, numbers, booleans and times at any depth. So the
+ * label, the property names and the rest of the structure are not repeated; see shape.ts.
  *
- * The array consists of a header token, the number of values, and a sequence of entries. There are
- * two kinds of entry:
- * - Full: a number n, then n tokens, which are the label and the encoded value.
- * - Run: `true`, a count, then that many values. They have the same label and shape as the last
- *   full entry, and are stored without property names.
+ * The array consists of a header token, the number of values, and a sequence of these two:
+ * - An entry: a number n, then n tokens, which are the label and the encoded value.
+ * - A run: `true`, the index of an earlier entry, a count, a width, then `count` values of `width`
+ *   tokens each. A value is that entry with these tokens in place of its leaves.
  *
- * For example, after the full entry for `add({ x: 1, y: 2 })`, the run `true, 2, 3, 4, 5, 6` stands
- * for `add({ x: 3, y: 4 })` and `add({ x: 5, y: 6 })`.
+ * For example, if the first entry is `add({ x: 1, y: [2] })`, the run `true, 0, 2, 2, 3, 4, 5, 6`
+ * stands for `add({ x: 3, y: [4] })` and `add({ x: 5, y: [6] })`.
  */
-import { flatObjectKeys, flatObjectValues } from '../values/flat-object.ts';
-import { isSingleToken, tags } from '../values/tokens.ts';
+import { bytesMaxOfToken } from '../values/tokens.ts';
 import { readValue, tokensOf } from '../values/value-codec.ts';
+import { malformed, Shape } from './shape.ts';
 
 const runMarker = true;
-const noEntry = [undefined];
-/** An upper bound on the bytes of a token, not counting the contents of strings and binary data. */
-const tokenBytesMax = 9;
-
+export const runPrefixTokens = 4;
+/** Upper bounds for the array's length, the header and the count; and for what precedes a value. */
+const listPrefixBytes = 16;
+const valuePrefixBytes = 10;
 /** The index of the first entry. */
 const entriesStart = 2;
-/** Stands for `undefined` in a run, so that every value takes at least one byte. */
-const undefinedPlaceholder = 0;
-/**
- * The limit on the average length of the property names in a run. A value may take one byte, but
- * gets its name back whenever it is encoded alone, as after a schema or in a result.
- */
-const averageKeyLengthMax = 32;
 
-/**
- * The shape of a run's values: `undefined`, a scalar, or an object with a scalar under each of
- * these keys.
- */
-type Shape = 'undefined' | 'scalar' | readonly string[];
+class Entry {
+  /** The label and the tokens of the value. */
+  readonly tokens: readonly unknown[];
+  readonly index: number;
+  #shape: Shape | null | undefined;
 
-/** Returns the shape of an entry's value, or undefined if a run cannot hold such values. */
-function shapeOf(entry: readonly unknown[]): Shape | undefined {
-  if (entry.length === 2) return 'scalar';
-  if (entry.length === 3 && entry[1] === null && entry[2] === tags.undefined) return 'undefined';
-  const keys = flatObjectKeys(entry, 1);
-  // Empty objects would take no tokens, so a run of a few bytes could decode to billions of them.
-  if (keys === undefined || keys.length === 0) return undefined;
-  let length = 0;
-  for (const key of keys) length += key.length;
-  return length <= averageKeyLengthMax * keys.length ? keys : undefined;
+  constructor(tokens: readonly unknown[], index: number) {
+    this.tokens = tokens;
+    this.index = index;
+  }
+
+  /** Null if no run may refer to this entry. */
+  get shape(): Shape | null {
+    return this.#shape === undefined ? (this.#shape = Shape.of(this.tokens) ?? null) : this.#shape;
+  }
 }
 
-function bytesMaxOfToken(token: unknown): number {
-  // A UTF-16 code unit takes at most 3 bytes in UTF-8.
-  if (typeof token === 'string') return tokenBytesMax + 3 * token.length;
-  if (typeof token !== 'object' || token === null) return tokenBytesMax;
-  return tokenBytesMax + (token as Uint8Array).length;
-}
-
-function bytesMaxOfTokens(tokens: readonly unknown[]): number {
+export function bytesMaxOfTokens(tokens: readonly unknown[]): number {
   let bytes = 0;
   for (let i = 0; i < tokens.length; i += 1) bytes += bytesMaxOfToken(tokens[i]);
   return bytes;
 }
-
-/** An upper bound on the bytes that `add(entry)` uses, including the start of a run after it. */
-export const bytesMaxOfEntry = (entry: readonly unknown[]): number =>
-  2 * tokenBytesMax + bytesMaxOfTokens(entry);
 
 export class ValueListWriter {
   readonly tokens: unknown[];
@@ -72,161 +53,158 @@ export class ValueListWriter {
   freeBytes: number;
   /** The number of values so far. */
   count = 0;
-  /** The label and the tokens of the last value that was passed to `add`. */
-  #entry: readonly unknown[] = noEntry;
-  /** The shape of that value, computed on first use. */
-  #shape: Shape | undefined;
-  /** The index in `tokens` of the current run's count, or 0 if the last entry is not a run. */
-  #countIndex = 0;
+  /** How many of the latest entries a value is compared with. It keeps the time linear. */
+  searchedEntriesMax = 32;
+  readonly #entries: Entry[] = [];
+  /** By label, the entry that the last value has used. */
+  readonly #lastEntries = new Map<unknown, Entry>();
+  /** If `tokens` ends with a run: its entry, and the position of its count. */
+  #runEntry: Entry | undefined;
+  #countPosition = 0;
 
-  constructor(header: unknown, bytesMax: number) {
+  constructor(header: unknown, bytesMax = Infinity) {
     this.tokens = [header, 0];
-    this.freeBytes = bytesMax - 3 * tokenBytesMax; // The array's length, the header and the count.
-  }
-
-  /** Appends a label and the tokens of a value. The caller must not change `entry` afterwards. */
-  add(entry: readonly unknown[]): void {
-    const { tokens } = this;
-    this.#entry = entry;
-    this.#shape = undefined;
-    this.#countIndex = 0;
-    this.count += 1;
-    this.freeBytes -= bytesMaxOfEntry(entry);
-    tokens.push(entry.length);
-    for (const token of entry) tokens.push(token);
+    this.freeBytes = bytesMax - listPrefixBytes;
   }
 
   /**
-   * Appends `value` if it has the label and shape of the previous value, and fits in `freeBytes`.
-   * Otherwise, changes nothing and returns false. This is much faster than `add`.
+   * Appends a label and the tokens of a value, which the caller must not change afterwards. If they
+   * do not fit in `freeBytes`, changes nothing and returns false.
+   */
+  add(labeled: readonly unknown[]): boolean {
+    const entries = this.#entries;
+    const first = Math.max(0, entries.length - this.searchedEntriesMax);
+    for (let i = entries.length - 1; i >= first; i -= 1) {
+      const entry = entries[i] as Entry;
+      if (entry.tokens.length !== labeled.length || entry.tokens[0] !== labeled[0]) continue;
+      const leaves = entry.shape?.leavesOfTokens(labeled);
+      if (leaves !== undefined) return this.#tryAddLeaves(entry, leaves);
+    }
+    if (!this.#tryReserve(labeled, valuePrefixBytes)) return false;
+    const entry = new Entry(labeled, entries.length);
+    entries.push(entry);
+    this.#lastEntries.set(labeled[0], entry);
+    this.#runEntry = undefined;
+    this.tokens.push(labeled.length);
+    this.#append(labeled);
+    return true;
+  }
+
+  /**
+   * Like `add` for an argument or a primitive, but saves encoding it. Also returns false unless the
+   * value has the same shape as the last one with its label.
    */
   tryAddToRun(label: unknown, value: unknown): boolean {
-    const entry = this.#entry;
-    if (label !== entry[0]) return false;
-    const shape = (this.#shape ??= shapeOf(entry));
-    if (shape === undefined) return false;
-    const { tokens } = this;
-    if (typeof shape === 'string') {
-      const hasShape = shape === 'scalar' ? isSingleToken(value) : value === undefined;
-      if (!hasShape || !this.#growRun(bytesMaxOfToken(value))) return false;
-      tokens[tokens.length] = value ?? undefinedPlaceholder; // V8 does not inline `push` here.
-      return true;
+    const entry =
+      this.#runEntry?.tokens[0] === label ? this.#runEntry : this.#lastEntries.get(label);
+    const leaves = entry?.shape?.leavesOf(value);
+    return leaves !== undefined && this.#tryAddLeaves(entry as Entry, leaves);
+  }
+
+  #tryAddLeaves(entry: Entry, leaves: readonly unknown[]): boolean {
+    const startsRun = entry !== this.#runEntry;
+    if (!this.#tryReserve(leaves, startsRun ? valuePrefixBytes : 0)) return false;
+    if (startsRun) {
+      this.#countPosition = this.tokens.push(runMarker, entry.index, 0, leaves.length) - 2;
+      this.#lastEntries.set(entry.tokens[0], entry);
+      this.#runEntry = entry;
     }
-    const values = flatObjectValues(value, shape);
-    // Reading a Proxy runs user code, which may have caused a call to `add` or `end`.
-    if (values === undefined || this.#entry !== entry) return false;
-    if (!this.#growRun(bytesMaxOfTokens(values))) return false;
-    for (let i = 0; i < values.length; i += 1) tokens[tokens.length] = values[i];
+    (this.tokens[this.#countPosition] as number) += 1;
+    this.#append(leaves);
     return true;
   }
 
-  /** Counts one more value in the current run, or starts a run. False if `bytes` do not fit. */
-  #growRun(bytes: number): boolean {
+  #tryReserve(tokens: readonly unknown[], prefixBytes: number): boolean {
+    if (this.freeBytes === Infinity) return true;
+    const bytes = prefixBytes + bytesMaxOfTokens(tokens);
     if (bytes > this.freeBytes) return false;
     this.freeBytes -= bytes;
-    if (this.#countIndex === 0) this.#countIndex = this.tokens.push(runMarker, 0) - 1;
-    (this.tokens[this.#countIndex] as number) += 1;
-    this.count += 1;
     return true;
   }
 
-  /** Returns the tokens of the list. Afterwards, `tryAddToRun` refuses every value. */
+  #append(added: readonly unknown[]): void {
+    const { tokens } = this;
+    // V8 does not inline `push` here.
+    for (let i = 0; i < added.length; i += 1) tokens[tokens.length] = added[i];
+    this.count += 1;
+  }
+
+  /** Returns the tokens of the list. */
   end(): unknown[] {
-    this.#entry = noEntry;
+    // Refuse further values. A Proxy's code can end the list while `tryAddToRun` reads the Proxy.
+    this.freeBytes = 0;
     this.tokens[1] = this.count;
     return this.tokens;
   }
 }
 
-/** The value of a full entry, and the values of the run that follows it. */
+/** The value of an entry, or the values of a run. */
 export interface LabeledValues<Label = unknown> {
   readonly label: Label;
-  /** The tokens of the full entry, starting with the label. */
-  readonly entry: readonly unknown[];
   readonly values: unknown[];
   /** If true, the only value is the exception that decoding the entry has thrown. */
   readonly isUndecodable: boolean;
 }
 
 /**
- * Decodes the values that follow the header. Throws if the list is malformed, but not if only a
- * value is, so that the value does not affect the others.
+ * Decodes the values that follow the header. Throws if the list is malformed, but not if only an
+ * entry's value is, so that the value does not affect the others.
  */
 export function readValueList(tokens: readonly unknown[], isArgument = false): LabeledValues[] {
   const list: LabeledValues[] = [];
-  let count = 0;
-  for (let position = entriesStart; position < tokens.length; ) {
-    const length = tokens[position];
-    const start = position + 1;
-    if (!isInt32(length) || length < 2 || start + length > tokens.length) throw malformed();
-    position = start + length;
-    const labeled = readEntry(tokens.slice(start, position), isArgument);
-    if (tokens[position] === runMarker) position = readRun(tokens, position + 1, labeled);
-    count += labeled.values.length;
-    list.push(labeled);
+  const entries: Entry[] = [];
+  let total = 0;
+  for (let start = entriesStart, end; start < tokens.length; start = end) {
+    if (tokens[start] === runMarker) {
+      const entry = entries[integerAt(tokens, start + 1, 0)];
+      const count = integerAt(tokens, start + 2, 1);
+      const shape = entry?.shape;
+      if (!shape || tokens[start + 3] !== shape.width) throw malformed();
+      const first = start + runPrefixTokens;
+      end = first + count * shape.width;
+      if (end > tokens.length) throw malformed();
+      const values = new Array<unknown>(count);
+      for (let i = 0; i < count; i += 1) values[i] = shape.build(tokens, first + i * shape.width);
+      list.push({ label: entry.tokens[0], values, isUndecodable: false });
+      total += count;
+    } else {
+      end = start + 1 + integerAt(tokens, start, 2);
+      if (end > tokens.length) throw malformed();
+      const entry = new Entry(tokens.slice(start + 1, end), entries.length);
+      entries.push(entry);
+      list.push(readEntry(entry, isArgument));
+      total += 1;
+    }
   }
-  if (count !== tokens[1]) throw malformed();
+  if (total !== tokens[1]) throw malformed();
   return list;
 }
 
-/** Returns a list of arguments without those at the `removed` indexes. It is never larger. */
-export function removeValues(tokens: readonly unknown[], removed: ReadonlySet<number>): unknown[] {
-  const writer = new ValueListWriter(tokens[0], /* bytesMax */ Infinity);
-  let index = 0;
-  for (const { entry, label, values } of readValueList(tokens)) {
-    for (const [i, value] of values.entries()) {
-      if (removed.has(index + i)) continue;
-      if (i === 0) writer.add(entry);
-      else if (!writer.tryAddToRun(label, value))
-        writer.add(tokensOf(label as string, value, 'args'));
-    }
-    index += values.length;
+function readEntry({ tokens }: Entry, isArgument: boolean): LabeledValues {
+  const label = tokens[0];
+  try {
+    return { label, values: [readValue(tokens, 1, isArgument)], isUndecodable: false };
+  } catch (exception) {
+    return { label, values: [exception], isUndecodable: true };
   }
+}
+
+/**
+ * Returns a list of arguments without those at the `removed` indexes. It fits the same limits,
+ * because values that have shared an entry still do.
+ */
+export function removeValues(tokens: readonly unknown[], removed: ReadonlySet<number>): unknown[] {
+  const writer = new ValueListWriter(tokens[0]);
+  writer.searchedEntriesMax = Infinity;
+  let index = 0;
+  for (const { label, values } of readValueList(tokens))
+    for (const value of values)
+      if (!removed.has(index++)) writer.add(tokensOf(label, value, 'args'));
   return writer.end();
 }
 
-function readEntry(entry: unknown[], isArgument: boolean): LabeledValues {
-  const label = entry[0];
-  try {
-    const values = [readValue(entry, 1, isArgument)];
-    return { label, entry, values, isUndecodable: false };
-  } catch (exception) {
-    return { label, entry, values: [exception], isUndecodable: true };
-  }
-}
-
-/** Appends the values of a run to those of its full entry. Returns the position after the run. */
-function readRun(
-  tokens: readonly unknown[],
-  countIndex: number,
-  { entry, isUndecodable, values }: LabeledValues,
-): number {
-  const count = tokens[countIndex];
-  const shape = shapeOf(entry);
-  if (shape === undefined || isUndecodable || !isInt32(count) || count < 1) throw malformed();
-  const start = countIndex + 1;
-  const end = start + count * (typeof shape === 'string' ? 1 : shape.length);
-  if (end > tokens.length) throw malformed();
-  if (typeof shape === 'string') {
-    for (let i = start; i < end; i += 1)
-      values.push(shape === 'scalar' ? checkScalar(tokens[i]) : undefined);
-    return end;
-  }
-  for (let position = start; position < end; position += shape.length) {
-    const object: Record<string, unknown> = {};
-    for (let i = 0; i < shape.length; i += 1)
-      object[shape[i] as string] = checkScalar(tokens[position + i]);
-    values.push(object);
-  }
-  return end;
-}
-
-function checkScalar(token: unknown): unknown {
-  if (typeof token === 'object' || Number.isNaN(token)) throw malformed();
+function integerAt(tokens: readonly unknown[], position: number, min: number): number {
+  const token = tokens[position];
+  if (typeof token !== 'number' || (token | 0) !== token || token < min) throw malformed();
   return token;
 }
-
-const isInt32 = (token: unknown): token is number =>
-  typeof token === 'number' && (token | 0) === token;
-
-const malformed = (): Error => new Error('the multicall is malformed');

@@ -87,6 +87,13 @@ function throwIfRefused(refusal: Error | undefined, mapStack?: (error: unknown) 
   throw refusal;
 }
 
+/** Calls `run`. If the schemas are those of a copy, patches the globals once for all of them. */
+export function runManySchemas<T>({ schemas = {} }: AnyDefinition, run: () => T): T {
+  const [first] = Object.values(schemas);
+  const isCopy = first !== undefined && evaluators.has(first['~standard'].validate);
+  return isCopy ? withPatchedGlobals('copy', run) : run();
+}
+
 /**
  * Calls `run`, in which a timeout may end a schema without running its `finally` blocks. Whatever
  * must not be interrupted happens before: a new evaluation of the copy, and patching the globals.

@@ -205,8 +205,7 @@ export class StateLoader {
 
   #readWork(tokens: readonly unknown[]): void {
     if (!tokens.every((token) => token instanceof Uint8Array)) throw foreignSnapshotError();
-    // Copy all tokens first, because decoding one of them may overwrite the others.
-    for (const record of tokens.map((token) => Buffer.from(token))) this.#onWork?.(record);
+    for (const token of tokens) this.#onWork?.(Buffer.from(token));
   }
 
   /** Returns the state. Throws if it is incomplete, or if any bytes are left. */

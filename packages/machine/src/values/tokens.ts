@@ -12,8 +12,6 @@
  * numbers. Replicas compare these bytes, so the encoding of a value must never change.
  */
 import { Packr, REUSE_BUFFER_MODE } from 'msgpackr/pack';
-import { Unpackr } from 'msgpackr/unpack';
-import { copyTo } from '@rsl/bytes';
 
 export const tags = {
   null: 0,
@@ -37,9 +35,8 @@ export const tags = {
 const byteOrderMark = 0xfeff;
 
 /**
- * True if msgpackr preserves the string exactly. It loses lone surrogates, which UTF-8 cannot
- * encode. It can also lose a leading byte order mark, because it decodes long strings with
- * TextDecoder.
+ * True if a token preserves the string exactly. UTF-8 cannot encode lone surrogates, and
+ * TextDecoder drops a leading byte order mark.
  */
 export const isEncodedLosslessly = (text: string): boolean =>
   // Node 20 has `isWellFormed`, but the ES2023 types do not.
@@ -54,8 +51,25 @@ export function isSingleToken(value: unknown): boolean {
   return typeof value === 'boolean';
 }
 
+/** For a longer string, a loop is slower than a call of `Buffer.byteLength`. */
+const scannedLengthMax = 24;
+
+export function utf8BytesOf(text: string): number {
+  if (text.length > scannedLengthMax) return Buffer.byteLength(text);
+  let bits = 0;
+  for (let i = 0; i < text.length; i += 1) bits |= text.charCodeAt(i);
+  return bits < 0x80 ? text.length : Buffer.byteLength(text);
+}
+
+/** A close upper bound on the bytes of a packed token. */
+export function bytesMaxOfToken(token: unknown): number {
+  if (typeof token === 'string') return (token.length < 64 ? 2 : 5) + utf8BytesOf(token);
+  if (typeof token === 'number') return (token & 0xffff) === token ? 3 : 9;
+  if (token === null || typeof token === 'boolean') return 1;
+  return typeof token === 'object' ? 5 + (token as Uint8Array).length : 9;
+}
+
 const packr = new Packr({ useRecords: false });
-const unpackr = new Unpackr({ useRecords: false });
 
 /**
  * If an output exceeds this size, msgpackr's buffer is replaced with a small one to free memory.
@@ -104,37 +118,72 @@ export function packTokensIntoScratch(tokens: readonly unknown[]): Uint8Array {
 }
 
 /**
- * A reusable buffer into which small inputs are copied. Otherwise msgpackr would create a DataView
- * for each input array, which takes longer than decoding a small value.
- */
-const smallInput = new Uint8Array(4_096);
-
-/**
- * Decodes the range [start, end) of untrusted bytes. A binary token is a view that is valid only
- * until the next call.
+ * Decodes the range [start, end) of untrusted bytes. A binary token is a view of `bytes`.
+ *
+ * Throws unless the range holds exactly one array of scalars. msgpackr would accept more: deeply
+ * nested arrays, which could overflow one replica's stack but not another's, and extension types,
+ * which let a few bytes expand to a huge value.
  */
 export function unpackTokens(bytes: Uint8Array, start: number, end: number): unknown[] {
-  checkScalarArray(bytes, start, end);
-  return unpack(bytes, start, end) as unknown[];
+  let position = firstTokenAt(bytes, start);
+  const count = tokenCountAt(bytes, start);
+  if (count > end - position) throw wrongSizeError(end - start);
+  const tokens = new Array<unknown>(count);
+  for (let i = 0; i < count; i += 1) {
+    const next = position < end ? endOfScalar(bytes, position) : end + 1;
+    if (next > end) throw wrongSizeError(end - start);
+    tokens[i] = scalarAt(bytes, position, next);
+    position = next;
+  }
+  if (position !== end) throw wrongSizeError(end - start);
+  return tokens;
 }
+
+const wrongSizeError = (bytes: number): Error =>
+  new Error(`the MessagePack array does not fill its ${bytes} bytes exactly`);
 
 /** Decodes only the first token of the array in `bytes`. Throws if there is none. */
 export function unpackFirstToken(bytes: Uint8Array): unknown {
   const start = firstTokenAt(bytes, 0);
   const end = start < bytes.length ? endOfScalar(bytes, start) : Infinity;
   if (end > bytes.length) throw new Error('the MessagePack array has no complete element');
-  return unpack(bytes, start, end);
+  return scalarAt(bytes, start, end);
 }
 
-function unpack(bytes: Uint8Array, start: number, end: number): unknown {
-  const length = end - start;
-  if (length > smallInput.length) {
-    // Pass a new view, because msgpackr adds a `dataView` property to the array that it is given.
-    const view = new Uint8Array(bytes.buffer, bytes.byteOffset + start, length);
-    return unpackr.unpack(view);
+const numberBytes = new DataView(new ArrayBuffer(8));
+
+/** Decodes the token at `position`, given its `endOfScalar`. */
+function scalarAt(bytes: Uint8Array, position: number, end: number): unknown {
+  const type = bytes[position] as number;
+  const next = position + 1;
+  if (type < 0x80) return type;
+  if (type < 0xc0) return stringAt(bytes, next, end);
+  if (type <= 0xc3) return type === 0xc0 ? null : type === 0xc3;
+  if (type >= 0xe0) return type - 0x100;
+  if (type >= 0xd9) return stringAt(bytes, next + (1 << (type - 0xd9)), end);
+  if (type >= 0xcc && type <= 0xce) return uintAt(bytes, next, end - next);
+  if (type <= 0xc6) return bytes.subarray(next + (1 << (type - 0xc4)), end);
+  for (let i = next; i < end; i += 1) numberBytes.setUint8(i - next, bytes[i] as number);
+  if (type === 0xca) return numberBytes.getFloat32(0);
+  if (type === 0xcb) return numberBytes.getFloat64(0);
+  if (type === 0xcf) return numberBytes.getBigUint64(0);
+  if (type === 0xd3) return numberBytes.getBigInt64(0);
+  return numberBytes.getInt32(0) >> (32 - 8 * (end - next)); // int 8, 16 or 32
+}
+
+/** Reusable arrays for the characters of short strings, by length. */
+const charCodes = Array.from({ length: 65 }, (_, length) => Array.from({ length }, () => 0));
+const textDecoder = new TextDecoder();
+
+/** The string shares memory with nothing, so the state can keep it. */
+function stringAt(bytes: Uint8Array, start: number, end: number): string {
+  if (end - start < charCodes.length) {
+    const codes = charCodes[end - start] as number[];
+    let bits = 0;
+    for (let i = 0; i < codes.length; i += 1) bits |= codes[i] = bytes[start + i] as number;
+    if (bits < 0x80) return String.fromCharCode.apply(undefined, codes);
   }
-  copyTo(smallInput, 0, bytes, start, end);
-  return unpackr.unpack(smallInput, length);
+  return textDecoder.decode(bytes.subarray(start, end));
 }
 
 /** The position of the first token of the array at `start`. Throws if there is no array. */
@@ -160,19 +209,6 @@ export function unsignedAt(bytes: Uint8Array, position: number, end: number): nu
   if (type < 0xcc || type > 0xce) return undefined;
   const width = 1 << (type - 0xcc);
   return position + width < end ? uintAt(bytes, position + 1, width) : undefined;
-}
-
-/**
- * Throws unless the range holds exactly one array of scalars. Deeply nested arrays could overflow
- * one replica's stack but not another's, and msgpackr's extension types let a few bytes expand to a
- * huge value.
- */
-function checkScalarArray(bytes: Uint8Array, start: number, end: number): void {
-  let position = firstTokenAt(bytes, start);
-  let count = tokenCountAt(bytes, start);
-  for (; count > 0 && position < end; count -= 1) position = endOfScalar(bytes, position);
-  if (count > 0 || position !== end)
-    throw new Error(`the MessagePack array does not fill its ${end - start} bytes exactly`);
 }
 
 /** The payload sizes of the types 0xca (float 32) to 0xd3 (int 64). */

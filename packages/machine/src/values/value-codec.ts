@@ -3,8 +3,8 @@
  */
 import { RslError } from '@rsl/core';
 import { type Contents, readContents } from './contents.ts';
-import { flatObjectTokens, readFlatObject } from './flat-object.ts';
-import { isSingleToken } from './tokens.ts';
+import { notPlain, PlainReader, plainTokensOf, plainWeightMax } from './plain-data.ts';
+import { isSingleToken, tags } from './tokens.ts';
 import { type ObjectBuilder, ValueReader } from './value-reader.ts';
 import { type ObjectSource, ValueWriter, writePrimitive } from './value-writer.ts';
 
@@ -79,15 +79,18 @@ export function writeValue(
   throw new RslError('RSL_COMMAND_TOO_LARGE', `${message}; split the call`);
 }
 
-/** Like `writeValue([header], …)`, but faster for primitives and for objects of primitives. */
+/** Like `writeValue([header], …)`, but faster for the most common values. */
 export function tokensOf(
   header: unknown,
   value: unknown,
   name: ValueName,
-  weightMax?: number,
+  weightMax = Infinity,
 ): unknown[] {
   if (isSingleToken(value)) return [header, value];
-  return flatObjectTokens(header, value) ?? writeValue([header], value, name, weightMax);
+  if (value === undefined) return [header, null, tags.undefined];
+  const tokens =
+    weightMax < plainWeightMax ? undefined : plainTokensOf(header, value, name === 'args');
+  return tokens ?? writeValue([header], value, name, weightMax);
 }
 
 /** Returns the value whose tokens run from `position` to the end. Throws if they are malformed. */
@@ -97,13 +100,9 @@ export function readValue(
   isArgument = false,
   builder?: ObjectBuilder,
 ): unknown {
-  const first = tokens[position];
-  // Fast path: a single scalar token is its own value. A bare NaN token is malformed, because NaN
-  // is encoded as `tags.nan`.
-  if (position === tokens.length - 1 && typeof first !== 'object' && !Number.isNaN(first))
-    return first;
-  const flatObject = readFlatObject(tokens, position);
-  if (flatObject !== undefined) return flatObject;
+  const value =
+    builder === undefined ? new PlainReader(tokens, isArgument).read(position) : notPlain;
+  if (value !== notPlain) return value;
   const reader = new ValueReader(isArgument, builder);
   reader.read(tokens, position);
   return reader.end();

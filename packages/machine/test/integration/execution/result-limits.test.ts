@@ -133,15 +133,20 @@ test('finds the kinds of the calls in a multicall without decoding it', () => {
     ...times(200, () => ['b'] as const),
     ['a', [true, [true]]],
     ...times(2, () => ['c', true] as const),
+    ['b'],
   ]);
   const visits: number[][] = [];
   forEachCall(bytes, 0, bytes.length, (...visit) => visits.push(visit));
   const [a, b, c] = ['a', 'b', 'c'].map(kindOf);
   expect(visits).toEqual([
-    [a, 3],
-    [b, 200],
     [a, 1],
-    [c, 2],
+    [a, 2],
+    [b, 1],
+    [b, 199],
+    [a, 1],
+    [c, 1],
+    [c, 1],
+    [b, 1],
   ]);
 });
 

@@ -279,13 +279,13 @@ describe('limits', () => {
   });
 
   test.each([
-    ['too many calls', [300, 2, 'echo', 0, true, 299, ...times(299, () => 0)], 'TOO_LARGE'],
+    ['too many calls', [300, 2, 'echo', 0, true, 0, 299, 1, ...times(299, () => 0)], 'TOO_LARGE'],
     ['too many bytes', [1, 2, 'echo', 'x'.repeat(9_000)], 'TOO_LARGE'],
-    ['more calls than it claims', [1, 2, 'echo', 0, true, 2, 0, 0], 'UNREADABLE'],
+    ['more calls than it claims', [1, 2, 'echo', 0, true, 0, 2, 1, 0, 0], 'UNREADABLE'],
     ['a count that is not an unsigned integer', [1n, 2, 'echo', 0], 'UNREADABLE'],
     [
       'a run that would repeat a long property name',
-      [2, 6, 'loose', null, tags.object, 2, 'k'.repeat(4_000), 0, true, 1, 0],
+      [2, 6, 'loose', null, tags.object, 2, 'k'.repeat(4_000), 0, true, 0, 1, 1, 0],
       'UNREADABLE',
     ],
     ['a forged refusal', [1, 2, false, 'RSL_HEAP_FULL'], 'UNREADABLE'],
@@ -318,7 +318,7 @@ test('a multicall that is resent with more calls gets no errors of other clients
     failedCallsOf(other, [1, 2, 'fail', 'exception']),
   ];
   expect(await Promise.all(inOneSlot)).toEqual([[], [0]]);
-  expect(await failedCallsOf(own, [2, 2, 'echo', 0, true, 1, 0])).toEqual([]);
+  expect(await failedCallsOf(own, [2, 2, 'echo', 0, true, 0, 1, 1, 0])).toEqual([]);
 });
 
 test('closing the client sends the calls of an open multicall first', async () => {
@@ -334,7 +334,7 @@ test('closing the client sends the calls of an open multicall first', async () =
 describe('the replica that validates a command', () => {
   const gate = { refusalOf: () => undefined, onRefused: () => expect.unreachable() };
   const multicallOf = (name: string, key: string, value: unknown): Uint8Array =>
-    packTokens([true, 2, 6, name, null, tags.object, 2, key, value, true, 1, value]);
+    packTokens([true, 2, 6, name, null, tags.object, 2, key, value, true, 0, 1, 1, value]);
 
   test('encodes it again only if a schema has changed it', () => {
     const { codec } = recorder.create();

@@ -23,6 +23,10 @@ const shapes: fc.Arbitrary<unknown>[] = [
   objectWith('__proto__'),
   objectWith('\ud800'),
   fc.array(fc.nat(1)),
+  fc.record(
+    { at: fc.date(), lines: fc.array(objectWith('a'), { maxLength: 2 }) },
+    { noNullPrototype: true },
+  ),
 ];
 const similarValues = fc
   .constantFrom(...shapes)
@@ -37,8 +41,9 @@ test('any list of values is restored exactly, and is no larger than the writer e
         if (writer.tryAddToRun(label, value)) valuesInRuns += 1;
         else writer.add(tokensOf(label, value, 'result'));
       }
+      const { freeBytes } = writer;
       const bytes = packTokens(writer.end());
-      expect(bytes.length).toBeLessThanOrEqual(bytesMax - writer.freeBytes);
+      expect(bytes.length).toBeLessThanOrEqual(bytesMax - freeBytes);
       const restored = readValueList(unpackTokens(bytes, 0, bytes.length)).flatMap(
         ({ label, values }) => values.map((value) => [label, describeValue(value)]),
       );
@@ -74,17 +79,33 @@ test.each([
 });
 
 test.each([
-  ['another count than the header', [2, 'x', 0, true, 2, 0, 0]],
-  ['no entry before it', [true, 1, 0]],
-  ['too few values', [2, 'x', 0, true, 2, 0]],
-  ['a negative count', [2, 'x', 0, true, -2]],
-  ['a fractional count', [2, 'x', 0, true, 1.5, 0, 0]],
-  ['a view of the input', [2, 'x', 0, true, 1, Uint8Array.of(1)]],
-  ['NaN', [6, 'x', null, tags.object, 2, 'a', 0, true, 1, NaN]],
-  ['the key __proto__', [6, 'x', null, tags.object, 2, '__proto__', 0, true, 1, 0]],
-  ['empty objects', [4, 'x', null, tags.object, 0, true, 2 ** 30]],
+  ['another count than the header', [2, 'x', 0, true, 0, 2, 1, 0, 0]],
+  ['no entry before it', [true, 0, 1, 1, 0]],
+  ['too few values', [2, 'x', 0, true, 0, 2, 1, 0]],
+  ['a negative count', [2, 'x', 0, true, 0, -2, 1]],
+  ['a fractional count', [2, 'x', 0, true, 0, 1.5, 1, 0, 0]],
+  ['a view of the input', [2, 'x', 0, true, 0, 1, 1, Uint8Array.of(1)]],
+  ['NaN', [6, 'x', null, tags.object, 2, 'a', 0, true, 0, 1, 1, NaN]],
+  ['the key __proto__', [6, 'x', null, tags.object, 2, '__proto__', 0, true, 0, 1, 1, 0]],
+  ['empty objects', [4, 'x', null, tags.object, 0, true, 0, 2 ** 30, 1]],
+  ['an unknown entry', [2, 'x', 0, true, 1, 1, 1, 0]],
+  ['another width than its entry', [2, 'x', 0, true, 0, 1, 2, 0]],
+  ['a text as a time', [4, 'x', null, tags.date, 0, true, 0, 1, 1, '2020']],
+  ['an integer as a name', [6, 'x', null, tags.object, 2, '1023', 0, true, 0, 1, 1, 0]],
+  ['many objects for each leaf', [8, ...tokensOf('x', [[0]], 'args'), true, 0, 1, 1, 0]],
 ])('a run with %s is malformed', (_, tokens) => {
   expect(() => readValueList(['header', 2, ...tokens])).toThrow('malformed');
+});
+
+test('names are written once per shape, although labels and shapes alternate', () => {
+  const writer = new ValueListWriter(true);
+  for (let id = 0; id < 10; id += 1) {
+    const lines = Array.from({ length: 1 + (id % 2) }, () => id);
+    writer.add(tokensOf('reserve', { id, lines }, 'args'));
+    writer.add(tokensOf('ship', id, 'args'));
+  }
+  const strings = writer.end().filter((token) => typeof token === 'string');
+  expect(strings).toEqual(['reserve', 'id', 'lines', 'ship', 'reserve', 'id', 'lines']);
 });
 
 test('a Proxy is encoded like its target, so that replicas with equal results agree', () => {

@@ -1,0 +1,37 @@
+/** Tests the decoding of tokens, and the estimate of their size, against msgpackr. */
+import fc from 'fast-check';
+import { unpack } from 'msgpackr/unpack';
+import { expect, test } from 'vitest';
+import { bytesMaxOfToken, endOfScalar, isSingleToken, packTokens, unpackTokens } from './tokens.ts';
+
+test('a token is restored exactly, and takes no more bytes than estimated', () => {
+  const text = fc.oneof(fc.string(), fc.constantFrom('a', 'é', 'a€', '😀', 'a\ufeff'));
+  const string = fc.tuple(text, fc.nat(70)).map(([part, count]) => part.repeat(count));
+  const numbers = [fc.integer({ min: -300, max: 300 }), fc.integer(), fc.double(), fc.bigInt()];
+  const scalar = fc.oneof<fc.Arbitrary<unknown>[]>(string, ...numbers, fc.boolean());
+  fc.assert(
+    fc.property(fc.oneof(scalar.filter(isSingleToken), fc.uint8Array()), (token) => {
+      const bytes = packTokens([token]);
+      expect(unpackTokens(bytes, 0, bytes.length)).toStrictEqual([token]);
+      expect(bytes.length - 1).toBeLessThanOrEqual(bytesMaxOfToken(token));
+    }),
+    { numRuns: 1_000 },
+  );
+});
+
+test('every type of number is decoded as by msgpackr', () => {
+  const payload = fc.uint8Array({ minLength: 8, maxLength: 8 });
+  fc.assert(
+    fc.property(fc.integer({ min: 0xca, max: 0xd3 }), payload, (type, rest) => {
+      const bytes = Uint8Array.of(0x91, type, ...rest);
+      const end = endOfScalar(bytes, 1);
+      expect(unpackTokens(bytes, 0, end)).toStrictEqual(unpack(bytes.slice(0, end)));
+    }),
+    { numRuns: 500 },
+  );
+});
+
+test('invalid UTF-8 is decoded to replacement characters', () => {
+  const bytes = Uint8Array.of(0x92, 0xa2, 0x61, 0xc3, 0xa3, 0xed, 0xa0, 0x80);
+  expect(unpackTokens(bytes, 0, bytes.length)).toEqual(['a\ufffd', '\ufffd'.repeat(3)]);
+});
