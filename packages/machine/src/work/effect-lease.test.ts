@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { EffectLease } from './effect-lease.ts';
 
-async function renew(barrierMs: number) {
+async function renew(...barriersMs: number[]) {
   const time = { nowMs: 0, wallMs: 0 };
   const clock = {
     nowMs: () => time.nowMs,
@@ -12,23 +12,31 @@ async function renew(barrierMs: number) {
     defer() {},
   };
   let wasHeld = false;
-  const barrier = async (): Promise<void> => void (time.nowMs = barrierMs);
+  const barrier = async (): Promise<void> => void (time.nowMs += barriersMs.shift() ?? 0);
   const lease: EffectLease = new EffectLease(clock, barrier, () => {
     wasHeld = lease.isHeld(time.nowMs);
   });
-  lease.renewIfDue(0);
   expect(lease.isHeld(0)).toBe(false);
-  await setImmediate();
+  while (barriersMs.length > 0) {
+    lease.renewIfDue(time.nowMs);
+    await setImmediate();
+  }
   return { lease, time, wasHeld };
 }
 
 test.each([
   [0, 60],
   [30, 150],
-  [1_000, 250],
+  [200, 250],
 ])('a barrier of %i ms grants its own turn, and %i ms from its start', async (barrierMs, ms) => {
   const { lease, wasHeld } = await renew(barrierMs);
   expect([wasHeld, lease.isHeld(ms - 1), lease.isHeld(ms)]).toEqual([true, true, false]);
+});
+
+test('a barrier that spans a pause grants nothing, but a slow network starts effects', async () => {
+  expect((await renew(30, 1_000)).wasHeld).toBe(false);
+  const { lease, time, wasHeld } = await renew(30, 1_000, 1_200);
+  expect([wasHeld, lease.isHeld(time.nowMs)]).toEqual([true, false]);
 });
 
 test('a lease ends while the computer is suspended', async () => {

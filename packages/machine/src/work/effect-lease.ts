@@ -22,7 +22,8 @@ export class EffectLease {
   /** The monotonic clock may stand still while the computer is suspended. */
   #untilWallMs = -Infinity;
   #renewAtMs = -Infinity;
-  /** True in the microtasks that follow a barrier, so that even the slowest one starts effects. */
+  #lastBarrierMs = 0;
+  /** True in the microtasks that follow a barrier, so that effects start on the slowest network. */
   #isJustRenewed = false;
 
   /** `barrier` must not reject. */
@@ -45,12 +46,15 @@ export class EffectLease {
     const startWallMs = this.#clock.wallMs();
     this.#renewAtMs = Infinity;
     await this.#barrier();
+    const barrierMs = Math.max(this.#clock.nowMs() - startMs, this.#clock.wallMs() - startWallMs);
     // Cover this barrier, and a next one that takes twice as long.
-    const leaseMs = Math.min(leaseMsMax, 3 * (this.#clock.nowMs() - startMs) + graceMs);
+    const leaseMs = Math.min(leaseMsMax, 3 * barrierMs + graceMs);
     this.#untilMs = startMs + leaseMs;
     this.#untilWallMs = startWallMs + leaseMs;
     this.#renewAtMs = startMs + renewAfterMs;
-    this.#isJustRenewed = true;
+    // An unusually slow barrier may span a pause, in which a new leader has completed the effects.
+    this.#isJustRenewed = barrierMs < Math.max(leaseMsMax, 2 * this.#lastBarrierMs);
+    this.#lastBarrierMs = barrierMs;
     process.nextTick(() => (this.#isJustRenewed = false));
     this.#onRenewed();
   }

@@ -31,6 +31,8 @@ interface Quota {
 
 /** The quota of the jobs that have hung. Those of keys have a prefix. */
 const hungQuota = 'hung';
+/** Inherited jobs go first and idle during their reports, so they leave half of a key's quota. */
+const inheritedPrefix = 'inherited ';
 const noQuotas: readonly string[] = [];
 /** `take` passes over at most this many jobs, because finding a key decodes the payload. */
 const passedJobsMax = 2_000;
@@ -139,7 +141,8 @@ export class JobQueue {
     const effect = this.#effect;
     const max =
       name === hungQuota ? Math.ceil(effect.concurrencyMax / 2) : concurrencyPerKeyOf(effect);
-    return (this.#quotas.get(name)?.running ?? 0) < max;
+    const isShared = this.#ownCount > 0 && name.startsWith(inheritedPrefix);
+    return (this.#quotas.get(name)?.running ?? 0) < (isShared ? max / 2 : max);
   }
 
   #quotaOf(name: string): Quota {
@@ -149,12 +152,13 @@ export class JobQueue {
     return quota;
   }
 
-  #quotasOf({ effect, hasHung }: Job): readonly string[] {
+  #quotasOf({ attempt, effect, hasHung, isInherited }: Job): readonly string[] {
     const hung = hasHung ? [hungQuota] : noQuotas;
     const { key } = this.#effect;
     try {
       if (key === undefined) return hung;
-      return [String(indexKeyOf(`key ${key(payloadOf(effect))}`)), ...hung];
+      const name = String(indexKeyOf(`key ${key(payloadOf(effect))}`));
+      return isInherited && attempt === 1 ? [inheritedPrefix + name, name] : [name, ...hung];
     } catch (exception) {
       this.#onKeyFailed(effect, exception);
       return ['no key', ...hung];

@@ -60,14 +60,17 @@ test.each<[number, string, Send, EffectOptions<number>]>([
   await until('no effect to be pending', () => pending() === 0);
 });
 
-test('an inherited backlog shrinks without holding up new effects', async () => {
-  const { commands, load, run } = await startGroup(30);
+test.each<[string, EffectOptions<number>, number]>([
+  ['no key', {}, 80],
+  ['one key', { key: () => 'same' }, 20],
+])('an inherited backlog with %s shrinks beside new effects', async (_, options, inheritedMin) => {
+  const { commands, load, run } = await startGroup(30, options);
   await commands.send(2_000);
   const started = { inherited: 0, own: 0 };
   await run((n) => (started[n <= 2_000 ? 'inherited' : 'own'] += 1));
   await load(2_000);
   expect(started.own).toBeGreaterThan(1_800);
-  expect(started.inherited).toBeGreaterThan(80);
+  expect(started.inherited).toBeGreaterThan(inheritedMin);
 });
 
 test('a deposed leader that does not notice stops before its successor starts', async () => {
