@@ -1,7 +1,7 @@
 /** How long a read barrier lets a leader start effects. */
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { EffectLease } from './effect-lease.ts';
+import { EffectLease, leaseWaitMs } from './effect-lease.ts';
 
 async function renew(...barriersMs: number[]) {
   const time = { nowMs: 0, wallMs: 0 };
@@ -43,4 +43,9 @@ test('a lease ends while the computer is suspended', async () => {
   const { lease, time } = await renew(0);
   time.wallMs = 1_000;
   expect(lease.isHeld(0)).toBe(false);
+});
+
+test('the longest lease on a slow clock ends before the wait on a fast one', async () => {
+  const { lease } = await renew(200);
+  expect(lease.isHeld((leaseWaitMs / 1.25) * 0.8)).toBe(false);
 });

@@ -8,8 +8,8 @@ import type { Clock } from '@rsl/core';
 
 /** Counts from the start of the barrier, at which no later leader can have been elected. */
 const leaseMsMax = 250;
-/** How long a new leader leaves inherited effects alone. It allows for clocks that drift. */
-export const leaseWaitMs = 300;
+/** How long a new leader leaves inherited effects alone. Clock rates may be from 0.8 to 1.25. */
+export const leaseWaitMs = 400;
 const renewAfterMs = 20;
 /** A lease also ends if its renewal is this late, so that a leader without a quorum stops soon. */
 const graceMs = 60;
