@@ -71,7 +71,7 @@ test.each([false, true])(
   },
 );
 
-test('the commit ignores a new object that has been replaced, unless it has another place', async () => {
+test('the commit ignores a replaced new object, unless it has another place', async () => {
   const solo = start(0, (state) => {
     const kept = (state.prices = { id: 1 });
     state.prices = { notStorable: () => {} };
