@@ -181,8 +181,8 @@ export class ArrayView extends ProxyView {
 
   #setLength(value: unknown): void {
     const { data, owner } = this;
+    const next = Number(value); // A `valueOf` can change the length.
     const { length } = data;
-    const next = Number(value);
     if (next >>> 0 !== next) throw new RangeError('Invalid array length');
     if (next <= length) return void this.replace(next, length - next, [], /* isWanted */ false);
     this.#checkMayHaveHoles(next);
@@ -305,9 +305,10 @@ define('reduce reduceRight', (view, args, native) => {
 });
 
 define('splice', (view, args) => {
+  const from = toInteger(args[0]); // A `valueOf` can change the length.
+  const count = args.length === 1 ? Infinity : Math.max(0, toInteger(args[1]));
   const { length } = view.data;
-  const start = toStart(args[0], length);
-  const count = args.length === 1 ? length : Math.max(0, toInteger(args[1]));
+  const start = toStart(from, length);
   return view.replace(start, Math.min(count, length - start), args.slice(2));
 });
 

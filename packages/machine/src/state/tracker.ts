@@ -152,8 +152,8 @@ export class Tracker implements Transactions, ViewOwner {
   }
 
   #dropViews(): void {
+    this.#drafts?.restoreOriginals(); // It can run a getter, which can create views.
     this.#views = [];
-    this.#drafts?.restoreOriginals();
     this.#drafts = undefined;
   }
 
@@ -268,11 +268,10 @@ export class Tracker implements Transactions, ViewOwner {
   prepare(parent: View, key: unknown, value: unknown): unknown {
     if (!isObject(value)) return checkPrimitive(parent, key, value);
     this.#checkMayWrite(parent);
-    const view = this.#findView(value);
-    if (view !== undefined) return this.#place(view);
     this.#isReadingDrafts = true;
     try {
-      return this.#place(this.#keepOriginals(this.#createNew(parent, key, value)));
+      const view = this.#findView(value);
+      return this.#place(view ?? this.#keepOriginals(this.#createNew(parent, key, value)));
     } finally {
       this.#isReadingDrafts = false;
     }

@@ -102,3 +102,35 @@ test('a getter of a new object cannot change the state while that object is stor
   await expect(solo.commands.run()).rejects.toThrow(errorWith('RSL_UNSUPPORTED_VALUE', 'getter'));
   expect(solo.machine.state).toEqual(createState(3));
 });
+
+test.each<[string, (rows: unknown[], shrink: () => number) => unknown]>([
+  ['a position', (rows, shrink) => rows.splice({ valueOf: shrink } as never, 0, 'new')],
+  ['a stored proxy', (rows, shrink) => rows.push(new Proxy({}, { get: () => void shrink() }))],
+])('a command is undone although reading %s has shortened the array', async (_, write) => {
+  const solo = start(100, ({ rows }) => {
+    write(rows, () => (rows.length === 100 && rows.shift(), 100));
+    throw new Error('undo');
+  });
+  await expect(solo.commands.run()).rejects.toThrow(/undo|getter/);
+  expect(solo.machine.state).toEqual(createState(100));
+});
+
+test('a getter that runs after its call leaves no view to the next call', () => {
+  const machine = defineMachine({
+    state: () => ({ at: new Date(0), last: {} }),
+    commands: {
+      run(state) {
+        state.at.setTime(state.at.getTime() + 1);
+        state.last = {
+          get at() {
+            return state.at.getTime();
+          },
+        };
+        state.last = {};
+      },
+    },
+  });
+  const solo = new Solo(machine.create());
+  solo.execute({ name: 'run' }, { name: 'run' });
+  expect(solo.machine.state.at).toEqual(new Date(2));
+});
