@@ -18,6 +18,7 @@ import type { Tracker } from '../state/tracker.ts';
 import { StoreFaultError } from '../state/transactions.ts';
 import { checkSynchronous, discardIfPromise } from '../definition/synchronous.ts';
 import { isObject } from '../values/contents.ts';
+import { PrimitivePool } from '../values/primitive-pool.ts';
 import {
   foreignSnapshotError,
   saveState,
@@ -148,7 +149,7 @@ export class StateStorage {
     return () => {
       this.#releaseState();
       const work = new PendingWork();
-      const loader = new StateLoader(cellBuilder, (record) => work.addRecord(decodeRecord(record)));
+      const loader = new StateLoader(cellBuilder, recordLoaderOf(work));
       for (const chunk of chunks) loader.add(chunk);
       this.#state.tracker?.replace(loader.loaded?.state as object);
       this.#state.work.replaceWith(work);
@@ -181,8 +182,7 @@ export class StateStorage {
     const { tracker } = this.#state;
     const isPlain = tracker !== undefined;
     const work = new PendingWork();
-    const onWork = (record: Uint8Array): void => work.addRecord(decodeRecord(record));
-    const loader = new StateLoader(isPlain ? cellBuilder : undefined, onWork);
+    const loader = new StateLoader(isPlain ? cellBuilder : undefined, recordLoaderOf(work));
     for (let bytes = 0; loader.loaded === undefined; ) {
       const { done, value } = await chunks.next();
       if (done === true) throw foreignSnapshotError();
@@ -254,6 +254,12 @@ export class StateStorage {
   async #interruptSaves(): Promise<void> {
     await Promise.allSettled([...this.#openStreams].map((stream) => stream.interrupt()));
   }
+}
+
+/** Returns a function that adds a saved timer or effect to `work`. */
+function recordLoaderOf(work: PendingWork): (record: Uint8Array) => void {
+  const pool = new PrimitivePool();
+  return (record) => work.addRecord(decodeRecord(record, pool));
 }
 
 /** True for a built-in collection or its iterator, neither of which is a point-in-time view. */

@@ -14,6 +14,7 @@
  * which keeps the table of names small.
  */
 import { put32, SeededMap, u32At } from '@rsl/bytes';
+import { PrimitivePool } from './primitive-pool.ts';
 import { packTokens, unpackTokens } from './tokens.ts';
 import { LiveSource, readValue, tokensOf } from './value-codec.ts';
 import { type ObjectBuilder, ValueReader } from './value-reader.ts';
@@ -138,7 +139,7 @@ export class StateLoader {
   /** `onWork` receives each record of pending work. */
   constructor(builder?: ObjectBuilder, onWork?: (record: Uint8Array) => void) {
     this.#onWork = onWork;
-    this.#reader = new ValueReader(/* isArgument */ false, builder);
+    this.#reader = new ValueReader(/* isArgument */ false, builder, new PrimitivePool());
   }
 
   /** The state, once it is complete. Streamed items may follow it. */

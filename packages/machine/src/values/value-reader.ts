@@ -22,11 +22,14 @@ import {
 } from './argument-limits.ts';
 import { hole } from './contents.ts';
 import { binaryTypes } from './object-types.ts';
+import type { PrimitivePool } from './primitive-pool.ts';
 import { tags } from './tokens.ts';
 
 /** An object whose items are still being read. A key counts as an item. */
 interface OpenContainer extends IndexRecord {
   readonly target: object;
+  /** What the builder has put in the place of `target`. */
+  readonly object: object;
   readonly tag: number;
   remaining: number;
   /** The length with which an array was created. If it is 0, the items are pushed. */
@@ -48,6 +51,8 @@ export interface ObjectBuilder {
   wrap(tag: number, object: object): object;
   /** Called with the result of `wrap` for each further reference to it. */
   onReferenced(object: object): void;
+  /** Called with the result of `wrap` once an object of a state has all of its items. */
+  onComplete?(object: object): void;
 }
 
 export const plainBuilder: ObjectBuilder = {
@@ -65,6 +70,7 @@ const objectsPerPage = 8_192;
 export class ValueReader {
   readonly #builder: ObjectBuilder;
   readonly #isArgument: boolean;
+  readonly #pool: PrimitivePool | undefined;
   #nameChecker: NameChecker | undefined;
   #surcharge = 0;
   /**
@@ -82,7 +88,8 @@ export class ValueReader {
   #value: unknown;
 
   /** If `isArgument` is true, the limits of argument-limits.ts apply. */
-  constructor(isArgument = false, builder = plainBuilder) {
+  constructor(isArgument = false, builder = plainBuilder, pool?: PrimitivePool) {
+    this.#pool = pool;
     this.#builder = builder;
     this.#isArgument = isArgument;
   }
@@ -112,7 +119,7 @@ export class ValueReader {
       else this.#value = item;
       this.#hasValue = true;
       while (stack.length > 0 && (stack[stack.length - 1] as OpenContainer).remaining === 0)
-        complete(stack.pop() as OpenContainer);
+        complete(stack.pop() as OpenContainer, this.#builder);
     }
   }
 
@@ -136,12 +143,16 @@ export class ValueReader {
   #readItem(): unknown {
     const token = this.#next();
     // A `null` token means that a type tag follows.
-    if (token === null) return this.#readTagged(this.#nextInteger());
+    if (token === null) return this.#share(this.#readTagged(this.#nextInteger()));
     if (typeof token === 'object') throw malformed('binary data without a type');
     // NaN must use `tags.nan`. A raw NaN has many possible bit patterns, and only some JavaScript
     // engines preserve them, so it could make replicas differ.
     if (Number.isNaN(token)) throw malformed('a NaN without a tag');
-    return token;
+    return this.#share(token);
+  }
+
+  #share(item: unknown): unknown {
+    return this.#pool === undefined ? item : this.#pool.share(item);
   }
 
   #readTagged(tag: number): unknown {
@@ -192,6 +203,7 @@ export class ValueReader {
     if (isArgument) this.#addSurcharge(surchargeOf(tag, remaining));
     this.#stack.push({
       target,
+      object,
       tag,
       remaining,
       key: undefined,
@@ -347,8 +359,8 @@ function makeSparse(container: OpenObject): void {
 }
 
 /** Finishes an object whose items have all been read. */
-function complete({ heldItems, tag, target }: OpenContainer): void {
-  if (heldItems === undefined) return;
+function complete({ heldItems, object, tag, target }: OpenContainer, builder: ObjectBuilder): void {
+  if (heldItems === undefined) return builder.onComplete?.(object);
   refuse(keysProblemOf(heldItems, tag === tags.set ? 1 : 2));
   if (tag === tags.set) for (const item of heldItems) (target as Set<unknown>).add(item);
   else {

@@ -5,6 +5,7 @@
  */
 import type { Backlogs, SessionId, Slot } from '@rsl/core';
 import type { AnyDefinition, Invocation } from '../definition/definition.ts';
+import { PrimitivePool } from '../values/primitive-pool.ts';
 import { Blocklist } from './blocklist.ts';
 import {
   addedTimersMaxOf,
@@ -481,7 +482,9 @@ export class PendingWork {
   readFrom(values: Iterable<Uint8Array>): void {
     const loaded = new PendingWork();
     const idOf = (record: WorkRecord): number => ('id' in record ? record.id : record.nextId);
-    const records = Array.from(values, decodeRecord).sort((a, b) => idOf(a) - idOf(b));
+    const pool = new PrimitivePool();
+    const records = Array.from(values, (value) => decodeRecord(value, pool));
+    records.sort((a, b) => idOf(a) - idOf(b));
     if ('id' in (records.at(-1) ?? {}))
       throw new Error('the stored timers and effects are incomplete: their next ID is missing');
     for (const record of records) loaded.addRecord(record);

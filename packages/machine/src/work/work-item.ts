@@ -3,6 +3,7 @@
  * MessagePack array: either the item's fields and any status, or the fields of the header.
  */
 import { createHash } from 'node:crypto';
+import type { PrimitivePool } from '../values/primitive-pool.ts';
 import { packTokens, packTokensToLatin1, unpackTokens } from '../values/tokens.ts';
 import { readValue, tokensOf } from '../values/value-codec.ts';
 import type { Positioned } from './priority-queue.ts';
@@ -252,9 +253,9 @@ const recordTypes = new RegExp(
     '(( number){3}( string| object){3})?| number( boolean string number string boolean)*)$',
 );
 
-/** Throws if `bytes` is not a record. */
-export function decodeRecord(bytes: Uint8Array): WorkRecord {
-  const tokens = unpackTokens(bytes, 0, bytes.length);
+/** Throws if `bytes` is not a record. Records with the same `pool` share names and messages. */
+export function decodeRecord(bytes: Uint8Array, pool?: PrimitivePool): WorkRecord {
+  const tokens = unpackTokens(bytes, 0, bytes.length).map((token) => pool?.share(token) ?? token);
   const [id, kindIndex, name, packed, timeMs, dueAtMs, isRelative, isFromTimer, ...rest] = tokens;
   const kind = kinds[kindIndex as number];
   const isItem = kind !== undefined && packed instanceof Uint8Array;

@@ -8,7 +8,7 @@ import { decodeRecord, payloadOf } from '../../../src/work/work-item.ts';
 import { createDisk, type Disk, MailStore, storedMailer, storeOn } from '../../stored-mailer.ts';
 
 const storedItemsOf = ({ data }: Disk) =>
-  Array.from(data.work.values(), decodeRecord).filter((record) => 'id' in record);
+  Array.from(data.work.values(), (value) => decodeRecord(value)).filter((record) => 'id' in record);
 
 async function open(disk = createDisk(), machine = storedMailer) {
   const solo = new Solo(machine.create(storeOn(disk)));
