@@ -377,6 +377,9 @@ importers:
       uplot:
         specifier: 'catalog:'
         version: 1.6.32
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
     devDependencies:
       '@types/pg':
         specifier: 'catalog:'

@@ -2,7 +2,11 @@ import { defineConfig, type Options } from 'tsup';
 import { createBuildConfig } from '../../tools/repo/build/tsup-preset.ts';
 
 // A node copies its machine's module, so each machine must be an entry, apart from the other code.
-const machines = { bank: 'src/typed/machines/bank.ts', ledger: 'src/typed/machines/ledger.ts' };
+const machines = {
+  bank: 'src/typed/machines/bank.ts',
+  ledger: 'src/typed/machines/ledger.ts',
+  shop: 'src/typed/machines/shop.ts',
+};
 const scenarioEntries = {
   ...machines,
   counters: 'src/scenarios/watches/counters.ts',

@@ -32,3 +32,5 @@ export function spreadsOf<T extends object>(runs: readonly T[]): Spreads<T> {
   const entries = names.map((name) => [name, spreadOf(runs.map((run) => run[name] as number))]);
   return Object.fromEntries(entries) as Spreads<T>;
 }
+
+export const randomBelow = (limit: number): number => Math.floor(Math.random() * limit);

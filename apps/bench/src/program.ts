@@ -9,6 +9,7 @@ import {
   type ExternalGroupOptions,
   readLevels,
   sessionsNeededFor,
+  typedLoadKinds,
   type Workload,
 } from './workload.ts';
 
@@ -66,7 +67,7 @@ export function createProgram(actions: CliActions): Command {
     .addOption(
       choiceOption('--api <kind>', 'raw bytes, or defineMachine calls', ['bytes', 'typed']),
     )
-    .addOption(choiceOption('--load <kind>', 'commands of --api typed', ['deposits', 'transfers']))
+    .addOption(choiceOption('--load <kind>', 'commands of --api typed', typedLoadKinds))
     .option('--runs <n>', 'number of runs; the median is reported', integerParser(1, 101), 5)
     .option('--profile <path>', 'after the runs, write CPU profiles to this directory')
     .addOption(new Option('--preset <name>', 'predefined workload').choices(Object.keys(presets)))
@@ -76,7 +77,7 @@ export function createProgram(actions: CliActions): Command {
     .action((parsed: Flags, command: Command) => {
       if (parsed.api === 'typed')
         return runTyped(toTypedRunOptions(parsed, command), parsed.json === true);
-      if (parsed.load === 'transfers') command.error('error: --load requires --api typed');
+      if (parsed.load !== 'deposits') command.error('error: --load requires --api typed');
       const hasInFlight = command.getOptionValueSource('inFlight') !== 'default';
       const preset = hasInFlight || parsed.preset === undefined ? {} : presets[parsed.preset];
       const flags: Flags = { ...parsed, ...preset };

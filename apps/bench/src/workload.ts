@@ -27,7 +27,7 @@ export interface Workload {
   /** If set, clients send queries at this consistency level instead of commands. */
   readonly reads: (typeof readLevels)[number] | undefined;
   /** The commands of `--api typed`. Default: `deposits`. */
-  readonly typedLoad?: 'deposits' | 'transfers';
+  readonly typedLoad?: (typeof typedLoadKinds)[number];
   /** The size of each command, at least 8 bytes. */
   readonly payloadBytes: number;
   /** The number of commands that all clients together keep in flight (closed-loop load). */
@@ -87,3 +87,8 @@ export interface Measurement {
   /** The clients' CPU usage, as an average number of busy cores. */
   readonly cores: number;
 }
+
+export const typedLoadKinds = ['deposits', 'transfers', 'orders', 'orders-without-effect'] as const;
+
+export const isOrderLoad = (load: Workload['typedLoad']): boolean =>
+  load === 'orders' || load === 'orders-without-effect';

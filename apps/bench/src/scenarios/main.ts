@@ -4,8 +4,10 @@ import { reportError, runCommandLine } from '../command-line.ts';
 import { exitCodeOf, type Verdict } from '../verdict.ts';
 
 const scenarioRoles: Roles = {
-  'compared-node': async (setup) => (await import('./compare/rsl.ts')).nodeFunctions(setup),
-  'compared-client': async () => new (await import('./compare/client.ts')).ComparedClient(),
+  'transfers-node': async (setup) => (await import('./compare/rsl.ts')).bankNodeFunctions(setup),
+  'transfers-client': async () => new (await import('./compare/client.ts')).TransferClient(),
+  'orders-node': async (setup) => (await import('./compare/rsl.ts')).shopNodeFunctions(setup),
+  'orders-client': async () => new (await import('./compare/client.ts')).OrderClient(),
   'counted-slots': async (setup) =>
     (await import('./instructions/slots.ts')).runCountedSlots(setup),
   'counted-timers': async (setup) =>

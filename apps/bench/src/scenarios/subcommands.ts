@@ -42,14 +42,16 @@ export function addScenarios(bench: Command, runScenario: RunScenario): void {
       runScenario(async () => (await loaders[name]()).run(command.opts() as never)),
     );
   };
+  addCompareScenario(add);
   addThroughputScenarios(add);
   addSnapshotScenarios(add);
   addRuntimeScenarios(add);
   addWatchScenario(add);
 }
 
-function addThroughputScenarios(add: AddScenario): void {
-  add('compare', 'Compares transfers between accounts in RSL, PostgreSQL and etcd.')
+function addCompareScenario(add: AddScenario): void {
+  add('compare', 'Compares RSL with PostgreSQL and etcd, on orders and on transfers.')
+    .addOption(new Option('--workload <name>', 'measure only one').choices(['orders', 'transfers']))
     .option(
       '--round-trip-ms <numbers>',
       'round trips between replicas; 0 is loopback, and any other needs root',
@@ -59,8 +61,11 @@ function addThroughputScenarios(add: AddScenario): void {
     .option('--rounds <n>', 'how often to measure each system (default: 5)', integerParser(1, 101))
     .option('--chart <file>', 'write an SVG chart')
     .option('--save <file>', 'write the samples as JSON')
-    .option('--load <file>', 'read saved samples instead of measuring')
+    .option('--load <files...>', 'read saved samples instead of measuring')
     .option(...smallOption);
+}
+
+function addThroughputScenarios(add: AddScenario): void {
   add('tracking', 'Compares handlers on a tracked state and on ordinary objects.').option(
     ...smallOption,
   );

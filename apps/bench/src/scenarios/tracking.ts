@@ -3,6 +3,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { defineMachine, type MachineInstance } from '@rsl/machine';
 import { median, roundTo } from '../math.ts';
+import { addOrder, createShop, type NewOrder } from '../typed/machines/shop.ts';
+import { RandomOrders } from '../typed/shop.ts';
 import type { Verdict } from '../verdict.ts';
 
 const createState = (size: number) => ({
@@ -17,6 +19,10 @@ const keysPerCommand = 500;
 const rounds = 41;
 const growthMax = 2;
 const shiftRatioMax = 2;
+/** An idiom must meet one of these two targets. */
+const idiomRatioMax = 20;
+const idiomNsPerRowMax = 100;
+const orderHeapRatioMax = 1.4;
 const undo = new Error('undo');
 
 const set: Handler = ({ map }, keys) => keys.forEach((key) => map.set(key, key + 1));
@@ -41,6 +47,30 @@ const operations: Record<string, { run: Handler; restore?: Handler; untracked?: 
   shift: { run: ({ list }, keys) => keys.forEach(() => list.shift()), restore: push },
 };
 
+const createRows = (length: number) => ({
+  rows: Array.from({ length }, (_, id) => ({ id, n: 0 })),
+});
+type Rows = ReturnType<typeof createRows>;
+
+/** Everyday updates that visit or copy a whole array. */
+const idioms: Record<string, (state: Rows, id: number) => void> = {
+  find({ rows }) {
+    const lastId = rows.length - 1;
+    (rows.find((row) => row.id === lastId) as { n: number }).n += 1;
+  },
+  filter: (state, id) => void (state.rows = state.rows.filter((row) => row.id !== id)),
+  spread: (state, id) => void (state.rows = [...state.rows, { id, n: 0 }]),
+  slice: (state) => void (state.rows = state.rows.slice(-state.rows.length)),
+};
+
+function heapBytes(): number {
+  setFlagsFromString('--expose-gc');
+  const collectGarbage = runInNewContext('gc') as () => void;
+  // One collection can leave garbage behind that only the next one frees.
+  for (let i = 0; i < 2; i += 1) collectGarbage();
+  return process.memoryUsage().heapUsed;
+}
+
 function timeMs(run: () => unknown): number {
   const startMs = performance.now();
   run();
@@ -49,16 +79,22 @@ function timeMs(run: () => unknown): number {
 
 /** Returns a function that runs a handler as a command of its own slot. */
 function startMachine<S>(state: () => S) {
-  let handler: (current: S) => unknown;
-  const run = (current: S): unknown => handler(current);
+  let handler: (current: S, args: unknown) => unknown;
+  const run = (current: S, args: unknown): unknown => handler(current, args);
   const definition = defineMachine({ state, commands: { run }, queries: { run } });
   const machine: MachineInstance = definition.create();
-  const bytes = machine.codec.encodeCommand({ name: 'run' });
-  const commands = { count: 1, bytes, start: () => 0, end: () => bytes.length };
-  const results = { isWanted: () => false, push() {}, recordError() {} };
+  const bareCall = machine.codec.encodeCommand({ name: 'run' });
+  let failures = 0;
+  const results = { isWanted: () => false, push() {}, recordError: () => void (failures += 1) };
   let slot = 0;
   return {
-    execute(next: typeof handler): void {
+    checkSucceeded(): void {
+      if (failures > 0) throw new Error(`${failures} of ${slot} measured commands failed`);
+    },
+    execute(next: typeof handler, args?: unknown): void {
+      const bytes =
+        args === undefined ? bareCall : machine.codec.encodeCommand({ name: 'run', args });
+      const commands = { count: 1, bytes, start: () => 0, end: () => bytes.length };
       handler = next;
       slot += 1;
       const position = { slot, timeMs: 0, version: 1, memoryBytesMax: 2 ** 30 };
@@ -66,7 +102,7 @@ function startMachine<S>(state: () => S) {
       machine.execute({ ...context, ...commands, session: () => undefined }, results);
       machine.endSlot?.(context);
     },
-    query: (next: typeof handler): unknown => ((handler = next), machine.query?.(bytes)),
+    query: (next: typeof handler): unknown => ((handler = next), machine.query?.(bareCall)),
   };
 }
 
@@ -90,10 +126,39 @@ function measureRatios(size: number, names: readonly string[]): Record<string, n
   return Object.fromEntries(selected.map(([name, operation]) => [name, measure(operation)]));
 }
 
+function measureIdiom(update: (typeof idioms)[string], rowCount: number) {
+  const medianMs = (count: number, runOnce: (id: number) => void): number =>
+    median(Array.from({ length: 2 * count }, (_, id) => timeMs(() => runOnce(id))).slice(count));
+  const plain = createRows(rowCount);
+  const plainMs = medianMs(5 * rounds, (id) => update(plain, id));
+  const machine = startMachine(() => createRows(rowCount));
+  const ms = medianMs(rounds, (id) => machine.execute((state) => update(state, id)));
+  machine.checkSucceeded();
+  return { ratio: roundTo(ms / plainMs, 1), nsPerRow: Math.round((1e6 * ms) / rowCount) };
+}
+
+/** Measures the heap of a reserved order and its entry in the customer's set, without its timer. */
+function measureOrderHeap(count: number) {
+  const orders = new RandomOrders();
+  const bytesPerOrder = (add: (order: NewOrder) => void): number => {
+    add(orders.create());
+    const before = heapBytes();
+    // As in a decoded request, each string of the clone is a separate, flat copy.
+    for (let i = 0; i < count; i += 1) add(structuredClone(orders.create()));
+    const after = heapBytes();
+    add(orders.create()); // Keeps the state reachable until it has been measured.
+    return Math.round((after - before) / count);
+  };
+  const [plain, machine] = [createShop(), startMachine(createShop)];
+  const reserve = (state: typeof plain, order: unknown) =>
+    addOrder(state, order as NewOrder, /* expiry */ 1);
+  const untrackedBytes = bytesPerOrder((order) => reserve(plain, order));
+  const trackedBytes = bytesPerOrder((order) => machine.execute(reserve, order));
+  machine.checkSucceeded();
+  return { untrackedBytes, trackedBytes, ratio: roundTo(trackedBytes / untrackedBytes, 2) };
+}
+
 function measureAccounts(count: number) {
-  setFlagsFromString('--expose-gc');
-  const collectGarbage = runInNewContext('gc') as () => void;
-  const heapBytes = (): number => (collectGarbage(), process.memoryUsage().heapUsed);
   const create = () => new Map<string, { balance: number; owner: number }>();
   type Accounts = ReturnType<typeof create>;
   const fill = (accounts: Accounts): void => {
@@ -133,7 +198,19 @@ export async function run({ small }: { readonly small?: boolean }): Promise<Verd
   const ratios = { small: measureRatios(1_000, names), large: measureRatios(large, names) };
   const { shift = 0 } = measureRatios(medium, ['shift']);
   const isFlat = names.every((n) => (ratios.large[n] ?? 0) <= growthMax * (ratios.small[n] ?? 0));
-  const verdict = { isCorrect: true, isFast: small === true || (isFlat && shift <= shiftRatioMax) };
-  console.log(JSON.stringify({ ratios, shift, accounts, ...verdict }));
+  const updates = Object.entries(idioms).map(([name, update]) => ({
+    name,
+    ...measureIdiom(update, small ? 1_000 : 10_000),
+  }));
+  const orderHeap = measureOrderHeap(medium);
+  const meetsTargets =
+    isFlat &&
+    shift <= shiftRatioMax &&
+    updates.every(
+      ({ nsPerRow, ratio }) => ratio <= idiomRatioMax || nsPerRow <= idiomNsPerRowMax,
+    ) &&
+    orderHeap.ratio <= orderHeapRatioMax;
+  const verdict = { isCorrect: true, isFast: small === true || meetsTargets };
+  console.log(JSON.stringify({ ratios, shift, accounts, idioms: updates, orderHeap, ...verdict }));
   return verdict;
 }

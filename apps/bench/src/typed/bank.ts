@@ -1,12 +1,17 @@
 /** The callers that generate the load of `rsl-bench --api typed --load transfers`. */
 import type { Commands, Queries } from '@rsl/machine';
+import { randomBelow } from '../math.ts';
 import type { Measurement } from '../workload.ts';
-import { type Callers, measureCallers, optionsFactory, type OptionsKind } from './callers.ts';
+import {
+  type Callers,
+  measureCallers,
+  optionsFactory,
+  type OptionsKind,
+  spreadCallers,
+} from './callers.ts';
 import { accountCount, accountsPerQuery, type bank, idOf } from './machines/bank.ts';
 
 const amountMax = 997;
-
-const randomBelow = (limit: number): number => Math.floor(Math.random() * limit);
 
 /** The bank's API, as provided by a node or a remote client. */
 export interface BankCalls {
@@ -33,10 +38,7 @@ export class BankCallers implements Callers {
 
   /** Spreads `count` callers evenly over `targets`. */
   constructor(targets: readonly BankCalls[], count: number) {
-    this.#targets = Array.from(
-      { length: count },
-      (_, i) => targets[i % targets.length] as BankCalls,
-    );
+    this.#targets = spreadCallers(targets, count);
   }
 
   get balances(): [string, number][] {

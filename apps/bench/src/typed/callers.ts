@@ -30,6 +30,16 @@ export interface Callers {
   measureQueries(ms: number): Promise<Measurement>;
 }
 
+/** Returns the target of each of `count` callers. */
+export const spreadCallers = <T>(targets: readonly T[], count: number): T[] =>
+  Array.from({ length: count }, (_, i) => targets[i % targets.length] as T);
+
+interface CallerHooks<C, R> {
+  readonly checkResult?: (caller: C, result: R) => void;
+  /** False while the caller must continue although the time is over. */
+  readonly canStop?: (caller: C) => boolean;
+}
+
 /**
  * Runs all callers for `ms`. Each caller makes sequential calls, and makes at least one call. A
  * caller stops with an error if a call or `checkResult` throws.
@@ -38,7 +48,7 @@ export async function measureCallers<C, R>(
   callers: readonly C[],
   ms: number,
   call: (caller: C) => Promise<R>,
-  checkResult?: (caller: C, result: R) => void,
+  { canStop, checkResult }: CallerHooks<C, R> = {},
 ): Promise<Measurement> {
   const stats = new LoadStats();
   const endMs = performance.now() + ms;
@@ -48,7 +58,7 @@ export async function measureCallers<C, R>(
       const result = await call(caller);
       checkResult?.(caller, result);
       nowMs = stats.recordSuccess(nowMs);
-    } while (nowMs < endMs);
+    } while (nowMs < endMs || canStop?.(caller) === false);
   };
   const recordError = (error: unknown): void => stats.recordError(String(error));
   await Promise.all(callers.map((caller) => runCaller(caller).catch(recordError)));

@@ -51,8 +51,10 @@ export class LedgerCallers implements Callers {
   }
 
   #measure(ms: number, call: (account: Account) => Promise<number>): Promise<Measurement> {
-    return measureCallers(this.#accounts, ms, call, ({ balance, id }, result) => {
-      if (result !== balance) throw new Error(`the balance of ${id} was not ${balance}`);
+    return measureCallers(this.#accounts, ms, call, {
+      checkResult({ balance, id }, result) {
+        if (result !== balance) throw new Error(`the balance of ${id} was not ${balance}`);
+      },
     });
   }
 }

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connectClient } from '@rsl/client';
 import { withInternalOptions } from '@rsl/core/internal';
 import { nvmLog } from '@rsl/log-nvm';
+import type { EffectsOf } from '@rsl/machine';
 import { connect, type RslNode, startNode } from '@rsl/node';
 import type { NodeMachine } from '@rsl/node/internal';
 import { tcpConnector } from '@rsl/transport-tcp';
@@ -11,12 +12,14 @@ import { ChecksumStateMachine } from '../checksum-state-machine.ts';
 import { LoadGenerator, LoadStats, type SendCommands } from '../load/load-generator.ts';
 import { RandomCommands } from '../load/random-commands.ts';
 import type { MemberSetup } from '../process-group.ts';
-import type { Measurement, Workload } from '../workload.ts';
+import { isOrderLoad, type Measurement, type Workload } from '../workload.ts';
 import { BankCallers, readBalances } from './bank.ts';
 import type { Callers, OptionsKind } from './callers.ts';
 import { LedgerCallers } from './ledger.ts';
 import { bank } from './machines/bank.ts';
 import { ledger } from './machines/ledger.ts';
+import { shop } from './machines/shop.ts';
+import { createShopCallers } from './shop.ts';
 
 const connectsAtOnceMax = 100;
 
@@ -51,11 +54,15 @@ function logOptionOf({ dataDir, workload: { store } }: NodeSetup) {
   return nvmLog(join(dataDir, 'nvm-log'), withInternalOptions({ assumePmem: true }));
 }
 
-async function start<M extends NodeMachine>(machine: M, setup: NodeSetup): Promise<RslNode<M>> {
+async function start<M extends NodeMachine>(
+  machine: M,
+  setup: NodeSetup,
+  options: { readonly effects?: EffectsOf<M> } = {},
+): Promise<RslNode<M>> {
   const { dataDir, id, members, workload } = setup;
   const { isolation } = workload;
   const log = logOptionOf(setup);
-  const node = await startNode({ machine, id, members, dataDir, isolation, log });
+  const node = await startNode({ machine, id, members, dataDir, isolation, log, ...options });
   if (id === 1) await node.createGroup(); // Every run has new data directories.
   return node;
 }
@@ -110,6 +117,11 @@ async function startTypedNode(setup: NodeSetup) {
     const node = await start(bank, setup);
     return { node, callers: new BankCallers([node], inFlight), balances: () => readBalances(node) };
   }
+  if (isOrderLoad(typedLoad)) {
+    const node = await start(shop, setup, { effects: { async receipt() {} } });
+    const callers = createShopCallers([node], inFlight, { withReceipt: typedLoad === 'orders' });
+    return { node, callers, balances: () => node.queries.totals() };
+  }
   const node = await start(ledger, setup);
   const callers = new LedgerCallers([node], `node${setup.id}-`, inFlight);
   return { node, callers, balances: () => node.queries.balances() };
@@ -149,6 +161,10 @@ async function connectCallers({ addresses, workload }: ClientSetup): Promise<Cal
   if (typedLoad === 'transfers') {
     const clients = await connectClients(sessions, () => connect({ machine: bank, addresses }));
     return new BankCallers(clients, inFlight);
+  }
+  if (isOrderLoad(typedLoad)) {
+    const clients = await connectClients(sessions, () => connect({ machine: shop, addresses }));
+    return createShopCallers(clients, inFlight, { withReceipt: typedLoad === 'orders' });
   }
   const clients = await connectClients(sessions, () => connect({ machine: ledger, addresses }));
   return new LedgerCallers(clients, 'client-', inFlight);

@@ -7,7 +7,7 @@ import {
   type WorkloadSummary,
 } from '../summary.ts';
 import type { Verdict } from '../verdict.ts';
-import type { Measurement, Workload } from '../workload.ts';
+import { isOrderLoad, type Measurement, type Workload } from '../workload.ts';
 import type { OptionsKind } from './callers.ts';
 import type { LoadMeasurement } from './node-group.ts';
 
@@ -69,8 +69,10 @@ export function summarizeTypedRuns(
   // Compare loads within the same run. They ran back to back, under similar background activity.
   const ratioOf = (a: LoadName, b: LoadName): Spread =>
     spreadOf(runs.map((run) => roundTo(run[a].commandsPerSecond / run[b].commandsPerSecond, 3)));
+  // The commands of an order do far more work than raw commands, so their ratio has no target.
+  const typedTarget = isOrderLoad(workload.typedLoad) ? {} : { min: 0.7 };
   const ratios: Ratio[] = [
-    { name: 'typed / proposeMany', ...ratioOf('typed', 'bytes'), min: 0.7 },
+    { name: 'typed / proposeMany', ...ratioOf('typed', 'bytes'), ...typedTarget },
     { name: 'timeoutMs / no options', ...ratioOf('timeout', 'typed'), min: 0.9 },
     { name: 'signal / unused signal', ...ratioOf('signal', 'unusedSignal'), min: 0.75 },
     {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { typedLoadNames, type TypedSummary } from '../../src/typed/summary.ts';
 import { parseLastJsonLine, quickRunFlags, runBench } from './program.ts';
 
-test.each(['deposits', 'transfers'])(
+test.each(['deposits', 'transfers', 'orders'])(
   'measures %s, and its exit code matches its verdict',
   async (load) => {
     const flags = ['--api', 'typed', '--runs', '1', '--in-flight', '50', ...quickRunFlags];
@@ -16,7 +16,8 @@ test.each(['deposits', 'transfers'])(
       expect(leaderCpuUs?.median).toBeGreaterThan(0);
       expect(clientCpuUs !== undefined).toBe(name.startsWith('remote'));
     }
-    expect(summary.ratios.flatMap(({ min }) => min ?? [])).toEqual([0.7, 0.9, 0.75, 0.9, 0.75]);
+    const targets = [...(load === 'orders' ? [] : [0.7]), 0.9, 0.75, 0.9, 0.75];
+    expect(summary.ratios.flatMap(({ min }) => min ?? [])).toEqual(targets);
     expect(code).toBe(summary.isFast ? 0 : 3);
   },
   120_000,

@@ -6,9 +6,12 @@ import { waitFor } from '../../wait-for.ts';
 import { addressOf, type Host, runProgram, startProgram } from './hosts.ts';
 import type { System } from './system.ts';
 
-export const forms: System['forms'] = [
-  { name: 'one client', connections: 1, callerCounts: [64, 1_000, 1] },
-];
+export const forms: System['forms'] = {
+  transfers: [{ name: 'one client', connections: 1, callerCounts: [64, 1_000, 1] }],
+  orders: [],
+};
+
+export const warmUpMs = 9_000;
 
 /** The number of accounts that one transaction creates. */
 const accountsPerLoad = 500;

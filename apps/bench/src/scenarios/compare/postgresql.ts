@@ -5,6 +5,7 @@ import pg from 'pg';
 import { accountCount } from '../../typed/machines/bank.ts';
 import { waitFor } from '../../wait-for.ts';
 import { type Host, runProgram, startProgram } from './hosts.ts';
+import { createShop, orderCommandsOf, readTotals, sendReceipts } from './postgresql-shop.ts';
 import type { System } from './system.ts';
 import { connectionPool } from './transfers.ts';
 
@@ -12,11 +13,15 @@ import { connectionPool } from './transfers.ts';
  * A connection commits one transaction at a time, so the best number of connections depends on the
  * round trip to the standbys and on the cores. Each run therefore tries several.
  */
-export const forms: System['forms'] = [
+const pools = [
   { name: '16 connections', connections: 16, callerCounts: [64, 1_000, 1] },
   { name: '64 connections', connections: 64, callerCounts: [64, 1_000] },
   { name: '256 connections', connections: 256, callerCounts: [1_000] },
 ];
+
+export const forms: System['forms'] = { orders: pools, transfers: pools };
+
+export const warmUpMs = 9_000;
 
 const user = 'bench';
 
@@ -72,18 +77,33 @@ export const start: System['start'] = async (testbed, hosts, password) => {
   return { version, findLeader: async () => primary };
 };
 
-export const openBank: System['openBank'] = async ({ ip: host, port }, password) => {
-  const clientsFor = connectionPool(async () => {
+async function connectToPrimary({ ip: host, port }: Host, password: string) {
+  const open = async () => {
     const options = { host, port, user, password, database: 'postgres', pipeline: true };
     const client = new pg.Client(options);
     await client.connect();
     return client;
-  });
-  const [admin] = (await clientsFor(1)) as [pg.Client];
+  };
+  const admin = await open();
   await waitFor('both standbys to stream', async () => {
     const standbys = "SELECT FROM pg_stat_replication WHERE sync_state = 'quorum'";
     return (await admin.query(`${standbys} AND state = 'streaming'`)).rowCount === 2;
   });
+  return { admin, clientsFor: connectionPool(open) };
+}
+
+export const openShop: Required<System>['openShop'] = async (primary, password) => {
+  const { admin, clientsFor } = await connectToPrimary(primary, password);
+  await createShop(admin);
+  return {
+    connect: async ({ connections }) => (await clientsFor(connections)).map(orderCommandsOf),
+    readTotals: () => readTotals(admin),
+    sendReceipts: () => sendReceipts(admin),
+  };
+};
+
+export const openBank: System['openBank'] = async (primary, password) => {
+  const { admin, clientsFor } = await connectToPrimary(primary, password);
   // The free space in each page lets an update leave the index unchanged.
   await admin.query(`CREATE TABLE accounts (id integer PRIMARY KEY, balance bigint NOT NULL)
     WITH (fillfactor = 80)`);

@@ -1,10 +1,12 @@
 /** Summarizes the samples of `bench compare` as tables and as a chart. */
-import { type Spread, spreadOf } from '../../math.ts';
+import { type Spread, spreadOf, sum } from '../../math.ts';
 import { formatNumber, formatSpread } from '../../print.ts';
 import { drawBarChart } from '../../report/bar-chart.ts';
+import type { WorkloadName } from './system.ts';
 
 /** The measurement of one load in one round. */
 export interface Sample {
+  readonly workload: WorkloadName;
   /** The name and the version. */
   readonly system: string;
   readonly form: string;
@@ -17,6 +19,8 @@ export interface Sample {
   readonly pingMs: number;
   readonly perSecond: number;
   readonly p50Ms: number;
+  /** How many snapshots the replicas saved during this load. Counted only for orders in RSL. */
+  readonly snapshots: number;
 }
 
 export interface Results {
@@ -29,12 +33,15 @@ export interface Results {
 /** The load from the leader's process, and the target for its p50 at a round trip of 30 ms. */
 export const onLeader = { form: 'on the leader', perSecond: 1_000, atMs: 30, roundTripsMax: 1.2 };
 
+/** The targets for the throughput of orders over loopback. */
+const orderTargets = { effectRatioMin: 0.7, leadMin: 5 };
+
 /** If a load multiplies the round trip by more than this, the relay has limited the result. */
 const pingGrowthMax = 1.5;
 
 const callerCounts = [1, 64, 1_000];
 const headingOf = (callers: number): string =>
-  callers === 1 ? '1 caller: median latency' : `${formatNumber(callers)} callers: transfers/s`;
+  callers === 1 ? '1 caller: median latency' : `${formatNumber(callers)} callers: commands/s`;
 
 function groupBy<K extends keyof Sample>(samples: readonly Sample[], key: K) {
   const values = [...new Set(samples.map((sample) => sample[key]))];
@@ -56,17 +63,54 @@ function figureOf(ofForm: readonly Sample[], callers: number) {
 
 const relayNote = `* The round trip grew over ${pingGrowthMax}-fold: the relay limited the system.`;
 
-/** Returns whether the target for commands on the leader was met, or not measured. */
+/** Splits the samples into one table for each round trip and workload. */
+function tablesOf(samples: readonly Sample[]) {
+  return groupBy(samples, 'roundTripMs').flatMap(([roundTripMs, ofNetwork]) =>
+    groupBy(ofNetwork, 'workload').map(([workload, all]) => {
+      const network =
+        roundTripMs === 0
+          ? 'over loopback'
+          : `with a round trip of ${roundTripMs} ms between replicas`;
+      const title = `${workload === 'orders' ? 'Orders' : 'Transfers'}, ${network}`;
+      return { all, roundTripMs, title, workload };
+    }),
+  );
+}
+
+/** Returns whether the targets for orders were met. */
+function printOrderRatios(all: readonly Sample[]): boolean {
+  const rateOf = (rounds: readonly Sample[]): number =>
+    spreadOver(rounds, (s) => s.perSecond).median;
+  const bestRateOf = (samples: readonly Sample[]): number => {
+    const loads = groupBy(samples, 'form').flatMap(([, ofForm]) => groupBy(ofForm, 'callers'));
+    return Math.max(...loads.map(([, rounds]) => rateOf(rounds)));
+  };
+  const withEffect = all.filter(({ form, system }) => system === 'RSL' && form === 'one client');
+  const effectRatio =
+    rateOf(withEffect.filter(({ callers }) => callers === 1_000)) /
+    rateOf(all.filter(({ form }) => form === 'without the effect'));
+  const lead = bestRateOf(withEffect) / bestRateOf(all.filter(({ system }) => system !== 'RSL'));
+  const { effectRatioMin, leadMin } = orderTargets;
+  console.log(
+    `With the effect / without: ${formatNumber(effectRatio)}, target ≥ ${effectRatioMin}`,
+  );
+  console.log(`RSL / PostgreSQL, at their best loads: ${formatNumber(lead)}, target ≥ ${leadMin}`);
+  console.log(`Snapshots that RSL saved in the rounds: ${sum(all.map((s) => s.snapshots))}`);
+  return effectRatio >= effectRatioMin && lead >= leadMin;
+}
+
+/** Returns whether every measured target was met. */
 export function printResults({ samples }: Results): boolean {
   let isFast = true;
-  for (const [roundTripMs, all] of groupBy(samples, 'roundTripMs')) {
+  for (const { all, roundTripMs, title, workload } of tablesOf(samples)) {
     const idle = formatSpread(spreadOver(all, ({ idlePingMs }) => idlePingMs));
-    console.log(roundTripMs === 0 ? 'Loopback' : `Round trip of ${roundTripMs} ms, idle: ${idle}`);
+    console.log(roundTripMs === 0 ? title : `${title}, idle: ${idle}`);
     const remote = all.filter(({ form }) => form !== onLeader.form);
     const rows = groupBy(remote, 'system').flatMap(([system, ofSystem]) =>
       groupBy(ofSystem, 'form').map(([form, ofForm]) => [`${system}, ${form}`, rowOf(ofForm)]),
     );
     console.table(Object.fromEntries(rows) as object);
+    if (workload === 'orders' && roundTripMs === 0 && !printOrderRatios(all)) isFast = false;
     const local = all.filter(({ form }) => form === onLeader.form);
     if (local.length === 0) continue;
     const p50 = formatSpread(spreadOver(local, ({ p50Ms }) => p50Ms));
@@ -76,7 +120,7 @@ export function printResults({ samples }: Results): boolean {
     const hasTarget = roundTripMs === onLeader.atMs;
     const target = hasTarget ? `, target ≤ ${onLeader.roundTripsMax}` : '';
     console.log(`In measured round trips: ${formatSpread(ratio)}${target}\n${relayNote}`);
-    if (hasTarget) isFast = ratio.median <= onLeader.roundTripsMax;
+    if (hasTarget) isFast &&= ratio.median <= onLeader.roundTripsMax;
   }
   return isFast;
 }
@@ -104,12 +148,9 @@ function chartCellOf(system: string, ofSystem: readonly Sample[], callers: numbe
 /** Shows the shortest and the longest round trip. */
 export function drawChart({ machine, samples }: Results): string {
   const networks = groupBy(samples, 'roundTripMs').toSorted(([a], [b]) => a - b);
-  const shown = networks.filter((_, i) => i === 0 || i === networks.length - 1);
-  const tables = shown.map(([roundTripMs, all]) => ({
-    title:
-      roundTripMs === 0
-        ? 'Over loopback'
-        : `With a round trip of ${roundTripMs} ms between replicas`,
+  const shown = networks.flatMap(([, all], i) => (i === 0 || i === networks.length - 1 ? all : []));
+  const tables = tablesOf(shown).map(({ all, title }) => ({
+    title,
     headings: callerCounts.map(
       (n) => `${headingOf(n)} (${n === 1 ? 'lower' : 'higher'} is better)`,
     ),
@@ -121,8 +162,9 @@ export function drawChart({ machine, samples }: Results): string {
   }));
   const cells = tables.flatMap(({ rows }) => rows.flatMap((row) => row.cells));
   return drawBarChart(tables, [
-    'Transfers between 100,000 accounts, from one Node process to three durable replicas. ' +
-      'Lines show the range of the rounds.',
+    'An order is three commands, with schemas, nested rows, an index, a timer and a side effect. ' +
+      'A transfer changes two of 100,000 accounts.',
+    'One Node process calls three durable replicas. Lines show the range of the rounds.',
     `All processes share ${machine.processors} and one disk. Node ${machine.node}.`,
     ...(cells.some(({ text }) => text.endsWith('*')) ? [relayNote] : []),
   ]);

@@ -1,4 +1,5 @@
-/** The workload of `bench compare`: transfers between random accounts, in any system. */
+/** A workload of `bench compare`: transfers between random accounts, in any system. */
+import { randomBelow } from '../../math.ts';
 import { accountCount } from '../../typed/machines/bank.ts';
 
 const amountMax = 997;
@@ -14,6 +15,8 @@ export interface Form {
   /** The callers are spread evenly over the connections. */
   readonly connections: number;
   readonly timeoutMs?: number;
+  /** For orders. Default: true. */
+  readonly withReceipt?: boolean;
 }
 
 /** A system's client, connected to the leader. Every account starts with a balance of 0. */
@@ -23,8 +26,6 @@ export interface BankClient {
   /** Returns the balance of every account, in order. */
   readBalances(): Promise<number[]>;
 }
-
-const randomBelow = (limit: number): number => Math.floor(Math.random() * limit);
 
 export class RandomTransfers {
   /** By account, the sum of the transfers that were acknowledged. */
