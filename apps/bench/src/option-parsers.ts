@@ -18,5 +18,8 @@ export function decimalParser(min: number, max: number): (text: string) => numbe
 }
 
 /** Creates an option that accepts one of `choices` and defaults to the first. */
-export const choiceOption = (flags: string, description: string, choices: readonly string[]): Option =>
-  new Option(flags, description).choices(choices).default(choices[0]);
+export const choiceOption = (
+  flags: string,
+  description: string,
+  choices: readonly string[],
+): Option => new Option(flags, description).choices(choices).default(choices[0]);

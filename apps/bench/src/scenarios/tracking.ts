@@ -143,8 +143,8 @@ function measureOrderHeap(count: number) {
   const bytesPerOrder = (add: (order: NewOrder) => void): number => {
     add(orders.create());
     const before = heapBytes();
-    // As in a decoded request, each string of the clone is a separate, flat copy.
-    for (let i = 0; i < count; i += 1) add(structuredClone(orders.create()));
+    // A service would parse each order from a request.
+    for (let i = 0; i < count; i += 1) add(JSON.parse(JSON.stringify(orders.create())) as NewOrder);
     const after = heapBytes();
     add(orders.create()); // Keeps the state reachable until it has been measured.
     return Math.round((after - before) / count);

@@ -20,8 +20,8 @@ export const forms: System['forms'] = {
     { name: 'one client', connections: 1, callerCounts: [64, 1_000, 1] },
   ],
   orders: [
+    { name: 'one client', connections: 1, callerCounts: [1, 64, 1_000] },
     { name: 'without the effect', connections: 1, withReceipt: false, callerCounts: [1_000] },
-    { name: 'one client', connections: 1, callerCounts: [1_000, 64, 1] },
   ],
 };
 
