@@ -53,7 +53,7 @@ const definition = defineMachine({
     fill(state, { first, name }: { first: number; name: string }, { timers }) {
       for (let i = first; i < first + rowsPerSlot; i += 1) fills[name]?.(state, i, timers);
     },
-    releaseTheReservation(_, _id: string) {},
+    releaseTheReservation(_state, _id: string) {},
   },
 });
 

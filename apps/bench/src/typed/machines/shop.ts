@@ -89,7 +89,7 @@ export const shop = defineMachine({
   },
   queries: {
     balance: ({ customers }, id: string) => customers.get(id)?.spent ?? 0,
-    /** The units sold of each item, the amount that each customer has spent, and the open orders. */
+    /** The units sold of each item, the amount spent by each customer, and the open orders. */
     totals({ customers, items, orders }) {
       const totals = new Map([['open orders', orders.size]]);
       for (const [id, { stock }] of items) totals.set(id, initialStock - stock);
