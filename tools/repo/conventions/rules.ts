@@ -111,6 +111,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'p-wait-for',
     'pg', // Only in the scenarios.
     'uplot',
+    'zod',
   ],
   'apps/server': [
     '@rsl/admin',
