@@ -25,6 +25,7 @@ import { bytesOf, Draft, Drafts, hasItems } from './drafts.ts';
 import { ObjectView } from './object-view.ts';
 import type { ReadSets } from './read-sets.ts';
 import { OpenSaves } from './save-source.ts';
+import { shareIfShort } from './short-strings.ts';
 import type { Transactions } from './transactions.ts';
 import {
   allKeys,
@@ -412,7 +413,12 @@ function createData(view: View, { items, name, tag }: Contents): unknown {
   const container = { target: fields as object, indexCount: 0 };
   for (let i = 0; i < items.length; i += 2) {
     if ((items[i] as string).length > keyLengthMax) view.refuse(longNameProblem);
-    addProperty(container, items[i] as string, items[i + 1]);
+    const item = items[i + 1];
+    addProperty(
+      container,
+      items[i] as string,
+      typeof item === 'string' ? shareIfShort(item) : item,
+    );
   }
   return fields;
 }
