@@ -61,10 +61,8 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
    * refuses retries of the skipped calls, until the group switches to another release.
    *
    * If the replica's own data shows that it has executed a listed slot, startup fails with
-   * RSL_INVALID_OPTION, and stores nothing. The other replicas are not asked.
-   *
-   * Once the replica has skipped a slot, it also skips that slot after a restart without this
-   * option. See docs/guide/operations.md, which also explains how to correct a wrong slot number.
+   * RSL_INVALID_OPTION, and stores nothing. The other replicas are not asked. A skip outlasts
+   * restarts without this option. docs/guide/operations.md explains how to correct a wrong one.
    */
   readonly skip?: readonly Slot[];
   /**

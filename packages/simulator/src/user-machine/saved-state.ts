@@ -67,7 +67,9 @@ function decode(chunks: readonly Uint8Array[]): { state: unknown; work: unknown[
   const work: unknown[] = [];
   const loader = new StateLoader(undefined, (bytes) => {
     const item = decodeRecord(bytes);
-    if ('id' in item) work.push({ ...item, payload: payloadOf(item) });
+    if (!('id' in item)) return;
+    const { dueAtMs, id, kind, name, status, timeMs } = item;
+    work.push({ id, kind, name, payload: payloadOf(item), timeMs, dueAtMs, status });
   });
   for (const chunk of chunks) loader.add(chunk);
   const saved = [...loader.takeItems()];
