@@ -11,7 +11,7 @@ import { parseAddress } from '@rsl/transport-tcp';
 import { afterEach, expect, onTestFinished, test } from 'vitest';
 import { serveDashboard } from '../../src/status/dashboard-command.ts';
 
-const patience = { timeout: 120_000 };
+const longWait = { timeout: 120_000 };
 afterEach(() => void (process.exitCode = undefined));
 
 test('status and can-stop show a group on hosts, and leave its metadata alone', async () => {
@@ -22,14 +22,14 @@ test('status and can-stop show a group on hosts, and leave its metadata alone', 
   expect(await rslJson('can-stop', '3', '--wait', '120', ...at)).toMatchObject({ canStop: true });
   const reported = { report: { disk: { usedBytes: expect.any(Number) } } };
   const overview = { health: { kind: 'healthy' }, members: [reported, reported, reported] };
-  await expect.poll(() => rslJson('status', ...at), patience).toMatchObject({ overview });
+  await expect.poll(() => rslJson('status', ...at), longWait).toMatchObject({ overview });
   expect(process.exitCode).toBe(0);
   expect(await node.replica.peerReports()).toContainEqual(
     expect.objectContaining({ id: 2, metadata: 'mine' }),
   );
 
   await hosts.host(3).close();
-  await expect.poll(() => rsl('status', ...at), patience).toContain('sees it: degraded');
+  await expect.poll(() => rsl('status', ...at), longWait).toContain('sees it: degraded');
   expect(process.exitCode).toBe(3);
   expect(await rsl('can-stop', ...at)).toContain('Member 1 must not be stopped');
   expect(process.exitCode).toBe(3);
@@ -52,7 +52,7 @@ test('the dashboard outlives the only member that it was given, and then still a
 
   await group.stop(1);
   const overview = { health: { kind: 'degraded' }, members: [{ isReachable: false }, {}, {}] };
-  await expect.poll(load, patience).toMatchObject({ overview });
+  await expect.poll(load, longWait).toMatchObject({ overview });
   const headers = { 'content-type': 'application/json' };
   const post = async (name: string, body: string) =>
     (await fetch(`${url}api/${name}`, { method: 'POST', headers, body })).text();
@@ -157,9 +157,9 @@ test("a member's certificate reads any amount of status, until the member is rem
   for (let bytes = 0; bytes < 64 * 1024; )
     bytes += JSON.stringify(await member.call('node.status')).length;
 
-  await group.node(1).members.remove(2, { timeoutMs: patience.timeout });
+  await group.node(1).members.remove(2, { timeoutMs: longWait.timeout });
   const identify = () => member.call('node.identity').catch((error: unknown) => error);
-  await expect.poll(identify, patience).toBeInstanceOf(Error);
+  await expect.poll(identify, longWait).toBeInstanceOf(Error);
   const removed = await connect();
   await expect(removed.call('node.status')).rejects.toThrow('not in the group');
 });

@@ -28,7 +28,7 @@ import { copyArgument, SchemaResult, tryCopy } from './stripped-keys.ts';
 const untimedItemsMax = 1_024;
 const untimedTextCostMax = 1_024 ** 2;
 
-/** A schema is refused once it has used `cpuMs` of processor time in each of `attempts` runs. */
+/** A schema is refused once it has used `cpuMs` of CPU time in each of `attempts` runs. */
 interface TimeLimit {
   readonly cpuMs: number;
   readonly attempts: number;
@@ -48,7 +48,7 @@ function manyItemsLimit(): TimeLimit {
 
 const heapBytesPerMs = 4_000_000;
 const cpuMsMin = 80;
-/** Ends the attempts of a schema that waits, and so uses no processor time. */
+/** Ends the attempts of a schema that waits, and so uses no CPU time. */
 const timeoutMsMax = 4_000;
 const singleRunLimit: TimeLimit = { cpuMs: timeoutMsMax, attempts: 1 };
 /** How many elements of binary values a schema may list, as it does if it expects an object. */

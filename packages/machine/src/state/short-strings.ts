@@ -1,4 +1,4 @@
-/** Lets stored rows share short strings, such as a status, which each command decodes anew. */
+/** Lets stored rows share short strings, such as a status, which each command decodes again. */
 
 /** V8 never keeps such a string as a slice of a longer one, so `recent` holds at most 3 MB. */
 const lengthMax = 12;

@@ -11,7 +11,7 @@ const directFailuresMax = 8;
 /** A larger result is measured at once, because each duplicate in a slot gets a copy of it. */
 const unmeasuredResultBytes = 4 * 1024;
 
-/** A client that does not read must not delay its own work for ever. */
+/** A client that does not read must not delay its own work forever. */
 const writeWaitsMax = 3;
 
 export class Replies {
