@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { openDecidedLog } from '@rsl/log-file/inspect';
 import { restoreBackup, silentLogger, startHost, startNode, withReleases } from '@rsl/node';
+import { inspectSnapshots } from '@rsl/snapshot/inspect';
 import { replay } from '@rsl/snapshot/offline';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import {
@@ -86,7 +87,9 @@ describe.each(listReleases())('the data of release %s', (release) => {
   ])("a node's %s starts a new group", async (_, name, path) => {
     const folder = copyFixture(release, name);
     const dataDir = join(folder, 'restored');
-    await restoreBackup({ backup: join(folder, path), dataDir });
+    // A restore refuses the directory of a node whose log may go further, but takes a file.
+    const [newest] = (await inspectSnapshots(join(folder, path))).snapshots;
+    await restoreBackup({ backup: newest?.file as string, dataDir });
     const { delivered, options } = valuesOptions();
     const own = { id: 1, members: { 1: await freeAddress() }, dataDir, log: fileLogOptions };
     const node = await startNode({ ...options, ...own, logger: silentLogger });
