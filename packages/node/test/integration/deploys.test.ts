@@ -295,7 +295,7 @@ test('a migration that lacked memory runs once every member has more', async () 
     ...base(6),
     migrate: {
       2({ log }) {
-        for (let n = 0; n < 140_000; n += 1) log[0] = n;
+        for (let n = 0; n < 140_000; n += 1) log.push(n);
       },
     },
   });
