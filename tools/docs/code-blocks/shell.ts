@@ -63,6 +63,10 @@ function checkArguments(command: Command, [word, ...rest]: readonly string[]): v
       .flatMap((owner) => owner?.options ?? [])
       .find(({ long, short }) => flag === long || flag === short);
     if (option === undefined) throw new Error(`"${command.name()}" has no option ${flag}`);
+    if (option.variadic) {
+      const end = rest.findIndex((next) => next.startsWith('-'));
+      return checkArguments(command, end < 0 ? [] : rest.slice(end));
+    }
     const hasValue = option.required || (option.optional && !rest[0]?.startsWith('-'));
     return checkArguments(command, hasValue && value === undefined ? rest.slice(1) : rest);
   }
