@@ -21,7 +21,7 @@ const changes = {
     state.rows = rows;
   },
   readAll({ rows }) {
-    for (const row of rows.values()) if (row.at[0] < 0) row.x = 0;
+    for (const row of rows.values()) if (row.from > row.to) row.x = 0;
   },
   copyAll: (state) => void copyOf(state),
   copyOften(state) {
@@ -34,13 +34,14 @@ export const machine = defineMachine({
   commands: {
     ...changes,
     fill({ rows }) {
-      for (let i = 0; i < 5_000; i += 1) rows.set(rows.size, { x: i, y: i, at: [i] });
+      for (let i = 0; i < 5_000; i += 1)
+        rows.set(rows.size, { x: i, y: i, from: new Date(i), to: new Date(i) });
       return rows.size;
     },
   },
   queries: {
     sample: ({ rows }) => [rows.size, rows.get(1)],
-    scan: ({ rows }) => [...rows.values()].findIndex(({ at }) => at[0] < 0),
+    scan: ({ rows }) => [...rows.values()].findIndex(({ from, to }) => from > to),
   },
   // With a save in progress, the heap is so near its limit that it may briefly count as full.
   freesMemory: Object.keys(changes),
@@ -79,7 +80,7 @@ test('a call or a migration that reads or changes more than the heap can track f
   const lines = await run('', fillAndChange);
   const sample = lines.pop() as string;
   expect(lines).toEqual(Array(7).fill('RSL_UNSUPPORTED_VALUE'));
-  const row = { x: 1, y: 1, at: [1] };
+  const row = { x: 1, y: 1, from: new Date(1).toJSON(), to: new Date(1).toJSON() };
   expect(JSON.parse(sample)).toEqual([expect.toSatisfy((size) => size > 100_000), row]);
   for (const name of ['restructure', 'readAll'])
     expect(await run(`2: changes.${name}`, awaitAlarm)).toEqual([
