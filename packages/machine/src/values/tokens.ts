@@ -1,7 +1,7 @@
 /**
  * The encoding of JavaScript values. A value is flattened into a list of *tokens*, which msgpackr
  * packs as one MessagePack array. msgpackr thus sees only scalars that it preserves exactly.
- * Neither encoding nor decoding recurses, so a long linked list cannot overflow the stack.
+ * Only shallow values are handled by recursion, so a long linked list cannot overflow the stack.
  *
  * Booleans, ordinary numbers and strings, and 64-bit bigints are one token each. Any other value is
  * written as `null`, a tag, and the value's contents. For example, the two-element array
