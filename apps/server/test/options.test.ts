@@ -55,6 +55,7 @@ test('omitted options take their defaults', async () => {
     group: 'default',
     renewLostStores: false,
     skipSlots: [],
+    skipWithout: [],
     unskipSlots: [],
     isolation: 'inline',
     allowPlaintext: false,

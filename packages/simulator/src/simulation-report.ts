@@ -29,6 +29,7 @@ export type OperatorStep =
   | 'duplicateStartsRefused'
   | 'skipsRefused'
   | 'offlineSkipsRefused'
+  | 'skipsWithdrawn'
   | 'needlessRenewals'
   | 'movesByRestart'
   | 'movesOfSeveral'

@@ -11,7 +11,7 @@ import { requires } from '@rsl/contracts';
 import type { Ballot, Slot } from '@rsl/core';
 import type { LogRecord } from '@rsl/core/protocol';
 import { membershipFromJson, membershipToJson, zeroBallot } from '@rsl/core/protocol';
-import { setUint53 } from './byte-view.ts';
+import { byteViewOf, getUint53, setUint53 } from './byte-view.ts';
 import { decodeDivergence, encodeDivergence } from './divergence-codec.ts';
 import { decodeSkippedSlots, encodeSkippedSlots } from './skipped-slots-codec.ts';
 import { decodeStoreVersions, encodeStoreVersions } from './store-versions-codec.ts';
@@ -27,6 +27,7 @@ export interface RecordLayout {
 
 const twoPow32 = 2 ** 32;
 const nonceEnd = 2 ** 48;
+const slotBytes = 8;
 const noBytes = new Uint8Array(0);
 
 /** Returns the bytes stored after a record's header, or none if the record fits in its header. */
@@ -41,6 +42,8 @@ export function valueBytesOf(record: LogRecord): Uint8Array {
     case 'configuration':
     case 'creation':
       return membershipToJson(record.membership);
+    case 'start':
+      return record.executionLimit === undefined ? noBytes : encodeSlot(record.executionLimit);
     case 'store-versions':
       return encodeStoreVersions(record.storeVersions);
     case 'skipped-slots':
@@ -50,6 +53,24 @@ export function valueBytesOf(record: LogRecord): Uint8Array {
     default:
       return noBytes;
   }
+}
+
+function encodeSlot(slot: Slot): Uint8Array {
+  const { bytes, view } = byteViewOf(new Uint8Array(slotBytes));
+  setUint53(view, 0, slot);
+  return bytes;
+}
+
+function decodeStart(
+  { configuration, round }: Ballot,
+  count: number,
+  bytes: Uint8Array,
+): LogRecord | undefined {
+  const nonce = configuration + round * twoPow32;
+  if (nonce >= nonceEnd) return undefined;
+  if (bytes.length === 0) return { kind: 'start', count, nonce };
+  const executionLimit = bytes.length === slotBytes ? getUint53(byteViewOf(bytes).view, 0) : -1;
+  return executionLimit < 0 ? undefined : { kind: 'start', count, nonce, executionLimit };
 }
 
 export class RecordCodec {
@@ -78,7 +99,8 @@ export class RecordCodec {
         const { nonce, count } = record;
         requires(() => nonce >= 0 && nonce < nonceEnd, 'stored-1: a nonce fits 48 bits');
         const [configuration, round] = [nonce % twoPow32, Math.floor(nonce / twoPow32)];
-        return this.writeFields(view, at, { configuration, round, proposer: 0 }, count);
+        const ballot = { configuration, round, proposer: 0 };
+        return this.writeFields(view, at, ballot, count, crc32(value));
       }
       case 'lease':
         return this.writeFields(view, at, zeroBallot, record.leaseMs);
@@ -139,11 +161,8 @@ export class RecordCodec {
         const membership = membershipFromJson(bytes);
         return membership && { kind, membership };
       }
-      case 'start': {
-        const { configuration, round } = this.readBallot(view, at);
-        const nonce = configuration + round * twoPow32;
-        return nonce < nonceEnd ? { kind, count: slot, nonce } : undefined;
-      }
+      case 'start':
+        return decodeStart(this.readBallot(view, at), slot, bytes);
       case 'store-versions': {
         const storeVersions = decodeStoreVersions(bytes);
         return storeVersions && { kind, storeVersions };

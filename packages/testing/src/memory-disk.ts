@@ -9,6 +9,7 @@ const compactedKinds = new Set<LogRecord['kind']>([
   'decided-through',
   'divergence',
   'skipped-slots',
+  'start',
   'store-versions',
 ]);
 

@@ -121,6 +121,7 @@ function addReplicaOptions(command: Command): Command {
     .option('--moved', 'pass once after moving --data; never start from the old copy', false)
     .option('--renew-lost-stores', 'automatically rejoin as a voter after losing the disk', false)
     .option('--skip-slot <n>', 'skip this slot; see docs/guide/operations.md', collectSkipSlot, [])
+    .option('--skip-without <id>', 'skip without the confirmation of this member', collectId, [])
     .option('--unskip-slot <n>', 'undo a mistaken --skip-slot', collectSkipSlot, [])
     .option('--accept-mismatch-at <slot>', 'let history change from this slot on', parseSlot);
   return command;
@@ -202,6 +203,8 @@ function addNumberOptions(command: Command, ...names: (keyof typeof numberOption
     command.option(flags, description + range, parse, defaultValue);
   }
 }
+
+const collectId = (text: string, ids: readonly number[]) => [...ids, parseReplicaId(text)];
 
 function resolveSettings({ skipSlot, unskipSlot, ...flags }: StartFlags): StartSettings {
   const { members = [] } = flags;

@@ -40,6 +40,8 @@ export interface StartSettings extends SecuritySettings, NumberSettings {
   readonly renewLostStores: boolean;
   /** Slots whose commands are not executed. Must be the same on every replica. */
   readonly skipSlots: readonly number[];
+  /** Members whose confirmation `skipSlots` goes without. */
+  readonly skipWithout: readonly number[];
   /** Slots to execute after all, although an earlier run listed them in `skipSlots`. */
   readonly unskipSlots: readonly number[];
   /** The slot from which a replay may differ from the original execution. */

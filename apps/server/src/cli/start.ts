@@ -142,6 +142,7 @@ function openNode(
     ...(security.users && { users: security.users }),
     snapshots: { ...snapshotOptionsOf(settings), onProgress: snapshots.onProgress },
     skip: settings.skipSlots,
+    skipWithout: settings.skipWithout,
     unskip: settings.unskipSlots,
     ...(settings.acceptMismatchAt !== undefined && { acceptMismatchAt: settings.acceptMismatchAt }),
     limits: { slotsInFlightMax: settings.window },

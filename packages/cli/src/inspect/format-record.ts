@@ -19,7 +19,10 @@ export function formatRecord(record: LogRecord): string {
       return `${record.kind} ${formatMembership(record.membership)}`;
     // A replica writes this record each time it starts. `count` is the number of starts so far.
     case 'start':
-      return `start count ${record.count}, nonce ${record.nonce}`;
+      return (
+        `start count ${record.count}, nonce ${record.nonce}` +
+        (record.executionLimit === undefined ? '' : `, paused after slot ${record.executionLimit}`)
+      );
     // How far each peer's log had advanced. It is recorded to detect a rollback of that log.
     case 'store-versions':
       return `start counts and log positions of ${record.storeVersions.length} stores`;

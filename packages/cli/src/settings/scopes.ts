@@ -15,6 +15,7 @@ const unsharedFlags = new Set([
   'replace',
   'moved',
   'skip-slot',
+  'skip-without',
   'unskip-slot',
   'accept-mismatch-at',
   'allow-remote',

@@ -60,14 +60,16 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
    * replica. Skipped commands fail with RSL_SLOT_SKIPPED. A machine from `defineMachine` also
    * refuses retries of the skipped calls, until the group switches to another release.
    *
-   * If the replica's own data shows that it has executed a listed slot, startup fails with
-   * RSL_INVALID_OPTION, and stores nothing. The other replicas are not asked. A skip outlasts
-   * restarts without this option. docs/guide/operations.md explains how to correct a wrong one.
+   * The replica stays out of its group, with the alarm `skip-unconfirmed`, until every member has
+   * confirmed that it never executed the slots. If its own data shows otherwise, startup fails with
+   * RSL_INVALID_OPTION. A confirmed skip outlasts restarts without this option.
    */
   readonly skip?: readonly Slot[];
+  /** Members whose confirmation `skip` goes without. What they alone acknowledged is lost. */
+  readonly skipWithout?: readonly ReplicaId[];
   /**
-   * Slots to stop skipping, to correct a mistake in an earlier `skip` option. If the replica has
-   * served since it skipped a listed slot, startup fails with RSL_INVALID_OPTION.
+   * Slots to stop skipping, to correct a mistake in an earlier `skip` option. If the replica may
+   * have passed a listed slot, startup fails with RSL_INVALID_OPTION.
    */
   readonly unskip?: readonly Slot[];
   /**

@@ -117,7 +117,7 @@ describe('a change of the skipped slots', () => {
       expect(check([4, 2], [], other)).toThrow(/executed slot 2\..*through 4\./);
     expect(check([4], [3])).toThrow('has skipped slot 3');
     expect(check([4, 2], [3], 2)).not.toThrow();
-    expect(check([3, 5], [2, 6])).not.toThrow();
+    expect(check([3, 5], [])).not.toThrow();
   });
 
   test('needs the override in a gap of the record too', () => {
@@ -125,17 +125,6 @@ describe('a change of the skipped slots', () => {
     new Run(log).with({ slot: 2 }).execute(30).write();
     expect(() => new Run(log).journal.checkSkipChange([2], [])).toThrow('executed slot 2');
     expect(() => new Run(log, { acceptMismatchAt: 2 }).execute(10, skip, 31)).not.toThrow();
-  });
-
-  test('can be undone until a new slot executes', () => {
-    const log: OutcomesRecord[] = [];
-    const unskip = () => new Run(log).journal.checkSkipChange([], [1]);
-    const run = new Run(log).with({ slot: 1 });
-    run.journal.onExecuted(1, skip, /* isNew */ false);
-    run.write();
-    expect(unskip).not.toThrow();
-    run.execute(20).write();
-    expect(unskip).toThrow('has served since');
   });
 });
 

@@ -21,7 +21,7 @@ import {
   type MismatchKind,
   overrideOf,
   ReplayMismatchError,
-  unskipAdviceOf,
+  withdrawSkipAdvice,
 } from '../errors/replay-mismatch.ts';
 import type { OutcomesRecord, RecordedDivergence } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -65,11 +65,6 @@ export class OutcomeJournal {
   #pending: OutcomeRun[] = [];
   /** Set only offline, and only until a mismatch has been accepted. */
   #divergence: RecordedDivergence | undefined;
-  /**
-   * True from the first replay of a skipped slot until a new slot executes. No result depends on
-   * the skip until then, so nothing is recorded, and `unskip` needs no override.
-   */
-  #isSkipTentative = false;
   /** The number of slots whose outcomes have matched their record. */
   verifiedSlots = 0;
 
@@ -87,7 +82,7 @@ export class OutcomeJournal {
   }
 
   get hasPending(): boolean {
-    return this.#pending.length > 0 && !this.#isSkipTentative;
+    return this.#pending.length > 0;
   }
 
   /** Disregards all existing records, now and after a restart, because they may be wrong. */
@@ -107,7 +102,6 @@ export class OutcomeJournal {
   #discardFrom(slot: Slot): void {
     const recorded = this.#recorded;
     this.#divergence = undefined;
-    this.#isSkipTentative = false;
     this.discard();
     const first = Math.max(1, slot - slotsPerRecordMax * pendingRecordsMax);
     for (let earlier = first; earlier < slot; earlier += 1) {
@@ -118,7 +112,7 @@ export class OutcomeJournal {
 
   /**
    * Throws RSL_INVALID_OPTION if a change to the list of skipped slots contradicts the records,
-   * unless `acceptMismatchAt` is the first slot that does.
+   * unless `acceptMismatchAt` is the first slot that does. The replica may have passed `removed`.
    */
   checkSkipChange(added: readonly Slot[], removed: readonly Slot[]): void {
     // A slot that hangs or crashes keeps the slots just before it from being recorded.
@@ -127,19 +121,20 @@ export class OutcomeJournal {
       recordedChecksumOf(this.#recorded, slot) === skippedChecksum;
     // A slot in a gap of the records has executed too.
     const executed = added.filter((slot) => slot <= last && !wasSkipped(slot));
-    const slot = Math.min(...executed, ...removed.filter(wasSkipped));
+    const slot = Math.min(...executed, ...removed);
     if (slot === Infinity || slot === this.#options.acceptMismatchAt) return;
-    const loss = `may change the acknowledged results of all slots through ${last}`;
+    const through = Math.max(slot, last);
+    const loss = `may change the acknowledged results of all slots through ${through}`;
     const override = `To accept that loss, add ${overrideOf(slot)}`;
     if (executed.includes(slot))
       throw new InvalidOptionError(
         'skip',
         `this replica has executed slot ${slot}. Skipping it would undo its calls, and ${loss}. ` +
-          `Nothing was changed here. ${unskipAdviceOf(slot)}. ${override}`,
+          `Nothing was changed here. ${withdrawSkipAdvice}. ${override}`,
       );
     throw new InvalidOptionError(
       'unskip',
-      `this replica has skipped slot ${slot}, and has served since. Executing that slot now ` +
+      `this replica has skipped slot ${slot}, and may have served since. Executing that slot now ` +
         `${loss}. ${keepSkipAdvice}. ${override}`,
     );
   }
@@ -155,14 +150,10 @@ export class OutcomeJournal {
     if (mismatch !== undefined) throw mismatch;
   }
 
-  /**
-   * Call right after `slot` has executed. `isNew` is false during log replay. Throws
-   * ReplayMismatchError.
-   */
-  onExecuted(slot: Slot, outcomesHash: number, isNew = true): void {
+  /** Call right after `slot` has executed. Throws ReplayMismatchError. */
+  onExecuted(slot: Slot, outcomesHash: number): void {
     const checksum = checksumOf(outcomesHash);
     const mismatch = this.#findMismatch(slot, checksum);
-    if (isNew) this.#isSkipTentative = false;
     if (mismatch !== undefined) {
       if (slot !== this.#options.acceptMismatchAt) throw mismatch;
       this.#options.onMismatchAccepted?.(mismatch);
@@ -170,11 +161,9 @@ export class OutcomeJournal {
     } else if (recordedChecksumOf(this.#recorded, slot) === checksum) {
       this.verifiedSlots += 1;
       return;
-    } else if (checksum === skippedChecksum) {
+    } else if (checksum === skippedChecksum && slot === this.#options.acceptMismatchAt) {
       // An accepted skip in a gap of the records changes the recorded slots after that gap.
-      if (slot === this.#options.acceptMismatchAt) this.#discardFrom(slot);
-      // Never hold back the records that supersede discarded ones.
-      this.#isSkipTentative = !isNew && this.#retainThrough === 0;
+      this.#discardFrom(slot);
     }
     this.#record(slot, checksum, this.#jsRuntime);
   }
@@ -213,7 +202,7 @@ export class OutcomeJournal {
 
   /** Returns the records to append. */
   take(): OutcomesRecord[] {
-    const runs = this.hasPending ? this.#pending.splice(0) : [];
+    const runs = this.#pending.splice(0);
     return runs.map((run) => encodeOutcomes(this.#generation, run, this.#retainThrough));
   }
 }

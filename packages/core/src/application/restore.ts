@@ -2,7 +2,7 @@
 import { InvalidOptionError } from '../errors/errors.ts';
 import { missingSlotError } from '../errors/missing-slot.ts';
 import { missingSnapshotsError } from '../errors/missing-snapshots.ts';
-import { keepSkipAdvice, unskipAdviceOf } from '../errors/replay-mismatch.ts';
+import { keepSkipAdvice, withdrawSkipAdvice } from '../errors/replay-mismatch.ts';
 import { mayPeersReplaceState, type Membership, type StoreId } from '../paxos/membership.ts';
 import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -111,13 +111,14 @@ function acceptWithoutSnapshots(
 export function checkSkipChange(
   { added, removed }: Readonly<Record<'added' | 'removed', readonly Slot[]>>,
   runner: StateMachineRunner,
+  executionLimit: Slot = Infinity,
 ): void {
   const slot = [...added, ...removed].find((changed) => runner.hasApplied(changed));
   if (slot !== undefined && added.includes(slot))
     throw new InvalidOptionError(
       'skip',
       `this replica has executed slot ${slot}, and its saved state includes that slot. ` +
-        unskipAdviceOf(slot),
+        withdrawSkipAdvice,
     );
   if (slot !== undefined)
     throw new InvalidOptionError(
@@ -125,7 +126,8 @@ export function checkSkipChange(
       `this replica has skipped slot ${slot}, and its saved state depends on that. ` +
         keepSkipAdvice,
     );
-  runner.journal.checkSkipChange(added, removed);
+  const passed = removed.filter((skipped) => skipped <= executionLimit);
+  runner.journal.checkSkipChange(added, passed);
 }
 
 /** Executes the decided slots that follow the loaded state, and passes them to `snapshots`. */

@@ -300,7 +300,7 @@ export class StateMachineRunner {
     // Restart the checksums if the state machine applied the slot before the replica started,
     // because the results are then unknown.
     if (wasApplied) this.checksums.restart(slot, undefined);
-    else this.#addOutcomes(slot, value, isUsableBatch, live);
+    else this.#addOutcomes(slot, value, isUsableBatch);
     this.executedThrough = slot;
     this.#recordExecuted(slot, isUsableBatch && !isSkipped ? value : undefined);
     ensures(
@@ -367,9 +367,9 @@ export class StateMachineRunner {
   }
 
   /** Adds what a slot has produced to the journal and to the running checksums. */
-  #addOutcomes(slot: Slot, value: Value, isUsableBatch: boolean, live: boolean): void {
+  #addOutcomes(slot: Slot, value: Value, isUsableBatch: boolean): void {
     const hash = isUsableBatch ? this.#hashOutcomes(slot) : 0;
-    this.journal.onExecuted(slot, hash, live);
+    this.journal.onExecuted(slot, hash);
     this.checksums.add(value.checksum, hash);
   }
 

@@ -108,6 +108,19 @@ export interface Capabilities extends InstalledParts {
   readonly missingRelease?: string | undefined;
 }
 
+/** The wire code of a state is its index. */
+const skipStates = ['uncertain', 'unexecuted', 'agreed'] as const;
+
+/** A slot that a replica skips, or has been told to skip. */
+export interface SkipReport {
+  readonly slot: Slot;
+  /**
+   * `agreed` once the members have confirmed the skip. Until then, `unexecuted` if the replica has
+   * never executed the slot, and `uncertain` if it cannot tell.
+   */
+  readonly state: (typeof skipStates)[number];
+}
+
 export interface StatusReply extends Capabilities {
   readonly kind: 'status-reply';
   readonly requestId: StatusRequestId;
@@ -133,6 +146,9 @@ export interface StatusReply extends Capabilities {
   readonly evidence?: Evidence | undefined;
   /** Names the sender's JavaScript runtime, processor and locale; see `jsRuntime.describe`. */
   readonly jsRuntime: string;
+  /** The last slot in which the sender may have voted. */
+  readonly lastSlot: Slot;
+  readonly skips: readonly SkipReport[];
 }
 
 export function writeStatusRequest(request: StatusRequest, out: ByteWriter): void {
@@ -185,6 +201,12 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
   out.u8(reply.evidence === undefined ? 0 : 1);
   if (reply.evidence !== undefined) writeEvidence(reply.evidence, out);
   out.shortText(reply.jsRuntime);
+  out.u64(reply.lastSlot);
+  out.u16(reply.skips.length);
+  for (const { slot, state } of reply.skips) {
+    out.u64(slot);
+    out.u8(skipStates.indexOf(state));
+  }
 }
 
 function writeEvidence(evidence: Evidence, out: ByteWriter): void {
@@ -291,6 +313,11 @@ export function readStatusReply(reader: ByteReader): StatusReply {
     metadata: readText(reader),
     evidence: reader.u8() === 1 ? readEvidence(reader) : undefined,
     jsRuntime: reader.shortText(),
+    lastSlot: reader.u64(),
+    skips: reader.list(reader.u16(), () => ({
+      slot: reader.u64(),
+      state: skipStates[reader.u8()] ?? 'uncertain',
+    })),
   };
   reader.skip(reader.remaining);
   return reply;

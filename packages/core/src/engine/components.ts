@@ -19,6 +19,7 @@ import { DivergenceRecord } from './divergence/divergence-record.ts';
 import { ReadGate } from './divergence/read-gate.ts';
 import { createContext, type EngineContext } from './engine-context.ts';
 import type { LocalEngineOptions, ProtocolServices } from './engine-options.ts';
+import { ExecutionLimit } from './execution/execution-limit.ts';
 import { ExecutionQueue } from './execution/execution-queue.ts';
 import { SlowExecution } from './execution/slow-execution.ts';
 import { DelayMonitor } from './health/delay-monitor.ts';
@@ -39,6 +40,7 @@ import { LogSpace } from './space/log-space.ts';
 import { GroupCreator } from './startup/group-creator.ts';
 import { ProtocolStarter } from './startup/protocol-starter.ts';
 import { RollbackDetector } from './startup/rollback-detector.ts';
+import { SkipAgreement } from './startup/skip-agreement.ts';
 import { StatusReporter } from './status-reporter.ts';
 import { SuspendDetector } from './suspend-detector.ts';
 import { Ticker } from './ticker.ts';
@@ -51,6 +53,7 @@ export const inHookOrder = (c: EngineComponents): readonly Component[] => [
   c.ticker,
   c.groupCommit,
   c.outcomeWriter,
+  c.executionLimit,
   c.executionQueue,
   // `delays` derives the timeouts from `writes`, and most of the later components read them.
   c.health,
@@ -84,11 +87,10 @@ export function createComponents(options: LocalEngineOptions) {
   const membership = createMembership(context, options.peers);
   const monitors = createMonitors(context, membership.rollbackDetector);
   const parts = { ...context, ...membership, ...monitors };
-  const { application, clock, identity, inbox, lifecycle, limits, timings } = parts;
+  const { application, clock, identity, limits, timings } = parts;
   const { commands: proposals, progress: execution } = application;
   const batcher = new Batcher({ ...parts, execution, proposals });
-  const bytesMax = limits.logQueueBytesMax;
-  const executionQueue = new ExecutionQueue({ application, clock, inbox, lifecycle, bytesMax });
+  const executionQueue = new ExecutionQueue({ ...parts, bytesMax: limits.logQueueBytesMax });
   const election = new ElectionControl(context);
   return {
     ...parts,
@@ -140,7 +142,10 @@ function createMonitors(context: EngineContext, rollbackDetector: RollbackDetect
   const deps = { ...context, poller, heapRelay };
   const record = new DivergenceRecord(context.persist, context.recovered.recordedDivergence);
   const divergence = new DivergenceMonitor({ ...deps, ...histories, record, rollbackDetector });
+  const executionLimit = new ExecutionLimit(deps);
   const readers = {
+    executionLimit,
+    skipAgreement: new SkipAgreement({ ...deps, executionLimit }),
     divergence,
     readGate: new ReadGate(context.application, poller, divergence),
     clocks: new ClockMonitor({ ...deps, divergence }),

@@ -177,6 +177,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
         logger: silentLogger,
         log: log as unknown as LogStore,
         recovered,
+        skipPlan: { slots: [], proposed: [], exempt: new Set(), without: new Set() },
         createProtocolFactory: () => () => protocol,
         codecs: {},
         peers: [],
@@ -281,7 +282,8 @@ test('does not start a log read after the engine has stopped', async () => {
   engine.stop();
   log.release();
   await world.run(world.nowMs + 1);
-  expect(log.trace).toEqual([]);
+  // The one write records where execution has stopped.
+  expect(log.trace).toEqual(['append start']);
 });
 
 test('truncates slots before appending a record that marks them as decided (P11)', async () => {

@@ -407,6 +407,11 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#lifecycle.fail(error);
   }
 
+  /** Call before `stop` if a state machine on another thread has failed after `slot`. */
+  onMachineFailed(slot: Slot): void {
+    this.#components.executionLimit.failedAfter = slot;
+  }
+
   get writes(): WriteMonitor {
     return this.#components.writes;
   }

@@ -19,7 +19,7 @@ import type { ProtocolServices } from './engine-options.ts';
 import { LocalEngine } from './local-engine.ts';
 import { checkLostVotes } from './startup/lost-votes.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
-import { type RecoveredState, recoverLog, advanceToSnapshot } from './recovery.ts';
+import { type RecoveredState, recoverLog, advanceToSnapshot, deferFrom } from './recovery.ts';
 import { planSkips, type SkipPlan } from './startup/skipped-slots.ts';
 
 export interface EngineFactories {
@@ -53,7 +53,8 @@ export async function openEngineResources(
   const closeLog = (): Promise<void> => warnOnFailure('log', log.close());
   try {
     const skipPlan = planSkips(log, stored, skips, context);
-    const recovered = { ...stored, skippedSlots: skipPlan.slots };
+    const restored = deferFrom(stored.restored, skipPlan.proposed[0] ?? Infinity);
+    const recovered = { ...stored, restored };
     const snapshots = await factories.snapshots?.wrapper.open(context);
     const configChange = await factories.configChange?.wrapper.open(context);
     const transport = await factories.transport.open(context);
@@ -117,7 +118,7 @@ export interface EngineOptions {
 export function createEngine(
   options: EngineOptions,
   context: OpenContext,
-  { configChange, log, recovered, snapshots }: EngineResources,
+  { configChange, log, recovered, skipPlan, snapshots }: EngineResources,
   deps: Instrumentation & { readonly application: Application },
 ): LocalEngine {
   const { group, self, limits, clock, random, logger } = context;
@@ -168,7 +169,15 @@ export function createEngine(
   };
   const codecs = { snapshots: snapshots?.codec, configChange: configChange?.codec };
   const common = { group, self, limits, timings, clock, logger, peers, runId, codecs };
-  const state = { log, recovered, support, userData, electionState, createProtocolFactory };
+  const state = {
+    log,
+    recovered,
+    skipPlan,
+    support,
+    userData,
+    electionState,
+    createProtocolFactory,
+  };
   return new LocalEngine({ ...common, ...deps, ...state, detectSuspends: lease !== undefined });
 }
 
@@ -187,18 +196,18 @@ function withStoredStateCheck(makeProtocol: ProtocolFactory, store: StoreId): Pr
 
 /** What the application must know about the log at startup. Survives structured cloning. */
 export interface OpenedLog
-  extends Pick<RecoveredState, 'membership' | 'outcomes' | 'recordedDivergence'>,
+  extends Pick<RecoveredState, 'executionLimit' | 'membership' | 'outcomes' | 'recordedDivergence'>,
     Pick<RestoredState, 'decidedThrough' | 'firstSlot'> {
   readonly store: StoreId;
   readonly skips: Pick<SkipPlan, 'slots' | 'change'>;
 }
 
 export function describeLog({ recovered, skipPlan }: EngineResources): OpenedLog {
-  const { info, membership, outcomes = noOutcomes, recordedDivergence } = recovered;
+  const { executionLimit, info, membership, outcomes = noOutcomes, recordedDivergence } = recovered;
   const { decidedThrough, firstSlot } = recovered.restored;
   const skips = { slots: skipPlan.slots, change: skipPlan.change };
   const history = { outcomes, recordedDivergence, decidedThrough, firstSlot, skips };
-  return { store: info.store, membership, ...history };
+  return { store: info.store, membership, executionLimit, ...history };
 }
 
 /** Resolves with the checksum of the slot's newest value, or undefined if it is missing or lost. */

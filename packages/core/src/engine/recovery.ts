@@ -25,6 +25,8 @@ export interface RecoveredState {
   readonly acceptedMembership: Membership | undefined;
   readonly startCount: number; // How many times a replica has started on this log before.
   readonly lastStartNonce: number; // The random nonce of the previous start, or 0 if none.
+  /** The replica has executed no later slot. Undefined if it cannot tell, as after a crash. */
+  readonly executionLimit?: Slot | undefined;
   /** How far each peer's log had advanced at its last report. Used to detect a rolled-back log. */
   readonly storeVersions: readonly StoreVersion[];
   /** The slots that an operator chose not to execute, in ascending order. */
@@ -75,6 +77,8 @@ export async function recoverLog(log: Pick<LogStore, 'recover'>): Promise<Recove
     acceptedMembership,
     startCount,
     lastStartNonce,
+    // A lost tail may have held the record that lifted the limit.
+    executionLimit: info.lostTail === undefined ? scan.executionLimit : undefined,
     storeVersions,
     outcomes: scan.outcomes.outcomes,
     skippedSlots: scan.skippedSlots,
@@ -119,6 +123,7 @@ class RecoveryScan {
   acceptedMembership: Membership | undefined;
   startCount = 0;
   lastStartNonce = 0;
+  executionLimit: Slot | undefined;
   storeVersions: readonly StoreVersion[] = [];
   leaseMs = 0;
   skippedSlots: readonly Slot[] = [];
@@ -147,6 +152,7 @@ class RecoveryScan {
         if (record.count < this.startCount) return;
         this.startCount = record.count;
         this.lastStartNonce = record.nonce;
+        this.executionLimit = record.executionLimit;
         return;
       case 'store-versions':
         this.storeVersions = record.storeVersions;
@@ -209,6 +215,14 @@ export function advanceToSnapshot(restored: RestoredState, slot: Slot): Restored
     firstSlot: slot + 1,
     decidedThrough: slot,
   };
+}
+
+/** Returns a state from which a replica replays only the slots before `slot` at startup. */
+export function deferFrom(restored: RestoredState, slot: Slot): RestoredState {
+  if (slot > restored.decidedThrough) return restored;
+  const backlog = new SlotRanges(restored.backlog);
+  backlog.add(slot, restored.decidedThrough);
+  return { ...restored, decidedThrough: slot - 1, backlog: backlog.ranges };
 }
 
 /** Copies a value, because the log reuses its bytes after the visitor returns. */

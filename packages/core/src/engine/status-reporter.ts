@@ -13,12 +13,14 @@ import { memberProgressOf } from './members/member-progress.ts';
 import type { ReleaseMonitor } from './members/release-monitor.ts';
 import type { StatusPoller } from './members/status-poller.ts';
 import type { StatusResponder } from './members/status-responder.ts';
+import type { SkipAgreement } from './startup/skip-agreement.ts';
 
 interface StatusReporterDeps extends EngineContext {
   readonly poller: StatusPoller;
   readonly responder: StatusResponder;
   readonly compatibility: Compatibility;
   readonly releases: ReleaseMonitor;
+  readonly skipAgreement: Pick<SkipAgreement, 'recordedSlots'>;
   readonly delays: Pick<DelayMonitor, 'status'>;
   readonly health: Pick<HealthMonitor, 'health'>;
 }
@@ -63,7 +65,7 @@ export class StatusReporter {
       firstSlot: view?.firstSlot ?? firstSlot,
       proposedThrough: Math.max(dispatchedThrough, view?.proposedThrough ?? 0),
       dispatchedThrough,
-      skippedSlots: this.#deps.recovered.skippedSlots,
+      skippedSlots: this.#deps.skipAgreement.recordedSlots,
       log: { mode, bytesUsed, bytesFree },
       counters: this.counters(),
     };

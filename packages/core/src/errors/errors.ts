@@ -231,8 +231,7 @@ export class StateMachineFailedError extends RslError {
       `the state machine failed at slot ${slot}: ${messageOf(cause)}. If the cause is local, ` +
       'such as a full disk, remove it and restart this replica. Otherwise this recurs on every ' +
       'restart. Fix the state machine or, if no replica has executed the slot, start all ' +
-      `replicas once with skip: [${slot}] (rsl-server: --skip-slot ${slot}). Begin with any ` +
-      'that you have not seen fail in this slot, and go no further if one refuses; see ' +
+      `replicas once with skip: [${slot}] (rsl-server: --skip-slot ${slot}); see ` +
       'docs/guide/operations.md';
     super('RSL_STATE_MACHINE_FAILED', message, { cause });
     this.slot = slot;

@@ -26,11 +26,10 @@ const twoHistoriesAdvice =
   'there are two histories: stop all members, copy their data, and choose one as in "A command ' +
   'crashes every replica" in docs/guide/operations.md';
 
-/** For a replica that refuses a skip, which members that crashed in the slot may have stored. */
-export const unskipAdviceOf = (slot: Slot): string =>
-  `Start every member with unskip: [${slot}] (--unskip-slot ${slot}) in place of the skip, and ` +
-  'give those that failed in the slot the memory and runtime of this one. But if a majority has ' +
-  `run with the skip, ${twoHistoriesAdvice}`;
+/** For a replica that refuses a skip, which the others cannot have confirmed without it. */
+export const withdrawSkipAdvice =
+  'Start every member without the skip, and give those that failed in the slot the memory and ' +
+  `runtime of this one. But if others have gone on with skipWithout, ${twoHistoriesAdvice}`;
 
 /** For a replica that refuses to undo a skip. */
 export const keepSkipAdvice =

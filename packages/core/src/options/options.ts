@@ -31,6 +31,7 @@ import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import { leaseMsMax, leaseMsMin } from '../paxos/reads/lease.ts';
 import type { InstalledParts } from '../codec/status-codec.ts';
 import type { Releases } from '../ports/state-machine.ts';
+import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import { jsRuntime } from '../system/js-runtime.ts';
@@ -52,6 +53,10 @@ export interface SkipOptions {
   readonly skip: ReadonlySet<Slot>;
   /** Slots to stop skipping, to correct an earlier `skip` option. */
   readonly unskip: ReadonlySet<Slot>;
+  /** The members whose confirmation a new skip does not need. */
+  readonly without: ReadonlySet<ReplicaId>;
+  /** The slots that this replica did not finish, or whose results the operator has given up. */
+  readonly exempt: ReadonlySet<Slot>;
 }
 
 /** The versions and optional parts that a replica supports, and its leader cookie. */
@@ -92,6 +97,7 @@ export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> =
   timings: true,
   slow: true,
   skip: true,
+  skipWithout: true,
   unskip: true,
   acceptMismatchAt: true,
   snapshots: true,
@@ -179,8 +185,7 @@ export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOpt
   if (options.lease !== undefined) checkLease(options.lease, timings);
   if (options.peers !== undefined) checkPeers('peers', options.peers, limits.membersMax);
   const support = resolveSupport(options);
-  const skips = resolveSkips(options.skip ?? [], options.unskip ?? []);
-  checkInteger('acceptMismatchAt', options.acceptMismatchAt ?? 1, 1, Number.MAX_SAFE_INTEGER);
+  const skips = resolveSkips(options);
   checkStateMachine(options.stateMachine);
   const policy = resolveElectionPolicy(options, timings);
   return { limits, timings, slow, skips, support, policy };
@@ -276,7 +281,15 @@ function checkParts<C, R>(options: ReplicaOptions<C, R>): void {
   }
 }
 
-function resolveSkips(skip: readonly Slot[], unskip: readonly Slot[]): SkipOptions {
+function resolveSkips<C, R>(options: ReplicaOptions<C, R>): SkipOptions {
+  const { acceptMismatchAt, skip = [], skipWithout = [], stateMachine, unskip = [] } = options;
+  checkInteger('acceptMismatchAt', acceptMismatchAt ?? 1, 1, Number.MAX_SAFE_INTEGER);
+  if (!Array.isArray(skipWithout))
+    throw new InvalidOptionError('skipWithout', 'expected an array of member IDs');
+  for (const id of skipWithout) checkInteger('skipWithout', id, 1, 65_535);
+  // Otherwise a forgotten option would apply to the next skip.
+  if (skipWithout.length > 0 && skip.length === 0)
+    throw new InvalidOptionError('skipWithout', 'applies only together with skip; remove it');
   for (const [name, slots] of Object.entries({ skip, unskip })) {
     if (!Array.isArray(slots)) throw new InvalidOptionError(name, 'expected an array of slots');
     checkInteger(`${name}.length`, slots.length, 0, skippedSlotsMax);
@@ -286,7 +299,8 @@ function resolveSkips(skip: readonly Slot[], unskip: readonly Slot[]): SkipOptio
   if (conflict !== undefined) {
     throw new InvalidOptionError('unskip', `slot ${conflict} is also in skip; remove it from one`);
   }
-  return { skip: new Set(skip), unskip: new Set(unskip) };
+  const exempt = new Set([acceptMismatchAt ?? 0, stateMachine.releases?.unfinishedSlot ?? 0]);
+  return { skip: new Set(skip), unskip: new Set(unskip), without: new Set(skipWithout), exempt };
 }
 
 export function checkPeers(option: string, peers: readonly PeerAddress[], max: number): void {

@@ -17,8 +17,7 @@ export type LogRecord =
   | { readonly kind: 'configuration'; readonly membership: Membership }
   /** The initial membership that this replica agreed to. It will never agree to a different one. */
   | { readonly kind: 'creation'; readonly membership: Membership }
-  /** Written each time a member starts. `count` counts the starts; `nonce` is 48 random bits. */
-  | { readonly kind: 'start'; readonly count: number; readonly nonce: number }
+  | StartRecord
   /** The `StoreVersion` that each peer last reported. Supersedes earlier records of this kind. */
   | { readonly kind: 'store-versions'; readonly storeVersions: readonly StoreVersion[] }
   /**
@@ -35,6 +34,17 @@ export type LogRecord =
    * earlier records of this kind.
    */
   | { readonly kind: 'divergence'; readonly difference: RecordedDivergence | undefined };
+
+/** Written each time a member starts, and again when its limit changes. Only the newest counts. */
+export interface StartRecord {
+  readonly kind: 'start';
+  /** Counts the starts. */
+  readonly count: number;
+  /** 48 random bits. */
+  readonly nonce: number;
+  /** If set, the replica has executed no later slot, and executes none while this record counts. */
+  readonly executionLimit?: Slot;
+}
 
 /**
  * Checksums of what executing some slots produced, against which a restart verifies its replay.

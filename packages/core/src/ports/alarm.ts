@@ -30,6 +30,7 @@ export interface Alarm {
    * - `deploy-unfinished`: the group does not run this replica's release, and no member has changed
    *   its release for two minutes.
    * - `timer-stuck`: the machine's `wakeAtMs` stays in the past, and slots report no progress.
+   * - `skip-unconfirmed`: this replica stays out of its group until `member` confirms a skip.
    * - `calls-blocked`: calls like those of a skipped slot are refused until the next deploy.
    * - `work-set-aside`: timers, side effects or `sessionEnded` calls have failed, and wait for an
    *   operator to retry or drop them.
@@ -59,6 +60,7 @@ export interface Alarm {
     | 'release-missing'
     | 'deploy-unfinished'
     | 'timer-stuck'
+    | 'skip-unconfirmed'
     | 'calls-blocked'
     | 'work-set-aside'
     | 'backlog-full'

@@ -250,7 +250,9 @@ export class EngineProxy implements Engine {
     application.leadership.end();
     application.close(failure);
     this.#rejectCalls(failure);
-    this.#options.send({ kind: 'close' });
+    const hasMachineFailed = failure?.code === 'RSL_STATE_MACHINE_FAILED';
+    const failedAfter = hasMachineFailed ? application.progress.executedThrough : undefined;
+    this.#options.send({ kind: 'close', failedAfter });
     application.emit('stopped', { error: failure });
   }
 

@@ -197,6 +197,7 @@ export class EngineWorker {
       case 'watch-log':
         return this.#watchLog();
       case 'close':
+        if (request.failedAfter !== undefined) this.#engine?.onMachineFailed(request.failedAfter);
         void this.close();
         return;
       default:

@@ -144,7 +144,10 @@ export type MessageToEngine =
   | { readonly kind: 'reset-metrics' }
   /** The replica is closing, so send `log-stalled` if a write to the log hangs. */
   | { readonly kind: 'watch-log' }
-  /** Stop the engine, then close the log and transport. */
-  | { readonly kind: 'close' };
+  /**
+   * Stop the engine, then close the log and transport. If the state machine has failed,
+   * `failedAfter` is the last slot that it executed.
+   */
+  | { readonly kind: 'close'; readonly failedAfter?: Slot | undefined };
 
 export const wakeMessage = { kind: 'wake' } as const;

@@ -1,9 +1,16 @@
 /** End-to-end tests of the `skip` option, which recovers a group from a poison command. */
 import { Buffer } from 'node:buffer';
 import type { Batch, BatchResults } from '@rsl/core';
-import { bytesOf, Cluster, clusterMode, proposeAll, until } from '@rsl/fixtures/core/cluster.ts';
-import { DigestMachine } from '@rsl/testing';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import {
+  bytesOf,
+  Cluster,
+  clusterMode,
+  proposeAll,
+  until,
+  wait,
+} from '@rsl/fixtures/core/cluster.ts';
+import { DigestMachine, type MemoryDisk } from '@rsl/testing';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 
 let cluster: Cluster;
 
@@ -83,57 +90,206 @@ test('skipping the slot of a poison command recovers the group with equal states
   expect(before).not.toBe(0);
 });
 
-test('if only one replica fails, the others refuse the skip, and unskip repairs it', async () => {
-  let isFixed = false;
-  const machine = (id: number) =>
-    id === 3 && !isFixed ? new PoisonableMachine() : new DigestMachine();
-  cluster = await new Cluster({ machine }).createGroup();
-  await proposeAll(cluster.replica(1), ['poison', 'later']);
-  await until('replica 3 to fail', () => reasonOf(3) !== '');
-  await cluster.replica(2).barrier('linearizable');
-  const slot = Number(/failed at slot (\d+)/.exec(reasonOf(3))?.[1]);
-  for (const id of cluster.ids) await cluster.stop(id);
-  cluster.disks.get(3)?.persist([{ kind: 'decided-through', slot }]);
+/** The members that replica `id` waits for, each with the reason. */
+const objectionsOf = (id: number): Record<number, string> =>
+  Object.fromEntries(
+    cluster
+      .replica(id)
+      .status()
+      .alarms.filter(({ kind }) => kind === 'skip-unconfirmed')
+      .map(({ member, message }) => [member, message]),
+  );
 
-  cluster.skip = [slot];
-  for (const id of [1, 2]) await expect(cluster.start(id)).rejects.toThrow(`unskip: [${slot}]`);
-  expect((await cluster.start(3)).status().counters['skips']).toBe(1);
+/** Checks that the replicas wait for just `member`, and have neither stored nor executed a skip. */
+async function expectToWait(ids: number[], member: number, reason: string): Promise<void> {
+  await wait(5_000);
+  for (const id of ids) {
+    expect(objectionsOf(id)).toEqual({ [member]: expect.stringContaining(reason) });
+    expect(cluster.replica(id).status()).toMatchObject({
+      state: 'waiting',
+      skippedSlots: [],
+      counters: { skips: 0 },
+    });
+  }
+}
 
-  isFixed = true;
-  Object.assign(cluster, { skip: [], unskip: [slot] });
-  await restart();
-  await proposeAll(cluster.replica(3), ['after']);
-  await waitForSameSlot();
-  expect(new Set(cluster.ids.map((id) => cluster.digest(id))).size).toBe(1);
-  expect(cluster.replica(3).status().counters['skips']).toBe(0);
-});
-
-test('a majority that has gone on with a refused skip can return to the slot', async () => {
-  let failing: number[] = [];
-  const machine = (id: number) => new PoisonableMachine(() => failing.includes(id));
-  cluster = await new Cluster({ machine }).createGroup();
-  const leader = (await cluster.leader()).status().self;
-  failing = cluster.ids.filter((id) => id !== leader);
-  await proposeAll(cluster.replica(leader), ['poison']);
-  await until('the majority to fail', () => failing.every((id) => reasonOf(id) !== ''));
-  const slot = Number(/failed at slot (\d+)/.exec(failing.map(reasonOf).join())?.[1]);
-  for (const id of cluster.ids) await cluster.stop(id);
-
-  cluster.skip = [slot];
-  for (const id of failing) await cluster.start(id);
-  for (const id of failing) await proposeAll(cluster.replica(id), ['later']);
-  await expect(cluster.start(leader)).rejects.toThrow(`has executed slot ${slot}`);
-
-  failing = [];
-  Object.assign(cluster, { skip: [], unskip: [slot] });
-  await expect(restart()).rejects.toThrow('If another replica has executed the slot');
-  cluster.acceptMismatchAt = slot;
-  await restart();
-  await proposeAll(cluster.replica(leader), ['after']);
+async function expectOneHistory(counters: object): Promise<void> {
+  await proposeAll(await cluster.leader(), ['after']);
   await waitForSameSlot();
   expect(new Set(cluster.ids.map((id) => cluster.digest(id))).size).toBe(1);
   for (const id of cluster.ids)
-    expect(cluster.replica(id).status().counters).toMatchObject({ skips: 0, commands: 4 });
+    expect(cluster.replica(id).status().counters).toMatchObject(counters);
+}
+
+/** Stops a replica, and discards what it writes while it does so. */
+async function kill(id: number): Promise<void> {
+  const disk = cluster.disks.get(id) as MemoryDisk;
+  const persist = vi.spyOn(disk, 'persist').mockImplementation(() => {});
+  await cluster.stop(id);
+  persist.mockRestore();
+}
+
+describe.each(['inline', 'thread'])('the confirmation of a skip, with isolation %s', (mode) => {
+  const usedWorker = clusterMode.useWorker;
+  let failing: number[];
+  let leader: number;
+  let followers: [number, number];
+
+  beforeEach(async () => {
+    clusterMode.useWorker = mode === 'thread';
+    failing = [];
+    const machine = (id: number) => new PoisonableMachine(() => failing.includes(id));
+    cluster = await new Cluster({ machine }).createGroup();
+    leader = (await cluster.leader()).status().self;
+    followers = cluster.ids.filter((id) => id !== leader) as [number, number];
+  });
+
+  afterEach(() => {
+    clusterMode.useWorker = usedWorker;
+  });
+
+  /** Waits until the failing replicas have failed, stops them, and sets `skip` to the slot. */
+  async function stopFailing(): Promise<number> {
+    await until('the replicas to fail', () => failing.every((id) => reasonOf(id) !== ''));
+    const slot = Number(/failed at slot (\d+)/.exec(failing.map(reasonOf).join())?.[1]);
+    for (const id of failing) await cluster.stop(id);
+    cluster.skip = [slot];
+    return slot;
+  }
+
+  /** Has the leader acknowledge a command in which both followers fail. */
+  function crashMajority(): Promise<number> {
+    failing = followers;
+    return proposeAll(cluster.replica(leader), ['poison']).then(stopFailing);
+  }
+
+  async function withdrawSkip(): Promise<void> {
+    failing = [];
+    cluster.skip = [];
+    await restart();
+    await expectOneHistory({ skips: 0, commands: 2 });
+  }
+
+  test('a majority waits for the member that has executed the slot', async () => {
+    const slot = await crashMajority();
+    for (const id of followers) await cluster.start(id);
+    await expectToWait(followers, leader, 'has executed it');
+    await cluster.stop(leader);
+    await expect(cluster.start(leader)).rejects.toThrow(`has executed slot ${slot}`);
+    await expectToWait(followers, leader, 'has not answered');
+    await withdrawSkip();
+  });
+
+  test('a replica does not replay past a skip that is not confirmed', async () => {
+    failing = [followers[0]];
+    await proposeAll(cluster.replica(leader), ['poison']);
+    const slot = await stopFailing();
+    cluster.disks.get(followers[0])?.persist([{ kind: 'decided-through', slot }]);
+    const replica = await cluster.start(followers[0]);
+    await wait(5_000);
+    expect(replica.status()).toMatchObject({ state: 'waiting', executedThrough: slot - 1 });
+    await withdrawSkip();
+  });
+
+  test('a member that was killed before it recorded the slot does not confirm', async () => {
+    failing = followers;
+    await proposeAll(cluster.replica(leader), ['poison']);
+    const slot = await stopFailing();
+    await kill(leader);
+    const disk = cluster.disks.get(leader) as MemoryDisk;
+    disk.records = disk.records.filter(
+      ({ kind }) => !['outcomes', 'decided-through'].includes(kind),
+    );
+    // The next run executes nothing, but must not forget what the earlier one may have executed.
+    cluster.skip = [];
+    await cluster.start(leader);
+    await wait(5_000);
+    cluster.skip = [slot];
+    await restart();
+    await expectToWait([...cluster.ids], leader, 'was killed');
+    await withdrawSkip();
+  });
+
+  test('no member confirms if all were killed just after they executed the slot', async () => {
+    await proposeAll(cluster.replica(leader), ['harmless']);
+    await waitForSameSlot();
+    cluster.skip = [cluster.replica(leader).status().executedThrough];
+    await Promise.all(cluster.ids.map(kill));
+    await restart();
+    await wait(5_000);
+    for (const id of cluster.ids) expect(Object.keys(objectionsOf(id))).toHaveLength(3);
+    await withdrawSkip();
+  });
+
+  /** Has the leader fail in a slot that `survivor` never receives, and stops the other two. */
+  async function crashAllBut(survivor: number): Promise<number> {
+    cluster.shouldDeliver = (from, to) => from !== survivor && to !== survivor;
+    failing = [...cluster.ids];
+    void proposeAll(cluster.replica(leader), ['poison']);
+    await wait(5_000);
+    const slot = Number(/failed at slot (\d+)/.exec(reasonOf(leader))?.[1]);
+    for (const id of cluster.ids) if (id !== survivor) await cluster.stop(id);
+    cluster.skip = [slot];
+    cluster.shouldDeliver = () => true;
+    return slot;
+  }
+
+  test('a member that was killed while it had no leader confirms', async () => {
+    await crashAllBut(followers[0]);
+    await kill(followers[0]);
+    await restart();
+    await expectOneHistory({ skips: 1, commands: 1 });
+  });
+
+  test('a member that runs without the skip is waited for', async () => {
+    await crashAllBut(followers[0]);
+    const others = [leader, followers[1]];
+    for (const id of others) await cluster.start(id);
+    await expectToWait(others, followers[0], 'runs without that skip');
+    await cluster.stop(followers[0]);
+    await cluster.start(followers[0]);
+    await expectOneHistory({ skips: 1, commands: 1 });
+  });
+
+  test('skipWithout gives up a member, which may join the skip later', async () => {
+    await crashAllBut(followers[0]);
+    await cluster.stop(followers[0]);
+    await cluster.start(leader);
+    cluster.skipWithout = [followers[0]];
+    await cluster.start(followers[1]);
+    await proposeAll(await cluster.leader(), ['later']);
+    cluster.skipWithout = [];
+    await cluster.stop(leader);
+    await cluster.start(followers[0]);
+    await proposeAll(await cluster.leader(), ['latest']);
+    await cluster.start(leader);
+    await expectOneHistory({ skips: 1, commands: 3 });
+  });
+
+  test('a member that has lost its log does not confirm', async () => {
+    await crashMajority();
+    await cluster.stop(leader);
+    cluster.disks.delete(leader);
+    await restart();
+    await expectToWait(followers, leader, 'has lost its log');
+  });
+
+  test('a majority that has gone on with skipWithout can return to the slot', async () => {
+    const slot = await crashMajority();
+    await cluster.stop(leader);
+    cluster.skipWithout = [leader];
+    for (const id of followers) await cluster.start(id);
+    await cluster.leader();
+    for (const id of followers) await proposeAll(cluster.replica(id), ['later']);
+    await expect(cluster.start(leader)).rejects.toThrow(`has executed slot ${slot}`);
+
+    failing = [];
+    Object.assign(cluster, { skip: [], skipWithout: [], unskip: [slot] });
+    await expect(restart()).rejects.toThrow('If another replica has executed the slot');
+    cluster.acceptMismatchAt = slot;
+    await restart();
+    await expectOneHistory({ skips: 0, commands: 4 });
+  });
 });
 
 test('a command that is decided in a skipped slot fails with RSL_SLOT_SKIPPED', async () => {
@@ -178,6 +334,7 @@ describe.each(['inline', 'thread'])('the record of skipped slots, with isolation
     Object.assign(cluster, { skip, unskip, acceptMismatchAt: skip[0] ?? unskip[0] });
     executed = [];
     await restart();
+    await proposeAll(cluster.replica(1), ['next']);
     return cluster.replica(1).status().skippedSlots;
   }
 
@@ -202,12 +359,14 @@ describe.each(['inline', 'thread'])('the record of skipped slots, with isolation
     expect(executed.filter((slot) => slot >= 2 && slot <= 5)).toEqual([3, 5]);
   });
 
-  test('is durable before the replay', async () => {
-    failingSlot = 2;
-    await expect(restartWith([3])).rejects.toMatchObject({ code: 'RSL_STATE_MACHINE_FAILED' });
-    failingSlot = 0;
-    cluster.skip = [];
-    expect((await cluster.start(1)).status().skippedSlots).toEqual([3]);
+  test('is durable before the slots execute', async () => {
+    failingSlot = 4;
+    Object.assign(cluster, { skip: [3], acceptMismatchAt: 3 });
+    await cluster.start(1);
+    await until('the replica to fail', () => reasonOf(1) !== '');
+    [failingSlot, cluster.skip] = [0, []];
+    await restart();
+    expect(cluster.replica(1).status().skippedSlots).toEqual([3]);
   });
 
   test('refuses the last slot before a failure of the state machine', async () => {

@@ -207,6 +207,10 @@ export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
     executedThrough: u64,
     votePayload: big64,
     isLogFull: fc.boolean(),
+    lastSlot: u64,
+    skips: fc.array(
+      fc.record({ slot: u64, state: fc.constantFrom('uncertain', 'unexecuted', 'agreed') }),
+    ),
     metadata: fc.option(fc.uint8Array({ minLength: 1 }), { nil: undefined }),
     hasSnapshots: fc.boolean(),
     hasConfigChange: fc.boolean(),

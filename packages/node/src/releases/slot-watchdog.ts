@@ -20,8 +20,7 @@ const advice =
   'If only some members fail in this slot, do not skip it, because the others have acknowledged ' +
   'its calls: restart the failing ones with as much memory as the others. Only if no member gets ' +
   'past it (see `rsl status`; one that is down may have), stop them all, killing only those that ' +
-  'hang. Then start every member with skip: [SLOT] and, if you have it, the fixed code. Begin ' +
-  'with any that you have not seen fail in this slot, and go no further if one refuses. The skip ' +
+  'hang. Then start every member with skip: [SLOT] and, if you have it, the fixed code. The skip ' +
   'discards the calls in the slot and refuses their retries; see "A command crashes every ' +
   'replica" in docs/guide/operations.md';
 

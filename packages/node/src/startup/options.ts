@@ -23,6 +23,7 @@ const forwardedOptionNames: OptionNames<SharedReplicaOptions> = {
   timings: true,
   slow: true,
   skip: true,
+  skipWithout: true,
   unskip: true,
   acceptMismatchAt: true,
   groupVersionMax: true,

@@ -14,7 +14,7 @@ import { SimMachine } from '../sim-machine.ts';
 import { runTool } from './offline-tool.ts';
 import type { CallOutcome, OperatorContext } from './operator-context.ts';
 
-/** A replica can protect only the slots whose outcomes its log has recorded, and not lost. */
+/** On its own, a log protects only the slots whose outcomes it has recorded, and not lost. */
 const isProtected = ({ data, log }: SimProcess, slot: Slot): boolean =>
   log.hasOutcomesOf(slot) && !log.wasDamaged && !data.wasRolledBack;
 
@@ -40,7 +40,8 @@ export class NeedlessRepairs {
     const process = random.pick(context.processes);
     const slot = process.log.decidedThrough - random.nextInt(random.pick([3, 20]));
     context.faults.recordFault('needlessRepair', process.id);
-    if (random.chance(50)) this.#skip(random.chance(50) ? [process] : context.processes, slot);
+    if (random.chance(25) && this.#keepsMembers) this.#killAndSkip(process);
+    else if (random.chance(50)) this.#skip(random.chance(50) ? [process] : context.processes, slot);
     else if (random.chance(70)) context.spawn(this.#skipOffline(process, slot));
     else context.spawn(this.#renew(process));
   }
@@ -59,6 +60,39 @@ export class NeedlessRepairs {
       if (this.#random.chance(50)) void process.close();
       else faults.crash(process, 20 + this.#random.nextInt(500));
     }
+  }
+
+  /** False if faults may remove the only member that knows of a slot, or its data. */
+  get #keepsMembers(): boolean {
+    const { faultProfile } = this.#context.plan;
+    const { membershipChange, replicaLoss } = faultProfile;
+    return !hasDataLossFaults(faultProfile) && replicaLoss === 0 && membershipChange === 0;
+  }
+
+  /** Skips the slot that `process` has just executed, before any replica can have recorded it. */
+  #killAndSkip(process: SimProcess): void {
+    const { faults, processes } = this.#context;
+    const slot = process.replica?.status().executedThrough ?? 0;
+    if (slot === 0 || !this.#context.isMember(process)) return;
+    // A replica without a group would skip the slot at once, and then diverge.
+    if (processes.some(({ replica }) => replica?.status().groupId === undefined)) return;
+    for (const other of processes) {
+      other.nextSkip = () => (faults.isFaultPhase ? [slot] : []);
+      faults.crash(other, 20 + this.#random.nextInt(500));
+      this.#context.spawn(this.#withdrawSkip(other));
+    }
+  }
+
+  /** Restarts the process without the skip, which must still be unconfirmed. */
+  async #withdrawSkip(process: SimProcess): Promise<void> {
+    const context = this.#context;
+    await context.sleep(1_000 + this.#random.nextInt(2_000));
+    process.nextSkip = undefined;
+    if (process.startedSkip.length === 0 || !process.isUp) return;
+    const { alarms = [], skippedSlots = [] } = process.node?.status() ?? {};
+    check(skippedSlots.length === 0, () => `node ${process.id} skips an executed slot`);
+    if (alarms.some(({ kind }) => kind === 'skip-unconfirmed')) context.count('skipsWithdrawn');
+    context.faults.crash(process, 20);
   }
 
   /** Does the dry run of a recovery. The node keeps running, so its files may become unreadable. */
@@ -84,10 +118,8 @@ export class NeedlessRepairs {
 
   async #renew(process: SimProcess): Promise<void> {
     const context = this.#context;
-    const { faultProfile } = context.plan;
-    // With these faults, the member may come to need the renewal while the call is pending.
-    if (hasDataLossFaults(faultProfile) || faultProfile.replicaLoss > 0) return;
-    if (faultProfile.membershipChange > 0 || !context.isMember(process)) return;
+    // With other faults, the member may come to need the renewal while the call is pending.
+    if (!this.#keepsMembers || !context.isMember(process)) return;
     const timeoutMs = 1_000;
     await context.call(this.#random.pick(context.processes), timeoutMs, ({ members }) =>
       members.renew(process.id, { timeoutMs }),

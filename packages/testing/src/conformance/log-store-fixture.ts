@@ -182,7 +182,7 @@ export const membershipOf = (number: number): Membership => ({
 
 /** One record of each kind that `truncate` retains, except `promise` and `decided-through`. */
 export const metadataRecords = (version: number): LogRecord[] => [
-  { kind: 'start', count: version, nonce: 11 * version },
+  { kind: 'start', count: version, nonce: 11 * version, executionLimit: 2 ** 40 + version },
   { kind: 'creation', membership: membershipOf(version) },
   { kind: 'configuration', membership: membershipOf(version) },
   {

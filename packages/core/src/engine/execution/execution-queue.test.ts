@@ -13,6 +13,7 @@ test('one very slow slot does not make the queue full, unless many slots wait', 
     clock: { nowMs: () => nowMs } as Deps['clock'],
     inbox: { scheduleTurn() {} },
     lifecycle: { isActive: true },
+    executionLimit: { tryAdmit: () => true },
     bytesMax: Infinity,
   });
   const value = { bytes: new Uint8Array(1) } as unknown as Value;

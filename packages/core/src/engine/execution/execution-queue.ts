@@ -8,12 +8,14 @@ import type { Slot } from '../../paxos/slot.ts';
 import type { Value } from '../../paxos/value.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Inbox } from '../inbox.ts';
+import type { ExecutionLimit } from './execution-limit.ts';
 
 interface ExecutionQueueDeps {
   readonly application: Pick<Application, 'execute' | 'isLoading' | 'progress'>;
   readonly clock: Clock;
   readonly inbox: Pick<Inbox, 'scheduleTurn'>;
   readonly lifecycle: { readonly isActive: boolean };
+  readonly executionLimit: Pick<ExecutionLimit, 'tryAdmit'>;
   readonly bytesMax: number;
 }
 
@@ -53,18 +55,20 @@ export class ExecutionQueue {
   }
 
   add(slot: Slot, value: Value): void {
-    if (this.isIdle && this.#tryStart()) return this.#deps.application.execute(slot, value);
+    if (this.isIdle && this.#deps.executionLimit.tryAdmit(slot) && this.#tryStart())
+      return this.#deps.application.execute(slot, value);
     this.#waiting.push({ slot, value });
     this.#bytes += value.bytes.length;
     this.#deps.inbox.scheduleTurn();
   }
 
   executeWaiting(): void {
-    const { application, inbox, lifecycle } = this.#deps;
+    const { application, executionLimit, inbox, lifecycle } = this.#deps;
     for (let next; (next = this.#waiting[0]) !== undefined; ) {
       if (application.isLoading === true || !lifecycle.isActive) return;
       // A snapshot that was loaded while the slot waited may include it.
       const isNeeded = next.slot > application.progress.executedThrough;
+      if (isNeeded && !executionLimit.tryAdmit(next.slot)) return;
       if (isNeeded && !this.#tryStart()) return inbox.scheduleTurn();
       this.#waiting.shift();
       this.#bytes -= next.value.bytes.length;

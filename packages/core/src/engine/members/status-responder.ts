@@ -3,7 +3,9 @@ import type { Evidence, StatusRequest } from '../../codec/status-codec.ts';
 import type { ElectionStatus } from '../../paxos/election/policy.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { EngineContext } from '../engine-context.ts';
+import type { ExecutionLimit } from '../execution/execution-limit.ts';
 import { electionStatusOf } from '../leadership/election-report.ts';
+import type { SkipAgreement } from '../startup/skip-agreement.ts';
 import type { Compatibility } from './compatibility.ts';
 import { readWallMs } from './quorum-clock.ts';
 import type { ReleaseMonitor } from './release-monitor.ts';
@@ -13,6 +15,8 @@ interface StatusResponderDeps extends EngineContext {
   readonly poller: StatusPoller;
   readonly compatibility: Compatibility;
   readonly releases: ReleaseMonitor;
+  readonly executionLimit: Pick<ExecutionLimit, 'lastSlot'>;
+  readonly skipAgreement: Pick<SkipAgreement, 'reports'>;
 }
 
 export class StatusResponder {
@@ -39,7 +43,7 @@ export class StatusResponder {
 
   reply(to: ReplicaId, { id, checksumsThrough }: StatusRequest, evidence: Evidence): void {
     const { application, clock, compatibility, disk, log, releases, runId } = this.#deps;
-    const { send, support, tracker, userData } = this.#deps;
+    const { executionLimit, send, skipAgreement, support, tracker, userData } = this.#deps;
     const { checksums, executedThrough, settings } = application.progress;
     send(to, {
       kind: 'status-reply',
@@ -58,6 +62,8 @@ export class StatusResponder {
       metadata: tracker.hasMemberId(to) ? this.metadata : undefined,
       evidence,
       jsRuntime: support.jsRuntime,
+      lastSlot: executionLimit.lastSlot,
+      skips: skipAgreement.reports,
     });
   }
 }

@@ -1,8 +1,8 @@
 /**
  * Takes a replica from its start to the point where it votes. The replica first finds or creates
  * its group, and then passes the *rollback check*, in which peers confirm that its log is not an
- * older copy. Only then is the protocol created. The *store ID* is a random ID by which peers
- * recognize the log.
+ * older copy. The members must also confirm any new skipped slot. Only then is the protocol
+ * created. The *store ID* is a random ID by which peers recognize the log.
  */
 import { asRslError } from '../../errors/as-rsl-error.ts';
 import { RslError, storeRollbackError } from '../../errors/errors.ts';
@@ -14,15 +14,19 @@ import type { Admission } from '../admission/admission.ts';
 import type { PeerNotifier } from '../admission/peer-notifier.ts';
 import type { Component } from '../component.ts';
 import type { EngineContext } from '../engine-context.ts';
+import type { ExecutionLimit } from '../execution/execution-limit.ts';
 import { checkMemberCount } from '../members/compatibility.ts';
 import type { CreationAction, GroupCreator } from './group-creator.ts';
 import type { CheckOutcome, RollbackDetector } from './rollback-detector.ts';
+import type { SkipAgreement } from './skip-agreement.ts';
 
 interface ProtocolStarterDeps extends EngineContext {
   readonly admission: Admission;
   readonly peerNotifier: PeerNotifier;
   readonly groupCreator: GroupCreator;
   readonly rollbackDetector: RollbackDetector;
+  readonly executionLimit: Pick<ExecutionLimit, 'recordStart'>;
+  readonly skipAgreement: SkipAgreement;
 }
 
 export class ProtocolStarter implements Component {
@@ -39,7 +43,8 @@ export class ProtocolStarter implements Component {
   }
 
   get isIdle(): boolean {
-    return this.#deps.groupCreator.isIdle && this.#deps.rollbackDetector.isCheckComplete;
+    const { groupCreator, rollbackDetector, skipAgreement } = this.#deps;
+    return groupCreator.isIdle && rollbackDetector.isCheckComplete && skipAgreement.isComplete;
   }
 
   start(restored: RestoredState): void {
@@ -52,6 +57,7 @@ export class ProtocolStarter implements Component {
     this.perform(groupCreator.onTick(nowMs, timings.discoveryIntervalMs, timer.slowdown));
     this.onRollbackCheck(rollbackDetector.recheckIfDue(nowMs));
     rollbackDetector.onTick(nowMs);
+    this.#deps.skipAgreement.poll(rollbackDetector.isCheckComplete, () => this.#startProtocol());
   }
 
   onPeer(peer: PeerIdentity, isUp: boolean): void {
@@ -110,23 +116,16 @@ export class ProtocolStarter implements Component {
   onRollbackCheck(outcome: CheckOutcome, positionSeenByPeer?: number): void {
     if (outcome === undefined) return;
     if (outcome === 'rolled-back') return this.#onRollbackDetected(positionSeenByPeer);
-    const {
-      lifecycle,
-      persist,
-      quiescence,
-      recovered,
-      rollbackDetector,
-      runId: nonce,
-    } = this.#deps;
+    const { executionLimit, lifecycle, quiescence, rollbackDetector, skipAgreement } = this.#deps;
     if (lifecycle.isRolledBack) return;
-    const count = recovered.startCount + 1;
-    persist({ kind: 'start', count, nonce }, () => rollbackDetector.onStartCountDurable());
-    if (lifecycle.protocol === undefined) this.#startProtocol();
-    else quiescence.wake({ kind: 'rollback-check-passed' });
+    executionLimit.recordStart(() => rollbackDetector.onStartCountDurable());
+    if (lifecycle.protocol !== undefined) quiescence.wake({ kind: 'rollback-check-passed' });
+    else if (skipAgreement.isComplete) this.#startProtocol();
   }
 
   #startProtocol(): void {
     const { application, disk, inbox, lifecycle, peers, support, tracker } = this.#deps;
+    if (lifecycle.isRolledBack) return;
     lifecycle.protocol = this.#makeProtocol(tracker.membership, this.#restored);
     inbox.reportedExecutedThrough = application.progress.executedThrough;
     inbox.inputs.push(...this.earlyInputs.splice(0));

@@ -6,15 +6,17 @@ import { silentLogger } from '../../system/silent-logger.ts';
 import type { RecoveredState } from '../recovery.ts';
 import { planSkips } from './skipped-slots.ts';
 
+const none = new Set<number>();
+const noSkips = { skip: none, unskip: none, without: none, exempt: none };
+
 test('keeps skipping a slot in the lost tail, and forgets one far beyond it (P7)', () => {
   const recovered = {
     info: { lastSlot: 3, lostTail: { through: 50_000, ballot: zeroBallot } },
     restored: { firstSlot: 1, decidedThrough: 3 },
     skippedSlots: [40_000, 90_000],
   } as unknown as RecoveredState;
-  const options = { skip: new Set<number>(), unskip: new Set<number>() };
   const context = { limits: defaultLimits, logger: silentLogger };
-  expect(planSkips({ append: () => {} }, recovered, options, context).slots).toEqual([40_000]);
+  expect(planSkips({ append: () => {} }, recovered, noSkips, context).slots).toEqual([40_000]);
 });
 
 test('ignores a new slot that is truncated', () => {
@@ -23,7 +25,7 @@ test('ignores a new slot that is truncated', () => {
     restored: { firstSlot: 4, decidedThrough: 8 },
     skippedSlots: [],
   } as unknown as RecoveredState;
-  const options = { skip: new Set([3, 4]), unskip: new Set<number>() };
+  const options = { ...noSkips, skip: new Set([3, 4]) };
   const context = { limits: defaultLimits, logger: silentLogger };
   expect(planSkips({ append: () => {} }, recovered, options, context).slots).toEqual([4]);
 });

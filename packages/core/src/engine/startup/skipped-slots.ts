@@ -10,15 +10,17 @@ import type { OpenContext } from '../../ports/factory.ts';
 import type { LogStore } from '../../ports/log-store.ts';
 import type { RecoveredState } from '../recovery.ts';
 
-export interface SkipPlan {
+export interface SkipPlan extends Pick<SkipOptions, 'exempt' | 'without'> {
   /** The slots to skip, in ascending order. */
   readonly slots: readonly Slot[];
+  /** Those of `slots` that the members have yet to confirm; see `SkipAgreement`. */
+  readonly proposed: readonly Slot[];
   /**
-   * The slots within the log that the options have just added and removed. Startup fails if that
-   * would change what the replica has executed; see `checkSkipChange`.
+   * The slots that the options have just added, and those within the log that they have removed.
+   * Startup fails if that would change what the replica has executed; see `checkSkipChange`.
    */
   readonly change: Readonly<Record<'added' | 'removed', readonly Slot[]>>;
-  /** Makes `slots` durable, unless the log already lists them. Call it before replaying the log. */
+  /** Makes the changes durable that need no confirmation. Call it before replaying the log. */
   record(): Promise<void>;
 }
 
@@ -28,10 +30,11 @@ export interface SkipPlan {
  */
 export function planSkips(
   log: Pick<LogStore, 'append'>,
-  { info, outcomes, restored, skippedSlots: recorded }: RecoveredState,
-  { skip, unskip }: SkipOptions,
+  recovered: RecoveredState,
+  { exempt, skip, unskip, without }: SkipOptions,
   { limits, logger }: Pick<OpenContext, 'limits' | 'logger'>,
 ): SkipPlan {
+  const { info, restored, skippedSlots: recorded } = recovered;
   const warn = (slots: readonly Slot[], message: string): void => {
     if (slots.length > 0) logger.warn({ slots, lastSlot: info.lastSlot }, message);
   };
@@ -60,16 +63,19 @@ export function planSkips(
     slots.filter(isFarAhead),
     'these slots are far beyond the end of the log; they stay skipped only while listed in skip',
   );
+  // A replica without a group has executed nothing, and has nobody to ask.
+  const proposed = recovered.membership === undefined ? [] : added.toSorted((a, b) => a - b);
   const record = (): Promise<void> =>
     new Promise((resolve, reject) => {
-      if (added.length === 0 && removed.length === 0) return resolve();
-      log.append([{ kind: 'skipped-slots', slots }], (error) =>
+      if (added.length === proposed.length && removed.length === 0) return resolve();
+      const agreed = slots.filter((slot) => !proposed.includes(slot));
+      log.append([{ kind: 'skipped-slots', slots: agreed }], (error) =>
         error === undefined ? resolve() : reject(error),
       );
     });
   // A crash can lose the newest votes, and yet leave the outcomes of their slots.
-  const reached = Math.max(lastSlot, outcomes?.through ?? 0);
+  const reached = Math.max(lastSlot, recovered.outcomes?.through ?? 0);
   const isInLog = (slot: Slot): boolean => restored.firstSlot <= slot && slot <= reached;
-  const change = { added: added.filter(isInLog), removed: removed.filter(isInLog) };
-  return { slots, change, record };
+  const change = { added, removed: removed.filter(isInLog) };
+  return { slots, proposed, exempt, without, change, record };
 }

@@ -217,6 +217,8 @@ const replyOf = (supported: Partial<GroupSettings>): codec.StatusReply => ({
   executedThrough: 0,
   votePayload: 0n,
   isLogFull: false,
+  lastSlot: 0,
+  skips: [],
   hasSnapshots: true,
   hasConfigChange: false,
   checksums: undefined,
