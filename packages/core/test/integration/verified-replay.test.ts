@@ -183,7 +183,8 @@ describe.each([false, true])('with a worker: %s', (useWorker) => {
 
     cluster.skip = [slot];
     cluster.acceptMismatchAt = slot;
-    await (await restart(cluster, 1)).close();
+    await (await restart(cluster, 1)).barrier('linearizable');
+    await cluster.replica(1).close();
     cluster.skip = [];
     cluster.acceptMismatchAt = undefined;
     await expect(restart(cluster, 1, { hiddenStep: 2 })).rejects.toMatchObject(mismatch(slot - 1));

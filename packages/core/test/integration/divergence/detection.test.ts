@@ -200,6 +200,7 @@ test('stops a replica that skips a slot which the others execute', async () => {
   await at(cluster, 1).propose(fine);
   cluster.skip = [at(cluster, 1).executedThrough];
   cluster.acceptMismatchAt = cluster.skip[0];
+  cluster.skipWithout = [1, 2];
   await restart(cluster, 3);
   await reach(cluster, 'serving', 'serving', diverged);
 });
