@@ -1,6 +1,8 @@
 /** Binds the conformance suites to the in-memory adapters, which a test may alter first. */
 import { defaultLimits, RslError, silentLogger } from '@rsl/core';
 import {
+  type ClientConnection,
+  type ClientConnectionEvents,
   createOpenContext,
   type Endpoint,
   type LogStore,
@@ -8,6 +10,7 @@ import {
   type TransportEvents,
 } from '@rsl/core/protocol';
 import {
+  clientTransportCases,
   type ConformanceCase,
   corruptSnapshotCases,
   failingLogStoreCases,
@@ -15,6 +18,7 @@ import {
   fullDiskSnapshotCases,
   logStoreCases,
   lostTailLogCases,
+  MemoryClientNetwork,
   MemoryDisk,
   memoryLog,
   MemoryNetwork,
@@ -43,6 +47,12 @@ export interface TransportChange {
   readonly endpoint?: (endpoint: Endpoint, frameBytesMax: number) => Partial<Endpoint>;
   readonly events?: (events: TransportEvents) => Partial<TransportEvents>;
 }
+
+/** Returns the methods to replace in each end of a client connection. */
+export type ClientChange = (
+  connection: ClientConnection,
+  events: () => ClientConnectionEvents,
+) => Partial<ClientConnection>;
 
 const context = createOpenContext({ group: 'conformance', self: 1, logger: silentLogger });
 
@@ -119,6 +129,32 @@ export function transportSuite(change?: TransportChange): BoundCase[] {
         },
       });
       return { transport, addresses: { memory }, isReliable: change === undefined };
+    };
+  });
+}
+
+export function clientSuite(change?: ClientChange): BoundCase[] {
+  const alter: (...args: Parameters<ClientChange>) => ClientConnection = (connection, events) =>
+    override(connection, change?.(connection, events));
+  return bind(clientTransportCases, () => (overrides) => {
+    const network = new MemoryClientNetwork();
+    const limits = { ...defaultLimits, ...overrides };
+    const connector = network.connector(context.clock, limits);
+    let openedCount = 0;
+    return {
+      async listen(address = `memory:${(openedCount += 1)}`) {
+        const listener = await network.listener(address).open({ ...context, limits });
+        return override(listener, {
+          serve: (accept) =>
+            listener.serve((connection) => {
+              const events: ClientConnectionEvents = accept(alter(connection, () => events));
+              return events;
+            }),
+        });
+      },
+      connector: {
+        connect: (address, events) => alter(connector.connect(address, events), () => events),
+      },
     };
   });
 }

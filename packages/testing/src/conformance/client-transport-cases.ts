@@ -19,7 +19,10 @@ function assertInOrder(probe: ConnectionProbe, count: number): void {
   for (const [i, frame] of probe.frames.entries()) assert.equal(frameNumberOf(frame), i);
 }
 
-/** Sends numbered frames to a paused receiver until the sender blocks. Returns the number sent. */
+/**
+ * Sends numbered frames to a paused receiver until the sender blocks. Returns the number sent. A
+ * later send may still succeed, because the network can take more bytes from the queue at any time.
+ */
 async function sendUntilBlocked(
   fixture: ClientTransportFixture,
   from: ConnectionProbe,
@@ -192,16 +195,17 @@ const backpressureCases: readonly ClientCase[] = [
     'emits drain only when the queue has space for the frame that was refused',
     async (fixture) => {
       const [client, replica] = await fixture.connectPair(({ connection }) => connection.pause());
-      const sent = await sendUntilBlocked(fixture, client, 20 * KiB);
+      let sent = await sendUntilBlocked(fixture, client, 20 * KiB);
       const large = new Uint8Array(100 * KiB);
       let isAccepted: boolean | undefined;
       client.onEvent = (event) => {
         if (event === 'drain') isAccepted ??= client.connection.send([large]);
       };
-      assert.equal(client.connection.send([large]), false);
+      sent += fillSendQueue(client, large);
       replica.connection.resume();
+      await waitUntil(() => isAccepted !== undefined, 'a drain follows');
+      assert.ok(isAccepted, 'the frame was refused again after drain');
       await waitUntil(() => replica.frames.length > sent, 'all arrive');
-      assert.equal(isAccepted, true);
     },
     { sendQueueBytesMax: 120 * KiB, frameBytesMax: 100 * KiB },
   ),
@@ -210,11 +214,10 @@ const backpressureCases: readonly ClientCase[] = [
     async (fixture) => {
       const [client, replica] = await fixture.connectPair(({ connection }) => connection.pause());
       const sent = await sendUntilBlocked(fixture, client, 32 * KiB);
-      const received = replica.frames.length;
       await fixture.runRoundTrips();
-      assert.equal(replica.frames.length, received, 'frames arrived while paused');
-      assert.ok(received < sent, 'all frames arrived despite the pause');
-      assert.equal(client.connection.send([new Uint8Array(32 * KiB)]), false);
+      // Only frames that arrived before the pause may be delivered, and all were sent after it.
+      assert.equal(replica.frames.length, 0, 'frames arrived while paused');
+      assert.ok(sent > 0, 'an empty queue refused a frame');
       replica.connection.resume();
       await waitUntil(() => replica.frames.length >= sent, 'all arrive');
       assertInOrder(replica, sent);

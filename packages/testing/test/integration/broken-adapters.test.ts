@@ -4,6 +4,8 @@ import type { LogInfo } from '@rsl/core/protocol';
 import { assert, expect, test, vi } from 'vitest';
 import {
   type BoundCase,
+  type ClientChange,
+  clientSuite,
   type LogChange,
   logSuite,
   override,
@@ -259,6 +261,38 @@ const transportFaults: Fault<TransportChange>[] = [
   ],
 ];
 
+const clientFaults: Fault<ClientChange>[] = [
+  ['ignores pause', 'pause stops delivery', () => ({ pause() {} })],
+  ['ignores resume', 'pause stops delivery', () => ({ resume() {} })],
+  [
+    'pauses only after the next frame',
+    'pause stops delivery',
+    (connection, events) => ({
+      pause: () =>
+        queueMicrotask(() => {
+          const handlers = events();
+          const frame = handlers.frame.bind(handlers);
+          handlers.frame = (bytes) => {
+            handlers.frame = frame;
+            connection.pause();
+            frame(bytes);
+          };
+        }),
+    }),
+  ],
+  [
+    'emits drain before a large frame fits',
+    'emits drain only',
+    (connection, events) => ({
+      send(parts) {
+        if (connection.send(parts)) return true;
+        if (Buffer.concat(parts).length > 64 * 1024) queueMicrotask(() => events().drain());
+        return false;
+      },
+    }),
+  ],
+];
+
 function defineTests<Change>(
   kind: string,
   suite: (change?: Change) => BoundCase[],
@@ -281,3 +315,4 @@ function defineTests<Change>(
 defineTests('log store', logSuite, logFaults);
 defineTests('snapshot store', snapshotSuite, snapshotFaults);
 defineTests('transport', transportSuite, transportFaults);
+defineTests('client transport', clientSuite, clientFaults);
