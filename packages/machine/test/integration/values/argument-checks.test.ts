@@ -78,6 +78,13 @@ test('a pause of the process does not count against a schema', () => {
 });
 
 test('a resent command is interrupted however small it is, and fails alone', () => {
+  // After one timeout, the other calls get 10 ms, which a garbage collection could use up. So
+  // report CPU time only for the attempts that have reached the slow argument.
+  vi.spyOn(process, 'cpuUsage').mockImplementation(() => {
+    const isSlow = onCheck.mock.lastCall?.[0] === backtracking(60);
+    onCheck.mockClear();
+    return { user: isSlow ? 1e9 : 0, system: 0 };
+  });
   const command = encode('write', backtracking(60));
   expect(() => codec.validateCommand?.(command, undefined, /* isSuspect */ true)).toThrow(tooSlow);
   const writer = new ValueListWriter(multicallHeader, /* bytesMax */ Infinity);

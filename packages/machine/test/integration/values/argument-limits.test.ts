@@ -17,13 +17,21 @@ const endless = {
   },
 };
 
+/** Never ends, because a fast machine can check any finite number of rows within the time limit. */
+const rows = z.array(row).refine(
+  () => {
+    for (;;);
+  },
+  { when: () => true },
+);
+
 const definition = defineMachine({
   state: () => ({ calls: 0 }),
-  schemas: { rows: z.array(row), endless, strict: z.strictObject({}), blob },
+  schemas: { rows, endless, strict: z.strictObject({}), blob },
   roles: { take: 'admin' },
   commands: {
     take: (state, value: unknown) => (state.calls += Number(value !== undefined)),
-    rows: (_, rows) => rows.length,
+    rows: (_, { length }) => length,
     endless: () => 0,
     strict: () => 0,
     blob: () => 0,
@@ -146,7 +154,7 @@ test('a schema is interrupted if it takes too long for a large argument', () => 
     ...times(20_000, () => [null, tags.object, 0]).flat(),
   ];
   expect(() => validate(encodeCall('rows', emptyRows))).toThrow(
-    errorWith('RSL_COMMAND_TOO_LARGE', 'rows'),
+    errorWith('RSL_COMMAND_TOO_LARGE', 'the schema of rows did not finish'),
   );
 });
 
