@@ -29,8 +29,6 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # The mutation tests choose mutants from the history.
-          fetch-depth: 0
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: bash .ci/run

@@ -1,4 +1,4 @@
-/** Tests the selection of mutants for CI. */
+/** Tests the selection of the mutants whose files changed last. */
 import { expect, test } from 'vitest';
 import { selectRecentMutants } from './recent.ts';
 

@@ -22,6 +22,7 @@ const outcomeOf = ({ code, outcome }: RslError): string => `${code} ${outcome}`;
 const aborted = 'RSL_ABORTED not-executed';
 const unknown = 'RSL_OUTCOME_UNKNOWN unknown';
 
+const seeds = process.env['RSL_LONG'] === '1' ? [1, 2, 3, 4] : [1];
 const cases = ['replica', 'worker', 'client'].flatMap((place) =>
   ['alone', 'in a burst'].map((way) => ({ place, way })),
 );
@@ -199,7 +200,7 @@ describe.each(cases)('a call on a $place, $way', ({ place, way }) => {
       expect(await readLog()).toEqual([]);
     });
 
-  test.each([1, 2, 3, 4])('has a true outcome while leaders fail (seed %i)', async (seed) => {
+  test.each(seeds)('has a true outcome while leaders fail (seed %i)', async (seed) => {
     const { call, group, hangDisks, id, others, readLog } = await start();
     const random = new SeededRandom(seed);
     const controllers: AbortController[] = [];
