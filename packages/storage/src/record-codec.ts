@@ -27,7 +27,8 @@ export interface RecordLayout {
 
 const twoPow32 = 2 ** 32;
 const nonceEnd = 2 ** 48;
-const slotBytes = 8;
+/** A u64 for the slot, and a u8 that is 1 while the replica is paused. */
+const limitBytes = 9;
 const noBytes = new Uint8Array(0);
 
 /** Returns the bytes stored after a record's header, or none if the record fits in its header. */
@@ -43,11 +44,11 @@ export function valueBytesOf(record: LogRecord): Uint8Array {
     case 'creation':
       return membershipToJson(record.membership);
     case 'start':
-      return record.executionLimit === undefined ? noBytes : encodeSlot(record.executionLimit);
+      return record.limit === undefined ? noBytes : encodeLimit(record.limit);
     case 'store-versions':
       return encodeStoreVersions(record.storeVersions);
     case 'skipped-slots':
-      return encodeSkippedSlots(record.slots);
+      return encodeSkippedSlots(record);
     case 'divergence':
       return encodeDivergence(record);
     default:
@@ -55,9 +56,10 @@ export function valueBytesOf(record: LogRecord): Uint8Array {
   }
 }
 
-function encodeSlot(slot: Slot): Uint8Array {
-  const { bytes, view } = byteViewOf(new Uint8Array(slotBytes));
+function encodeLimit({ isPaused, slot }: { isPaused: boolean; slot: Slot }): Uint8Array {
+  const { bytes, view } = byteViewOf(new Uint8Array(limitBytes));
   setUint53(view, 0, slot);
+  bytes[limitBytes - 1] = Number(isPaused);
   return bytes;
 }
 
@@ -69,8 +71,10 @@ function decodeStart(
   const nonce = configuration + round * twoPow32;
   if (nonce >= nonceEnd) return undefined;
   if (bytes.length === 0) return { kind: 'start', count, nonce };
-  const executionLimit = bytes.length === slotBytes ? getUint53(byteViewOf(bytes).view, 0) : -1;
-  return executionLimit < 0 ? undefined : { kind: 'start', count, nonce, executionLimit };
+  const slot = bytes.length === limitBytes ? getUint53(byteViewOf(bytes).view, 0) : -1;
+  const flag = bytes[limitBytes - 1] ?? 0;
+  if (slot < 0 || flag > 1) return undefined;
+  return { kind: 'start', count, nonce, limit: { slot, isPaused: flag === 1 } };
 }
 
 export class RecordCodec {
@@ -169,10 +173,8 @@ export class RecordCodec {
       }
       case 'lease':
         return { kind, leaseMs: slot };
-      case 'skipped-slots': {
-        const slots = decodeSkippedSlots(bytes);
-        return slots && { kind, slots };
-      }
+      case 'skipped-slots':
+        return decodeSkippedSlots(bytes);
       case 'divergence':
         return decodeDivergence(bytes);
       default:

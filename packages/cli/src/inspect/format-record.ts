@@ -21,7 +21,7 @@ export function formatRecord(record: LogRecord): string {
     case 'start':
       return (
         `start count ${record.count}, nonce ${record.nonce}` +
-        (record.executionLimit === undefined ? '' : `, paused after slot ${record.executionLimit}`)
+        (record.limit?.isPaused === true ? `, paused after slot ${record.limit.slot}` : '')
       );
     // How far each peer's log had advanced. It is recorded to detect a rollback of that log.
     case 'store-versions':
@@ -29,7 +29,10 @@ export function formatRecord(record: LogRecord): string {
     case 'lease':
       return `lease of ${record.leaseMs} ms`;
     case 'skipped-slots':
-      return `skipped slots: ${record.slots.join(', ') || 'none'}`;
+      return (
+        `skipped slots: ${record.slots.join(', ') || 'none'}` +
+        (record.pending === undefined ? '' : `; not yet agreed: ${record.pending.join(', ')}`)
+      );
     case 'divergence':
       if (record.difference === undefined) return 'divergence resolved';
       return (

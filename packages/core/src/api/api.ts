@@ -68,8 +68,8 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
   /** Members whose confirmation `skip` goes without. What they alone acknowledged is lost. */
   readonly skipWithout?: readonly ReplicaId[];
   /**
-   * Slots to stop skipping, to correct a mistake in an earlier `skip` option. If the replica may
-   * have passed a listed slot, startup fails with RSL_INVALID_OPTION.
+   * Slots to stop skipping, to correct a mistake in an earlier `skip` option. If the replica's
+   * log has reached a listed slot, startup fails with RSL_INVALID_OPTION.
    */
   readonly unskip?: readonly Slot[];
   /**

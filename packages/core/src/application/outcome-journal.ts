@@ -112,7 +112,8 @@ export class OutcomeJournal {
 
   /**
    * Throws RSL_INVALID_OPTION if a change to the list of skipped slots contradicts the records,
-   * unless `acceptMismatchAt` is the first slot that does. The replica may have passed `removed`.
+   * unless `acceptMismatchAt` is the first slot that does. A removal always needs that, because
+   * another member may have passed the slot.
    */
   checkSkipChange(added: readonly Slot[], removed: readonly Slot[]): void {
     // A slot that hangs or crashes keeps the slots just before it from being recorded.
@@ -134,7 +135,7 @@ export class OutcomeJournal {
       );
     throw new InvalidOptionError(
       'unskip',
-      `this replica has skipped slot ${slot}, and may have served since. Executing that slot now ` +
+      `this replica has skipped slot ${slot}, and the group may have served since. Executing it ` +
         `${loss}. ${keepSkipAdvice}. ${override}`,
     );
   }

@@ -111,7 +111,6 @@ function acceptWithoutSnapshots(
 export function checkSkipChange(
   { added, removed }: Readonly<Record<'added' | 'removed', readonly Slot[]>>,
   runner: StateMachineRunner,
-  executionLimit: Slot = Infinity,
 ): void {
   const slot = [...added, ...removed].find((changed) => runner.hasApplied(changed));
   if (slot !== undefined && added.includes(slot))
@@ -126,8 +125,7 @@ export function checkSkipChange(
       `this replica has skipped slot ${slot}, and its saved state depends on that. ` +
         keepSkipAdvice,
     );
-  const passed = removed.filter((skipped) => skipped <= executionLimit);
-  runner.journal.checkSkipChange(added, passed);
+  runner.journal.checkSkipChange(added, removed);
 }
 
 /** Executes the decided slots that follow the loaded state, and passes them to `snapshots`. */

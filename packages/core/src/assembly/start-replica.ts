@@ -164,7 +164,7 @@ async function assemble<C, R>(
       submit: (submission) => engine.sendToWrapper({ kind: 'change-submission', submission }),
       fail: (error) => engine.fail(asRslError(error)),
     });
-    checkSkipChange(skips.change, application.progress, host.log.executionLimit);
+    checkSkipChange(skips.change, application.progress);
     await starting.start();
     application.guardHeap();
     return { application, engine, store, close };

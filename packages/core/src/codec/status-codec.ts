@@ -109,14 +109,16 @@ export interface Capabilities extends InstalledParts {
 }
 
 /** The wire code of a state is its index. */
-const skipStates = ['uncertain', 'unexecuted', 'agreed'] as const;
+const skipStates = ['uncertain', 'starting', 'unexecuted', 'recorded', 'agreed'] as const;
 
 /** A slot that a replica skips, or has been told to skip. */
 export interface SkipReport {
   readonly slot: Slot;
   /**
-   * `agreed` once the members have confirmed the skip. Until then, `unexecuted` if the replica has
-   * never executed the slot, and `uncertain` if it cannot tell.
+   * - `starting`: the replica's log has yet to pass the rollback check.
+   * - `uncertain`: the replica may have executed the slot. `unexecuted`: it has not.
+   * - `recorded`: its log says that it never will.
+   * - `agreed`: the logs of all members say so.
    */
   readonly state: (typeof skipStates)[number];
 }

@@ -145,7 +145,7 @@ function createMonitors(context: EngineContext, rollbackDetector: RollbackDetect
   const executionLimit = new ExecutionLimit(deps);
   const readers = {
     executionLimit,
-    skipAgreement: new SkipAgreement({ ...deps, executionLimit }),
+    skipAgreement: new SkipAgreement({ ...deps, executionLimit, rollbackDetector }),
     divergence,
     readGate: new ReadGate(context.application, poller, divergence),
     clocks: new ClockMonitor({ ...deps, divergence }),

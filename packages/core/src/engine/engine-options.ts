@@ -33,7 +33,7 @@ export interface LocalEngineOptions
   readonly timings: Timings;
   readonly log: LogStore;
   readonly recovered: RecoveredState;
-  readonly skipPlan: Pick<SkipPlan, 'exempt' | 'proposed' | 'slots' | 'without'>;
+  readonly skipPlan: Pick<SkipPlan, 'isRecorded' | 'options' | 'pending' | 'slots'>;
   readonly application: Application;
   readonly codecs: WrapperCodecs;
   readonly createProtocolFactory: (services: ProtocolServices) => ProtocolFactory;

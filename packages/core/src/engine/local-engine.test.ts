@@ -142,6 +142,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     skippedSlots: [],
     recordedDivergence: undefined,
   };
+  const none = new Set<number>();
   const merged = { ...defaultLimits, ...limits };
   const timings = defaultTimings;
   const clock = new ProcessClock(world, machine);
@@ -177,7 +178,12 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
         logger: silentLogger,
         log: log as unknown as LogStore,
         recovered,
-        skipPlan: { slots: [], proposed: [], exempt: new Set(), without: new Set() },
+        skipPlan: {
+          slots: [],
+          pending: [],
+          isRecorded: true,
+          options: { skip: none, unskip: none, without: none },
+        },
         createProtocolFactory: () => () => protocol,
         codecs: {},
         peers: [],

@@ -53,7 +53,7 @@ export async function openEngineResources(
   const closeLog = (): Promise<void> => warnOnFailure('log', log.close());
   try {
     const skipPlan = planSkips(log, stored, skips, context);
-    const restored = deferFrom(stored.restored, skipPlan.proposed[0] ?? Infinity);
+    const restored = deferFrom(stored.restored, skipPlan.pending[0] ?? Infinity);
     const recovered = { ...stored, restored };
     const snapshots = await factories.snapshots?.wrapper.open(context);
     const configChange = await factories.configChange?.wrapper.open(context);
@@ -196,18 +196,18 @@ function withStoredStateCheck(makeProtocol: ProtocolFactory, store: StoreId): Pr
 
 /** What the application must know about the log at startup. Survives structured cloning. */
 export interface OpenedLog
-  extends Pick<RecoveredState, 'executionLimit' | 'membership' | 'outcomes' | 'recordedDivergence'>,
+  extends Pick<RecoveredState, 'membership' | 'outcomes' | 'recordedDivergence'>,
     Pick<RestoredState, 'decidedThrough' | 'firstSlot'> {
   readonly store: StoreId;
   readonly skips: Pick<SkipPlan, 'slots' | 'change'>;
 }
 
 export function describeLog({ recovered, skipPlan }: EngineResources): OpenedLog {
-  const { executionLimit, info, membership, outcomes = noOutcomes, recordedDivergence } = recovered;
+  const { info, membership, outcomes = noOutcomes, recordedDivergence } = recovered;
   const { decidedThrough, firstSlot } = recovered.restored;
   const skips = { slots: skipPlan.slots, change: skipPlan.change };
   const history = { outcomes, recordedDivergence, decidedThrough, firstSlot, skips };
-  return { store: info.store, membership, executionLimit, ...history };
+  return { store: info.store, membership, ...history };
 }
 
 /** Resolves with the checksum of the slot's newest value, or undefined if it is missing or lost. */

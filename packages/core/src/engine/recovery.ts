@@ -5,7 +5,12 @@ import { OutcomeCollector, type RecordedOutcomes } from '../codec/recorded-outco
 import { CorruptionError } from '../errors/errors.ts';
 import { type Ballot, compareBallots, higherBallot, zeroBallot } from '../paxos/ballot.ts';
 import { SlotRanges } from '../paxos/learning/slot-ranges.ts';
-import type { LogRecord, RecordedDivergence, StoreVersion } from '../paxos/log-record.ts';
+import type {
+  LogRecord,
+  RecordedDivergence,
+  RecordedLimit,
+  StoreVersion,
+} from '../paxos/log-record.ts';
 import type { Membership } from '../paxos/membership.ts';
 import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -25,12 +30,13 @@ export interface RecoveredState {
   readonly acceptedMembership: Membership | undefined;
   readonly startCount: number; // How many times a replica has started on this log before.
   readonly lastStartNonce: number; // The random nonce of the previous start, or 0 if none.
-  /** The replica has executed no later slot. Undefined if it cannot tell, as after a crash. */
-  readonly executionLimit?: Slot | undefined;
+  readonly executionLimit?: RecordedLimit | undefined;
   /** How far each peer's log had advanced at its last report. Used to detect a rolled-back log. */
   readonly storeVersions: readonly StoreVersion[];
   /** The slots that an operator chose not to execute, in ascending order. */
   readonly skippedSlots: readonly Slot[];
+  /** See `SkippedSlotsRecord.pending`. */
+  readonly pendingSkips?: readonly Slot[];
   /** Set if the replica's state differed from another member's, and this is still unresolved. */
   readonly recordedDivergence: RecordedDivergence | undefined;
   /** What executing the slots produced originally. */
@@ -82,6 +88,7 @@ export async function recoverLog(log: Pick<LogStore, 'recover'>): Promise<Recove
     storeVersions,
     outcomes: scan.outcomes.outcomes,
     skippedSlots: scan.skippedSlots,
+    pendingSkips: scan.pendingSkips,
     recordedDivergence: scan.recordedDivergence,
   };
 }
@@ -123,10 +130,11 @@ class RecoveryScan {
   acceptedMembership: Membership | undefined;
   startCount = 0;
   lastStartNonce = 0;
-  executionLimit: Slot | undefined;
+  executionLimit: RecordedLimit | undefined;
   storeVersions: readonly StoreVersion[] = [];
   leaseMs = 0;
   skippedSlots: readonly Slot[] = [];
+  pendingSkips: readonly Slot[] = [];
   recordedDivergence: RecordedDivergence | undefined;
 
   visit(record: LogRecord): void {
@@ -152,7 +160,7 @@ class RecoveryScan {
         if (record.count < this.startCount) return;
         this.startCount = record.count;
         this.lastStartNonce = record.nonce;
-        this.executionLimit = record.executionLimit;
+        this.executionLimit = record.limit;
         return;
       case 'store-versions':
         this.storeVersions = record.storeVersions;
@@ -162,6 +170,7 @@ class RecoveryScan {
         return;
       case 'skipped-slots':
         this.skippedSlots = record.slots;
+        this.pendingSkips = record.pending ?? [];
         return;
       case 'divergence':
         this.recordedDivergence = record.difference;

@@ -20,7 +20,7 @@ interface StatusReporterDeps extends EngineContext {
   readonly responder: StatusResponder;
   readonly compatibility: Compatibility;
   readonly releases: ReleaseMonitor;
-  readonly skipAgreement: Pick<SkipAgreement, 'recordedSlots'>;
+  readonly skipAgreement: Pick<SkipAgreement, 'agreedSlots'>;
   readonly delays: Pick<DelayMonitor, 'status'>;
   readonly health: Pick<HealthMonitor, 'health'>;
 }
@@ -65,7 +65,7 @@ export class StatusReporter {
       firstSlot: view?.firstSlot ?? firstSlot,
       proposedThrough: Math.max(dispatchedThrough, view?.proposedThrough ?? 0),
       dispatchedThrough,
-      skippedSlots: this.#deps.skipAgreement.recordedSlots,
+      skippedSlots: this.#deps.skipAgreement.agreedSlots,
       log: { mode, bytesUsed, bytesFree },
       counters: this.counters(),
     };

@@ -55,8 +55,9 @@ export interface SkipOptions {
   readonly unskip: ReadonlySet<Slot>;
   /** The members whose confirmation a new skip does not need. */
   readonly without: ReadonlySet<ReplicaId>;
-  /** The slots that this replica did not finish, or whose results the operator has given up. */
-  readonly exempt: ReadonlySet<Slot>;
+  readonly acceptMismatchAt?: Slot | undefined;
+  /** See `Releases.unfinishedSlot`. */
+  readonly unfinishedSlot?: Slot | undefined;
 }
 
 /** The versions and optional parts that a replica supports, and its leader cookie. */
@@ -299,8 +300,8 @@ function resolveSkips<C, R>(options: ReplicaOptions<C, R>): SkipOptions {
   if (conflict !== undefined) {
     throw new InvalidOptionError('unskip', `slot ${conflict} is also in skip; remove it from one`);
   }
-  const exempt = new Set([acceptMismatchAt ?? 0, stateMachine.releases?.unfinishedSlot ?? 0]);
-  return { skip: new Set(skip), unskip: new Set(unskip), without: new Set(skipWithout), exempt };
+  const sets = { skip: new Set(skip), unskip: new Set(unskip), without: new Set(skipWithout) };
+  return { ...sets, acceptMismatchAt, unfinishedSlot: stateMachine.releases?.unfinishedSlot };
 }
 
 export function checkPeers(option: string, peers: readonly PeerAddress[], max: number): void {

@@ -24,26 +24,37 @@ export type LogRecord =
    * The longest read lease granted. After a restart, the replica sends no promise for this long.
    */
   | { readonly kind: 'lease'; readonly leaseMs: number }
-  /**
-   * The slots that an operator chose to skip, in ascending order. Supersedes earlier records of
-   * this kind.
-   */
-  | { readonly kind: 'skipped-slots'; readonly slots: readonly Slot[] }
+  | SkippedSlotsRecord
   /**
    * Why this replica's state may be wrong, or undefined once the suspicion is cleared. Supersedes
    * earlier records of this kind.
    */
   | { readonly kind: 'divergence'; readonly difference: RecordedDivergence | undefined };
 
-/** Written each time a member starts, and again when its limit changes. Only the newest counts. */
+/** The slots that an operator chose to skip, in ascending order. Only the newest record counts. */
+export interface SkippedSlotsRecord {
+  readonly kind: 'skipped-slots';
+  readonly slots: readonly Slot[];
+  /** Further slots that this replica will not execute, but that others may not have recorded. */
+  readonly pending?: readonly Slot[];
+}
+
+/** Written each time a member starts, and again when `limit` changes. Only the newest counts. */
 export interface StartRecord {
   readonly kind: 'start';
   /** Counts the starts. */
   readonly count: number;
   /** 48 random bits. */
   readonly nonce: number;
-  /** If set, the replica has executed no later slot, and executes none while this record counts. */
-  readonly executionLimit?: Slot;
+  /** Omitted if the replica cannot tell how far it has executed, as after a crash. */
+  readonly limit?: RecordedLimit;
+}
+
+/** When this was written, the replica had never executed a slot after `slot`. */
+export interface RecordedLimit {
+  readonly slot: Slot;
+  /** If true, the replica serves nothing from a later slot until it has written another record. */
+  readonly isPaused: boolean;
 }
 
 /**

@@ -9,7 +9,7 @@ import {
   until,
   wait,
 } from '@rsl/fixtures/core/cluster.ts';
-import { DigestMachine, type MemoryDisk } from '@rsl/testing';
+import { DigestMachine, MemoryDisk } from '@rsl/testing';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 
 let cluster: Cluster;
@@ -113,6 +113,13 @@ async function expectToWait(ids: number[], member: number, reason: string): Prom
   }
 }
 
+/** Kills a replica before it has recorded the slots that it has executed. */
+async function killAndForget(id: number): Promise<void> {
+  await kill(id);
+  const disk = cluster.disks.get(id) as MemoryDisk;
+  disk.records = disk.records.filter(({ kind }) => !['outcomes', 'decided-through'].includes(kind));
+}
+
 async function expectOneHistory(counters: object): Promise<void> {
   await proposeAll(await cluster.leader(), ['after']);
   await waitForSameSlot();
@@ -195,18 +202,14 @@ describe.each(['inline', 'thread'])('the confirmation of a skip, with isolation 
     failing = followers;
     await proposeAll(cluster.replica(leader), ['poison']);
     const slot = await stopFailing();
-    await kill(leader);
-    const disk = cluster.disks.get(leader) as MemoryDisk;
-    disk.records = disk.records.filter(
-      ({ kind }) => !['outcomes', 'decided-through'].includes(kind),
-    );
+    await killAndForget(leader);
     // The next run executes nothing, but must not forget what the earlier one may have executed.
     cluster.skip = [];
     await cluster.start(leader);
     await wait(5_000);
     cluster.skip = [slot];
     await restart();
-    await expectToWait([...cluster.ids], leader, 'was killed');
+    await expectToWait([...cluster.ids], leader, 'cannot tell');
     await withdrawSkip();
   });
 
@@ -254,9 +257,8 @@ describe.each(['inline', 'thread'])('the confirmation of a skip, with isolation 
   test('skipWithout gives up a member, which may join the skip later', async () => {
     await crashAllBut(followers[0]);
     await cluster.stop(followers[0]);
-    await cluster.start(leader);
     cluster.skipWithout = [followers[0]];
-    await cluster.start(followers[1]);
+    for (const id of [leader, followers[1]]) await cluster.start(id);
     await proposeAll(await cluster.leader(), ['later']);
     cluster.skipWithout = [];
     await cluster.stop(leader);
@@ -264,6 +266,80 @@ describe.each(['inline', 'thread'])('the confirmation of a skip, with isolation 
     await proposeAll(await cluster.leader(), ['latest']);
     await cluster.start(leader);
     await expectOneHistory({ skips: 1, commands: 3 });
+  });
+
+  test('a member does not confirm a slot just because its second attempt fails', async () => {
+    const slot = await crashMajority();
+    await killAndForget(leader);
+    [failing, cluster.skip] = [[leader], []];
+    for (const id of [leader, followers[0]]) await cluster.start(id);
+    await until('the second attempt', () => reasonOf(leader) !== '');
+    await killAndForget(followers[0]);
+    cluster.skip = [slot];
+    await restart();
+    await wait(5_000);
+    expect(objectionsOf(followers[1])[leader]).toContain('cannot tell');
+  });
+
+  test('a member whose log was rolled back does not confirm', async () => {
+    await cluster.stop(leader);
+    const disk = cluster.disks.get(leader) as MemoryDisk;
+    const copy = Object.assign(new MemoryDisk(), { store: disk.store, owner: disk.owner });
+    copy.persist(disk.records);
+    await cluster.start(leader);
+    await wait(5_000);
+    const current = await cluster.leader();
+    if (current.id !== leader) await current.transferLeadership(leader);
+    await crashMajority();
+    await cluster.stop(leader);
+    cluster.disks.set(leader, copy);
+    await restart();
+    await wait(5_000);
+    for (const id of followers) expect(cluster.replica(id).status().skippedSlots).toEqual([]);
+  });
+
+  test('a skip that only one member has recorded takes no effect', async () => {
+    const slot = await crashMajority();
+    cluster.disks
+      .get(followers[0])
+      ?.persist([{ kind: 'skipped-slots', slots: [], pending: [slot] }]);
+    for (const id of followers) await cluster.start(id);
+    await expectToWait(followers, leader, 'has executed it');
+    expect(objectionsOf(followers[0])[leader]).toContain(`unskip: [${slot}]`);
+    await cluster.stop(followers[0]);
+    Object.assign(cluster, { skip: [], unskip: [slot], acceptMismatchAt: slot });
+    await withdrawSkip();
+  });
+
+  test('no member goes on before all have recorded the skip', async () => {
+    await crashAllBut(followers[0]);
+    await cluster.stop(followers[0]);
+    const disk = cluster.disks.get(followers[0]) as MemoryDisk;
+    cluster.writeMsOf = (id) => {
+      const isSkip = disk.pending.some(({ records }) => records[0]?.kind === 'skipped-slots');
+      return isSkip && id === followers[0] ? 3_000 : 0;
+    };
+    await restart();
+    const isRecordedBy = (id: number) =>
+      cluster.disks.get(id)?.records.some(({ kind }) => kind === 'skipped-slots') === true;
+    await until('a skip', () => cluster.replica(leader).status().skippedSlots.length > 0);
+    expect(cluster.ids.filter(isRecordedBy)).toEqual(cluster.ids);
+  });
+
+  test('a replica without a configuration does not speak for the others', async () => {
+    await crashMajority();
+    await cluster.stop(leader);
+    const disk = cluster.disks.get(followers[0]) as MemoryDisk;
+    const fresh = Object.assign(new MemoryDisk(), { store: disk.store, owner: disk.owner });
+    fresh.persist(disk.records.filter(({ kind }) => kind === 'creation'));
+    fresh.position = disk.position;
+    cluster.disks.set(followers[0], fresh);
+    for (const id of followers) await cluster.start(id);
+    await wait(5_000);
+    expect(cluster.replica(followers[1]).status()).toMatchObject({
+      state: 'waiting',
+      skippedSlots: [],
+    });
   });
 
   test('a member that has lost its log does not confirm', async () => {

@@ -209,7 +209,7 @@ export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
     isLogFull: fc.boolean(),
     lastSlot: u64,
     skips: fc.array(
-      fc.record({ slot: u64, state: fc.constantFrom('uncertain', 'unexecuted', 'agreed') }),
+      fc.record({ slot: u64, state: fc.constantFrom('uncertain', 'recorded', 'agreed') }),
     ),
     metadata: fc.option(fc.uint8Array({ minLength: 1 }), { nil: undefined }),
     hasSnapshots: fc.boolean(),

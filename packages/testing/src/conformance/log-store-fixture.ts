@@ -182,7 +182,7 @@ export const membershipOf = (number: number): Membership => ({
 
 /** One record of each kind that `truncate` retains, except `promise` and `decided-through`. */
 export const metadataRecords = (version: number): LogRecord[] => [
-  { kind: 'start', count: version, nonce: 11 * version, executionLimit: 2 ** 40 + version },
+  { kind: 'start', count: version, nonce: 11 * version, limit: { slot: 2 ** 40, isPaused: true } },
   { kind: 'creation', membership: membershipOf(version) },
   { kind: 'configuration', membership: membershipOf(version) },
   {
@@ -190,7 +190,7 @@ export const metadataRecords = (version: number): LogRecord[] => [
     storeVersions: [{ store: '00000000000000a2', count: version, nonce: 9, position: 7 }],
   },
   { kind: 'lease', leaseMs: 125 * version },
-  { kind: 'skipped-slots', slots: [version] },
+  { kind: 'skipped-slots', slots: [version], pending: [2 ** 40] },
   { kind: 'divergence', difference: { suspectAfter: 0, slot: version, subject: 'values' } },
 ];
 

@@ -101,7 +101,7 @@ export const logStoreWriteCases: readonly ConformanceCase<LogStoreFactory>[] = [
         { kind: 'promise', ballot: zeroBallot },
         { kind: 'start', count: 2 ** 32, nonce: 2 ** 48 - 1 },
         { kind: 'start', count: 1, nonce: 0 },
-        { kind: 'start', count: 1, nonce: 0, executionLimit: 0 },
+        { kind: 'start', count: 1, nonce: 0, limit: { slot: 0, isPaused: false } },
         { kind: 'vote', slot: Number.MAX_SAFE_INTEGER, vote: { ballot, value: valueOf('last') } },
         { kind: 'decided', slot: 2 ** 32, value: noOp },
         { kind: 'decided-through', slot: Number.MAX_SAFE_INTEGER },

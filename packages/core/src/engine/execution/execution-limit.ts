@@ -4,8 +4,8 @@
  *
  * The recorded outcomes cannot tell, because they follow the replies, and a crash loses the last
  * ones. So whenever execution pauses, the replica writes an *execution limit* into its `start`
- * record. It executes no later slot until a record without the limit is durable. A replica that
- * has a leader has no limit, and so no command waits for an additional write.
+ * record. It executes no later slot until another record has lifted the limit. A replica that
+ * has a leader is not paused, and so no command waits for an additional write.
  */
 import type { RslError } from '../../errors/errors.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
@@ -26,7 +26,7 @@ export class ExecutionLimit implements Component {
   /** No earlier run has executed a later slot. After a crash, Infinity until a quorum replies. */
   #earlierRunsThrough: Slot;
   #admittedThrough: Slot = 0;
-  /** The lowest limit that a restart could find in the log, or Infinity. */
+  /** The lowest limit at which a restart could find the replica paused, or Infinity. */
   #limit: Slot;
   #isLifting = false;
   #hasStartRecord = false;
@@ -36,9 +36,8 @@ export class ExecutionLimit implements Component {
 
   constructor(deps: ExecutionLimitDeps) {
     this.#deps = deps;
-    const { executionLimit = Infinity, startCount } = deps.recovered;
-    this.#limit = executionLimit;
-    this.#earlierRunsThrough = startCount === 0 ? 0 : executionLimit;
+    this.#limit = limitAtStartup(deps);
+    this.#earlierRunsThrough = deps.recovered.startCount === 0 ? 0 : this.#limit;
   }
 
   /** This replica has never executed a later slot. Infinity if it cannot tell. */
@@ -58,8 +57,9 @@ export class ExecutionLimit implements Component {
   recordStart(then: () => void): void {
     this.#hasStartRecord = true;
     const keepsLimit = this.#limit !== Infinity && !this.#isLifting;
+    // The replay has ignored the limit, but has served nothing.
     if (keepsLimit) this.#limit = this.executedThroughMax;
-    this.#write(keepsLimit ? this.#limit : undefined, then);
+    this.#write(this.executedThroughMax, keepsLimit, then);
   }
 
   /** Returns whether `slot` may execute now. If not, a turn is scheduled once it may. */
@@ -67,7 +67,7 @@ export class ExecutionLimit implements Component {
     if (slot > this.#limit) {
       this.#lift();
       // A log that is out of space may get more only after further slots have executed.
-      if (!this.#deps.disk.isLow) return false;
+      if (this.#deps.appends.rejection === undefined) return false;
     }
     this.#admittedThrough = slot;
     return true;
@@ -76,7 +76,7 @@ export class ExecutionLimit implements Component {
   #lift(): void {
     if (this.#isLifting) return;
     this.#isLifting = true;
-    this.#write(undefined, () => {
+    this.#write(this.executedThroughMax, /* isPaused */ false, () => {
       this.#isLifting = false;
       this.#limit = Infinity;
       this.#deps.inbox.scheduleTurn();
@@ -84,7 +84,7 @@ export class ExecutionLimit implements Component {
   }
 
   onTick(nowMs: number): void {
-    if (this.#earlierRunsThrough === Infinity) this.#boundEarlierRuns();
+    if (this.#earlierRunsThrough === Infinity && this.#hasStartRecord) this.#boundEarlierRuns();
     if (this.#deps.lifecycle.protocol?.view.leader !== undefined) {
       this.#leaderlessSinceMs = undefined;
       return;
@@ -96,33 +96,49 @@ export class ExecutionLimit implements Component {
 
   /** An earlier run executed only decided slots, and every quorum has a vote in each of those. */
   #boundEarlierRuns(): void {
-    const { peers, poller, self, tracker } = this.#deps;
+    const { disk, peers, poller, self, tracker } = this.#deps;
     const { voters } = tracker.quorum;
     const lastSlotOf = (id: ReplicaId): Slot | undefined => {
       if (id === self) return this.lastSlot;
       return peers.isMember(id) ? poller.lastReplyOf(id)?.lastSlot : undefined;
     };
     const known = voters.map(lastSlotOf).filter((slot) => slot !== undefined);
-    if (voters.length > 0 && known.length >= tracker.quorum.size)
-      this.#earlierRunsThrough = Math.max(...known);
+    if (voters.length === 0 || known.length < tracker.quorum.size) return;
+    this.#earlierRunsThrough = Math.max(...known);
+    if (!disk.isLow) this.#write(this.executedThroughMax, /* isPaused */ false, () => {});
   }
 
   close(failure: RslError | undefined): void {
-    if (failure?.code === 'RSL_STATE_MACHINE_FAILED')
-      this.#setLimit(this.#deps.application.progress.executedThrough);
-    else if (failure === undefined) this.#setLimit(this.failedAfter ?? this.executedThroughMax);
+    const hasMachineFailed = failure?.code === 'RSL_STATE_MACHINE_FAILED';
+    if (failure !== undefined && !hasMachineFailed) return;
+    const { executedThrough } = this.#deps.application.progress;
+    const lastSlot = this.failedAfter ?? (hasMachineFailed ? executedThrough : undefined);
+    // The slot that has failed was admitted, but not executed.
+    if (lastSlot !== undefined) this.#admittedThrough = lastSlot;
+    this.#setLimit(this.executedThroughMax);
   }
 
   #setLimit(limit: Slot): void {
     const isRecorded = limit === this.#limit && !this.#isLifting;
     if (limit === Infinity || isRecorded || !this.#hasStartRecord || this.#deps.disk.isLow) return;
     this.#limit = limit;
-    this.#write(limit, () => {});
+    this.#write(limit, /* isPaused */ true, () => {});
   }
 
-  #write(executionLimit: Slot | undefined, then: () => void): void {
+  #write(slot: Slot, isPaused: boolean, then: () => void): void {
     const { persist, recovered, runId: nonce } = this.#deps;
     const record = { kind: 'start', count: recovered.startCount + 1, nonce } as const;
-    persist(executionLimit === undefined ? record : { ...record, executionLimit }, then);
+    persist(slot === Infinity ? record : { ...record, limit: { slot, isPaused } }, then);
   }
+}
+
+/** Returns the last slot that earlier runs may have executed, or Infinity if the log cannot tell. */
+function limitAtStartup({ recovered, skipPlan }: ExecutionLimitDeps): Slot {
+  const { executionLimit, outcomes } = recovered;
+  if (executionLimit === undefined) return Infinity;
+  if (executionLimit.isPaused) return executionLimit.slot;
+  // The last run has ended within this slot, and no run before that has got so far.
+  const { unfinishedSlot = 0 } = skipPlan.options;
+  const isFirstAttempt = unfinishedSlot > Math.max(executionLimit.slot, outcomes?.through ?? 0);
+  return isFirstAttempt ? unfinishedSlot - 1 : Infinity;
 }

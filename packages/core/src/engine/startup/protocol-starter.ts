@@ -57,7 +57,7 @@ export class ProtocolStarter implements Component {
     this.perform(groupCreator.onTick(nowMs, timings.discoveryIntervalMs, timer.slowdown));
     this.onRollbackCheck(rollbackDetector.recheckIfDue(nowMs));
     rollbackDetector.onTick(nowMs);
-    this.#deps.skipAgreement.poll(rollbackDetector.isCheckComplete, () => this.#startProtocol());
+    this.#deps.skipAgreement.poll(() => this.#startProtocol());
   }
 
   onPeer(peer: PeerIdentity, isUp: boolean): void {
@@ -120,12 +120,12 @@ export class ProtocolStarter implements Component {
     if (lifecycle.isRolledBack) return;
     executionLimit.recordStart(() => rollbackDetector.onStartCountDurable());
     if (lifecycle.protocol !== undefined) quiescence.wake({ kind: 'rollback-check-passed' });
-    else if (skipAgreement.isComplete) this.#startProtocol();
+    else if (skipAgreement.mayJoin) this.#startProtocol();
   }
 
   #startProtocol(): void {
     const { application, disk, inbox, lifecycle, peers, support, tracker } = this.#deps;
-    if (lifecycle.isRolledBack) return;
+    if (lifecycle.isRolledBack || lifecycle.protocol !== undefined) return;
     lifecycle.protocol = this.#makeProtocol(tracker.membership, this.#restored);
     inbox.reportedExecutedThrough = application.progress.executedThrough;
     inbox.inputs.push(...this.earlyInputs.splice(0));

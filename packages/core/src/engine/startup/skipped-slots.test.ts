@@ -7,7 +7,7 @@ import type { RecoveredState } from '../recovery.ts';
 import { planSkips } from './skipped-slots.ts';
 
 const none = new Set<number>();
-const noSkips = { skip: none, unskip: none, without: none, exempt: none };
+const noSkips = { skip: none, unskip: none, without: none };
 
 test('keeps skipping a slot in the lost tail, and forgets one far beyond it (P7)', () => {
   const recovered = {

@@ -5,16 +5,20 @@
  */
 import { InvalidOptionError } from '../../errors/errors.ts';
 import { type SkipOptions, skippedSlotsMax } from '../../options/options.ts';
+import type { SkippedSlotsRecord } from '../../paxos/log-record.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { OpenContext } from '../../ports/factory.ts';
 import type { LogStore } from '../../ports/log-store.ts';
 import type { RecoveredState } from '../recovery.ts';
 
-export interface SkipPlan extends Pick<SkipOptions, 'exempt' | 'without'> {
+export interface SkipPlan {
+  readonly options: SkipOptions;
   /** The slots to skip, in ascending order. */
   readonly slots: readonly Slot[];
-  /** Those of `slots` that the members have yet to confirm; see `SkipAgreement`. */
-  readonly proposed: readonly Slot[];
+  /** Those of `slots` that the members have yet to agree on; see `SkipAgreement`. */
+  readonly pending: readonly Slot[];
+  /** False if the log does not list all of `pending`, even after `record`. */
+  readonly isRecorded: boolean;
   /**
    * The slots that the options have just added, and those within the log that they have removed.
    * Startup fails if that would change what the replica has executed; see `checkSkipChange`.
@@ -24,6 +28,12 @@ export interface SkipPlan extends Pick<SkipOptions, 'exempt' | 'without'> {
   record(): Promise<void>;
 }
 
+/** Returns the record for `slots`, of which the members have yet to agree on `pending`. */
+export function skipRecordOf(slots: readonly Slot[], pending: readonly Slot[]): SkippedSlotsRecord {
+  const agreed = slots.filter((slot) => !pending.includes(slot));
+  return { kind: 'skipped-slots', slots: agreed, ...(pending.length > 0 && { pending }) };
+}
+
 /**
  * Computes the slots to skip, without writing to the log. Throws RSL_INVALID_OPTION if there are
  * too many.
@@ -31,10 +41,12 @@ export interface SkipPlan extends Pick<SkipOptions, 'exempt' | 'without'> {
 export function planSkips(
   log: Pick<LogStore, 'append'>,
   recovered: RecoveredState,
-  { exempt, skip, unskip, without }: SkipOptions,
+  options: SkipOptions,
   { limits, logger }: Pick<OpenContext, 'limits' | 'logger'>,
 ): SkipPlan {
-  const { info, restored, skippedSlots: recorded } = recovered;
+  const { info, pendingSkips = [], restored, skippedSlots: agreed } = recovered;
+  const { skip, unskip } = options;
+  const recorded = [...agreed, ...pendingSkips];
   const warn = (slots: readonly Slot[], message: string): void => {
     if (slots.length > 0) logger.warn({ slots, lastSlot: info.lastSlot }, message);
   };
@@ -63,13 +75,15 @@ export function planSkips(
     slots.filter(isFarAhead),
     'these slots are far beyond the end of the log; they stay skipped only while listed in skip',
   );
-  // A replica without a group has executed nothing, and has nobody to ask.
-  const proposed = recovered.membership === undefined ? [] : added.toSorted((a, b) => a - b);
+  const pending = slots.filter((slot) => slot >= restored.firstSlot && !agreed.includes(slot));
+  // A replica without a group has nobody to ask before it joins, and so records its skips at once.
+  const isRecorded = added.length === 0 || recovered.membership === undefined;
+  const stored = slots.filter((slot) => isRecorded || !added.includes(slot));
   const record = (): Promise<void> =>
     new Promise((resolve, reject) => {
-      if (added.length === proposed.length && removed.length === 0) return resolve();
-      const agreed = slots.filter((slot) => !proposed.includes(slot));
-      log.append([{ kind: 'skipped-slots', slots: agreed }], (error) =>
+      if (stored.length === kept.length && removed.length === 0) return resolve();
+      const storedPending = pending.filter((slot) => stored.includes(slot));
+      log.append([skipRecordOf(stored, storedPending)], (error) =>
         error === undefined ? resolve() : reject(error),
       );
     });
@@ -77,5 +91,5 @@ export function planSkips(
   const reached = Math.max(lastSlot, recovered.outcomes?.through ?? 0);
   const isInLog = (slot: Slot): boolean => restored.firstSlot <= slot && slot <= reached;
   const change = { added, removed: removed.filter(isInLog) };
-  return { slots, proposed, exempt, without, change, record };
+  return { options, slots, pending, isRecorded, change, record };
 }
