@@ -85,6 +85,7 @@ function workSamples(): Samples {
       'waiting timer': encodeItem({ kind: 'timer', status: { ...initialStatus, waitsFor: 'a' } }),
       session: encodeItem({ kind: 'session', status: failure }),
       effect: encodeItem({ isFromTimer: true, status: attempts }),
+      'withdrawn effect': encodeItem({ status: { ...attempts, withdrawn: 1 } }),
     }),
     // Other systems deduplicate by this ID, so a retry after an upgrade must have the same one.
     ...samplesOf('effect', { ID: effectIdsOf('g')(effect) }),

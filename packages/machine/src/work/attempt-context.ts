@@ -3,7 +3,7 @@
  * takes longer than the rest of an attempt.
  */
 import type { EffectContext } from './effect.ts';
-import type { Job } from './job-queue.ts';
+import type { Job } from './job.ts';
 
 export class AttemptContext implements EffectContext {
   /** An own property, so that a spread copies it. A getter in an object literal is slower. */

@@ -1,8 +1,8 @@
 /**
- * Says when a leader may make the first attempt at an effect that was recorded under it. A read
- * barrier for each attempt would limit the effects to `concurrencyMax` per round trip, so a barrier
- * grants a short lease. A new leader waits out its predecessor's lease before it runs the effects
- * that it has inherited, so none of those completes while the predecessor may still start it.
+ * Says when a leader may start an attempt at an effect. A read barrier for each attempt would limit
+ * the effects to `concurrencyMax` per round trip, so a barrier grants a short lease. A new leader
+ * waits out its predecessor's lease before it runs the effects that it has inherited, so none of
+ * those completes while the predecessor may still start it.
  */
 import type { Clock } from '@rsl/core';
 

@@ -1,10 +1,11 @@
 /**
  * Runs a machine's pending effects while its replica leads, and reports their outcomes to the log.
  *
- * The first attempt at an effect that was recorded under this leader needs an `EffectLease`. Every
- * other attempt starts right after a report of its start has executed, so that the next leader
- * knows of it if this process dies. Either way the replica has just had a quorum, and has executed
- * the successes that were decided earlier, so it does not repeat a completed effect.
+ * Except for the first attempt at an effect that was recorded under this leader, the start of each
+ * attempt is reported before it runs, so that the next leader knows of it if this process dies.
+ * An attempt that follows an interrupted one starts right after that report has executed, and any
+ * other needs an `EffectLease`. Either way the replica has just had a quorum, and has executed the
+ * successes that were decided earlier, so it does not repeat a completed effect.
  */
 import { type Clock, InvalidOptionError, type Logger, type Replica, RslError } from '@rsl/core';
 import {
@@ -18,10 +19,11 @@ import type { Effect, EffectContext, Effects } from './effect.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
 import { AttemptContext } from './attempt-context.ts';
 import { EffectLease, leaseWaitMs } from './effect-lease.ts';
-import { type Job, JobQueue, needsReport } from './job-queue.ts';
+import { type Job, needsReport } from './job.ts';
+import { JobQueue } from './job-queue.ts';
 import type { PendingWork } from './pending-work.ts';
 import { pause, Reporter } from './reporter.ts';
-import { isAttemptOpen, isGuilty, isSuspect, Trials } from './suspects.ts';
+import { isAttemptOpen, isGuilty, isInterrupted, isSuspect, Trials } from './suspects.ts';
 import { updateKinds, updatesPerReportMax } from './work-commands.ts';
 import { effectIdsOf, isSetAside, payloadOf, toErrorText, type WorkItem } from './work-item.ts';
 
@@ -131,13 +133,33 @@ function describeFailure(thrown: unknown): string {
 
 function createJob(
   { firstOwnId, inheritsAtMs }: Leadership,
-  fields: Pick<Job, 'attempt' | 'dueAtMs' | 'effect' | 'hasHung'>,
+  fields: Pick<Job, 'attempt' | 'dueAtMs' | 'effect' | 'hasHung' | 'isInterrupted'>,
 ): Job {
-  const { attempt, effect, hasHung } = fields;
+  const { attempt, effect, hasHung, isInterrupted } = fields;
   const isInherited = effect.id < firstOwnId;
   const dueAtMs = isInherited ? Math.max(fields.dueAtMs, inheritsAtMs) : fields.dueAtMs;
-  return { effect, attempt, isInherited, dueAtMs, hasHung, quotas: undefined, position: 0 };
+  return {
+    effect,
+    attempt,
+    isInherited,
+    isInterrupted,
+    dueAtMs,
+    hasHung,
+    quotas: undefined,
+    windowShare: 0,
+    position: 0,
+  };
 }
+
+/**
+ * True if a former leader's late report has changed the effect since the job was queued. It has
+ * either ended the interrupted attempt, or used the number that this leader reported ahead, in
+ * which case the log would not count a death in the attempt.
+ */
+const isJobStale = (job: Job, current: WorkItem): boolean =>
+  job.isInterrupted
+    ? !isInterrupted(current)
+    : needsReport(job) && !isAttemptOpen(current, job.attempt);
 
 export class LeaderEffectRunner implements EffectRunner {
   readonly #replica: EffectReplica;
@@ -196,6 +218,7 @@ export class LeaderEffectRunner implements EffectRunner {
 
   async #takeOver(): Promise<void> {
     const election = (this.#election = {});
+    this.#withdrawStarts();
     this.#leadership = undefined;
     await this.#reporter.flush();
     if (this.#kinds.size > 0) await this.#awaitBarrier(() => this.#election === election);
@@ -243,9 +266,19 @@ export class LeaderEffectRunner implements EffectRunner {
   }
 
   #stopLeading(reason: string): void {
+    this.#withdrawStarts();
     this.#election = this.#leadership = undefined;
     const error = new RslError('RSL_ABORTED', `${reason}; the next leader runs the effect again`);
     for (const attempt of this.#attempts) this.#abort(attempt, error);
+  }
+
+  /** Ends the attempts that were reported ahead, or the next leader would take them for a crash. */
+  #withdrawStarts(): void {
+    for (const { ahead } of this.#leadership?.queues.values() ?? []) {
+      for (const { attempt, effect } of ahead)
+        this.#reporter.add([updateKinds.withdrawn, effect.id, attempt]);
+      ahead.clear();
+    }
   }
 
   #onEnded(): void {
@@ -256,6 +289,7 @@ export class LeaderEffectRunner implements EffectRunner {
 
   drain(): Promise<void> | undefined {
     const draining = (this.#draining ??= { untilMs: this.#clock.nowMs() + drainMs, resolves: [] });
+    this.#withdrawStarts();
     if (!this.#isBusy) return undefined;
     this.#deferUpdate();
     return new Promise((resolve) => void draining.resolves.push(resolve));
@@ -299,7 +333,8 @@ export class LeaderEffectRunner implements EffectRunner {
     for (const effect of effects) {
       const queue = leadership.queues.get(effect.name);
       const attempt = effect.status.started + 1;
-      const job = createJob(leadership, { effect, attempt, dueAtMs, hasHung: false });
+      const previous = { hasHung: false, isInterrupted: isInterrupted(effect) };
+      const job = createJob(leadership, { effect, attempt, dueAtMs, ...previous });
       if (queue === undefined) this.#warnOfUnknown(effect);
       else if (isGuilty(effect)) this.#setAside(effect);
       else if (isSuspect(effect)) suspects.push(job);
@@ -363,14 +398,15 @@ export class LeaderEffectRunner implements EffectRunner {
       leadership.phase = 'open';
     }
     if (leadership.phase !== 'open' || this.#reporter.size >= unreportedMax) return;
+    const hasTrials = !trials.isEmpty && nowMs >= leadership.inheritsAtMs;
+    const isReserved = hasTrials && trials.tryReserve(nowMs);
+    if (!isReserved) for (const queue of queues.values()) this.#reportAhead(queue, nowMs);
     let needsLease = false;
     for (const queue of queues.values()) needsLease ||= queue.needsLease;
     if (needsLease) leadership.lease.renewIfDue(nowMs);
-    const hasTrials = !trials.isEmpty && nowMs >= leadership.inheritsAtMs;
-    if (!hasTrials || !trials.tryReserve(nowMs))
-      for (const name of queues.keys()) this.#startJobsOf(name, leadership);
+    if (!isReserved) for (const name of queues.keys()) this.#startJobsOf(name, leadership);
     // A trial need not wait for its turn if no other effect runs, or is about to.
-    if (!hasTrials || this.#isRunning || (needsLease && !trials.tryReserve(nowMs))) return;
+    if (!hasTrials || this.#isRunning || (needsLease && !isReserved)) return;
     leadership.phase = 'trial';
     const jobs = trials.take(nowMs);
     for (const job of jobs) queues.get(job.effect.name)?.starting.add(job);
@@ -393,12 +429,15 @@ export class LeaderEffectRunner implements EffectRunner {
       }
       const job = queue.take(startMs, lease.isHeld(startMs));
       if (job === undefined) break;
-      if (needsReport(job)) {
+      const current = this.#work.items.get(job.effect.id);
+      if (current === undefined || !this.#isPendingEffect(current)) queue.release(job);
+      else if (isJobStale(job, current)) {
+        queue.release(job);
+        this.#enqueue([current]);
+      } else if (job.isInterrupted) {
         queue.starting.add(job);
         reported.push(job);
-      } else if (this.#isPendingEffect(this.#work.items.get(job.effect.id)))
-        void this.#attempt(job, queue, startMs);
-      else queue.release(job);
+      } else void this.#attempt(job, queue, startMs);
     }
     if (reported.length > 0) void this.#reportAndStart(leadership, reported);
   }
@@ -408,6 +447,19 @@ export class LeaderEffectRunner implements EffectRunner {
   }
 
   // ---- attempts
+
+  #reportAhead(queue: JobQueue, nowMs: number): void {
+    const jobs: Job[] = [];
+    for (let job; (job = queue.takeAhead(nowMs)) !== undefined; ) {
+      this.#reporter.add([updateKinds.started, job.effect.id, job.attempt]);
+      jobs.push(job);
+    }
+    if (jobs.length === 0) return;
+    void this.#reporter.flush().then(() => {
+      for (const job of jobs) queue.onReported(job);
+      this.#deferUpdate();
+    });
+  }
 
   async #reportAndStart(leadership: Leadership, jobs: Job[]): Promise<void> {
     const isSolo = leadership.phase === 'trial' && jobs.length === 1;
@@ -457,6 +509,7 @@ export class LeaderEffectRunner implements EffectRunner {
     this.#deferUpdate();
     const leadership = this.#leadership;
     const nowMs = this.#clock.nowMs();
+    queue.recordDuration(nowMs - startMs);
     if (leadership !== undefined && this.#mayStart(leadership) && nowMs < this.#sliceEndMs)
       this.#startDueJobs(leadership, nowMs);
   }
@@ -478,6 +531,7 @@ export class LeaderEffectRunner implements EffectRunner {
       const message = `the effect did not finish within its timeoutMs of ${timeoutMs}`;
       const error = new RslError('RSL_ABORTED', message);
       this.#abort(attempt, error);
+      attempt.queue.recordDuration(timeoutMs);
       this.#retry(attempt, error, /* hasHung */ true);
     }
   }
@@ -497,7 +551,8 @@ export class LeaderEffectRunner implements EffectRunner {
     const dueAtMs = this.#clock.nowMs() + retryInMs;
     // Other leaders may have made attempts while this one was running.
     const next = Math.max(attempt, current.status.started) + 1;
-    const job = createJob(leadership, { effect, attempt: next, dueAtMs, hasHung });
+    const previous = { hasHung, isInterrupted: next > attempt + 1 && isInterrupted(current) };
+    const job = createJob(leadership, { effect: current, attempt: next, dueAtMs, ...previous });
     leadership.queues.get(effect.name)?.add(job);
     this.#work.backlogOf('effect', effect.name).failures += 1;
     const message = this.#fitIntoReport(toErrorText(describeFailure(err)));

@@ -46,7 +46,10 @@ export interface EffectContext<C = unknown> {
    * `0-9a-z.-`.
    */
   readonly id: string;
-  /** Counts from 1, across leaders. A first attempt may go uncounted if the leader changes. */
+  /**
+   * Counts from 1, across leaders. If the leader changes, a first attempt may go uncounted, and a
+   * number may be skipped.
+   */
   readonly attempt: number;
   /** The replicated time at which the effect was recorded, in Unix milliseconds. */
   readonly recordedAtMs: number;

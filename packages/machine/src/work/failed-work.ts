@@ -11,7 +11,7 @@ import {
   updateKinds,
   updatesPerReportMax,
 } from './work-commands.ts';
-import { isFailing, isSetAside, payloadOf, type WorkItem } from './work-item.ts';
+import { failuresOf, isFailing, isSetAside, payloadOf, type WorkItem } from './work-item.ts';
 
 /** Work that has failed. It stays, and does not run, until it is retried or dropped. */
 export interface SetAsideWork {
@@ -124,7 +124,7 @@ export function createFailingEffects(
   const describe = (item: WorkItem): FailingEffect => {
     const { id, name, status, timeMs: recordedAtMs } = item;
     const message = status.message ?? undefined;
-    return { id, name, args: payloadOf(item), recordedAtMs, failures: status.ended, message };
+    return { id, name, args: payloadOf(item), recordedAtMs, failures: failuresOf(item), message };
   };
   return {
     list: async (options) => (await list(scope, options)).map(describe),

@@ -2,52 +2,27 @@
  * Chooses which effects of one kind the leader tries next, so that those which hang cannot hold up
  * the others. Untried effects go before retries, and some jobs have a *quota*: a share of the
  * concurrency that they may not exceed together. Nothing here is replicated.
+ *
+ * A job (the next attempt at an effect) takes one of three routes:
+ * - The first attempt at an effect that was recorded under this leader is ready to start at once.
+ * - A job that follows an interrupted attempt occupies its part of the concurrency while its start
+ *   is reported to the log. A second crash therefore casts suspicion on few effects.
+ * - Any other job passes through a `ReportWindow`, and is ready once its start has been reported.
  */
 import { indexKeyOf } from '@rsl/bytes';
 import type { Effect } from './effect.ts';
-import { type Positioned, PriorityQueue } from './priority-queue.ts';
+import { isRetry, type Job, needsReport, startsBefore } from './job.ts';
+import { PriorityQueue } from './priority-queue.ts';
+import { type QuotaRules, Quotas } from './quotas.ts';
+import { ReportWindow, windowMs } from './report-window.ts';
 import { payloadOf, type WorkItem } from './work-item.ts';
-
-/** The next attempt at an effect. */
-export interface Job extends Positioned {
-  readonly effect: WorkItem;
-  /** Counts from 1. */
-  readonly attempt: number;
-  /** True if the effect was recorded under an earlier leader, which may have tried it. */
-  readonly isInherited: boolean;
-  /** The local time from which the attempt may start. */
-  readonly dueAtMs: number;
-  /** True if the previous attempt timed out. */
-  readonly hasHung: boolean;
-  /** The names of the job's quotas, once they are known. */
-  quotas: readonly string[] | undefined;
-}
-
-interface Quota {
-  running: number;
-  /** The jobs that came first in the queue while the quota was used up. */
-  readonly waiting: PriorityQueue<Job>;
-}
 
 /** The quota of the jobs that have hung. Those of keys have a prefix. */
 const hungQuota = 'hung';
-/** Inherited jobs go first and idle during their reports, so they leave half of a key's quota. */
+/** Inherited jobs go first, so they leave new ones half of the concurrency or of a key's part. */
 const inheritedPrefix = 'inherited ';
+const inheritedQuotas: readonly string[] = [inheritedPrefix];
 const noQuotas: readonly string[] = [];
-/** `take` passes over at most this many jobs, because finding a key decodes the payload. */
-const passedJobsMax = 2_000;
-
-/** True if the start of the attempt must be in the log before the attempt runs. */
-export const needsReport = (job: Job): boolean => job.attempt > 1 || job.isInherited;
-
-function startsBefore(a: Job, b: Job): boolean {
-  const order =
-    Math.min(a.attempt, 2) - Math.min(b.attempt, 2) ||
-    a.dueAtMs - b.dueAtMs ||
-    a.attempt - b.attempt ||
-    a.effect.id - b.effect.id;
-  return order < 0;
-}
 
 export const concurrencyPerKeyOf = ({ concurrencyMax, key }: Effect): number =>
   key === undefined ? concurrencyMax : Math.ceil(concurrencyMax / 4);
@@ -55,112 +30,134 @@ export const concurrencyPerKeyOf = ({ concurrencyMax, key }: Effect): number =>
 export class JobQueue {
   readonly #effect: Effect;
   readonly #onKeyFailed: (effect: WorkItem, exception: unknown) => void;
-  /** The first attempts at this leader's own effects, and the jobs that need a report. */
-  readonly #own = new PriorityQueue(startsBefore);
-  readonly #reported = new PriorityQueue(startsBefore);
-  /** The size of `#own`, plus such jobs that wait for a quota. */
+  /** The jobs that need only the leader's lease to start. */
+  readonly #ready = new PriorityQueue(startsBefore);
+  readonly #interrupted = new PriorityQueue(startsBefore);
+  /** Retries may wait for long behind untried effects, so they must not fill the same window. */
+  readonly #untriedWindow: ReportWindow;
+  readonly #retryWindow: ReportWindow;
+  readonly #quotas: Quotas;
+  /** The number of jobs that need no report, and have not been taken. */
   #ownCount = 0;
-  /** Only the quotas with running or waiting jobs. */
-  readonly #quotas = new Map<string, Quota>();
+  /** The number of untried jobs that `takeAhead` has returned, and that wait for their report. */
+  #untriedReportingCount = 0;
+  /** A moving average over the attempts. They count as slow until some have finished. */
+  #meanDurationMs = windowMs;
   /** The jobs that have been taken, and wait for the report of their start. */
   readonly starting = new Set<Job>();
+  /** The jobs that `takeAhead` has returned, and `take` has not. */
+  readonly ahead = new Set<Job>();
 
   constructor(effect: Effect, onKeyFailed: (effect: WorkItem, exception: unknown) => void) {
     this.#effect = effect;
     this.#onKeyFailed = onKeyFailed;
+    const namesOf = (job: Job): readonly string[] => this.#quotasOf(job);
+    const rules: QuotaRules = { namesOf, maxOf: (name) => this.#maxOf(name) };
+    this.#untriedWindow = new ReportWindow(effect.concurrencyMax, rules);
+    this.#retryWindow = new ReportWindow(effect.concurrencyMax, rules);
+    this.#quotas = new Quotas({ namesOf, maxOf: (name) => this.#runningMaxOf(name) }, (job) =>
+      this.#insert(job),
+    );
   }
 
-  /** Leaves out the jobs that wait for a quota. */
+  /** Leaves out the jobs that wait for a quota or a report. */
   get isEmpty(): boolean {
-    return this.#own.size + this.#reported.size === 0;
+    if (this.#untriedWindow.hasQueued || this.#retryWindow.hasQueued) return false;
+    return this.#ready.size + this.#interrupted.size === 0;
   }
 
   get needsLease(): boolean {
-    return this.#ownCount > 0;
+    return this.#ownCount + this.ahead.size > 0;
   }
 
   add(job: Job): void {
     if (!needsReport(job)) this.#ownCount += 1;
-    this.#insert(job);
+    if (needsReport(job) && !job.isInterrupted) this.#windowOf(job).add(job);
+    else this.#insert(job);
   }
 
   #insert(job: Job): void {
-    (needsReport(job) ? this.#reported : this.#own).add(job);
+    (job.isInterrupted ? this.#interrupted : this.#ready).add(job);
+  }
+
+  #windowOf(job: Job): ReportWindow {
+    return isRetry(job) ? this.#retryWindow : this.#untriedWindow;
+  }
+
+  /** Removes a job whose start may be reported ahead. Call `onReported` once it has been. */
+  takeAhead(nowMs: number): Job | undefined {
+    const job =
+      this.#untriedWindow.take(nowMs, this.#meanDurationMs) ??
+      this.#retryWindow.take(nowMs, this.#meanDurationMs);
+    if (job === undefined) return undefined;
+    this.ahead.add(job);
+    if (!isRetry(job)) this.#untriedReportingCount += 1;
+    return job;
+  }
+
+  onReported(job: Job): void {
+    if (!isRetry(job)) this.#untriedReportingCount -= 1;
+    this.#ready.add(job);
   }
 
   /**
-   * A job is idle for a round trip while its start is reported. Such jobs leave half of the
-   * concurrency to the others, or an inherited backlog would slow down all new effects.
+   * An interrupted job is idle for a round trip while its start is reported. Such jobs leave half
+   * of the concurrency to the others, or they would slow down all new effects.
    */
   #takeNext(nowMs: number, hasLease: boolean): Job | undefined {
-    const own = this.#own.first;
-    const reported = this.#reported.first;
-    if (reported !== undefined && reported.dueAtMs <= nowMs) {
+    const ready = this.#ready.first;
+    const interrupted = this.#interrupted.first;
+    const isDue = interrupted !== undefined && interrupted.dueAtMs <= nowMs;
+    if (isDue && this.#untriedReportingCount === 0) {
       const hasRoom = this.starting.size < this.#effect.concurrencyMax / 2;
-      if (own === undefined || (hasRoom && startsBefore(reported, own)))
-        return this.#reported.take();
+      if (ready === undefined || (hasRoom && startsBefore(interrupted, ready)))
+        return this.#interrupted.take();
     }
-    return hasLease ? this.#own.take() : undefined;
+    return hasLease ? this.#ready.take() : undefined;
   }
 
-  /** Removes a job that may start, if there is one. Call `release` when it has ended. */
+  /**
+   * Removes a job that may start, if there is one. The start of an interrupted job has yet to be
+   * reported. Call `release` when the job has ended.
+   */
   take(nowMs: number, hasLease: boolean): Job | undefined {
-    for (let passed = 0; passed < passedJobsMax; passed += 1) {
-      const job = this.#takeNext(nowMs, hasLease);
-      if (job === undefined) break;
-      const names = (job.quotas ??= this.#quotasOf(job));
-      const exhausted = names.find((name) => !this.#hasRoom(name));
-      if (exhausted === undefined) {
-        for (const name of names) this.#quotaOf(name).running += 1;
-        if (!needsReport(job)) this.#ownCount -= 1;
-        return job;
-      }
-      this.#quotaOf(exhausted).waiting.add(job);
-      // The job may have been woken to use the room in its other quota.
-      for (const name of names) this.#wake(name);
-    }
-    return undefined;
+    const job = this.#quotas.take(() => this.#takeNext(nowMs, hasLease), 1);
+    if (job === undefined) return undefined;
+    if (needsReport(job)) this.ahead.delete(job);
+    else this.#ownCount -= 1;
+    return job;
   }
 
-  release({ quotas = noQuotas }: Job): void {
-    for (const name of quotas) {
-      this.#quotaOf(name).running -= 1;
-      this.#wake(name);
-    }
+  release(job: Job): void {
+    this.#quotas.release(job, 1);
+    if (job.windowShare > 0) this.#windowOf(job).release(job);
   }
 
-  #wake(name: string): void {
-    const quota = this.#quotas.get(name);
-    if (quota === undefined || !this.#hasRoom(name)) return;
-    const job = quota.waiting.take();
-    if (job !== undefined) this.#insert(job);
-    else if (quota.running === 0) this.#quotas.delete(name);
+  /** Caps the duration, so that the average soon recovers from an attempt that has hung. */
+  recordDuration(durationMs: number): void {
+    this.#meanDurationMs += (Math.min(durationMs, 2 * windowMs) - this.#meanDurationMs) / 4;
   }
 
-  #hasRoom(name: string): boolean {
+  #maxOf(name: string): number {
     const effect = this.#effect;
-    const max =
-      name === hungQuota ? Math.ceil(effect.concurrencyMax / 2) : concurrencyPerKeyOf(effect);
+    return name === hungQuota ? Math.ceil(effect.concurrencyMax / 2) : concurrencyPerKeyOf(effect);
+  }
+
+  #runningMaxOf(name: string): number {
     const isShared = this.#ownCount > 0 && name.startsWith(inheritedPrefix);
-    return (this.#quotas.get(name)?.running ?? 0) < (isShared ? max / 2 : max);
+    return this.#maxOf(name) / (isShared ? 2 : 1);
   }
 
-  #quotaOf(name: string): Quota {
-    let quota = this.#quotas.get(name);
-    if (quota === undefined)
-      this.#quotas.set(name, (quota = { running: 0, waiting: new PriorityQueue(startsBefore) }));
-    return quota;
-  }
-
-  #quotasOf({ attempt, effect, hasHung, isInherited }: Job): readonly string[] {
-    const hung = hasHung ? [hungQuota] : noQuotas;
+  #quotasOf(job: Job): readonly string[] {
+    const hung = job.hasHung ? [hungQuota] : noQuotas;
+    const goesFirst = job.isInherited && !isRetry(job);
     const { key } = this.#effect;
     try {
-      if (key === undefined) return hung;
-      const name = String(indexKeyOf(`key ${key(payloadOf(effect))}`));
-      return isInherited && attempt === 1 ? [inheritedPrefix + name, name] : [name, ...hung];
+      if (key === undefined) return goesFirst ? inheritedQuotas : hung;
+      const name = String(indexKeyOf(`key ${key(payloadOf(job.effect))}`));
+      return goesFirst ? [inheritedPrefix + name, name] : [name, ...hung];
     } catch (exception) {
-      this.#onKeyFailed(effect, exception);
+      this.#onKeyFailed(job.effect, exception);
       return ['no key', ...hung];
     }
   }

@@ -24,6 +24,7 @@ import {
   decodeRecord,
   encodeRecord,
   initialStatus,
+  failuresOf,
   isFailing,
   isSetAside,
   shareStatus,
@@ -227,7 +228,7 @@ export class PendingWork {
     else backlog.queue.remove(item);
     if (isFailing(item)) {
       backlog.failing += sign;
-      if (item.status.ended >= persistentFailuresMin) backlog.failingPersistently += sign;
+      if (failuresOf(item) >= persistentFailuresMin) backlog.failingPersistently += sign;
       if (item.status.message !== null) this.#failureMessageCount += sign;
     }
     if (this.#unstored !== 'all') this.#unstored.add(item.id);
@@ -308,7 +309,7 @@ export class PendingWork {
   }
 
   #applyToEffect(item: WorkItem, kind: number, value: Update[2]): boolean {
-    const { ended, soloAttempts, started } = item.status;
+    const { ended, soloAttempts, started, withdrawn } = item.status;
     const attempt = value as number;
     const isSolo = kind === updateKinds.startedSolo;
     if (kind === updateKinds.setAside && !isGuilty(item)) {
@@ -321,6 +322,12 @@ export class PendingWork {
       this.change(item, { started: attempt, soloAttempts: soloAttempts + (isSolo ? 1 : 0) });
     else if (kind === updateKinds.failed && attempt > ended)
       this.change(item, { started: Math.max(started, attempt), ended: attempt, soloAttempts: 0 });
+    else if (kind === updateKinds.withdrawn && attempt > ended)
+      this.change(item, {
+        started: Math.max(started, attempt),
+        ended: attempt,
+        withdrawn: withdrawn + 1,
+      });
     else return isFailing(item) && this.#applyToFailing(item, kind, value);
     return true;
   }

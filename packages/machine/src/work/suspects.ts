@@ -6,7 +6,8 @@
  * *suspect*. Suspects run in *trials*, beside which no other effect runs, and any attempt that ends
  * clears its effect. A suspect is guilty once two leaders have died in trials of it alone.
  */
-import { concurrencyPerKeyOf, type Job } from './job-queue.ts';
+import type { Job } from './job.ts';
+import { concurrencyPerKeyOf } from './job-queue.ts';
 import type { Effect } from './effect.ts';
 import type { WorkItem } from './work-item.ts';
 
@@ -16,6 +17,7 @@ const trialsMax = 16;
 const pauseFactor = 4;
 
 const deathsOf = ({ status }: WorkItem): number => status.started - status.ended;
+export const isInterrupted = (effect: WorkItem): boolean => deathsOf(effect) >= 1;
 export const isSuspect = (effect: WorkItem): boolean => deathsOf(effect) >= 2;
 export const isGuilty = ({ status }: WorkItem): boolean => status.soloAttempts >= 2;
 /** True if `attempt` is the last that the log knows to have started, and has not ended. */

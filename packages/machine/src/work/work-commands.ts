@@ -26,6 +26,8 @@ export const updateKinds = {
   // Like `described` and `dropped`, for an effect that is failing instead of set aside.
   describedFailing: 9,
   droppedFailing: 10,
+  // From the leader. Ends an attempt that never ran, although its start was reported.
+  withdrawn: 11,
 } as const;
 
 export type Update = readonly [kind: number, id: number, value: number | string];

@@ -51,6 +51,8 @@ export interface WorkStatus {
   /** The latest attempt at an effect that the log knows to have started, and to have ended. */
   readonly started: number;
   readonly ended: number;
+  /** How many of the attempts through `ended` never ran, and so are not failures. */
+  readonly withdrawn: number;
   /** How many of the attempts after `ended` ran while no other effect did. */
   readonly soloAttempts: number;
   /** The effect whose full backlog has undone this timer, or null. */
@@ -64,6 +66,7 @@ export interface WorkStatus {
 export const initialStatus: WorkStatus = {
   started: 0,
   ended: 0,
+  withdrawn: 0,
   soloAttempts: 0,
   waitsFor: null,
   error: null,
@@ -170,9 +173,11 @@ export function changedItem(item: WorkFields, changes: Partial<WorkFields>): Wor
 
 export const isSetAside = ({ status }: WorkFields): boolean => status.error !== null;
 
+export const failuresOf = ({ status }: WorkFields): number => status.ended - status.withdrawn;
+
 /** True for an effect that the leader keeps trying after a failed attempt. */
-export const isFailing = ({ status }: WorkFields): boolean =>
-  status.ended > 0 && status.error === null;
+export const isFailing = (item: WorkFields): boolean =>
+  failuresOf(item) > 0 && item.status.error === null;
 
 const toLatin1 = ({ buffer, byteOffset, length }: Uint8Array): string =>
   Buffer.from(buffer, byteOffset, length).toString('latin1');
@@ -243,14 +248,16 @@ export function encodeRecord(record: WorkRecord): Uint8Array {
   const payload = Buffer.from(record.payload, 'latin1');
   const tokens = [id, kinds.indexOf(kind), name, payload, timeMs, dueAtMs, isRelative, isFromTimer];
   if (status === initialStatus) return packTokens(tokens);
-  const { ended, error, message, soloAttempts, started, waitsFor } = status;
-  return packTokens([...tokens, started, ended, soloAttempts, waitsFor, error, message]);
+  const { ended, error, message, soloAttempts, started, waitsFor, withdrawn } = status;
+  const rest = [started, ended, soloAttempts, waitsFor, error, message];
+  return packTokens([...tokens, ...rest, ...(withdrawn > 0 ? [withdrawn] : [])]);
 }
 
 /** The types of a record's tokens. `object` stands for bytes or for null. */
 const recordTypes = new RegExp(
   '^number number( string object number number boolean boolean' +
-    '(( number){3}( string| object){3})?| number( boolean string number string boolean)*)$',
+    '(( number){3}( string| object){3}( number)?)?' +
+    '| number( boolean string number string boolean)*)$',
 );
 
 /** Throws if `bytes` is not a record. Records with the same `pool` share names and messages. */
@@ -271,9 +278,9 @@ export function decodeRecord(bytes: Uint8Array, pool?: PrimitivePool): WorkRecor
       extraTimers: name as number,
       blocks: decodeBlocks(tokens.slice(3)),
     };
-  const [started, ended, soloAttempts, waitsFor, error, message] = rest;
-  const stored = { started, ended, soloAttempts, waitsFor, error, message } as WorkStatus;
-  const status = rest.length === 0 ? initialStatus : shareStatus(stored);
+  const [started, ended, soloAttempts, waitsFor, error, message, withdrawn = 0] = rest;
+  const stored = { started, ended, withdrawn, soloAttempts, waitsFor, error, message };
+  const status = rest.length === 0 ? initialStatus : shareStatus(stored as WorkStatus);
   const payload = toLatin1(packed);
   const fields = { id, kind, name, payload, timeMs, dueAtMs, isRelative, isFromTimer, status };
   return new WorkItem(fields as WorkFields);

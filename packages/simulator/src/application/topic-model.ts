@@ -160,6 +160,10 @@ function updateAttempts(effect: Item, kind: number, attempt: number): void {
     delete effect.soloAttempts;
   }
   if (isSetAside) return;
+  if (kind === updateKinds.withdrawn && attempt > ended) {
+    effect.started = Math.max(started, attempt);
+    effect.ended = attempt;
+  }
   if (kind === updateKinds.setAside) effect.isSetAside = soloAttempts >= 2;
   const isSolo = kind === updateKinds.startedSolo;
   if ((isSolo || kind === updateKinds.started) && attempt > started) {

@@ -60,42 +60,94 @@ test.each<[number, string, Send, EffectOptions<number>]>([
   await until('no effect to be pending', () => pending() === 0);
 });
 
-test.each<[string, EffectOptions<number>, number]>([
-  ['no key', {}, 80],
-  ['one key', { key: () => 'same' }, 20],
-])('an inherited backlog with %s shrinks beside new effects', async (_, options, inheritedMin) => {
+const keyOptions: [string, EffectOptions<number>][] = [
+  ['no key', {}],
+  ['one key', { key: () => 'same' }],
+  ['many keys', { key: (n) => n % 100 }],
+];
+
+/** Returns the rate at which 4,000 attempts start, given the list to which they add their times. */
+async function rateOf(timesMs: readonly number[]): Promise<number> {
+  while (timesMs.length < 4_000) await wait(100);
+  return (1_000 * timesMs.length) / ((timesMs.at(-1) as number) - (timesMs[0] as number));
+}
+
+test.each(keyOptions)('inherited effects with %s drain beside new ones', async (_, options) => {
   const { commands, load, run } = await startGroup(30, options);
-  await commands.send(2_000);
-  const started = { inherited: 0, own: 0 };
-  await run((n) => (started[n <= 2_000 ? 'inherited' : 'own'] += 1));
+  await commands.send(4_000);
+  const timesMs: number[] = [];
+  let ownCount = 0;
+  await run((n) => (n <= 4_000 ? timesMs.push(clock.nowMs()) : (ownCount += 1)));
   await load(2_000);
-  expect(started.own).toBeGreaterThan(1_800);
-  expect(started.inherited).toBeGreaterThan(inheritedMin);
+  await load(2_000);
+  const ownCountUnderLoad = ownCount;
+  expect(await rateOf(timesMs)).toBeGreaterThan(2_000);
+  expect(ownCountUnderLoad).toBeGreaterThan(3_800);
 });
 
-test('a deposed leader that does not notice stops before its successor starts', async () => {
-  const { commands, group, leader, run } = await startGroup(60, { concurrencyMax: 1 });
-  const nodes: number[] = [];
-  let isDeposed = false;
-  const replica = group.replica(leader);
-  const unaware = {
-    ended: replica.ended,
-    limits: replica.limits,
-    status: () => replica.status(),
-    on() {},
-    proposeMany() {},
-    barrier: () => (isDeposed ? new Promise(() => {}) : replica.barrier('linearizable')),
-  } as unknown as typeof replica;
-  await run(
-    (_, __, node) => nodes.push(node) && wait(5),
-    (id) => (id === leader ? unaware : group.replica(id)),
-  );
-  await commands.send(500);
-  await until('some attempts', () => nodes.length > 10);
-  isDeposed = true;
-  group.cluster.latencyMs = 0;
-  const successor = (leader % 3) + 1;
-  await replica.transferLeadership(successor);
-  await wait(500);
-  expect(new Set(nodes.slice(nodes.indexOf(successor)))).toEqual(new Set([successor]));
+test.each(keyOptions)('retries with %s drain beside new effects', async (_, options) => {
+  const { commands, load, run } = await startGroup(30, options);
+  const timesMs: number[] = [];
+  let ownCount = 0;
+  await run((n, { attempt }) => {
+    if (n > 4_000) return (ownCount += 1);
+    if (attempt === 1) throw new Error('down');
+    return timesMs.push(clock.nowMs());
+  });
+  await commands.send(4_000);
+  await load(2_000);
+  await load(2_000);
+  const ownCountUnderLoad = ownCount;
+  expect(await rateOf(timesMs)).toBeGreaterThan(2_000);
+  expect(ownCountUnderLoad).toBeGreaterThan(3_800);
 });
+
+test('an inherited backlog leaves half of the concurrency to new effects', async () => {
+  const { commands, load, run } = await startGroup(30);
+  await commands.send(5_000);
+  let ownCount = 0;
+  await run((n) => wait(5).then(() => (ownCount += n > 5_000 ? 1 : 0)));
+  await load(1_000);
+  expect(ownCount).toBeGreaterThan(850);
+});
+
+test('a key that begins to hang does not hold up the inherited effects of others', async () => {
+  const { commands, pending, run } = await startGroup(30, { key: (n) => (n <= 2_000 ? 0 : n) });
+  await commands.send(4_000);
+  await run((n) => (n > 500 && n <= 2_000 ? new Promise(() => {}) : undefined));
+  await wait(2_000);
+  expect(pending()).toBe(1_500);
+});
+
+test.each(['new', 'inherited'])(
+  'a leader that is deposed unawares stops %s effects',
+  async (age) => {
+    const { commands, group, leader, run } = await startGroup(60, { concurrencyMax: 1 });
+    const nodes: number[] = [];
+    let isDeposed = false;
+    const replica = group.replica(leader);
+    const unaware = {
+      ended: replica.ended,
+      limits: replica.limits,
+      status: () => replica.status(),
+      on() {},
+      proposeMany: (...args: Parameters<typeof replica.proposeMany>) =>
+        isDeposed || replica.proposeMany(...args),
+      barrier: () => (isDeposed ? new Promise(() => {}) : replica.barrier('linearizable')),
+    } as unknown as typeof replica;
+    if (age === 'inherited') await commands.send(500);
+    await run(
+      (_, __, node) => nodes.push(node) && wait(5),
+      (id) => (id === leader ? unaware : group.replica(id)),
+    );
+    if (age === 'new') await commands.send(500);
+    await until('some attempts', () => nodes.length > 50);
+    isDeposed = true;
+    group.cluster.latencyMs = 0;
+    const successor = (leader % 3) + 1;
+    await replica.transferLeadership(successor);
+    await wait(500);
+    await until('the successor to start', () => nodes.includes(successor));
+    expect(new Set(nodes.slice(nodes.indexOf(successor)))).toEqual(new Set([successor]));
+  },
+);

@@ -11,6 +11,7 @@ import {
   timer,
 } from '@rsl/machine';
 import { expect, test } from 'vitest';
+import { workOf } from '../../../src/work/pending-work.ts';
 import { proposeReport, updateKinds } from '../../../src/work/work-commands.ts';
 
 type Send = (to: string, context: EffectContext, node: number) => unknown;
@@ -139,6 +140,84 @@ test('closing leaders in turn never makes a suspect of a long effect', async () 
   }
   await until('the last attempt', () => attempts.length === 7);
   expect(attempts).toEqual([1, 2, 3, 4, 5, 6, 7]);
+});
+
+/** Starts a group whose leader has inherited 3,000 effects, of which only the first 200 finish. */
+async function startStalledBacklog(durationMs = 0) {
+  let count = -Infinity;
+  const started = await startGroup(() =>
+    (count += 1) > 0 && count <= 200 ? wait(durationMs) : never(),
+  );
+  const { crash, group, leader } = started;
+  await group.commands().send({ to: 'one of', count: 3_000 });
+  await crash(await leader());
+  count = 0;
+  while (count < 216) await wait(100);
+  await wait(100);
+  const id = await leader();
+  /** Counts the effects with at least `min` attempts that have started and not ended. */
+  const countOpen = (min: number): number =>
+    [...workOf(group.machine(id)).items.values()].filter(
+      ({ status }) => status.started - status.ended >= min,
+    ).length;
+  return { ...started, countOpen, id, resume: () => void (count = 0) };
+}
+
+test.each([
+  [0, 500, 1_024],
+  [300, 16, 16],
+])(
+  'a leader reports the starts of effects that take %i ms only so far ahead',
+  async (ms, min, max) => {
+    const { countOpen } = await startStalledBacklog(ms);
+    expect(countOpen(1)).toBeGreaterThanOrEqual(min);
+    expect(countOpen(1)).toBeLessThanOrEqual(max);
+  },
+);
+
+test.each(['closes', 'hands over'])(
+  'a leader that %s withdraws the starts that it reported ahead',
+  async (how) => {
+    const { backlog, countOpen, group, id, runners } = await startStalledBacklog();
+    expect(countOpen(1)).toBeGreaterThan(500);
+    if (how === 'closes') await Promise.all([runners.get(id)?.drain(), wait(1_500)]);
+    else await Promise.all([group.replica(id).transferLeadership((id % 3) + 1), wait(300)]);
+    // Only the attempts that were running have failed.
+    expect([countOpen(1), backlog()?.failing]).toEqual([0, 16]);
+    await group.cluster.stop(id);
+    await group.cluster.start(id);
+    await until('the restarted node', () => group.replica(id).status().effects[0]?.failing === 16);
+  },
+);
+
+test('crashes make no more suspects than can run at a time', async () => {
+  const { backlog, countOpen, crash, leader, resume } = await startStalledBacklog();
+  await crash(await leader());
+  resume();
+  await wait(2_000);
+  expect(countOpen(1)).toBeGreaterThan(500);
+  expect(countOpen(2)).toBeLessThanOrEqual(16);
+  expect(backlog()?.failing).toBe(0);
+});
+
+test('an effect that kills leaders amid a fast backlog costs five leaders', async () => {
+  let deaths = 0;
+  let victim: number | undefined;
+  const { backlog, crash, group, setAside } = await startGroup((to, _, node) => {
+    // The first death leaves a large backlog to the next leader.
+    if (to === (deaths === 0 ? 'mail 10' : 'mail 1000')) victim = node;
+    return victim === undefined || never();
+  });
+  await group.commands().send({ to: 'mail', count: 3_000 });
+  for (; ; deaths += 1) {
+    await until('a death, or a verdict', () => victim !== undefined || backlog()?.setAside === 1);
+    if (victim === undefined) break;
+    const crashed = crash(victim);
+    victim = undefined;
+    await crashed;
+  }
+  await until('the others to finish', () => backlog()?.pending === 0);
+  expect([deaths, await setAside().list()]).toMatchObject([5, [{ args: 'mail 1000' }]]);
 });
 
 test('a leader that hands over during the last trial does not convict the effect', async () => {

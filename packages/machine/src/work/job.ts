@@ -1,0 +1,35 @@
+/** A *job* is the next attempt at an effect, from when the leader queues it until it has ended. */
+import type { Positioned } from './priority-queue.ts';
+import type { WorkItem } from './work-item.ts';
+
+export interface Job extends Positioned {
+  readonly effect: WorkItem;
+  /** Counts from 1. */
+  readonly attempt: number;
+  /** True if the effect was recorded under an earlier leader, which may have tried it. */
+  readonly isInherited: boolean;
+  /** True if another leader reported the start of the previous attempt, but not its end. */
+  readonly isInterrupted: boolean;
+  /** The local time from which the attempt may start. */
+  readonly dueAtMs: number;
+  /** True if the previous attempt timed out. */
+  readonly hasHung: boolean;
+  /** The names of the job's quotas, once they are known. */
+  quotas: readonly string[] | undefined;
+  /** How much of a `ReportWindow` the job holds, or 0. */
+  windowShare: number;
+}
+
+/** True if the start of the attempt must be in the log before the attempt runs. */
+export const needsReport = (job: Job): boolean => job.attempt > 1 || job.isInherited;
+
+export const isRetry = ({ attempt, effect }: Job): boolean => attempt - effect.status.withdrawn > 1;
+
+export function startsBefore(a: Job, b: Job): boolean {
+  const order =
+    Number(isRetry(a)) - Number(isRetry(b)) ||
+    a.dueAtMs - b.dueAtMs ||
+    a.attempt - b.attempt ||
+    a.effect.id - b.effect.id;
+  return order < 0;
+}
