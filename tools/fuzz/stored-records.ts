@@ -36,10 +36,10 @@ export const metadataRecords: readonly LogRecord[] = [
   { kind: 'configuration', membership },
   { kind: 'creation', membership },
   { kind: 'decided-through', slot: 1 },
-  { kind: 'start', count: 2, nonce: 2 ** 40 },
+  { kind: 'start', count: 2, nonce: 2 ** 40, limit: { slot: 4, isPaused: true } },
   { kind: 'store-versions', storeVersions: [{ store, count: 1, nonce: 2, position: 3 }] },
   { kind: 'lease', leaseMs: 500 },
-  { kind: 'skipped-slots', slots: [2, 5] },
+  { kind: 'skipped-slots', slots: [2, 5], pending: [3] },
   { kind: 'divergence', difference: { suspectAfter: 1, slot: 2, subject: 'state' } },
   outcomes,
 ];
