@@ -547,7 +547,8 @@ export class LeaderEffectRunner implements EffectRunner {
       return this.#enqueue(this.#isPendingEffect(current) ? [current as WorkItem] : []);
     const leadership = this.#leadership;
     if (leadership === undefined) return;
-    const retryInMs = Math.min(backoffMsMax, backoffMsMin * 2 ** (attempt - 1));
+    const earlierFailures = Math.max(0, attempt - 1 - current.status.withdrawn);
+    const retryInMs = Math.min(backoffMsMax, backoffMsMin * 2 ** earlierFailures);
     const dueAtMs = this.#clock.nowMs() + retryInMs;
     // Other leaders may have made attempts while this one was running.
     const next = Math.max(attempt, current.status.started) + 1;

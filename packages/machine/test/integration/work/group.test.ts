@@ -190,6 +190,25 @@ test.each(['closes', 'hands over'])(
   },
 );
 
+test('withdrawn attempts do not lengthen the wait after a failure', async () => {
+  const timesMs: number[] = [];
+  const { crash, group, leader } = await startGroup((_, { attempt }) => {
+    if (attempt === 1) return never();
+    timesMs.push(clock.nowMs());
+    throw new Error('down');
+  });
+  await group.commands().send({ to: 'late' });
+  const id = await leader();
+  const [effectId = 0] = workOf(group.machine(id)).items.keys();
+  await proposeReport(
+    group.replica(id),
+    [1, 2, 3, 4, 5].map((attempt) => [updateKinds.withdrawn, effectId, attempt]),
+  );
+  await crash(id);
+  await until('two attempts', () => timesMs.length >= 2);
+  expect((timesMs[1] as number) - (timesMs[0] as number)).toBeLessThan(200);
+});
+
 test('crashes make no more suspects than can run at a time', async () => {
   const { backlog, countOpen, crash, leader, resume } = await startStalledBacklog();
   await crash(await leader());
