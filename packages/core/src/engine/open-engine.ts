@@ -53,7 +53,7 @@ export async function openEngineResources(
   const closeLog = (): Promise<void> => warnOnFailure('log', log.close());
   try {
     const skipPlan = planSkips(log, stored, skips, context);
-    const restored = deferFrom(stored.restored, skipPlan.pending[0] ?? Infinity);
+    const restored = await deferFrom(log, stored.restored, skipPlan.pending[0] ?? Infinity);
     const recovered = { ...stored, restored };
     const snapshots = await factories.snapshots?.wrapper.open(context);
     const configChange = await factories.configChange?.wrapper.open(context);

@@ -227,11 +227,23 @@ export function advanceToSnapshot(restored: RestoredState, slot: Slot): Restored
 }
 
 /** Returns a state from which a replica replays only the slots before `slot` at startup. */
-export function deferFrom(restored: RestoredState, slot: Slot): RestoredState {
-  if (slot > restored.decidedThrough) return restored;
+export async function deferFrom(
+  log: Pick<LogStore, 'read'>,
+  restored: RestoredState,
+  slot: Slot,
+): Promise<RestoredState> {
+  const { decidedThrough } = restored;
+  if (slot > decidedThrough) return restored;
   const backlog = new SlotRanges(restored.backlog);
-  backlog.add(slot, restored.decidedThrough);
-  return { ...restored, decidedThrough: slot - 1, backlog: backlog.ranges };
+  backlog.add(slot, decidedThrough);
+  const decided = new Map(restored.decided);
+  // If the prefix ends with a stop, a 1b must include that value, so it cannot stay on disk.
+  const [last] = await log.read(decidedThrough, decidedThrough, /* bytesMax */ 1);
+  if (last !== undefined && valueKindOf(last.value) === 'stop') {
+    decided.set(decidedThrough, copyValue(last.value));
+    backlog.delete(decidedThrough);
+  }
+  return { ...restored, decided, decidedThrough: slot - 1, backlog: backlog.ranges };
 }
 
 /** Copies a value, because the log reuses its bytes after the visitor returns. */

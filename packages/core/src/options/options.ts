@@ -56,7 +56,7 @@ export interface SkipOptions {
   /** The members whose confirmation a new skip does not need. */
   readonly without: ReadonlySet<ReplicaId>;
   readonly acceptMismatchAt?: Slot | undefined;
-  /** See `Releases.unfinishedSlot`. */
+  /** `Releases.unfinishedSlot`, unless it has failed only in replays. */
   readonly unfinishedSlot?: Slot | undefined;
 }
 
@@ -301,7 +301,8 @@ function resolveSkips<C, R>(options: ReplicaOptions<C, R>): SkipOptions {
     throw new InvalidOptionError('unskip', `slot ${conflict} is also in skip; remove it from one`);
   }
   const sets = { skip: new Set(skip), unskip: new Set(unskip), without: new Set(skipWithout) };
-  return { ...sets, acceptMismatchAt, unfinishedSlot: stateMachine.releases?.unfinishedSlot };
+  const { hasFailedInReplay = false, unfinishedSlot } = stateMachine.releases ?? {};
+  return { ...sets, acceptMismatchAt, unfinishedSlot: hasFailedInReplay ? 0 : unfinishedSlot };
 }
 
 export function checkPeers(option: string, peers: readonly PeerAddress[], max: number): void {

@@ -426,6 +426,8 @@ export interface Releases {
   readonly slotChecksum: number;
   /** The slot in which an earlier process ended, or 0 if unknown. All before it have executed. */
   readonly unfinishedSlot?: Slot;
+  /** True if `unfinishedSlot` has failed only in replays, and so may have succeeded before. */
+  readonly hasFailedInReplay?: boolean;
   /** Names what has run after `slot`, for an error message: `the command add, migration 2`. */
   describeSlotsAfter(slot: Slot): string;
 }

@@ -189,7 +189,7 @@ export class RunningMachine implements StateMachine {
     if (batch.slot <= this.#lastBatchSlot) throw reusedInstanceError(batch.slot);
     this.#lastBatchSlot = batch.slot;
     if (batch.bytes.length > slowSlotBytes) batch.warnOfSlowExecution?.();
-    this.#active.copies.onExecuting?.(batch.slot);
+    this.#active.copies.onExecuting?.(batch.slot, !batch.live);
     this.work.setMemoryLimit(batch.memoryBytesMax);
     // Without a replica, nothing switches to the release.
     if (this.#active.isChosen) this.releases.stateVersion ||= this.version;

@@ -86,7 +86,7 @@ export class MachineReleases implements Releases {
     work.setMemoryLimit(slot.memoryBytesMax);
     const release = active.load(id);
     const { definition } = release;
-    active.copies.onExecuting?.(slot.slot);
+    active.copies.onExecuting?.(slot.slot, !slot.live);
     this.lastSlots.set(`the switch to release ${id}`, slot.slot);
     let unusedFields: readonly string[] = [];
     if (this.stateVersion === noState && typeof definition.state === 'function') {
@@ -173,6 +173,10 @@ export class MachineReleases implements Releases {
 
   recheck(command: Uint8Array): Uint8Array {
     return this.#parts.codec.recheck(command);
+  }
+
+  get hasFailedInReplay(): boolean {
+    return this.#parts.active.copies.hasFailedInReplay === true;
   }
 
   get unfinishedSlot(): Slot {

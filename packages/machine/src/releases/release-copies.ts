@@ -38,8 +38,9 @@ export interface ReleaseCopies {
   store(retained?: ReleaseId): Promise<void>;
   /** See `Releases.unfinishedSlot`. */
   readonly unfinishedSlot?: number;
+  readonly hasFailedInReplay?: boolean;
   /** Is called with each slot before it executes, and with 0 after it. */
-  onExecuting?(slot: number): void;
+  onExecuting?(slot: number, isReplay?: boolean): void;
   /** Is called within a slot, with the name of the command, hook or migration that runs next. */
   onHandler?(name: string): void;
 }

@@ -49,3 +49,24 @@ test('the marker outlasts the starts that do not reach its slot', () => {
   onExecuting(0);
   expect(watchSlots(dataDir, silentLogger).unfinishedSlot).toBe(0);
 });
+
+// A skip relies on the marker as proof that the slot has never finished.
+test.each([
+  ['', true],
+  ['7 7\n', false],
+  ['7 7 replay\n', true],
+  ['8 8\n', true],
+])('after the marker %j, a hang in a replay counts as one: %s', async (text, expected) => {
+  const dataDir = fs.mkdtempSync(join(tmpdir(), 'rsl-watchdog-'));
+  onTestFinished(() => fs.rmSync(dataDir, { recursive: true }));
+  const marker = join(dataDir, 'executing-slot');
+  fs.writeFileSync(marker, text);
+  const { onExecuting, onHandler } = watchSlots(dataDir, silentLogger);
+  onExecuting(7, /* isReplay */ true);
+  onHandler('pack');
+  const readMarker = () => fs.readFileSync(marker, 'utf8');
+  await expect.poll(readMarker, { timeout: patiently.timeoutMs }).toContain('pack');
+  const next = watchSlots(dataDir, silentLogger);
+  onExecuting(0);
+  expect(next).toMatchObject({ unfinishedSlot: 7, hasFailedInReplay: expected });
+});

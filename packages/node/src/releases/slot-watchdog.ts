@@ -33,6 +33,7 @@ const cells = {
   pathBytes: 3,
   /** Where the running handler's name starts. Each name ends with a 0, and the first is empty. */
   nameOffset: 4,
+  isReplay: 5,
 };
 
 /** This is text, so that the worker needs no file, loader or export conditions. */
@@ -58,11 +59,12 @@ const workerCode = `
   }
   // A full disk or a closed stderr must not end the worker, which has nowhere to report that.
   function markWhile(steps, file, number) {
+    const header = number + ' ' + number + (flags[${cells.isReplay}] ? ' replay' : '') + '\\n';
     let reportAtMs = performance.now() + ${reportAfterMs};
     Atomics.store(flags, ${cells.isAsleep}, 1);
     for (let marked, name = readName(); readSteps() === steps; name = readName()) {
       // Append a new name, because a crash during a rewrite would lose the slot's number.
-      const text = (marked ? '' : number + ' ' + number + '\\n') + (name && name + '\\n');
+      const text = (marked ? '' : header) + (name && name + '\\n');
       const options = { mode: 0o600, flag: marked ? 'a' : 'w' };
       try { if (!marked?.has(name)) fs.writeFileSync(file, text, options); } catch {}
       (marked ??= new Set()).add(name);
@@ -91,7 +93,7 @@ const workerCode = `
 
 /** One watchdog serves all nodes of a thread, because only one of their slots runs at a time. */
 class SlotWatchdog {
-  readonly #flags = new Int32Array(new SharedArrayBuffer(20));
+  readonly #flags = new Int32Array(new SharedArrayBuffer(24));
   readonly #slot = new Float64Array(new SharedArrayBuffer(8));
   readonly #path = new Uint8Array(new SharedArrayBuffer(pathBytesMax));
   readonly #names = Buffer.from(new SharedArrayBuffer(namesBytesMax));
@@ -132,7 +134,7 @@ class SlotWatchdog {
   }
 
   /** `slot` is 0 when a slot has ended. */
-  onExecuting(marker: Buffer, slot: number): void {
+  onExecuting(marker: Buffer, slot: number, isReplay: boolean): void {
     const flags = this.#flags;
     if (slot !== 0) {
       if (marker !== this.#marker) {
@@ -142,6 +144,7 @@ class SlotWatchdog {
       }
       this.#slot[0] = slot;
       flags[cells.nameOffset] = 0;
+      flags[cells.isReplay] = Number(isReplay);
     }
     // A slot that has thrown may never report its end, so set the lowest bit explicitly.
     this.#steps = ((this.#steps | 1) + (slot === 0 ? 1 : 2)) | 0;
@@ -170,9 +173,11 @@ function removeMarker(marker: Buffer): void {
 export function watchSlots(
   dataDir: string,
   logger: Logger,
-): Required<Pick<ReleaseCopies, 'onExecuting' | 'onHandler' | 'unfinishedSlot'>> {
+): Required<
+  Pick<ReleaseCopies, 'hasFailedInReplay' | 'onExecuting' | 'onHandler' | 'unfinishedSlot'>
+> {
   const marker = Buffer.from(resolve(dataDir, 'executing-slot')).subarray(0, pathBytesMax);
-  const { handlers, slot } = readMarker(marker);
+  const { handlers, hasFailedInReplay, slot } = readMarker(marker);
   if (slot > 0) {
     const place = handlers.length > 0 ? ` (in ${handlers.join(', ')})` : '';
     logger.error(
@@ -185,13 +190,15 @@ export function watchSlots(
   const shared = (watchdog ??= new SlotWatchdog(logger));
   return {
     unfinishedSlot: slot,
-    onExecuting(executing) {
+    hasFailedInReplay,
+    onExecuting(executing, isReplay = false) {
       // Keep the marker until now, so that a start that refuses a skip also does so when repeated.
       if (hasOldMarker && executing >= slot) {
         hasOldMarker = false;
         removeMarker(marker);
       }
-      shared.onExecuting(marker, executing);
+      // A slot that has never finished may hang again in a replay.
+      shared.onExecuting(marker, executing, executing === slot ? hasFailedInReplay : isReplay);
     },
     onHandler: (name) => shared.onHandler(name),
   };
@@ -199,13 +206,19 @@ export function watchSlots(
 
 /**
  * The slot is 0 unless the marker is intact. Its first line holds the slot twice, which reveals
- * damage. Each further line names a handler that the worker has seen running.
+ * damage, and `replay` if the slot may have finished before.
+ * Each further line names a handler that the worker has seen running.
  */
-function readMarker(marker: Buffer): { slot: number; handlers: string[] } {
+function readMarker(marker: Buffer): {
+  slot: number;
+  hasFailedInReplay: boolean;
+  handlers: string[];
+} {
   try {
     const [first = '', ...handlers] = fs.readFileSync(marker, 'utf8').split('\n').slice(0, -1);
-    return { slot: Number(/^(\d+) \1$/.exec(first)?.[1] ?? 0), handlers };
+    const [, slot = 0, replay] = /^(\d+) \1( replay)?$/.exec(first) ?? [];
+    return { slot: Number(slot), hasFailedInReplay: replay !== undefined, handlers };
   } catch {
-    return { slot: 0, handlers: [] };
+    return { slot: 0, hasFailedInReplay: false, handlers: [] };
   }
 }

@@ -70,6 +70,7 @@ export class ExecutionLimit implements Component {
       if (this.#deps.appends.rejection === undefined) return false;
     }
     this.#admittedThrough = slot;
+    this.#leaderlessSinceMs = undefined;
     return true;
   }
 
@@ -79,13 +80,17 @@ export class ExecutionLimit implements Component {
     this.#write(this.executedThroughMax, /* isPaused */ false, () => {
       this.#isLifting = false;
       this.#limit = Infinity;
+      this.#leaderlessSinceMs = undefined;
       this.#deps.inbox.scheduleTurn();
     });
   }
 
   onTick(nowMs: number): void {
     if (this.#earlierRunsThrough === Infinity && this.#hasStartRecord) this.#boundEarlierRuns();
-    if (this.#deps.lifecycle.protocol?.view.leader !== undefined) {
+    const { application, lifecycle } = this.#deps;
+    // A limit that included a slot in which another thread hangs would prevent its skip.
+    const isExecuting = this.#admittedThrough > application.progress.executedThrough;
+    if (isExecuting || lifecycle.protocol?.view.leader !== undefined) {
       this.#leaderlessSinceMs = undefined;
       return;
     }

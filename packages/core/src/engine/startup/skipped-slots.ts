@@ -46,7 +46,8 @@ export function planSkips(
 ): SkipPlan {
   const { info, pendingSkips = [], restored, skippedSlots: agreed } = recovered;
   const { skip, unskip } = options;
-  const recorded = [...agreed, ...pendingSkips];
+  // A snapshot has replaced the truncated slots, whether or not the group has skipped them.
+  const recorded = [...agreed, ...pendingSkips.filter((slot) => slot >= restored.firstSlot)];
   const warn = (slots: readonly Slot[], message: string): void => {
     if (slots.length > 0) logger.warn({ slots, lastSlot: info.lastSlot }, message);
   };
@@ -75,7 +76,7 @@ export function planSkips(
     slots.filter(isFarAhead),
     'these slots are far beyond the end of the log; they stay skipped only while listed in skip',
   );
-  const pending = slots.filter((slot) => slot >= restored.firstSlot && !agreed.includes(slot));
+  const pending = slots.filter((slot) => !agreed.includes(slot));
   // A replica without a group has nobody to ask before it joins, and so records its skips at once.
   const isRecorded = added.length === 0 || recovered.membership === undefined;
   const stored = slots.filter((slot) => isRecorded || !added.includes(slot));
