@@ -2,9 +2,8 @@
 import { RslError } from '@rsl/core';
 import { systemClock } from '@rsl/core/protocol';
 import type { MachineInstance } from '@rsl/machine';
-import { callsByName } from '@rsl/machine/internal';
+import { callsByName, Watchers } from '@rsl/machine/internal';
 import { decodeQueryResult, encodeQuery, type QueryCodec } from './client/query-api.ts';
-import { Watchers } from './client/watches/watchers.ts';
 import { budgetOf } from './gateway/budgets/memory-budget.ts';
 import type { QueryMachine } from './gateway/query-machine.ts';
 import type { SharedResult } from './gateway/watches/watch-entry.ts';
@@ -14,6 +13,7 @@ import {
   type WatchHub,
   watchHubOf,
 } from './gateway/watches/watch-hub.ts';
+import { confirmIntervalMs } from './protocol/client-messages.ts';
 
 /** The user of the application's own watches, which have a share like any other user's. */
 const application = Symbol('application');
@@ -36,7 +36,10 @@ export function createLocalWatchers(
     },
     encodeQuery: (query) => encodeQuery(codec, query),
     decodeResult: (result) => decodeQueryResult(codec, result),
-    timeoutError: () => unconfirmedError(hub.lastError),
+    confirmation: {
+      intervalMs: confirmIntervalMs,
+      timeoutError: () => unconfirmedError(hub.lastError),
+    },
     clock,
   });
   hub.confirmationListeners.add(() => watchers.onConfirmed(clock.nowMs() - hub.currentAtMs(owner)));

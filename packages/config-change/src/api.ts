@@ -83,6 +83,8 @@ export interface GroupStatus {
   readonly number: number;
   /** The first slot that this configuration decides. */
   readonly firstSlot: Slot;
+  /** See `ReplicaStatus.initialSlot`. */
+  readonly initialSlot: Slot;
   readonly members: readonly GroupMember[];
   readonly cookie: string | undefined;
   /** See `ChangeResult.waitingFor`. */

@@ -12,7 +12,7 @@ interface LocalState {
 
 export function buildGroupStatus(view: GroupView, local: LocalState): GroupStatus {
   const { change, peers, waitingFor } = view;
-  const { cookie, firstSlot, members, number } = view.membership;
+  const { cookie, firstSlot, initialState, members, number } = view.membership;
   const peersById = new Map(peers.map((peer) => [peer.id, peer]));
   const ids = new Set(members.map(({ id }) => id));
   const nonMembers = peers
@@ -22,6 +22,7 @@ export function buildGroupStatus(view: GroupView, local: LocalState): GroupStatu
   return {
     number,
     firstSlot,
+    initialSlot: initialState?.slot ?? 0,
     members: replicas.map((member) => toGroupMember(member, peersById.get(member.id), local)),
     cookie,
     waitingFor,

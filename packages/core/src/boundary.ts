@@ -3,7 +3,8 @@
  * transport. The *application* runs the state machine and serves callers. On one thread they call
  * each other directly. If the engine has a worker thread, each side calls a proxy in `worker/`.
  */
-import type { PeerReport, ReplicaHistograms, ReplicaMetrics, ReplicaStatus } from './api/api.ts';
+import type { ReplicaHistograms, ReplicaMetrics } from './api/replica-metrics.ts';
+import type { PeerReport, ReplicaStatus } from './api/replica-status.ts';
 import type { GroupHealth, PendingMigration } from './api/health.ts';
 import type { ChecksumHistory } from './codec/checksum-history.ts';
 import type { ReportMessage } from './codec/engine-codec.ts';

@@ -7,6 +7,9 @@ export type { ElectionControls, ElectionOptions, LeaderCandidate } from './api/e
 export type { ElectionStatus } from './paxos/election/policy.ts';
 export type { Alarm } from './ports/alarm.ts';
 export * from './api/api.ts';
+export type * from './api/replica-metrics.ts';
+export type * from './api/replica-options.ts';
+export type * from './api/replica-status.ts';
 export type { RelayOptions, SessionCommandRange, SessionLookup } from './api/relay-types.ts';
 export type {
   GroupHealth,

@@ -1,7 +1,14 @@
 /** The LogStore of one replica, kept in a directory of log segment files. */
 import { requires } from '@rsl/contracts';
 import type { RslError, Slot, StoreId } from '@rsl/core';
-import type { LogInfo, LogRecord, LogStore, OpenContext, StoredValue } from '@rsl/core/protocol';
+import {
+  type LogInfo,
+  type LogRecord,
+  type LogStore,
+  type OpenContext,
+  realTimers,
+  type StoredValue,
+} from '@rsl/core/protocol';
 import type { CopyStatus } from '@rsl/storage';
 import { LogState } from './read/log-state.ts';
 import { closedError } from './write/errors.ts';
@@ -66,12 +73,12 @@ export class FileLogStore implements LogStore {
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void {
     if (this.#closing === undefined)
       this.#components.appender.append(buildWriteGroup(records), done);
-    else queueMicrotask(() => done(closedError()));
+    else realTimers.queueMicrotask(() => done(closedError()));
   }
 
   probe(done: (error?: RslError) => void): void {
     if (this.#closing === undefined) this.#components.appender.probe(done);
-    else queueMicrotask(() => done(closedError()));
+    else realTimers.queueMicrotask(() => done(closedError()));
   }
 
   ioProgress(): IoProgress {

@@ -1,6 +1,13 @@
 /** The LogStore for non-volatile memory, which keeps its records in a ring buffer. */
 import { CorruptionError, LogTruncatedError, RslError, type Slot, type StoreId } from '@rsl/core';
-import type { LogInfo, LogRecord, LogStore, OpenContext, StoredValue } from '@rsl/core/protocol';
+import {
+  type LogInfo,
+  type LogRecord,
+  type LogStore,
+  type OpenContext,
+  realTimers,
+  type StoredValue,
+} from '@rsl/core/protocol';
 import { type CopyStatus, generateStoreId } from '@rsl/storage';
 import { Committer } from './committer.ts';
 import { fileIdOfPath } from './temp-file.ts';
@@ -89,12 +96,12 @@ export class NvmLogStore implements LogStore {
 
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void {
     if (this.#closing === undefined) this.#committer.append(packRecords(records), done);
-    else queueMicrotask(() => done(closedError()));
+    else realTimers.queueMicrotask(() => done(closedError()));
   }
 
   probe(done: (error?: RslError) => void): void {
     if (this.#closing === undefined) this.#committer.probe(done);
-    else queueMicrotask(() => done(closedError()));
+    else realTimers.queueMicrotask(() => done(closedError()));
   }
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {

@@ -1,6 +1,7 @@
 /** Helpers for the other `@rsl` packages. Applications must not import them. */
 export { callNameOf } from './codec/call-format.ts';
 export { callsByName, createCallProxy } from './definition/calls.ts';
+export { type Subscriber, Watchers } from './definition/watchers.ts';
 export { callSitesOf } from './guards/call-sites.ts';
 export type { CopyGuards } from './guards/copy-guards.ts';
 export type { Source } from './guards/determinism.ts';

@@ -23,6 +23,7 @@ class ScriptedReplica extends EventEmitter {
   readonly limits = { slotsInFlightMax: 64 };
   id = 0;
   executedThrough = 10;
+  initialSlot = 0;
   alarms: ReplicaStatus['alarms'] = [];
   cutFrom: number[] = [];
   isQuiescent = false;
@@ -45,6 +46,7 @@ class ScriptedReplica extends EventEmitter {
     timeouts: { electionMs: 300 },
     effects: [],
     firstSlot: 1,
+    initialSlot: this.initialSlot,
     executedThrough: this.executedThrough,
     dispatchedThrough: this.executedThrough,
     proposedThrough: this.executedThrough,
@@ -117,6 +119,15 @@ test('a member is catching up only if the verdict finds a problem with it', asyn
   expect((await overviewAfter(1)).members[2]).toMatchObject({ lagSlots: 600, catchUp });
   third.executedThrough = 1_000;
   expect((await overviewAfter(1)).members[2]?.catchUp).toBeUndefined();
+});
+
+test('a new member of a restored group lags only by the slots of that group', async () => {
+  const fromSlot = (first.initialSlot = 1e12);
+  const targetSlot = (first.executedThrough = second.executedThrough = fromSlot + 164);
+  third.executedThrough = 0;
+  first.health = verdictOf('degraded', 'is behind the leader');
+  const expected = { lagSlots: 164, catchUp: { fromSlot, targetSlot } };
+  expect((await overviewAfter(0)).members[2]).toMatchObject(expected);
 });
 
 test('many long alarms fit into a report', async () => {

@@ -1,9 +1,10 @@
 /** One side of an in-memory client connection, with flow control and ordered delivery. */
 import type { Clock } from '@rsl/core';
-import type {
-  ClientConnection,
-  ClientConnectionEvents,
-  ClientTransportLimits,
+import {
+  type ClientConnection,
+  type ClientConnectionEvents,
+  type ClientTransportLimits,
+  realTimers,
 } from '@rsl/core/protocol';
 import { concatBytes } from './concat-bytes.ts';
 
@@ -145,7 +146,7 @@ export class MemoryClientConnection implements ClientConnection {
 
   #defer(run: () => void): void {
     const { clock } = this.#process;
-    if (clock === undefined) setImmediate(run);
+    if (clock === undefined) realTimers.setImmediate(run);
     else clock.defer(run);
   }
 

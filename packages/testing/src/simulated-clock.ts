@@ -1,5 +1,6 @@
 /** A clock for tests that skips ahead whenever nothing is left to do, so that no test waits. */
 import type { Clock } from '@rsl/core';
+import { realTimers } from '@rsl/core/protocol';
 import { EventQueue } from './event-queue.ts';
 
 const wallStartMs = 1_700_000_000_000;
@@ -46,7 +47,7 @@ export class SimulatedClock implements Clock {
 
   defer(run: () => void): void {
     this.#pendingCallbacks += 1;
-    setImmediate(() => {
+    realTimers.setImmediate(() => {
       this.#pendingCallbacks -= 1;
       this.#nowMs += callbackMs;
       this.#wasBusyThisPass = true;
@@ -59,7 +60,7 @@ export class SimulatedClock implements Clock {
     this.#timers.push(this.#nowMs + delayMs, run);
     if (this.#isStepScheduled) return;
     this.#isStepScheduled = true;
-    setImmediate(this.#step);
+    realTimers.setImmediate(this.#step);
   }
 
   /** Moves time forward without running anything, as if the caller had blocked the event loop. */
@@ -104,7 +105,7 @@ export class SimulatedClock implements Clock {
     this.#wasBusyThisPass = false;
     this.#isStepScheduled = this.#timers.size > 0;
     if (!this.#isStepScheduled) return;
-    setImmediate(this.#step);
+    realTimers.setImmediate(this.#step);
     if (isIdle) this.#nowMs = Math.max(this.#nowMs, this.#timers.firstAtMs);
     if (this.#timers.firstAtMs <= this.#nowMs) this.#timers.pop()();
   };

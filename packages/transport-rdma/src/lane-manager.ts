@@ -1,6 +1,6 @@
 /** Opens one RDMA device, and routes the events of each lane (RDMA connection) to its socket. */
 import { RslError } from '@rsl/core';
-import { listenError } from '@rsl/core/protocol';
+import { listenError, realTimers } from '@rsl/core/protocol';
 import { formatAddress, type HostPort } from '@rsl/peering';
 import {
   type RdmaAddon,
@@ -77,7 +77,7 @@ export class LaneManager {
     }
     // This code may be running inside the addon's event callback, where the addon defers closing.
     // Wait for the callback to return, so that the address is free when this method resolves.
-    await new Promise((resolve) => setImmediate(resolve));
+    await realTimers.yieldToEvents();
     this.#releaseDevice();
   }
 

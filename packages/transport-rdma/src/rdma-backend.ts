@@ -1,5 +1,6 @@
 /** Connects processes through one RDMA device. Each connection uses one queue pair (a "lane"). */
 import { isIP } from 'node:net';
+import { realTimers } from '@rsl/core/protocol';
 import {
   type TransportBackend,
   Connection,
@@ -67,7 +68,7 @@ export class RdmaBackend implements TransportBackend {
       } catch (failure) {
         const cause = failure instanceof Error ? failure : new Error(String(failure));
         // Fail asynchronously, because the caller may not have stored this connection yet.
-        process.nextTick(() => socket.fail(cause));
+        realTimers.nextTick(() => socket.fail(cause));
       }
     });
     connection.onceClosed(cancel);

@@ -4,6 +4,7 @@
  */
 import { EventEmitter } from 'node:events';
 import { isRslError, type RslError } from '@rsl/core';
+import { realTimers } from '@rsl/core/protocol';
 import type { SocketLike } from '@rsl/peering';
 import type { NativeNetwork } from './native.ts';
 import type { Unsealer, Sealer } from './seal.ts';
@@ -100,7 +101,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     if (!this.#paused) return;
     this.#paused = false;
     // Deliver asynchronously, to avoid reentering the caller.
-    process.nextTick(() => this.#deliverRetained());
+    realTimers.nextTick(() => this.#deliverRetained());
   }
 
   end(): void {
@@ -173,7 +174,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     this.#writes = [];
     this.#retained = [];
     this.writableLength = 0;
-    process.nextTick(() => this.emit('close'));
+    realTimers.nextTick(() => this.emit('close'));
   }
 
   #deliver(bytes: Uint8Array): void {
@@ -225,7 +226,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
       this.#writes.shift();
       this.#writeOffset = 0;
       // Like `net.Socket`, never call back from inside `write`.
-      if (first.callback !== undefined) process.nextTick(first.callback);
+      if (first.callback !== undefined) realTimers.nextTick(first.callback);
     }
     if (!this.#ending) return;
     this.#isOpen = false;

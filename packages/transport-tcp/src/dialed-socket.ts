@@ -4,6 +4,7 @@
  */
 import { EventEmitter } from 'node:events';
 import net, { type Socket } from 'node:net';
+import { realTimers } from '@rsl/core/protocol';
 import {
   DialError,
   type DialPhase,
@@ -97,7 +98,7 @@ export class DialedSocket extends EventEmitter implements SocketLike {
   }
 
   destroy(): void {
-    if (this.#socket === undefined) process.nextTick(() => this.#onClose());
+    if (this.#socket === undefined) realTimers.nextTick(() => this.#onClose());
     else this.#socket.destroy();
     this.#isClosed = true;
   }

@@ -6,6 +6,7 @@
  */
 import { Duplex } from 'node:stream';
 import threads from 'node:worker_threads';
+import { realTimers } from '@rsl/core/protocol';
 import type { CheckedClient } from './protocol-detector.ts';
 
 type RelayMessage = { readonly id: number } & (
@@ -234,7 +235,7 @@ export class StreamRelay {
     if (bytes < largeBytesMin) return;
     this.#receivedBytes += bytes;
     if (this.#receivedBytes > bytes) return;
-    setImmediate(() => {
+    realTimers.setImmediate(() => {
       this.#post({ kind: 'receipt', count: this.#receivedBytes });
       this.#receivedBytes = 0;
     });

@@ -6,6 +6,7 @@ import { formatMembersTable, type MembersReport } from './members-table.ts';
 const voter = { id: 1, role: 'voter', store: '00000000000000aa' } as const;
 const state: MembersReport = {
   number: 3,
+  initialSlot: 0,
   firstSlot: 17,
   settings: {
     protocolVersion: 1,

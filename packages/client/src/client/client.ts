@@ -17,13 +17,13 @@ import {
   type MulticallTarget,
   systemRandom,
 } from '@rsl/core/internal';
-import { checkOptionNames, resolveLogger, systemClock } from '@rsl/core/protocol';
+import { checkNextTick, checkOptionNames, resolveLogger, systemClock } from '@rsl/core/protocol';
 import type { Watch } from '@rsl/machine';
-import { parseJsonObject } from '../protocol/client-messages.ts';
+import { Watchers } from '@rsl/machine/internal';
+import { confirmIntervalMs, parseJsonObject } from '../protocol/client-messages.ts';
 import { type ClientOptions, type QueryOptions, validateClientOptions } from './client-options.ts';
 import { decodeQueryResult, encodeQuery, QueryApi } from './query-api.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
-import { Watchers } from './watches/watchers.ts';
 
 const readChannel = tracingChannel<unknown, ReadMessage>('rsl:read');
 
@@ -123,6 +123,7 @@ export class RunningClient<C, R> implements Client<C, R> {
       throw new InvalidOptionError('clock', 'expected a Clock');
     if (typeof random?.nextInt !== 'function')
       throw new InvalidOptionError('random', 'expected a Random');
+    checkNextTick();
     const logger = resolveLogger(options.logger, options.group, 'client');
     const { addresses, codec, connector, group } = options;
     this.codec = codec;
@@ -146,7 +147,7 @@ export class RunningClient<C, R> implements Client<C, R> {
       subscribe: (query, subscriber) => target.addWatch(query, subscriber),
       encodeQuery: (query) => encodeQuery(codec ?? {}, query),
       decodeResult: (result) => decodeQueryResult(codec ?? {}, result),
-      timeoutError: () => target.timeoutError(),
+      confirmation: { intervalMs: confirmIntervalMs, timeoutError: () => target.timeoutError() },
       clock,
     });
     this.#stopTicks = clock.everyMs(resolved.timings.tickMs, () => this.#dispatcher.onTick());

@@ -21,6 +21,7 @@ import {
   SessionSender,
   slotNotReachedError,
 } from '@rsl/core/internal';
+import type { Subscriber } from '@rsl/machine/internal';
 import type {
   ClientRequest,
   ClientResponse,
@@ -44,7 +45,6 @@ import { PendingRequests, tooLargeError } from './pending-requests.ts';
 import { ResponseTimeout } from './response-timeout.ts';
 import { ResultPieces } from './result-pieces.ts';
 import { RemoteWatches } from './watches/remote-watches.ts';
-import type { Subscriber } from './watches/watchers.ts';
 
 export interface RequestDispatcherOptions<C, R>
   extends ResolvedClientOptions,

@@ -97,7 +97,7 @@ export class MembershipChange {
 
   /** Returns the members that the change must wait for. */
   laggingMembers(context: ChangeContext): readonly LaggingMember[] {
-    const { decidedThrough, peers, self } = context;
+    const { current, decidedThrough, peers, self } = context;
     // Existing voters may lag, as long as a quorum of the next configuration could vote at once.
     const { size, voters } = new Quorum(this.target);
     const behind = this.isForced ? [] : voters.filter((id) => !this.#couldVote(id, context));
@@ -107,7 +107,9 @@ export class MembershipChange {
       .map(({ id }) => {
         const availableThrough = id === self ? decidedThrough : peers.get(id)?.availableThrough;
         if (availableThrough === undefined) return { id, behindSlots: undefined };
-        const member = { id, behindSlots: Math.max(0, decidedThrough - availableThrough) };
+        // The slots of a restored group do not start at 1.
+        const through = Math.max(availableThrough, current.initialState?.slot ?? 0);
+        const member = { id, behindSlots: Math.max(0, decidedThrough - through) };
         const problem = this.#isUp(id, context) ? this.#problemOf(id, context) : undefined;
         return problem === undefined ? member : { ...member, problem };
       });

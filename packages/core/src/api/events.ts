@@ -10,6 +10,7 @@ import { RslError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import { callListener } from '../system/guarded-logger.ts';
 import type { Logger } from '../ports/logger.ts';
+import { realTimers } from '../system/real-timers.ts';
 
 /**
  * The events reported by the two sides of a replica: the engine, which runs the protocol, and the
@@ -206,7 +207,7 @@ function runListeners(emit: () => unknown): void {
   try {
     emit();
   } catch (error) {
-    process.nextTick(() => {
+    realTimers.nextTick(() => {
       throw error;
     });
   }

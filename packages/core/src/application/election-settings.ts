@@ -2,7 +2,7 @@
  * Holds a replica's election settings, and polls the `canLead` and `acceptLeader` hooks. The
  * engine, which runs Paxos, receives only the resulting policy, so it never waits for user code.
  */
-import type { LeaseOptions } from '../api/api.ts';
+import type { LeaseOptions } from '../api/replica-options.ts';
 import type { Engine } from '../boundary.ts';
 import type { ElectionControls, ElectionOptions, LeaderCandidate } from '../api/election-api.ts';
 import {

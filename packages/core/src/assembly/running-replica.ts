@@ -4,7 +4,6 @@ import { coreModuleUrl } from '../errors/duplicate-core.ts';
 import type {
   CallOptions,
   CloseOptions,
-  PeerReport,
   ProposeOptions,
   ExecutedStreamOptions,
   ExecutedSlot,
@@ -12,13 +11,12 @@ import type {
   ReadLevel,
   SessionRelay,
   Replica,
-  ReplicaHistograms,
-  ReplicaMetrics,
-  ReplicaOptions,
-  ReplicaStatus,
   Session,
   SessionOptions,
 } from '../api/api.ts';
+import type { ReplicaHistograms, ReplicaMetrics } from '../api/replica-metrics.ts';
+import type { ReplicaOptions } from '../api/replica-options.ts';
+import type { PeerReport, ReplicaStatus } from '../api/replica-status.ts';
 import { metadataBytesMax } from '../codec/status-codec.ts';
 import { batchMsMax } from '../codec/sub-batch.ts';
 import { type DiagnosticSource, readChannel } from '../api/diagnostics.ts';
@@ -57,6 +55,7 @@ import type { CommandCodec } from '../ports/state-machine.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import { StreamEndPacer } from '../system/stream-end-pacer.ts';
 import { checkOptionNames, type OptionNames } from '../options/suggest.ts';
+import { realTimers } from '../system/real-timers.ts';
 
 const defaultTtlMs = 30_000;
 const multicallBytesMin = 1_024;
@@ -162,7 +161,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   }
 
   afterBurst(run: () => void): void {
-    queueMicrotask(run);
+    realTimers.queueMicrotask(run);
   }
 
   multicallCapacity(): { readonly calls: number; readonly bytes: number } {

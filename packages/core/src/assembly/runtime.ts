@@ -1,6 +1,7 @@
 /** A runtime lets the replicas of many groups in one process share a transport. */
 import { checkNoDuplicateCore, coreModuleUrl } from '../errors/duplicate-core.ts';
-import type { CloseOptions, Replica, ReplicaOptions } from '../api/api.ts';
+import type { CloseOptions, Replica } from '../api/api.ts';
+import type { ReplicaOptions } from '../api/replica-options.ts';
 import { InvalidOptionError, RslError } from '../errors/errors.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';

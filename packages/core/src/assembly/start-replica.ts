@@ -3,7 +3,8 @@
  * and the engine, which runs the protocol, log and transport, optionally on a worker thread.
  */
 import { checkNoDuplicateCore } from '../errors/duplicate-core.ts';
-import type { Replica, ReplicaOptions } from '../api/api.ts';
+import type { Replica } from '../api/api.ts';
+import type { ReplicaOptions } from '../api/replica-options.ts';
 import { type InProcessThread, startInProcess, startThread } from '../worker/start-thread.ts';
 import { ReplicaEventQueue } from '../api/events.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
@@ -17,6 +18,7 @@ import type { Slot } from '../paxos/slot.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
 import { replicaOptionNames, type ResolvedOptions, resolveOptions } from '../options/options.ts';
+import { checkNextTick } from '../system/real-timers.ts';
 import { resolveLogger } from '../system/stderr-logger.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import type {
@@ -87,6 +89,7 @@ async function startReplicaOn<C, R>(
   openHost: (settings: EngineSettings, context: OpenContext) => Promise<EngineHost>,
 ): Promise<Replica<C, R>> {
   const resolved = resolveOptions(options);
+  checkNextTick();
   const { limits } = resolved;
   const { group, lease, peers = [], self, stateMachine } = options;
   const clock = options.clock ?? systemClock;

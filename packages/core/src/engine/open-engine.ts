@@ -1,5 +1,5 @@
 /** Opens the log, transport and protocol wrappers, then starts the engine (event loop). */
-import type { LeaseOptions } from '../api/api.ts';
+import type { LeaseOptions } from '../api/replica-options.ts';
 import { noOutcomes } from '../codec/recorded-outcomes.ts';
 import { missingSnapshotsError } from '../errors/missing-snapshots.ts';
 import { wrongStateError } from '../errors/wrong-state.ts';

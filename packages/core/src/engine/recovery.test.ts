@@ -7,7 +7,7 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { LogInfo, LogStore } from '../ports/log-store.ts';
 import { ballot, batch, group, stop } from '../../test/paxos/fixture.ts';
-import { recoverLog, advanceToSnapshot } from './recovery.ts';
+import { advanceToSnapshot, deferFrom, recoverLog } from './recovery.ts';
 
 /** A log that holds `records`, in which the values of the `damaged` slots are unreadable. */
 function logOf(
@@ -98,6 +98,17 @@ test('leaves decided values far past a gap in the log, except for a stop (R9)', 
   const { restored } = await recoverLog(logOf(records));
   expect(restored.backlog).toEqual([{ from: 500, through: 501 }]);
   expect([[...restored.decided.keys()], [...restored.votes.keys()]]).toEqual([[502], []]);
+});
+
+test.each([
+  ['batch', batch('last'), 4, []],
+  ['stop', stop, 3, [4]],
+])('deferring slots keeps a final %s available (R9)', async (_, last, through, inMemory) => {
+  const values = [batch('a'), batch('b'), batch('c'), last];
+  const log = logOf(values.map((value, i) => ({ kind: 'decided', slot: i + 1, value })));
+  const deferred = await deferFrom(log, (await recoverLog(log)).restored, 2);
+  expect(deferred).toMatchObject({ decidedThrough: 1, backlog: [{ from: 2, through }] });
+  expect([...deferred.decided.keys()]).toEqual(inMemory);
 });
 
 test('starts the log after the initial state of the group (S6)', async () => {

@@ -1,5 +1,5 @@
 /** Builds the engine's status and counters from the protocol and the engine's components. */
-import type { MemberStatus } from '../api/api.ts';
+import type { MemberStatus } from '../api/replica-status.ts';
 import type { EngineStatus } from '../boundary.ts';
 import { zeroBallot } from '../paxos/ballot.ts';
 import { type Member, noGroup } from '../paxos/membership.ts';
@@ -57,6 +57,7 @@ export class StatusReporter {
       ballot: view?.promised ?? zeroBallot,
       groupId: membership.group === noGroup ? undefined : membership.group,
       restoredFrom: membership.initialState?.from,
+      initialSlot: membership.initialState?.slot ?? 0,
       configuration: membership.number,
       members,
       peers: (isConfigurationKnown ? [] : tracker.seeds)

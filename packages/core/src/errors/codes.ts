@@ -430,8 +430,9 @@ const descriptions = {
   RSL_UNSUPPORTED_ENVIRONMENT: {
     outcome: 'none',
     meaning:
-      "Node's permission model forbids something that the library needs, esbuild cannot run, or " +
-      'a bundler has separated the library from the files that its worker threads load.',
+      "Node's permission model forbids something that the library needs, esbuild cannot run, a " +
+      'bundler has separated the library from the files that its worker threads load, or fake ' +
+      'timers have replaced `process.nextTick`.',
     action:
       'Change the flag or the setting that the message names; see docs/reference/runtimes.md.',
   },

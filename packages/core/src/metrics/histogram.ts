@@ -2,7 +2,7 @@
  * An HDR-style histogram of integers, accurate to three significant figures. Buckets are allocated
  * in pages on first use, so that a process with many idle groups needs little memory.
  */
-import type { Distribution, HistogramTotals } from '../api/api.ts';
+import type { Distribution, HistogramTotals } from '../api/replica-metrics.ts';
 
 /** One hour in microseconds. Larger values are clamped. */
 const valueMax = 3_600_000_000;

@@ -3,7 +3,7 @@
  * cached `nowMs`. A *turn* is one pass of the protocol's loop, and a *tick* is one firing of the
  * replica's periodic timer.
  */
-import type { ReplicaHistograms, ReplicaMetrics } from '../api/api.ts';
+import type { ReplicaHistograms, ReplicaMetrics } from '../api/replica-metrics.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LogStore } from '../ports/log-store.ts';

@@ -1,5 +1,5 @@
 /** Validates the election settings, at startup and at run time. Throws InvalidOptionError. */
-import type { LeaseOptions } from '../api/api.ts';
+import type { LeaseOptions } from '../api/replica-options.ts';
 import type { ElectionOptions } from '../api/election-api.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import { highestLimits, type Timings } from '../limits.ts';

@@ -2,13 +2,8 @@
 import { findAddressProblem } from '../codec/membership-codec.ts';
 import { applicationVersionMax, defaultMemoryBytesMax } from '../codec/group-settings.ts';
 import { leaderCookieBytesMax } from '../codec/message-codec.ts';
-import type {
-  CallOptions,
-  ProposeOptions,
-  LeaseOptions,
-  ReadLevel,
-  ReplicaOptions,
-} from '../api/api.ts';
+import type { CallOptions, ProposeOptions, ReadLevel } from '../api/api.ts';
+import type { LeaseOptions, ReplicaOptions } from '../api/replica-options.ts';
 import type { Placement } from '../codec/sub-batch.ts';
 import { checkInteger } from './check-integer.ts';
 import { resolveElectionPolicy } from './election-options.ts';

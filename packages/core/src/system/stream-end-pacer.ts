@@ -3,8 +3,8 @@
  * ended at once, that loop would run on microtasks alone and starve the event loop. The replica
  * could then neither recover from the cause nor finish closing.
  */
-import timers from 'node:timers';
 import type { Clock } from '../ports/clock.ts';
+import { realTimers } from './real-timers.ts';
 
 const reopenDelayMs = 20;
 /**
@@ -41,7 +41,7 @@ export class StreamEndPacer {
   #schedule(resume: () => void): void {
     if (this.#pausesSinceClose <= 1) return this.#clock.defer(resume);
     if (this.#pausesSinceClose > keptAliveDelaysMax)
-      return void timers.setTimeout(resume, reopenDelayMs).unref();
+      return void realTimers.setTimeout(resume, reopenDelayMs).unref();
     const cancel = this.#clock.everyMs(reopenDelayMs, () => {
       cancel();
       resume();

@@ -1,16 +1,17 @@
 /** The default `Clock`. */
 import { performance } from 'node:perf_hooks';
 import type { Clock } from '../ports/clock.ts';
+import { realTimers } from './real-timers.ts';
 
 /** Real time. Its timers keep the process alive until the replica is closed. */
 export const systemClock: Clock = {
   nowMs: () => performance.now(),
-  wallMs: () => Date.now(),
+  wallMs: () => realTimers.Date.now(),
   everyMs(periodMs, tick) {
-    const timer = setInterval(tick, periodMs);
-    return () => clearInterval(timer);
+    const timer = realTimers.setInterval(tick, periodMs);
+    return () => realTimers.clearInterval(timer);
   },
   defer(run) {
-    setImmediate(run);
+    realTimers.setImmediate(run);
   },
 };

@@ -1,6 +1,6 @@
 /** Creates the worker that runs a replica's engine (the protocol, log and transport). */
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
-import type { ReplicaOptions } from '../api/api.ts';
+import type { ReplicaOptions } from '../api/replica-options.ts';
 import type { EngineFactories } from '../engine/open-engine.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';

@@ -7,7 +7,14 @@ import {
   type Slot,
   type StoreId,
 } from '@rsl/core';
-import type { LogInfo, LogRecord, LogStore, OpenContext, StoredValue } from '@rsl/core/protocol';
+import {
+  type LogInfo,
+  type LogRecord,
+  type LogStore,
+  type OpenContext,
+  realTimers,
+  type StoredValue,
+} from '@rsl/core/protocol';
 import { type LocatedValue, readValues } from '../read/log-reader.ts';
 import { describeSync } from '../format/file-system.ts';
 import { type WriteGroup, buildWriteGroup } from '../format/record.ts';
@@ -66,7 +73,7 @@ export class GroupLog implements LogStore {
   }
 
   append(records: readonly LogRecord[], done: AppendCallback): void {
-    if (this.#closing !== undefined) return queueMicrotask(() => done(closedError()));
+    if (this.#closing !== undefined) return realTimers.queueMicrotask(() => done(closedError()));
     const writeGroup = this.#buildAppend(records);
     if (records.length > 0) this.#rejection ??= this.#storage.checkCapacity(writeGroup.bytes);
     const rejection = this.#rejection;
@@ -105,7 +112,7 @@ export class GroupLog implements LogStore {
   }
 
   probe(done: AppendCallback, mayReuseWrite = false): void {
-    if (this.#closing !== undefined) return queueMicrotask(() => done(closedError()));
+    if (this.#closing !== undefined) return realTimers.queueMicrotask(() => done(closedError()));
     this.#probing = new Promise((resolve) => {
       this.#storage.probe((error) => {
         resolve();

@@ -1,7 +1,7 @@
 /** Replays the records of one replica (the owner) from a log that many replicas share. */
-import timers from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import { CorruptionError } from '@rsl/core';
+import { realTimers } from '@rsl/core/protocol';
 import type { LogRecordVisitor, SlotIndexEntry } from '@rsl/storage';
 import { ballotOf } from '../read/log-state.ts';
 import { type LocatedValue, coalesceReads, readChunk, readRange } from '../read/log-reader.ts';
@@ -93,7 +93,7 @@ async function replayAppends(
       replayAppend(reader.segment, owner, offset, reader.loadWriteGroup(offset), visit);
       if (reader.readCount >= readsPerYieldMax) {
         reader.readCount = 0;
-        await timers.setImmediate();
+        await realTimers.yieldToEvents();
       }
     }
   } finally {

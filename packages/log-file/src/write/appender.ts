@@ -10,6 +10,7 @@
  */
 import { requires } from '@rsl/contracts';
 import type { Clock, RslError } from '@rsl/core';
+import { realTimers } from '@rsl/core/protocol';
 import { roundUp } from '@rsl/storage';
 import {
   appendLimitError,
@@ -146,7 +147,7 @@ export class Appender {
 
   append(group: WriteGroup, done: AppendCallback): void {
     const failure = this.#failure;
-    if (failure !== undefined) queueMicrotask(() => done(failure));
+    if (failure !== undefined) realTimers.queueMicrotask(() => done(failure));
     else if (group.records.length === 0) this.#callAfterEarlierAppends(done);
     else this.#enqueue(group, done);
   }
@@ -157,7 +158,7 @@ export class Appender {
    */
   probe(done: AppendCallback, ageMsMax = 0): void {
     const failure = this.#failure;
-    if (failure !== undefined) return queueMicrotask(() => done(failure));
+    if (failure !== undefined) return realTimers.queueMicrotask(() => done(failure));
     const isBusy =
       this.#inFlight !== undefined || this.#isProbing || this.#isChangingSegmentOrStoreId;
     this.#probes.add(done, isBusy ? 0 : ageMsMax);
@@ -173,7 +174,7 @@ export class Appender {
   /** Queues a change of the store ID. Only later appends use the new ID. */
   changeStoreId(planIdChange: () => StoreIdChange, done: AppendCallback): void {
     const failure = this.#failure;
-    if (failure !== undefined) return queueMicrotask(() => done(failure));
+    if (failure !== undefined) return realTimers.queueMicrotask(() => done(failure));
     this.#queue.push({ planIdChange, done });
     this.#scheduleAdvance();
   }
@@ -211,7 +212,7 @@ export class Appender {
       // Schedule a write. None is scheduled yet if the buffer holds only a carry-over.
       this.#scheduleAdvance();
     } else if (this.#inFlight !== undefined) this.#inFlight.callbacks.push(done);
-    else queueMicrotask(() => done());
+    else realTimers.queueMicrotask(() => done());
   }
 
   #enqueue(writeGroup: WriteGroup, done: AppendCallback | undefined): void {
@@ -235,7 +236,7 @@ export class Appender {
   #scheduleAdvance(): void {
     if (this.#isAdvanceScheduled) return;
     this.#isAdvanceScheduled = true;
-    queueMicrotask(() => {
+    realTimers.queueMicrotask(() => {
       this.#isAdvanceScheduled = false;
       this.#advance();
     });
@@ -290,7 +291,7 @@ export class Appender {
       if (writeGroup !== undefined) this.#addAppendToBuffer(writeGroup, done);
       else if (this.#filling.usedBytes > 0 && done !== undefined)
         this.#filling.callbacks.push(done);
-      else if (done !== undefined) queueMicrotask(() => done());
+      else if (done !== undefined) realTimers.queueMicrotask(() => done());
     }
   }
 
@@ -448,7 +449,7 @@ export class Appender {
   #rejectQueue(error: RslError): void {
     this.#isChangingSegmentOrStoreId = false;
     this.#isRejecting = true;
-    queueMicrotask(() => {
+    realTimers.queueMicrotask(() => {
       this.#isRejecting = false;
       const rejected = this.#queue.splice(0);
       for (const { writeGroup } of rejected) this.#waitingBytes -= writeGroup?.bytes ?? 0;
@@ -483,7 +484,7 @@ export class Appender {
     const callbacks = [...(this.#inFlight?.callbacks ?? []), ...this.#filling.callbacks];
     for (const { done } of this.#queue.splice(0)) if (done !== undefined) callbacks.push(done);
     // Deferred, so that callbacks run after `append` returns and after earlier completions.
-    queueMicrotask(() => {
+    realTimers.queueMicrotask(() => {
       for (const done of callbacks) runCallback(done, error);
     });
     for (const resolve of this.#idleWaiters.splice(0)) resolve();

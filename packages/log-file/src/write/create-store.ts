@@ -1,8 +1,7 @@
 /** Creates a log store in an empty directory, and cleans up after an interrupted creation. */
 import fs from 'node:fs';
-import timers from 'node:timers/promises';
 import { CorruptionError, type StoreId } from '@rsl/core';
-import type { OpenContext } from '@rsl/core/protocol';
+import { type OpenContext, realTimers } from '@rsl/core/protocol';
 import { ancestorsOf, generateStoreId, unknownFileId, ignoreUnsyncable } from '@rsl/storage';
 import {
   type DirectoryListing,
@@ -54,7 +53,7 @@ export async function createStore(
     bytes: segmentBytes,
   };
   // Yield between steps, so that other replicas on this thread can keep sending heartbeats.
-  for (const _ of taskSteps(files, preallocate)) await timers.setImmediate();
+  for (const _ of taskSteps(files, preallocate)) await realTimers.yieldToEvents();
   const header = encodeSegmentHeader({
     sequence: 1,
     store,

@@ -1,5 +1,6 @@
 /** Holds the calls of `LogStore.probe` until the log's next write, which answers all of them. */
 import type { Clock, RslError } from '@rsl/core';
+import { realTimers } from '@rsl/core/protocol';
 import { type AppendCallback, runCallback } from './write-buffer.ts';
 
 export class ProbeQueue {
@@ -19,7 +20,8 @@ export class ProbeQueue {
   /** Queues `done`, or passes it the outcome of a write that ended less than `ageMsMax` ago. */
   add(done: AppendCallback, ageMsMax: number): void {
     const error = this.#lastWriteError;
-    if (this.#clock.nowMs() - this.#lastWriteEndMs < ageMsMax) queueMicrotask(() => done(error));
+    if (this.#clock.nowMs() - this.#lastWriteEndMs < ageMsMax)
+      realTimers.queueMicrotask(() => done(error));
     else this.#callbacks.push(done);
   }
 
@@ -30,7 +32,7 @@ export class ProbeQueue {
     if (this.isEmpty) return;
     const callbacks = this.#callbacks;
     this.#callbacks = [];
-    queueMicrotask(() => {
+    realTimers.queueMicrotask(() => {
       for (const done of callbacks) runCallback(done, error);
     });
   }

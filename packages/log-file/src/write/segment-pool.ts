@@ -8,6 +8,7 @@
  * pool leaves the headroom unallocated, and deletes spares if necessary to restore it.
  */
 import type { Logger } from '@rsl/core';
+import { realTimers } from '@rsl/core/protocol';
 import { isDiskFullCode, tempFile, spareFile } from '../format/directory.ts';
 import type { Segment } from '../read/segment.ts';
 import { encodeSegmentHeader, type SegmentHeader } from '../format/segment-header.ts';
@@ -353,7 +354,7 @@ export class SegmentPool {
   #allocate(bytes: number, done: AcquireCallback): void {
     if (bytes > this.#unclaimedQuotaBytes) {
       const message = `${bytes} more bytes exceed storeBytesMax (${this.#options.storeBytesMax})`;
-      queueMicrotask(() => done(Object.assign(new Error(message), { code: 'ENOSPC' })));
+      realTimers.queueMicrotask(() => done(Object.assign(new Error(message), { code: 'ENOSPC' })));
       return;
     }
     const fileNumber = this.#nextFileNumber++;

@@ -4,6 +4,7 @@
  */
 import { requires } from '@rsl/contracts';
 import type { RslError, Slot } from '@rsl/core';
+import { realTimers } from '@rsl/core/protocol';
 import { allocateAlignedBuffer } from '@rsl/storage/direct-io';
 import { type ByteView, byteViewOf, roundUp } from '@rsl/storage';
 import type { WriteGroup, WriteGroupFields, WriteGroupHeader } from '../format/record.ts';
@@ -154,7 +155,7 @@ export function runCallback(done: AppendCallback, error?: RslError): void {
   try {
     done(error);
   } catch (thrown) {
-    queueMicrotask(() => {
+    realTimers.queueMicrotask(() => {
       throw thrown;
     });
   }

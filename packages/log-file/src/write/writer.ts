@@ -3,7 +3,7 @@
  * thread cannot be delayed by other work on the main thread or in libuv's pool.
  */
 import threads, { type MessagePort } from 'node:worker_threads';
-import { jsRuntime, resolveWorkerModule } from '@rsl/core/protocol';
+import { jsRuntime, realTimers, resolveWorkerModule } from '@rsl/core/protocol';
 import type { Durability, FileSystem, FileTask } from '../format/file-system.ts';
 import { runTask, taskSteps } from '../format/file-system.ts';
 import type { WriterRequest, WriterResponse, WriteTarget } from './writer-messages.ts';
@@ -104,7 +104,7 @@ export class InlineWriter implements Writer {
 const deferCallback =
   (done: IoCallback): IoCallback =>
   (error) =>
-    queueMicrotask(() => done(error));
+    realTimers.queueMicrotask(() => done(error));
 
 function tryIo(work: () => void, done: IoCallback): void {
   let failure: NodeJS.ErrnoException | undefined;

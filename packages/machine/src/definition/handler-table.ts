@@ -56,8 +56,16 @@ export function checkArgument({ ignoresArgument, name }: Handler, args: unknown)
   throw new InvalidOptionError(option, reason);
 }
 
+/** By the kind of a call whose name belongs to a handler of the other kind. */
+const otherKindAdvice = {
+  command: (name: string) => `it is a query, so use queries.${name}() or \`rsl query ${name}\``,
+  query: (name: string) => `it is a command, so use commands.${name}() or \`rsl call ${name}\``,
+};
+
 export class HandlerTable {
   readonly #kind: 'command' | 'query';
+  /** The names of the queries in a table of commands, and the reverse. */
+  readonly #otherNames: readonly string[];
   readonly #byName = new Map<string, Handler>();
   readonly #byNameLength: Handler[][] = Array.from({ length: nameBytesMax + 1 }, () => []);
   #lastName: string | undefined;
@@ -65,7 +73,9 @@ export class HandlerTable {
 
   constructor(definition: AnyDefinition, kind: 'command' | 'query') {
     this.#kind = kind;
-    const handlers = (kind === 'command' ? definition.commands : definition.queries) ?? {};
+    const { commands = {}, queries = {} } = definition;
+    const [handlers, others] = kind === 'command' ? [commands, queries] : [queries, commands];
+    this.#otherNames = Object.keys(others);
     const schemas = new Map(Object.entries(definition.schemas ?? {}));
     const roles = new Map(Object.entries(definition.roles ?? {}));
     for (const [name, run] of Object.entries<Handler['run']>(handlers)) {
@@ -108,11 +118,11 @@ export class HandlerTable {
   get(name: string): Handler {
     const handler = this.find(name);
     if (handler !== undefined) return handler;
-    throw new RslError(
-      'RSL_VERSION_NOT_ACTIVE',
-      `the group's release has no ${this.#kind} named ${name.slice(0, nameBytesMax)} ` +
-        `(${suggestName(name, this.names)}). If it is new, retry after the deploy`,
-    );
+    const problem = `the group's release has no ${this.#kind} named ${name.slice(0, nameBytesMax)}`;
+    const advice = this.#otherNames.includes(name)
+      ? `; ${otherKindAdvice[this.#kind](name)}`
+      : ` (${suggestName(name, this.names)}). If it is new, retry after the deploy`;
+    throw new RslError('RSL_VERSION_NOT_ACTIVE', problem + advice);
   }
 
   /** Finds the handler of the encoded call in [start, end). Throws if the call has no name. */

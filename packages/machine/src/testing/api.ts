@@ -1,6 +1,6 @@
 /** The types of `testMachine`, which runs a machine in a unit test. */
 import type { SessionId } from '@rsl/core';
-import type { Commands, EffectsOf, Machine, Queries, State } from '../define-machine.ts';
+import type { Commands, EffectsOf, Machine, Queries, State, Watches } from '../define-machine.ts';
 import type { SetAside } from '../work/failed-work.ts';
 import type { TimerId } from '../work/timer.ts';
 
@@ -55,6 +55,8 @@ export interface TestMachine<M> extends AsyncDisposable {
   readonly commands: Commands<M>;
   /** Like `node.queries`. */
   readonly queries: Queries<M>;
+  /** Like `node.watch`, but never times out. A watch continues after a `restart`. */
+  readonly watch: Watches<M>;
   /** A new deep copy of the state, or a state on disk itself. */
   readonly state: State<M>;
   /** The replicated time in Unix milliseconds. Only `advanceTime` and `resetTime` change it. */
@@ -88,6 +90,6 @@ export interface TestMachine<M> extends AsyncDisposable {
    * pending work and the sessions remain. Other calls are refused until it has finished.
    */
   restart(): Promise<void>;
-  /** Closes the store of a state on disk. Later calls reject with RSL_CLOSED. */
+  /** Ends all watches, and closes a state on disk. Later calls reject with RSL_CLOSED. */
   close(): Promise<void>;
 }

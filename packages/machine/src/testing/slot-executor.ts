@@ -31,6 +31,7 @@ const timerSlotsMax = 100_000;
 
 export class SlotExecutor {
   readonly machine: RunningMachine;
+  readonly #afterSlot: () => void;
   /** The first timer or hook that the current slot has set aside. */
   #setAsideError: RslError | undefined;
   /** The first mistake that was found in the machine. No slot executes after it. */
@@ -39,7 +40,12 @@ export class SlotExecutor {
   slot: Slot = 0;
   timeMs: number;
 
-  constructor(definition: Machine, options: TestMachineOptions, timeMs: number) {
+  constructor(
+    definition: Machine,
+    options: TestMachineOptions,
+    timeMs: number,
+    afterSlot: () => void,
+  ) {
     const { store } = options;
     const machine = definition.create(
       withInternalOptions({ comparesWholeSaves: true, ...(store && { store }) }),
@@ -50,6 +56,7 @@ export class SlotExecutor {
     }
     this.machine = machine;
     this.timeMs = timeMs;
+    this.#afterSlot = afterSlot;
     machine.work.listener = {
       onEffectAdded() {},
       onLoaded() {},
@@ -91,6 +98,7 @@ export class SlotExecutor {
       this.#failure ??= { error };
       throw error;
     }
+    this.#afterSlot();
     if (this.#setAsideError !== undefined) throw this.#setAsideError;
     return result;
   }

@@ -12,10 +12,12 @@ import {
   checkOptionNames,
   commandTooLargeError,
   type OptionNames,
+  systemClock,
 } from '@rsl/core/protocol';
 import { callsByName } from '../definition/calls.ts';
 import type { Machine, State } from '../define-machine.ts';
 import type { Invocation, QueryCallOptions } from '../definition/definition.ts';
+import { type Subscriber, Watchers } from '../definition/watchers.ts';
 import { checkEffectHandlers } from '../work/effect-runner.ts';
 import type { EffectHandlers } from '../work/effect.ts';
 import { createSetAside, type FailedWorkReplica, type SetAside } from '../work/failed-work.ts';
@@ -77,11 +79,25 @@ function checkArguments(machine: Machine, options: TestMachineOptions): void {
 class TestedMachine {
   readonly commands: object;
   readonly queries: object;
+  readonly watch: object;
   readonly setAside: SetAside;
   readonly #definition: Machine;
   readonly #options: TestMachineOptions;
   readonly #openSessions = new Set<SessionId>();
   readonly #closed = new AbortController();
+  /** The encoded query of each watch that has started. */
+  readonly #watched = new Map<Subscriber, Uint8Array>();
+  readonly #watchers = new Watchers({
+    subscribe: (query, subscriber) => {
+      this.#ready();
+      subscriber.onResult(this.#resultOf(query));
+      this.#watched.set(subscriber, query);
+      return () => void this.#watched.delete(subscriber);
+    },
+    encodeQuery: (call) => this.#executor.machine.codec.encodeQuery(call as Invocation),
+    decodeResult: (result) => this.#executor.machine.codec.decodeQueryResult(result),
+    clock: systemClock,
+  });
   #executor: SlotExecutor;
   #restarting: Promise<void> | undefined;
   /** Set if a restart has failed after it closed the previous instance. */
@@ -90,10 +106,11 @@ class TestedMachine {
   constructor(definition: Machine, options: TestMachineOptions) {
     this.#definition = definition;
     this.#options = options;
-    this.#executor = new SlotExecutor(definition, options, options.timeMs ?? defaultTimeMs);
+    this.#executor = this.#createExecutor(options.timeMs ?? defaultTimeMs);
     this.commands = this.#commandsIn(undefined);
     const names = Object.keys(this.#executor.machine.queries({ barrier: async () => 0 }));
     this.queries = callsByName(names, (call, callOptions) => this.#query(call, callOptions));
+    this.watch = callsByName(names, (call, given) => this.#watchers.open(call, given), 'watch');
     const replica: FailedWorkReplica = {
       limits: defaultLimits,
       barrier: async () => this.#ready().slot,
@@ -101,6 +118,10 @@ class TestedMachine {
         listener.result(0, this.#ready().execute({ command: command as Uint8Array }).bytes),
     };
     this.setAside = createSetAside(replica, () => this.#executor.machine.work);
+  }
+
+  #createExecutor(timeMs: number): SlotExecutor {
+    return new SlotExecutor(this.#definition, this.#options, timeMs, () => this.#updateWatches());
   }
 
   async start(): Promise<void> {
@@ -133,7 +154,7 @@ class TestedMachine {
     return this.#executor.machine.state;
   }
 
-  // ---- commands, queries and sessions
+  // ---- commands, queries, watches and sessions
 
   #commandsIn(session: SessionId | undefined, { isFollowUp = false } = {}): object {
     const propose = async (call: Invocation, options?: CallOptions): Promise<unknown> => {
@@ -161,6 +182,21 @@ class TestedMachine {
     };
     const queries = executor.machine.queries({ barrier }) as Calls;
     return await queries[call.name]?.(call.args, options);
+  }
+
+  /** Returns a copy, because the machine reuses the buffer for its next result. */
+  #resultOf(query: Uint8Array): Uint8Array {
+    return new Uint8Array(this.#executor.machine.query(query));
+  }
+
+  #updateWatches(): void {
+    for (const [subscriber, query] of this.#watched) {
+      try {
+        subscriber.onResult(this.#resultOf(query));
+      } catch (error) {
+        subscriber.onError(error);
+      }
+    }
   }
 
   async openSession(): Promise<object> {
@@ -280,7 +316,7 @@ class TestedMachine {
     for await (const chunk of previous.save(previous.version)) chunks.push(chunk);
     try {
       await previous.close?.();
-      this.#executor = new SlotExecutor(this.#definition, this.#options, timeMs);
+      this.#executor = this.#createExecutor(timeMs);
       this.#executor.slot = slot;
       await this.#executor.machine.open?.();
       await this.#executor.machine.load(replay(chunks));
@@ -292,6 +328,7 @@ class TestedMachine {
 
   async close(): Promise<void> {
     this.#closed.abort(new RslError('RSL_CLOSED', 'the test machine is closed; start a new one'));
+    this.#watchers.close();
     await Promise.allSettled([this.#restarting]);
     await this.#executor.machine.close?.();
   }

@@ -5,6 +5,7 @@
  * those completes while the predecessor may still start it.
  */
 import type { Clock } from '@rsl/core';
+import { realTimers } from '@rsl/core/protocol';
 
 /** Counts from the start of the barrier, at which no later leader can have been elected. */
 const leaseMsMax = 250;
@@ -55,7 +56,7 @@ export class EffectLease {
     // An unusually slow barrier may span a pause, in which a new leader has completed the effects.
     this.#isJustRenewed = barrierMs < Math.max(leaseMsMax, 2 * this.#lastBarrierMs);
     this.#lastBarrierMs = barrierMs;
-    process.nextTick(() => (this.#isJustRenewed = false));
+    realTimers.nextTick(() => (this.#isJustRenewed = false));
     this.#onRenewed();
   }
 }

@@ -14,7 +14,7 @@ export function membersStateOf({ group }: Pick<ConfigChange, 'group'>): MembersS
   const highestSlot = Math.max(0, ...group.members.map(({ through }) => through));
   const members = group.members.map((member) => ({
     ...member,
-    lagSlots: highestSlot - member.through,
+    lagSlots: Math.max(0, highestSlot - Math.max(member.through, group.initialSlot)),
   }));
   return { ...group, members, changeBlockers: group.change?.lagging ?? [] };
 }

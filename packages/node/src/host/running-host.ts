@@ -1,9 +1,8 @@
 /** Implements the public `RslHost` interface, and orders the calls that concern one group. */
 import { EventEmitter, once } from 'node:events';
-import timers from 'node:timers/promises';
 import { type CloseOptions, type Factory, type ReplicaId, RslError } from '@rsl/core';
 import { checkGroup } from '@rsl/core/internal';
-import { checkOptionNames, type LogStore } from '@rsl/core/protocol';
+import { checkOptionNames, type LogStore, realTimers } from '@rsl/core/protocol';
 import type { OpenSharedLog } from '@rsl/log-file';
 import type { RestoredBackup } from '@rsl/snapshot/offline';
 import type { TlsControl } from '@rsl/transport-tcp';
@@ -87,7 +86,7 @@ export class RunningHost extends EventEmitter<HostEvents> implements RslHost {
    */
   #waitForTurnToStart(): Promise<void> {
     this.#lastStart = this.#lastStart.then(() =>
-      this.#closing === undefined ? timers.setImmediate() : Promise.reject(closedError()),
+      this.#closing === undefined ? realTimers.yieldToEvents() : Promise.reject(closedError()),
     );
     return this.#lastStart;
   }
@@ -110,7 +109,7 @@ export class RunningHost extends EventEmitter<HostEvents> implements RslHost {
     const error = hasStalled ? nodeError : this.#parts.openLog.failure;
     if (error === undefined || this.#closing !== undefined) return;
     this.close({ transfer: false }).catch(() => {}); // Any other caller of `close` gets the error.
-    process.nextTick(() => this.emit('error', error));
+    realTimers.nextTick(() => this.emit('error', error));
   }
 
   listNodes(): ReadonlyMap<string, RslNode> {

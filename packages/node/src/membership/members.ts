@@ -1,5 +1,4 @@
 /** `node.members`: lists and changes the members of the group, through @rsl/config-change. */
-import timers from 'node:timers/promises';
 import type { ChangeCallOptions, ConfigChange, MembersEdit } from '@rsl/config-change';
 import {
   IllegalChangeError,
@@ -10,7 +9,7 @@ import {
   type ReplicaId,
   type ReplicaStatus,
 } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
+import { checkOptionNames, type OptionNames, realTimers } from '@rsl/core/protocol';
 import {
   checkId,
   describeValue,
@@ -173,7 +172,7 @@ export function createMembers(
         if (isIntact && lists.renew.length === 1) intact.push(...lists.renew);
         else if (!canRetry() || !isBlockedByOtherChange(error, isOutdated)) throw error;
       }
-      await timers.setTimeout(retryDelayMs);
+      await realTimers.sleep(retryDelayMs);
     }
   };
   return {

@@ -3,9 +3,10 @@ import { EventEmitter } from 'node:events';
 import fs, { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import timers, { setImmediate } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type Replica, silentLogger } from '@rsl/core';
+import { realTimers } from '@rsl/core/protocol';
 import { checkAddressFormat, chooseOwnAddresses, OwnAddressUpdater } from './own-address.ts';
 
 afterEach(() => void vi.restoreAllMocks());
@@ -146,7 +147,7 @@ test('without a data directory, an outdated entry does not undo a move', async (
 });
 
 const failOnce = (call: 'readFileSync' | 'writeFileSync', code: string) => (): void => {
-  vi.spyOn(timers, 'setTimeout').mockResolvedValue(undefined);
+  vi.spyOn(realTimers, 'sleep').mockResolvedValue(undefined);
   vi.spyOn(fs, call).mockImplementationOnce(() => {
     throw Object.assign(new Error(code), { code });
   });

@@ -9,10 +9,9 @@
 import type { EventEmitter } from 'node:events';
 import fs from 'node:fs';
 import { resolve } from 'node:path';
-import timers from 'node:timers/promises';
 import type { ConfigChange } from '@rsl/config-change';
 import { type Addresses, type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
-import { encodeCheckedJson, parseCheckedJson } from '@rsl/core/protocol';
+import { encodeCheckedJson, parseCheckedJson, realTimers } from '@rsl/core/protocol';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
 import { haveSameAddresses, peerAddressOf } from '../addresses.ts';
 import { waitForLatestConfiguration } from './membership-warnings.ts';
@@ -248,7 +247,7 @@ export class OwnAddressUpdater {
 
   /** Rejects if the replica stops. */
   #sleep(delayMs: number): Promise<void> {
-    return timers.setTimeout(delayMs, undefined, { signal: this.#replica.ended });
+    return realTimers.sleep(delayMs, this.#replica.ended);
   }
 
   async #loadHistory(): Promise<void> {

@@ -123,19 +123,25 @@ export class GroupMonitor {
     );
     return [...listed.values()]
       .toSorted((a, b) => a.id - b.id)
-      .map((member) => this.#describe(member, health, decidedThrough));
+      .map((member) => this.#describe(member, health, status.initialSlot, decidedThrough));
   }
 
-  #describe(member: ListedReplica, health: GroupHealth, targetSlot: number): MemberOverview {
+  #describe(
+    member: ListedReplica,
+    health: GroupHealth,
+    initialSlot: number,
+    targetSlot: number,
+  ): MemberOverview {
     const { addresses = {}, connected, id, role = 'non-member' } = member;
     const { isVoting = false, problem } = health.members.find((other) => other.id === id) ?? {};
     const record: Partial<ReplicaRecord> = this.#records.get(id) ?? {};
     const { executedThrough, report, reportedAtMs, unansweredMs = 0 } = record;
     const reportAgeMs = report && Math.round(performance.now() - (reportedAtMs ?? 0));
-    const lagSlots = Math.max(0, targetSlot - (executedThrough ?? targetSlot));
+    const reachedSlot = Math.max(executedThrough ?? targetSlot, initialSlot);
+    const lagSlots = Math.max(0, targetSlot - reachedSlot);
     // A member that the verdict finds in order lags only for a moment.
     const isBehind = connected && (problem !== undefined || role === 'non-member');
-    const fromSlot = Math.min(record.catchUp?.fromSlot ?? Infinity, executedThrough ?? 0);
+    const fromSlot = Math.min(record.catchUp?.fromSlot ?? Infinity, reachedSlot);
     const isFarBehind = isBehind && lagSlots > this.#target.replica.limits.slotsInFlightMax;
     record.catchUp = isFarBehind ? { fromSlot, targetSlot } : undefined;
     return {

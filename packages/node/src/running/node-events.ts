@@ -6,6 +6,7 @@
 import { EventEmitter } from 'node:events';
 import type { Leadership, Logger, ReplicaEvents } from '@rsl/core';
 import { callListener } from '@rsl/core/internal';
+import { realTimers } from '@rsl/core/protocol';
 import type { NodeEvents } from '../api.ts';
 
 type EventName = keyof NodeEvents;
@@ -133,7 +134,7 @@ export class NodeEventEmitter extends EventEmitter {
     condition.late.add(listener);
     // Use `setImmediate`, because with a microtask, a loop around `await once(node, 'leading')`
     // could block all I/O.
-    setImmediate(() => this.#notifyLateListeners());
+    realTimers.setImmediate(() => this.#notifyLateListeners());
     return this;
   }
 

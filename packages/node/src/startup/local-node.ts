@@ -5,9 +5,8 @@
  */
 import fs from 'node:fs';
 import { resolve } from 'node:path';
-import timers from 'node:timers/promises';
 import { type Factory, InvalidOptionError, type Logger, RslError } from '@rsl/core';
-import type { Transport } from '@rsl/core/protocol';
+import { realTimers, type Transport } from '@rsl/core/protocol';
 import { removeFileSync } from '@rsl/platform';
 import { isRecord } from '../addresses.ts';
 import type { LocalNodeOptions, NodeOptions } from '../api.ts';
@@ -111,7 +110,7 @@ export async function startLocalGroup(
   // Until the node has recovered, it may still execute a switch that its log holds.
   let isRecovered = false;
   node.once('recovered', () => (isRecovered = true));
-  for (; node.status().state !== 'stopped'; await timers.setTimeout(pollMs)) {
+  for (; node.status().state !== 'stopped'; await realTimers.sleep(pollMs)) {
     const { alarms, release } = node.status();
     if (release === undefined) return;
     const { active, failed, missing, own } = release;

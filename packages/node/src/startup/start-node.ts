@@ -4,7 +4,7 @@ import { type Clock, type Logger, RslError, type Runtime, startReplica } from '@
 import type { Invocation } from '@rsl/machine';
 import { resolveUsers } from '@rsl/client/internal';
 import { checkNoDuplicateCore } from '@rsl/core/internal';
-import { resolveLogger } from '@rsl/core/protocol';
+import { checkNextTick, resolveLogger } from '@rsl/core/protocol';
 import { type ClientServer, serveClients, type ServeClientsOptions } from '@rsl/client';
 import { createAdministration } from '../administration/administration.ts';
 import type { LocalNodeOptions, NodeMachine, NodeOptions, RslNode } from '../api.ts';
@@ -89,6 +89,7 @@ export async function assembleNode(
   start = startReplica,
 ): Promise<RunningNode> {
   const members = checkNodeOptions(options);
+  checkNextTick();
   checkNoDuplicateCore({ ...options }); // All options must use the same copy of @rsl/core.
   const { clock = shared?.clock, dataDir, effects, group = defaultGroup, id, listen } = options;
   const logger = resolveLogger(options.logger, group, id);

@@ -30,6 +30,8 @@ const machine = rsl.defineMachine({
   queries: { count: (state, _args: unknown) => state.count, peek: () => brokenHelper() },
 });
 
+type Calls = Record<'add' | 'count', (args: number, options: object) => Promise<unknown>>;
+
 async function start(logger: core.Logger) {
   const group = await TestGroup.create(2);
   const node = await rsl.startNode({ ...group.options(1, [1]), machine, logger } as never);
@@ -63,6 +65,17 @@ test("a structured logger gets each handler's name and exception", async () => {
     { query: 'peek', err },
   ])
     expect(lines).toContainEqual(expect.objectContaining(fields));
+});
+
+test('a query that is called as a command, or the reverse, fails with the right call', async () => {
+  const { remote } = await start(rsl.silentLogger);
+  const { commands, queries } = remote as unknown as rsl.RslClient<
+    rsl.Machine<unknown, Calls, Calls>
+  >;
+  await expect(commands.count(0, patiently)).rejects.toThrow(
+    'queries.count() or `rsl query count`',
+  );
+  await expect(queries.add(0, patiently)).rejects.toThrow('commands.add() or `rsl call add`');
 });
 
 test("the default logger prints each handler's name and stack on one line", async () => {

@@ -1,5 +1,6 @@
 /** The state shared by all connections of a transport, listener or connector. */
 import type { Clock, Logger, Random } from '@rsl/core';
+import { realTimers } from '@rsl/core/protocol';
 import { PauseTolerantClock } from './pause-tolerant-clock.ts';
 import { Counters } from './counters.ts';
 import { Flusher } from './flusher.ts';
@@ -51,7 +52,7 @@ export function createClientConnectionContext<Settings extends LivenessSettings>
   clock: Clock,
   logger: Logger,
 ): ConnectionContext & { readonly settings: Settings } {
-  const flusher = new Flusher(clock, (run) => process.nextTick(run));
+  const flusher = new Flusher(clock, (run) => realTimers.nextTick(run));
   return { ...createConnectionContext(settings, clock, logger), flusher };
 }
 

@@ -16,7 +16,7 @@ import { performance as realPerformance } from 'node:perf_hooks';
 import timers from 'node:timers/promises';
 import threads from 'node:worker_threads';
 import zlib from 'node:zlib';
-import { jsRuntime } from '@rsl/core/protocol';
+import { jsRuntime, realTimers } from '@rsl/core/protocol';
 import { toPosixPath } from './disk.ts';
 import { currentProcess, type HostProcess } from './host.ts';
 import { fileCalls, isSimulatedFile, onThreadPool, SimFileHandle } from './node-fs.ts';
@@ -73,6 +73,15 @@ const withCallback =
     );
   };
 
+const timerCalls = {
+  setTimeout: (process: HostProcess, run: AnyFunction, delayMs: number, ...args: unknown[]) =>
+    new SimTimer(process, Math.max(1, delayMs || 0), () => run(...args)),
+  setImmediate: (process: HostProcess, run: AnyFunction, ...args: unknown[]) =>
+    new SimTimer(process, 0, () => run(...args)),
+  setInterval: (process: HostProcess, run: AnyFunction, periodMs: number) =>
+    new SimInterval(process, Math.max(1, periodMs), run),
+};
+
 const clearTimer = (_: HostProcess, timer: SimTimer): void => timer.close();
 
 /** False on Deno, which freezes the module. A simulated node must then not compress snapshots. */
@@ -114,22 +123,14 @@ const fixedReplacements: readonly Replacements[] = [
         process.host.network.lookUp(process, name, (error, ip) => done(error, ip, 4)),
     },
   },
-  {
-    owner: globalThis,
-    calls: {
-      setTimeout: (process, run: AnyFunction, delayMs: number, ...args: unknown[]) =>
-        new SimTimer(process, Math.max(1, delayMs || 0), () => run(...args)),
-      setImmediate: (process, run: AnyFunction, ...args: unknown[]) =>
-        new SimTimer(process, 0, () => run(...args)),
-      setInterval: (process, run: AnyFunction, periodMs: number) =>
-        new SimInterval(process, Math.max(1, periodMs), run),
+  ...[globalThis, realTimers].flatMap((owner) => [
+    { owner, calls: timerCalls },
+    {
+      owner,
+      appliesTo: (timer: unknown) => timer instanceof SimTimer,
+      calls: { clearTimeout: clearTimer, clearInterval: clearTimer, clearImmediate: clearTimer },
     },
-  },
-  {
-    owner: globalThis,
-    appliesTo: (timer) => timer instanceof SimTimer,
-    calls: { clearTimeout: clearTimer, clearInterval: clearTimer, clearImmediate: clearTimer },
-  },
+  ]),
   { owner: timers, calls: { setTimeout: sleep, setImmediate: (process) => sleep(process, 0) } },
   {
     owner: crypto,

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { InvalidOptionError, silentLogger } from '@rsl/core';
-import type { SnapshotDescriptor, SnapshotMeta } from '@rsl/core/protocol';
+import { realTimers, type SnapshotDescriptor, type SnapshotMeta } from '@rsl/core/protocol';
 import { checkPath } from '../errors.ts';
 import { committedPath, isDraftFileName } from '../store/file-names.ts';
 import { FileSnapshotStore } from '../store/file-snapshot-store.ts';
@@ -47,7 +47,7 @@ export async function writeSnapshot({
     const meta = await saveImage(store, descriptor, content, {
       isAborted: () => false,
       onWritten,
-      throttle: () => new Promise((resolve) => setImmediate(resolve)),
+      throttle: () => realTimers.yieldToEvents(),
     });
     return { meta, location: store.locationOf(meta) };
   } finally {

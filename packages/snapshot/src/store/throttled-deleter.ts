@@ -2,7 +2,7 @@
  * Frees a deleted snapshot's disk space gradually, like RocksDB's DeleteScheduler. With the mount
  * option `discard`, freeing many blocks at once causes TRIMs that stall the log on the same disk.
  */
-import timers from 'node:timers/promises';
+import { realTimers } from '@rsl/core/protocol';
 import type { OpenFile } from './file-system.ts';
 
 const stepMs = 25;
@@ -38,7 +38,7 @@ export class ThrottledDeleter {
       for (let length = await file.length(); length > this.#stepBytes && this.#latest === file; ) {
         length -= this.#stepBytes;
         await file.truncate(length);
-        await timers.setTimeout(stepMs);
+        await realTimers.sleep(stepMs);
       }
     } finally {
       await file.close();

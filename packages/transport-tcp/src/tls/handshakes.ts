@@ -1,6 +1,7 @@
 /** Runs the TLS handshakes of inbound connections, within limits on their number, size and time. */
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import { realTimers } from '@rsl/core/protocol';
 import { chooseConnectionToEvict } from '@rsl/peering';
 import { descriptorBudget } from '../descriptor-budget.ts';
 import type { TlsContext } from './context.ts';
@@ -96,7 +97,7 @@ export class TlsHandshakes {
     if (bytes[0] === tlsFirstByte) this.#startTls(entry);
     // Wait until Node has processed the removal of our `readable` listener, which blocks `data`
     // events.
-    else process.nextTick(() => this.#handOffPlaintext(entry));
+    else realTimers.nextTick(() => this.#handOffPlaintext(entry));
   }
 
   #onTimeout(entry: PendingHandshake): void {
@@ -104,7 +105,7 @@ export class TlsHandshakes {
     // connect long before they send anything.
     if (entry.stage === 'silent' && this.#tls.settings.mode !== 'tls-only') {
       entry.socket.removeAllListeners('readable');
-      process.nextTick(() => this.#handOffPlaintext(entry));
+      realTimers.nextTick(() => this.#handOffPlaintext(entry));
       return;
     }
     const { handshakeTimeoutMs } = this.#limits;

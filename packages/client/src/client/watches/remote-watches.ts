@@ -9,12 +9,12 @@
  * are resent a few at a time, so that the others do not fail with the one at fault.
  */
 import { RslError, type Slot } from '@rsl/core';
+import type { Subscriber } from '@rsl/machine/internal';
 import type { WatchChanges, WatchRequest } from '../../protocol/client-messages.ts';
 import { decodeFailure, encodeQueries } from '../../protocol/query-batch.ts';
 import type { ClientLimits } from '../client-options.ts';
 import { abandonedError, lossesMax, stalledError, suspectRequestsMax } from '../pending-queries.ts';
 import { tooLargeError } from '../pending-requests.ts';
-import type { Subscriber } from './watchers.ts';
 
 interface Subscription {
   readonly id: number;

@@ -6,7 +6,7 @@
 import { SeededMap } from '@rsl/bytes';
 import { QueryFailedError, type Slot } from '@rsl/core';
 import { decodeSubBatch } from '@rsl/core/internal';
-import { type ClientConnection, frameError } from '@rsl/core/protocol';
+import { type ClientConnection, frameError, realTimers } from '@rsl/core/protocol';
 import {
   encodeClientMessage,
   type WatchChange,
@@ -135,7 +135,8 @@ export class ConnectionWatches {
     this.#remove(id);
     if (this.#lastFailure === undefined || this.#lastFailure.error !== error) {
       const bytes = new Uint8Array(encodeFailure(asQueryError(error)));
-      if (this.#lastFailure === undefined) queueMicrotask(() => (this.#lastFailure = undefined));
+      if (this.#lastFailure === undefined)
+        realTimers.queueMicrotask(() => (this.#lastFailure = undefined));
       this.#lastFailure = { error, value: { bytes } };
       this.#errorBytes += errorOverheadBytes + bytes.length;
     }

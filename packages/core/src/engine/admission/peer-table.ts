@@ -2,7 +2,7 @@
  * Describes the connected peers to the engine's components. `Admission` keeps the table up to date.
  * A peer's *classes*, such as `member` or `guest`, determine what it may send and receive.
  */
-import type { PeerStatus } from '../../api/api.ts';
+import type { PeerStatus } from '../../api/replica-status.ts';
 import type { RefusalReason } from '../../codec/engine-codec.ts';
 import type { Member, PeerAddress, ReplicaId, StoreId } from '../../paxos/membership.ts';
 import type { PeerClass } from '../../paxos/peer-class.ts';

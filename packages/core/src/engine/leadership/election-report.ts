@@ -1,5 +1,5 @@
 /** Reports the members' election settings, and explains when they prevent an election. */
-import type { MemberStatus } from '../../api/api.ts';
+import type { MemberStatus } from '../../api/replica-status.ts';
 import {
   canLead,
   type ElectionPolicy,

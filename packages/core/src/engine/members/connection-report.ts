@@ -1,5 +1,5 @@
 /** Describes this replica's connections, for its status and for calls that have timed out. */
-import type { PeerStatus } from '../../api/api.ts';
+import type { PeerStatus } from '../../api/replica-status.ts';
 import type { EngineStatus } from '../../boundary.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 

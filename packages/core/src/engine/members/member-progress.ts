@@ -1,5 +1,5 @@
 /** Builds the leader's report on the progress of each member, for the replica's status. */
-import type { MemberProgress } from '../../api/api.ts';
+import type { MemberProgress } from '../../api/replica-status.ts';
 import type { StatusReply } from '../../codec/status-codec.ts';
 import type { Member } from '../../paxos/membership.ts';
 import type { ReplicaView } from '../../paxos/protocol.ts';

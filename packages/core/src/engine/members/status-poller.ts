@@ -2,7 +2,7 @@
  * Requests the status of the connected peers, and keeps each peer's last reply. `MemberMonitor`
  * decides how often to poll.
  */
-import type { PeerReport } from '../../api/api.ts';
+import type { PeerReport } from '../../api/replica-status.ts';
 import type { ChecksumHistory } from '../../codec/checksum-history.ts';
 import type { DigestHistory } from '../../codec/digest-history.ts';
 import type { StatusReply } from '../../codec/status-codec.ts';

@@ -1,7 +1,15 @@
 /** `testMachine`, which runs a machine in a unit test. */
 import { ApplicationError, defaultLimits } from '@rsl/core';
 import { errorWith, MachineGroup } from '@rsl/fixtures/machine/machines.ts';
-import { type Commands, defineMachine, effect, onDisk, testMachine, timer } from '@rsl/machine';
+import {
+  type Commands,
+  defineMachine,
+  effect,
+  onDisk,
+  testMachine,
+  timer,
+  type Watch,
+} from '@rsl/machine';
 import { describe, expect, expectTypeOf, test } from 'vitest';
 import { z } from 'zod';
 import { storeWith } from '../../fake-store.ts';
@@ -51,6 +59,51 @@ const leases = defineMachine({
   sessionEnded({ held }, ended) {
     for (const [key, { session }] of held) if (session === ended) held.delete(key);
   },
+});
+
+describe('watches', () => {
+  const yielded = (value: unknown) => ({ done: false, value });
+  const done = { done: true, value: undefined };
+
+  test('yield the current result, and then what commands and timers change', async () => {
+    const tested = await testMachine(leases);
+    const { commands, watch } = tested;
+    const isHeld = watch.isHeld('a');
+    expectTypeOf(isHeld).toEqualTypeOf<Watch<boolean>>();
+    expect(await isHeld.next()).toEqual(yielded(false));
+    const next = isHeld.next();
+    await commands.take({ key: 'b', ms: 5 });
+    await tested.restart();
+    await commands.take({ key: 'a', ms: 5 });
+    expect(await next).toEqual(yielded(true));
+    await tested.advanceTime(5);
+    expect(await isHeld.next()).toEqual(yielded(false));
+  });
+
+  test('skip the results that a busy consumer has missed', async () => {
+    const { commands, watch } = await testMachine(leases);
+    const log = watch.log();
+    await log.next();
+    for (const text of ['a', 'b']) await commands.note(text);
+    expect(await log.next()).toEqual(yielded(['a', 'b']));
+  });
+
+  test('end on return, on an abort, on an error of the query, and on close', async () => {
+    const tested = await testMachine(leases);
+    const controller = new AbortController();
+    const watches = [{}, { signal: controller.signal }, {}].map((options) =>
+      tested.watch.log(undefined, options),
+    );
+    for (const watch of watches) await watch.next();
+    const [returned, aborted, closed] = watches.map((watch) => watch.next());
+    await watches[0]?.return();
+    expect(await returned).toEqual(done);
+    controller.abort();
+    await expect(aborted).rejects.toMatchObject({ code: 'RSL_ABORTED' });
+    await expect(tested.watch.crash().next()).rejects.toMatchObject({ code: 'RSL_QUERY_FAILED' });
+    await tested.close();
+    expect(await closed).toEqual(done);
+  });
 });
 
 describe('calls', () => {

@@ -1,12 +1,12 @@
 /**
- * The caller's side of watches, on a node and in a remote client alike. A *watcher* is the iterator
- * that one caller reads. It holds only the newest result, so a slow consumer costs no memory.
+ * The caller's side of watches, on a node, in a remote client and in `testMachine` alike. A
+ * *watcher* is the iterator that one caller reads. It holds only the newest result, so a slow
+ * consumer costs no memory.
  */
 import { type CallOptions, type Clock, InvalidOptionError } from '@rsl/core';
 import { AbortListeners, callOptionNames, RunningClock } from '@rsl/core/internal';
 import { abortedError, checkInteger, checkOptionNames, StreamEndPacer } from '@rsl/core/protocol';
-import type { Watch } from '@rsl/machine';
-import { confirmIntervalMs } from '../../protocol/client-messages.ts';
+import type { Watch } from './definition.ts';
 
 /** Receives the results of one watched query. Neither method may throw. */
 export interface Subscriber {
@@ -22,13 +22,18 @@ export interface WatchersOptions {
   /** Returns bytes that nobody else changes. */
   readonly encodeQuery: (query: unknown) => Uint8Array;
   readonly decodeResult: (result: Uint8Array) => unknown;
-  /** Returns the error for watchers whose results have gone unconfirmed for too long. */
-  readonly timeoutError: () => Error;
+  /** Absent if the results need no confirmation by a quorum. Watchers then never time out. */
+  readonly confirmation?: Confirmation;
   readonly clock: Clock;
 }
 
-/** A watcher's timeout starts this long after a confirmation, when the next one is overdue. */
-const confirmationLifeMs = 2 * confirmIntervalMs;
+interface Confirmation {
+  /** How often `onConfirmed` is normally called. */
+  readonly intervalMs: number;
+  /** Returns the error for watchers whose results have gone unconfirmed for too long. */
+  readonly timeoutError: () => Error;
+}
+
 const defaultTimeoutMs = 10_000;
 const tickMs = 100;
 /**
@@ -96,7 +101,9 @@ export class Watchers {
     const cancel = this.#options.subscribe(query, watcher);
     this.#active.set(watcher, this.#runningMs());
     this.#aborts.add(watcher, signal);
-    this.#stopTicks ??= this.#options.clock.everyMs(tickMs, () => this.#expire());
+    const { clock, confirmation } = this.#options;
+    if (confirmation !== undefined)
+      this.#stopTicks ??= clock.everyMs(tickMs, () => this.#expire(confirmation));
     watcher.stop = () => {
       cancel();
       this.#forget(watcher, signal);
@@ -112,14 +119,15 @@ export class Watchers {
     this.#confirmedAtMs = -Infinity;
   }
 
-  #expire(): void {
-    const overdueAtMs = this.#confirmedAtMs + confirmationLifeMs;
+  #expire({ intervalMs, timeoutError }: Confirmation): void {
+    // A watcher's timeout starts when the next confirmation is overdue.
+    const overdueAtMs = this.#confirmedAtMs + 2 * intervalMs;
     const runningMs = this.#runningMs();
     if (runningMs <= overdueAtMs) return;
     let error: Error | undefined;
     for (const [watcher, startedAtMs] of this.#active) {
       if (runningMs < Math.max(startedAtMs, overdueAtMs) + watcher.timeoutMs) continue;
-      watcher.onError((error ??= this.#options.timeoutError()));
+      watcher.onError((error ??= timeoutError()));
     }
   }
 }

@@ -1,0 +1,113 @@
+/** The options of `startReplica`. */
+import type { ElectionOptions } from './election-api.ts';
+import type { PrimaryLimits, PrimaryTimings, SlowThresholds } from '../limits.ts';
+import type { ReplicaId } from '../paxos/membership.ts';
+import type { Slot } from '../paxos/slot.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { Heap } from '../ports/heap.ts';
+import type { Logger } from '../ports/logger.ts';
+import type { ConfigChangePart, SnapshotsPart } from '../ports/optional-parts.ts';
+import type { LogStore } from '../ports/log-store.ts';
+import type { Factory } from '../ports/factory.ts';
+import type { Random } from '../ports/random.ts';
+import type { CommandCodec, StateMachine } from '../ports/state-machine.ts';
+import type { PeerAddress, Transport } from '../ports/transport.ts';
+
+/** Options for `startReplica`. Only the first five are required. */
+export interface ReplicaOptions<C, R> extends ElectionOptions {
+  /** The name of the group, 1 to 128 bytes of UTF-8. Must be the same on every member. */
+  readonly group: string;
+  /** The ID of this replica, 1 to 65,535. Must be unique within the group. */
+  readonly self: ReplicaId;
+  /** `defineMachine({…}).create()`, or a raw `StateMachine`, for which C and R are Uint8Array. */
+  readonly stateMachine: StateMachine & { readonly codec?: CommandCodec<C, R> };
+  /** Factories for the log and the transport, such as `fileLog(directory)` and `tcp(address)`. */
+  readonly log: Factory<LogStore>;
+  readonly transport: Factory<Transport>;
+  /** Must be absent. To share a transport between groups, use `RuntimeReplicaOptions`. */
+  readonly runtime?: undefined;
+  /**
+   * The replicas to ask for the group's configuration (membership) if this replica has none, or
+   * cannot reach the members that it knows. Their answers are trusted. A new replica with no
+   * `peers` trusts the first group that contacts it. This list never changes the membership.
+   *
+   * If a member is unreachable at the address stored in the configuration, the replica also tries
+   * the address listed here, so a group can restart after its addresses have changed. To store the
+   * new addresses, use `change({ move })` from @rsl/config-change.
+   */
+  readonly peers?: readonly PeerAddress[];
+  readonly limits?: Partial<PrimaryLimits>;
+  readonly timings?: Partial<PrimaryTimings>;
+  /** Operations that exceed these thresholds log a warning, at most once per second per kind. */
+  readonly slow?: Partial<SlowThresholds>;
+  /**
+   * Up to 1,024 slots whose commands are not executed. This is a last resort for a command that
+   * crashes every replica. List only slots that no replica has executed, and list them on every
+   * replica. Skipped commands fail with RSL_SLOT_SKIPPED. A machine from `defineMachine` also
+   * refuses retries of the skipped calls, until the group switches to another release.
+   *
+   * The replica stays out of its group, with the alarm `skip-unconfirmed`, until every member has
+   * confirmed that it never executed the slots. If its own data shows otherwise, startup fails with
+   * RSL_INVALID_OPTION. A confirmed skip outlasts restarts without this option.
+   */
+  readonly skip?: readonly Slot[];
+  /** Members whose confirmation `skip` goes without. What they alone acknowledged is lost. */
+  readonly skipWithout?: readonly ReplicaId[];
+  /**
+   * Slots to stop skipping, to correct a mistake in an earlier `skip` option. If the replica's
+   * log has reached a listed slot, startup fails with RSL_INVALID_OPTION.
+   */
+  readonly unskip?: readonly Slot[];
+  /**
+   * The slot of an RSL_REPLAY_MISMATCH, or of a refused `skip` or `unskip`, to accept as a last
+   * resort: history then changes from that slot on. A mismatch in another slot is still refused.
+   * See docs/guide/upgrades.md.
+   */
+  readonly acceptMismatchAt?: Slot;
+  /** From @rsl/snapshot. All members or none need it; to add it, see docs/guide/upgrades.md. */
+  readonly snapshots?: SnapshotsPart | undefined;
+  /** From @rsl/config-change. Like `snapshots`, it is needed on all members or on none. */
+  readonly configChange?: ConfigChangePart | undefined;
+  /**
+   * Keeps the group at or below this application version, so that an upgrade can be rolled back.
+   * Defaults to `stateMachine.version`, which the group adopts as soon as all voters support it.
+   */
+  readonly groupVersionMax?: number;
+  /**
+   * Text that the other members see while this replica leads, such as the address of its service:
+   * at most 1,024 bytes of UTF-8. See `setLeaderCookie`.
+   */
+  readonly leaderCookie?: string;
+  /** Lets the leader serve linearizable reads without a quorum round trip. Off by default. */
+  readonly lease?: LeaseOptions;
+  /**
+   * Where the protocol, log and transport run. Defaults to `inline`, the calling thread. With
+   * `thread` they run on a worker thread, so a blocked state machine or caller delays neither votes
+   * nor heartbeats. The worker must then be able to recreate the log and transport factories from
+   * their `remote` field, which `fileLog` and `tcp` set. See docs/decisions/0018-engine-thread.md.
+   */
+  readonly isolation?: 'inline' | 'thread';
+  /** Pass `processHeap()` to refuse commands with RSL_HEAP_FULL before a voter's heap runs out. */
+  readonly heap?: Heap | undefined;
+  /** Defaults to `stderrLogger`, which prints warnings and errors. */
+  readonly logger?: Logger;
+  /** For tests: simulated time and randomness. Not allowed with `isolation: 'thread'`. */
+  readonly clock?: Clock;
+  readonly random?: Random;
+}
+
+/**
+ * Options for leader leases. Leases are safe only if no clock drifts by more than `drift`, and if a
+ * host's wall clock keeps advancing while the host is paused. Read docs/decisions/0013-leases.md
+ * before use.
+ */
+export interface LeaseOptions {
+  /**
+   * How long a member refuses to help elect another leader after granting a lease. Must be at most
+   * 4,000 ms, less than `electionTimeoutMsMin`, and long enough to span a heartbeat interval. Each
+   * member grants only leases that are shorter than its own `electionTimeoutMsMin`.
+   */
+  readonly durationMs: number;
+  /** The maximum rate error of any member's monotonic clock, as a fraction: 0.00001 to 0.25. */
+  readonly drift: number;
+}

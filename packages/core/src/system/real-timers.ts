@@ -1,0 +1,62 @@
+/**
+ * Node's timers, as they were before a test installed fake ones. A replica on fake timers would
+ * hang, because nothing advances them while the test awaits a call.
+ */
+import { runInThisContext } from 'node:vm';
+import { RslError } from '../errors/errors.ts';
+
+/** A fake of @sinonjs/fake-timers, which Jest and Vitest use, has a `clock` with the originals. */
+interface Fake {
+  readonly clock?: Readonly<Record<string, unknown>>;
+}
+
+const originalOf = <T extends object>(value: T, name: string): T =>
+  ((value as Fake).clock?.[`_${name}`] as T | undefined) ?? value;
+
+/**
+ * Use these instead of the globals wherever a call or a start waits for the callback. They are
+ * methods of one object, so that the simulator can replace them.
+ */
+export const realTimers = {
+  Date: originalOf(Date, 'Date'),
+  setTimeout: originalOf(setTimeout, 'setTimeout').bind(globalThis),
+  clearTimeout: originalOf(clearTimeout, 'clearTimeout').bind(globalThis),
+  setInterval: originalOf(setInterval, 'setInterval').bind(globalThis),
+  clearInterval: originalOf(clearInterval, 'clearInterval').bind(globalThis),
+  setImmediate: originalOf(setImmediate, 'setImmediate').bind(globalThis),
+  queueMicrotask: originalOf(queueMicrotask, 'queueMicrotask').bind(globalThis),
+  // oxlint-disable-next-line typescript/unbound-method -- It does not use `this`.
+  nextTick: originalOf(process.nextTick, 'nextTick'),
+
+  /** Resolves after the I/O events that are already queued. */
+  yieldToEvents: (): Promise<void> => new Promise((resolve) => realTimers.setImmediate(resolve)),
+
+  /** Resolves after `delayMs`, or rejects with the reason of `signal` when that aborts. */
+  sleep: (delayMs: number, signal?: AbortSignal): Promise<void> =>
+    new Promise((resolve, reject) => {
+      signal?.throwIfAborted();
+      const onAbort = (): void => {
+        realTimers.clearTimeout(timer);
+        reject(signal?.reason);
+      };
+      const timer = realTimers.setTimeout(() => {
+        signal?.removeEventListener('abort', onAbort);
+        resolve();
+      }, delayMs);
+      signal?.addEventListener('abort', onAbort, { once: true });
+    }),
+};
+
+/**
+ * Throws RSL_UNSUPPORTED_ENVIRONMENT if the `process.nextTick` that Node's own sockets call is a
+ * fake. Jest fakes only a copy of `process`, in a context other than the main one.
+ */
+export function checkNextTick(): void {
+  if ((process.nextTick as Fake).clock === undefined) return;
+  if (runInThisContext('process.nextTick.clock') === undefined) return;
+  throw new RslError(
+    'RSL_UNSUPPORTED_ENVIRONMENT',
+    "fake timers have replaced process.nextTick, without which Node's sockets never open; pass " +
+      "them a toFake list without 'nextTick', such as { toFake: ['setTimeout', 'Date'] }",
+  );
+}
