@@ -3,7 +3,7 @@ export type { Multicall, MulticallTarget } from './api/multicall-target.ts';
 export type { ReportChannel } from './api/report-channel.ts';
 export { checkRole } from './api/roles.ts';
 export { ImageStream } from './application/image-stream.ts';
-export { createEmptyImage, toInitialStateImage } from './application/image.ts';
+export { createEmptyImage, ImageReader, toInitialStateImage } from './application/image.ts';
 export { OfflineState } from './application/offline-state.ts';
 export { encodeSessionId } from './application/session-relay.ts';
 export { incompleteResetHistory } from './application/stored-state.ts';

@@ -12,12 +12,14 @@ export { definitionOfCopy } from './releases/copy-definition.ts';
 export { pushException, pushDecodeError } from './execution/command-errors.ts';
 export { MachineCodec, resultKinds } from './codec/machine-codec.ts';
 export { CallCoalescer } from './multicalls/call-coalescer.ts';
+export { readSavedItems, type StateVisitor, walkSavedState } from './storage/saved-state.ts';
+export type { ContainerKind } from './values/value-walker.ts';
 export { propertyPath } from './values/contents.ts';
 export { StateLoader } from './values/state-codec.ts';
 export { checkEffectHandlers } from './work/effect-runner.ts';
 export { workOf } from './work/pending-work.ts';
 export { encodeReport, FollowUp, isReport, Report, updateKinds } from './work/work-commands.ts';
-export { decodeRecord, isSetAside, payloadOf } from './work/work-item.ts';
+export { decodeRecord, isSetAside, payloadOf, type WorkItem } from './work/work-item.ts';
 export {
   collectDefinitions,
   definitionOf,

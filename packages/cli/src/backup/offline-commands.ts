@@ -1,4 +1,4 @@
-/** Defines `restore`, `replay` and `recover`, which work on data directories. */
+/** Defines `restore`, `export`, `replay` and `recover`, which work on backups and data directories. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
@@ -10,6 +10,7 @@ import { isHostDirectory, prepareTarget } from '../common/offline-log.ts';
 import { collectSkipSlot, parseGroupName, parseSlot } from '../common/option-parsers.ts';
 import { printJson } from '../common/output.ts';
 import { showOfflineProgress, withProgress } from '../common/progress.ts';
+import { exportBackup } from './export-backup.ts';
 import { type RecoverOptions, recover } from './recover.ts';
 import { type BuiltInMachine, type ReplayOptions, runReplay } from './replay.ts';
 
@@ -33,6 +34,13 @@ export function addOfflineCommands(root: Command, builtIn: BuiltInMachine | unde
     .option('--on-host', '--data is for a host that has never been started', false)
     .option('--slot <slot>', "slot to continue after (default: the backup's + 10^12)", parseSlot)
     .action(restore);
+  if (builtIn === undefined)
+    root
+      .command('export')
+      .description("Prints the state in a backup as JSON. Needs none of the application's code.")
+      .argument('<backup>', 'a snapshot file, or a directory whose newest snapshot is used')
+      .option('--sqlite <file>', 'write a state in SQLite to this new database file instead')
+      .action(exportBackup);
   const addReplaying = (name: string, description: string): Command => {
     const command = root
       .command(name)

@@ -1,6 +1,5 @@
 /** Rebuilds a stopped node's state from its snapshots and log, without modifying its files. */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -15,6 +14,7 @@ import {
 import { isHostDirectory, logPathOf, sourceFilesOf, withLogReader } from '../common/offline-log.ts';
 import { printJson, stderrLogger } from '../common/output.ts';
 import { showLogProgress, showOfflineProgress, withProgress } from '../common/progress.ts';
+import { importSqliteStore } from './sqlite-store.ts';
 
 /** Creates the state machine of a program that always runs the same one, such as `rsl-server`. */
 export type BuiltInMachine = () => {
@@ -115,19 +115,12 @@ export async function replayLog(
 
 type CreateStore = (directory: string) => unknown;
 
-/** Uses the application's own copy of the package, as the copies of its code do. */
-async function importSqliteStore(): Promise<CreateStore> {
-  const path = createRequire(resolve('package.json')).resolve('@rsl/state-sqlite');
-  const { SqliteStore } = await import(pathToFileURL(path).href);
-  return (directory) => new SqliteStore(join(directory, 'state.sqlite'));
-}
-
 async function loadMachine(
   source: SourceOptions,
   getScratch: () => string,
 ): Promise<ReturnType<BuiltInMachine>> {
   const [path, directory] = [source.machine, sourceFilesOf(source)];
-  const sqlite = source.store && (await importSqliteStore());
+  const sqlite: CreateStore | undefined = source.store && (await importSqliteStore('--store'));
   const instantiate = (machine: Machine, create = sqlite) => ({
     stateMachine: createInstance(machine, create && (() => create(getScratch()))),
   });

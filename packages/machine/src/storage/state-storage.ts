@@ -41,7 +41,7 @@ const incompleteHistory = 'incomplete load';
 export type SnapshotHeader = Omit<VersionedState, 'state'>;
 
 /** What a snapshot of a state on disk has in place of a state. Without `saved`, items follow. */
-interface CustomState {
+export interface CustomState {
   readonly saved?: readonly unknown[];
 }
 
@@ -270,7 +270,7 @@ const isCollection = (items: Items): boolean =>
   /^\[object (Array|Map|Set) Iterator\]$/.test(Object.prototype.toString.call(items));
 
 /** Yields the saved items. Reads a chunk only when the items before it have been taken. */
-async function* readItems(
+export async function* readItems(
   { saved }: CustomState,
   loader: StateLoader,
   chunks: AsyncIterator<Uint8Array>,

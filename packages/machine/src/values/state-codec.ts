@@ -123,9 +123,11 @@ export const encodeItem = (item: unknown): Uint8Array =>
 
 export const endOfItems = new Uint8Array(lengthBytes);
 
+type StateReader = Pick<ValueReader, 'end' | 'isComplete' | 'read'>;
+
 /** Rebuilds a state and its streamed items from bytes that may be split at any positions. */
 export class StateLoader {
-  readonly #reader: ValueReader;
+  readonly #reader: StateReader;
   /** The next part begins at `#start` in `#bytes`, and may continue in `#chunks`. */
   #bytes: Uint8Array = noBytes;
   #start = 0;
@@ -136,10 +138,19 @@ export class StateLoader {
   /** True once `takeItems` has reached the end of the streamed items. */
   hasAllItems = false;
 
-  /** `onWork` receives each record of pending work. */
-  constructor(builder?: ObjectBuilder, onWork?: (record: Uint8Array) => void) {
+  /** `onWork` receives each record of pending work, and `reader` the tokens of the state. */
+  constructor(
+    builder?: ObjectBuilder,
+    onWork?: (record: Uint8Array) => void,
+    reader?: StateReader,
+  ) {
     this.#onWork = onWork;
-    this.#reader = new ValueReader(/* isArgument */ false, builder, new PrimitivePool());
+    this.#reader = reader ?? new ValueReader(/* isArgument */ false, builder, new PrimitivePool());
+  }
+
+  /** Undefined until the state has begun. */
+  get header(): Omit<VersionedState, 'state'> | undefined {
+    return this.#header;
   }
 
   /** The state, once it is complete. Streamed items may follow it. */
@@ -160,11 +171,16 @@ export class StateLoader {
 
   /** Decodes the streamed items that have arrived. Call it only once the state is complete. */
   *takeItems(): Generator<unknown, void, void> {
+    for (const tokens of this.takeItemTokens()) yield readValue(tokens, /* position */ 1);
+  }
+
+  /** Like `takeItems`, but yields the tokens of each item, the first of which is a header. */
+  *takeItemTokens(): Generator<unknown[], void, void> {
     while (!this.hasAllItems) {
       const part = this.#takePart();
       if (part === undefined) return;
       if (part.length === 0) this.hasAllItems = true;
-      else yield readValue(unpackTokens(part, 0, part.length), /* position */ 1);
+      else yield unpackTokens(part, 0, part.length);
     }
   }
 

@@ -2,7 +2,7 @@
  * Writes a machine's values as JSON, and reads them back. A value that JSON lacks becomes an object
  * with one key that starts with `$`, as in `{ "$bigint": "12" }`.
  */
-import { inspect } from 'node:util';
+import { inspect, types } from 'node:util';
 import { InvalidOptionError } from '@rsl/core';
 
 const mapValues = (object: object, convert: (value: unknown) => unknown): object =>
@@ -16,6 +16,8 @@ function tagOf(object: object): string | undefined {
   return key?.startsWith('$') && others.length === 0 ? key : undefined;
 }
 
+const typedArrayTag = /^\$((Int|Uint)(8|16|32)|Uint8Clamped|Float(32|64)|Big(Int|Uint)64)Array$/;
+
 /** Returns a value that `JSON.stringify` writes without loss. */
 export function toTaggedJson(value: unknown): unknown {
   if (value === undefined) return { $undefined: true };
@@ -27,8 +29,11 @@ export function toTaggedJson(value: unknown): unknown {
   if (value instanceof Uint8Array) return { $bytes: Buffer.from(value).toString('base64') };
   if (value instanceof Map) return { $map: Array.from(value, toTaggedJson) };
   if (value instanceof Set) return { $set: Array.from(value, toTaggedJson) };
-  if (![Object.prototype, null].includes(Object.getPrototypeOf(value)))
-    return { $inspected: inspect(value, { depth: null, maxArrayLength: null }) };
+  if (types.isTypedArray(value))
+    return { [`$${value[Symbol.toStringTag]}`]: Array.from<unknown, unknown>(value, toTaggedJson) };
+  if (value instanceof ArrayBuffer) return toTaggedJson(new Uint8Array(value));
+  if (value instanceof DataView)
+    return toTaggedJson(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
   const object = mapValues(value, toTaggedJson);
   return tagOf(object) === undefined ? object : { $object: object };
 }
@@ -52,6 +57,9 @@ export function fromTaggedJson(json: unknown): unknown {
     const items = content.map(fromTaggedJson);
     if (tag === '$set') return new Set(items);
     if (tag === '$map' && items.every(isPair)) return new Map(items);
+    const elementType = tag.startsWith('$Big') ? 'bigint' : 'number';
+    if (typedArrayTag.test(tag) && items.every((item) => typeof item === elementType))
+      return (Reflect.get(globalThis, tag.slice(1)) as typeof Array).from(items);
   } else if (tag === '$object' && typeof content === 'object' && content !== null) {
     return mapValues(content, fromTaggedJson);
   }

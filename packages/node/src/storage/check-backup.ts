@@ -9,8 +9,9 @@ import { readLocation } from './log-location.ts';
 /**
  * Throws RSL_INVALID_OPTION if `backup` is the `snapshots` or `snapshots/diverged` directory of a
  * node that may have served later slots. Throws RSL_INCOMPATIBLE if its format is too new.
+ * `remedy` names the command that would keep those slots.
  */
-export async function checkNoLaterSlots(backup: unknown): Promise<void> {
+export async function checkNoLaterSlots(backup: unknown, remedy = '`rsl recover`'): Promise<void> {
   if (typeof backup !== 'string') return;
   const isDiverged = basename(resolve(backup)) === 'diverged';
   const snapshots = resolve(backup, isDiverged ? '..' : '.');
@@ -30,9 +31,9 @@ export async function checkNoLaterSlots(backup: unknown): Promise<void> {
     if (log.decidedThrough <= snapshot.slot) return;
     // A diverged node serves nothing more. But the backup may be left from an earlier divergence.
     if (isDiverged && snapshot.slot > (log.divergence?.suspectAfter ?? Infinity)) return;
-    problem = `goes on to slot ${log.decidedThrough}. To keep those commands, use \`rsl recover\``;
+    problem = `goes on to slot ${log.decidedThrough}. To keep those commands, use ${remedy}`;
   } catch (error) {
-    problem = `may have later commands, which \`rsl recover\` would keep (${String(error)})`;
+    problem = `may have later commands, which ${remedy} would keep (${String(error)})`;
   }
   throw new InvalidOptionError(
     'backup',

@@ -1,6 +1,6 @@
 /**
  * Offline tools for the snapshots and log of a stopped replica. They replay the log, check an
- * upgrade, restore a backup, and create or rewrite the snapshot that a new group starts from.
+ * upgrade, read or restore a backup, and create or rewrite the snapshot that starts a new group.
  *
  * ```ts
  * import { openDecidedLog } from '@rsl/log-file/inspect';
@@ -25,6 +25,7 @@ export {
 } from './create-snapshot.ts';
 export { findExistingFile } from './find-existing-file.ts';
 export type { OfflineProgress } from './offline-progress.ts';
+export { type BackupContent, readBackup, type ReadBackupOptions } from './read-backup.ts';
 export { replay, type ReplayResult, type ReplayOptions } from './replay.ts';
 export type { RestoreTarget, RestoredBackup } from './write-initial-state.ts';
 export { type RestoreBackupOptions, restoreBackup } from './restore-backup.ts';

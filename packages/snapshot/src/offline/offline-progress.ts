@@ -1,6 +1,6 @@
 /** The progress reports of the offline tools. */
 
-/** The progress of one step of `replay` or `restoreBackup`. */
+/** The progress of one step of `replay`, `readBackup` or `restoreBackup`. */
 export interface OfflineProgress {
   /** The current step. `done` and `total` are in slots for `executing`, and otherwise in bytes. */
   readonly kind: 'verifying' | 'loading' | 'executing' | 'writing';

@@ -1,14 +1,5 @@
 /** Restores a backup as the state from which a new group starts. */
-import fs from 'node:fs/promises';
-import { basename } from 'node:path';
-import { InvalidOptionError, SnapshotCorruptError } from '@rsl/core';
 import { checkOptionNames, emptyMembership, jsRuntime, type OptionNames } from '@rsl/core/protocol';
-import { isEmptyState } from '../empty-state.ts';
-import { checkLayoutIsKnown } from '../image-layout.ts';
-import { checkPath, withStorageErrors } from '../errors.ts';
-import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
-import { isCommittedFileName } from '../store/file-names.ts';
-import type { FileSnapshotReader } from '../store/snapshot-reader.ts';
 import { streamContent } from '../stream-content.ts';
 import {
   writeInitialState,
@@ -17,7 +8,7 @@ import {
   type RestoredBackup,
 } from './write-initial-state.ts';
 import { type OfflineProgress, progressReporter } from './offline-progress.ts';
-import { openSnapshotFile } from './open-snapshot-file.ts';
+import { openVerifiedBackup } from './read-backup.ts';
 
 /** Options for `restoreBackup`. */
 export interface RestoreBackupOptions extends RestoreTarget {
@@ -57,9 +48,8 @@ export async function restoreAndRewrite(
   changes: Pick<SourceState, 'body'>,
 ): Promise<RestoredBackup> {
   jsRuntime.checkCanSyncFiles();
-  const { reader } = await openSnapshotFile(await findBackupFile(options.backup));
+  const reader = await openVerifiedBackup(options);
   try {
-    await verifyBackup(reader, options);
     const { membership, slot } = reader.meta;
     const image = () =>
       streamContent(reader, progressReporter(options, 'writing', reader.meta.bytes));
@@ -69,49 +59,4 @@ export async function restoreAndRewrite(
   } finally {
     await reader.close();
   }
-}
-
-/** Returns `backup` if it is a file, and otherwise the newest snapshot in that directory. */
-async function findBackupFile(backup: string): Promise<string> {
-  checkPath('backup', backup);
-  const stats = await fs.stat(backup).catch((cause: NodeJS.ErrnoException) => {
-    const problem = cause.code === 'ENOENT' ? 'does not exist' : `is unreadable: ${cause.message}`;
-    throw new InvalidOptionError('backup', `${backup} ${problem}`, { cause });
-  });
-  return stats.isFile() ? backup : withStorageErrors(backup, () => findNewestFile(backup));
-}
-
-/** Throws if the choice of a snapshot could lose data without the operator knowing it. */
-async function findNewestFile(directory: string): Promise<string> {
-  const { damage, snapshots } = await inspectSnapshots(directory);
-  const newest = snapshots.find(({ meta }) => meta !== undefined && !isEmptyState(meta))?.file;
-  if (newest === undefined)
-    throw new InvalidOptionError('backup', `${directory} contains no complete snapshot`);
-  // The names of snapshot files sort by slot.
-  const newer = damage.find(({ file }) => file > newest && isCommittedFileName(basename(file)));
-  if (newer !== undefined) {
-    const advice = `to restore an older state instead, pass ${newest} as the backup`;
-    throw new SnapshotCorruptError(newer.file, newer.offset, `${newer.problem}; ${advice}`);
-  }
-  // An initial state belongs to no group. Its `membership.group` is the group that it came from.
-  const groups = new Set(
-    snapshots.flatMap(({ meta }) =>
-      meta === undefined || meta.membership.number === emptyMembership.number
-        ? []
-        : [meta.membership.group],
-    ),
-  );
-  if (groups.size <= 1) return newest;
-  const problem = `${directory} has snapshots of several groups (${[...groups].join(', ')})`;
-  throw new InvalidOptionError('backup', `${problem}; pass the path of one snapshot file`);
-}
-
-async function verifyBackup(
-  reader: FileSnapshotReader,
-  options: Pick<RestoreBackupOptions, 'backup' | 'onProgress'>,
-): Promise<void> {
-  checkLayoutIsKnown(reader.meta);
-  if (isEmptyState(reader.meta))
-    throw new InvalidOptionError('backup', `${options.backup} is of slot 0, and holds no data`);
-  await reader.verify(progressReporter(options, 'verifying', reader.meta.bytes));
 }

@@ -1,9 +1,10 @@
 /** Runs the store in processes of its own, on the production build. */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { packagePath } from '@rsl/fixtures/paths.ts';
-import { expect, test } from 'vitest';
+import Database from 'better-sqlite3';
+import { expect, onTestFinished, test } from 'vitest';
 
 const machine = `import { defineMachine, onDisk } from '@rsl/node';
   export const machine = defineMachine({
@@ -42,6 +43,23 @@ test('`rsl recover --store sqlite` needs no module', async () => {
   const rsl = packagePath('rsl', 'dist/production/main.js');
   await app.exec(rsl, 'recover', '--data=data', '--to=new', '--yes', '--store=sqlite');
   expect(await app.exec('main.js', 'new', 'add')).toMatchObject({ stdout: '2\n' });
+});
+
+test('`rsl export --sqlite` turns a backup into a database file, without the code', async () => {
+  const app = await createAppWithRow();
+  const rsl = (...args: string[]) =>
+    app.exec(packagePath('rsl', 'dist/production/main.js'), ...args);
+  await app.exec('main.js', 'data', 'add');
+  await rsl('replay', '--data=data', '--to=backup', '--store=sqlite');
+  for (const name of ['data', 'machine.js']) rmSync(join(app.folder, name), { recursive: true });
+  expect((await rsl('export', 'backup')).stderr).toContain('pass --sqlite FILE');
+  await rsl('export', 'backup', '--sqlite=out/shop.db');
+  expect(readdirSync(join(app.folder, 'out'))).toEqual(['shop.db']);
+  await expect(rsl('export', 'backup', '--sqlite=out/shop.db')).rejects.toThrow('shop.db exists');
+  const db = new Database(join(app.folder, 'out/shop.db'));
+  onTestFinished(() => void db.close());
+  expect(db.prepare('SELECT id FROM t').pluck().all()).toEqual([1, 2]);
+  expect(db.pragma('integrity_check', { simple: true })).toBe('ok');
 });
 
 test('the slot of an endless statement is named, and can be skipped', async () => {

@@ -1,0 +1,108 @@
+/** Finds, verifies and reads a backup. */
+import fs from 'node:fs/promises';
+import { basename } from 'node:path';
+import { InvalidOptionError, type Slot, SnapshotCorruptError } from '@rsl/core';
+import { ImageReader } from '@rsl/core/internal';
+import { checkOptionNames, emptyMembership } from '@rsl/core/protocol';
+import { isEmptyState } from '../empty-state.ts';
+import { checkPath, withStorageErrors } from '../errors.ts';
+import { checkLayoutIsKnown } from '../image-layout.ts';
+import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
+import { isCommittedFileName } from '../store/file-names.ts';
+import type { FileSnapshotReader } from '../store/snapshot-reader.ts';
+import { streamContent } from '../stream-content.ts';
+import { type OfflineProgress, progressReporter } from './offline-progress.ts';
+import { openSnapshotFile } from './open-snapshot-file.ts';
+
+/** Options for `readBackup`. */
+export interface ReadBackupOptions {
+  /** A snapshot file, or a snapshot directory from which the newest snapshot is used. */
+  readonly backup: string;
+  /** Called for each chunk that is verified or read. It must not throw. */
+  readonly onProgress?: (progress: OfflineProgress) => void;
+}
+
+/** A verified backup, which is valid until the function that receives it has finished. */
+export interface BackupContent {
+  /** The last slot that the state reflects. */
+  readonly slot: Slot;
+  /** The replicated time of that slot, in Unix milliseconds. */
+  readonly timeMs: number;
+  /** The application version with which the state was saved. */
+  readonly version: number;
+  /** Streams the bytes that the state machine saved. Each call starts from the first byte. */
+  readState(): AsyncIterable<Uint8Array>;
+}
+
+/**
+ * Verifies a backup, and resolves with the result of `use`. Writes nothing. Rejects like
+ * `restoreBackup` if the backup is missing, corrupt or ambiguous.
+ */
+export async function readBackup<T>(
+  options: ReadBackupOptions,
+  use: (content: BackupContent) => Promise<T>,
+): Promise<T> {
+  checkOptionNames(options, { backup: true, onProgress: true });
+  const reader = await openVerifiedBackup(options);
+  const onProgress = progressReporter(options, 'loading', reader.meta.bytes);
+  async function* readState(): AsyncGenerator<Uint8Array> {
+    const image = new ImageReader(streamContent(reader, onProgress));
+    await image.readHeader();
+    yield* image.readBody();
+  }
+  try {
+    const { settings, slot, timeMs } = await new ImageReader(streamContent(reader)).readHeader();
+    return await use({ slot, timeMs, version: settings.applicationVersion, readState });
+  } finally {
+    await reader.close();
+  }
+}
+
+export async function openVerifiedBackup(options: ReadBackupOptions): Promise<FileSnapshotReader> {
+  const { reader } = await openSnapshotFile(await findBackupFile(options.backup));
+  try {
+    checkLayoutIsKnown(reader.meta);
+    if (isEmptyState(reader.meta))
+      throw new InvalidOptionError('backup', `${options.backup} is of slot 0, and holds no data`);
+    await reader.verify(progressReporter(options, 'verifying', reader.meta.bytes));
+    return reader;
+  } catch (error) {
+    await reader.close();
+    throw error;
+  }
+}
+
+/** Returns `backup` if it is a file, and otherwise the newest snapshot in that directory. */
+async function findBackupFile(backup: string): Promise<string> {
+  checkPath('backup', backup);
+  const stats = await fs.stat(backup).catch((cause: NodeJS.ErrnoException) => {
+    const problem = cause.code === 'ENOENT' ? 'does not exist' : `is unreadable: ${cause.message}`;
+    throw new InvalidOptionError('backup', `${backup} ${problem}`, { cause });
+  });
+  return stats.isFile() ? backup : withStorageErrors(backup, () => findNewestFile(backup));
+}
+
+/** Throws if the choice of a snapshot could lose data without the operator knowing it. */
+async function findNewestFile(directory: string): Promise<string> {
+  const { damage, snapshots } = await inspectSnapshots(directory);
+  const newest = snapshots.find(({ meta }) => meta !== undefined && !isEmptyState(meta))?.file;
+  if (newest === undefined)
+    throw new InvalidOptionError('backup', `${directory} contains no complete snapshot`);
+  // The names of snapshot files sort by slot.
+  const newer = damage.find(({ file }) => file > newest && isCommittedFileName(basename(file)));
+  if (newer !== undefined) {
+    const advice = `to use an older state instead, pass ${newest} as the backup`;
+    throw new SnapshotCorruptError(newer.file, newer.offset, `${newer.problem}; ${advice}`);
+  }
+  // An initial state belongs to no group. Its `membership.group` is the group that it came from.
+  const groups = new Set(
+    snapshots.flatMap(({ meta }) =>
+      meta === undefined || meta.membership.number === emptyMembership.number
+        ? []
+        : [meta.membership.group],
+    ),
+  );
+  if (groups.size <= 1) return newest;
+  const problem = `${directory} has snapshots of several groups (${[...groups].join(', ')})`;
+  throw new InvalidOptionError('backup', `${problem}; pass the path of one snapshot file`);
+}
