@@ -23,6 +23,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/core',
     '@rsl/log-file',
     '@rsl/log-nvm',
+    '@rsl/machine',
     '@rsl/node',
     '@rsl/platform',
     '@rsl/snapshot',

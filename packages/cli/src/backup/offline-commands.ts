@@ -1,4 +1,4 @@
-/** Defines `restore`, `export`, `replay` and `recover`, which work on backups and data directories. */
+/** Defines `restore`, `export`, `replay` and `recover`, which work on files without a node. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';

@@ -62,8 +62,8 @@ export abstract class ProxyView extends View implements ProxyHandler<object> {
 
   preventExtensions(): boolean {
     return this.refuse(
-      ' is part of the state, which cannot be frozen or sealed; freeze a copyOf() instead. If you ' +
-        "use Immer or Redux Toolkit, call setAutoFreeze(false) at the top of the machine's module",
+      ' is part of the state, which cannot be frozen or sealed; freeze a copyOf() instead. ' +
+        "With Immer or Redux Toolkit, call setAutoFreeze(false) at the top of the machine's module",
     );
   }
 }

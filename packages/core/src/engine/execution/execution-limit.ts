@@ -137,7 +137,7 @@ export class ExecutionLimit implements Component {
   }
 }
 
-/** Returns the last slot that earlier runs may have executed, or Infinity if the log cannot tell. */
+/** Returns the last slot that earlier runs may have executed, or Infinity if that is unknown. */
 function limitAtStartup({ recovered, skipPlan }: ExecutionLimitDeps): Slot {
   const { executionLimit, outcomes } = recovered;
   if (executionLimit === undefined) return Infinity;
