@@ -638,6 +638,16 @@ importers:
         version: 7.2.0
 
   packages/client:
+    dependencies:
+      '@rsl/core':
+        specifier: workspace:^
+        version: link:../core
+      '@rsl/machine':
+        specifier: workspace:^
+        version: link:../machine
+      '@rsl/transport-tcp':
+        specifier: workspace:^
+        version: link:../transport-tcp
     devDependencies:
       '@rsl/bytes':
         specifier: workspace:*
@@ -645,12 +655,6 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
-      '@rsl/core':
-        specifier: workspace:*
-        version: link:../core
-      '@rsl/machine':
-        specifier: workspace:*
-        version: link:../machine
       zod:
         specifier: 'catalog:'
         version: 4.6.7

@@ -1,8 +1,19 @@
 /**
- * Remote clients: `connectClient` connects to a group, and `serveClients` accepts such connections.
+ * Calls a group from another process with `connect`, and re-exports the few names that such a
+ * program needs from other packages. `connectClient` is the underlying client, and `serveClients`
+ * accepts its connections.
  *
  * @module @rsl/client
  */
+export {
+  ApplicationError,
+  InvalidArgumentError,
+  isRslError,
+  RslError,
+  silentLogger,
+} from '@rsl/core';
+export { enableLookupProcess, type TlsOptions } from '@rsl/transport-tcp';
+export { connect, type ConnectOptions, type RslClient } from './connect.ts';
 export type { Credentials } from './protocol/credentials.ts';
 export { hashPassword } from './gateway/access/password-hash.ts';
 export { createUsers, type User, type Users } from './gateway/access/users.ts';

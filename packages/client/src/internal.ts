@@ -10,3 +10,13 @@ export {
 export { GroupRouter } from './gateway/group-router.ts';
 export { createLocalWatchers, localWatches } from './local-watches.ts';
 export { shareOf, type WorkLane, WorkShare } from './gateway/budgets/work-share.ts';
+export { resolveConnector } from './connect.ts';
+export {
+  combineTlsControls,
+  defaultGroup,
+  describeValue,
+  hasMethod,
+  isRecord,
+  parseHostPort,
+  withOptionPrefix,
+} from './shared-options.ts';

@@ -1,6 +1,7 @@
 /** Parses the member lists that users write, such as `{ 1: 'db1:7001' }`. */
+import { describeValue, isRecord, parseHostPort } from '@rsl/client/internal';
 import { type Addresses, InvalidOptionError, type PeerAddress, type ReplicaId } from '@rsl/core';
-import { formatAddress, type HostPort, parseAddress } from '@rsl/transport-tcp';
+import { formatAddress } from '@rsl/transport-tcp';
 
 /**
  * Where a member is reached: `host:port` for both peers and clients, or one address for each
@@ -15,25 +16,9 @@ const idMax = 65_535;
 /** The maximum number of addresses that a configuration can store for one member. */
 const addressesMax = 16;
 
-export function describeValue(value: unknown): string {
-  if (typeof value === 'string') return `'${value}'`;
-  if (typeof value !== 'object' || value === null) return String(value);
-  return Array.isArray(value) ? 'an array' : 'an object';
-}
-
-export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !(Symbol.iterator in value);
-
 export function checkId(option: string, id: unknown): asserts id is ReplicaId {
   if (typeof id === 'number' && Number.isInteger(id) && id >= 1 && id <= idMax) return;
   const reason = `expected an ID, which is a number from 1 to ${idMax}, got ${describeValue(id)}`;
-  throw new InvalidOptionError(option, reason);
-}
-
-export function parseHostPort(option: string, text: unknown): HostPort {
-  const address = typeof text === 'string' ? parseAddress(text) : undefined;
-  if (address !== undefined) return address;
-  const reason = `expected host:port, such as '127.0.0.1:7001', got ${describeValue(text)}`;
   throw new InvalidOptionError(option, reason);
 }
 

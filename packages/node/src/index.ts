@@ -5,7 +5,7 @@
  *
  * @module @rsl/node
  */
-export { hashPassword } from '@rsl/client';
+export { connect, type ConnectOptions, hashPassword, type RslClient } from '@rsl/client';
 export {
   ApplicationError,
   InvalidArgumentError,
@@ -38,7 +38,6 @@ export { enableLookupProcess, type TlsOptions } from '@rsl/transport-tcp';
 export type { MemberAddresses } from './addresses.ts';
 export { type AdminConnection, connectAdmin } from './administration/connect-admin.ts';
 export type { NodeOptions, RslNode } from './api.ts';
-export { type ConnectOptions, connect, type RslClient } from './connect.ts';
 export type { HostOptions, RslHost } from './host/api.ts';
 export { startHost } from './host/start-host.ts';
 export { withReleases } from './releases/release-copies.ts';

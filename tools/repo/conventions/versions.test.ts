@@ -7,7 +7,14 @@ const manifests = listPackages(root).map(({ manifest }) => manifest);
 const ownAmong = (ranges = {}): [string, unknown][] =>
   Object.entries(ranges).filter(([name]) => name === 'rsl' || name.startsWith('@rsl/'));
 /** These must bring what they need even if the package manager installs no peers. */
-const selfContained = ['@rsl/node', '@rsl/simulator', 'rsl', '@rsl/server', '@rsl/bench'];
+const selfContained = [
+  '@rsl/client',
+  '@rsl/node',
+  '@rsl/simulator',
+  'rsl',
+  '@rsl/server',
+  '@rsl/bench',
+];
 
 test.each(manifests)('$name has the other packages as peers, with caret ranges', (manifest) => {
   const peers = ownAmong(manifest.peerDependencies);

@@ -7,7 +7,7 @@ import { type Client, RunningClient } from './client.ts';
 /**
  * Returns typed functions that call the commands and queries of machine `M`, and watch its queries.
  * The client must use `machineCodec()`. To create both the client and these functions, use
- * `connect` from @rsl/node.
+ * `connect`.
  */
 export function machineCalls<M extends Machine>(
   client: Client<Invocation, unknown>,

@@ -1,9 +1,8 @@
 /** `connectAdmin`: a connection to one node, for the operations that the `rsl` command uses. */
-import { AdminChannel } from '@rsl/client/internal';
+import type { ConnectOptions } from '@rsl/client';
+import { AdminChannel, defaultGroup, resolveConnector } from '@rsl/client/internal';
 import { checkGroup } from '@rsl/core/internal';
 import { checkInteger, checkOptionNames, frameError, type OptionNames } from '@rsl/core/protocol';
-import { type ConnectOptions, resolveConnector } from '../connect.ts';
-import { defaultGroup } from '../startup/options.ts';
 import type { operations } from './operations.ts';
 
 /** The name of an operation, such as `members.list`. */

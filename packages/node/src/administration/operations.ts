@@ -1,4 +1,5 @@
 /** The table of what a client may ask a node to do, apart from calling its machine. */
+import { describeValue } from '@rsl/client/internal';
 import type { LaggingMember } from '@rsl/config-change';
 import {
   InvalidOptionError,
@@ -10,7 +11,7 @@ import {
 import { checkInteger, type OptionNames } from '@rsl/core/protocol';
 import type { DropWorkOptions, WorkSelection } from '@rsl/machine';
 import { descriptorBudget } from '@rsl/transport-tcp';
-import { checkId, describeValue } from '../addresses.ts';
+import { checkId } from '../addresses.ts';
 import type { RslNode } from '../api.ts';
 import { openCurrentSnapshot } from '../storage/backup.ts';
 import type { AddOptions, MembersChange } from '../membership/members.ts';

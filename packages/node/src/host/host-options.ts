@@ -1,14 +1,14 @@
 /** Checks the options of a host, and combines them with those of each of its nodes. */
 import { resolve } from 'node:path';
 import { defaultLimits, InvalidOptionError, type Logger, type PeerAddress } from '@rsl/core';
-import { resolveUsers } from '@rsl/client/internal';
+import { describeValue, hasMethod, isRecord, resolveUsers } from '@rsl/client/internal';
 import { checkGroup, withInternalOptions } from '@rsl/core/internal';
 import { checkOptionNames, type OptionNames, resolveLogger } from '@rsl/core/protocol';
 import type { Users } from '@rsl/client';
 import type { FileSnapshotsOptions } from '@rsl/snapshot';
-import { describeValue, haveSameAddresses, isRecord, parseMembers } from '../addresses.ts';
+import { haveSameAddresses, parseMembers } from '../addresses.ts';
 import type { NodeOptions } from '../api.ts';
-import { checkNodeOptions, hasMethod, nodeOptionNames } from '../startup/options.ts';
+import { checkNodeOptions, nodeOptionNames } from '../startup/options.ts';
 import type { HostedNodeOptions, HostOptions } from './api.ts';
 import { groupDirectoryOf } from './group-storage.ts';
 

@@ -1,6 +1,7 @@
 /** Implements the public `RslHost` interface, and orders the calls that concern one group. */
 import { EventEmitter, once } from 'node:events';
 import timers from 'node:timers/promises';
+import { combineTlsControls } from '@rsl/client/internal';
 import { type CloseOptions, type Factory, type ReplicaId, RslError } from '@rsl/core';
 import { checkGroup } from '@rsl/core/internal';
 import { checkOptionNames, type LogStore } from '@rsl/core/protocol';
@@ -8,7 +9,6 @@ import type { OpenSharedLog } from '@rsl/log-file';
 import type { RestoredBackup } from '@rsl/snapshot/offline';
 import type { TlsControl } from '@rsl/transport-tcp';
 import type { NodeMachine, RslNode } from '../api.ts';
-import { combineTlsControls } from '../startup/network.ts';
 import { checkCloseOptions, reloadUsers, type RunningNode } from '../running/running-node.ts';
 import { assembleNode, type SharedParts } from '../startup/start-node.ts';
 import type { HostedNodeOptions, HostedRestoreOptions, HostEvents, RslHost } from './api.ts';

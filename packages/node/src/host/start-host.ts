@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { type Factory, type Logger, openRuntime, RslError } from '@rsl/core';
-import { GroupRouter } from '@rsl/client/internal';
+import { GroupRouter, withOptionPrefix } from '@rsl/client/internal';
 import { checkNoDuplicateCore, systemRandom } from '@rsl/core/internal';
 import {
   createOpenContext,
@@ -14,7 +14,6 @@ import {
 import { type OpenSharedLog, sharedFileLog } from '@rsl/log-file';
 import { warnOfFileSystem } from '../storage/file-system-warnings.ts';
 import { resolveNetwork } from '../startup/network.ts';
-import { withOptionPrefix } from '../startup/options.ts';
 import type { HostOptions, RslHost } from './api.ts';
 import { GroupStorage } from './group-storage.ts';
 import { type HostSettings, resolveHostOptions } from './host-options.ts';

@@ -1,5 +1,6 @@
 /** `node.members`: lists and changes the members of the group, through @rsl/config-change. */
 import timers from 'node:timers/promises';
+import { describeValue } from '@rsl/client/internal';
 import type { ChangeCallOptions, ConfigChange, MembersEdit } from '@rsl/config-change';
 import {
   IllegalChangeError,
@@ -13,7 +14,6 @@ import {
 import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
 import {
   checkId,
-  describeValue,
   haveSameAddresses,
   type MemberAddresses,
   parseMembers,

@@ -1,10 +1,10 @@
 /** Connects the machine of a node to the copies of its releases, where it can have any. */
+import { hasMethod } from '@rsl/client/internal';
 import { InvalidOptionError, type Logger, type PeerAddress } from '@rsl/core';
 import type { Machine } from '@rsl/machine';
 import { moduleOf, withCopies } from '@rsl/machine/internal';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
 import type { NodeMachine, NodeOptions } from '../api.ts';
-import { hasMethod } from '../startup/options.ts';
 import type { SharedCopyFiles } from './copy-files.ts';
 import { openCopies } from './release-copies.ts';
 import { watchSlots } from './slot-watchdog.ts';

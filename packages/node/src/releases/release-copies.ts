@@ -5,6 +5,7 @@
 import fs from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { hasMethod } from '@rsl/client/internal';
 import { InvalidOptionError, type Logger, RslError, silentLogger } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import type { Machine } from '@rsl/machine';
@@ -17,7 +18,6 @@ import {
   machineOf,
   withCopies,
 } from '@rsl/machine/internal';
-import { hasMethod } from '../startup/options.ts';
 import { CopyFiles, type SharedCopyFiles } from './copy-files.ts';
 import { type Copy, moduleError } from './copy.ts';
 import { type Imports, importAll } from './imports.ts';

@@ -4,10 +4,10 @@
  */
 import fs from 'node:fs';
 import { join, resolve } from 'node:path';
+import { describeValue } from '@rsl/client/internal';
 import { InvalidOptionError, type Logger, type Replica, RslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import { removeFileSync } from '@rsl/platform';
-import { describeValue } from '../addresses.ts';
 import type { NodeOptions } from '../api.ts';
 
 type ReportedReplica = Pick<Replica, 'ended' | 'limits' | 'metrics' | 'status'>;

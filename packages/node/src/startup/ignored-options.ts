@@ -1,8 +1,8 @@
 /** Warns about options of `startNode` that are valid, but have no effect on this node. */
+import { hasMethod } from '@rsl/client/internal';
 import type { Logger } from '@rsl/core';
 import type { NodeOptions } from '../api.ts';
 import type { Network } from './network.ts';
-import { hasMethod } from './options.ts';
 
 const isCustom = (listenerOrTransport: unknown): boolean => hasMethod(listenerOrTransport, 'open');
 const isPlainStateMachine = (machine: unknown): boolean => hasMethod(machine, 'execute');

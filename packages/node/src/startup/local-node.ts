@@ -6,13 +6,12 @@
 import fs from 'node:fs';
 import { resolve } from 'node:path';
 import timers from 'node:timers/promises';
+import { hasMethod, isRecord } from '@rsl/client/internal';
 import { type Factory, InvalidOptionError, type Logger, RslError } from '@rsl/core';
 import type { Transport } from '@rsl/core/protocol';
 import { removeFileSync } from '@rsl/platform';
-import { isRecord } from '../addresses.ts';
 import type { LocalNodeOptions, NodeOptions } from '../api.ts';
 import { readLocation } from '../storage/log-location.ts';
-import { hasMethod } from './options.ts';
 import { createDirectory, replaceFile, withStorageErrors } from '../storage/replace-file.ts';
 import type { RunningNode } from '../running/running-node.ts';
 

@@ -1,4 +1,5 @@
 /** Selects a node's transport and client listener: by default, TCP on one port for both. */
+import { hasMethod, isRecord, parseHostPort, withOptionPrefix } from '@rsl/client/internal';
 import { type Factory, InvalidOptionError, type PeerAddress } from '@rsl/core';
 import type { ClientListener, Transport } from '@rsl/core/protocol';
 import {
@@ -11,10 +12,8 @@ import {
   tcpEndpoint,
   tcpListener,
 } from '@rsl/transport-tcp';
-import { isRecord, parseHostPort } from '../addresses.ts';
 import type { NodeOptions } from '../api.ts';
 import { isLocalNode } from './local-node.ts';
-import { hasMethod, withOptionPrefix } from './options.ts';
 
 type NetworkOptions = Omit<NodeOptions, 'machine'>;
 
@@ -111,19 +110,6 @@ function resolveTls(options: NetworkOptions): TlsOptions | undefined {
       throw new InvalidOptionError(`${side}.tls`, 'pass tls directly to startNode');
   }
   return options.tls;
-}
-
-/** Combines `controls` into one `TlsControl`. The list is empty if TLS is not in use. */
-export function combineTlsControls(controls: readonly TlsControl[]): TlsControl {
-  return {
-    async reloadTls(changes) {
-      const problem = 'was not set at startup, so it cannot be reloaded; restart to enable TLS';
-      if (controls.length === 0) throw new InvalidOptionError('tls', problem);
-      // All have the same TLS options, so either all of them accept the changes or none does.
-      await Promise.all(controls.map((control) => control.reloadTls(changes)));
-    },
-    tlsStatus: () => controls[0]?.tlsStatus(),
-  };
 }
 
 function resolveTcpOptions(

@@ -1,4 +1,5 @@
 /** Checks the options of `startNode` that no other package checks. */
+import { describeValue, hasMethod, isRecord, parseHostPort } from '@rsl/client/internal';
 import {
   defaultLimits,
   type Factory,
@@ -12,11 +13,8 @@ import type { Machine, MachineInstance } from '@rsl/machine';
 import { checkEffectHandlers } from '@rsl/machine/internal';
 import { checkWorkerModule } from '@rsl/core/internal';
 import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
-import { checkId, describeValue, isRecord, parseHostPort, parseMembers } from '../addresses.ts';
+import { checkId, parseMembers } from '../addresses.ts';
 import type { NodeOptions, SharedReplicaOptions } from '../api.ts';
-
-/** The default group name for `startNode` and `connect`. */
-export const defaultGroup = 'default';
 
 const forwardedOptionNames: OptionNames<SharedReplicaOptions> = {
   limits: true,
@@ -126,9 +124,6 @@ export const forwardedOptionsOf = (options: NodeOptions): SharedReplicaOptions =
     ),
   );
 
-export const hasMethod = (value: unknown, name: string): boolean =>
-  isRecord(value) && typeof value[name] === 'function';
-
 /** Returns the heap to watch. The real one would make a simulated run irreproducible. */
 export function resolveHeap({ clock, heap }: NodeOptions): Heap | undefined {
   if (heap === false) return undefined;
@@ -172,19 +167,4 @@ export function resolveMachine({ machine, store }: NodeOptions): ResolvedMachine
   }
   const instance = (machine as Machine).create(store === undefined ? {} : { store });
   return { stateMachine: instance, instance };
-}
-
-/**
- * Runs `create`, and adds `prefix` to the option name in any InvalidOptionError: with the prefix
- * `log`, `sync` becomes `log.sync`. The top-level options `tls` and `resolve` get no prefix.
- */
-export function withOptionPrefix<T>(prefix: string, create: () => T): T {
-  try {
-    return create();
-  } catch (error) {
-    if (!(error instanceof InvalidOptionError) || /^(tls|resolve)\b/.test(error.option))
-      throw error;
-    const reason = error.message.slice(`${error.option}: `.length);
-    throw new InvalidOptionError(`${prefix}.${error.option}`, reason);
-  }
 }

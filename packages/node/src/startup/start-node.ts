@@ -2,7 +2,7 @@
 import { configChange } from '@rsl/config-change';
 import { type Clock, type Logger, RslError, type Runtime, startReplica } from '@rsl/core';
 import type { Invocation } from '@rsl/machine';
-import { resolveUsers } from '@rsl/client/internal';
+import { combineTlsControls, defaultGroup, resolveUsers } from '@rsl/client/internal';
 import { checkNoDuplicateCore } from '@rsl/core/internal';
 import { resolveLogger } from '@rsl/core/protocol';
 import { type ClientServer, serveClients, type ServeClientsOptions } from '@rsl/client';
@@ -20,10 +20,9 @@ import {
 } from './local-node.ts';
 import { checkLogLocation, recordLogLocation } from '../storage/log-location.ts';
 import { warnOfMembership } from '../membership/membership-warnings.ts';
-import { combineTlsControls, type Network, resolveNetwork } from './network.ts';
+import { type Network, resolveNetwork } from './network.ts';
 import {
   checkNodeOptions,
-  defaultGroup,
   resolveHeap,
   resolveMachine,
   forwardedOptionsOf,

@@ -1,6 +1,7 @@
 /** Backups, for `RslNode.backup` and `rsl backup`: saves a current snapshot, and copies it. */
 import fs from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
+import { describeValue } from '@rsl/client/internal';
 import {
   type CallOptions,
   defaultLimits,
@@ -12,7 +13,6 @@ import {
 } from '@rsl/core';
 import { checkOptionNames, type OptionNames, type SnapshotReader } from '@rsl/core/protocol';
 import { copySnapshot, type CopySnapshotOptions, type Snapshots } from '@rsl/snapshot';
-import { describeValue } from '../addresses.ts';
 
 /** The result of `RslNode.backup`. */
 export interface Backup {

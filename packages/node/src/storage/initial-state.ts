@@ -1,10 +1,9 @@
 /** Prepares the data directory of a node that starts a new group with a given state. */
 import { join, relative } from 'node:path';
+import { defaultGroup, describeValue } from '@rsl/client/internal';
 import { InvalidOptionError } from '@rsl/core';
 import { jsRuntime } from '@rsl/core/protocol';
 import * as offline from '@rsl/snapshot/offline';
-import { describeValue } from '../addresses.ts';
-import { defaultGroup } from '../startup/options.ts';
 import { checkNoLaterSlots } from './check-backup.ts';
 
 /** The node that receives the state. */

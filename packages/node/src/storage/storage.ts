@@ -1,13 +1,12 @@
 /** Selects a node's log and snapshot store: by default, files under `dataDir`. */
 import { join, resolve } from 'node:path';
+import { describeValue, hasMethod, isRecord, withOptionPrefix } from '@rsl/client/internal';
 import { type Factory, InvalidOptionError } from '@rsl/core';
 import type { LogStore, SnapshotStore } from '@rsl/core/protocol';
 import { type FileLogOptions, fileLog } from '@rsl/log-file';
 import { type FileSnapshotsOptions, fileSnapshots, type Snapshots, snapshots } from '@rsl/snapshot';
 import { checkSnapshotFormats } from '@rsl/snapshot/inspect';
-import { describeValue, isRecord } from '../addresses.ts';
 import type { NodeOptions, NodeSnapshotOptions } from '../api.ts';
-import { hasMethod, withOptionPrefix } from '../startup/options.ts';
 import { checkAddressFormat } from '../membership/own-address.ts';
 
 export interface Storage {

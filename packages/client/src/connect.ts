@@ -9,7 +9,6 @@ import {
   type Queries,
   type Watches,
 } from '@rsl/machine';
-import { type Client, type ClientOptions, connectClient, machineCalls } from '@rsl/client';
 import { checkNoDuplicateCore } from '@rsl/core/internal';
 import {
   type AddressResolver,
@@ -18,16 +17,28 @@ import {
   type TlsOptions,
   tcpConnector,
 } from '@rsl/transport-tcp';
-import { describeValue, isRecord, parseHostPort } from './addresses.ts';
-import { combineTlsControls } from './startup/network.ts';
-import { defaultGroup, hasMethod, withOptionPrefix } from './startup/options.ts';
+import type { ClientOptions } from './client/client-options.ts';
+import { type Client, connectClient } from './client/client.ts';
+import { machineCalls } from './client/machine-client.ts';
+import {
+  combineTlsControls,
+  defaultGroup,
+  describeValue,
+  hasMethod,
+  isRecord,
+  parseHostPort,
+  withOptionPrefix,
+} from './shared-options.ts';
 
 /** Options for `connect`. Only `addresses` is required. */
 export interface ConnectOptions<M extends Machine = Machine>
   extends Omit<ClientOptions, 'codec' | 'connector' | 'group'> {
   /** The name of the group. Defaults to `default`, as in `startNode`. */
   readonly group?: string;
-  /** The machine's definition, which only supplies the types of the calls. */
+  /**
+   * The machine's definition, which only supplies the types of the calls. To leave its code out of
+   * the program, use `import type` and `connect<typeof myMachine>` instead.
+   */
   readonly machine?: M;
   /**
    * TLS options, as in `{ key, cert, ca }`. The client accepts only a node whose certificate
@@ -105,6 +116,7 @@ export function connect<M extends Machine = Machine>(options: ConnectOptions<M>)
   };
 }
 
+/** Returns `transport` if it is a connector, or else a TCP connector. Throws RSL_INVALID_OPTION. */
 export function resolveConnector(
   { addresses, logger, resolve, tls }: ConnectOptions,
   transport: ConnectOptions['transport'] = {},
