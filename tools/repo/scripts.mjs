@@ -50,6 +50,11 @@ const checks = {
     description: 'the examples compile and run against packed tarballs',
     steps: (args) => [buildAll, onBuild('tools/repo/packages/examples.ts', ...args)],
   },
+  recipes: {
+    description:
+      'the packages work with Jest, NestJS, bundlers and other tools; takes recipe names',
+    steps: (args) => [buildAll, onBuild('tools/repo/recipes/main.ts', ...args)],
+  },
   'code-blocks': {
     description: 'the code in the documents compiles and runs; takes the pages to check',
     steps: (args) => [
