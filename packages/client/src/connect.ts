@@ -1,5 +1,6 @@
 /** `connect`: calls the commands and queries of a group from a process that is not a member. */
 import { type CallOptions, InvalidOptionError, type ReplicaStatus } from '@rsl/core';
+import { checkNoDuplicateCore } from '@rsl/core/internal';
 import { checkOptionNames, type ClientConnector, type OptionNames } from '@rsl/core/protocol';
 import {
   type Commands,
@@ -9,7 +10,6 @@ import {
   type Queries,
   type Watches,
 } from '@rsl/machine';
-import { checkNoDuplicateCore } from '@rsl/core/internal';
 import {
   type AddressResolver,
   type TcpClientOptions,
@@ -100,8 +100,9 @@ const optionNames: OptionNames<ConnectOptions> = {
  */
 export function connect<M extends Machine = Machine>(options: ConnectOptions<M>): RslClient<M> {
   checkOptionNames(options, optionNames, '', { timings: true });
-  checkNoDuplicateCore({ ...options });
   const { group = defaultGroup, machine, resolve, tls, transport, ...rest } = options;
+  // `machine` is never called, so it may come from another copy of @rsl/core, as in a bundle.
+  checkNoDuplicateCore({ transport });
   if (machine !== undefined && !hasMethod(machine, 'create'))
     throw new InvalidOptionError('machine', 'expected the result of defineMachine({ … })');
   const { connector, tlsControls } = resolveConnector({ ...rest, resolve, tls }, transport);

@@ -7,12 +7,13 @@ import { once } from 'node:events';
 import { delimiter, join } from 'node:path';
 import { messageOf } from '@rsl/core/protocol';
 import { packTarballs, withTempDir } from '../packages/tarballs.ts';
+import { clientRecipes } from './client-recipes.ts';
 import { withCounterGroup } from './counter-group.ts';
 import { findNeededPackages, writeProject } from './project.ts';
 import type { Recipe } from './recipe.ts';
 import { toolchainRecipes } from './toolchain-recipes.ts';
 
-const recipes: readonly Recipe[] = [...toolchainRecipes];
+const recipes: readonly Recipe[] = [...toolchainRecipes, ...clientRecipes];
 const install = 'npm install --no-audit --no-fund --prefer-offline --loglevel=error';
 const commandTimeoutMs = 600_000;
 

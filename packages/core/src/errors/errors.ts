@@ -431,7 +431,7 @@ export function engineFailedError(cause: unknown): RslError {
   return new RslError('RSL_ENGINE_FAILED', message, { cause });
 }
 
-/** Makes `instanceof` work for errors from another installed copy of this package. */
+/** Makes `instanceof` work for errors from another installed or bundled copy of this package. */
 function recognizeOtherCopies(baseClass: { readonly prototype: Error }, key: symbol): void {
   Object.defineProperty(baseClass.prototype, key, { value: baseClass });
   Object.defineProperty(baseClass, Symbol.hasInstance, {
@@ -446,5 +446,28 @@ function recognizeOtherCopies(baseClass: { readonly prototype: Error }, key: sym
   });
 }
 
+/** Names each class after its key. `instanceof` relies on these names, which minifiers change. */
+export function restoreClassNames(classes: Readonly<Record<string, object>>): void {
+  for (const [name, errorClass] of Object.entries(classes))
+    Object.defineProperty(errorClass, 'name', { value: name });
+}
+
+restoreClassNames({
+  CommandExceptionError,
+  ConnectError,
+  CorruptionError,
+  DivergedError,
+  IllegalChangeError,
+  InvalidArgumentError,
+  InvalidOptionError,
+  LogTruncatedError,
+  OverloadedError,
+  QueryFailedError,
+  RetiredError,
+  SnapshotCorruptError,
+  StateMachineFailedError,
+  StreamBehindError,
+  TransferError,
+});
 recognizeOtherCopies(RslError, Symbol.for('rsl.RslError'));
 recognizeOtherCopies(ApplicationError, Symbol.for('rsl.ApplicationError'));

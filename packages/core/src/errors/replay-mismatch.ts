@@ -1,6 +1,6 @@
 /** The error of a replica whose code does not reproduce the history in its log. */
 import type { Slot } from '../paxos/slot.ts';
-import { RslError, runtimeAdvice } from './errors.ts';
+import { restoreClassNames, RslError, runtimeAdvice } from './errors.ts';
 
 /**
  * - `changed`: the slot gives other outcomes than the recorded ones.
@@ -47,6 +47,8 @@ export class ReplayMismatchError extends RslError {
     this.slot = mismatch.slot;
   }
 }
+
+restoreClassNames({ ReplayMismatchError });
 
 function describeMismatch({ jsRuntimes, kind = 'changed', slot, suspects }: Mismatch): string {
   const { original, current } = jsRuntimes;

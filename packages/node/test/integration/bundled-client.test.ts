@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import * as unbundled from '@rsl/client';
+import { errorCodes, RslError } from '@rsl/core';
 import { freePort } from '@rsl/fixtures/free-port.ts';
 import { ApplicationError, defineMachine, silentLogger, startNode } from '@rsl/node';
 import { build } from 'esbuild';
@@ -13,8 +14,9 @@ import { z } from 'zod';
 
 const machine = defineMachine({
   state: () => ({ total: 0 }),
+  schemas: { add: z.number() },
   commands: {
-    add: { input: z.number(), run: (state, amount: number) => (state.total += amount) },
+    add: (state, amount) => (state.total += amount),
     refuse() {
       throw new ApplicationError('refused', 'not today');
     },
@@ -66,7 +68,8 @@ test.each([
   const options = { id: 1, members: { 1: address }, dataDir: createFolder() };
   await using node = await startNode({ ...options, machine, logger: silentLogger });
   await node.createGroup();
-  await using client = bundled.connect<typeof machine>({ addresses: [address] });
+  // The machine belongs to the unbundled copy of @rsl/core.
+  await using client = bundled.connect({ addresses: [address], machine });
   expect(await client.commands.add(2)).toBe(2);
   const refused: unknown = await client.commands.refuse().catch((error) => error);
   const invalid: unknown = await client.commands.add('two' as never).catch((error) => error);
@@ -79,7 +82,6 @@ test.each([
 });
 
 test('each minified error class recognizes exactly its errors from another copy', async () => {
-  const { errorCodes, RslError } = await import('@rsl/core');
   const { exports } = await bundle<Record<string, typeof Error>>(
     "export * from '@rsl/core'; export * from '@rsl/core/protocol';",
     'mjs',
