@@ -66,7 +66,7 @@ import { getClient } from '../client';
 export const dynamic = 'force-dynamic';
 export default async () => <p>{'count: ' + (await getClient().queries.count())}</p>;
 `,
-  'app/add/route.js': `
+  'app/add/route.ts': `
 import { ApplicationError } from '@rsl/client';
 import { getClient } from '../../client';
 export async function POST() {
