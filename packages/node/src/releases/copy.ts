@@ -59,7 +59,12 @@ export function parseRequest(request: string): ExternalImport | undefined {
 export const moduleError = (file: string, problem: string, cause?: unknown): RslError =>
   new RslError('RSL_INVALID_MACHINE', `the machine's module ${file} ${problem}`, { cause });
 
+export const bundlerAdvice =
+  "With a bundler, leave the packages out, and make the machine's file a separate entry point " +
+  'that no other output includes, as in: esbuild server.ts machine.ts --bundle --platform=node ' +
+  '--packages=external --outdir=dist --format=esm --splitting. For tsup and for CommonJS, see ' +
+  'docs/guide/toolchains.md';
+
 export const startsNodeProblem =
-  'also starts a node, which would happen again whenever its code is loaded. Move ' +
-  'defineMachine to a file of its own, and import that file where you start the node. With a ' +
-  'bundler, make that file a separate entry point';
+  'also starts a node, which would happen again whenever its code is loaded. Move defineMachine ' +
+  `to a file of its own, and import that file where you start the node. ${bundlerAdvice}`;

@@ -24,6 +24,7 @@ import {
 import { createFileLoaders } from './file-loaders.ts';
 import { createGlobalScope } from './global-scope.ts';
 import type { Imports } from './imports.ts';
+import { findOwnContext } from './own-context.ts';
 import { CopySourceMap, type SourcePosition } from './source-map.ts';
 
 /** The file name in `import.meta` of every file but the module. */
@@ -170,7 +171,7 @@ class CopyScript {
     // V8 would keep a script in its cache for good, and Bun shifts the lines of a function.
     const run: unknown =
       process.versions['bun'] === undefined
-        ? vm.compileFunction(body, ['__rsl'], options)
+        ? vm.compileFunction(body, ['__rsl'], { ...options, parsingContext: findOwnContext() })
         : vm.runInThisContext(`(function (__rsl) { ${body}\n})`, options);
     return { names, run: run as Compiled };
   }

@@ -11,7 +11,7 @@ import type { ImportGraph } from './bundle/import-graph.ts';
 import { countMachines, startFunctions, startsNode } from './bundle/module-syntax.ts';
 import { releaseIdOf } from './bundle/release-id.ts';
 import { Sources } from './bundle/sources.ts';
-import { type Copy, moduleError, startsNodeProblem } from './copy.ts';
+import { bundlerAdvice, type Copy, moduleError, startsNodeProblem } from './copy.ts';
 import { startEsbuild } from './dependencies.ts';
 import { replaceFileLoaders } from './file-loaders.ts';
 import { completeSourceMap } from './source-map.ts';
@@ -21,8 +21,25 @@ export interface MadeCopy {
   readonly graph: ImportGraph;
 }
 
+let lastCopy: Promise<unknown> = Promise.resolve();
+
 /** `file` is a real path. Rejects with RSL_INVALID_MACHINE or RSL_UNSUPPORTED_ENVIRONMENT. */
-export async function makeCopy(
+export function makeCopy(
+  file: string,
+  machine: MachineSource,
+  external: readonly string[],
+): Promise<MadeCopy> {
+  // Make one copy at a time, because Jest loads only one instance of esbuild, and each copy ends by
+  // stopping its instance.
+  const made = lastCopy.then(() => runEsbuild(file, machine, external));
+  lastCopy = made.then(
+    () => {},
+    () => {},
+  );
+  return made;
+}
+
+async function runEsbuild(
   file: string,
   machine: MachineSource,
   external: readonly string[],
@@ -120,7 +137,8 @@ class CopyMaker {
     if (problem.startsWith('Top-level await')) {
       problem = 'it uses top-level await';
       if (this.#sources.isOwn(file)) problem += '. Move that code to the file that starts the node';
-    }
+    } else if (/^Could not resolve "[^.]/.test(problem) && this.#sources.isOwn(file))
+      problem += `. ${aliasAdvice}`;
     throw this.#error(`${placeOf(first)}${problem}`, file, graph, cause);
   }
 
@@ -134,6 +152,11 @@ class CopyMaker {
   }
 }
 
+const aliasAdvice =
+  'If that is a package, install it. If it is a path alias, add it to compilerOptions.paths in ' +
+  'the nearest tsconfig.json, as in "@/*": ["./src/*"]; the aliases of Vite, Jest and referenced ' +
+  'projects do not apply. In the output of tsc, replace the aliases with tsc-alias.';
+
 const placeOf = ({ location }: Esbuild.Message): string =>
   location ? `${location.file}:${location.line}: ` : '';
 
@@ -141,11 +164,8 @@ const placeOf = ({ location }: Esbuild.Message): string =>
 function checkExcludesLibrary(module: string, files: readonly string[]): void {
   const isLibrary = (file: string): boolean => pathToFileURL(file).href === coreModuleUrl;
   if (!coreModuleUrl.startsWith('bundle:') && !files.some(isLibrary)) return;
-  throw moduleError(
-    module,
-    'includes the code of the @rsl packages. Import them by name; with a bundler, mark @rsl/* ' +
-      "as external, and make the machine's module a separate entry point",
-  );
+  const problem = 'includes the code of the @rsl packages. Import them by name';
+  throw moduleError(module, `${problem}. ${bundlerAdvice}`);
 }
 
 function esbuildError(file: string, cause: unknown): RslError {
