@@ -5,6 +5,7 @@ import { type Factory, type Logger, openRuntime, RslError } from '@rsl/core';
 import { GroupRouter, withOptionPrefix } from '@rsl/client/internal';
 import { checkNoDuplicateCore, systemRandom } from '@rsl/core/internal';
 import {
+  checkNextTick,
   createOpenContext,
   type ProcessContext,
   resolveLogger,
@@ -42,6 +43,7 @@ export async function openHost(
 ): Promise<RslHost> {
   const { clock, random, startReplica } = environment;
   const settings = resolveHostOptions(options);
+  checkNextTick();
   checkNoDuplicateCore({ ...options });
   const { dataDir, id, limits = {} } = settings;
   const logger = resolveLogger(settings.logger);

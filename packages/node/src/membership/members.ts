@@ -1,5 +1,4 @@
 /** `node.members`: lists and changes the members of the group, through @rsl/config-change. */
-import timers from 'node:timers/promises';
 import { describeValue } from '@rsl/client/internal';
 import type { ChangeCallOptions, ConfigChange, MembersEdit } from '@rsl/config-change';
 import {
@@ -11,7 +10,7 @@ import {
   type ReplicaId,
   type ReplicaStatus,
 } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
+import { checkOptionNames, type OptionNames, realTimers } from '@rsl/core/protocol';
 import {
   checkId,
   haveSameAddresses,
@@ -173,7 +172,7 @@ export function createMembers(
         if (isIntact && lists.renew.length === 1) intact.push(...lists.renew);
         else if (!canRetry() || !isBlockedByOtherChange(error, isOutdated)) throw error;
       }
-      await timers.setTimeout(retryDelayMs);
+      await realTimers.sleep(retryDelayMs);
     }
   };
   return {
