@@ -12,6 +12,9 @@ export {
   RslError,
   silentLogger,
 } from '@rsl/core';
+// The compiler names these in the declarations of a program that exports a client or its results.
+export type { ReplicaStatus } from '@rsl/core';
+export type { CommandCalls, Machine, QueryCalls, Watch, WatchCalls } from '@rsl/machine';
 export { enableLookupProcess, type TlsOptions } from '@rsl/transport-tcp';
 export { connect, type ConnectOptions, type RslClient } from './connect.ts';
 export type { Credentials } from './protocol/credentials.ts';

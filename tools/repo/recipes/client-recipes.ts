@@ -1,12 +1,13 @@
 /** The recipes for programs that only call a group. None has a bundler setting for RSL. */
+import { readBlock } from './page.ts';
 import type { Recipe } from './recipe.ts';
 
 const typescript = ['typescript@6.0.3', '@types/node@20.19.43'];
 
 /** Has the type of the machine in counter-group.ts. A bundle that includes this file fails. */
-const counter = `
+const machine = `
 import { defineMachine } from '@rsl/machine';
-export const counter = defineMachine({
+export const machine = defineMachine({
   state: () => ({ count: 0 }),
   commands: { add: (state) => ++state.count, refuse() {} },
   queries: { count: (state) => state.count },
@@ -17,10 +18,10 @@ throw new Error('the machine was loaded');
 const callGroup = `
 import assert from 'node:assert/strict';
 import { ApplicationError, connect } from '@rsl/client';
-import type { counter } from './counter.js';
+import type { machine } from './machine.js';
 
 async function main() {
-  const client = connect<typeof counter>({ addresses: [process.env.RSL_RECIPE_ADDRESS ?? ''] });
+  const client = connect<typeof machine>({ addresses: [process.env.RSL_RECIPE_ADDRESS ?? ''] });
   const count: number = await client.commands.add();
   assert.equal(await client.queries.count(), count);
   for await (const watched of client.watch.count()) if (watched === count) break;
@@ -32,7 +33,7 @@ async function main() {
 void main();
 `;
 
-const program = { 'counter.ts': counter, 'main.ts': callGroup };
+const program = { 'machine.ts': machine, 'main.ts': callGroup };
 
 /** Without `skipLibCheck`, so that the declarations cannot need a package that is missing. */
 const checkTypes = 'tsc --noEmit --strict --module nodenext --target es2022 --types node main.ts';
@@ -48,18 +49,9 @@ assert.deepEqual(listed('node_modules/@rsl'), ['client', 'core', 'machine', 'tra
 
 const esbuild = 'esbuild main.ts --bundle --platform=node --log-level=warning';
 
-/** Next.js evaluates a module once per layer and on each reload, but the process has one client. */
-const nextClient = `
-import { connect, type RslClient } from '@rsl/client';
-import type { counter } from './counter';
-const shared = globalThis as { client?: RslClient<typeof counter> };
-export const getClient = () =>
-  (shared.client ??= connect<typeof counter>({ addresses: [process.env.RSL_RECIPE_ADDRESS!] }));
-`;
-
 const nextFiles = {
-  'counter.ts': counter,
-  'client.ts': nextClient,
+  'machine.ts': machine,
+  'client.ts': readBlock('client-next'),
   'app/layout.js': 'export default ({ children }) => <html><body>{children}</body></html>;',
   'app/page.js': `
 import { getClient } from '../client';
@@ -93,7 +85,7 @@ process.exit(0);
 `,
 };
 
-const withoutTelemetry = (command: string): string => `NEXT_TELEMETRY_DISABLED=1 ${command}`;
+const nextEnvironment = 'NEXT_TELEMETRY_DISABLED=1 RSL_ADDRESS=$RSL_RECIPE_ADDRESS';
 
 export const clientRecipes: readonly Recipe[] = [
   {
@@ -147,6 +139,6 @@ export const clientRecipes: readonly Recipe[] = [
       'next build --webpack',
       'node visit.js',
       'node visit.js dev',
-    ].map(withoutTelemetry),
+    ].map((command) => `${nextEnvironment} ${command}`),
   },
 ];
