@@ -22,7 +22,8 @@ export function findBlocks(page: string, text: string): Block[] {
   const blocks: Block[] = [];
   let comments = '';
   for (const { content: code, info, map, type } of markdown.parse(text, {})) {
-    if (type === 'fence' || type === 'code_block') {
+    // `npm run check -- recipes` runs the blocks that need other tools.
+    if ((type === 'fence' || type === 'code_block') && !comments.includes('<!-- recipe: ')) {
       const [line, language] = [(map?.[0] ?? 0) + 1, info.trim()];
       const name = /^\/\/ ([\w.-]+\.(?:ts|mjs))(?::|\n)/.exec(code)?.[1];
       const context = /<!-- context:([\s\S]*?)-->/.exec(comments)?.[1];

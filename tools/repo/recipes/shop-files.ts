@@ -31,7 +31,7 @@ export const machine = defineMachine({
       hasOwnClasses: [] instanceof Array && {}.constructor === Object,
     }),
     readClock: () => performance.now(),
-    inherit: (_state, key: string) => typeof ({} as Record<string, unknown>)[key],
+    inherit: (_state, key: string) => String(({} as Record<string, unknown>)[key]),
   },
   queries: { orders: (state) => state.orders },
 });`,
@@ -131,18 +131,19 @@ test('simulateMachine runs the machine', async () => {
   expect(report.commands.order.rejected).toBeGreaterThan(0);
 });`;
 
-
-/** Returns a test that calls a node after `fakeTimers`, a statement. */
-export const fakeTimersTest = (head: string, fakeTimers: string): string => `${head}
+/** Returns a test that calls a node after the statement `setup`. `head` imports the runner. */
+export const nodeTest = (head: string, setup = ''): string => `${head}
 import { mkdtempSync } from 'node:fs';
-import { startNode, testMachine } from '@rsl/node';
+import { connect, startNode, testMachine } from '@rsl/node';
 import { machine } from './machine.js';
 
-test('a node and testMachine run with fake timers', async () => {
-  ${fakeTimers}
+test('testMachine, a node and a client answer calls', async () => {
+  ${setup}
   expect(await (await testMachine(machine)).commands.order('fig')).toBe(3);
   const node = await startNode({ machine, dataDir: mkdtempSync('data-') });
   expect(await node.commands.order('fig').finally(() => node.close())).toBe(3);
+  const client = connect({ addresses: [String(process.env.RSL_RECIPE_ADDRESS)] });
+  expect(await client.commands.add().finally(() => client.close())).toBeGreaterThan(0);
 });`;
 
 export const nestMain = `

@@ -1,7 +1,15 @@
 /** The recipes of docs/guide/toolchains.md for programs that run a machine. */
 import { readBlock, readCommands } from './page.ts';
 import type { Recipe } from './recipe.ts';
-import { fakeTimersTest, type Format, immerFiles, jestTests, machineFiles, nestMain, server } from './shop-files.ts';
+import {
+  type Format,
+  immerFiles,
+  jestTests,
+  machineFiles,
+  nestMain,
+  nodeTest,
+  server,
+} from './shop-files.ts';
 
 const zod = 'zod@4.6.7';
 const typescript = ['typescript@6.0.3', '@types/node@20.19.43'];
@@ -33,19 +41,27 @@ function tsconfig(options: object = {}): string {
 const failsWith = (command: string, text: string): string =>
   `! (${command}) > failure.txt 2>&1 && grep -F -e '${text}' failure.txt || ! cat failure.txt`;
 
+const jestHead = "import { expect, jest, test } from '@jest/globals';";
+
 function jestFiles(format: Format, options: string): Recipe['files'] {
   const files = machineFiles(format);
   // TypeScript's imports name the compiled files.
   const moduleNameMapper = { '^(\\./\\w+)\\.js$': '$1' };
-  const config = { ...JSON.parse(options), moduleNameMapper, testTimeout: testTimeoutMs };
+  const config = {
+    ...JSON.parse(options),
+    moduleNameMapper,
+    testTimeout: testTimeoutMs,
+    maxWorkers: 1,
+  };
   return {
     ...files,
     'package.json': manifest(format),
     'tsconfig.json': tsconfig(),
     'jest.config.json': JSON.stringify(config),
     'src/second.ts': files['src/machine.ts'],
-    'src/third.ts': files['src/machine.ts'],
+    'src/third.ts': files['src/machine.ts'].replace('state:', "external: ['zod'], state:"),
     'src/shop.test.ts': jestTests,
+    'src/fake-timers.test.ts': nodeTest(jestHead, 'jest.useFakeTimers();'),
   };
 }
 
@@ -89,20 +105,7 @@ const jestEsm: Recipe = {
   commands: readCommands('jest-esm'),
 };
 
-const jestHead = "import { expect, jest, test } from '@jest/globals';";
 const vitestHead = "import { expect, test, vi } from 'vitest';";
-
-const jestFakeTimers: Recipe = {
-  name: 'jest-fake-timers',
-  packages: ['@rsl/node'],
-  dependencies: jestCommonJs.dependencies,
-  files: {
-    ...jestCommonJs.files,
-    'src/before.test.ts': fakeTimersTest(jestHead, 'jest.useFakeTimers();'),
-    'src/after.test.ts': fakeTimersTest(jestHead, readBlock('jest-fake-timers')),
-  },
-  commands: [failsWith('jest before.test', 'doNotFake: '), 'jest after.test'],
-};
 
 const vitestFakeTimers: Recipe = {
   name: 'vitest-fake-timers',
@@ -110,9 +113,14 @@ const vitestFakeTimers: Recipe = {
   dependencies: [zod, ...vitest],
   files: {
     ...machineFiles('module'),
-    'src/shop.test.ts': fakeTimersTest(vitestHead, 'vi.useFakeTimers();'),
+    'src/before.test.ts': nodeTest(vitestHead, "vi.useFakeTimers({ toFake: ['nextTick'] });"),
+    'src/default.test.ts': nodeTest(vitestHead, 'vi.useFakeTimers();'),
+    'src/after.test.ts': nodeTest(vitestHead, readBlock('vitest-fake-timers')),
   },
-  commands: [runVitest],
+  commands: [
+    failsWith(`${runVitest} --pool=threads before.test`, 'a toFake list without'),
+    `${runVitest} default.test after.test`,
+  ],
 };
 
 /** Has the compiler options of `nest new`, and a path alias. */
@@ -151,9 +159,10 @@ const viteAlias: Recipe = {
   dependencies: [zod, ...vitest],
   files: {
     ...machineFiles('module', '@/prices'),
-    'vitest.config.js': "export default { resolve: { alias: { '@': import.meta.dirname + '/src' } } };",
+    'vitest.config.js':
+      "export default { resolve: { alias: { '@': import.meta.dirname + '/src' } } };",
     'paths.json': readBlock('paths'),
-    'src/shop.test.ts': fakeTimersTest(vitestHead, ''),
+    'src/shop.test.ts': nodeTest(vitestHead),
   },
   commands: [
     failsWith(runVitest, 'add it to compilerOptions.paths'),
@@ -211,7 +220,6 @@ export const toolchainRecipes: readonly Recipe[] = [
   jestCommonJs,
   jestBabel,
   jestEsm,
-  jestFakeTimers,
   vitestFakeTimers,
   nestJs,
   viteAlias,

@@ -56,8 +56,9 @@ export function parseRequest(request: string): ExternalImport | undefined {
   return { kind, importer, specifier };
 }
 
-export const moduleError = (file: string, problem: string, cause?: unknown): RslError =>
-  new RslError('RSL_INVALID_MACHINE', `the machine's module ${file} ${problem}`, { cause });
+export function moduleError(file: string, problem: string, cause?: unknown): RslError {
+  return new RslError('RSL_INVALID_MACHINE', `the machine's module ${file} ${problem}`, { cause });
+}
 
 export const bundlerAdvice =
   "With a bundler, leave the packages out, and make the machine's file a separate entry point " +

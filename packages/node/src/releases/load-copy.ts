@@ -123,7 +123,8 @@ class CopyScript {
     throw new LoadError(
       'does not define this machine at its top level. Call defineMachine there, and not in a ' +
         'function. Pass whatever is local to a node to startNode, as `effects` or `store`. If ' +
-        'the module was evaluated twice, as by a hot reload, restart the process',
+        'the module was evaluated twice, as by a hot reload, restart the process. If a bundler ' +
+        'has written the module, see docs/guide/toolchains.md',
     );
   }
 

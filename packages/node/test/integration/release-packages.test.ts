@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { Session } from 'node:inspector';
 import { SourceMap } from 'node:module';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Files, machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { testMachine } from '@rsl/node';
@@ -133,6 +133,22 @@ describe('a release', () => {
     onTestFinished(() => void vi.unstubAllGlobals());
     expect((await new TestApp().runOnce(machineSource('typeof Temporal'))).value).toBe(native);
   });
+});
+
+test('an unknown path alias fails the start, with the setting that makes it work', async () => {
+  const app = new TestApp();
+  const { file, machine } = await app.deploy(machineSource('1'), {
+    'src/fee.js': 'export const fee = 7;',
+  });
+  // Node itself could not import this. A test runner with an alias can.
+  fs.writeFileSync(file, machineSource('fee', "import { fee } from '@/fee';"));
+  const error = await app.startMachine(machine).catch((e) => e);
+  expect(error).toMatchObject({ code: 'RSL_INVALID_MACHINE' });
+  const paths = /compilerOptions\.paths in the nearest tsconfig\.json, as in (.*?]);/.exec(
+    error.message,
+  )?.[1];
+  app.write({ 'tsconfig.json': `{ "compilerOptions": { "paths": { ${paths} } } }` }, dirname(file));
+  expect(await (await app.startMachine(machine)).commands.run()).toBe(7);
 });
 
 describe('a package that cannot be copied', () => {

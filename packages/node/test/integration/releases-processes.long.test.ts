@@ -87,13 +87,13 @@ test('a bundle runs if the machine is a separate entry, and @rsl/* is external',
 
 test.each([
   ['the start of the node', ['@rsl/*'], 'also starts a node'],
-  ['the library', [], 'mark @rsl/* as external'],
+  ['the library', [], 'includes the code of the @rsl packages'],
 ])('a bundle is refused if it has the machine and %s', async (_, external, message) => {
   const app = createApp();
   app.write({ 'fee.ts': 'export const fee = 1;' });
   bundle(app, ['main.ts'], external);
   await expect(app.exec('dist/main.js')).rejects.toMatchObject({
-    stderr: expect.stringMatching(new RegExp(`module .*${message.replace('*', '\\*')}`)),
+    stderr: expect.stringMatching(new RegExp(`module .*${message}.*--packages=external`)),
   });
   expect(fs.existsSync(app.dataDir)).toBe(false);
 });
