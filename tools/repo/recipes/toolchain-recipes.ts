@@ -60,6 +60,7 @@ function jestFiles(format: Format, options: string): Recipe['files'] {
     'jest.config.json': JSON.stringify(config),
     'src/second.ts': files['src/machine.ts'],
     'src/third.ts': files['src/machine.ts'].replace('state:', "external: ['zod'], state:"),
+    'always-fake.json': JSON.stringify({ ...config, fakeTimers: { enableGlobally: true } }),
     'src/shop.test.ts': jestTests,
     'src/fake-timers.test.ts': nodeTest(jestHead, 'jest.useFakeTimers();'),
   };
@@ -73,6 +74,7 @@ const jestCommonJs: Recipe = {
   commands: [
     failsWith(`jest --config '{"preset":"ts-jest"}'`, 'Must use import to load ES Module'),
     'jest',
+    'jest --config always-fake.json shop.test',
   ],
 };
 

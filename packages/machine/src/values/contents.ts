@@ -3,7 +3,7 @@
  */
 import { isDeepStrictEqual, types } from 'node:util';
 import { isRslError } from '@rsl/core';
-import { typeWith } from './object-types.ts';
+import { isFakeDate, typeWith } from './object-types.ts';
 import { tags } from './tokens.ts';
 
 /** Stands for a missing element of a sparse array. */
@@ -77,6 +77,8 @@ function read(object: object, contents: Contents, care: Care): string | undefine
   if (tag === tags.array) return readElements(object as unknown[], contents, care);
   if (tag === tags.binary) return readBinary(object, contents);
   const keys = care === 'quick' ? Object.keys(object) : Reflect.ownKeys(object);
+  // Fake timers give each of their dates a `constructor` of its own.
+  if (keys[0] === 'constructor' && isFakeDate(contents.prototype)) keys.shift();
   if (keys.length > 0) return extraPropertyProblem(object, name);
   const { items } = contents;
   if (tag === tags.date) contents.items = [(object as Date).getTime()];

@@ -1,4 +1,5 @@
 /** The types of objects that can be encoded. */
+import { realTimers } from '@rsl/core/protocol';
 import { tags } from './tokens.ts';
 
 export interface ObjectType {
@@ -43,11 +44,12 @@ for (const [tag, { name, prototype }] of [
   [tags.array, Array],
   [tags.map, Map],
   [tags.set, Set],
-  [tags.date, Date],
+  [tags.date, realTimers.Date],
 ] as const)
   builtInTypes.set(prototype, { tag, name });
 
 const plainObject = builtInTypes.get(Object.prototype) as ObjectType;
+const datePrototype = realTimers.Date.prototype;
 const typesInOtherRealms = new WeakMap<object, ObjectType>();
 
 /**
@@ -74,7 +76,13 @@ export function addSubtype(prototype: object, base: object): void {
   builtInTypes.set(prototype, builtInTypes.get(base) as ObjectType);
 }
 
+/** True for the subclass that the fake timers of Jest, Vitest and Sinon put in place of `Date`. */
+export const isFakeDate = (prototype: object | null): boolean =>
+  Reflect.getPrototypeOf(prototype ?? {}) === datePrototype &&
+  Reflect.get(prototype?.constructor ?? {}, 'isFake') === true;
+
 function findType(prototype: object): ObjectType | string {
+  if (isFakeDate(prototype)) return typeWith(datePrototype);
   // Some parsers, such as Fastify's, give their results an empty prototype, to make them faster.
   let base: object | null = prototype;
   while (base !== null && Reflect.ownKeys(base).length === 0) base = Reflect.getPrototypeOf(base);

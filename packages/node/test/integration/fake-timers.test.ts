@@ -3,7 +3,15 @@ import { join } from 'node:path';
 import { bank } from '@rsl/fixtures/node/bank.ts';
 import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { connect, defineMachine, effect, startHost, startNode, timer } from '../../src/index.ts';
+import {
+  connect,
+  defineMachine,
+  effect,
+  startHost,
+  startNode,
+  testMachine,
+  timer,
+} from '../../src/index.ts';
 
 const toFake = [
   'Date',
@@ -63,6 +71,28 @@ test('the time, timers and effects of a node follow the real clock', async () =>
   await using node = await startNode({ machine, dataDir: group.dataDir(1), effects: { report } });
   await node.commands.start();
   expect(await reported).toBeGreaterThanOrEqual(beforeMs);
+});
+
+test('the dates of fake timers count as dates', async () => {
+  const machine = defineMachine({
+    state: () => ({ dates: [] as Date[] }),
+    commands: {
+      add: (state, date: Date, { now }) => state.dates.push(date, now, new Date()),
+      change: (state) => state.dates[0]?.setTime(6),
+    },
+    queries: { dates: (state) => state.dates },
+  });
+  const group = await TestGroup.create(1);
+  useFakeTimers();
+  await using node = await startNode({ machine, dataDir: group.dataDir(1) });
+  for (const { commands, queries } of [node, await testMachine(machine)]) {
+    await commands.add(new Date(5));
+    await commands.change();
+    const [first, now, created] = await queries.dates();
+    expect([first, created]).toEqual([new Date(6), now]);
+    const extended = Object.assign(new Date(), { zone: 'UTC' });
+    await expect(commands.add(extended)).rejects.toThrow('zone is an extra property');
+  }
 });
 
 test("a fake of the nextTick that Node's sockets need is refused at once", async () => {
