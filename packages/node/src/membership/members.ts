@@ -1,4 +1,5 @@
 /** `node.members`: lists and changes the members of the group, through @rsl/config-change. */
+import { describeValue } from '@rsl/client/internal';
 import type { ChangeCallOptions, ConfigChange, MembersEdit } from '@rsl/config-change';
 import {
   IllegalChangeError,
@@ -12,7 +13,6 @@ import {
 import { checkOptionNames, type OptionNames, realTimers } from '@rsl/core/protocol';
 import {
   checkId,
-  describeValue,
   haveSameAddresses,
   type MemberAddresses,
   parseMembers,

@@ -24,6 +24,7 @@ import {
 import { createFileLoaders } from './file-loaders.ts';
 import { createGlobalScope } from './global-scope.ts';
 import type { Imports } from './imports.ts';
+import { findOwnContext } from './own-context.ts';
 import { CopySourceMap, type SourcePosition } from './source-map.ts';
 
 /** The file name in `import.meta` of every file but the module. */
@@ -122,7 +123,8 @@ class CopyScript {
     throw new LoadError(
       'does not define this machine at its top level. Call defineMachine there, and not in a ' +
         'function. Pass whatever is local to a node to startNode, as `effects` or `store`. If ' +
-        'the module was evaluated twice, as by a hot reload, restart the process',
+        'the module was evaluated twice, as by a hot reload, restart the process. If a bundler ' +
+        'has written the module, see docs/guide/toolchains.md',
     );
   }
 
@@ -170,7 +172,7 @@ class CopyScript {
     // V8 would keep a script in its cache for good, and Bun shifts the lines of a function.
     const run: unknown =
       process.versions['bun'] === undefined
-        ? vm.compileFunction(body, ['__rsl'], options)
+        ? vm.compileFunction(body, ['__rsl'], { ...options, parsingContext: findOwnContext() })
         : vm.runInThisContext(`(function (__rsl) { ${body}\n})`, options);
     return { names, run: run as Compiled };
   }
