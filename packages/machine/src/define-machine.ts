@@ -1,32 +1,16 @@
 /** `defineMachine`: checks a definition, from which each replica creates its own state machine. */
-import { inspect, types } from 'node:util';
-import {
-  type CommandCodec,
-  InvalidOptionError,
-  type Releases,
-  type Replica,
-  type StateMachine,
-} from '@rsl/core';
-import { applicationVersionMax, checkSameCopy, suggestName } from '@rsl/core/internal';
-import {
-  checkInteger,
-  checkOptionNames,
-  coreModuleUrl,
-  type OptionNames,
-  roles as allRoles,
-} from '@rsl/core/protocol';
-import { isEncodedLosslessly } from './values/tokens.ts';
+import type { CommandCodec, Releases, Replica, StateMachine } from '@rsl/core';
+import { checkSameCopy } from '@rsl/core/internal';
+import { checkOptionNames, coreModuleUrl, type OptionNames } from '@rsl/core/protocol';
+import { checkDefinition } from './definition/check-definition.ts';
 import type {
   AnyDefinition,
   CommandCalls,
-  CommandHandlers,
   MachineDefinition,
   QueryCalls,
-  QueryHandlers,
-  Schema,
   WatchCalls,
 } from './definition/definition.ts';
-import { nameBytesMax } from './definition/handler-table.ts';
+import type { AfterError, WithSlices } from './definition/inference.ts';
 import type { Invocation } from './codec/machine-codec.ts';
 import {
   type LoadedRelease,
@@ -36,7 +20,7 @@ import {
 import { RunningMachine } from './execution/running-machine.ts';
 import type { ChangeFeed } from './state/read-sets.ts';
 import type { EffectReplica, EffectRunner, RunEffectsOptions } from './work/effect-runner.ts';
-import { effect, type EffectHandlers, type Effects } from './work/effect.ts';
+import type { EffectHandlers, Effects } from './work/effect.ts';
 import type { FailedWorkReplica, FailingEffects, SetAside } from './work/failed-work.ts';
 
 /**
@@ -109,34 +93,30 @@ export type State<M> = M extends Machine<infer S> ? S : never;
  * arguments and results, and saves and restores the state; docs/guide/machines.md lists the values
  * that it supports. Throws RSL_INVALID_OPTION if the definition is invalid.
  *
- * @typeParam S - The state. All type arguments are inferred from the definition.
- * @typeParam C - The handlers of the commands.
- * @typeParam Q - The handlers of the queries.
- * @typeParam V - The schemas.
- * @typeParam E - The payloads of the effects.
- * @typeParam T - The arguments of the timers.
+ * @typeParam S - The state. All type arguments are inferred; see `MachineDefinition`.
  */
 export function defineMachine<
   S,
-  C extends CommandHandlers<S, V, E, T>,
-  Q extends QueryHandlers<S, V>,
-  V extends Readonly<Record<string, Schema>> = Record<never, never>,
+  CN extends PropertyKey = never,
+  QN extends PropertyKey = never,
+  C = Record<CN, AfterError>,
+  Q = Record<QN, AfterError>,
+  V = Record<never, never>,
   E = Record<never, never>,
   T = Record<never, never>,
+  L = Record<never, never>,
 >(
-  // A schema that belongs to no command must belong to a query.
-  definition: MachineDefinition<S, C, Q, V, E, T> &
-    NoInfer<
-      keyof V extends keyof C ? unknown : { queries: Record<Exclude<keyof V, keyof C>, unknown> }
-    >,
-): Machine<
-  S,
-  CommandCalls<C, V>,
-  string extends keyof Q ? Record<never, never> : QueryCalls<Q, V>,
-  E
+  definition: MachineDefinition<S, CN, QN, C, Q, V, E, T, L>,
+): NoInfer<
+  Machine<
+    S,
+    WithSlices<CommandCalls<C, V>, L, 'commands'>,
+    WithSlices<QueryCalls<Q, V>, L, 'queries'>,
+    WithSlices<E, L, 'effects'>
+  >
 >;
-export function defineMachine(definition: AnyDefinition): Machine {
-  checkDefinition(definition);
+export function defineMachine(given: object): Machine {
+  const definition = checkDefinition(given);
   collected?.push(definition);
   const { module } = definition;
   if (module === undefined || collected !== undefined) return machineOf(definition);
@@ -186,7 +166,7 @@ function internalField(machine: Machine, name: string): unknown {
   return Reflect.get(machine, name);
 }
 
-/** Returns the definition that was passed to `defineMachine`. */
+/** Returns the definition that was passed to `defineMachine`, with its slices merged into it. */
 export const definitionOf = (machine: Machine): AnyDefinition =>
   internalField(machine, 'definition') as AnyDefinition;
 
@@ -217,162 +197,3 @@ export function collectDefinitions(run: () => void): AnyDefinition[] {
 }
 
 const createOptionNames: OptionNames<CreateMachineOptions> = { store: true };
-
-const optionNames: OptionNames<AnyDefinition> = {
-  module: true,
-  external: true,
-  state: true,
-  schemas: true,
-  commands: true,
-  queries: true,
-  effects: true,
-  timers: true,
-  roles: true,
-  freesMemory: true,
-  migrate: true,
-  sessionEnded: true,
-};
-
-function checkDefinition(definition: AnyDefinition): void {
-  checkOptionNames(definition, optionNames);
-  const { commands, module, queries = {}, schemas = {}, sessionEnded, state } = definition;
-  if (typeof module !== 'string' && Object.hasOwn(definition, 'module'))
-    throw new InvalidOptionError('module', 'expected import.meta.url, or __filename in CommonJS');
-  if (typeof state !== 'object' || state?.kind !== 'on-disk') checkFunction('state', state);
-  if (sessionEnded !== undefined) checkFunction('sessionEnded', sessionEnded);
-  checkHandlers('commands', commands);
-  checkHandlers('queries', queries);
-  checkTable('schemas', schemas, 'schema');
-  for (const [name, schema] of Object.entries(schemas)) {
-    checkHandlerExists(`schemas.${name}`, name, Object.keys({ ...commands, ...queries }));
-    if (Object.hasOwn(commands, name) && Object.hasOwn(queries, name))
-      throw new InvalidOptionError(
-        `schemas.${name}`,
-        'both a command and a query have this name; rename one of them',
-      );
-    if (typeof schema?.['~standard']?.validate !== 'function')
-      throw new InvalidOptionError(
-        `schemas.${name}`,
-        'expected a Standard Schema, such as a Zod schema',
-      );
-  }
-  checkExternal(definition);
-  checkMigrations(definition);
-  checkEffects(definition);
-  checkTimers(definition);
-  checkRoles(definition);
-  checkFreesMemory(definition);
-}
-
-function checkExternal({ external = [] }: AnyDefinition): void {
-  const isName = (name: unknown): boolean =>
-    typeof name === 'string' && /^(@[\w.-]+\/)?[\w-][\w.-]*$/.test(name);
-  if (Array.isArray(external) && external.every(isName)) return;
-  const expected = "expected a list of whole packages, such as ['pino']";
-  throw new InvalidOptionError('external', `${expected}, got ${inspect(external)}`);
-}
-
-/**
- * Throws unless `table` is a plain object. The entries of a map, an array or a class instance would
- * be silently ignored.
- */
-function checkTable(option: string, table: unknown, entry: string): asserts table is object {
-  if (typeof table === 'object' && table !== null) {
-    const prototype = Reflect.getPrototypeOf(table);
-    const isPlain = prototype === null || Reflect.getPrototypeOf(prototype) === null;
-    if (isPlain) return;
-  }
-  throw new InvalidOptionError(option, `expected a plain object with one ${entry} for each name`);
-}
-
-function checkHandlers(option: string, handlers: unknown): void {
-  checkTable(option, handlers, 'function');
-  for (const [name, handler] of Object.entries(handlers)) {
-    checkFunction(`${option}.${name}`, handler);
-    if (name === 'then' || name === 'toJSON') {
-      const caller = name === 'then' ? 'await' : 'JSON.stringify';
-      const reason = `${caller} would call it implicitly; give the handler another name`;
-      throw new InvalidOptionError(`${option}.${name}`, reason);
-    }
-    checkName(`${option}.${name}`, name);
-  }
-}
-
-function checkName(option: string, name: string): void {
-  if (name === '' || !isEncodedLosslessly(name))
-    throw new InvalidOptionError(option, 'the name is empty, or is not well-formed text');
-  if (Buffer.byteLength(name) > nameBytesMax)
-    throw new InvalidOptionError(option, `the name exceeds ${nameBytesMax} bytes`);
-}
-
-function checkFunction(option: string, value: unknown): void {
-  if (typeof value !== 'function')
-    throw new InvalidOptionError(option, `expected a function, got ${typeof value}`);
-  if (!types.isAsyncFunction(value) && !types.isGeneratorFunction(value)) return;
-  const reason =
-    'must be synchronous, because every replica has to run it to the end in log order. ' +
-    'Do the I/O in the caller, and pass its result as an argument';
-  throw new InvalidOptionError(option, reason);
-}
-
-function checkHandlerExists(option: string, name: string, defined: readonly string[]): void {
-  if (defined.includes(name)) return;
-  throw new InvalidOptionError(option, `no handler has this name; ${suggestName(name, defined)}`);
-}
-
-function checkMigrations({ migrate = {} }: AnyDefinition): void {
-  if (typeof migrate !== 'object' || migrate === null)
-    throw new InvalidOptionError('migrate', 'expected functions by version, as in { 2(state) {} }');
-  checkTable('migrate', migrate, 'function');
-  for (const [target, migration] of Object.entries(migrate)) {
-    const option = `migrate.${target}`;
-    checkInteger(option, Number(target), 2, applicationVersionMax);
-    checkFunction(option, migration);
-  }
-}
-
-function checkEffects({ effects = {} }: AnyDefinition): void {
-  checkTable('effects', effects, 'effect()');
-  for (const [name, declared] of Object.entries(effects)) {
-    checkName(`effects.${name}`, name);
-    if (
-      typeof declared !== 'object' ||
-      Object.keys(effect()).some((key) => !(key in (declared ?? {})))
-    ) {
-      const reason = 'expected effect(). Pass the function that runs the effect to startNode';
-      throw new InvalidOptionError(`effects.${name}`, reason);
-    }
-    effect(declared);
-  }
-}
-
-function checkTimers({ commands, timers = {} }: AnyDefinition): void {
-  checkTable('timers', timers, 'timer()');
-  for (const [name, declared] of Object.entries(timers)) {
-    if (declared?.kind !== 'timer') {
-      const reason = 'expected timer(). The command of the same name is what the timer runs';
-      throw new InvalidOptionError(`timers.${name}`, reason);
-    }
-    checkHandlerExists(`timers.${name}`, name, Object.keys(commands));
-  }
-}
-
-function checkRoles({ commands, queries = {}, roles = {} }: AnyDefinition): void {
-  checkTable('roles', roles, 'role');
-  for (const [name, role] of Object.entries(roles)) {
-    checkHandlerExists(`roles.${name}`, name, Object.keys({ ...commands, ...queries }));
-    if (role === 'internal' && Object.hasOwn(queries, name))
-      throw new InvalidOptionError(`roles.${name}`, 'only a command can be internal, not a query');
-    if (role !== 'internal' && (role === undefined || !allRoles.includes(role)))
-      throw new InvalidOptionError(`roles.${name}`, `expected ${allRoles.join(', ')} or internal`);
-    if (role === 'read-only' && Object.hasOwn(commands, name))
-      throw new InvalidOptionError(`roles.${name}`, 'a command needs the role read-write or admin');
-  }
-}
-
-function checkFreesMemory({ commands, freesMemory = [] }: AnyDefinition): void {
-  if (!Array.isArray(freesMemory))
-    throw new InvalidOptionError('freesMemory', "expected names of commands, as in ['remove']");
-  for (const name of freesMemory.map(String))
-    checkHandlerExists(`freesMemory.${name}`, name, Object.keys(commands));
-}

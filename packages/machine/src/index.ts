@@ -18,17 +18,18 @@ export type {
   Call,
   CommandCalls,
   CommandContext,
-  CommandHandlers,
   MachineContext,
   MachineDefinition,
   MigrationContext,
   QueryCallOptions,
   QueryCalls,
-  QueryHandlers,
   Schema,
+  SliceDefinition,
   Watch,
   WatchCalls,
 } from './definition/definition.ts';
+export { defineSlice } from './define-slice.ts';
+export type { Slice } from './definition/inference.ts';
 export type { Invocation } from './codec/machine-codec.ts';
 export type {
   TestEffect,

@@ -21,6 +21,7 @@ export {
   type Commands,
   copyOf,
   defineMachine,
+  defineSlice,
   effect,
   type EffectsOf,
   type Machine,

@@ -1,6 +1,14 @@
 /** The types for `defineMachine`: a state machine's definition, and the calls derived from it. */
 import type { CallOptions, ProposeOptions, ReadLevel, Role, SessionId, Slot } from '@rsl/core';
 import type { OnDisk } from '../storage/store.ts';
+import type {
+  AfterError,
+  CheckedSlices,
+  Given,
+  Infer,
+  TimersWithCommand,
+  WithSlices,
+} from './inference.ts';
 import type { NotPromise } from './synchronous.ts';
 import type { EffectRecorders, Effects } from '../work/effect.ts';
 import type { PendingWorkEditor } from '../work/work-item.ts';
@@ -43,6 +51,8 @@ export interface MigrationContext<E = unknown, T = unknown> extends MachineConte
 /** A validator from any library that implements https://standardschema.dev, such as zod. */
 export interface Schema<Input = unknown, Output = unknown> {
   readonly '~standard': {
+    readonly version?: number;
+    readonly vendor?: string;
     /** Must return its result synchronously. */
     readonly validate: (value: unknown) => SchemaResult<Output> | Promise<SchemaResult<Output>>;
     readonly types?: { readonly input: Input; readonly output: Output } | undefined;
@@ -59,50 +69,101 @@ export type SchemaResult<Output> =
       }[];
     };
 
-/** The command handlers for state `S` and schemas `V`. `args` is the validated argument. */
-export type CommandHandlers<S, V, E = unknown, T = unknown> = {
-  /** If a command has no schema, annotate the type of `args` in its handler. */
-  readonly [name: string]: (state: S, args: never, context: CommandContext<E, T>) => unknown;
-} & {
-  readonly [K in keyof V]?: (
-    state: S,
-    args: V[K] extends Schema<unknown, infer Output> ? Output : never,
-    context: CommandContext<E, T>,
-  ) => unknown;
-} & {
-  readonly [K in keyof T]: (state: S, args: T[K], context: CommandContext<E, T>) => unknown;
-};
+/** What the schema of the handler `K` returns; `never` if there is no such schema in `V`. */
+type OutputOf<V, K> = K extends keyof V
+  ? V[K] extends Schema<unknown, infer Output>
+    ? Output
+    : AfterError
+  : never;
 
-/** The query handlers for state `S` and schemas `V`. `args` is the validated argument. */
-export type QueryHandlers<S, V = unknown> = {
-  /** If a query has no schema, annotate the type of `args` in its handler. */
-  readonly [name: string]: (state: S, args: never) => unknown;
-} & {
-  readonly [K in keyof V]?: (
-    state: S,
-    args: V[K] extends Schema<unknown, infer Output> ? Output : never,
-  ) => unknown;
-};
+/** What the handler `K` of the table `H` may return: anything but a promise. */
+type Synchronous<H, K, R = K extends keyof H ? ResultOf<H[K]> : never> = 0 extends 1 & R // `R` is `any`.
+  ? unknown
+  : [Extract<R, PromiseLike<unknown>>] extends [never]
+    ? unknown
+    : 'a handler must be synchronous, so it cannot be async or return a promise';
 
-/** Turns a handler that returns a promise into a type error. */
-export type Synchronous<H> = {
-  readonly [K in keyof H]: H[K] extends (...args: never) => infer R
-    ? 0 extends 1 & R // True only if `R` is `any`.
-      ? unknown
-      : [Extract<R, PromiseLike<unknown>>] extends [never]
-        ? unknown
-        : 'a handler must be synchronous, so it cannot be async or return a promise'
-    : unknown;
-};
+/**
+ * The handlers and declarations of a slice, or those that a machine has besides its slices.
+ *
+ * `S` is the type of the state. `CN` and `QN` are the names of the commands and the queries. `C`,
+ * `Q` and `V` are the types of `commands`, `queries` and `schemas`. `E` holds the payload types of
+ * `effects`, and `T` the argument types of `timers`. `L` is the type of a machine's `slices`.
+ */
+export interface SliceDefinition<
+  S,
+  CN extends PropertyKey,
+  QN extends PropertyKey,
+  C,
+  Q,
+  V,
+  E,
+  T,
+  L = unknown,
+> {
+  /**
+   * Validators for the arguments of commands and queries, by name. A replica runs the validator
+   * before a command enters the log or a query runs, also for a watch. An invalid call fails with
+   * RSL_INVALID_ARGUMENT, and one that is too expensive to check with RSL_COMMAND_TOO_LARGE.
+   */
+  readonly schemas?: Infer<V> &
+    NoInfer<{
+      readonly [K in keyof V]: K extends CN | QN ? Schema : 'no command or query has this name';
+    }>;
+  /**
+   * The functions that change the state: `(state, args, context) => result`. Throw an
+   * ApplicationError to give the caller an error. Each call is a transaction: if it throws, its
+   * changes, effects and timers are undone. Without a schema or a timer, annotate `args`.
+   */
+  readonly commands?: Infer<C> & {
+    readonly [K in CN]: (
+      state: Given<S>,
+      args: Given<OutputOf<V, K> | (K extends keyof T ? T[K] : never)>,
+      context: Given<CommandContext<WithSlices<E, L, 'effects'>, WithSlices<T, L, 'timers'>>>,
+    ) => Synchronous<C, K>;
+  };
+  /** The functions that read the state: `(state, args) => result`. They cannot change it. */
+  readonly queries?: Infer<Q> & {
+    readonly [K in QN]: (state: Given<S>, args: Given<OutputOf<V, K>>) => Synchronous<Q, K>;
+  };
+  /**
+   * The side effects that commands and hooks can record, as in `{ sendEmail: effect<Email>() }`.
+   */
+  readonly effects?: Effects<E>;
+  /**
+   * The commands that handlers can schedule, as in `{ release: timer<string>() }`. Several slices
+   * can list the same timer or effect, if they import one declaration of it.
+   */
+  readonly timers?: { readonly [K in keyof T]: Timer<T[K]> };
+  /**
+   * The role that a remote client needs for a command or query, as in `{ reset: 'admin' }`. By
+   * default a command needs `read-write`, and a query `read-only`. No client may call a command
+   * that is `internal`, such as one that is meant for a timer. Local calls are not checked.
+   */
+  readonly roles?: NoInfer<{ readonly [K in CN | QN]?: Role | 'internal' }>;
+  /**
+   * The commands that free memory, as in `['remove', 'clear']`. While a member is running out of
+   * heap, a `startNode` group refuses all other commands with RSL_HEAP_FULL.
+   */
+  readonly freesMemory?: readonly NoInfer<CN>[];
+}
 
 /**
  * The argument of `defineMachine`. Every function in it must be synchronous and deterministic: it
- * may depend only on its arguments.
- *
- * `S` is the type of the state. `C`, `Q` and `V` are the types of `commands`, `queries` and
- * `schemas`. `E` holds the payload types of `effects`, and `T` the argument types of `timers`.
+ * may depend only on its arguments. It needs `commands` or `slices`. `SliceDefinition` describes
+ * the type parameters.
  */
-export interface MachineDefinition<S, C, Q, V, E = unknown, T = unknown> {
+export interface MachineDefinition<
+  S,
+  CN extends PropertyKey,
+  QN extends PropertyKey,
+  C,
+  Q,
+  V,
+  E,
+  T,
+  L,
+> extends SliceDefinition<S, CN, QN, C, Q, V, E, T, L> {
   /**
    * `import.meta.url`, or the path of the file that calls `defineMachine`. Each node keeps a copy
    * of that module and of everything that it imports, so that you can edit it and deploy; see
@@ -122,47 +183,30 @@ export interface MachineDefinition<S, C, Q, V, E = unknown, T = unknown> {
    */
   readonly state: (() => S) | OnDisk<S>;
   /**
-   * Validators for the arguments of commands and queries, by name. A replica runs the validator
-   * before a command enters the log or a query runs, also for a watch. An invalid call fails with
-   * RSL_INVALID_ARGUMENT, and one that is too expensive to check with RSL_COMMAND_TOO_LARGE.
+   * The results of `defineSlice`, as in `{ orders, invoices }`. The machine gets their handlers,
+   * timers and effects under the same names, which must not clash. The keys appear only in errors.
    */
-  readonly schemas?: V;
-  /**
-   * The functions that change the state: `(state, args, context) => result`. Throw an
-   * ApplicationError to give the caller an error. Each call is a transaction: if it throws, its
-   * changes, effects and timers are undone.
-   */
-  readonly commands: C & Synchronous<C>;
-  /** The functions that read the state: `(state, args) => result`. They cannot change it. */
-  readonly queries?: Q & Synchronous<Q>;
-  /**
-   * The side effects that commands and hooks can record, as in `{ sendEmail: effect<Email>() }`.
-   */
-  readonly effects?: Effects<E>;
+  readonly slices?: Infer<L> & NoInfer<CheckedSlices<L, S, CN | QN, keyof T & CN>>;
   /** The commands that handlers can schedule, as in `{ release: timer<string>() }`. */
-  readonly timers?: { readonly [K in keyof T]: Timer<T[K]> };
-  /**
-   * The role that a remote client needs for a command or query, as in `{ reset: 'admin' }`. By
-   * default a command needs `read-write`, and a query `read-only`. No client may call a command
-   * that is `internal`, such as one that is meant for a timer. Local calls are not checked.
-   */
-  readonly roles?: {
-    readonly [K in NoInfer<keyof C | (string extends keyof Q ? never : keyof Q)>]?:
-      | Role
-      | 'internal';
-  };
-  /**
-   * The commands that free memory, as in `['remove', 'clear']`. While a member is running out of
-   * heap, a `startNode` group refuses all other commands with RSL_HEAP_FULL.
-   */
-  readonly freesMemory?: readonly NoInfer<keyof C & string>[];
+  readonly timers?: { readonly [K in keyof T]: Timer<T[K]> } & NoInfer<{
+    readonly [K in Exclude<
+      keyof T,
+      CN | TimersWithCommand<L[keyof L]>
+    >]: 'no command has this name';
+  }>;
   /**
    * Changes existing data in place, when the group switches to this code. Number the migrations 2,
    * 3 and so on; the group runs those that it has not run yet, as one transaction. If one throws,
    * the group keeps its previous release. A new group runs them only if its state is on disk.
    */
   readonly migrate?: Readonly<
-    Record<number, (state: S, context: MigrationContext<NoInfer<E>, NoInfer<T>>) => NotPromise>
+    Record<
+      number,
+      (
+        state: S,
+        context: Given<MigrationContext<WithSlices<E, L, 'effects'>, WithSlices<T, L, 'timers'>>>,
+      ) => NotPromise
+    >
   >;
   /**
    * Runs when a session is closed or expires, so that state tied to it can be deleted. A call that
@@ -171,19 +215,42 @@ export interface MachineDefinition<S, C, Q, V, E = unknown, T = unknown> {
   readonly sessionEnded?: (
     state: S,
     session: SessionId,
-    context: MachineContext<NoInfer<E>, NoInfer<T>>,
+    context: Given<MachineContext<WithSlices<E, L, 'effects'>, WithSlices<T, L, 'timers'>>>,
   ) => NotPromise;
 }
 
-/** A definition whose types have been erased, as the library uses it. */
-export type AnyDefinition = MachineDefinition<
-  unknown,
-  Readonly<Record<string, (state: unknown, args: unknown, context: CommandContext) => unknown>>,
-  Readonly<Record<string, (state: unknown, args: unknown) => unknown>>,
-  Readonly<Record<string, Schema>>,
-  Record<string, unknown>,
-  Record<string, unknown>
->;
+type ByName<Value> = Readonly<Record<string, Value>>;
+
+/** A slice's definition whose types have been erased. */
+export interface AnySliceDefinition {
+  readonly schemas?: ByName<Schema>;
+  readonly commands?: ByName<(state: unknown, args: unknown, context: CommandContext) => unknown>;
+  readonly queries?: ByName<(state: unknown, args: unknown) => unknown>;
+  readonly effects?: Effects<Record<string, unknown>>;
+  readonly timers?: ByName<Timer>;
+  readonly roles?: ByName<Role | 'internal' | undefined>;
+  readonly freesMemory?: readonly string[];
+}
+
+/** A definition whose slices have been merged and whose types erased, as the library uses it. */
+export interface AnyDefinition
+  extends AnySliceDefinition,
+    Omit<
+      MachineDefinition<
+        unknown,
+        string,
+        string,
+        unknown,
+        unknown,
+        unknown,
+        ByName<unknown>,
+        ByName<unknown>,
+        unknown
+      >,
+      keyof AnySliceDefinition | 'slices'
+    > {
+  readonly commands: NonNullable<AnySliceDefinition['commands']>;
+}
 
 /** A call of a command or query: its name and its argument. */
 export interface Invocation {
@@ -214,15 +281,20 @@ export type ArgumentOf<H> = H extends (state: never, ...rest: infer P) => unknow
   : never;
 
 /** The type of a handler's result. */
-export type ResultOf<H> = H extends (...args: never) => infer R ? R : never;
+export type ResultOf<H> = H extends (...args: never) => infer R ? R : AfterError;
+
+/** What a caller passes to the handler `H` of the name `K`: its schema's input, if `V` has one. */
+type InputOf<H, V, K> = K extends keyof V
+  ? V[K] extends Schema<infer Input, infer Output>
+    ? H extends (state: never, args: Output, context: never) => unknown
+      ? Input
+      : AfterError
+    : AfterError
+  : ArgumentOf<H>;
 
 /** The functions that call the command handlers `C`, whose schemas are `V`. */
 export type CommandCalls<C, V> = {
-  readonly [K in keyof C]: Call<
-    K extends keyof V ? (V[K] extends Schema<infer Input> ? Input : never) : ArgumentOf<C[K]>,
-    ResultOf<C[K]>,
-    ProposeOptions
-  >;
+  readonly [K in keyof C]: Call<InputOf<C[K], V, K>, ResultOf<C[K]>, ProposeOptions>;
 };
 
 /**
@@ -257,9 +329,5 @@ export type WatchCalls<Q> = {
 
 /** The functions that call the query handlers `Q`, whose schemas are `V`. */
 export type QueryCalls<Q, V = unknown> = {
-  readonly [K in keyof Q]: Call<
-    K extends keyof V ? (V[K] extends Schema<infer Input> ? Input : never) : ArgumentOf<Q[K]>,
-    ResultOf<Q[K]>,
-    QueryCallOptions
-  >;
+  readonly [K in keyof Q]: Call<InputOf<Q[K], V, K>, ResultOf<Q[K]>, QueryCallOptions>;
 };

@@ -38,4 +38,4 @@ export interface Timers<T = unknown> {
  * with an argument of type `Args`, as in `{ release: timer<string>() }`. Each timer runs once, as a
  * transaction of its own. One that throws is undone and set aside; see docs/guide/effects.md.
  */
-export const timer = <Args = void>(): Timer<Args> => Object.freeze({ kind: 'timer' });
+export const timer = <Args = void>(): Timer<NoInfer<Args>> => Object.freeze({ kind: 'timer' });
