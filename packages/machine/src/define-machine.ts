@@ -10,7 +10,7 @@ import type {
   QueryCalls,
   WatchCalls,
 } from './definition/definition.ts';
-import type { AfterError, WithSlices } from './definition/inference.ts';
+import type { AfterError, Given, WithSlices } from './definition/inference.ts';
 import type { Invocation } from './codec/machine-codec.ts';
 import {
   type LoadedRelease,
@@ -99,15 +99,15 @@ export function defineMachine<
   S,
   CN extends PropertyKey = never,
   QN extends PropertyKey = never,
-  C = Record<CN, AfterError>,
-  Q = Record<QN, AfterError>,
+  C = { [K in CN]: AfterError },
+  Q = { [K in QN]: AfterError },
   V = Record<never, never>,
   E = Record<never, never>,
   T = Record<never, never>,
   L = Record<never, never>,
 >(
   definition: MachineDefinition<S, CN, QN, C, Q, V, E, T, L>,
-): NoInfer<
+): Given<
   Machine<
     S,
     WithSlices<CommandCalls<C, V>, L, 'commands'>,

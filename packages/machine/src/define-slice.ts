@@ -1,7 +1,7 @@
 /** `defineSlice`: a part of a machine's definition, which can have a file of its own. */
 import { checkSlice } from './definition/check-definition.ts';
 import type { CommandCalls, QueryCalls, SliceDefinition } from './definition/definition.ts';
-import type { AfterError, Slice } from './definition/inference.ts';
+import type { AfterError, Given, Slice } from './definition/inference.ts';
 import type { OnDisk } from './storage/store.ts';
 
 /**
@@ -17,15 +17,15 @@ export function defineSlice<
   S,
   CN extends PropertyKey = never,
   QN extends PropertyKey = never,
-  C = Record<CN, AfterError>,
-  Q = Record<QN, AfterError>,
+  C = { [K in CN]: AfterError },
+  Q = { [K in QN]: AfterError },
   V = Record<never, never>,
   E = Record<never, never>,
   T = Record<never, never>,
 >(
   state: (() => S) | OnDisk<S>,
   definition: SliceDefinition<S, CN, QN, C, Q, V, E, T>,
-): NoInfer<Slice<S, CommandCalls<C, V>, QueryCalls<Q, V>, E, T>>;
+): Given<Slice<S, CommandCalls<C, V>, QueryCalls<Q, V>, E, T>>;
 export function defineSlice(state: unknown, definition: object): Slice {
   checkSlice(state, definition);
   return Object.freeze({ kind: 'slice', definition });

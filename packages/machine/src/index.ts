@@ -65,3 +65,6 @@ export type {
 } from './work/failed-work.ts';
 export { type Schedulers, type Timer, timer, type TimerId, type Timers } from './work/timer.ts';
 export { type OnDisk, onDisk, type Store } from './storage/store.ts';
+
+// With `declaration: true`, the compiler names these in the inferred types of a user's exports.
+export type { CallOptions, CommandCodec, ProposeOptions } from '@rsl/core';

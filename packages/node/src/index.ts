@@ -33,8 +33,6 @@ export {
   timer,
   type TimerId,
 } from '@rsl/machine';
-// The compiler names these in the declaration of a machine that an application exports.
-export type { CommandCalls, QueryCalls } from '@rsl/machine';
 export { enableLookupProcess, type TlsOptions } from '@rsl/transport-tcp';
 export type { MemberAddresses } from './addresses.ts';
 export { type AdminConnection, connectAdmin } from './administration/connect-admin.ts';
@@ -45,3 +43,55 @@ export { startHost } from './host/start-host.ts';
 export { withReleases } from './releases/release-copies.ts';
 export { startNode } from './startup/start-node.ts';
 export { createSnapshot, restoreBackup, rewriteSnapshot } from './storage/initial-state.ts';
+
+// With `declaration: true`, the compiler names these in the inferred types of an application's
+// exports. Under pnpm, the application cannot import them from the packages that declare them.
+export type { Client, ClientServer, Users } from '@rsl/client';
+export type { LaggingMember } from '@rsl/config-change';
+export type {
+  Alarm,
+  CallOptions,
+  ExecutedSlot,
+  GroupSettings,
+  Logger,
+  Member,
+  ProposeOptions,
+  Replica,
+  ReplicaId,
+  ReplicaMetrics,
+  ReplicaStatus,
+  Role,
+  Slot,
+  StopVerdict,
+} from '@rsl/core';
+export type { SnapshotMeta } from '@rsl/core/protocol';
+export type {
+  CommandCalls,
+  Effect,
+  Effects,
+  FailingEffect,
+  FailingEffects,
+  Invocation,
+  MachineInstance,
+  OnDisk,
+  QueryCallOptions,
+  QueryCalls,
+  SetAside,
+  SetAsideWork,
+  Slice,
+  TestEffect,
+  TestMachine,
+  TestSession,
+  TestTimer,
+  Timer,
+  Watch,
+  WatchCalls,
+  WorkStore,
+} from '@rsl/machine';
+export type { SavedSnapshot, SnapshotOperation, Snapshots } from '@rsl/snapshot';
+export type { RestoredBackup } from '@rsl/snapshot/offline';
+export type { TlsStatus } from '@rsl/transport-tcp';
+export type { NodeMachine, NodeSession } from './api.ts';
+export type { Members } from './membership/members.ts';
+export type { GroupOverview } from './monitor/overview.ts';
+export type { Backup } from './storage/backup.ts';

@@ -26,7 +26,11 @@ export type {
   ClientNetworkUnderTest,
 } from './conformance/client-transport-fixture.ts';
 export { transportCases } from './conformance/transport-cases.ts';
-export type { TransportUnderTest, TransportFactory } from './conformance/transport-fixture.ts';
+export type {
+  TransportCase,
+  TransportUnderTest,
+  TransportFactory,
+} from './conformance/transport-fixture.ts';
 export {
   failingLogStoreCases,
   fullDiskLogCases,
@@ -56,3 +60,13 @@ export {
   type StateMachineFactory,
   stateMachineCases,
 } from './conformance/state-machine-cases.ts';
+
+// With `declaration: true`, the compiler names these in the inferred types of a user's exports.
+export type { Factory } from '@rsl/core';
+export type {
+  LogStore,
+  OpenContext,
+  ProcessContext,
+  SnapshotStore,
+  Transport,
+} from '@rsl/core/protocol';

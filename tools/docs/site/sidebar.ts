@@ -14,7 +14,7 @@ const sections = {
   Reference: 'contents comparison reference/glossary reference/errors reference/limits reference/',
   'Reference: concepts': `concepts/state-machines concepts/consensus concepts/calls
     concepts/storage concepts/`,
-  'Reference: building': `reference/machines guide/effects guide/locks guide/queues
+  'Reference: building': `reference/machines guide/slices guide/effects guide/locks guide/queues
     guide/large-state guide/many-groups guide/testing
     guide/redis-clients
     guide/bullmq

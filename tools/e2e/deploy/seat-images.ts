@@ -18,7 +18,7 @@ export async function buildSeatImages(images: Images, directory: string): Promis
   await run(['sh', '-c', 'npm install --no-audit --no-fund ./*.tgz'], { cwd });
   // As with Docker, the second build reuses the layer with the dependencies.
   await images.build('seats:1', '--layers', cwd);
-  editFile(join(cwd, 'theater.ts'), /^ {4}book\(.*\n/m, '$&email = email.toLowerCase();\n');
+  editFile(join(cwd, 'booking.ts'), /^ {4}book\(.*\n/m, '$&email = email.toLowerCase();\n');
   await images.build('seats:2', '--layers', cwd);
 }
 

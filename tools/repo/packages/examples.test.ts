@@ -38,7 +38,8 @@ test('the custom log store fits in 150 lines, excluding its table', () => {
 });
 
 test('the machine, effects and API of the seat reservation service fit in 120 lines', () => {
-  const files = ['theater', 'effects', 'api'].map((name) => `examples/seat-reservation/${name}.ts`);
+  const names = ['state', 'holding', 'booking', 'theater', 'effects', 'api'];
+  const files = names.map((name) => `examples/seat-reservation/${name}.ts`);
   const lines = files.flatMap((path) => source.read(path).trimEnd().split('\n'));
   expect(lines.length).toBeLessThanOrEqual(120);
 });

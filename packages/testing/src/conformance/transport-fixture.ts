@@ -177,6 +177,7 @@ export class TransportFixture {
   }
 }
 
+/** One of the `transportCases`. */
 export type TransportCase = ConformanceCase<TransportFactory>;
 
 export function defineCase(
