@@ -77,11 +77,13 @@ type OutputOf<V, K> = K extends keyof V
   : never;
 
 /** What the handler `K` of the table `H` may return: anything but a promise. */
-type Synchronous<H, K, R = K extends keyof H ? ResultOf<H[K]> : never> = 0 extends 1 & R // `R` is `any`.
-  ? unknown
-  : [Extract<R, PromiseLike<unknown>>] extends [never]
+type Synchronous<H, K> = K extends keyof H
+  ? 0 extends 1 & ResultOf<H[K]> // True only if the result is `any`.
     ? unknown
-    : 'a handler must be synchronous, so it cannot be async or return a promise';
+    : [Extract<ResultOf<H[K]>, PromiseLike<unknown>>] extends [never]
+      ? unknown
+      : 'a handler must be synchronous, so it cannot be async or return a promise'
+  : unknown;
 
 /**
  * The handlers and declarations of a slice, or those that a machine has besides its slices.

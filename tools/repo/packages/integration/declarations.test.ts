@@ -59,7 +59,8 @@ async function resultsOf(name: string): Promise<string> {
   const entryPoint = (await import(join(root, 'packages', name, 'src/index.ts'))) as object;
   return `
     import * as library from '@rsl/${name}';
-    type Result<F> = F extends (...args: never) => infer R ? Awaited<R> : F extends { prototype: infer P } ? P : F;
+    type Result<F> = F extends (...args: never) => infer R ? Awaited<R>
+      : F extends { prototype: infer P } ? P : F;
     declare function resultOf<F>(value: F): Result<F>;
     declare function membersOf<X>(value: X): { [K in keyof X]: Result<X[K]> };
     ${Object.keys(entryPoint)
@@ -71,9 +72,11 @@ const machineIn = (name: string): string => `
   import { defineMachine, defineSlice, effect, testMachine, timer } from '@rsl/${name}';
   declare const schema: { '~standard': { validate(value: unknown): { value: string } } };
   export const state = () => ({ owners: new Map<string, bigint>() });
-  export const declared = { effects: { mail: effect<string>() }, timers: { expire: timer<string>() } };
+  export const effects = { mail: effect<string>() };
+  export const timers = { expire: timer<string>() };
   export const slice = defineSlice(state, {
-    ...declared,
+    effects,
+    timers,
     schemas: { open: schema },
     commands: {
       open: (_state, id, { timers }) => timers.after(1).expire(id),
