@@ -15,6 +15,10 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
     deposit: { id: `account ${i}`, amount: BigInt(i) },
     transfer: { from: 'anna', to: 'ben', amount: i },
   }),
+  billing: (i) => ({
+    subscribe: { email: `user${i}@example.com`, price: i },
+    charge: `user${i - 1}@example.com`,
+  }),
   blocker: () => ({ block: 0 }),
   counter: (i) => ({ reset: undefined, add: i }),
   counters: (i) => ({ increment: `key ${i % 5}` }),
