@@ -18,17 +18,18 @@ export type {
   Call,
   CommandCalls,
   CommandContext,
-  CommandHandlers,
   MachineContext,
   MachineDefinition,
   MigrationContext,
   QueryCallOptions,
   QueryCalls,
-  QueryHandlers,
   Schema,
+  SliceDefinition,
   Watch,
   WatchCalls,
 } from './definition/definition.ts';
+export { defineSlice } from './define-slice.ts';
+export type { Slice } from './definition/inference.ts';
 export type { Invocation } from './codec/machine-codec.ts';
 export type {
   TestEffect,
@@ -64,3 +65,6 @@ export type {
 } from './work/failed-work.ts';
 export { type Schedulers, type Timer, timer, type TimerId, type Timers } from './work/timer.ts';
 export { type OnDisk, onDisk, type Store } from './storage/store.ts';
+
+// With `declaration: true`, the compiler names these in the inferred types of a user's exports.
+export type { CallOptions, CommandCodec, ProposeOptions } from '@rsl/core';
