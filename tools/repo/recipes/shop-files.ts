@@ -175,7 +175,7 @@ async function main() {
 }
 void main();`;
 
-/** Returns a machine that uses Immer, after the statements in `head`, and a program that runs it. */
+/** Returns a machine that starts with `head` and uses Immer, and a program that runs it. */
 export const immerFiles = (name: string, head: string) => ({
   [`${name}-machine.js`]: `${head}
 import { defineMachine } from '@rsl/node';

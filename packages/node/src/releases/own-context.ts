@@ -1,6 +1,6 @@
 /**
- * Finds the `vm` context in which a test runner such as Jest has loaded this library. A copy must be
- * compiled there too, or its `[]` would not be an instance of the `Array` that it is given.
+ * Finds the `vm` context in which a test runner such as Jest has loaded this library. A copy must
+ * be compiled there too, or its `[]` would not be an instance of the `Array` that it is given.
  */
 import vm from 'node:vm';
 
