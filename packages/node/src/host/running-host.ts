@@ -1,5 +1,6 @@
 /** Implements the public `RslHost` interface, and orders the calls that concern one group. */
 import { EventEmitter, once } from 'node:events';
+import { combineTlsControls } from '@rsl/client/internal';
 import { type CloseOptions, type Factory, type ReplicaId, RslError } from '@rsl/core';
 import { checkGroup } from '@rsl/core/internal';
 import { checkOptionNames, type LogStore, realTimers } from '@rsl/core/protocol';
@@ -7,7 +8,6 @@ import type { OpenSharedLog } from '@rsl/log-file';
 import type { RestoredBackup } from '@rsl/snapshot/offline';
 import type { TlsControl } from '@rsl/transport-tcp';
 import type { NodeMachine, RslNode } from '../api.ts';
-import { combineTlsControls } from '../startup/network.ts';
 import { checkCloseOptions, reloadUsers, type RunningNode } from '../running/running-node.ts';
 import { assembleNode, type SharedParts } from '../startup/start-node.ts';
 import type { HostedNodeOptions, HostedRestoreOptions, HostEvents, RslHost } from './api.ts';
