@@ -169,16 +169,9 @@ export function createEngine(
   };
   const codecs = { snapshots: snapshots?.codec, configChange: configChange?.codec };
   const common = { group, self, limits, timings, clock, logger, peers, runId, codecs };
-  const state = {
-    log,
-    recovered,
-    skipPlan,
-    support,
-    userData,
-    electionState,
-    createProtocolFactory,
-  };
-  return new LocalEngine({ ...common, ...deps, ...state, detectSuspends: lease !== undefined });
+  const state = { log, recovered, skipPlan, support, userData, electionState };
+  const detectSuspends = lease !== undefined;
+  return new LocalEngine({ ...common, ...deps, ...state, createProtocolFactory, detectSuspends });
 }
 
 /**

@@ -73,7 +73,7 @@ export class HandlerTable {
 
   constructor(definition: AnyDefinition, kind: 'command' | 'query') {
     this.#kind = kind;
-    const { commands = {}, queries = {} } = definition;
+    const { commands, queries = {} } = definition;
     const [handlers, others] = kind === 'command' ? [commands, queries] : [queries, commands];
     this.#otherNames = Object.keys(others);
     const schemas = new Map(Object.entries(definition.schemas ?? {}));

@@ -29,6 +29,7 @@ const bank = defineMachine({
     noParameters: () => 'text' as const,
     onlyContext: (_s, _, { now }) => now,
     optional: (_s, n?: number) => n,
+    // oxlint-disable-next-line typescript/no-useless-default-assignment -- A caller may omit `n`.
     withDefault: (_s, n: number = 1) => n,
     nothing(_s, _id: string) {},
     zod(_s, args) {

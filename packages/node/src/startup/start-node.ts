@@ -64,6 +64,7 @@ export function startNode<M extends NodeMachine>(
   options: NodeOptions<M> | LocalNodeOptions<M>,
 ): Promise<RslNode<M>>;
 export async function startNode(options: NodeOptions | LocalNodeOptions): Promise<unknown> {
+  checkNextTick();
   return assembleNode(completeOptions(options));
 }
 
@@ -88,7 +89,6 @@ export async function assembleNode(
   start = startReplica,
 ): Promise<RunningNode> {
   const members = checkNodeOptions(options);
-  checkNextTick();
   checkNoDuplicateCore({ ...options }); // All options must use the same copy of @rsl/core.
   const { clock = shared?.clock, dataDir, effects, group = defaultGroup, id, listen } = options;
   const logger = resolveLogger(options.logger, group, id);

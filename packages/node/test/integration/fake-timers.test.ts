@@ -61,7 +61,7 @@ test('the time, timers and effects of a node follow the real clock', async () =>
     effects: { report: effect<number>() },
     commands: {
       start: (_, __: undefined, { timeMs, timers }) => void timers.after(10).ring(timeMs),
-      ring: (_, startMs: number, { effects }) => void effects.report(startMs),
+      ring: (_, startMs: number, { effects }) => effects.report(startMs),
     },
   });
   const [group, beforeMs] = [await TestGroup.create(1), Date.now()];
@@ -102,10 +102,10 @@ test("a fake of the nextTick that Node's sockets need is refused at once", async
     code: 'RSL_UNSUPPORTED_ENVIRONMENT',
     message: expect.stringMatching(/toFake/),
   };
-  // The test runner itself needs a `nextTick` that works.
-  const { nextTick } = process;
-  process.nextTick = Object.assign(nextTick.bind(process), { clock: {} });
-  onTestFinished(() => void (process.nextTick = nextTick));
+  // The test runner itself needs a `nextTick` that works, so it only gets the mark of a fake.
+  const nextTick: object = Reflect.get(process, 'nextTick');
+  Reflect.set(nextTick, 'clock', {});
+  onTestFinished(() => void Reflect.deleteProperty(nextTick, 'clock'));
   await expect(group.start(1, [1])).rejects.toMatchObject(expected);
   await expect(startHost(hostOptions as never)).rejects.toMatchObject(expected);
   expect(() => connect({ machine, addresses: [group.address(1)] })).toThrow(/toFake/);
