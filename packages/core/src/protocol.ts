@@ -114,7 +114,7 @@ export { hasRole, roles } from './api/roles.ts';
 export { createOpenContext } from './options/open-context.ts';
 export { checkInteger } from './options/check-integer.ts';
 export { jsRuntime } from './system/js-runtime.ts';
-export { checkNextTick, realTimers } from './system/real-timers.ts';
+export { checkRealTimers, realTimers } from './system/real-timers.ts';
 export { resolveLogger } from './system/stderr-logger.ts';
 export { systemClock } from './system/system-clock.ts';
 export { encodeCheckedJson, parseCheckedJson } from './system/checked-json.ts';

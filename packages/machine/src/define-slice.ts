@@ -27,6 +27,5 @@ export function defineSlice<
   definition: SliceDefinition<S, CN, QN, C, Q, V, E, T>,
 ): Given<Slice<S, CommandCalls<C, V>, QueryCalls<Q, V>, E, T>>;
 export function defineSlice(state: unknown, definition: object): Slice {
-  checkSlice(state, definition);
-  return Object.freeze({ kind: 'slice', definition });
+  return Object.freeze({ kind: 'slice', definition: checkSlice(state, definition) });
 }

@@ -29,7 +29,7 @@ export type {
   WatchCalls,
 } from './definition/definition.ts';
 export { defineSlice } from './define-slice.ts';
-export type { Slice } from './definition/inference.ts';
+export type { Given, Slice, WithSlices } from './definition/inference.ts';
 export type { Invocation } from './codec/machine-codec.ts';
 export type {
   TestEffect,

@@ -70,6 +70,7 @@ export type {
   Effects,
   FailingEffect,
   FailingEffects,
+  Given,
   Invocation,
   MachineInstance,
   OnDisk,
@@ -85,6 +86,7 @@ export type {
   Timer,
   Watch,
   WatchCalls,
+  WithSlices,
   WorkStore,
 } from '@rsl/machine';
 export type { SavedSnapshot, SnapshotOperation, Snapshots } from '@rsl/snapshot';

@@ -3,6 +3,7 @@
  * own `quick_check` cannot be paused or interrupted, which matters for a file of gigabytes.
  */
 import { statSync } from 'node:fs';
+import { realTimers } from '@rsl/core/protocol';
 import Database from 'better-sqlite3';
 import { walBytesOf } from './checkpointer.ts';
 import { codeOf, isFileFault } from './errors.ts';
@@ -42,7 +43,7 @@ export class DamageScanner {
   }
 
   stop(): void {
-    clearTimeout(this.#timer);
+    realTimers.clearTimeout(this.#timer);
     this.#steps?.return(undefined);
     this.#steps = undefined;
   }
@@ -58,7 +59,7 @@ export class DamageScanner {
     const commitsMax = (commitsPerSecondMax * Math.max(ms, restMsMin)) / 1_000;
     const onRested = (): void =>
       this.#commits > commitsMax ? this.#rest(restMsMin) : this.#read();
-    this.#timer = setTimeout(onRested, ms).unref();
+    this.#timer = realTimers.setTimeout(onRested, ms).unref();
   }
 
   #read(): void {
@@ -76,7 +77,7 @@ export class DamageScanner {
     }
     this.#spentMs += performance.now() - startMs;
     if (isDone) this.#endScan();
-    else this.#timer = setTimeout(() => this.#read(), pauseMs).unref();
+    else this.#timer = realTimers.setTimeout(() => this.#read(), pauseMs).unref();
   }
 }
 

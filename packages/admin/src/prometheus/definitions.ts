@@ -171,11 +171,16 @@ export const scalars: Readonly<Record<string, ScalarDefinition>> = {
   rsl_peer_lag_slots: {
     help: 'Decided slots that the member has not executed. Only the leader exports this.',
     label: 'peer',
-    read: ({ dispatchedThrough, members, self }) =>
+    read: ({ dispatchedThrough, initialSlot, members, self }) =>
       members.flatMap(({ id, progress: { executedThrough } = {} }) =>
         id === self || executedThrough === undefined
           ? []
-          : [[id, Math.max(0, dispatchedThrough - executedThrough)] as const],
+          : [
+              [
+                id,
+                Math.max(0, dispatchedThrough - Math.max(executedThrough, initialSlot)),
+              ] as const,
+            ],
       ),
   },
   rsl_first_slot: { help: 'The oldest slot in the log.', read: ({ firstSlot }) => firstSlot },

@@ -5,8 +5,9 @@ import { pipeline } from 'node:stream/promises';
 import { InvalidOptionError, isRslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import { readSavedItems, walkSavedState } from '@rsl/machine/internal';
-import { checkNoLaterSlots } from '@rsl/node/internal';
+import { checkNoLaterSlots, readLocation } from '@rsl/node/internal';
 import { type BackupContent, readBackup } from '@rsl/snapshot/offline';
+import { onExitSignal } from '../common/on-exit-signal.ts';
 import { printJson, printToStderr, programName } from '../common/output.ts';
 import { showOfflineProgress, withProgress } from '../common/progress.ts';
 import { importSqliteStore, sqliteFileIn } from './sqlite-store.ts';
@@ -16,7 +17,10 @@ export async function exportBackup(
   backup: string,
   { sqlite }: { readonly sqlite?: string },
 ): Promise<void> {
-  await checkNoLaterSlots(backup, 'a new backup from `rsl backup` or `rsl replay --to`');
+  const remedy = 'a new backup from `rsl backup` or `rsl replay --to`';
+  if (readLocation(backup) !== undefined)
+    throw new InvalidOptionError('backup', `${backup} is a data directory; export ${remedy}`);
+  await checkNoLaterSlots(backup, remedy);
   const run = (): Promise<void> =>
     readBackup({ backup, onProgress: showOfflineProgress }, (content) =>
       sqlite === undefined ? printState(content) : writeDatabase(content, resolve(sqlite)),
@@ -67,6 +71,8 @@ async function writeDatabase(content: BackupContent, file: string): Promise<void
   const createStore = await importSqliteStore('--sqlite');
   mkdirSync(dirname(file), { recursive: true });
   const scratch = mkdtempSync(`${file}.partial-`);
+  const removeScratch = (): void => rmSync(scratch, { recursive: true, force: true });
+  const cancelCleanUp = onExitSignal(removeScratch);
   const store = createStore(scratch);
   try {
     const { slot, version } = content;
@@ -79,7 +85,8 @@ async function writeDatabase(content: BackupContent, file: string): Promise<void
     renameSync(sqliteFileIn(scratch), file);
   } finally {
     await store.close?.();
-    rmSync(scratch, { recursive: true, force: true });
+    removeScratch();
+    cancelCleanUp();
   }
   printJson({ ...summaryOf(content), location: file });
 }

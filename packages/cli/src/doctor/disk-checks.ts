@@ -9,13 +9,13 @@ import { inspectSnapshots } from '@rsl/snapshot/inspect';
 import { findNonlocalStorage, freeBytesOf, removeFileSync } from '@rsl/platform';
 import { formatBytes } from '../common/format.ts';
 import { sourceFilesOf } from '../common/offline-log.ts';
+import { onExitSignal } from '../common/on-exit-signal.ts';
 import { type DoctorSettings, type Finding, gradeMeasurement, skipped, warn } from './finding.ts';
 
 const blockBytes = 4_096;
 const samplesMax = 200;
 const measureMsMax = 1_000;
 const goodFsyncMsMax = 10;
-const exitSignals = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const;
 
 const noDataDirectory = skipped('no data directory is given', 'pass --data');
 
@@ -52,11 +52,7 @@ async function measureFsync(directory: string): Promise<readonly number[]> {
   // Delete the file only at the end, because some file systems do not sync a deleted file.
   const file = join(directory, `.rsl-doctor-${randomUUID()}`);
   const descriptor = fs.openSync(file, 'wx', 0o600);
-  const onSignal = (signal: NodeJS.Signals): void => {
-    removeFileSync(file);
-    process.kill(process.pid, signal);
-  };
-  for (const signal of exitSignals) process.once(signal, onSignal);
+  const cancelCleanUp = onExitSignal(() => removeFileSync(file));
   try {
     fs.writeFileSync(descriptor, Buffer.alloc(samplesMax * blockBytes));
     fs.fsyncSync(descriptor);
@@ -74,7 +70,7 @@ async function measureFsync(directory: string): Promise<readonly number[]> {
   } finally {
     fs.closeSync(descriptor);
     removeFileSync(file);
-    for (const signal of exitSignals) process.off(signal, onSignal);
+    cancelCleanUp();
   }
 }
 

@@ -59,6 +59,7 @@ test('prints the state, timers and effects of a running node', async () => {
   await node.close();
   const outdated = rsl('export', join(folder, 'data/snapshots'));
   await expect(outdated).rejects.toThrow('use a new backup from `rsl backup`');
+  await expect(rsl('export', join(folder, 'data'))).rejects.toThrow('is a data directory');
 });
 
 test('writes every kind of value so that it can be read back', async () => {

@@ -432,7 +432,7 @@ const descriptions = {
     meaning:
       "Node's permission model forbids something that the library needs, esbuild cannot run, a " +
       'bundler has separated the library from the files that its worker threads load, or fake ' +
-      'timers have replaced `process.nextTick`.',
+      'timers have replaced a function that it cannot do without.',
     action:
       'Change the flag or the setting that the message names; see docs/reference/runtimes.md.',
   },

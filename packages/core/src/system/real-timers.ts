@@ -2,6 +2,7 @@
  * Node's timers, as they were before a test installed fake ones. A replica on fake timers would
  * hang, because nothing advances them while the test awaits a call.
  */
+import { performance } from 'node:perf_hooks';
 import { runInThisContext } from 'node:vm';
 import { RslError } from '../errors/errors.ts';
 
@@ -19,6 +20,10 @@ const originalOf = <T extends object>(value: T, name: string): T =>
  */
 export const realTimers = {
   Date: originalOf(Date, 'Date'),
+  // A fake is an own property of `performance`, which hides the method of its prototype.
+  nowMs: (
+    (Object.getPrototypeOf(performance) as Partial<typeof performance>).now ?? performance.now
+  ).bind(performance),
   setTimeout: originalOf(setTimeout, 'setTimeout').bind(globalThis),
   clearTimeout: originalOf(clearTimeout, 'clearTimeout').bind(globalThis),
   setInterval: originalOf(setInterval, 'setInterval').bind(globalThis),
@@ -47,12 +52,21 @@ export const realTimers = {
     }),
 };
 
-/**
- * Throws RSL_UNSUPPORTED_ENVIRONMENT if the `process.nextTick` that Node's own sockets call is a
- * fake. Jest fakes only a copy of `process`, in a context other than the main one.
- */
-export function checkNextTick(): void {
+/** The mocks of `node:test` offer no way to reach the originals. */
+const hasLoadedUnderMocks = [setTimeout, setInterval, setImmediate].some(({ name }) =>
+  name.startsWith('bound #'),
+);
+
+/** Throws RSL_UNSUPPORTED_ENVIRONMENT if fake timers would make a replica or a client hang. */
+export function checkRealTimers(): void {
+  if (hasLoadedUnderMocks)
+    throw new RslError(
+      'RSL_UNSUPPORTED_ENVIRONMENT',
+      'the @rsl packages were loaded after mock.timers.enable(), and so have no real timers; ' +
+        'import them before you enable the mocks',
+    );
   if ((process.nextTick as Fake).clock === undefined) return;
+  // Jest fakes only a copy of `process`. Node's sockets use the one in the main context.
   if (runInThisContext('process.nextTick.clock') === undefined) return;
   throw new RslError(
     'RSL_UNSUPPORTED_ENVIRONMENT',

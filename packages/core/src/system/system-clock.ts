@@ -1,11 +1,10 @@
 /** The default `Clock`. */
-import { performance } from 'node:perf_hooks';
 import type { Clock } from '../ports/clock.ts';
 import { realTimers } from './real-timers.ts';
 
 /** Real time. Its timers keep the process alive until the replica is closed. */
 export const systemClock: Clock = {
-  nowMs: () => performance.now(),
+  nowMs: () => realTimers.nowMs(),
   wallMs: () => realTimers.Date.now(),
   everyMs(periodMs, tick) {
     const timer = realTimers.setInterval(tick, periodMs);

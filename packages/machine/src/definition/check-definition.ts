@@ -36,6 +36,8 @@ const optionNames: OptionNames<GivenDefinition> = {
   sessionEnded: true,
 };
 
+const sliceAdvice = ' (if it is in another part of the machine, move this entry next to it)';
+
 /** Returns the definition of a machine, with its slices merged into it. */
 export function checkDefinition(given: object): AnyDefinition {
   const own = given as GivenDefinition;
@@ -47,20 +49,30 @@ export function checkDefinition(given: object): AnyDefinition {
   if (sessionEnded !== undefined) checkFunction('sessionEnded', sessionEnded);
   if (slices === undefined) checkTable('commands', commands, 'function');
   else checkTable('slices', slices, 'slice');
-  checkTables(own);
+  checkTables(own, slices === undefined ? '' : sliceAdvice);
   checkExternal(own);
   checkMigrations(own);
-  const definition = slices === undefined ? own : mergeSlices(own, slices);
+  const definition =
+    slices === undefined ? own : mergeSlices(copyOptions(own, optionNames), slices);
   // A slice may schedule a command of another slice, so only the whole machine can be checked.
+  const advice = slices === undefined ? '' : ' (if a slice has it, add that slice to `slices`)';
   for (const name of Object.keys(definition.timers ?? {}))
-    checkHandlerExists(`timers.${name}`, name, Object.keys(definition.commands));
+    checkHandlerExists(`timers.${name}`, name, definition.commands, advice);
   return definition;
 }
 
-export function checkSlice(state: unknown, definition: AnySliceDefinition): void {
+/** Returns a copy of the definition. */
+export function checkSlice(state: unknown, definition: AnySliceDefinition): AnySliceDefinition {
   checkState(state);
   checkOptionNames(definition, sliceOptionNames);
-  checkTables(definition);
+  checkTables(definition, sliceAdvice);
+  return copyOptions(definition, sliceOptionNames);
+}
+
+/** Unlike a spread, this keeps the options that are inherited, such as the getters of a class. */
+function copyOptions<T extends object>(options: T, names: OptionNames<T>): T {
+  const given = Object.keys(names).filter((name) => name in options);
+  return Object.fromEntries(given.map((name) => [name, Reflect.get(options, name)])) as T;
 }
 
 function checkState(state: unknown): void {
@@ -68,21 +80,25 @@ function checkState(state: unknown): void {
   if (!isOnDisk) checkFunction('state', state);
 }
 
-function checkTables(definition: AnySliceDefinition): void {
+/** `advice` ends the error for an entry that names no handler. */
+function checkTables(definition: AnySliceDefinition, advice: string): void {
   const { commands = {}, queries = {} } = definition;
   checkHandlers('commands', commands);
   checkHandlers('queries', queries);
-  checkSchemas(definition);
+  checkSchemas(definition, advice);
   checkEffects(definition);
   checkTimers(definition);
-  checkRoles(definition);
-  checkFreesMemory(definition);
+  checkRoles(definition, advice);
+  checkFreesMemory(definition, advice);
 }
 
-function checkSchemas({ commands = {}, queries = {}, schemas = {} }: AnySliceDefinition): void {
+function checkSchemas(
+  { commands = {}, queries = {}, schemas = {} }: AnySliceDefinition,
+  advice: string,
+): void {
   checkTable('schemas', schemas, 'schema');
   for (const [name, schema] of Object.entries(schemas)) {
-    checkHandlerExists(`schemas.${name}`, name, Object.keys({ ...commands, ...queries }));
+    checkHandlerExists(`schemas.${name}`, name, { ...commands, ...queries }, advice);
     if (Object.hasOwn(commands, name) && Object.hasOwn(queries, name))
       throw new InvalidOptionError(
         `schemas.${name}`,
@@ -147,9 +163,11 @@ function checkFunction(option: string, value: unknown): void {
   throw new InvalidOptionError(option, reason);
 }
 
-function checkHandlerExists(option: string, name: string, defined: readonly string[]): void {
+function checkHandlerExists(option: string, name: string, handlers: object, advice: string): void {
+  const defined = Object.keys(handlers);
   if (defined.includes(name)) return;
-  throw new InvalidOptionError(option, `no handler has this name; ${suggestName(name, defined)}`);
+  const reason = `no handler has this name; ${suggestName(name, defined)}${advice}`;
+  throw new InvalidOptionError(option, reason);
 }
 
 function checkMigrations({ migrate = {} }: AnyDefinition): void {
@@ -188,10 +206,13 @@ function checkTimers({ timers = {} }: AnySliceDefinition): void {
   }
 }
 
-function checkRoles({ commands = {}, queries = {}, roles = {} }: AnySliceDefinition): void {
+function checkRoles(
+  { commands = {}, queries = {}, roles = {} }: AnySliceDefinition,
+  advice: string,
+): void {
   checkTable('roles', roles, 'role');
   for (const [name, role] of Object.entries(roles)) {
-    checkHandlerExists(`roles.${name}`, name, Object.keys({ ...commands, ...queries }));
+    checkHandlerExists(`roles.${name}`, name, { ...commands, ...queries }, advice);
     if (role === 'internal' && Object.hasOwn(queries, name))
       throw new InvalidOptionError(`roles.${name}`, 'only a command can be internal, not a query');
     if (role !== 'internal' && (role === undefined || !allRoles.includes(role)))
@@ -201,9 +222,12 @@ function checkRoles({ commands = {}, queries = {}, roles = {} }: AnySliceDefinit
   }
 }
 
-function checkFreesMemory({ commands = {}, freesMemory = [] }: AnySliceDefinition): void {
+function checkFreesMemory(
+  { commands = {}, freesMemory = [] }: AnySliceDefinition,
+  advice: string,
+): void {
   if (!Array.isArray(freesMemory))
     throw new InvalidOptionError('freesMemory', "expected names of commands, as in ['remove']");
   for (const name of freesMemory.map(String))
-    checkHandlerExists(`freesMemory.${name}`, name, Object.keys(commands));
+    checkHandlerExists(`freesMemory.${name}`, name, commands, advice);
 }

@@ -117,17 +117,19 @@ export interface SliceDefinition<
    * ApplicationError to give the caller an error. Each call is a transaction: if it throws, its
    * changes, effects and timers are undone. Without a schema or a timer, annotate `args`.
    */
-  readonly commands?: Infer<C> & {
-    readonly [K in CN]: (
-      state: Given<S>,
-      args: Given<OutputOf<V, K> | (K extends keyof T ? T[K] : never)>,
-      context: Given<CommandContext<WithSlices<E, L, 'effects'>, WithSlices<T, L, 'timers'>>>,
-    ) => Synchronous<C, K>;
-  };
+  readonly commands?: Infer<C> &
+    ThisType<C> & {
+      readonly [K in CN]: (
+        state: Given<S>,
+        args: Given<OutputOf<V, K> | (K extends keyof T ? T[K] : never)>,
+        context: Given<CommandContext<WithSlices<E, L, 'effects'>, WithSlices<T, L, 'timers'>>>,
+      ) => Synchronous<C, K>;
+    };
   /** The functions that read the state: `(state, args) => result`. They cannot change it. */
-  readonly queries?: Infer<Q> & {
-    readonly [K in QN]: (state: Given<S>, args: Given<OutputOf<V, K>>) => Synchronous<Q, K>;
-  };
+  readonly queries?: Infer<Q> &
+    ThisType<Q> & {
+      readonly [K in QN]: (state: Given<S>, args: Given<OutputOf<V, K>>) => Synchronous<Q, K>;
+    };
   /**
    * The side effects that commands and hooks can record, as in `{ sendEmail: effect<Email>() }`.
    */
@@ -142,7 +144,11 @@ export interface SliceDefinition<
    * default a command needs `read-write`, and a query `read-only`. No client may call a command
    * that is `internal`, such as one that is meant for a timer. Local calls are not checked.
    */
-  readonly roles?: NoInfer<{ readonly [K in CN | QN]?: Role | 'internal' }>;
+  readonly roles?: NoInfer<
+    [CN | QN] extends [never]
+      ? ByName<'a role belongs next to its handler'>
+      : { readonly [K in CN | QN]?: Role | 'internal' }
+  >;
   /**
    * The commands that free memory, as in `['remove', 'clear']`. While a member is running out of
    * heap, a `startNode` group refuses all other commands with RSL_HEAP_FULL.

@@ -16,7 +16,7 @@ export type AfterError = any;
  */
 export type Infer<X> = [X] extends [never] ? X : unknown;
 
-/** Like `NoInfer<X>`, but it does not appear in error messages and declarations. */
+/** Like `NoInfer<X>`, but it vanishes from error messages and declarations once `X` is known. */
 export type Given<X> = [X][X extends unknown ? 0 : never];
 
 /**

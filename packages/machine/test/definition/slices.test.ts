@@ -146,7 +146,7 @@ test.each<[string, object, object]>([
   ],
   ['timers.order: the slice orders has the command', {}, { timers: { order: timer() } }],
   ['timers.ordr: no handler has this name; did you mean order?', {}, { timers: { ordr: timer() } }],
-  ['roles.order: no handler has this name', { roles: { order: 'admin' } }, {}],
+  ['move this entry next to it', { roles: { order: 'admin' } }, {}],
   ['schemas.charge: no handler has this name', {}, { schemas: { charge: order } }],
   ['commands.run: must be synchronous', {}, { commands: { async run() {} } }],
   ['migrate: unknown option', {}, { migrate: {} }],
@@ -156,6 +156,36 @@ test.each<[string, object, object]>([
   const define = () =>
     defineMachine({ state, slices: { orders, payments, other: sliceOf(other) }, ...own });
   expect(define).toThrow(errorWith('RSL_INVALID_OPTION', text));
+});
+
+test('inherited options are merged too', () => {
+  const inheriting = (inherited: object, own: object) =>
+    Object.assign(Object.create(inherited), own);
+  const other = sliceOf(inheriting({ roles: { run: 'admin' } }, { commands: { run } }));
+  const definition = inheriting({ migrate: { 2: run } }, { state, slices: { other } });
+  const expected = { roles: { run: 'admin' }, migrate: { 2: run } };
+  expect(definitionOf(defineMachine(definition))).toMatchObject(expected);
+});
+
+test('a handler can call another one through `this`', async () => {
+  type Shop = ReturnType<typeof state>;
+  const tips = defineSlice(state, {
+    commands: {
+      tip: (s: Shop, amount: bigint) => (s.paid += amount),
+      tipTwice(s: Shop, amount: bigint): bigint {
+        this.tip(s, amount);
+        return this.tip(s, amount);
+      },
+    },
+  });
+  const { commands } = await testMachine(defineMachine({ state, slices: { tips } }));
+  expect(await commands.tipTwice(2n)).toBe(4n);
+});
+
+test('a role for the handler of a slice does not compile on the machine', () => {
+  // @ts-expect-error The role belongs in the slice.
+  const define = () => defineMachine({ state, slices: { payments }, roles: { charge: 'admin' } });
+  expect(define).toThrow('move this entry next to it');
 });
 
 test('refuses a slice without the state', () => {

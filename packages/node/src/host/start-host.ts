@@ -5,7 +5,7 @@ import { type Factory, type Logger, openRuntime, RslError } from '@rsl/core';
 import { GroupRouter, withOptionPrefix } from '@rsl/client/internal';
 import { checkNoDuplicateCore, systemRandom } from '@rsl/core/internal';
 import {
-  checkNextTick,
+  checkRealTimers,
   createOpenContext,
   type ProcessContext,
   resolveLogger,
@@ -43,7 +43,7 @@ export async function openHost(
 ): Promise<RslHost> {
   const { clock, random, startReplica } = environment;
   const settings = resolveHostOptions(options);
-  checkNextTick();
+  checkRealTimers();
   checkNoDuplicateCore({ ...options });
   const { dataDir, id, limits = {} } = settings;
   const logger = resolveLogger(settings.logger);

@@ -142,16 +142,16 @@ export function createMembers(
     if (isLocal) throw localNodeError();
     const edit = parseChange(changes, options);
     const { role: _, timeoutMs = defaultTimeoutMs, ...rest } = options;
-    const startMs = performance.now();
+    const startMs = realTimers.nowMs();
     const deadlineMs = startMs + timeoutMs;
-    const remainingMs = (): number => Math.max(1, Math.round(deadlineMs - performance.now()));
+    const remainingMs = (): number => Math.max(1, Math.round(deadlineMs - realTimers.nowMs()));
     const intact: ReplicaId[] = []; // The leader has seen that these need no renewal.
     for (let barrierTimeoutMs = timeoutMs; ; barrierTimeoutMs = remainingMs()) {
       // The barrier waits for the group to exist, and for this node to learn of earlier changes.
       await replica.barrier('linearizable', { timeoutMs: barrierTimeoutMs });
       const canRetry = (): boolean => remainingMs() >= 2 * retryDelayMs;
       const reports = await replica.peerReports();
-      const answered = reports.filter(({ ageMs }) => ageMs < performance.now() - startMs);
+      const answered = reports.filter(({ ageMs }) => ageMs < realTimers.nowMs() - startMs);
       const status = replica.status();
       const { isCertain, lists } = findMissingPart(edit, status, answered, intact);
       const { cookie } = changes;

@@ -1,6 +1,8 @@
 /** Tests nodes and clients in a process whose timers a test has replaced, and never advances. */
 import { join } from 'node:path';
+import { performance } from 'node:perf_hooks';
 import { bank } from '@rsl/fixtures/node/bank.ts';
+import { TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import {
@@ -25,7 +27,13 @@ const toFake = [
   'clearImmediate',
   'queueMicrotask',
 ] as const;
-const useFakeTimers = () => vi.useFakeTimers({ now: 0, toFake: [...toFake] });
+
+function useFakeTimers(): void {
+  vi.useFakeTimers({ now: 0, toFake: [...toFake] });
+  // Sinon also stops the clock of `node:perf_hooks`.
+  Reflect.set(performance, 'now', () => 0);
+  onTestFinished(() => void Reflect.deleteProperty(performance, 'now'));
+}
 
 afterEach(() => void vi.useRealTimers());
 
@@ -109,4 +117,21 @@ test("a fake of the nextTick that Node's sockets need is refused at once", async
   await expect(group.start(1, [1])).rejects.toMatchObject(expected);
   await expect(startHost(hostOptions as never)).rejects.toMatchObject(expected);
   expect(() => connect({ machine, addresses: [group.address(1)] })).toThrow(/toFake/);
+});
+
+test('the mocks of node:test are refused only if they come before the import', async () => {
+  const app = new TestApp();
+  app.write({
+    'main.js': `
+      import { mock } from 'node:test';
+      if (process.argv[2] === 'before') mock.timers.enable();
+      const { defineMachine, startNode } = await import('@rsl/node');
+      if (process.argv[2] === 'after') mock.timers.enable();
+      const machine = defineMachine({ state: () => ({ n: 0 }), commands: { add: (s) => ++s.n } });
+      const node = await startNode({ machine, dataDir: 'data' });
+      console.log(await node.commands.add());
+      await node.close();`,
+  });
+  await expect(app.exec('main.js', 'before')).rejects.toThrow('import them before you enable');
+  expect(await app.exec('main.js', 'after')).toMatchObject({ stdout: '1\n' });
 });

@@ -131,6 +131,7 @@ const fixedReplacements: readonly Replacements[] = [
       calls: { clearTimeout: clearTimer, clearInterval: clearTimer, clearImmediate: clearTimer },
     },
   ]),
+  { owner: realTimers, calls: { nowMs: (process) => process.nowMs() } },
   { owner: timers, calls: { setTimeout: sleep, setImmediate: (process) => sleep(process, 0) } },
   {
     owner: crypto,

@@ -1,6 +1,7 @@
 /** The modes of a store's files, and the background scan for damage to them. */
 import { chmodSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { realTimers } from '@rsl/core/protocol';
 import Database from 'better-sqlite3';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createFolder, TestStore } from '../fixture.ts';
@@ -25,7 +26,9 @@ test('only the owner can read the files, also after a load', async ({ skip }) =>
 /** Returns a store that has been scanned, and has loaded a snapshot since `watch`. */
 async function startWatching() {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  onTestFinished(() => void vi.useRealTimers());
+  vi.spyOn(realTimers, 'setTimeout').mockImplementation(setTimeout);
+  vi.spyOn(realTimers, 'clearTimeout').mockImplementation(clearTimeout);
+  onTestFinished(() => void vi.useRealTimers().restoreAllMocks());
   const store = new TestStore();
   store.db.exec(`CREATE TABLE t (a, b); CREATE INDEX i ON t (a);
     INSERT INTO t VALUES (1, zeroblob(20000));

@@ -90,6 +90,10 @@ const machineIn = (name: string): string => `
     commands: { clear: (_state, _, context) => context.session },
     queries: { has: ({ owners }, id: string) => owners.has(id) },
   });
+  export const sliceFor = <S extends { n: number }>(state: () => S) =>
+    defineSlice(state, { commands: { add: (s) => ++s.n } });
+  export const machineFor = <S extends { n: number }>(state: () => S) =>
+    defineMachine({ state, commands: { add: (s) => ++s.n } });
   export const tested = await testMachine(split);
   export const testedMembers = membersOf(tested);
   export const wholeMembers = { ...membersOf(await testMachine(whole)), ...membersOf(whole) };

@@ -115,7 +115,7 @@ export class PeerHeaps {
     const previousMs = peer.waitedMs;
     peer.waitedMs += nowMs - peer.shortOfRoomAtMs;
     const hasReached = (ms: number): boolean => previousMs < ms && peer.waitedMs >= ms;
-    const fields = { member, slotsBehind: Math.max(0, this.#slot - peer.report.slot) };
+    const fields = { member, memberSlot: peer.report.slot, slot: this.#slot };
     if (hasReached(loggedWaitMsMin))
       this.#logger.warn(fields, 'commands are waiting for a voter whose heap may have no room');
     if (hasReached(waitMsMax))
