@@ -14,16 +14,17 @@ interface Fake {
 const originalOf = <T extends object>(value: T, name: string): T =>
   ((value as Fake).clock?.[`_${name}`] as T | undefined) ?? value;
 
+/** A fake `now` is an own property of `performance`, and hides the method of its prototype. */
+const performancePrototype = Object.getPrototypeOf(performance) as typeof performance;
+const nowOwner = Object.hasOwn(performancePrototype, 'now') ? performancePrototype : performance;
+
 /**
  * Use these instead of the globals wherever a call or a start waits for the callback. They are
  * methods of one object, so that the simulator can replace them.
  */
 export const realTimers = {
   Date: originalOf(Date, 'Date'),
-  // A fake is an own property of `performance`, which hides the method of its prototype.
-  nowMs: (
-    (Object.getPrototypeOf(performance) as Partial<typeof performance>).now ?? performance.now
-  ).bind(performance),
+  nowMs: nowOwner.now.bind(performance),
   setTimeout: originalOf(setTimeout, 'setTimeout').bind(globalThis),
   clearTimeout: originalOf(clearTimeout, 'clearTimeout').bind(globalThis),
   setInterval: originalOf(setInterval, 'setInterval').bind(globalThis),
