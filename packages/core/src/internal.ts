@@ -27,7 +27,6 @@ export {
   checkGroup,
   checkLease,
   leaseRangeOf,
-  mergeWithDefaults,
   proposeOptionNames,
   skippedSlotsMax,
 } from './options/options.ts';
@@ -47,3 +46,4 @@ export { callListener } from './system/guarded-logger.ts';
 export { RunningClock } from './system/running-clock.ts';
 export { systemRandom } from './system/system-random.ts';
 export { checkWorkerModule } from './system/worker-entry.ts';
+export { resolveNumericOptions } from './options/numeric-options.ts';

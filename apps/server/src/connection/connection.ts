@@ -1,10 +1,9 @@
-/** One Redis client connection: parses and dispatches its commands, and enforces its limits. */
+/** One Redis client connection: reads and parses its commands, and enforces its limits. */
 import type { Socket } from 'node:net';
 import { isRslError, type ReadLevel } from '@rsl/core';
 import type { User } from '@rsl/client';
-import { Args, stringOverheadBytes } from '../args.ts';
-import { BlockedCommand, type BlockingCall } from '../blocking/blocked-command.ts';
-import { BlockedRead } from '../blocking/blocked-read.ts';
+import { stringOverheadBytes } from '../args.ts';
+import type { BlockingCall } from '../blocking/blocked-command.ts';
 import { Subscriber } from '../pubsub/subscriber.ts';
 import { ProtocolError, RequestTooLargeError } from '../resp/protocol-error.ts';
 import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
@@ -12,9 +11,7 @@ import { RequestParser } from '../resp/request-parser.ts';
 import { budgetUserOf, isGuest, type Principal, unrestricted } from '../security/access-level.ts';
 import { allCommands } from '../server-commands/command-table.ts';
 import {
-  type AsyncCommand,
   type ClientContext,
-  type ConnectionCommand,
   type Login,
   type LoginCommand,
   type RedisCommand,
@@ -22,16 +19,13 @@ import {
   type ServerContext,
   type SubscriptionCommand,
 } from '../server-commands/command-types.ts';
-import {
-  replyWhileSubscribed,
-  isAllowedWhileSubscribed,
-} from '../server-commands/subscriptions.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
-import { CommandError, matchesArity, type StateCommand } from '../state-commands/command.ts';
+import { CommandError, matchesArity } from '../state-commands/command.ts';
 import { ClientAccess } from './client-access.ts';
 import { ClientMemory } from './client-memory.ts';
+import { CommandRouter } from './command-router.ts';
 import type { ConnectionLimiter } from './connection-limiter.ts';
-import { formatErrorReply, formatUnknownCommand, limitReply } from './error-reply.ts';
+import { formatErrorReply, formatUnknownCommand } from './error-reply.ts';
 import { startLingering } from './linger.ts';
 import { OutputBuffer } from './output-buffer.ts';
 import { noReply, Pipeline } from './pipeline.ts';
@@ -74,8 +68,7 @@ export class Connection implements ClientContext {
   readonly #parser: RequestParser;
   readonly #output: OutputBuffer;
   readonly #pipeline: Pipeline;
-  /** Encodes replies that must wait for the replies to earlier commands. */
-  readonly #deferredWriter: ReplyWriter;
+  readonly #router: CommandRouter;
   readonly #transaction: Transaction;
   readonly #sentScripts: SentScripts;
   /** Set if the server has no room for the connection, which may then run only a few commands. */
@@ -97,7 +90,6 @@ export class Connection implements ClientContext {
     server: ServerContext,
     limiter: ConnectionLimiter,
   ) {
-    const { budget, slab } = shared;
     this.id = id;
     this.server = server;
     this.address = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
@@ -117,7 +109,6 @@ export class Connection implements ClientContext {
       },
       onFlushed: () => this.#memory.update(),
     });
-    this.#deferredWriter = new ReplyWriter(slab, /* bytesMax */ Infinity);
     const canFailOver = server.discoveringHosts.has(this.address);
     this.#pipeline = new Pipeline(server, this.#output, shared.retries, {
       onProgress: () => {
@@ -130,20 +121,38 @@ export class Connection implements ClientContext {
       user: () => this.party,
     });
     const measure = () =>
-      this.#parser.memoryBytes + this.#pipeline.memoryBytes + this.#output.budgetedBytes;
-    const measureLargeMessage = () => this.#pipeline.largeExecBytes || this.#output.largeReplyBytes;
+      this.#parser.memoryBytes + this.#pipeline.queue.memoryBytes + this.#output.budgetedBytes;
+    const measureLargeMessage = () =>
+      this.#pipeline.queue.largeExecBytes || this.#output.largeReplyBytes;
     const evict = (reason: string) => this.#evict(reason);
     const buffers = { measure, measureLargeMessage, evict };
-    this.#memory = new ClientMemory(budget, buffers, () => this.#measureKeptBytes());
+    this.#memory = new ClientMemory(shared.budget, buffers, () => this.#measureKeptBytes());
     this.#sentScripts = new SentScripts(server.machine, this.#memory, shared.scriptSources, this);
     this.#transaction = new Transaction(server.limits, this.#memory, this.#sentScripts);
-    socket.on('data', (chunk) => {
-      if (this.#lifecycle !== 'open') return;
-      if (this.#guestUsage !== undefined) this.#guestUsage.bytes += chunk.length;
-      this.#parser.push(chunk);
-      this.#pump();
-    });
+    this.#router = this.#createRouter(shared);
+    socket.on('data', (chunk) => this.#onData(chunk));
     socket.on('end', () => this.#pump());
+  }
+
+  #createRouter({ slab }: SharedResources): CommandRouter {
+    return new CommandRouter(this, {
+      parser: this.#parser,
+      pipeline: this.#pipeline,
+      transaction: this.#transaction,
+      sentScripts: this.#sentScripts,
+      memory: this.#memory,
+      output: this.#output,
+      deferredWriter: new ReplyWriter(slab, /* bytesMax */ Infinity),
+      logIn: (command) => this.#logIn(command),
+      changeSubscriptions: (command) => this.#changeSubscriptions(command),
+    });
+  }
+
+  #onData(chunk: Buffer): void {
+    if (this.#lifecycle !== 'open') return;
+    if (this.#guestUsage !== undefined) this.#guestUsage.bytes += chunk.length;
+    this.#parser.push(chunk);
+    this.#pump();
   }
 
   get #canParse(): boolean {
@@ -223,7 +232,7 @@ export class Connection implements ClientContext {
   refuse(): void {
     if (this.#lifecycle !== 'open') return;
     this.#limiter.onRefused();
-    this.#replyError(this.#surplusError ?? serverFullMessage);
+    this.#router.replyError(this.#surplusError ?? serverFullMessage);
     this.closeAfterReplies();
   }
 
@@ -319,7 +328,7 @@ export class Connection implements ClientContext {
       if (this.#guestUsage !== undefined) throw new ProtocolError(error.message);
       if (error.commandName === 'watch') this.#transaction.failWatches();
       this.#transaction.abort();
-      this.#replyError(`ERR ${error.message}`);
+      this.#router.replyError(`ERR ${error.message}`);
       return true;
     }
     this.#dispatch();
@@ -381,7 +390,7 @@ export class Connection implements ClientContext {
   }
 
   #measureKeptBytes(): number {
-    const requestBytes = this.#transaction.memoryBytes + this.#pipeline.blockingBytes;
+    const requestBytes = this.#transaction.memoryBytes + this.#pipeline.queue.blockingBytes;
     return requestBytes + this.#sentScripts.memoryBytes + this.subscriber.memoryBytes;
   }
 
@@ -410,7 +419,7 @@ export class Connection implements ClientContext {
   /** Sends the error after all pending replies, then closes the connection. */
   #closeWithError(text: string): void {
     this.server.counters.closedByServer++;
-    this.#replyError(text);
+    this.#router.replyError(text);
     this.#stopAccepting();
   }
 
@@ -475,104 +484,8 @@ export class Connection implements ClientContext {
     const error = matchesArity(command, args.count + 1)
       ? this.#access.findRefusal(command, args)
       : formatWrongArity(command.name);
-    if (error !== undefined) return this.#rejectCommand(command, error);
-    const isRestricted = this.subscriber.isSubscribed && this.respVersion === 2;
-    if (isRestricted && !isAllowedWhileSubscribed(command))
-      return this.#reply((reply) => replyWhileSubscribed(command, args, reply));
-    if (this.#transaction.isOpen) this.#handleInTransaction(command);
-    else this.#handle(command);
-  }
-
-  #handle(command: RedisCommand): void {
-    const { args } = this.#parser;
-    switch (command.kind) {
-      case 'write':
-      case 'read':
-      case 'timed-read':
-      case 'read-script':
-        return this.#enqueueCommand(command);
-      case 'pure': // Needs no replicated state.
-        if (command.name === 'unwatch') this.#transaction.end();
-        return this.#reply((reply) => command.execute(this.server.machine.keyspace, args, reply));
-      case 'connection':
-        return this.#reply((reply) => command.run(this, args, reply));
-      case 'async':
-        return this.#enqueueAsync(command);
-      case 'login':
-        return this.#logIn(command);
-      case 'subscription':
-        return this.#changeSubscriptions(command);
-      case 'slot': // RSL.SLOT
-        return this.#pipeline.enqueueSlotQuery();
-      case 'multi':
-        this.#transaction.open(this.respVersion);
-        return this.#reply((reply) => reply.simple('OK'));
-      case 'watch':
-        return this.#watch();
-      case 'exec':
-      case 'discard':
-        return this.#replyError(`ERR ${command.name.toUpperCase()} without MULTI`);
-    }
-  }
-
-  #handleInTransaction(command: RedisCommand): void {
-    switch (command.kind) {
-      case 'multi':
-        return this.#replyError('ERR MULTI calls can not be nested');
-      case 'watch':
-        return this.#replyError('ERR WATCH inside MULTI is not allowed');
-      case 'discard':
-        this.#transaction.end();
-        return this.#reply((reply) => reply.simple('OK'));
-      case 'exec':
-        return this.#exec();
-      case 'slot':
-      case 'subscription':
-      case 'login':
-        return this.#rejectCommand(command, 'ERR Command not allowed inside a transaction');
-      case 'async':
-      case 'connection':
-        if (command.name === 'quit' || command.name === 'reset') return this.#handle(command);
-        return this.#addToTransaction(command);
-      case 'write':
-      case 'read':
-      case 'timed-read':
-      case 'read-script':
-      case 'pure':
-        return this.#addToTransaction(command);
-    }
-  }
-
-  #addToTransaction(command: StateCommand | AsyncCommand | ConnectionCommand): void {
-    try {
-      this.#transaction.add(command, this.#parser.args);
-    } catch (error) {
-      return this.#rejectCommand(command, formatErrorReply(error));
-    }
-    this.#reply((reply) => reply.simple('QUEUED'));
-  }
-
-  #exec(): void {
-    const { serverCommands, watches } = this.#transaction;
-    const sent = this.#transaction.encode();
-    this.#transaction.end();
-    if (sent === undefined)
-      return this.#replyError('EXECABORT Transaction discarded because of previous errors.');
-    if (sent.count === 0 && watches.isEmpty) return this.#reply((reply) => reply.array(0));
-    const complete = serverCommands?.complete.bind(serverCommands, this, sent.version);
-    const bytes = serverCommands?.memoryBytes;
-    this.#pipeline.enqueueExec(sent, watches, this.readLevel, this.respVersion, complete, bytes);
-  }
-
-  #watch(): void {
-    const keys = this.#parser.args.texts(0);
-    try {
-      this.#transaction.addWatches(keys);
-    } catch (error) {
-      this.#transaction.failWatches();
-      return this.#replyError(formatErrorReply(error));
-    }
-    this.#pipeline.enqueueWatch(keys, this.#transaction.watches);
+    if (error !== undefined) return this.#router.reject(command, error);
+    this.#router.handle(command);
   }
 
   #logIn(command: LoginCommand): void {
@@ -580,9 +493,9 @@ export class Connection implements ClientContext {
     try {
       login = command.parse(this, this.#parser.args);
     } catch (error) {
-      return this.#replyError(formatErrorReply(error));
+      return this.#router.replyError(formatErrorReply(error));
     }
-    if (login.credentials === undefined) return this.#reply(login.complete);
+    if (login.credentials === undefined) return this.#router.reply(login.complete);
     this.#input = 'logging-in';
     this.#limiter.markLoggingIn();
     const resume = (finish: () => void): void => {
@@ -593,7 +506,7 @@ export class Connection implements ClientContext {
     };
     this.#access.checkPassword(login.credentials).then(
       (user) => resume(() => this.#completeLogin(login, user)),
-      (error: unknown) => resume(() => this.#replyError(formatErrorReply(error))),
+      (error: unknown) => resume(() => this.#router.replyError(formatErrorReply(error))),
     );
   }
 
@@ -603,7 +516,7 @@ export class Connection implements ClientContext {
     if (isSurplus) this.#limiter.countAsOperator();
     this.#access.logIn(user);
     this.#updateGuestLimits();
-    this.#reply(complete);
+    this.#router.reply(complete);
   }
 
   #changeSubscriptions(command: SubscriptionCommand): void {
@@ -617,50 +530,7 @@ export class Connection implements ClientContext {
         .finally(() => (this.#input = 'ready'));
       return () => {}; // The broker has pushed the confirmations, and there is no other reply.
     };
-    this.#pipeline.enqueueAsync(change, this.respVersion, bytes);
-  }
-
-  #enqueueAsync(command: AsyncCommand): void {
-    // Copy the arguments, because the parser reuses its buffer. Async commands are rare and short.
-    const args = Args.of(this.#parser.args.texts(0));
-    const bytes = args.bytes.length + stringOverheadBytes * args.count;
-    const run = () => command.run(this.server, args, this.address);
-    this.#pipeline.enqueueAsync(run, this.respVersion, bytes);
-  }
-
-  /** Returns false if the command's arguments do not make it wait. */
-  #tryEnqueueBlocking(command: StateCommand): boolean {
-    const { args } = this.#parser;
-    try {
-      const request = command.parseBlocking?.(args);
-      if (request === undefined) return false;
-      const call = { command, args, version: this.respVersion, level: this.readLevel };
-      const Blocked = command.kind === 'read' ? BlockedRead : BlockedCommand;
-      const blocking = new Blocked(this.server, request, { ...call, user: this.party });
-      this.#memory.reserve('request', blocking.memoryBytes);
-      this.#pipeline.enqueueBlocking(blocking);
-    } catch (error) {
-      this.#replyError(formatErrorReply(error));
-    }
-    return true;
-  }
-
-  #enqueueCommand(command: StateCommand): void {
-    if (command.parseBlocking && this.#tryEnqueueBlocking(command)) return;
-    let { args } = this.#parser;
-    if (command.group === 'scripting') [command, args] = this.#sentScripts.resolve(command, args);
-    this.#pipeline.enqueueCommand(command, args, this.readLevel, this.respVersion);
-  }
-
-  /**
-   * Replies with `error`. A rejected EXEC ends the transaction. Any other rejected command makes
-   * the transaction fail at EXEC.
-   */
-  #rejectCommand(command: RedisCommand, error: string): void {
-    this.#transaction.abort();
-    if (command.kind !== 'exec') return this.#replyError(error);
-    this.#transaction.end();
-    this.#replyError(`EXECABORT Transaction discarded because of: ${error.replace(/^ERR /, '')}`);
+    this.#pipeline.queue.addAsync(change, this.respVersion, bytes);
   }
 
   #rejectUnknown(nameStart: number, nameEnd: number): void {
@@ -669,30 +539,11 @@ export class Connection implements ClientContext {
     this.#transaction.abort();
     // Block cross-protocol attacks, in which a browser sends commands in an HTTP request body.
     if (/^(post|host:)$/i.test(name)) return this.#destroy();
-    if (isGuest(this.principal)) return this.#replyError(this.#access.refuseUnauthenticated());
+    if (isGuest(this.principal))
+      return this.#router.replyError(this.#access.refuseUnauthenticated());
     // If the server uses passwords, do not echo the arguments. The command may be a misspelled
     // AUTH.
     const quotedArgs = this.server.users === undefined ? args : undefined;
-    this.#replyError(formatUnknownCommand(name, quotedArgs));
-  }
-
-  #replyError(text: string): void {
-    this.#reply((reply) => reply.error(text));
-  }
-
-  #reply(write: (reply: ReplyWriter) => void): void {
-    const isIdle = this.#pipeline.isIdle;
-    const writer = isIdle ? this.#output.reply : this.#deferredWriter;
-    writer.version = this.respVersion;
-    const replyStart = writer.length;
-    try {
-      write(writer);
-    } catch (error) {
-      writer.truncate(replyStart);
-      writer.error(formatErrorReply(error));
-    }
-    limitReply(writer, replyStart, this.server.limits.outputBytesMax);
-    if (isIdle) this.#output.scheduleFlush();
-    else this.#pipeline.enqueueReply(writer.take());
+    this.#router.replyError(formatUnknownCommand(name, quotedArgs));
   }
 }

@@ -1,7 +1,6 @@
 /**
- * Executes the parsed commands of one connection in order, and writes their replies. Commands are
- * grouped into *runs*: consecutive writes form one run, as do consecutive reads, and any other
- * command is a run by itself. A *bundle* is the buffer that holds a run's encoded writes or reads.
+ * Executes the commands of one connection in order, and writes their replies. It executes one *run*
+ * at a time: a series of writes, a series of reads, or any other command; see `RunQueue`.
  */
 import { unreachable } from '@rsl/contracts';
 import {
@@ -12,14 +11,10 @@ import {
   isRslError,
 } from '@rsl/core';
 import type { WorkLane, WorkShare } from '@rsl/client/internal';
-import { type Args, stringOverheadBytes } from '../args.ts';
 import type { BlockingCall } from '../blocking/blocked-command.ts';
-import { type BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import type { ClientLimits } from '../client-limits.ts';
 import { Cursor } from '../encoding.ts';
-import type { RespVersion } from '../resp/reply-writer.ts';
-import type { DeferredReply, ServerContext } from '../server-commands/command-types.ts';
-import type { StateCommand } from '../state-commands/command.ts';
+import type { ServerContext } from '../server-commands/command-types.ts';
 import {
   answeredCountOf,
   type CommandRun,
@@ -27,18 +22,16 @@ import {
   createBundle,
   createReadRun,
   createWriteRun,
-  hasRoomFor,
-  isVersionCompatible,
   memoryBytesOf,
   type ReadRun,
   replyCountOf,
-  type WatchedKeys,
   type WriteRun,
 } from './command-run.ts';
 import { isLocalFailure } from './discovering-hosts.ts';
 import { formatErrorReply, limitReply } from './error-reply.ts';
 import type { OutputBuffer } from './output-buffer.ts';
 import type { Retrier, RetryQueue } from './retry-queue.ts';
+import { RunQueue } from './run-queue.ts';
 
 export interface PipelineCallbacks {
   /** Called when a run finishes or pauses, which may change `hasCapacity` and `memoryBytes`. */
@@ -69,24 +62,19 @@ type State =
   | 'closed-in-call'
   | 'closed';
 
-/**
- * The maximum number of queued runs. Each run needs a round trip, and its timeout includes its time
- * in the queue. In a long queue, runs would time out even while the server makes progress.
- */
-const queuedRunsMax = 8;
 /** One cursor serves all connections, because each use of it is synchronous. */
 const cursor = new Cursor();
 
 export class Pipeline implements ResultListener, Retrier {
+  /** Call `advance` after adding commands. */
+  readonly queue: RunQueue;
   readonly #server: ServerContext;
   readonly #limits: ClientLimits;
   readonly #output: OutputBuffer;
-  /** Gives the `fraction` of the limits on pending work that this connection may use. */
   readonly #workShare: WorkShare;
   readonly #lane: WorkLane;
   readonly #retries: RetryQueue;
   readonly #callbacks: PipelineCallbacks;
-  readonly #runs: CommandRun[] = [];
   #state: State = 'between-runs';
   /** Defined in the states `running`, `reads-paused` and `in-call`. */
   #currentRun: CommandRun | undefined;
@@ -98,12 +86,8 @@ export class Pipeline implements ResultListener, Retrier {
    */
   readonly #abortController = new AbortController();
   #onCallEnded: (() => void) | undefined;
-  #pendingCommands = 0;
-  #pendingBytes = 0;
-  /** The number of runs in `#runs`, excluding runs of kind `reply`. */
-  #queuedRuns = 0;
   /**
-   * The error of the last run, if it timed out. While this is set, `queuedRunsMax` is ignored.
+   * The error of the last run, if it timed out. While this is set, the queue may be long.
    * Otherwise, during an outage, a client that sent 80 runs would wait for about ten timeouts in a
    * row, because only 8 runs are queued at a time.
    */
@@ -112,13 +96,6 @@ export class Pipeline implements ResultListener, Retrier {
   #resumedAtMs = 0;
   /** Whether this connection is included in `#workShare.busyCount`. */
   #isBusy = false;
-  /**
-   * The unanswered blocking command, such as BLPOP. Parsing pauses until it is answered, so that
-   * later commands cannot time out while they wait for it.
-   */
-  #blockingCommand: BlockingCall | undefined;
-  /** The memory of an EXEC with `complete`. It may change the connection, so parsing pauses. */
-  #execBytes = 0;
 
   constructor(
     server: ServerContext,
@@ -133,10 +110,11 @@ export class Pipeline implements ResultListener, Retrier {
     this.#lane = server.workShare.requests;
     this.#retries = retries;
     this.#callbacks = callbacks;
+    this.queue = new RunQueue(server, () => this.#updateBusy());
   }
 
   get isIdle(): boolean {
-    return this.#currentRun === undefined && this.#runs.length === 0;
+    return this.#currentRun === undefined && this.queue.isEmpty;
   }
 
   get #isClosed(): boolean {
@@ -153,121 +131,21 @@ export class Pipeline implements ResultListener, Retrier {
 
   /** The blocking command, if it is waiting for an item. */
   get blocked(): BlockingCall | undefined {
-    return this.#blockingCommand?.isWaiting === true ? this.#blockingCommand : undefined;
-  }
-
-  /** The memory of the blocking command. It is not part of `memoryBytes`. */
-  get blockingBytes(): number {
-    return this.#blockingCommand?.memoryBytes ?? 0;
-  }
-
-  /** The approximate memory used by unanswered commands. */
-  get memoryBytes(): number {
-    // A small bundle is a slice of a pooled Buffer, and keeps that whole Buffer alive.
-    return this.#pendingBytes + this.#execBytes + this.#queuedRuns * Buffer.poolSize;
+    const { blockingCommand } = this.queue;
+    return blockingCommand?.isWaiting === true ? blockingCommand : undefined;
   }
 
   /** The memory of the command that the replica would keep even after a close. */
   get inCallBytes(): number {
     const run = this.#currentRun;
-    return this.#state === 'in-call' && run ? memoryBytesOf(run) + this.#execBytes : 0;
-  }
-
-  get largeExecBytes(): number {
-    return this.#execBytes > this.#limits.outputPauseBytes ? this.#execBytes : 0;
+    return this.#state === 'in-call' && run ? memoryBytesOf(run) + this.queue.execBytes : 0;
   }
 
   get hasCapacity(): boolean {
-    const { pendingBytesMax, pendingCommandsMax } = this.#limits;
-    const { fraction } = this.#workShare;
-    return (
-      this.#blockingCommand === undefined &&
-      this.#execBytes === 0 &&
-      this.#pendingCommands < pendingCommandsMax * fraction &&
-      this.#pendingBytes < pendingBytesMax * fraction &&
-      (this.#queuedRuns < queuedRunsMax || this.#timeoutError !== undefined)
-    );
+    return this.queue.hasRoom && (!this.queue.isLong || this.#timeoutError !== undefined);
   }
 
-  /** Queues a command of the state machine. `level` applies if the command is a read. */
-  enqueueCommand(
-    command: StateCommand,
-    args: Args,
-    level: ReadLevel,
-    respVersion: RespVersion,
-  ): void {
-    const length = commandLength(args);
-    // A read such as TTL needs a new slot for its time. Let it join writes that need one anyway.
-    const joinsWrites =
-      command.kind === 'timed-read' &&
-      level === 'linearizable' &&
-      this.#runs.at(-1)?.kind === 'write';
-    const bundle =
-      command.kind === 'write' || joinsWrites
-        ? this.#writeBundleFor(respVersion, length, command.version)
-        : this.#readBundleFor(level, respVersion, length);
-    const capacityBefore = bundle.capacity;
-    bundle.add(command.id, args);
-    this.#countCommand(bundle.capacity - capacityBefore);
-  }
-
-  enqueueBlocking(command: BlockingCall): void {
-    this.#blockingCommand = command;
-    this.#addRun({ kind: 'blocking', receivedAtMs: performance.now(), command });
-  }
-
-  /** Queues an encoded reply after the pending commands. */
-  enqueueReply(bytes: Buffer): void {
-    // Copy the reply into a string. `bytes` is a slice that would keep a much larger buffer alive.
-    this.#addRun({ kind: 'reply', latin1: bytes.toString('latin1') });
-  }
-
-  /** `handler` runs after all earlier commands, and later commands wait for it. */
-  enqueueAsync(
-    handler: () => Promise<DeferredReply>,
-    respVersion: RespVersion,
-    bytes: number,
-  ): void {
-    this.#addRun({ kind: 'async', respVersion, handler, bytes });
-  }
-
-  /** Queues RSL.SLOT, which waits for all earlier commands and returns the last executed slot. */
-  enqueueSlotQuery(): void {
-    this.#addRun({ kind: 'slot', receivedAtMs: performance.now() });
-  }
-
-  enqueueWatch(keys: readonly string[], watches: WatchedKeys): void {
-    const bytes = keys.reduce((sum, key) => sum + stringOverheadBytes + key.length, 0);
-    this.#addRun({ kind: 'watch', receivedAtMs: performance.now(), keys, watches, bytes });
-  }
-
-  /** `level` applies if the transaction has only reads and watches no key. */
-  enqueueExec(
-    transaction: BundleWriter,
-    watches: WatchedKeys,
-    level: ReadLevel,
-    respVersion: RespVersion,
-    complete?: CompleteExec,
-    completeBytes = 0,
-  ): void {
-    this.#execBytes = completeBytes;
-    if (watches.isEmpty && complete === undefined) {
-      const { applicationVersion, hasWrites, length } = transaction;
-      const bundle = hasWrites
-        ? this.#writeBundleFor(respVersion, length, applicationVersion)
-        : this.#readBundleFor(level, respVersion, length);
-      const capacityBefore = bundle.capacity;
-      bundle.addExec(watches.versions, transaction);
-      return this.#countCommand(bundle.capacity - capacityBefore);
-    }
-    // Count the transaction twice, because `#exec` copies it into a new bundle.
-    const bytes = watches.memoryBytes + 2 * transaction.capacity;
-    const receivedAtMs = performance.now();
-    const run = { receivedAtMs, transaction, complete, watches, respVersion, bytes };
-    this.#addRun({ kind: 'exec', ...run });
-  }
-
-  /** Starts the next run unless one is in progress. Call it after enqueuing commands. */
+  /** Starts the next run unless one is in progress. */
   advance(): void {
     if (this.#isAdvancing) return;
     this.#isAdvancing = true;
@@ -277,9 +155,8 @@ export class Pipeline implements ResultListener, Retrier {
         break;
       }
       this.#stopWaitingForClient();
-      const next = this.#runs.shift();
+      const next = this.queue.take();
       if (next === undefined) break;
-      if (next.kind !== 'reply') this.#queuedRuns--;
       this.#setCurrentRun(next);
       if (!this.#tryPause(next)) this.#startRun(next);
     }
@@ -318,12 +195,11 @@ export class Pipeline implements ResultListener, Retrier {
   close(): void {
     if (!this.#isClosed) this.#state = this.#state === 'in-call' ? 'closed-in-call' : 'closed';
     this.#currentRun = undefined;
-    this.#runs.length = 0;
-    this.#queuedRuns = this.#pendingBytes = this.#pendingCommands = this.#execBytes = 0;
+    this.queue.close();
     this.#updateBusy();
     this.#retries.leave(this);
     this.#abortController.abort(noReply); // Without a reason, `abort` would create an error.
-    this.#blockingCommand?.abandon();
+    this.queue.blockingCommand?.abandon();
   }
 
   /** Resolves once nothing else keeps the closed pipeline, and so its connection, alive. */
@@ -376,14 +252,13 @@ export class Pipeline implements ResultListener, Retrier {
     if (isComplete) return this.#finishRun();
     // Queue the rest, so that it waits if the client is not reading its replies.
     this.#setCurrentRun(undefined);
-    this.#runs.unshift(run);
-    this.#queuedRuns++;
+    this.queue.putBack(run);
     this.advance();
   }
 
   #completeExec(complete: CompleteExec, result: Buffer): void {
     const hold = (bytes: number): boolean => {
-      if (!this.#isClosed) this.#execBytes += bytes;
+      if (!this.#isClosed) this.queue.execBytes += bytes;
       this.#callbacks.onProgress();
       return !this.#isClosed;
     };
@@ -418,50 +293,6 @@ export class Pipeline implements ResultListener, Retrier {
   error(_index: number, error: unknown): void {
     this.#endCall();
     this.#failRun(error);
-  }
-
-  /** Returns the last queued run's bundle if the write fits in it, or else queues a new run. */
-  #writeBundleFor(
-    respVersion: RespVersion,
-    length: number,
-    applicationVersion: number,
-  ): BundleWriter {
-    const last = this.#runs.at(-1);
-    const { groupVersion } = this.#server.machine.keyspace;
-    const canJoin =
-      last?.kind === 'write' && isVersionCompatible(last.bundle, applicationVersion, groupVersion);
-    if (canJoin && this.#fits(last.bundle, respVersion, length)) return last.bundle;
-    const bundle = createBundle(respVersion, length);
-    this.#addRun(createWriteRun(bundle, performance.now()));
-    return bundle;
-  }
-
-  #readBundleFor(level: ReadLevel, respVersion: RespVersion, length: number): BundleWriter {
-    const last = this.#runs.at(-1);
-    const isSameLevel = last?.kind === 'read' && last.level === level;
-    if (isSameLevel && this.#fits(last.bundle, respVersion, length)) return last.bundle;
-    const bundle = createBundle(respVersion, length);
-    this.#addRun(createReadRun(bundle, level, performance.now()));
-    return bundle;
-  }
-
-  #countCommand(addedBytes: number): void {
-    this.#pendingBytes += addedBytes;
-    this.#pendingCommands++;
-  }
-
-  #fits(bundle: BundleWriter, respVersion: RespVersion, length: number): boolean {
-    if (bundle.version !== respVersion) return false;
-    return hasRoomFor(bundle, length, this.#limits, this.#workShare.fraction);
-  }
-
-  #addRun(run: CommandRun): void {
-    if (this.#isClosed) return;
-    if (run.kind !== 'reply') this.#queuedRuns++;
-    this.#runs.push(run);
-    this.#pendingBytes += memoryBytesOf(run);
-    this.#pendingCommands += replyCountOf(run);
-    this.#updateBusy();
   }
 
   /** Returns true if the run will start later, after a blocked client of another server. */
@@ -635,7 +466,7 @@ export class Pipeline implements ResultListener, Retrier {
       ? createWriteRun(bundle, receivedAtMs)
       : createReadRun(bundle, 'linearizable', receivedAtMs);
     next.complete = run.complete;
-    this.#pendingBytes += memoryBytesOf(next) - memoryBytesOf(run);
+    this.queue.onReplaced(run, next);
     this.#setCurrentRun(next);
     this.#startRun(next);
   }
@@ -688,10 +519,7 @@ export class Pipeline implements ResultListener, Retrier {
     if (run === undefined) return;
     this.#setCurrentRun(undefined);
     if (run.kind !== 'reply') this.#timeoutError = timeoutError;
-    if (run.kind === 'blocking') this.#blockingCommand = undefined;
-    if ('complete' in run && run.complete !== undefined) this.#execBytes = 0;
-    this.#pendingCommands -= replyCountOf(run);
-    this.#pendingBytes -= memoryBytesOf(run);
+    this.queue.onAnswered(run);
     this.advance();
     this.#callbacks.onProgress();
   }

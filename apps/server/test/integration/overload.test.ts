@@ -207,7 +207,7 @@ test('clients that do not read take no share of the pending commands', () => {
   const callbacks = { onProgress() {}, onRepliesLost() {}, checkMemory() {}, user: () => '' };
   const server = { limits: defaultClientLimits, workShare: share } as ServerContext;
   const pipeline = new Pipeline(server, output, new RetryQueue(), callbacks);
-  pipeline.enqueueSlotQuery();
+  pipeline.queue.addSlotQuery();
   expect(share.busyCount).toBe(1);
   pipeline.advance();
   expect(share.busyCount).toBe(0);

@@ -17,7 +17,7 @@ import {
   messageOf,
   type OptionNames,
 } from '@rsl/core/protocol';
-import { callOptionNames, checkGroup, mergeWithDefaults } from '@rsl/core/internal';
+import { callOptionNames, checkGroup, resolveNumericOptions } from '@rsl/core/internal';
 import type { Credentials } from '../protocol/credentials.ts';
 import { checkCredentials } from './connection/check-credentials.ts';
 
@@ -152,8 +152,6 @@ export interface ResolvedClientOptions {
   readonly allowPlaintext?: boolean | undefined;
 }
 
-const addFixedLimits = <T>(limits: T) => ({ ...fixedClientLimits, ...limits });
-
 /** Fills in defaults. Throws InvalidOptionError if an option is invalid. */
 export function validateClientOptions<C, R>(options: ClientOptions<C, R>): ResolvedClientOptions {
   checkOptionNames(options, clientOptionNames, '', { timings: true });
@@ -177,7 +175,10 @@ export function validateClientOptions<C, R>(options: ClientOptions<C, R>): Resol
   }
   const { sessionTtlMsMax, sessionTtlMsMin } = sessionLimits;
   checkInteger('sessionTtlMs', ttlMs, sessionTtlMsMin, sessionTtlMsMax);
-  const limits = mergeWithDefaults('limits', defaultClientLimits, options.limits, addFixedLimits);
+  const limits = resolveNumericOptions('limits', options.limits, {
+    defaults: defaultClientLimits,
+    derive: (primary) => ({ ...fixedClientLimits, ...primary }),
+  });
   // After an outage, the client must be back in time to renew its session.
   const retryMsMax = Math.min(defaultClientTimings.retryMsMax, ttlMs / 6);
   const timings = { ...defaultClientTimings, retryMsMax, ...Reflect.get(options, 'timings') };

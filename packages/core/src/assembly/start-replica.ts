@@ -145,7 +145,7 @@ async function assemble<C, R>(
       skip: new Set(skips.slots),
       acceptMismatchAt,
       position,
-      memoryBytesMax: resolved.support.memoryBytesMax,
+      memoryBytesMax: resolved.offers.memoryBytesMax,
       heap,
       snapshots,
       configChange,

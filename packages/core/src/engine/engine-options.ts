@@ -2,7 +2,7 @@
 import type { Application } from '../boundary.ts';
 import type { Timings } from '../limits.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
-import type { Support } from '../options/options.ts';
+import type { Installed, Offers } from '../options/options.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
 import type { ExecutionGate } from '../paxos/settings.ts';
@@ -42,8 +42,8 @@ export interface LocalEngineOptions
   readonly runId: number;
   /** Whether to detect that the host was suspended, after which a lease cannot be trusted. */
   readonly detectSuspends: boolean;
-  /** The application versions and optional parts that this replica supports. */
-  readonly support: Support;
+  readonly installed: Installed;
+  readonly offers: Offers;
   /**
    * Application-defined values. A leader sends the cookie to its followers, and a follower sends
    * the payload to its leader.

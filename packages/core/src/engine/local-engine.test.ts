@@ -189,14 +189,13 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
         peers: [],
         runId: 1,
         detectSuspends: true,
-        support: {
+        installed: {
           applicationVersion: 1,
-          groupVersionMax: 1,
           hasSnapshots: false,
           hasConfigChange: false,
           jsRuntime: 'Node',
-          memoryBytesMax: 2 ** 30,
         },
+        offers: { applicationVersion: 1, memoryBytesMax: 2 ** 30 },
         userData: { leaderCookie: undefined, votePayload: 0n },
         electionState: { policy: resolveElectionPolicy({}, timings), timings: { ...timings } },
       }),

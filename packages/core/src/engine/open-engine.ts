@@ -4,7 +4,7 @@ import { noOutcomes } from '../codec/recorded-outcomes.ts';
 import { missingSnapshotsError } from '../errors/missing-snapshots.ts';
 import { wrongStateError } from '../errors/wrong-state.ts';
 import type { Timings } from '../limits.ts';
-import type { SkipOptions, Support } from '../options/options.ts';
+import type { Installed, Offers, SkipOptions } from '../options/options.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import { mayPeersReplaceState, type Membership, type StoreId } from '../paxos/membership.ts';
 import type { ProtocolFactory, RestoredState } from '../paxos/protocol.ts';
@@ -109,8 +109,9 @@ export interface EngineOptions {
   readonly lease: LeaseOptions | undefined;
   /** A random number that identifies this run of the replica. */
   readonly runId: number;
-  /** The versions and optional parts that this replica supports. */
-  readonly support: Support;
+  readonly installed: Installed;
+  readonly offers: Offers;
+  readonly leaderCookie: string | undefined;
   readonly policy: ElectionPolicy;
 }
 
@@ -122,11 +123,11 @@ export function createEngine(
   deps: Instrumentation & { readonly application: Application },
 ): LocalEngine {
   const { group, self, limits, clock, random, logger } = context;
-  const { peers, lease, runId, support } = options;
+  const { peers, lease, runId, installed, offers } = options;
   const timings = { ...options.timings };
   const electionState = { policy: options.policy, timings };
   const { created: isNewStore, store } = recovered.info;
-  const userData = { leaderCookie: support.leaderCookie, votePayload: 0n };
+  const userData = { leaderCookie: options.leaderCookie, votePayload: 0n };
   const makePaxos = (
     membership: Membership,
     restored: RestoredState,
@@ -169,7 +170,7 @@ export function createEngine(
   };
   const codecs = { snapshots: snapshots?.codec, configChange: configChange?.codec };
   const common = { group, self, limits, timings, clock, logger, peers, runId, codecs };
-  const state = { log, recovered, skipPlan, support, userData, electionState };
+  const state = { log, recovered, skipPlan, installed, offers, userData, electionState };
   const detectSuspends = lease !== undefined;
   return new LocalEngine({ ...common, ...deps, ...state, createProtocolFactory, detectSuspends });
 }

@@ -55,8 +55,9 @@ const passiveKinds: ReadonlySet<MessageKind> = new Set([
   'subscribe',
 ]);
 
-/** One attempt by the leader to quiesce the group. */
-interface Attempt {
+/** A leader has sent `quiesce`. Its ticks pause until all have acknowledged, or until `untilMs`. */
+interface Asking {
+  readonly kind: 'asking';
   readonly ballot: Ballot;
   /** The sequence number of this attempt, which followers echo in their acknowledgements. */
   readonly round: number;
@@ -64,20 +65,30 @@ interface Attempt {
   readonly unacked: Set<ReplicaId>;
 }
 
-interface PendingRequest {
+/** A follower has received `quiesce`. It acknowledges once it is ready, or declines at `untilMs`. */
+interface Asked {
+  readonly kind: 'asked' | 'asked-while-quiescent';
   readonly request: QuiesceRequest;
   readonly untilMs: number;
 }
 
+/**
+ * A leader goes from `awake` through `asking` to `quiescent`, and a follower through `asked`.
+ * Activity makes a replica `awake`, whatever its state.
+ */
+type State = { readonly kind: 'awake' | 'quiescent' } | Asking | Asked;
+
+const awake: State = { kind: 'awake' };
+const quiescent: State = { kind: 'quiescent' };
+
+const isAsked = (state: State): state is Asked =>
+  state.kind === 'asked' || state.kind === 'asked-while-quiescent';
+
 export class Quiescence {
   readonly #deps: QuiescenceDeps;
-  #isQuiescent = false;
+  #state = awake;
   #lastActiveMs: number;
   #attemptCount = 0;
-  /** On the leader: the attempt in progress. Ticks pause until it completes or times out. */
-  #attempt: Attempt | undefined;
-  /** On a follower: the leader's `quiesce` request, until it is acknowledged or expires. */
-  #pendingRequest: PendingRequest | undefined;
 
   constructor(deps: QuiescenceDeps) {
     this.#deps = deps;
@@ -89,7 +100,7 @@ export class Quiescence {
   }
 
   get isQuiescent(): boolean {
-    return this.#isQuiescent;
+    return this.#state === quiescent || this.#state.kind === 'asked-while-quiescent';
   }
 
   /** Records activity, and schedules a turn (one pass of the engine's event loop) for `input`. */
@@ -105,9 +116,9 @@ export class Quiescence {
   recordActivity(source?: ReplicaId): void {
     if (!this.#isEnabled()) return;
     this.#lastActiveMs = this.#deps.clock.nowMs();
-    this.#attempt = undefined;
-    this.#pendingRequest = undefined;
-    if (this.#isQuiescent) this.#resume(source);
+    const wasQuiescent = this.isQuiescent;
+    this.#state = awake;
+    if (wasQuiescent) this.#resume(source);
   }
 
   /** Records a message as activity if needed. Call before the protocol receives the message. */
@@ -115,14 +126,17 @@ export class Quiescence {
     if (!this.#isEnabled() || passiveKinds.has(kind)) return;
     // A heartbeat does not count as activity on a follower that is awake. However, it shows that
     // the leader has given up any attempt to quiesce, so drop the pending request.
-    if (kind !== 'heartbeat' || this.#isQuiescent) this.recordActivity(from);
-    else this.#pendingRequest = undefined;
+    if (kind !== 'heartbeat' || this.isQuiescent) this.recordActivity(from);
+    else this.#dropRequest();
   }
 
-  /** Leaves quiescence, and wakes the leader too, unless the leader caused this wakeup. */
+  #dropRequest(): void {
+    if (isAsked(this.#state)) this.#state = this.isQuiescent ? quiescent : awake;
+  }
+
+  /** Restarts the ticks, and wakes the leader too, unless the leader caused this wakeup. */
   #resume(source: ReplicaId | undefined): void {
     const { counters, inbox, lifecycle, self, send, timer } = this.#deps;
-    this.#isQuiescent = false;
     counters.increment('wakes');
     timer.start();
     inbox.push({ kind: 'woken' });
@@ -137,9 +151,8 @@ export class Quiescence {
    * skipped so that it sends no heartbeats.
    */
   onTick(nowMs: number): boolean {
-    if (this.#isQuiescent) return false;
-    if (this.#attempt === undefined) return true;
-    if (nowMs < this.#attempt.untilMs) return false;
+    if (this.#state.kind !== 'asking') return !this.isQuiescent;
+    if (nowMs < this.#state.untilMs) return false;
     // The attempt timed out. The next heartbeat wakes the followers that acknowledged.
     this.recordActivity();
     return true;
@@ -161,35 +174,32 @@ export class Quiescence {
   /** True if a handshake is in progress or should begin. The turn must then end with `advance`. */
   isHandshakeDue(protocol: Protocol): boolean {
     if (!this.#isEnabled()) return false;
-    if (this.#pendingRequest !== undefined || this.#attempt !== undefined) return true;
+    if (this.#state !== awake) return this.#state !== quiescent;
     const { clock, timings } = this.#deps;
-    if (this.#isQuiescent || clock.nowMs() - this.#lastActiveMs < timings.quiesceAfterMs)
-      return false;
+    if (clock.nowMs() - this.#lastActiveMs < timings.quiesceAfterMs) return false;
     return protocol.view.role === 'phase2' && protocol.isIdle;
   }
 
   /** True if `advance` is about to begin an attempt or acknowledge one, after which ticks stop. */
   isAboutToPause(protocol: Protocol, isEngineIdle: boolean): boolean {
-    const pending = this.#pendingRequest;
-    if (pending === undefined) return this.#attempt === undefined;
-    return !this.#hasExpired(pending) && this.#canAck(pending.request, protocol, isEngineIdle);
+    const state = this.#state;
+    if (!isAsked(state)) return state === awake;
+    return !this.#hasExpired(state) && this.#canAck(state.request, protocol, isEngineIdle);
   }
 
   /** Takes the next step of a handshake that is due. Returns true if this replica quiesced. */
   advance(protocol: Protocol, isEngineIdle: boolean): boolean {
-    const wasQuiescent = this.#isQuiescent;
-    if (this.#pendingRequest !== undefined)
-      this.#tryAck(this.#pendingRequest, protocol, isEngineIdle);
-    else {
-      this.#attempt ??= this.#tryStartAttempt(protocol, isEngineIdle);
-      if (this.#attempt?.unacked.size === 0) this.#onAllAcked(protocol, isEngineIdle);
-    }
-    return this.#isQuiescent && !wasQuiescent;
+    const wasQuiescent = this.isQuiescent;
+    if (this.#state === awake && this.#canQuiesce(protocol, isEngineIdle)) this.#ask(protocol);
+    const state = this.#state;
+    if (isAsked(state)) this.#tryAck(state, protocol, isEngineIdle);
+    else if (state.kind === 'asking' && state.unacked.size === 0)
+      this.#onAllAcked(protocol, isEngineIdle);
+    return this.isQuiescent && !wasQuiescent;
   }
 
   /** Asks the connected members to quiesce. A member that connects later wakes the leader. */
-  #tryStartAttempt(protocol: Protocol, isEngineIdle: boolean): Attempt | undefined {
-    if (!this.#canQuiesce(protocol, isEngineIdle)) return undefined;
+  #ask(protocol: Protocol): void {
     const { clock } = this.#deps;
     const { ballot, membership, dispatchedThrough } = protocol.view;
     const unacked = this.#connectedMembers(membership);
@@ -201,22 +211,22 @@ export class Quiescence {
     // An idle leader has dispatched every decided slot to the state machine.
     const request = { ballot, round, decidedThrough: dispatchedThrough };
     for (const to of unacked) this.#deps.send(to, { kind: 'quiesce', ...request });
-    return { ballot, round, untilMs, unacked };
+    this.#state = { kind: 'asking', ballot, round, untilMs, unacked };
   }
 
   #onAllAcked(protocol: Protocol, isEngineIdle: boolean): void {
-    if (!this.#canQuiesce(protocol, isEngineIdle)) return this.recordActivity();
-    this.#attempt = undefined;
-    this.#quiesce(protocol, isEngineIdle);
+    if (this.#canQuiesce(protocol, isEngineIdle)) this.#quiesce(protocol, isEngineIdle);
+    else this.recordActivity();
   }
 
   #onRequest(from: PeerIdentity, request: QuiesceRequest): void {
     const nowMs = this.#deps.clock.nowMs();
     const { quiesceAfterMs } = this.#deps.timings;
     if (request.ballot.proposer !== from.id) return;
-    const wasRecentlyActive = !this.#isQuiescent && nowMs - this.#lastActiveMs < quiesceAfterMs / 2;
+    const wasRecentlyActive = !this.isQuiescent && nowMs - this.#lastActiveMs < quiesceAfterMs / 2;
     if (!this.#isEnabled() || wasRecentlyActive) return this.#decline(request);
-    this.#pendingRequest = { request, untilMs: nowMs + electionTimeoutOf(this.#deps) / 3 };
+    const kind = this.isQuiescent ? 'asked-while-quiescent' : 'asked';
+    this.#state = { kind, request, untilMs: nowMs + electionTimeoutOf(this.#deps) / 3 };
   }
 
   /**
@@ -224,7 +234,7 @@ export class Quiescence {
    * replica's election timer could expire while the leader waits for an acknowledgement.
    */
   #decline({ ballot }: QuiesceRequest): void {
-    this.#pendingRequest = undefined;
+    this.#dropRequest();
     this.#deps.send(ballot.proposer, { kind: 'wake', ballot });
   }
 
@@ -232,16 +242,16 @@ export class Quiescence {
    * Acknowledges the request and quiesces, if this follower is ready. Called on each turn until the
    * request expires, because log writes may still be pending.
    */
-  #tryAck(pending: PendingRequest, protocol: Protocol, isEngineIdle: boolean): void {
-    if (this.#hasExpired(pending)) return this.#decline(pending.request);
-    if (!this.#canAck(pending.request, protocol, isEngineIdle)) return;
-    const { ballot, round } = pending.request;
-    this.#pendingRequest = undefined;
+  #tryAck(asked: Asked, protocol: Protocol, isEngineIdle: boolean): void {
+    if (this.#hasExpired(asked)) return this.#decline(asked.request);
+    if (!this.#canAck(asked.request, protocol, isEngineIdle)) return;
+    const { ballot, round } = asked.request;
+    this.#dropRequest();
     this.#deps.send(ballot.proposer, { kind: 'quiesce-ack', ballot, round });
-    if (!this.#isQuiescent) this.#quiesce(protocol, isEngineIdle);
+    if (!this.isQuiescent) this.#quiesce(protocol, isEngineIdle);
   }
 
-  #hasExpired({ untilMs }: PendingRequest): boolean {
+  #hasExpired({ untilMs }: Asked): boolean {
     return this.#deps.clock.nowMs() >= untilMs;
   }
 
@@ -253,15 +263,16 @@ export class Quiescence {
 
   /** Records an ack. Ignores acks for earlier attempts, whose senders may have woken since. */
   #onAck({ id }: PeerIdentity, { ballot, round }: QuiesceAck): void {
-    if (this.#attempt?.round !== round || !sameBallot(this.#attempt.ballot, ballot)) return;
-    this.#attempt.unacked.delete(id);
+    const state = this.#state;
+    if (state.kind !== 'asking' || state.round !== round) return;
+    if (sameBallot(state.ballot, ballot)) state.unacked.delete(id);
   }
 
   /** On the leader: wakes up, because a follower is awake and needs heartbeats. */
   #onFollowerWake({ ballot }: WakeMessage): void {
     const view = this.#deps.lifecycle.protocol?.view;
     if (view === undefined || !sameBallot(view.ballot, ballot)) return;
-    if (this.#isQuiescent || this.#attempt !== undefined) this.recordActivity();
+    if (this.isQuiescent || this.#state.kind === 'asking') this.recordActivity();
   }
 
   /**
@@ -290,7 +301,7 @@ export class Quiescence {
       () => this.#canQuiesce(protocol, isEngineIdle),
       'quiescence-1: a quiescing replica is idle and connected to its leader or quorum (L1, L6)',
     );
-    this.#isQuiescent = true;
+    this.#state = quiescent;
     this.#deps.counters.increment('quiescences');
   }
 }

@@ -1,12 +1,17 @@
 /** Validates replica options and fills in defaults. Every check throws InvalidOptionError. */
 import { findAddressProblem } from '../codec/membership-codec.ts';
-import { applicationVersionMax, defaultMemoryBytesMax } from '../codec/group-settings.ts';
+import {
+  applicationVersionMax,
+  defaultMemoryBytesMax,
+  type GroupSettings,
+} from '../codec/group-settings.ts';
 import { leaderCookieBytesMax } from '../codec/message-codec.ts';
 import type { CallOptions, ProposeOptions, ReadLevel } from '../api/api.ts';
 import type { LeaseOptions, ReplicaOptions } from '../api/replica-options.ts';
 import type { Placement } from '../codec/sub-batch.ts';
 import { checkInteger } from './check-integer.ts';
 import { resolveElectionPolicy } from './election-options.ts';
+import { resolveNumericOptions } from './numeric-options.ts';
 import { checkNoDuplicateCore } from '../errors/duplicate-core.ts';
 import { InvalidOptionError, messageOf } from '../errors/errors.ts';
 import {
@@ -37,7 +42,6 @@ import {
   suggestName,
 } from './suggest.ts';
 
-const optionValueMax = 2 ** 31;
 /** The bounds of `lease.drift`, the maximum rate error of a clock, as a fraction. */
 const driftMin = 0.00001;
 const driftMax = 0.25;
@@ -55,29 +59,26 @@ export interface SkipOptions {
   readonly unfinishedSlot?: Slot | undefined;
 }
 
-/** The versions and optional parts that a replica supports, and its leader cookie. */
-export interface Support extends InstalledParts {
+/** The code that a replica was started with, which decides what it can execute. */
+export interface Installed extends InstalledParts {
   readonly applicationVersion: number;
-  /** The highest application version that this replica lets the group move to. */
-  readonly groupVersionMax: number;
-  /** This replica's offer for the group's `memoryBytesMax`. */
-  readonly memoryBytesMax: number;
   readonly releases?: Pick<Releases, 'available' | 'own'> | undefined;
   /** The JavaScript runtime and the processor; see `jsRuntime.describe`. */
   readonly jsRuntime: string;
-  /**
-   * Application-defined text that the replica sends while it campaigns or leads.
-   * `Replica.setLeaderCookie` can replace it later.
-   */
-  readonly leaderCookie?: string | undefined;
 }
+
+/** The highest values of the group's settings that a replica agrees to. */
+export type Offers = Pick<GroupSettings, 'applicationVersion' | 'memoryBytesMax'>;
 
 export interface ResolvedOptions {
   readonly limits: Limits;
   readonly timings: Timings;
   readonly slow: SlowThresholds;
   readonly skips: SkipOptions;
-  readonly support: Support;
+  readonly installed: Installed;
+  readonly offers: Offers;
+  /** The initial value, which `Replica.setLeaderCookie` can replace. */
+  readonly leaderCookie: string | undefined;
   readonly policy: ElectionPolicy;
 }
 
@@ -166,13 +167,14 @@ export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOpt
   checkIsolation(options);
   checkParts(options);
   const limits = resolveLimits(options.limits);
-  const timings = mergeWithDefaults(
-    'timings',
-    defaultPrimaryTimings,
-    options.timings,
-    deriveTimings,
-  );
-  const slow = mergeWithDefaults('slow', defaultSlowThresholds, options.slow);
+  const timings = resolveNumericOptions('timings', options.timings, {
+    defaults: defaultPrimaryTimings,
+    derive: deriveTimings,
+  });
+  const slow = resolveNumericOptions('slow', options.slow, {
+    defaults: defaultSlowThresholds,
+    derive: (thresholds) => thresholds,
+  });
   checkTimings(timings);
   if (options.isolation === 'thread' && timings.quiesceAfterMs !== 0) {
     const reason = "quiescence is not supported with isolation: 'thread'; omit it or set it to 0";
@@ -180,11 +182,13 @@ export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOpt
   }
   if (options.lease !== undefined) checkLease(options.lease, timings);
   if (options.peers !== undefined) checkPeers('peers', options.peers, limits.membersMax);
-  const support = resolveSupport(options);
+  const installed = resolveInstalled(options);
+  const offers = resolveOffers(options, installed);
+  const leaderCookie = resolveLeaderCookie(options.leaderCookie);
   const skips = resolveSkips(options);
   checkStateMachine(options.stateMachine);
   const policy = resolveElectionPolicy(options, timings);
-  return { limits, timings, slow, skips, support, policy };
+  return { limits, timings, slow, skips, installed, offers, leaderCookie, policy };
 }
 
 function checkStateMachine(machine: object): void {
@@ -197,33 +201,28 @@ function checkStateMachine(machine: object): void {
   throw new InvalidOptionError('stateMachine', `has no method ${missing.join(', ')}; ${advice}`);
 }
 
-function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
-  const { version: applicationVersion = 1 } = options.stateMachine;
-  const { groupVersionMax = applicationVersion } = options;
-  checkInteger('stateMachine.version', applicationVersion, 1, applicationVersionMax);
-  checkInteger('groupVersionMax', groupVersionMax, 1, applicationVersion);
-  const leaderCookie = resolveLeaderCookie(options.leaderCookie);
-  const { releases } = options.stateMachine;
-  if (releases !== undefined && options.groupVersionMax !== undefined) {
-    const advice = 'a group switches to a release only once all connected voters have it';
-    throw new InvalidOptionError('groupVersionMax', `is only for byte-level machines; ${advice}`);
-  }
+function resolveInstalled<C, R>(options: ReplicaOptions<C, R>): Installed {
+  const { releases, version = 1 } = options.stateMachine;
   return {
-    applicationVersion,
-    groupVersionMax,
-    memoryBytesMax: memoryOfferOf(options),
+    applicationVersion: checkInteger('stateMachine.version', version, 1, applicationVersionMax),
     releases: releases && { own: releases.own, available: [...releases.available] },
     hasSnapshots: options.snapshots !== undefined,
     hasConfigChange: options.configChange !== undefined,
-    leaderCookie,
     jsRuntime: jsRuntime.describe(),
   };
 }
 
-function memoryOfferOf<C, R>({ heap, stateMachine }: ReplicaOptions<C, R>): number {
+function resolveOffers<C, R>(options: ReplicaOptions<C, R>, installed: Installed): Offers {
+  const { groupVersionMax = installed.applicationVersion, heap, stateMachine } = options;
+  checkInteger('groupVersionMax', groupVersionMax, 1, installed.applicationVersion);
+  if (installed.releases !== undefined && options.groupVersionMax !== undefined) {
+    const advice = 'a group switches to a release only once all connected voters have it';
+    throw new InvalidOptionError('groupVersionMax', `is only for byte-level machines; ${advice}`);
+  }
   const fromHeap = heap && Math.min(Math.ceil(heap.sizeBytes / 4), Number.MAX_SAFE_INTEGER);
-  const bytes = stateMachine.memoryBytesMax ?? fromHeap ?? defaultMemoryBytesMax;
-  return checkInteger('stateMachine.memoryBytesMax', bytes, 1, Number.MAX_SAFE_INTEGER);
+  const memoryBytesMax = stateMachine.memoryBytesMax ?? fromHeap ?? defaultMemoryBytesMax;
+  checkInteger('stateMachine.memoryBytesMax', memoryBytesMax, 1, Number.MAX_SAFE_INTEGER);
+  return { applicationVersion: groupVersionMax, memoryBytesMax };
 }
 
 /** Validates the `leaderCookie` option. Returns undefined if it is absent or empty. */
@@ -323,32 +322,6 @@ export function checkPeers(option: string, peers: readonly PeerAddress[], max: n
   }
 }
 
-/**
- * Returns `defaults` with the values that `options` sets, and the internal settings that `derive`
- * adds to them. Throws RSL_INVALID_OPTION for an unknown name or a value out of range.
- */
-export function mergeWithDefaults<Name extends string, Resolved = Record<Name, number>>(
-  prefix: string,
-  defaults: Readonly<Record<Name, number>>,
-  options: Partial<Record<NoInfer<Name>, number>> = {},
-  derive = (primary: Record<Name, number>) => primary as Resolved,
-  highest?: Readonly<Record<NoInfer<Name>, number>>,
-): Resolved {
-  const names = derive(defaults) as object;
-  checkOptionNames(options, defaults, `${prefix}.`, names);
-  const primary: Record<Name, number> = { ...defaults };
-  for (const name of Object.keys(defaults) as Name[]) {
-    const value = options[name];
-    if (value === undefined) continue;
-    const [min, max] = [defaults[name] === 0 ? 0 : 1, highest?.[name] ?? optionValueMax];
-    primary[name] = checkInteger(`${prefix}.${name}`, value, min, max);
-  }
-  const given = Object.entries(options).filter(
-    ([name, value]) => value !== undefined && Object.hasOwn(names, name),
-  );
-  return { ...derive(primary), ...Object.fromEntries(given) };
-}
-
 const pipelineAdvice = 'set slotsInFlightMax, commandBytesMax or batchBytesMax instead';
 const fixedSizeAdvice =
   'it is large enough for any command or batch, so set only commandBytesMax or batchBytesMax';
@@ -377,7 +350,11 @@ export function resolveLimits(options: Partial<PrimaryLimits> = {}): Limits {
     if (!Object.hasOwn(options ?? {}, name) || allowsInternalOptions(options)) continue;
     throw new InvalidOptionError(`limits.${name}`, `is derived and cannot be set; ${advice}`);
   }
-  return mergeWithDefaults('limits', defaultPrimaryLimits, options, deriveLimits, highestLimits);
+  return resolveNumericOptions('limits', options, {
+    defaults: defaultPrimaryLimits,
+    highest: highestLimits,
+    derive: deriveLimits,
+  });
 }
 
 const diskStallMsMin = 1_000;

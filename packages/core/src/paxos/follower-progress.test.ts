@@ -5,7 +5,7 @@ import { FollowerProgress } from './follower-progress.ts';
 /** The progress of a follower that has already replied in this ballot. */
 function createResponsive(): FollowerProgress {
   const progress = new FollowerProgress(2, 1, 200);
-  progress.hasReplied = true;
+  progress.onHeartbeatReply();
   return progress;
 }
 

@@ -27,6 +27,19 @@ export interface FollowerView {
   readonly payload: bigint | undefined;
 }
 
+/**
+ * Whether the leader sends and resends 2as to a follower. The idea of naming these states is from
+ * `tracker/progress.go` in etcd's Raft.
+ *
+ * - `probing`: the follower has not replied in this ballot, and may be down. Each 2a is sent once.
+ * - `replicating`: it has replied. A 2a that goes unacknowledged is resent.
+ * - `reconnected`: it has a new connection, and has not replied on it. No 2a is sent, because a
+ *   follower that is still starting would ignore it.
+ * - `awaiting-2b`: it has since answered a heartbeat. Only a 2b says where to resume, so still no
+ *   2a is sent.
+ */
+type State = 'probing' | 'replicating' | 'reconnected' | 'awaiting-2b';
+
 export class FollowerProgress implements FollowerView {
   readonly id: ReplicaId;
   /** The follower's watermark: it has durably accepted this ballot's proposals up to this slot. */
@@ -45,20 +58,14 @@ export class FollowerProgress implements FollowerView {
   isDiskFull = false;
   /** What the follower has reported about its fitness to be the next leader. */
   eligibility = defaultEligibility;
-  /** Whether the follower has replied in this ballot. Nothing is resent until it has. */
-  hasReplied = false;
   payload: bigint | undefined;
+  #state: State = 'probing';
   readonly #resendMsMin: number;
   readonly #resendTimer: TransferTimer;
   /** Limits the bytes in flight: the slots after `acceptedThrough`, up to `sentThrough`. */
   readonly #window: SendWindow;
   /** The number of resends since the watermark last advanced. */
   #resendCount = 0;
-  /**
-   * True from a reconnection until the next 2b. No 2a is sent meanwhile, because a follower that is
-   * still starting would ignore it.
-   */
-  #isAwaiting2b = false;
   /** When the leader began to wait for the next 2b. A resend does not reset this time. */
   #outstandingSinceMs: number | undefined;
 
@@ -81,11 +88,23 @@ export class FollowerProgress implements FollowerView {
     this.#window = new SendWindow(bytesMax);
   }
 
+  /** Whether the follower has replied in this ballot, on its current connection. */
+  get hasReplied(): boolean {
+    return this.#state === 'replicating' || this.#state === 'awaiting-2b';
+  }
+
+  get #isPaused(): boolean {
+    return this.#state === 'reconnected' || this.#state === 'awaiting-2b';
+  }
+
+  onHeartbeatReply(): void {
+    this.#state = this.#isPaused ? 'awaiting-2b' : 'replicating';
+  }
+
   on2b(through: Slot, nowMs: number): void {
-    this.hasReplied = true;
     // After a reconnection, the first 2b starts the resend of the slots in flight.
-    if (this.#isAwaiting2b) this.#window.onResend(nowMs);
-    this.#isAwaiting2b = false;
+    if (this.#isPaused) this.#window.onResend(nowMs);
+    this.#state = 'replicating';
     if (through <= this.acceptedThrough) return;
     const before = old(() => this.acceptedThrough);
     this.#window.acknowledge(through - this.acceptedThrough, nowMs);
@@ -104,14 +123,13 @@ export class FollowerProgress implements FollowerView {
 
   /** True if the next slot may be sent now, given that its value has `bytes` bytes. */
   hasRoomFor(bytes: number): boolean {
-    if (this.#isAwaiting2b) return false;
+    if (this.#isPaused) return false;
     return this.nextSlot <= this.sentThrough || this.#window.hasRoomFor(bytes);
   }
 
   /** Treats all slots in flight as lost. Sending resumes after the follower's next 2b. */
   onReconnected(): void {
-    this.hasReplied = false;
-    this.#isAwaiting2b = true;
+    this.#state = 'reconnected';
     this.nextSlot = this.acceptedThrough + 1;
     this.#resendCount = 0;
   }
@@ -147,7 +165,7 @@ export class FollowerProgress implements FollowerView {
     ensures(() => this.hasReplied, 'progress-3: nothing is resent before the first reply (L6)');
     this.#window.onResend(nowMs);
     this.nextSlot = this.acceptedThrough + 1;
-    this.#resendCount = this.#resendCount + 1;
+    this.#resendCount += 1;
     return true;
   }
 }

@@ -332,7 +332,7 @@ export class Proposer implements LeaderState {
     progress.executedThrough = message.executedThrough;
     progress.isDiskFull = message.isDiskFull;
     progress.eligibility = message.eligibility ?? defaultEligibility;
-    progress.hasReplied = true;
+    progress.onHeartbeatReply();
     this.#reads.onHeartbeatReply(from, message.round);
   }
 

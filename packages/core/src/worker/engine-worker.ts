@@ -112,7 +112,7 @@ export class EngineWorker {
         this.#engine?.wake();
       },
       onReadsReady: (reads) => send({ kind: 'reads-ready', reads }),
-      hasSnapshots: data.support.hasSnapshots,
+      hasSnapshots: data.installed.hasSnapshots,
       sendToService: send,
       onSnapshotInstalled: (slot) => send({ kind: 'snapshot-installed', slot }),
       onTurnEnd: () => this.#onTurnEnd(),

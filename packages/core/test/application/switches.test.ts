@@ -75,7 +75,7 @@ test('the end of a session does not overtake the commands that a switch makes st
 
 test('a release stays missing until a snapshot covers the switch to it', () => {
   // The protocol may reach the switch before the engine has handled the install that precedes it.
-  const deps = { self: 1, support: withReleases('a'), application: { onReleaseMissing() {} } };
+  const deps = { self: 1, installed: withReleases('a'), application: { onReleaseMissing() {} } };
   const monitor = new ReleaseMonitor({ ...deps, alarms: { set() {} } } as never);
   expect(monitor.tryAdmit(8, batchWithSwitch(0, 1, 'b'))).toBe(false);
   monitor.onSnapshotInstalled(7);

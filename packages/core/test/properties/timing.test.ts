@@ -127,7 +127,7 @@ test(
     fc.assert(
       fc.property(steps, (sequence) => {
         const progress = new FollowerProgress(2, base, resendMsMin);
-        progress.hasReplied = true;
+        progress.onHeartbeatReply();
         let through = base - 1;
         let nowMs = 0;
         let changedAtMs = 0;

@@ -3,6 +3,7 @@ import { indexKeyOf } from '@rsl/bytes';
 import { runNotingClocks } from '../guards/determinism.ts';
 import { tags } from '../values/tokens.ts';
 import { Cell } from './cell.ts';
+import { type IndexEntry, type Reader, ReaderIndex } from './reader-index.ts';
 import { allKeys, type View } from './view.ts';
 
 /** The parts of the state that one watched query has read. For `@rsl/client`. */
@@ -33,24 +34,27 @@ export interface ChangeFeed {
   notifyChanged(): Iterable<undefined>;
 }
 
-/** A larger set is *coarsened*: it keeps only the fields of the root that the query has read. */
+/**
+ * Which writes make a read set stale. A query starts as `exact`, and moves down this list as it
+ * runs, so that the size of its set is bounded.
+ *
+ * - `exact`: a write to a key that the query has read.
+ * - `root-fields`: it has made over `readsMax` reads, so any write under a top-level field that it
+ *   has read.
+ * - `whole-state`: it has read over `readsMax` top-level fields, so any write.
+ * - `polled`: none; see `ReadSet.isPolled`.
+ */
+type Precision = 'exact' | 'root-fields' | 'whole-state' | 'polled';
+
 const readsMax = 64;
 const bytesPerRead = 512;
-/** Stands for a cell in the reads of a coarsened set. Its keys are the fields of the root. */
+/** A stand-in for a cell, whose key `field` is written whenever anything under that field is. */
 const underRoot = {};
 
-/** The sets that have read one key of one cell since it was last written. */
-interface Readers {
-  readonly cell: object;
-  readonly key: unknown;
-  readonly sets: Set<TrackedReadSet>;
-  isWritten: boolean;
-}
-
 export class ReadSets implements ChangeFeed {
+  /** False for a state on disk, whose reads and writes the library cannot see. */
   readonly isTracked: boolean;
-  readonly readers = new Map<object, Map<unknown, Readers>>();
-  readonly #written = new Set<Readers>();
+  readonly index = new ReaderIndex();
   /** The set of the query that is running, if it is watched. */
   recording: TrackedReadSet | undefined;
 
@@ -62,64 +66,19 @@ export class ReadSets implements ChangeFeed {
     return new TrackedReadSet(this, onChange);
   }
 
-  *notifyChanged(): Iterable<undefined> {
-    for (const readers of this.#written) {
-      for (const set of readers.sets) {
-        this.remove(readers, set);
-        set.notify();
-        yield;
-      }
-    }
+  notifyChanged(): Iterable<undefined> {
+    return this.index.notifyReaders();
   }
 
   onWrite(view: View, key: unknown): void {
-    if (this.readers.size === 0) return;
-    this.#onWrite(view.cell, key);
-    if (this.readers.has(underRoot)) this.#onWrite(underRoot, rootFieldOf(view, key));
+    const { index } = this;
+    if (index.isEmpty) return;
+    index.onWrite(view.cell, key);
+    if (index.has(underRoot)) index.onWrite(underRoot, rootFieldOf(view, key));
   }
 
   onReplaced(): void {
-    for (const cell of this.readers.keys()) this.#onWrite(cell, allKeys);
-  }
-
-  #onWrite(cell: object, key: unknown): void {
-    const byKey = this.readers.get(cell);
-    if (byKey === undefined) return;
-    const all = key === allKeys ? byKey.values() : [byKey.get(indexKeyOf(key)), byKey.get(allKeys)];
-    for (const readers of all) {
-      if (readers === undefined) continue;
-      // If the stack overflows in these steps, the sets are at worst notified without need.
-      this.#written.add(readers);
-      readers.isWritten = true;
-      this.#unlink(readers);
-    }
-  }
-
-  /** Returns the readers that `set` has joined, or undefined if it already was one of them. */
-  add(cell: object, key: unknown, set: TrackedReadSet): Readers | undefined {
-    let byKey = this.readers.get(cell);
-    if (byKey === undefined) this.readers.set(cell, (byKey = new Map()));
-    let readers = byKey.get(key);
-    if (readers === undefined || readers.isWritten) {
-      readers = { cell, key: detached(key), sets: new Set(), isWritten: false };
-      byKey.set(readers.key, readers);
-    }
-    if (readers.sets.has(set)) return undefined;
-    readers.sets.add(set);
-    return readers;
-  }
-
-  remove(readers: Readers, set: TrackedReadSet): void {
-    if (!readers.sets.delete(set) || readers.sets.size > 0) return;
-    this.#written.delete(readers);
-    this.#unlink(readers);
-  }
-
-  #unlink(readers: Readers): void {
-    const byKey = this.readers.get(readers.cell);
-    if (byKey?.get(readers.key) !== readers) return;
-    byKey.delete(readers.key);
-    if (byKey.size === 0) this.readers.delete(readers.cell);
+    this.index.onWriteToAll();
   }
 }
 
@@ -138,26 +97,26 @@ function rootFieldOf(written: View, key: unknown): unknown {
   return allKeys;
 }
 
-/** Copies a string, which may be a slice that keeps a much longer one in memory. */
-const detached = (key: unknown): unknown => (typeof key === 'string' ? ` ${key}`.slice(1) : key);
-
-class TrackedReadSet implements ReadSet {
+class TrackedReadSet implements ReadSet, Reader {
   readonly #all: ReadSets;
   readonly #onChange: () => void;
   /** A query mostly repeats its reads, so `record` keeps those that match, without allocating. */
-  readonly #reads: Readers[] = [];
+  readonly #reads: IndexEntry[] = [];
   /** How many of `#reads` the latest query has made. Any others are left from the one before. */
   #readCount = 0;
+  #precision: Precision = 'exact';
+  /** The top-level fields that the running query has read. Undefined unless it is running. */
+  #rootFields: Set<unknown> | undefined;
   #isNotified = false;
-  /** While recording: the fields of the root that were read. Undefined if there are too many. */
-  #fields: Set<unknown> | undefined;
-  isCoarsened = false;
-  isPolled = false;
   bytes = 0;
 
   constructor(all: ReadSets, onChange: () => void) {
     this.#all = all;
     this.#onChange = onChange;
+  }
+
+  get isPolled(): boolean {
+    return this.#precision === 'polled';
   }
 
   get isStale(): boolean {
@@ -168,43 +127,57 @@ class TrackedReadSet implements ReadSet {
     const all = this.#all;
     this.#readCount = 0;
     this.#isNotified = false;
-    this.isPolled = !all.isTracked;
-    if (this.isPolled) return query();
-    this.isCoarsened = false;
-    this.#fields = new Set();
+    this.#precision = all.isTracked ? 'exact' : 'polled';
+    if (!all.isTracked) return query();
+    this.#rootFields = new Set();
     all.recording = this;
     try {
-      return runNotingClocks(query, () => (this.isPolled = true));
+      return runNotingClocks(query, () => (this.#precision = 'polled'));
     } finally {
       all.recording = undefined;
-      this.#truncate(this.isCoarsened || this.isPolled ? 0 : this.#readCount);
-      if (this.isCoarsened && !this.isPolled)
-        for (const field of this.#fields ?? [allKeys]) this.#add(underRoot, field);
-      this.#fields = undefined;
-      this.bytes = 0;
-      for (const { key } of this.#reads)
-        this.bytes += bytesPerRead + (typeof key === 'string' ? 2 * key.length : 0);
+      this.#endRecording();
     }
   }
 
+  /** Drops the reads that are left from the previous query, or replaces all with coarser ones. */
+  #endRecording(): void {
+    this.#truncate(this.#precision === 'exact' ? this.#readCount : 0);
+    if (this.#precision === 'whole-state') this.#add(underRoot, allKeys);
+    else if (this.#precision === 'root-fields')
+      for (const field of this.#rootFields ?? []) this.#add(underRoot, field);
+    this.#rootFields = undefined;
+    this.bytes = 0;
+    for (const { key } of this.#reads)
+      this.bytes += bytesPerRead + (typeof key === 'string' ? 2 * key.length : 0);
+  }
+
   onRead({ cell, parent }: View, key: unknown): void {
+    if (this.#precision === 'polled' || this.#precision === 'whole-state') return;
     // An object from outside the state, such as an argument, can never become one of its keys.
     if (typeof key === 'object' && key !== null && !(key instanceof Cell)) return;
-    if (parent === undefined && (this.#fields?.add(key).size ?? 0) > readsMax)
-      this.#fields = undefined;
-    this.isCoarsened ||= this.#readCount >= readsMax;
-    if (!this.isCoarsened) this.#add(cell, key);
+    const rootFields = this.#rootFields as Set<unknown>;
+    if (parent === undefined) rootFields.add(key);
+    if (rootFields.size > readsMax) this.#precision = 'whole-state';
+    else if (this.#readCount >= readsMax) this.#precision = 'root-fields';
+    else this.#add(cell, key);
   }
 
   #add(cell: object, stateKey: unknown): void {
+    const { index } = this.#all;
     const key = indexKeyOf(stateKey);
-    const old = this.#reads[this.#readCount];
-    const isRepeated = old?.cell === cell && old.key === key;
-    if (isRepeated && !old.isWritten) return void (this.#readCount += 1);
-    if (isRepeated) this.#all.remove(old, this);
+    const previous = this.#reads[this.#readCount];
+    const isRepeated = previous?.cell === cell && previous.key === key;
+    if (isRepeated && !previous.isWritten) {
+      this.#readCount += 1;
+      return;
+    }
+    // A repeated read of a written key needs a new entry. Any other read ends the common prefix.
+    if (isRepeated) index.remove(previous, this);
     else this.#truncate(this.#readCount);
-    const readers = this.#all.add(cell, key, this);
-    if (readers !== undefined) this.#reads[this.#readCount++] = readers;
+    const entry = index.add(cell, key, this);
+    if (entry === undefined) return;
+    this.#reads[this.#readCount] = entry;
+    this.#readCount += 1;
   }
 
   notify(): void {
@@ -218,7 +191,8 @@ class TrackedReadSet implements ReadSet {
   }
 
   #truncate(count: number): void {
-    while (this.#reads.length > count) this.#all.remove(this.#reads.pop() as Readers, this);
+    while (this.#reads.length > count)
+      this.#all.index.remove(this.#reads.pop() as IndexEntry, this);
     this.#readCount = count;
   }
 }

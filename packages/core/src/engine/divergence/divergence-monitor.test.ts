@@ -40,7 +40,7 @@ class Fixture {
       self: 1,
       clock: { nowMs: () => this.#nowMs },
       timings: { statusIntervalMs: 100 },
-      support: { jsRuntime: 'Node' },
+      installed: { jsRuntime: 'Node' },
       tracker: this.#tracker,
       peers: new PeerTable(1, this.#tracker),
       poller: { requestAll() {}, lastReplyOf() {} },

@@ -205,7 +205,7 @@ export class DivergenceMonitor implements Component {
 
   /** Names this replica's JavaScript runtime and processor, and those of `members` that differ. */
   #runtimeDifferenceTo(members: readonly ReplicaId[]): string | undefined {
-    const own = this.#deps.support.jsRuntime;
+    const own = this.#deps.installed.jsRuntime;
     const others = members.flatMap((id) => {
       const other = this.#deps.poller.lastReplyOf(id)?.jsRuntime ?? own;
       return other === own ? [] : `replica ${id} on ${other}`;

@@ -135,9 +135,9 @@ export class Compatibility implements Component {
    * RSL_INCOMPATIBLE. A joining replica returns false, and throws in a later tick.
    */
   tryAccept({ settings }: StatusReply): boolean {
-    const { clock, self, support, tracker } = this.#deps;
+    const { clock, self, installed, tracker } = this.#deps;
     const problem =
-      versionProblemOf(settings, support.applicationVersion) ?? this.#checkPartsOnce();
+      versionProblemOf(settings, installed.applicationVersion) ?? this.#checkPartsOnce();
     if (problem === undefined) return true;
     if (tracker.hasMemberId(self)) throw new RslError('RSL_INCOMPATIBLE', problem);
     this.#joinProblem ??= { problem, foundAtMs: clock.nowMs() };
@@ -209,8 +209,8 @@ export class Compatibility implements Component {
   }
 
   #localeAlarms(): Alarm[] {
-    const { poller, support, tracker } = this.#deps;
-    const own = localeIn(support.jsRuntime);
+    const { poller, installed, tracker } = this.#deps;
+    const own = localeIn(installed.jsRuntime);
     return tracker.membership.members.flatMap(({ id: member }): Alarm[] => {
       const other = localeIn(poller.lastReplyOf(member)?.jsRuntime ?? '') ?? own;
       if (other === own) return [];
@@ -248,9 +248,9 @@ export class Compatibility implements Component {
   }
 }
 
-function localCapabilitiesOf({ limits, support }: EngineContext): Capabilities {
-  const { groupVersionMax: applicationVersion, memoryBytesMax, releases } = support;
-  const { hasConfigChange, hasSnapshots } = support;
+function localCapabilitiesOf({ installed, limits, offers }: EngineContext): Capabilities {
+  const { applicationVersion, memoryBytesMax } = offers;
+  const { hasConfigChange, hasSnapshots, releases } = installed;
   const payloadBytesMax = payloadBytesMaxOf(limits);
   const supported = { protocolVersion, applicationVersion, payloadBytesMax, memoryBytesMax };
   const { membersMax } = limits;

@@ -28,8 +28,8 @@ export class DeployMonitor implements Component {
   }
 
   onTick(): void {
-    const { alarms, application, clock, support } = this.#deps;
-    const own = support.releases?.own;
+    const { alarms, application, clock, installed } = this.#deps;
+    const own = installed.releases?.own;
     const { release } = application.progress.settings;
     // A switch that has failed has an alarm of its own.
     const isWaiting = own !== undefined && own !== release?.id && own !== release?.failedId;
@@ -65,11 +65,11 @@ export class DeployMonitor implements Component {
   }
 
   readonly #onStalled = (): void => {
-    const { alarms, quiescence, self: member, support } = this.#deps;
+    const { alarms, quiescence, self: member, installed } = this.#deps;
     this.close();
     const message =
-      `this member has release ${support.releases?.own}, but the group runs ${this.#active}, and ` +
-      `the deploy has not advanced for ${stalledAfterMs / 1_000} s; compare the releases in ` +
+      `this member has release ${installed.releases?.own}, but the group runs ${this.#active}, ` +
+      `and the deploy has not advanced for ${stalledAfterMs / 1_000} s; compare the releases in ` +
       '`rsl status`, and start every member with the same build';
     alarms.set(this, [{ kind: 'deploy-unfinished', member, message }]);
     quiescence.wake(); // The peers learn of an alarm only while the group is awake.

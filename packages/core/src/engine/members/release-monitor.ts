@@ -39,13 +39,13 @@ export class ReleaseMonitor implements Component, ExecutionGate {
 
   /** Returns the switch that a leader should propose, if any. Called for every batch. */
   nextSwitch(): Switch | undefined {
-    const { application, support } = this.#deps;
-    const id = support.releases?.own;
+    const { application, installed } = this.#deps;
+    const id = installed.releases?.own;
     const { applicationVersion, release } = application.progress.settings;
     const { id: activeId, number = 0 } = release ?? {};
     if (id === undefined || !this.#needsSwitchTo(id)) return undefined;
     if (activeId !== undefined && this.#votersAwaitedFor(id).length > 0) return undefined;
-    const version = support.applicationVersion;
+    const version = installed.applicationVersion;
     const migratesFrom = version > applicationVersion ? activeId : undefined;
     return { kind: 'switch', number, id, version, migratesFrom };
   }
@@ -58,7 +58,7 @@ export class ReleaseMonitor implements Component, ExecutionGate {
 
   /** Returns the migration that the group would run once `member` has stopped, if any. */
   migrationAfterStop(member: ReplicaId): PendingMigration | undefined {
-    const { application, poller, self, support, tracker } = this.#deps;
+    const { application, poller, self, installed, tracker } = this.#deps;
     const { size, voters } = tracker.quorum;
     const others = voters.filter((id) => id !== member && (id === self || poller.isConnected(id)));
     const [other = self] = others;
@@ -66,7 +66,7 @@ export class ReleaseMonitor implements Component, ExecutionGate {
     if (release === undefined || !this.#needsSwitchTo(release)) return undefined;
     if (others.length < size || others.some((id) => this.#releaseOf(id) !== release))
       return undefined;
-    const supported = other === self ? support : poller.lastReplyOf(other)?.supported;
+    const supported = other === self ? installed : poller.lastReplyOf(other)?.supported;
     const version = supported?.applicationVersion ?? 0;
     const isNewer = version > application.progress.settings.applicationVersion;
     return isNewer ? { release, version, members: others } : undefined;
@@ -81,14 +81,14 @@ export class ReleaseMonitor implements Component, ExecutionGate {
   }
 
   #releaseOf(id: ReplicaId): ReleaseId | undefined {
-    const { self, support } = this.#deps;
-    return id === self ? support.releases?.own : this.#deps.poller.contactWith(id)?.reply.release;
+    const { self, installed } = this.#deps;
+    return id === self ? installed.releases?.own : this.#deps.poller.contactWith(id)?.reply.release;
   }
 
   get status(): ReleaseStatus | undefined {
-    const { application, support } = this.#deps;
-    if (support.releases === undefined) return undefined;
-    const { own } = support.releases;
+    const { application, installed } = this.#deps;
+    if (installed.releases === undefined) return undefined;
+    const { own } = installed.releases;
     const { failedId: failed, id: active } = application.progress.settings.release ?? {};
     const next = [own, ...this.#deps.tracker.quorum.voters.map((id) => this.#releaseOf(id))].find(
       (id) => id !== undefined && id !== active && id !== failed,
@@ -100,12 +100,12 @@ export class ReleaseMonitor implements Component, ExecutionGate {
   // ---- a missing release
 
   #lacks(id: ReleaseId | undefined): id is ReleaseId {
-    return id !== undefined && this.#deps.support.releases?.available.includes(id) === false;
+    return id !== undefined && this.#deps.installed.releases?.available.includes(id) === false;
   }
 
   /** Even a switch that turns out to fail is refused, because only its code can tell. */
   tryAdmit(slot: Slot, value: Value): boolean {
-    const id = this.#deps.support.releases && releaseSwitchedToBy(value);
+    const id = this.#deps.installed.releases && releaseSwitchedToBy(value);
     if (!this.#lacks(id)) return true;
     this.#refused = { slot, id };
     this.#update();

@@ -43,7 +43,7 @@ export class StatusResponder {
 
   reply(to: ReplicaId, { id, checksumsThrough }: StatusRequest, evidence: Evidence): void {
     const { application, clock, compatibility, disk, log, releases, runId } = this.#deps;
-    const { executionLimit, send, skipAgreement, support, tracker, userData } = this.#deps;
+    const { executionLimit, send, skipAgreement, installed, tracker, userData } = this.#deps;
     const { checksums, executedThrough, settings } = application.progress;
     send(to, {
       kind: 'status-reply',
@@ -61,7 +61,7 @@ export class StatusResponder {
       checksums: checksums.through === checksumsThrough ? undefined : checksums,
       metadata: tracker.hasMemberId(to) ? this.metadata : undefined,
       evidence,
-      jsRuntime: support.jsRuntime,
+      jsRuntime: installed.jsRuntime,
       lastSlot: executionLimit.lastSlot,
       skips: skipAgreement.reports,
     });

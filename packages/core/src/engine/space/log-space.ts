@@ -38,7 +38,7 @@ export class LogSpace implements Component {
   constructor(deps: LogSpaceDeps) {
     this.#deps = deps;
     this.#disk = deps.disk;
-    this.#growth = deps.support.hasSnapshots ? undefined : new LogGrowthMonitor(deps.logger);
+    this.#growth = deps.installed.hasSnapshots ? undefined : new LogGrowthMonitor(deps.logger);
     this.usage = deps.recovered.info;
   }
 
@@ -134,14 +134,14 @@ export class LogSpace implements Component {
   }
 
   #createAlarm(): Alarm {
-    const { appends, limits, support } = this.#deps;
+    const { appends, limits, installed } = this.#deps;
     const { bytesFree, bytesUsed } = this.usage;
     const problem =
       appends.rejection === undefined
         ? `the log is full: it uses ${bytesUsed} bytes and has ${bytesFree} free, ` +
           `but ${limits.logReserveBytes} are reserved for elections`
         : `the log is full, and a write is waiting for space (${appends.rejection.message})`;
-    const message = `${problem}; ${logFullAdvice(support.hasSnapshots)}`;
+    const message = `${problem}; ${logFullAdvice(installed.hasSnapshots)}`;
     return { kind: 'log-full', member: this.#deps.self, message };
   }
 }

@@ -124,12 +124,12 @@ export class ProtocolStarter implements Component {
   }
 
   #startProtocol(): void {
-    const { application, disk, inbox, lifecycle, peers, support, tracker } = this.#deps;
+    const { application, disk, inbox, lifecycle, peers, installed, tracker } = this.#deps;
     if (lifecycle.isRolledBack || lifecycle.protocol !== undefined) return;
     lifecycle.protocol = this.#makeProtocol(tracker.membership, this.#restored);
     inbox.reportedExecutedThrough = application.progress.executedThrough;
     inbox.inputs.push(...this.earlyInputs.splice(0));
-    if (support.hasSnapshots || support.hasConfigChange) {
+    if (installed.hasSnapshots || installed.hasConfigChange) {
       for (const id of peers.authorized.keys())
         inbox.push({ kind: 'connection', peer: id, up: true });
     }
