@@ -3,6 +3,7 @@ import { errorMonitor, once } from 'node:events';
 import { expect, test, vi } from 'vitest';
 import { RetiredError, RslError } from '../errors/errors.ts';
 import { ReplicaEmitter, ReplicaEventQueue } from './events.ts';
+import { realTimers } from '../system/real-timers.ts';
 import { silentLogger } from '../system/silent-logger.ts';
 import { systemClock } from '../system/system-clock.ts';
 
@@ -27,7 +28,7 @@ function createFixture(beforeAttach: (queue: ReplicaEventQueue) => void = () => 
     close = (): Promise<void> => closing;
   })(queue, clock, { ...silentLogger, error: (_, message) => void history.push(message) });
   const flush = async (): Promise<void> => {
-    const nextTick = vi.spyOn(process, 'nextTick').mockImplementation((run) => {
+    const nextTick = vi.spyOn(realTimers, 'nextTick').mockImplementation((run) => {
       try {
         run();
       } catch (thrown) {

@@ -105,7 +105,8 @@ test.each([
   ['stop', stop, 3, [4]],
 ])('deferring slots keeps a final %s available (R9)', async (_, last, through, inMemory) => {
   const values = [batch('a'), batch('b'), batch('c'), last];
-  const log = logOf(values.map((value, i) => ({ kind: 'decided', slot: i + 1, value })));
+  const records = values.map((value, i): LogRecord => ({ kind: 'decided', slot: i + 1, value }));
+  const log = logOf([...records, { kind: 'decided-through', slot: 4 }]);
   const deferred = await deferFrom(log, (await recoverLog(log)).restored, 2);
   expect(deferred).toMatchObject({ decidedThrough: 1, backlog: [{ from: 2, through }] });
   expect([...deferred.decided.keys()]).toEqual(inMemory);
