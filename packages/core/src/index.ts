@@ -107,11 +107,11 @@ export type {
 } from './ports/state-machine.ts';
 export type { PeerAddress } from './ports/transport.ts';
 export {
-  type RuntimeReplicaOptions,
-  openRuntime,
-  type Runtime,
-  type RuntimeOptions,
-} from './assembly/runtime.ts';
+  type SharedTransportReplicaOptions,
+  openSharedTransport,
+  type SharedTransport,
+  type SharedTransportOptions,
+} from './assembly/shared-transport.ts';
 export { sessionLimits } from './sessions/session-limits.ts';
 export type { SessionId } from './sessions/session-key.ts';
 export { startReplica } from './assembly/start-replica.ts';

@@ -1,5 +1,5 @@
 /** Tests `Symbol.asyncDispose`, which `await using` calls, and aborting `createGroup`. */
-import { openRuntime, startReplica } from '@rsl/core';
+import { openSharedTransport, startReplica } from '@rsl/core';
 import { bytesOf, Cluster, until } from '@rsl/fixtures/core/cluster.ts';
 import {
   DigestMachine,
@@ -41,12 +41,12 @@ test('disposing of a client or of its server closes the connection', async () =>
   expect(server?.connections).toBe(0);
 });
 
-test('disposing of a runtime stops its replicas', async () => {
+test('disposing of a shared transport stops its replicas', async () => {
   const transport = memoryTransport(new MemoryNetwork(), 'memory:1');
-  const runtime = await openRuntime({ transport, log: memoryLog() });
-  const options = { runtime, group: 'tested', self: 1, stateMachine: new DigestMachine() };
+  const sharedTransport = await openSharedTransport({ transport, log: memoryLog() });
+  const options = { sharedTransport, group: 'tested', self: 1, stateMachine: new DigestMachine() };
   const replica = await startReplica(options);
-  await runtime[Symbol.asyncDispose]();
+  await sharedTransport[Symbol.asyncDispose]();
   expect(replica.status().state).toBe('stopped');
   await expect(startReplica(options)).rejects.toMatchObject({ code: 'RSL_CLOSED' });
 });

@@ -1,5 +1,5 @@
 /** Tests that the public functions of a replica suggest the name of a misspelt option. */
-import { lanes, openRuntime, type Replica, type Session, startReplica } from '@rsl/core';
+import { lanes, openSharedTransport, type Replica, type Session, startReplica } from '@rsl/core';
 import { bytesOf, Cluster } from '@rsl/fixtures/core/cluster.ts';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
@@ -22,7 +22,7 @@ const cases: [name: string, typo: string, meant: string, call: (options: never) 
   ['timings', 'heartbeat', 'heartbeatMs', (options) => start({ timings: options })],
   ['slow', 'execute', 'executeMs', (options) => start({ slow: options })],
   ['lease', 'duration', 'durationMs', (options) => start({ lease: options })],
-  ['openRuntime', 'limit', 'limits', (options) => openRuntime(options)],
+  ['openSharedTransport', 'limit', 'limits', (options) => openSharedTransport(options)],
   ['lanes', 'vote', 'votes', (options) => lanes(options)],
   ['propose', 'timeout', 'timeoutMs', (options) => replica.propose(bytesOf('a'), options)],
   ['proposeMany', 'timeout', 'timeoutMs', (options) => replica.proposeMany([], results, options)],

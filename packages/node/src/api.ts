@@ -71,7 +71,7 @@ export type SharedReplicaOptions = Omit<
   | 'heap'
   | 'log'
   | 'peers'
-  | 'runtime'
+  | 'sharedTransport'
   | 'self'
   | 'stateMachine'
   | 'transport'

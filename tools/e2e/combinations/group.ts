@@ -6,7 +6,7 @@ import { type ConfigChange, configChange } from '@rsl/config-change';
 import {
   type Factory,
   lanes,
-  openRuntime,
+  openSharedTransport,
   type PeerAddress,
   type Replica,
   silentLogger,
@@ -134,14 +134,14 @@ export class Group {
     const kind = this.combination.transport;
     const endpoint = kind === 'shared endpoint' ? tcpEndpoint(this.#tcpOptions(id)) : undefined;
     const transport = endpoint?.transport ?? this.#createTransport(id);
-    const runtime =
-      kind === 'runtime'
-        ? await openRuntime({ transport, limits, logger: silentLogger })
+    const sharedTransport =
+      kind === 'shared transport'
+        ? await openSharedTransport({ transport, limits, logger: silentLogger })
         : undefined;
     const replica = await startReplica(
-      runtime === undefined ? { ...options, transport } : { ...options, runtime },
+      sharedTransport === undefined ? { ...options, transport } : { ...options, sharedTransport },
     ).catch(async (error: unknown) => {
-      await runtime?.close();
+      await sharedTransport?.close();
       throw error;
     });
     const server =
@@ -155,7 +155,7 @@ export class Group {
       async close() {
         await server?.close();
         await replica.close(abruptly);
-        await runtime?.close();
+        await sharedTransport?.close();
       },
     };
   }

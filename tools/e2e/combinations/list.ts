@@ -6,7 +6,7 @@ export const transports = [
   'TCP',
   'TLS',
   'shared endpoint',
-  'runtime',
+  'shared transport',
   'RDMA',
   'RDMA and TCP',
 ] as const;
@@ -42,7 +42,7 @@ export function storeOf({ isolation, store }: Combination, id: number): Store {
 export function refusedOption(combination: Combination): string | undefined {
   const { isolation, transport } = combination;
   if (isolation === 'inline') return undefined;
-  if (transport === 'runtime') return 'isolation';
+  if (transport === 'shared transport') return 'isolation';
   if (!threadStores.includes(storeOf(combination, 1))) return 'log';
   return transport === 'memory' ? 'transport' : undefined;
 }
@@ -62,8 +62,8 @@ function* combine(store: Store | 'mixed', transport: TransportName): Generator<C
   for (const isolation of isolations) {
     for (const parts of store === 'mixed' ? [allParts] : partSets)
       yield { entry: 'startReplica', store, transport, parts, isolation };
-    // `startNode` always has both parts, and has no `runtime` option.
-    if (store === 'mixed' && transport !== 'runtime')
+    // `startNode` always has both parts, and has no `sharedTransport` option.
+    if (store === 'mixed' && transport !== 'shared transport')
       yield { entry: 'startNode', store, transport, parts: allParts, isolation };
   }
 }

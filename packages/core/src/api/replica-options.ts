@@ -24,8 +24,8 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
   /** Factories for the log and the transport, such as `fileLog(directory)` and `tcp(address)`. */
   readonly log: Factory<LogStore>;
   readonly transport: Factory<Transport>;
-  /** Must be absent. To share a transport between groups, use `RuntimeReplicaOptions`. */
-  readonly runtime?: undefined;
+  /** Must be absent. To share a transport between groups, use `SharedTransportReplicaOptions`. */
+  readonly sharedTransport?: undefined;
   /**
    * The replicas to ask for the group's configuration (membership) if this replica has none, or
    * cannot reach the members that it knows. Their answers are trusted. A new replica with no

@@ -22,7 +22,7 @@ export class LeadershipTracker implements LeadershipListener {
   readonly #emit: EmitEvent;
   #current: Leadership | undefined;
   #controller: AbortController | undefined;
-  /** The ballot of the latest leadership. Updated only if runtime assertions are enabled. */
+  /** The ballot of the latest leadership. Updated only if run-time assertions are enabled. */
   #lastBallot: Ballot = zeroBallot;
 
   constructor(emit: EmitEvent) {

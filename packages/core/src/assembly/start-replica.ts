@@ -39,25 +39,25 @@ import {
 import { closeMachine, closeUnusedMachine, withUnusedMachine } from './machine-use.ts';
 import { rawCodec } from '../proposals/raw-codec.ts';
 import { type ReplicaParts, RunningReplica } from './running-replica.ts';
-import type { RuntimeReplicaOptions } from './runtime.ts';
+import type { SharedTransportReplicaOptions } from './shared-transport.ts';
 import { ReplicaDiagnostics } from '../api/diagnostics.ts';
 import { checkOptionNames } from '../options/suggest.ts';
 
 /**
  * Starts a replica: opens its log and transport, replays the decided slots in the log, and rejoins
  * its group. A replica that is not yet in a group waits until `createGroup` is called on any
- * member. With the `runtime` option, the replica shares a transport with replicas of other groups.
+ * member. With `sharedTransport`, the replica uses one transport with replicas of other groups.
  * Rejects with RSL_INVALID_OPTION or the error from opening a component, leaving nothing open:
  * a state machine with `close` is closed too.
  */
 export async function startReplica<C = Uint8Array, R = Uint8Array>(
-  options: ReplicaOptions<C, R> | RuntimeReplicaOptions<C, R>,
+  options: ReplicaOptions<C, R> | SharedTransportReplicaOptions<C, R>,
 ): Promise<Replica<C, R>> {
   try {
     checkOptionNames(options, replicaOptionNames);
     checkNoDuplicateCore({ ...options });
-    if (options.runtime === undefined) return await startThreadOrInline(options);
-    return await options.runtime.addReplica(options, startThreadOrInline);
+    if (options.sharedTransport === undefined) return await startThreadOrInline(options);
+    return await options.sharedTransport.addReplica(options, startThreadOrInline);
   } catch (error) {
     await closeUnusedMachine(options?.stateMachine);
     throw error;

@@ -3,7 +3,7 @@ import { defineMachine } from '@rsl/machine';
 import { lanes } from '../lanes/lanes.ts';
 import { factoryFromSpec } from '../system/factory-spec.ts';
 import type { OpenContext } from '../ports/factory.ts';
-import { openRuntime } from '../assembly/runtime.ts';
+import { openSharedTransport } from '../assembly/shared-transport.ts';
 import { startReplica } from '../assembly/start-replica.ts';
 import { checkNoDuplicateCore, coreModuleUrl } from './duplicate-core.ts';
 import { ApplicationError, isRslError, OverloadedError, RetiredError, RslError } from './errors.ts';
@@ -29,7 +29,7 @@ test.each(
     'a transport': () => startReplica({ ...options, transport: foreign, isolation: 'thread' }),
     snapshots: () => startReplica({ ...options, snapshots }),
     'a lane': async () => lanes({ votes: own, bulk: foreign }),
-    "a runtime's transport": () => openRuntime({ transport: foreign }),
+    'a shared transport': () => openSharedTransport({ transport: foreign }),
     'a factory recreated for a worker': () =>
       factoryFromSpec({ module, name: 'make', options: {} }).open({} as OpenContext),
   }),

@@ -87,7 +87,7 @@ export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> =
   stateMachine: true,
   log: true,
   transport: true,
-  runtime: true,
+  sharedTransport: true,
   peers: true,
   limits: true,
   timings: true,

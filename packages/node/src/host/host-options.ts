@@ -60,7 +60,7 @@ export function resolveHostOptions(options: HostOptions): HostSettings {
     if (!hasMethod(options[name], 'open')) continue;
     throw new InvalidOptionError(
       name,
-      'a host takes only options here; for others, see openRuntime',
+      'a host takes only options here; for others, see openSharedTransport',
     );
   }
   if (options.limits !== undefined) checkOptionNames(options.limits, defaultLimits, 'limits.');

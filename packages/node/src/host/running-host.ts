@@ -47,7 +47,7 @@ export class RunningHost extends EventEmitter<HostEvents> implements RslHost {
     super();
     const tls = combineTlsControls(parts.shared.network.tlsControls);
     this.id = parts.settings.id;
-    this.address = parts.shared.runtime.address;
+    this.address = parts.shared.transport.address;
     this.reloadTls = tls.reloadTls;
     this.tlsStatus = tls.tlsStatus;
     this.#parts = parts;

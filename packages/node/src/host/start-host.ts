@@ -1,7 +1,7 @@
 /** `startHost`: opens the log and the port that the nodes of many groups share. */
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { type Factory, type Logger, openRuntime, RslError } from '@rsl/core';
+import { type Factory, type Logger, openSharedTransport, RslError } from '@rsl/core';
 import { GroupRouter, withOptionPrefix } from '@rsl/client/internal';
 import { checkNoDuplicateCore, systemRandom } from '@rsl/core/internal';
 import {
@@ -67,14 +67,18 @@ export async function openHost(
     await storage.recover(logger);
     // The built-in transport, unlike a custom one, needs no group in its context.
     const transport = network.transport as Factory<Transport, ProcessContext>;
-    const runtimeLogger = withoutMissingGroupWarnings(logger);
-    const runtime = await openRuntime({ transport, clock, random, logger: runtimeLogger });
-    opened.unshift(runtime);
+    const sharedTransport = await openSharedTransport({
+      transport,
+      clock,
+      random,
+      logger: withoutMissingGroupWarnings(logger),
+    });
+    opened.unshift(sharedTransport);
     const isStored = (group: string): boolean => storage.hasDirectory(group);
     const router = network.clients && (await GroupRouter.open(network.clients, context, isStored));
     if (router !== undefined) opened.unshift(router);
     const shared = {
-      runtime,
+      transport: sharedTransport,
       clock,
       dataDir,
       copyFiles: new Map(),

@@ -1,6 +1,6 @@
 /** `startNode`: assembles a replica with a log, a transport, snapshots and membership changes. */
 import { configChange } from '@rsl/config-change';
-import { type Clock, type Logger, RslError, type Runtime, startReplica } from '@rsl/core';
+import { type Clock, type Logger, RslError, type SharedTransport, startReplica } from '@rsl/core';
 import type { Invocation } from '@rsl/machine';
 import { combineTlsControls, defaultGroup, resolveUsers } from '@rsl/client/internal';
 import { checkNoDuplicateCore } from '@rsl/core/internal';
@@ -70,8 +70,8 @@ export async function startNode(options: NodeOptions | LocalNodeOptions): Promis
 
 /** What a node shares with the nodes of other groups in its process, apart from its options. */
 export interface SharedParts {
-  readonly runtime: Runtime;
-  /** The runtime's clock. Nodes with the same clock share the budgets for their clients. */
+  readonly transport: SharedTransport;
+  /** The transport's clock. Nodes with the same clock share the budgets for their clients. */
   readonly clock: Clock;
   readonly network: Network;
   readonly copyFiles: SharedCopyFiles;
@@ -113,7 +113,9 @@ export async function assembleNode(
     stateMachine,
     heap: resolveHeap(options),
     log,
-    ...(shared ? { runtime: shared.runtime } : ownEngineOptions(options, log, network.transport)),
+    ...(shared
+      ? { sharedTransport: shared.transport }
+      : ownEngineOptions(options, log, network.transport)),
     snapshots,
     configChange: changes,
     peers: members.filter((member) => member !== ownMember),

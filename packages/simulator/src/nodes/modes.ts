@@ -3,7 +3,7 @@ import {
   type Factory,
   type ReplicaOptions,
   type RslError,
-  type RuntimeReplicaOptions,
+  type SharedTransportReplicaOptions,
   startReplica,
   type StateMachine,
 } from '@rsl/core';
@@ -74,7 +74,10 @@ function startWithThread(launch: Launch): Promise<unknown> {
   const clock = running.spawnThread();
   const thread = { clock, toEngine: portTo(clock), toApplication: portTo(running) };
   return assembleNode(nodeOptionsOf(launch, clock), undefined, (all) =>
-    startReplicaWithInProcessWorker(all as Exclude<typeof all, { runtime: object }>, thread),
+    startReplicaWithInProcessWorker(
+      all as Exclude<typeof all, { sharedTransport: object }>,
+      thread,
+    ),
   );
 }
 
@@ -102,10 +105,11 @@ export const openSimulatedHost = (
 
 async function startOnHost(launch: Launch): Promise<RslNode<StateMachine>> {
   const { log, node, observeLog, observeTransport, running, shared } = launch;
-  const start = <C, R>(options: ReplicaOptions<C, R> | RuntimeReplicaOptions<C, R>) => {
-    if (options.runtime === undefined || options.group !== groupName) return startReplica(options);
-    // Only the runtime can supply the group's view of the shared transport.
-    return options.runtime.addReplica(options, (all) => {
+  const start = <C, R>(options: ReplicaOptions<C, R> | SharedTransportReplicaOptions<C, R>) => {
+    if (options.sharedTransport === undefined || options.group !== groupName)
+      return startReplica(options);
+    // Only `addReplica` can supply the group's view of the shared transport.
+    return options.sharedTransport.addReplica(options, (all) => {
       const transport = observeTransport(all.transport);
       return startReplica({ ...all, transport, log: observeLog(all.log, running) });
     });

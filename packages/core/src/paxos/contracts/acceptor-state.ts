@@ -1,4 +1,4 @@
-/** Helpers that let runtime assertions inspect an acceptor's state and the effects of a step. */
+/** Helpers that let run-time assertions inspect an acceptor's state and the effects of a step. */
 import type { Ballot } from '../ballot.ts';
 import type { Effect, Send } from '../effect.ts';
 import type { Learner } from '../learner.ts';

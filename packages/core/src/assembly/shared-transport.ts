@@ -1,4 +1,4 @@
-/** A runtime lets the replicas of many groups in one process share a transport. */
+/** Lets the replicas of many groups in one process share a transport. */
 import { checkNoDuplicateCore, coreModuleUrl } from '../errors/duplicate-core.ts';
 import type { CloseOptions, Replica } from '../api/api.ts';
 import type { ReplicaOptions } from '../api/replica-options.ts';
@@ -16,8 +16,8 @@ import type { Random } from '../ports/random.ts';
 import type { Endpoint, LocalIdentity, Transport, TransportEvents } from '../ports/transport.ts';
 import { checkOptionNames, type OptionNames } from '../options/suggest.ts';
 
-/** Options for `openRuntime`. Only `transport` is required. */
-export interface RuntimeOptions<T extends Transport = Transport> {
+/** Options for `openSharedTransport`. Only `transport` is required. */
+export interface SharedTransportOptions<T extends Transport = Transport> {
   /** A factory for the transport, which is opened once and shared by all groups. */
   readonly transport: Factory<T, ProcessContext>;
   /** The default log factory, opened once per replica. With `sharedFileLog`, groups share files. */
@@ -31,7 +31,7 @@ export interface RuntimeOptions<T extends Transport = Transport> {
   readonly random?: Random;
 }
 
-const optionNames: OptionNames<RuntimeOptions> = {
+const optionNames: OptionNames<SharedTransportOptions> = {
   transport: true,
   log: true,
   limits: true,
@@ -40,45 +40,49 @@ const optionNames: OptionNames<RuntimeOptions> = {
   random: true,
 };
 
-/** Options that a replica on a runtime cannot override. */
+/** Options that a replica on a shared transport cannot override. */
 const sharedOptions = ['transport', 'clock', 'random'] as const;
 
-/** Options for starting a replica on a runtime. */
-export interface RuntimeReplicaOptions<C, R>
-  extends Omit<ReplicaOptions<C, R>, (typeof sharedOptions)[number] | 'log' | 'runtime'> {
-  readonly runtime: Runtime;
-  /** Defaults to the runtime's `log`. */
+/** Options for starting a replica on a shared transport. */
+export interface SharedTransportReplicaOptions<C, R>
+  extends Omit<ReplicaOptions<C, R>, (typeof sharedOptions)[number] | 'log' | 'sharedTransport'> {
+  readonly sharedTransport: SharedTransport;
+  /** Defaults to the `log` that was passed to `openSharedTransport`. */
   readonly log?: Factory<LogStore>;
 }
 
 /**
- * Opens a runtime. Start replicas on it with `startReplica({ runtime, … })`. Rejects with
- * RSL_INVALID_OPTION or with the transport's error.
+ * Opens a transport for many groups. Start replicas on it with
+ * `startReplica({ sharedTransport, … })`. Rejects with RSL_INVALID_OPTION or the transport's error.
  */
-export function openRuntime<T extends Transport>(options: RuntimeOptions<T>): Promise<Runtime<T>> {
-  return Runtime.open(options);
+export function openSharedTransport<T extends Transport>(
+  options: SharedTransportOptions<T>,
+): Promise<SharedTransport<T>> {
+  return SharedTransport.open(options);
 }
 
-/** Hosts the replicas of many groups on one transport. Create it with `openRuntime`. */
-export class Runtime<T extends Transport = Transport> {
-  /** The shared transport, for diagnostics such as TCP's `counters()`. The runtime closes it. */
+/** Runs the replicas of many groups on one transport. Create it with `openSharedTransport`. */
+export class SharedTransport<T extends Transport = Transport> {
+  /** The underlying transport, for diagnostics such as TCP's `counters()`. `close` closes it. */
   readonly transport: T;
   /** Where `@rsl/core` was loaded from, to detect an application that mixes two copies of it. */
   readonly coreModuleUrl = coreModuleUrl;
-  readonly #options: RuntimeOptions<T>;
+  readonly #options: SharedTransportOptions<T>;
   readonly #context: ProcessContext;
   /** Groups whose replica is using the shared transport or is about to. */
   readonly #groups = new Set<string>();
   readonly #replicas = new Set<Promise<Pick<Replica, 'close'>>>();
   #closing: Promise<void> | undefined;
 
-  private constructor(options: RuntimeOptions<T>, context: ProcessContext, transport: T) {
+  private constructor(options: SharedTransportOptions<T>, context: ProcessContext, transport: T) {
     this.#options = options;
     this.#context = context;
     this.transport = transport;
   }
 
-  static async open<T extends Transport>(options: RuntimeOptions<T>): Promise<Runtime<T>> {
+  static async open<T extends Transport>(
+    options: SharedTransportOptions<T>,
+  ): Promise<SharedTransport<T>> {
     checkOptionNames(options, optionNames);
     checkNoDuplicateCore({ transport: options.transport });
     const { transport, clock = systemClock, random = systemRandom } = options;
@@ -88,28 +92,30 @@ export class Runtime<T extends Transport = Transport> {
     const limits = resolveLimits(options.limits);
     const logger = resolveLogger(options.logger);
     const context: ProcessContext = { limits, clock, random, logger };
-    return new Runtime(options, context, await transport.open(context));
+    return new SharedTransport(options, context, await transport.open(context));
   }
 
-  /** The address at which other processes reach the replicas on this runtime. */
+  /** The address at which other processes reach the replicas on this transport. */
   get address(): string {
     return this.transport.address;
   }
 
-  /** The names of the groups that have a replica on this runtime. */
+  /** The names of the groups that have a replica on this transport. */
   get groups(): readonly string[] {
     return [...this.#groups];
   }
 
-  /** Used by `startReplica`: calls `start` with the runtime's shared options filled in. */
+  /** Used by `startReplica`: calls `start` with the shared options filled in. */
   async addReplica<C, R>(
-    replicaOptions: RuntimeReplicaOptions<C, R>,
+    replicaOptions: SharedTransportReplicaOptions<C, R>,
     start: (options: ReplicaOptions<C, R>) => Promise<Replica<C, R>>,
   ): Promise<Replica<C, R>> {
     const { group } = replicaOptions;
-    if (this.#closing !== undefined) throw new RslError('RSL_CLOSED', 'the runtime was closed');
+    if (this.#closing !== undefined)
+      throw new RslError('RSL_CLOSED', 'the shared transport was closed');
     if (this.#groups.has(group)) {
-      throw new InvalidOptionError('group', `this runtime already has a replica of '${group}'`);
+      const reason = `this shared transport already has a replica of '${group}'`;
+      throw new InvalidOptionError('group', reason);
     }
     const options = this.#withSharedOptions(replicaOptions);
     this.#groups.add(group);
@@ -149,16 +155,16 @@ export class Runtime<T extends Transport = Transport> {
     await Promise.all(closings);
   }
 
-  #withSharedOptions<C, R>(options: RuntimeReplicaOptions<C, R>): ReplicaOptions<C, R> {
+  #withSharedOptions<C, R>(options: SharedTransportReplicaOptions<C, R>): ReplicaOptions<C, R> {
     const { clock, random } = this.#context;
     const { logger } = this.#options;
     const values = new Map<string, unknown>(Object.entries(options));
     for (const name of sharedOptions) {
       if (values.get(name) === undefined) continue;
-      throw new InvalidOptionError(name, 'is shared by the runtime; pass it to openRuntime');
+      throw new InvalidOptionError(name, 'is shared by all groups; pass it to openSharedTransport');
     }
     if (options.isolation === 'thread') {
-      const reason = "must be 'inline' on a runtime, whose shared transport runs on this thread";
+      const reason = "must be 'inline' on a shared transport, which runs on this thread";
       throw new InvalidOptionError('isolation', reason);
     }
     const transport = { open: async () => this.#transportFor(options.group) };
@@ -166,7 +172,7 @@ export class Runtime<T extends Transport = Transport> {
     const mergedLimits = { ...this.#options.limits, ...options.limits };
     const merged = { clock, random, logger, ...options, limits: mergedLimits };
     // If `log` is still undefined, `resolveOptions` rejects the options later.
-    return { ...merged, runtime: undefined, transport, log } as ReplicaOptions<C, R>;
+    return { ...merged, sharedTransport: undefined, transport, log } as ReplicaOptions<C, R>;
   }
 
   /** Returns one group's view of the transport. Closing the view does not affect other groups. */

@@ -1,21 +1,21 @@
-/** Tests replicas of several groups that share a runtime and its transport. */
+/** Tests replicas of several groups that share a transport. */
 import { until } from '../real-time.ts';
 import {
-  type RuntimeReplicaOptions,
-  openRuntime,
+  type SharedTransportReplicaOptions,
+  openSharedTransport,
   type Factory,
   type Replica,
-  type Runtime,
+  type SharedTransport,
   startReplica,
 } from '@rsl/core';
 import type { LogStore } from '@rsl/core/protocol';
 import { DigestMachine, MemoryDisk, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { afterEach, expect, test } from 'vitest';
 
-const opened: Runtime[] = [];
+const opened: SharedTransport[] = [];
 
 afterEach(async () => {
-  await Promise.all(opened.splice(0).map((runtime) => runtime.close()));
+  await Promise.all(opened.splice(0).map((shared) => shared.close()));
 });
 
 const ids = [1, 2, 3];
@@ -36,29 +36,37 @@ function createLogPort(): Factory<LogStore> {
   };
 }
 
-async function openTestRuntime(network: MemoryNetwork, id: number): Promise<Runtime> {
+async function openTestTransport(network: MemoryNetwork, id: number): Promise<SharedTransport> {
   const transport = memoryTransport(network, `memory:${id}`);
-  const runtime = await openRuntime({ transport, log: createLogPort() });
-  opened.push(runtime);
-  return runtime;
+  const shared = await openSharedTransport({ transport, log: createLogPort() });
+  opened.push(shared);
+  return shared;
 }
 
 const startOn = (
-  runtime: Runtime,
+  shared: SharedTransport,
   self: number,
   group: string,
-  overrides: Partial<RuntimeReplicaOptions<Uint8Array, Uint8Array>> = {},
+  overrides: Partial<SharedTransportReplicaOptions<Uint8Array, Uint8Array>> = {},
 ): Promise<Replica> =>
-  startReplica({ runtime, group, self, stateMachine: new DigestMachine(), ...overrides });
+  startReplica({
+    sharedTransport: shared,
+    group,
+    self,
+    stateMachine: new DigestMachine(),
+    ...overrides,
+  });
 
-test('twenty groups on three runtimes fail over when one runtime closes', async () => {
+test('twenty groups on three shared transports fail over when one of them closes', async () => {
   const network = new MemoryNetwork();
-  const runtimes = await Promise.all(ids.map((id) => openTestRuntime(network, id)));
+  const transports = await Promise.all(ids.map((id) => openTestTransport(network, id)));
   const groups = Array.from({ length: 20 }, (_, i) => groupNameOf(i));
   const replicas = new Map<string, Replica[]>();
   for (const group of groups) {
     const peers = members;
-    const starting = ids.map((id, i) => startOn(runtimes[i] as Runtime, id, group, { peers }));
+    const starting = ids.map((id, i) =>
+      startOn(transports[i] as SharedTransport, id, group, { peers }),
+    );
     replicas.set(group, await Promise.all(starting));
   }
   const replicaOf = (group: string, id: number): Replica =>
@@ -70,14 +78,14 @@ test('twenty groups on three runtimes fail over when one runtime closes', async 
     groups.flatMap((group) => ids.map((id) => replicaOf(group, id).propose(command, longTimeout))),
   );
   expect(network.transports.size).toBe(3);
-  expect(runtimes[0]?.groups).toEqual(groups);
+  expect(transports[0]?.groups).toEqual(groups);
 
   const groupsLedBy = (id: number) =>
     groups.filter((group) => replicaOf(group, id).status().state === 'leader');
   const victim = ids.toSorted((a, b) => groupsLedBy(b).length - groupsLedBy(a).length)[0] ?? 1;
   const failedOver = groupsLedBy(victim);
   expect(failedOver.length).toBeGreaterThan(0);
-  await runtimes[victim - 1]?.close();
+  await transports[victim - 1]?.close();
   for (const group of groups) expect(replicaOf(group, victim).status().state).toBe('stopped');
 
   const alive = ids.filter((id) => id !== victim);
@@ -92,87 +100,87 @@ test('twenty groups on three runtimes fail over when one runtime closes', async 
   }
 });
 
-test('a replica can close and restart without affecting others on its runtime', async () => {
+test('a replica can close and restart without affecting others on its transport', async () => {
   const network = new MemoryNetwork();
-  const runtime = await openTestRuntime(network, 1);
+  const shared = await openTestTransport(network, 1);
   const singleMember = members.slice(0, 1);
-  const stable = await startOn(runtime, 1, 'stays');
+  const stable = await startOn(shared, 1, 'stays');
   await stable.createGroup(singleMember);
   for (let incarnation = 1; incarnation <= 3; incarnation++) {
-    const restarted = await startOn(runtime, 1, 'goes');
+    const restarted = await startOn(shared, 1, 'goes');
     if (incarnation === 1) await restarted.createGroup(singleMember);
     await restarted.propose(Buffer.from('x'));
-    expect(runtime.groups).toEqual(['stays', 'goes']);
+    expect(shared.groups).toEqual(['stays', 'goes']);
     await restarted.close();
-    expect(runtime.groups).toEqual(['stays']);
+    expect(shared.groups).toEqual(['stays']);
     expect(network.transports.size).toBe(1);
   }
   await stable.propose(Buffer.from('still here'));
 });
 
-test('a replica can use its own log instead of the one from the runtime', async () => {
-  const runtime = await openTestRuntime(new MemoryNetwork(), 1);
+test('a replica can use its own log instead of the default one', async () => {
+  const shared = await openTestTransport(new MemoryNetwork(), 1);
   const disk = new MemoryDisk();
   const log = memoryLog({ disk });
-  const first = await startOn(runtime, 1, 'own', { log });
+  const first = await startOn(shared, 1, 'own', { log });
   await first.createGroup(members.slice(0, 1));
   await first.propose(Buffer.from('durable'));
   const { executedThrough } = first.status();
   await first.close();
-  const second = await startOn(runtime, 1, 'own', { log });
+  const second = await startOn(shared, 1, 'own', { log });
   await until('the log is replayed', () => second.status().executedThrough >= executedThrough);
 });
 
-test('closing a runtime closes its replicas, including those still starting', async () => {
+test('closing a shared transport closes its replicas, including those still starting', async () => {
   const network = new MemoryNetwork();
-  const runtime = await openTestRuntime(network, 1);
-  const running = await startOn(runtime, 1, 'runs');
+  const shared = await openTestTransport(network, 1);
+  const running = await startOn(shared, 1, 'runs');
   const events: string[] = [];
   running.on('stopped', () => events.push('stopped'));
-  const starting = startOn(runtime, 1, 'starts');
-  await Promise.all([runtime.close(), runtime.close()]);
+  const starting = startOn(shared, 1, 'starts');
+  await Promise.all([shared.close(), shared.close()]);
   expect(running.status().state).toBe('stopped');
   expect((await starting).status().state).toBe('stopped');
   expect(network.transports.size).toBe(0);
-  expect(runtime.groups).toEqual([]);
+  expect(shared.groups).toEqual([]);
   await until('the stopped event is emitted', () => events.length === 1);
-  await expect(startOn(runtime, 1, 'late')).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+  await expect(startOn(shared, 1, 'late')).rejects.toMatchObject({ code: 'RSL_CLOSED' });
 });
 
 test('rejects a duplicate group, and options that conflict with the shared transport', async () => {
-  const runtime = await openTestRuntime(new MemoryNetwork(), 1);
-  await startOn(runtime, 1, 'one');
-  await expect(startOn(runtime, 2, 'one')).rejects.toEqual(invalidOption('group'));
+  const shared = await openTestTransport(new MemoryNetwork(), 1);
+  await startOn(shared, 1, 'one');
+  await expect(startOn(shared, 2, 'one')).rejects.toEqual(invalidOption('group'));
   const transport = memoryTransport(new MemoryNetwork(), 'another');
-  const overrides = { transport } as Partial<RuntimeReplicaOptions<Uint8Array, Uint8Array>>;
-  await expect(startOn(runtime, 1, 'two', overrides)).rejects.toEqual(invalidOption('transport'));
+  const overrides = { transport } as Partial<SharedTransportReplicaOptions<Uint8Array, Uint8Array>>;
+  await expect(startOn(shared, 1, 'two', overrides)).rejects.toEqual(invalidOption('transport'));
   const ownLimits = { limits: { membersMax: 5 } };
-  expect((await startOn(runtime, 1, 'two', ownLimits)).limits.membersMax).toBe(5);
+  expect((await startOn(shared, 1, 'two', ownLimits)).limits.membersMax).toBe(5);
 });
 
 test('rejects a replica with isolation "thread"', async () => {
-  const runtime = await openTestRuntime(new MemoryNetwork(), 1);
-  const starting = startOn(runtime, 1, 'own thread', { isolation: 'thread' });
+  const shared = await openTestTransport(new MemoryNetwork(), 1);
+  const starting = startOn(shared, 1, 'own thread', { isolation: 'thread' });
   await expect(starting).rejects.toEqual(invalidOption('isolation'));
 });
 
-test('a failed start releases the group name and keeps the runtime usable', async () => {
-  const runtime = await openTestRuntime(new MemoryNetwork(), 1);
+test('a failed start releases the group name and keeps the transport usable', async () => {
+  const shared = await openTestTransport(new MemoryNetwork(), 1);
   const log = { open: () => Promise.reject(new Error('no disk')) };
-  await expect(startOn(runtime, 1, 'one', { log })).rejects.toThrow('no disk');
-  expect(runtime.groups).toEqual([]);
-  expect((await startOn(runtime, 1, 'one')).status().state).toBe('waiting');
+  await expect(startOn(shared, 1, 'one', { log })).rejects.toThrow('no disk');
+  expect(shared.groups).toEqual([]);
+  expect((await startOn(shared, 1, 'one')).status().state).toBe('waiting');
 });
 
 test('requires a transport, valid limits, and a log for each replica', async () => {
-  const options = {} as Parameters<typeof openRuntime>[0];
-  await expect(openRuntime(options)).rejects.toEqual(invalidOption('transport'));
+  const options = {} as Parameters<typeof openSharedTransport>[0];
+  await expect(openSharedTransport(options)).rejects.toEqual(invalidOption('transport'));
   const transport = memoryTransport(new MemoryNetwork(), 'memory:1');
   const limits = { commandBytesMax: 0 };
-  await expect(openRuntime({ transport, limits })).rejects.toEqual(
+  await expect(openSharedTransport({ transport, limits })).rejects.toEqual(
     invalidOption('limits.commandBytesMax'),
   );
-  const withoutLog = await openRuntime({ transport });
+  const withoutLog = await openSharedTransport({ transport });
   opened.push(withoutLog);
   await expect(startOn(withoutLog, 1, 'one')).rejects.toEqual(invalidOption('log'));
 });

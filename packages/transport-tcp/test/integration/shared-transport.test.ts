@@ -1,5 +1,5 @@
-/** Real replicas of many groups that share a TCP transport through a runtime. */
-import { openRuntime, type Replica, type Runtime, startReplica } from '@rsl/core';
+/** Real replicas of many groups that share a TCP transport. */
+import { openSharedTransport, type Replica, type SharedTransport, startReplica } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
 import type { Endpoint, LogStore } from '@rsl/core/protocol';
 import { DigestMachine, MemoryDisk, memoryLog } from '@rsl/testing';
@@ -8,27 +8,27 @@ import { type TcpTransport, tcp } from '../../src/index.ts';
 import { createPortContext } from '../context.ts';
 import { storeOf, until } from '../peer-helpers.ts';
 
-const opened: Runtime[] = [];
+const opened: SharedTransport[] = [];
 
 afterEach(async () => {
-  await Promise.all(opened.splice(0).map((runtime) => runtime.close()));
+  await Promise.all(opened.splice(0).map((sharedTransport) => sharedTransport.close()));
 });
 
 const ids = [1, 2, 3];
 const command = Buffer.from('a command');
 
 interface Process {
-  readonly runtime: Runtime<TcpTransport>;
+  readonly sharedTransport: SharedTransport<TcpTransport>;
   readonly disks: Map<string, MemoryDisk>;
   readonly replicas: Map<string, Replica>;
 }
 
-/** Opens a runtime with a TCP transport and an in-memory log for each group. */
+/** Opens a shared TCP transport, with an in-memory log for each group. */
 async function openProcess(
   listen: string,
   disks = new Map<string, MemoryDisk>(),
 ): Promise<Process> {
-  const runtime = await openRuntime({
+  const sharedTransport = await openSharedTransport({
     transport: tcp(withInternalOptions({ listen, reconnectDelayMsMax: 100 })),
     log: {
       open: (context): Promise<LogStore> => {
@@ -38,21 +38,27 @@ async function openProcess(
       },
     },
   });
-  opened.push(runtime);
-  return { runtime, disks, replicas: new Map() };
+  opened.push(sharedTransport);
+  return { sharedTransport, disks, replicas: new Map() };
 }
 
-test('groups share links between runtimes, and survive the restart of one runtime', async () => {
+test('groups share links between processes, and survive the restart of one process', async () => {
   const groups = Array.from({ length: 20 }, (_, i) => `group ${i}`);
   const processes = await Promise.all(ids.map(() => openProcess('127.0.0.1:0')));
   const processOf = (id: number): Process => processes[id - 1] ?? expect.unreachable();
-  const addresses = ids.map((id) => processOf(id).runtime.address);
+  const addresses = ids.map((id) => processOf(id).sharedTransport.address);
   const members = ids.map((id, i) => ({ id, addresses: { tcp: addresses[i] ?? '' } }));
   const start = async (id: number): Promise<void> => {
-    const { runtime, replicas } = processOf(id);
+    const { sharedTransport, replicas } = processOf(id);
     const stateMachine = () => new DigestMachine();
     for (const group of groups) {
-      const options = { runtime, group, self: id, stateMachine: stateMachine(), peers: members };
+      const options = {
+        sharedTransport,
+        group,
+        self: id,
+        stateMachine: stateMachine(),
+        peers: members,
+      };
       replicas.set(group, await startReplica(options));
     }
   };
@@ -69,7 +75,9 @@ test('groups share links between runtimes, and survive the restart of one runtim
   await Promise.all(initialReplicas.map((replica) => replica.createGroup(members)));
   await proposeOn(ids);
   // Each pair of processes has one link, whichever side dialed. Both ends count it.
-  const links = processes.map(({ runtime }) => runtime.transport.counters()['links'] ?? 0);
+  const links = processes.map(
+    ({ sharedTransport }) => sharedTransport.transport.counters()['links'] ?? 0,
+  );
   expect(links).toEqual([2, 2, 2]);
 
   const leaderCount = (id: number): number =>
@@ -78,7 +86,7 @@ test('groups share links between runtimes, and survive the restart of one runtim
   const victim = ids.toSorted((a, b) => leaderCount(b) - leaderCount(a))[0] ?? 1;
   const survivors = ids.filter((id) => id !== victim);
   expect(leaderCount(victim)).toBeGreaterThan(0);
-  await processOf(victim).runtime.close();
+  await processOf(victim).sharedTransport.close();
   await proposeOn(survivors);
   expect(survivors.reduce((sum, id) => sum + leaderCount(id), 0)).toBe(groups.length);
 
