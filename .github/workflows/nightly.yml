@@ -22,7 +22,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-          # With all history and tags, from which the mixed-version test builds the last release.
+          # With all history and tags, from which the mixed-version test builds the last version.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # Some suites install programs from conda-forge with micromamba.

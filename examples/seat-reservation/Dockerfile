@@ -1,7 +1,7 @@
 # Run `npm install` first, which writes package-lock.json.
 FROM node:24-bookworm-slim AS build
 WORKDIR /app
-# The tarballs are those of RSL, until its first release.
+# The tarballs are those of RSL, until it is published.
 COPY package.json package-lock.json *.tgz ./
 RUN npm ci --ignore-scripts
 COPY . .

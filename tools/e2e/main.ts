@@ -7,7 +7,7 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
   faults: ['faults/main.ts', 'no write is lost in a failover, restart, migration, and so on'],
   bullmq: ['bullmq/faults.ts', 'no acknowledged BullMQ job is lost when the leader fails'],
   'bullmq-speed': ['bullmq/speed.ts', 'BullMQ completes a quarter as many jobs as on one Redis'],
-  'mixed-versions': ['mixed-versions/main.ts', 'a group upgrades from the last release, and back'],
+  'mixed-versions': ['mixed-versions/main.ts', 'a group upgrades from the last version, and back'],
   soak: ['soak/main.ts', 'memory, descriptors and disk use level off in an hour with faults'],
   overload: ['overload/main.ts', 'servers keep working at five times their capacity'],
   'long-scripts': ['long-scripts.ts', 'the longest Lua scripts finish or are undone in time'],

@@ -1,5 +1,5 @@
 /**
- * `npm run fixtures`: adds the fixtures of the next release, as this code writes them. See
+ * `npm run fixtures`: adds the fixtures of the next RSL version, as this code writes them. See
  * docs/reference/compatibility.md.
  */
 import fs from 'node:fs';
@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { readFiles, writeArchive } from './archive.ts';
 import { writeHostFixture, writeLocalNodeFixture, writeNodeFixture } from './node-fixtures.ts';
-import { fixtureFile, listReleases, releasesFolder } from './releases.ts';
+import { fixtureFile, listVersions, versionsFolder } from './versions.ts';
 import { formatSamples, interfaceSamples } from './samples/index.ts';
 import { writeServerFixture } from './server-fixtures.ts';
 
@@ -21,7 +21,7 @@ const writers: Record<string, (folder: string, scratch: string) => Promise<void>
   'server-nvm': (folder, scratch) => writeServerFixture(folder, scratch, 'nvm'),
 };
 
-async function addRelease(release: string): Promise<void> {
+async function addVersion(version: string): Promise<void> {
   const temp = fs.mkdtempSync(join(tmpdir(), 'rsl-fixtures-'));
   try {
     const archives = new Map<string, object>();
@@ -33,13 +33,13 @@ async function addRelease(release: string): Promise<void> {
       await write(folder, join(temp, `${name}-scratch`));
       archives.set(name, readFiles(folder));
     }
-    fs.mkdirSync(join(releasesFolder, release));
-    for (const [name, content] of archives) writeArchive(fixtureFile(release, name), content);
+    fs.mkdirSync(join(versionsFolder, version));
+    for (const [name, content] of archives) writeArchive(fixtureFile(version, name), content);
   } finally {
     fs.rmSync(temp, { recursive: true, force: true });
   }
 }
 
-parseArgs({}); // Refuses any argument, so that `--help` does not add a release.
-fs.mkdirSync(releasesFolder, { recursive: true });
-await addRelease(String(Number(listReleases().at(-1) ?? 0) + 1));
+parseArgs({}); // Refuses any argument, so that `--help` does not add a version.
+fs.mkdirSync(versionsFolder, { recursive: true });
+await addVersion(String(Number(listVersions().at(-1) ?? 0) + 1));

@@ -19,7 +19,7 @@ import getPort, { portNumbers } from 'get-port';
 import pWaitFor from 'p-wait-for';
 import { firstRelease } from './first-release.ts';
 import { ItemsStore } from './items-store.ts';
-import type { Phase } from './releases.ts';
+import type { Phase } from './versions.ts';
 import { itemsMachine, plainValues, stateValues, valuesMachine } from './values.ts';
 
 export type ValuesNode = RslNode<typeof valuesMachine>;
@@ -102,7 +102,7 @@ async function sendCommands(node: ValuesNode, phase: Phase): Promise<SessionId> 
 /** What the tests of a fixture must know, and cannot derive. */
 export interface Contents {
   readonly sessions: readonly SessionId[];
-  /** The names of the values that the release supported. */
+  /** The names of the values that the RSL version supported. */
   readonly plainValues: readonly string[];
   readonly stateValues: readonly string[];
 }

@@ -7,7 +7,7 @@ import { RespError, type RespValue } from '@rsl/fixtures/server/resp-reader.ts';
 import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
 import pWaitFor from 'p-wait-for';
 import { type LogKind, unusedAddress } from './node-fixtures.ts';
-import type { Phase } from './releases.ts';
+import type { Phase } from './versions.ts';
 
 /** A read and its reply. */
 export type Check = readonly [command: string, reply: RespValue];

@@ -35,12 +35,12 @@ const checks = {
     steps: () => [
       buildAll,
       node('tools/repo/packages/no-contracts.mjs'),
-      onBuild('tools/repo/release/check-packages.ts'),
+      onBuild('tools/repo/publishing/check-packages.ts'),
     ],
   },
-  release: {
-    description: 'releases to a local registry can be installed, run and upgraded',
-    steps: () => [buildAll, onBuild('tools/repo/release/rehearsal/main.ts')],
+  publishing: {
+    description: 'packages published to a local registry can be installed, run and upgraded',
+    steps: () => [buildAll, onBuild('tools/repo/publishing/rehearsal/main.ts')],
   },
   runtimes: {
     description: 'the quick start runs on Node 20, 22 and 24, Bun and Deno',
@@ -136,10 +136,10 @@ function stryker(args) {
   return [exec('tools/stryker/node_modules/.bin/stryker', 'run', config, ...otherArgs)];
 }
 
-function release(args) {
-  // In `npm run release --dry-run`, which lacks the `--`, npm takes the flag for itself.
+function publishPackages(args) {
+  // In `npm run publish-packages --dry-run`, which lacks the `--`, npm takes the flag for itself.
   const dryRun = process.env.npm_config_dry_run === 'true' ? ['--dry-run'] : [];
-  return [onSources('tools/repo/release/main.ts', ...dryRun, ...args)];
+  return [onSources('tools/repo/publishing/main.ts', ...dryRun, ...args)];
 }
 
 const scripts = {
@@ -169,9 +169,10 @@ const scripts = {
     buildCode,
     { ...onSources('tools/formats/main.ts', ...args), env: { RSL_PROGRAMS: 'production' } },
   ],
-  tarballs: () => [buildAll, onBuild('tools/repo/release/write-tarballs.ts')],
+  tarballs: () => [buildAll, onBuild('tools/repo/publishing/write-tarballs.ts')],
   changeset: (args) => [exec('changeset', ...args)],
-  release,
+  // npm would run a script named `publish` as a hook of `npm publish`.
+  'publish-packages': publishPackages,
 };
 
 /** The other scripts rely on signals, shell scripts or Unix programs. */

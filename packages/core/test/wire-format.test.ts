@@ -24,7 +24,7 @@ import {
 } from '../src/codec/membership-codec.ts';
 import { messageKinds, readMessage } from '../src/codec/message-codec.ts';
 
-// Released encodings must never change: replicas of different versions exchange frames and read
+// Published encodings must never change: replicas of different versions exchange frames and read
 // old logs. Any change to these bytes is a new format and needs a new version number.
 const file = new URL('fixtures/frames.json', import.meta.url);
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');

@@ -47,7 +47,7 @@ struct Superblock {
            ringBytes % layout::lineBytes == 0 && ringBytes < bytesMax && retainedBytes < bytesMax;
   }
 
-  /** True if a later release wrote the superblock. Every version has these three fields. */
+  /** True if a later RSL version wrote the superblock. Every version has these three fields. */
   bool isNewer() const {
     return magic == layout::magic && version > layout::formatVersion &&
            checksum == checksumOf(*this, 0);

@@ -6,7 +6,7 @@ import { imageLayout, newerFormatError, type SnapshotDescriptor } from '@rsl/cor
 
 export { imageLayout };
 
-/** Throws RSL_INCOMPATIBLE if a later release wrote the snapshot. */
+/** Throws RSL_INCOMPATIBLE if a later RSL version wrote the snapshot. */
 export function checkLayoutIsKnown({ layout, slot }: SnapshotDescriptor): void {
   if (layout > imageLayout)
     throw newerFormatError(`the snapshot of slot ${slot}`, 'layout', layout, imageLayout);

@@ -17,10 +17,10 @@ export const workingTree: Revision = {
   root: resolve(fileURLToPath(new URL('../../..', import.meta.url))),
 };
 
-/** `npm run release` creates a tag such as `@rsl/core@1.2.3` for each package that it publishes. */
-const releaseTags = '@rsl/*@*';
+/** `npm run publish-packages` creates a tag such as `@rsl/core@1.2.3` for each new version. */
+const versionTags = '@rsl/*@*';
 /** The formats have not changed since the last commit that changed this folder. */
-const fixturesPath = 'tools/formats/releases';
+const fixturesPath = 'tools/formats/versions';
 const unusedMsMax = 7 * 24 * 3_600_000;
 
 /** Returns the command's output, or undefined if it fails. */
@@ -29,7 +29,7 @@ function git(...args: string[]): string | undefined {
   return status === 0 ? stdout.trim() : undefined;
 }
 
-/** Returns the hash of `from`, which defaults to the last release. Exits if there is none. */
+/** Returns the hash of `from`, which defaults to the last version. Exits if there is none. */
 export function findCommit(from: string | undefined): string {
   const isShallow = git('rev-parse', '--is-shallow-repository');
   if (isShallow === undefined)
@@ -37,22 +37,23 @@ export function findCommit(from: string | undefined): string {
   const unshallow = 'This clone is shallow; run "git fetch --unshallow --tags".';
   // In a shallow clone, the oldest commit seems to have added every file.
   if (from === undefined && isShallow === 'true')
-    exitWithUsageError(`Cannot find the last release. ${unshallow}`);
-  const name = from ?? findLastRelease();
+    exitWithUsageError(`Cannot find the last published version. ${unshallow}`);
+  const name = from ?? findLastVersion();
   const commit = git('rev-parse', '--verify', '--end-of-options', `${name}^{commit}`);
   const advice = isShallow === 'true' ? unshallow : 'Pass a commit, tag or branch to --from.';
   return commit ?? exitWithUsageError(`There is no revision named "${name}". ${advice}`);
 }
 
-function findLastRelease(): string {
-  const tag = git('describe', '--tags', '--abbrev=0', `--match=${releaseTags}`);
+function findLastVersion(): string {
+  const tag = git('describe', '--tags', '--abbrev=0', `--match=${versionTags}`);
   if (tag !== undefined) {
-    console.log(`The last release is ${tag}.`);
+    console.log(`The last published version is ${tag}.`);
     return `refs/tags/${tag}`;
   }
   const commit = git('rev-list', '-1', 'HEAD', '--', fixturesPath);
-  if (!commit) exitWithUsageError(`No release and no commit has ${fixturesPath}; pass --from.`);
-  console.log(`There is no release yet, so using the last commit that changed ${fixturesPath}.`);
+  if (!commit)
+    exitWithUsageError(`Nothing is published, and no commit has ${fixturesPath}; pass --from.`);
+  console.log(`Nothing is published, so using the last commit that changed ${fixturesPath}.`);
   return commit;
 }
 

@@ -1,6 +1,6 @@
 /**
  * The names that scripts and dashboards rely on: commands, flags, metrics and error codes. Also the
- * operations that the command line of another release asks a node for.
+ * operations that the command line of another RSL version asks a node for.
  */
 import { histograms, scalars } from '@rsl/admin/src/prometheus/definitions.ts';
 import { errorCodes } from '@rsl/core/src/errors/codes.ts';
@@ -47,7 +47,7 @@ function serverMetrics(): Record<string, string> {
   return metrics;
 }
 
-/** Unlike a new format, a new name needs no fixture before its release. */
+/** Unlike a new format, a new name needs no fixture before it is published. */
 export const interfaceSamples = (): Samples => ({
   ...samplesOf('CLI', Object.fromEntries(listCli(addOperatorCommands(createBaseProgram('rsl'))))),
   ...samplesOf('CLI', Object.fromEntries(listCli(createProgram({} as CliActions)))),

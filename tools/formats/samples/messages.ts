@@ -1,6 +1,6 @@
 /**
  * Messages of every kind, of the two wrappers and of clients. Their encodings are stored with each
- * release, so add to the end of a list, but never change a message. They also seed the fuzzer.
+ * version, so add to the end of a list, but never change a message. They also seed the fuzzer.
  */
 import type { ClientMessage, RequestBody } from '@rsl/client/src/protocol/client-messages.ts';
 import { encodeQueries } from '@rsl/client/src/protocol/query-batch.ts';

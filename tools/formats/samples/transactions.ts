@@ -1,6 +1,6 @@
 /**
  * The checksum of each kind of write in a transaction. Logs hold such checksums and members compare
- * them, so a release that computes another one reports a divergence.
+ * them, so an RSL version that computes another one reports a divergence.
  */
 import { ReadSets } from '@rsl/machine/src/state/read-sets.ts';
 import { Tracker } from '@rsl/machine/src/state/tracker.ts';

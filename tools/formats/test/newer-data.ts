@@ -1,4 +1,4 @@
-/** Turns copies of the fixtures into what a later release might have left behind. */
+/** Turns copies of the fixtures into what a later RSL version might have left behind. */
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
@@ -6,10 +6,10 @@ import { crc32 } from 'node:zlib';
 import { inspectLog } from '@rsl/log-file/inspect';
 import { expect } from 'vitest';
 import { listPaths } from '../archive.ts';
-import { listReleases } from '../releases.ts';
+import { listVersions } from '../versions.ts';
 import { copyFixture } from './open-fixtures.ts';
 
-export const newestRelease = listReleases().at(-1) as string;
+export const newestVersion = listVersions().at(-1) as string;
 
 export function editFile(file: string, edit: (bytes: Buffer) => void): void {
   const bytes = fs.readFileSync(file);
@@ -35,7 +35,7 @@ export const raiseInSnapshot = (file: string, key: 'layout' | 'version'): void =
 
 /** Copies a fixture, and adds the files that a start deletes, repairs or quarantines. */
 export async function copyAfterCrash(name: string): Promise<{ folder: string; dataDir: string }> {
-  const folder = copyFixture(newestRelease, name);
+  const folder = copyFixture(newestVersion, name);
   const dataDir = join(folder, 'data');
   const snapshots = ['draft-1', `${'2'.padStart(16, '0')}.snapshot`].map((f) => `snapshots/${f}`);
   const nvmDraft = `log.nvm.${'0'.repeat(36)}.new`;
@@ -58,9 +58,7 @@ export const fingerprintOf = (folder: string): string[] =>
   });
 
 export const refusalText = (format: string): RegExp =>
-  new RegExp(
-    `has ${format} version 2, but this release supports only up to version 1; use the release`,
-  );
+  new RegExp(`has ${format} version 2, but this version of RSL supports only up to version 1`);
 
 /** Expects each operation to refuse version 2 of `format`, and to change nothing in `folder`. */
 export async function expectRefusals(

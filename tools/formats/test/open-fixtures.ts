@@ -10,7 +10,7 @@ import { expect, onTestFinished } from 'vitest';
 import { extractArchive } from '../archive.ts';
 import type { Contents, LogKind, ValuesNode } from '../node-fixtures.ts';
 import { logOption, patiently, sendInSession, sumPerPhase, user } from '../node-fixtures.ts';
-import { fixtureFile, type Phase, phases } from '../releases.ts';
+import { fixtureFile, type Phase, phases } from '../versions.ts';
 import { type Check, startArgs, wordsOf } from '../server-fixtures.ts';
 import {
   describeValue,
@@ -21,10 +21,10 @@ import {
 } from '../values.ts';
 
 /** Returns a temporary folder with a copy of the fixture. */
-export function copyFixture(release: string, name: string): string {
+export function copyFixture(version: string, name: string): string {
   const folder = fs.mkdtempSync(join(tmpdir(), 'rsl-formats-'));
   onTestFinished(() => fs.rmSync(folder, { recursive: true, force: true }));
-  extractArchive(fixtureFile(release, name), folder);
+  extractArchive(fixtureFile(version, name), folder);
   return folder;
 }
 
@@ -85,8 +85,8 @@ export async function checkValues(
 }
 
 /** Checks a node's data directory. The node must then go on working, and survive a restart. */
-export async function checkNodeFixture(release: string, kind: LogKind): Promise<void> {
-  const folder = copyFixture(release, `node-${kind}`);
+export async function checkNodeFixture(version: string, kind: LogKind): Promise<void> {
+  const folder = copyFixture(version, `node-${kind}`);
   const dataDir = join(folder, 'data');
   const address = await freeAddress();
   const readHistory = () =>
@@ -145,8 +145,8 @@ export async function checkKeys(client: RedisClient, folder: string, phase: Phas
 }
 
 /** Checks a server's data directory. The server must then go on working, and survive a restart. */
-export async function checkServerFixture(release: string, kind: LogKind): Promise<void> {
-  const folder = copyFixture(release, `server-${kind}`);
+export async function checkServerFixture(version: string, kind: LogKind): Promise<void> {
+  const folder = copyFixture(version, `server-${kind}`);
   const [data, address] = [join(folder, 'data'), await freeAddress()];
   const { client, server } = await startServer(data, address, kind);
   for (const phase of phases) await checkKeys(client, folder, phase);

@@ -25,7 +25,7 @@ test('each letter of notify-keyspace-events keeps its bit', () => {
   expect(letters.map(parseEventFlags)).toEqual(letters.map((_, bit) => 2 ** bit));
 });
 
-// With another hash, WATCH would miss the removals in an earlier release's snapshot.
+// With another hash, WATCH would miss the removals in an earlier RSL version's snapshot.
 test('removed keys keep their hashes', () => {
   const removed = new RemovedKeys();
   removed.add('key', /* version */ 7);

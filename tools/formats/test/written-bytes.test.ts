@@ -1,5 +1,5 @@
 /**
- * This code writes the same bytes as every release, which can therefore read them after a rollback.
+ * This code writes the same bytes as every RSL version, which can thus read them after a rollback.
  * If a test fails, see "How a format changes" in docs/reference/compatibility.md.
  */
 import fs from 'node:fs';
@@ -19,24 +19,24 @@ import { describe, expect, test } from 'vitest';
 import { readArchive } from '../archive.ts';
 import { ItemsStore } from '../items-store.ts';
 import { hostGroups } from '../node-fixtures.ts';
-import { fixtureFile, listReleases } from '../releases.ts';
+import { fixtureFile, listVersions } from '../versions.ts';
 import { formatSamples, interfaceSamples } from '../samples/index.ts';
 import { clientMessages } from '../samples/messages.ts';
 import { itemsMachine, plainValues, stateValues, valuesMachine } from '../values.ts';
 import { contentsOf, copyFixture } from './open-fixtures.ts';
 
-const releases = listReleases();
-const newest = releases.at(-1) as string;
-const storedSamples = (release: string) => readArchive<string>(fixtureFile(release, 'samples'));
+const versions = listVersions();
+const newest = versions.at(-1) as string;
+const storedSamples = (version: string) => readArchive<string>(fixtureFile(version, 'samples'));
 
 /** Loads the snapshot of a fixture into a new machine, saves it, and returns both files. */
 async function saveAgain(
-  release: string,
+  version: string,
   name: string,
   create: (directory: string) => Promise<StateMachine>,
   group?: string,
 ) {
-  const folder = copyFixture(release, name);
+  const folder = copyFixture(version, name);
   const groupPath = group === undefined ? '' : join('groups', directoryNameOf(group));
   const stateMachine = await create(join(folder, 'data', groupPath));
   const snapshots = join(folder, 'data', groupPath, 'snapshots');
@@ -52,10 +52,10 @@ const createValues = async (directory: string) =>
 const createItems = async (directory: string) =>
   (await withReleases(itemsMachine, directory)).create({ store: () => new ItemsStore() });
 
-describe.each(releases)('as in release %s', (release) => {
+describe.each(versions)('as in version %s', (version) => {
   test('every encoder gives the same bytes, and no name is removed or changed', () => {
     const current = { ...formatSamples(), ...interfaceSamples() };
-    const changes = Object.entries(storedSamples(release))
+    const changes = Object.entries(storedSamples(version))
       .filter(([name, stored]) => current[name] !== stored)
       .map(([name, stored]) => ({ name, stored, current: current[name] }));
     expect(changes).toEqual([]);
@@ -66,12 +66,12 @@ describe.each(releases)('as in release %s', (release) => {
     ['a state on disk', 'host', createItems, hostGroups.items],
     ['a server', 'server-file', async () => new KeyValueMachine(0), undefined],
   ])('%s saves the same snapshot file', async (_, name, create, group) => {
-    const [original, saved] = await saveAgain(release, name, create, group);
+    const [original, saved] = await saveAgain(version, name, create, group);
     expect(saved).toBe(original);
   });
 });
 
-describe('the newest fixtures are complete; if not, add those of the next release', () => {
+describe('the newest fixtures are complete; if not, add those of the next version', () => {
   test('they have every sample of a format', () => {
     const stored = storedSamples(newest);
     expect(Object.keys(formatSamples()).filter((name) => !(name in stored))).toEqual([]);

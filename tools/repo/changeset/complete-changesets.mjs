@@ -1,5 +1,5 @@
 /**
- * Makes the changesets release every package whose code has changed. Changesets does not know that
+ * Makes the changesets bump every package whose code has changed. Changesets does not know that
  * private packages are bundled into published ones. Paths are relative to the root of the checkout.
  */
 import { spawnSync } from 'node:child_process';
@@ -32,24 +32,21 @@ export function completeChangesets() {
   const isPrivate = ({ name }) => packages.get(name)?.private;
 
   const edits = [];
-  const released = new Set();
+  const bumped = new Set();
   for (const file of readdirSync('.changeset').filter((name) => /(?<!^README)\.md$/.test(name))) {
     const path = `.changeset/${file}`;
     const originalText = readFileSync(path, 'utf8');
-    const { releases, summary } = parse(originalText);
-    const replaced = releases.flatMap((release) =>
-      isPrivate(release)
-        ? containersOf(release.name).map((name) => ({ ...release, name }))
-        : release,
+    const { releases: bumps, summary } = parse(originalText);
+    const replaced = bumps.flatMap((bump) =>
+      isPrivate(bump) ? containersOf(bump.name).map((name) => ({ ...bump, name })) : bump,
     );
-    for (const { name, type } of replaced) if (type !== 'none') released.add(name);
-    if (releases.some(isPrivate))
-      edits.push({ path, text: format(replaced, summary), originalText });
+    for (const { name, type } of replaced) if (type !== 'none') bumped.add(name);
+    if (bumps.some(isPrivate)) edits.push({ path, text: format(replaced, summary), originalText });
   }
 
   // Another package may already use such a change, and would fail with the published version.
   const patches = published
-    .filter((one) => !released.has(one.name) && hasChangedSinceRelease(one))
+    .filter((one) => !bumped.has(one.name) && hasChangedSinceTag(one))
     .map(({ name }) => ({ name, type: 'patch' }));
   if (patches.length > 0)
     edits.push({
@@ -77,7 +74,7 @@ function contentsOf(container, packages) {
 }
 
 /** Returns false if the version has no tag, because it is then still to be published. */
-function hasChangedSinceRelease({ name, version, contents }) {
+function hasChangedSinceTag({ name, version, contents }) {
   const tag = `refs/tags/${name}@${version}`;
   if (spawnSync('git', ['show-ref', '--verify', tag]).status !== 0) return false;
   const sources = [...contents].flatMap(({ directory }) =>
@@ -88,9 +85,9 @@ function hasChangedSinceRelease({ name, version, contents }) {
 }
 
 /** A package that is listed twice gets the higher of its bumps. */
-function format(releases, summary) {
+function format(bumps, summary) {
   const rankOf = ({ type }) => bumpsInOrder.indexOf(type);
-  const ascending = releases.toSorted((a, b) => rankOf(a) - rankOf(b));
+  const ascending = bumps.toSorted((a, b) => rankOf(a) - rankOf(b));
   const lines = new Map(ascending.map(({ name, type }) => [name, `'${name}': ${type}\n`]));
   return `---\n${[...lines.values()].join('')}---\n\n${summary}\n`;
 }

@@ -12,7 +12,7 @@ import { completeChangesets, readPackages } from './complete-changesets.mjs';
 
 const args = process.argv.slice(2);
 const [command] = args;
-if (command === 'publish') await import('../release/refuse-publish.mjs');
+if (command === 'publish') await import('../publishing/refuse-publish.mjs');
 while (!existsSync('.changeset') && dirname(process.cwd()) !== process.cwd()) process.chdir('..');
 
 const edits = command === 'status' || command === 'version' ? completeChangesets() : [];

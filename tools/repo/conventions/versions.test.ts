@@ -1,6 +1,6 @@
-/** The packages are released one at a time; see docs/decisions/0059-releases.md. */
+/** The packages are published one at a time; see docs/decisions/0059-publishing.md. */
 import { expect, test } from 'vitest';
-import { listPackages } from '../release/workspace.ts';
+import { listPackages } from '../publishing/workspace.ts';
 import { allFiles, read, root } from './source-files.ts';
 
 const manifests = listPackages(root).map(({ manifest }) => manifest);

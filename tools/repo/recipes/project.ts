@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { npmNameOf, packages, root } from '../packages/tarballs.ts';
-import { dependenciesOf, readManifest } from '../release/workspace.ts';
+import { dependenciesOf, readManifest } from '../publishing/workspace.ts';
 import type { Recipe } from './recipe.ts';
 
 /**

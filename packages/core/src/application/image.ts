@@ -76,7 +76,7 @@ export function encodeImageHeader(image: ImageHeader): Uint8Array {
 
 /**
  * Splits an image into header and body. `readHeader` throws RSL_FRAME_INVALID if the header is bad,
- * and RSL_INCOMPATIBLE if a later release wrote it.
+ * and RSL_INCOMPATIBLE if a later RSL version wrote it.
  */
 export class ImageReader {
   readonly #chunks: AsyncIterator<Uint8Array>;

@@ -288,7 +288,7 @@ const descriptions = {
       'has a limit set too low, lacks an option that the group uses, or cannot load an earlier ' +
       'release that it needs. Its data is intact. The offline tools also report this error for ' +
       'data in a newer format.',
-    action: 'Change the release, code or option that the message names, and start again.',
+    action: 'Change the RSL version, code or option that the message names, and start again.',
   },
   RSL_TRANSFER_FAILED: {
     class: 'TransferError',
@@ -459,7 +459,7 @@ const descriptions = {
   },
 } satisfies Record<string, CodeDescription>;
 
-/** An error code. Codes never change once released; docs/reference/errors.md describes each. */
+/** An error code. Codes never change once published; docs/reference/errors.md describes each. */
 export type RslErrorCode = keyof typeof descriptions;
 
 /** For each error code: its outcome, what it means and what to do about it. */

@@ -11,7 +11,7 @@ export { errorCodes, type Outcome, type RslErrorCode };
 
 /**
  * The base class of all errors from these packages. Match on `code`, which never changes once
- * released, and use `outcome` to decide whether a command is safe to retry.
+ * published, and use `outcome` to decide whether a command is safe to retry.
  */
 export class RslError extends Error {
   override readonly name: string = 'RslError';

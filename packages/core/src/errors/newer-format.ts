@@ -1,4 +1,4 @@
-/** The error for stored data that a later release has written. */
+/** The error for stored data that a later RSL version has written. */
 import { RslError } from './errors.ts';
 
 /**
@@ -14,6 +14,7 @@ export const newerFormatError = (
 ): RslError =>
   new RslError(
     'RSL_INCOMPATIBLE',
-    `${what} has ${format} version ${version}, but this release supports only up to version ` +
-      `${supported}; use the release that wrote it, or a later one. The data is unchanged`,
+    `${what} has ${format} version ${version}, but this version of RSL supports only up to ` +
+      `version ${supported}; use the version of RSL that wrote it, or a later one. ` +
+      'The data is unchanged',
   );

@@ -1,4 +1,4 @@
-/** Refuses a log that a later release has written, before anything in its directory is changed. */
+/** Refuses a log from a later RSL version, before anything in its directory is changed. */
 import fs from 'node:fs';
 import { isRslError } from '@rsl/core';
 import { identityFile, listDirectory, parseIdentity, segmentFile } from './directory.ts';

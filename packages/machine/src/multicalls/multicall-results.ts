@@ -84,7 +84,7 @@ export class MulticallResults implements BatchResults {
 
   /** Pushes the result of the whole multicall. */
   end(): void {
-    // Replicas must not compare the messages of errors, which may change between releases. They
+    // Replicas must not compare the messages of errors, which may differ by RSL version. They
     // still compare the codes, and `Release.slotChecksum` covers the other calls.
     if (this.#hasErrors) this.#results.summarize?.(this.#offset);
     this.#results.push(this.#writer === undefined ? emptyBytes : packTokens(this.#writer.end()));

@@ -42,7 +42,7 @@ export const keyLengthMax = 16_383;
 /** The number of numbers and bigints in a `Map` or `Set` that may share a hash bucket. */
 export const bucketKeysMax = 64;
 /**
- * How many keys like "1024" count as one. Older releases of Node hash
+ * How many keys like "1024" count as one. Older versions of Node hash
  * such a string by its value, so ordinary ones, such as multiples of 86,400, collide more often.
  */
 const indexKeysPerNumber = 4;

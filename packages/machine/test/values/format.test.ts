@@ -21,11 +21,11 @@ const golden: [unknown, string][] = [
   [new Map([['a', Object.create(null)]]), '97c00d02a161c01000'],
 ];
 
-test.each(golden)('value %# has the same bytes as in every release', (value, bytes) => {
+test.each(golden)('value %# has the same bytes as in every RSL version', (value, bytes) => {
   expect(hex(encode(value))).toBe(bytes);
 });
 
-test('a state has the same bytes as in every release, including its order and parts', () => {
+test('a state has the same bytes as in every RSL version, including its order and parts', () => {
   expect(hex(save({ a: 1 }))).toBe('09000000970101c00f02a16101');
   expect(hex(save([{ a: 1 }, { a: 2 }]))).toBe('110000009f0101c00b02c00f02a16101c00f020002');
   const map = new Map<string | number, unknown>();

@@ -56,7 +56,7 @@ import { logWhileWaiting } from './waiting-log.ts';
  *   replace it.
  * - RSL_REPLAY_MISMATCH if the replay differs from what the group did originally.
  * - RSL_INCOMPATIBLE if the code that the log needs cannot run; see docs/guide/upgrades.md.
- * - RSL_INCOMPATIBLE if a later release has written `dataDir` in a newer format.
+ * - RSL_INCOMPATIBLE if a later RSL version has written `dataDir` in a newer format.
  * - RSL_STORAGE_LOCKED if `dataDir` is in use.
  * - RSL_LISTEN_FAILED if the node cannot listen on its address.
  */

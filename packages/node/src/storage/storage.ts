@@ -20,8 +20,8 @@ export function resolveStorage(options: NodeOptions): Storage {
 }
 
 /**
- * Rejects with RSL_INCOMPATIBLE if a later release has written to `dataDir`. Call it before opening
- * the log, which checks only its own format, and then writes to its files.
+ * Rejects with RSL_INCOMPATIBLE if a later RSL version has written to `dataDir`. Call it before
+ * opening the log, which checks only its own format, and then writes to its files.
  */
 export async function checkDataFormats(dataDir: string): Promise<void> {
   checkAddressFormat(dataDir);

@@ -1,4 +1,4 @@
-/** Refuses snapshots that a later release has written, without opening their store. */
+/** Refuses snapshots that a later RSL version has written, without opening their store. */
 import path from 'node:path';
 import { isRslError } from '@rsl/core';
 import { checkLayoutIsKnown } from '../image-layout.ts';

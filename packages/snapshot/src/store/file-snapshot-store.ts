@@ -339,7 +339,7 @@ export class FileSnapshotStore implements SnapshotStore {
     await files.syncDirectory(this.#directory);
     const names = await files.list(this.#directory);
     // Read every header before changing anything, because one may show that the directory belongs
-    // to another group or to a later release.
+    // to another group or to a later RSL version.
     const corrupt: string[] = [];
     for (const file of names.filter(isCommittedFileName).map((name) => this.#pathOf(name)))
       if (!(await this.#tryRegister(file))) corrupt.push(file);

@@ -1,11 +1,11 @@
-/** What a store keeps in its file and in snapshots. Later releases must read both. */
+/** What a store keeps in its file and in snapshots. Later RSL versions must read both. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { expect, test } from 'vitest';
 import { createFolder, TestStore } from '../fixture.ts';
 
-test('reads the position and the pending work in a file of the first release', async () => {
+test('reads the position and the pending work in a file of the first RSL version', async () => {
   const folder = createFolder();
   const file = new Database(join(folder, 'state.sqlite'));
   file.exec(`
@@ -52,7 +52,7 @@ const items = [
   entry(7, 'trigger', 'r', trigger),
 ];
 
-test('saves and loads the same items as the first release', async () => {
+test('saves and loads the same items as the first RSL version', async () => {
   const store = new TestStore();
   const values = `(NULL), (2), (0.5), ('é'), (x'ff'), (zeroblob(${pieceBytes + 1}))`;
   store.command(table, index, trigger, `INSERT INTO t (a) VALUES ${values}`);

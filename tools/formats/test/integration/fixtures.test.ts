@@ -1,4 +1,4 @@
-/** This code reads the file logs, snapshots and backups of every release. */
+/** This code reads the file logs, snapshots and backups of every RSL version. */
 import { join } from 'node:path';
 import { openDecidedLog } from '@rsl/log-file/inspect';
 import { restoreBackup, silentLogger, startHost, startNode, withReleases } from '@rsl/node';
@@ -12,20 +12,20 @@ import {
   patiently,
   unfinishedSlot,
 } from '../../node-fixtures.ts';
-import { listReleases, phases } from '../../releases.ts';
+import { listVersions, phases } from '../../versions.ts';
 import { runCli } from '../../server-fixtures.ts';
 import { valuesMachine } from '../../values.ts';
 import * as fixtures from '../open-fixtures.ts';
 
 const { checkValues, contentsOf, copyFixture, freeAddress, valuesOptions } = fixtures;
 
-describe.each(listReleases())('the data of release %s', (release) => {
-  test('a node continues from its file log', () => fixtures.checkNodeFixture(release, 'file'));
+describe.each(listVersions())('the data of version %s', (version) => {
+  test('a node continues from its file log', () => fixtures.checkNodeFixture(version, 'file'));
 
-  test('a server continues from its file log', () => fixtures.checkServerFixture(release, 'file'));
+  test('a server continues from its file log', () => fixtures.checkServerFixture(version, 'file'));
 
   test('a replay gives the recorded results and states', async () => {
-    const dataDir = join(copyFixture(release, 'node-file'), 'data');
+    const dataDir = join(copyFixture(version, 'node-file'), 'data');
     const { verifiedSlots } = await replay({
       stateMachine: (await withReleases(valuesMachine, dataDir)).create(),
       log: await openDecidedLog(join(dataDir, 'log')),
@@ -35,7 +35,7 @@ describe.each(listReleases())('the data of release %s', (release) => {
   });
 
   test('a local node replays two releases, and names its unfinished slot', async () => {
-    const dataDir = join(copyFixture(release, 'local-node'), 'data');
+    const dataDir = join(copyFixture(version, 'local-node'), 'data');
     const errors: object[] = [];
     const logger = { ...silentLogger, error: (fields: object) => void errors.push(fields) };
     const log = { ...fileLogOptions, moved: true };
@@ -48,14 +48,14 @@ describe.each(listReleases())('the data of release %s', (release) => {
   });
 
   test("a member refuses a local node's directory", async () => {
-    const dataDir = join(copyFixture(release, 'local-node'), 'data');
+    const dataDir = join(copyFixture(version, 'local-node'), 'data');
     const own = { id: 1, members: { 1: await freeAddress() }, dataDir, logger: silentLogger };
     const start = startNode({ ...valuesOptions().options, ...own });
     await expect(start).rejects.toThrow('belongs to a single local node');
   });
 
   test('a host continues from its shared log', async () => {
-    const folder = copyFixture(release, 'host');
+    const folder = copyFixture(version, 'host');
     const members = { 1: await freeAddress() };
     const { delivered, options } = valuesOptions();
     const start = async () => {
@@ -85,7 +85,7 @@ describe.each(listReleases())('the data of release %s', (release) => {
     ['backup', 'node-file', 'backup'],
     ['compressed snapshot', 'node-nvm', 'data/snapshots'],
   ])("a node's %s starts a new group", async (_, name, path) => {
-    const folder = copyFixture(release, name);
+    const folder = copyFixture(version, name);
     const dataDir = join(folder, 'restored');
     // A restore refuses the directory of a node whose log may go further, but takes a file.
     const [newest] = (await inspectSnapshots(join(folder, path))).snapshots;
@@ -99,7 +99,7 @@ describe.each(listReleases())('the data of release %s', (release) => {
   });
 
   test("a server's backup starts a new group", async () => {
-    const folder = copyFixture(release, 'server-file');
+    const folder = copyFixture(version, 'server-file');
     const data = join(folder, 'restored');
     await runCli('restore', join(folder, 'backup'), '--data', data);
     const { client, server } = await fixtures.startServer(data, await freeAddress(), 'file');

@@ -40,7 +40,7 @@ const refusal = (text: string) => ({
   code: 'RSL_INCOMPATIBLE',
   message: expect.stringContaining(text),
 });
-const copyData = () => join(copyFixture(newer.newestRelease, 'node-file'), 'data');
+const copyData = () => join(copyFixture(newer.newestVersion, 'node-file'), 'data');
 /** Omits the store's lock. */
 const snapshotsOf = (dataDir: string) =>
   fingerprintOf(dataDir).filter((line) => /^snapshots\/(?!lock)/.test(line));

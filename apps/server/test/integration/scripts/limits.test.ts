@@ -67,7 +67,7 @@ test('a used engine gives the same result for the same work as a fresh one', () 
     return table.concat({order, tostring(t), math.random(1e6), gcinfo(),
       cjson.encode(1/3), 0/0}, ' ')`;
   const fresh = run(probe);
-  // A change to these values makes replicas of different releases diverge.
+  // A change to these values makes replicas of different RSL versions diverge.
   expect(fresh).toMatchInlineSnapshot(`
     [
       [

@@ -1,10 +1,10 @@
-/** This code reads the NVM logs of every release. */
+/** This code reads the NVM logs of every RSL version. */
 import { describe, test } from 'vitest';
-import { listReleases } from '../../../releases.ts';
+import { listVersions } from '../../../versions.ts';
 import { checkNodeFixture, checkServerFixture } from '../../open-fixtures.ts';
 
-describe.each(listReleases())('the data of release %s', (release) => {
-  test('a node continues from its NVM log', () => checkNodeFixture(release, 'nvm'));
+describe.each(listVersions())('the data of version %s', (version) => {
+  test('a node continues from its NVM log', () => checkNodeFixture(version, 'nvm'));
 
-  test('a server continues from its NVM log', () => checkServerFixture(release, 'nvm'));
+  test('a server continues from its NVM log', () => checkServerFixture(version, 'nvm'));
 });

@@ -1,4 +1,4 @@
-/** `npm run tarballs`: packs the built packages, for projects that use them before a release. */
+/** `npm run tarballs`: packs the built packages, for projects that use them unpublished. */
 import { dirname } from 'node:path';
 import { root } from '../packages/tarballs.ts';
 import { packAll } from './pack.ts';

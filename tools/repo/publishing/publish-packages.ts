@@ -1,13 +1,13 @@
-/** The steps of a release. Nothing is published unless every tarball passes every check. */
+/** The steps of publishing. Nothing is published unless every tarball passes every check. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from '../packages/tarballs.ts';
-import { checkComplete, releasedArchitectures } from './inspect.ts';
+import { checkComplete, publishedArchitectures } from './inspect.ts';
 import { packAll, type Tarball } from './pack.ts';
 import { findUnpublished, isLoopback, publish } from './publish.ts';
-import { ReleaseError, readRepositoryUrl } from './workspace.ts';
+import { PublishError, readRepositoryUrl } from './workspace.ts';
 
-export interface ReleaseOptions {
+export interface PublishOptions {
   readonly root: string;
   readonly registry: string;
   readonly isDryRun?: boolean;
@@ -17,24 +17,24 @@ export interface ReleaseOptions {
 }
 
 /** Publishes the versions that the registry lacks, and returns the names of their packages. */
-export async function release(options: ReleaseOptions): Promise<string[]> {
+export async function publishPackages(options: PublishOptions): Promise<string[]> {
   const { root, registry, isDryRun = false } = options;
   const isReal = !isLoopback(registry);
   const obstacles = [...findObstacles(root, registry)];
   if (obstacles.length > 0)
-    throw new ReleaseError([`Cannot release to ${registry}:`, ...obstacles].join('\n  '));
+    throw new PublishError([`Cannot publish to ${registry}:`, ...obstacles].join('\n  '));
 
   options.build?.();
   const commit = isReal ? run('git', ['rev-parse', 'HEAD'], root).trim() : 'HEAD';
   const tarballs = await packAll(root, await findUnpublished(root, registry), commit);
-  const architectures = isReal ? releasedArchitectures : [process.arch];
+  const architectures = isReal ? publishedArchitectures : [process.arch];
   await checkComplete(tarballs, { architectures, needsChangelog: true });
   options.lint?.(tarballs);
 
   const list = tarballs.map(({ name, version }) => `${name}@${version}`).join(', ');
   console.log(`${isDryRun ? 'Would publish' : 'Publishing'} to ${registry}: ${list || 'nothing'}`);
   if (!isDryRun) publish(tarballs, registry);
-  // The release workflow finds the tags to push in this output.
+  // The publishing workflow finds the tags to push in this output.
   if (!isDryRun && isReal) console.log(run('changeset', ['tag'], root));
   return tarballs.map(({ name }) => name);
 }

@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** A reason not to release. Its message is printed without a stack trace. */
-export class ReleaseError extends Error {}
+/** A reason not to publish. Its message is printed without a stack trace. */
+export class PublishError extends Error {}
 
 type Strings = Readonly<Record<string, string>>;
 
@@ -57,7 +57,7 @@ export function readRepositoryUrl(root: string): string | undefined {
   const { repository } = readManifest(root);
   if (repository === undefined) return undefined;
   if (typeof repository !== 'string' || !/^https:\/\/[^/@\s]+\/\S+$/.test(repository)) {
-    throw new ReleaseError(
+    throw new PublishError(
       `"repository" in package.json is ${JSON.stringify(repository)}; ` +
         'set it to a string of the form https://HOST/OWNER/NAME',
     );

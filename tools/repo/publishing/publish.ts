@@ -2,7 +2,7 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { dirname } from 'node:path';
 import type { Tarball } from './pack.ts';
-import { listPackages, type Manifest, ReleaseError, type WorkspacePackage } from './workspace.ts';
+import { listPackages, type Manifest, PublishError, type WorkspacePackage } from './workspace.ts';
 
 export const isLoopback = (registry: string): boolean =>
   /^(localhost|127(\.\d+){3}|\[::1\])$/.test(new URL(registry).hostname);
@@ -27,7 +27,7 @@ function isPublished({ name, version }: Manifest, registry: string, cwd: string)
       else if (/"ERR_PNPM_(FETCH_404|PACKAGE_NOT_FOUND)"/.test(stdout)) resolve(false);
       else {
         const reason = stdout || error.message;
-        reject(new ReleaseError(`Cannot look up ${name} in ${registry}: ${reason}`));
+        reject(new PublishError(`Cannot look up ${name} in ${registry}: ${reason}`));
       }
     });
   });
@@ -40,7 +40,7 @@ export function publish(tarballs: readonly Tarball[], registry: string): void {
     const flags = ['--access=public', '--loglevel=warn', ...registryFlags];
     const options = { cwd: dirname(path), stdio: 'inherit' } as const;
     if (spawnSync('npm', ['publish', path, ...flags], options).status === 0) continue;
-    throw new ReleaseError(
+    throw new PublishError(
       `Publishing ${name}@${version} failed after ${i} of ${tarballs.length} packages. ` +
         'Fix the error above and repeat the command; it skips the published versions.',
     );

@@ -12,7 +12,7 @@ interface RegistryEntry {
 
 /** The registry must serve every public package of `checkout`, with its changelog entry. */
 export async function checkPublished(checkout: string, registry: string): Promise<void> {
-  // pnpm lists the packages, so that this check also finds one that the release overlooks.
+  // pnpm lists the packages, so that this check also finds one that publishing overlooks.
   const list = await sh('pnpm list --recursive --depth=-1 --json', checkout);
   const packages = (JSON.parse(list) as Manifest[]).filter((one) => one.private !== true);
   assert.notEqual(packages.length, 0, 'pnpm lists no public package');

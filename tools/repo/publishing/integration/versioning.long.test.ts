@@ -1,4 +1,4 @@
-/** Runs `changeset version` in a copy of the sources in which every package has been released. */
+/** Runs `changeset version` in a copy of the sources in which every package is published. */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -46,17 +46,17 @@ test.each([
   ['@rsl/transport-rdma', 'patch', '1.0.1'],
   ['@rsl/log-file', 'minor', '1.1.0'],
   ['@rsl/core', 'minor', '1.1.0'],
-])('a compatible release of %s releases nothing else', (name, bump, version) => {
+])('a compatible version of %s bumps nothing else', (name, bump, version) => {
   addChangeset(`'${name}': ${bump}`);
   expect(newVersions()).toEqual({ [name]: version });
 });
 
-test('a major release of core is a major release of every package', () => {
+test('a major version of core is a major version of every package', () => {
   addChangeset("'@rsl/core': major");
   expect(newVersions()).toEqual(Object.fromEntries(manifests().map(({ name }) => [name, '2.0.0'])));
 });
 
-test('a changeset for a private package releases the packages that bundle it', () => {
+test('a changeset for a private package bumps the packages that bundle it', () => {
   addChangeset("'@rsl/log-nvm': minor", "'@rsl/addon': patch");
   const before = fs.readFileSync(join(copy, '.changeset/a.md'), 'utf8');
   expect(changeset('status')).toContain('@rsl/transport-rdma');
@@ -67,7 +67,7 @@ test('a changeset for a private package releases the packages that bundle it', (
   expect(changelog).toContain('A change.');
 });
 
-test('changed code is released without a changeset, but not by what only tests use', () => {
+test('changed code gets a version without a changeset, but not by what only tests use', () => {
   edit('packages/certificates/src/index.ts');
   edit('packages/machine/src/index.ts');
   edit('packages/core/src/errors/duplicate-core.test.ts');

@@ -1,12 +1,12 @@
-/** Tests the parts of a release that need no build and no registry. */
+/** Tests the parts of publishing that need no build and no registry. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root, withTempDir } from '../packages/tarballs.ts';
-import { findProblems, releasedArchitectures } from './inspect.ts';
+import { findProblems, publishedArchitectures } from './inspect.ts';
 import { rewriteLinks } from './links.ts';
 import { isLoopback } from './publish.ts';
-import { release } from './release.ts';
+import { publishPackages } from './publish-packages.ts';
 import { dependenciesOf, listPackages } from './workspace.ts';
 
 const elf = (machine: number): string => '\x7fELF'.padEnd(18) + String.fromCharCode(machine);
@@ -44,7 +44,7 @@ function problemsWith(changes: Record<string, string | undefined>): string[] {
   const texts = { 'package.json': JSON.stringify(manifest), ...contents, ...changes };
   for (const [path, text] of Object.entries(texts))
     if (text !== undefined) files.set(path, Buffer.from(text, 'latin1'));
-  return [...findProblems(files, { architectures: releasedArchitectures, needsChangelog: true })];
+  return [...findProblems(files, { architectures: publishedArchitectures, needsChangelog: true })];
 }
 
 test('accepts a complete tarball', () => {
@@ -65,7 +65,7 @@ test.each([
 
 const links = { root, file: 'packages/core/README.md', repositoryUrl: 'https://h/r', commit: 'c' };
 
-test('points relative links and images to the released commit, and leaves the rest alone', () => {
+test('points relative links and images to the published commit, and leaves the rest alone', () => {
   const rest = ' [e](#e) [f](https://f) `[g](g)`\n```js\nh[0](h)\n```\n';
   expect(rewriteLinks(`[\`a\`](../../STYLE.md#b) [![d](../../LICENSE)](src)${rest}`, links)).toBe(
     '[`a`](https://h/r/blob/c/STYLE.md#b) ' +
@@ -86,14 +86,14 @@ test('a host name that only resembles a loopback address is a real registry', ()
   expect(hosts.map((host) => isLoopback(`http://${host}`))).toEqual([true, true, true, false]);
 });
 
-test('a real release needs applied changesets and the repository URL', () =>
-  withTempDir('release-test', async (folder) => {
+test('a real registry needs applied changesets and the repository URL', () =>
+  withTempDir('publishing-test', async (folder) => {
     mkdirSync(join(folder, '.changeset'));
     writeFileSync(join(folder, '.changeset/a.md'), '');
     writeFileSync(join(folder, 'package.json'), '{}');
-    await expect(release({ root: folder, registry: 'https://registry.invalid' })).rejects.toThrow(
-      /unapplied changesets.*repository URL is not set/s,
-    );
+    await expect(
+      publishPackages({ root: folder, registry: 'https://registry.invalid' }),
+    ).rejects.toThrow(/unapplied changesets.*repository URL is not set/s);
   }));
 
 test('each package follows its dependencies', () => {

@@ -1,6 +1,6 @@
 # After CI has passed on main, opens a pull request that applies the changesets. If there are no
-# changesets, publishes the versions that npm lacks. See "Releasing" in CONTRIBUTING.md.
-name: Release
+# changesets, publishes the versions that npm lacks. See "Publishing" in CONTRIBUTING.md.
+name: Publish
 
 on:
   workflow_run:
@@ -46,12 +46,12 @@ jobs:
           path: packages/*/prebuilds/*
           if-no-files-found: error
 
-  release:
+  publish:
     needs: prebuild
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     container: node:24-bookworm
-    concurrency: release
+    concurrency: publish
     permissions:
       contents: write
       pull-requests: write
@@ -71,7 +71,7 @@ jobs:
       - uses: changesets/action@v1
         with:
           version: npm run changeset -- version
-          publish: npm run release -- --provenance
+          publish: npm run publish-packages -- --provenance
           title: Update the package versions
           commit: Update the package versions
         env:

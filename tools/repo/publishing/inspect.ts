@@ -5,7 +5,7 @@ import { isBuiltin } from 'node:module';
 import { join, posix } from 'node:path';
 import { withTempDir } from '../packages/tarballs.ts';
 import { extract, type Tarball } from './pack.ts';
-import { dependenciesOf, type Manifest, ReleaseError } from './workspace.ts';
+import { dependenciesOf, type Manifest, PublishError } from './workspace.ts';
 
 export interface Requirements {
   /** The Linux architectures for which a package with C++ must contain an addon. */
@@ -18,9 +18,9 @@ export type Files = ReadonlyMap<string, Buffer>;
 
 /** The value of `e_machine`, which is at offset 18 of an ELF file. */
 const elfMachines: Readonly<Record<string, number>> = { x64: 62, arm64: 183 };
-export const releasedArchitectures = Object.keys(elfMachines);
+export const publishedArchitectures = Object.keys(elfMachines);
 
-/** Throws a ReleaseError that lists the problems of all tarballs. */
+/** Throws a PublishError that lists the problems of all tarballs. */
 export async function checkComplete(
   tarballs: readonly Tarball[],
   requirements: Requirements,
@@ -34,8 +34,8 @@ export async function checkComplete(
     });
   }
   if (problems.length === 0) return;
-  const title = 'The tarballs are incomplete; see "Releasing" in CONTRIBUTING.md:';
-  throw new ReleaseError([title, ...problems].join('\n'));
+  const title = 'The tarballs are incomplete; see "Publishing" in CONTRIBUTING.md:';
+  throw new PublishError([title, ...problems].join('\n'));
 }
 
 /** Runs publint, and checks that TypeScript can resolve the type declarations. */
@@ -49,7 +49,7 @@ export function lintTarballs(tarballs: readonly Tarball[]): void {
 function lint(command: string, args: readonly string[]): void {
   const { status, stdout, stderr, error } = spawnSync(command, args, { encoding: 'utf8' });
   if (status === 0) return;
-  throw new ReleaseError(`${command} ${args.join(' ')}:\n${error?.message ?? stdout + stderr}`);
+  throw new PublishError(`${command} ${args.join(' ')}:\n${error?.message ?? stdout + stderr}`);
 }
 
 function readFiles(folder: string): Files {

@@ -1,12 +1,12 @@
 /**
- * `npm run check -- release`: releases a copy of the built checkout to a registry on loopback, and
- * installs, runs and upgrades the packages as a user would, with npm and with pnpm.
+ * `npm run check -- publishing`: publishes a copy of the built checkout to a registry on loopback,
+ * and installs, runs and upgrades the packages as a user would, with npm and with pnpm.
  */
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { npmNameOf, prebuiltPackages, root, withTempDir } from '../../packages/tarballs.ts';
-import { release, type ReleaseOptions } from '../release.ts';
+import { publishPackages, type PublishOptions } from '../publish-packages.ts';
 import { listPackages, readManifest } from '../workspace.ts';
 import {
   checkNvmLog,
@@ -23,7 +23,7 @@ import { TutorialApp } from './tutorial-app.ts';
 
 const repository = 'https://example.com/owner/name';
 
-await withTempDir('release', async (folder) => {
+await withTempDir('publishing', async (folder) => {
   try {
     await rehearse(folder);
   } finally {
@@ -42,10 +42,10 @@ async function rehearse(folder: string): Promise<void> {
 
   step('publish everything; the registry denies one package in the first attempt');
   const options = { root: copy, registry: registry.url };
-  await assert.rejects(release(options), /Publishing @rsl\/node@\S+ failed/);
+  await assert.rejects(publishPackages(options), /Publishing @rsl\/node@\S+ failed/);
   await registry.start();
   const names = listPackages(copy).map(({ manifest }) => manifest.name);
-  assert.deepEqual(await release(options), names.slice(names.indexOf('@rsl/node')));
+  assert.deepEqual(await publishPackages(options), names.slice(names.indexOf('@rsl/node')));
   await checkPublished(copy, registry.url);
 
   const apps = [new TutorialApp('npm', folder), new TutorialApp('pnpm', folder)] as const;
@@ -72,13 +72,13 @@ async function rehearse(folder: string): Promise<void> {
   await checkTwoMachinePackages(apps[0]);
 }
 
-async function checkUpgrades(options: ReleaseOptions, apps: readonly TutorialApp[]): Promise<void> {
+async function checkUpgrades(options: PublishOptions, apps: readonly TutorialApp[]): Promise<void> {
   const { root: copy } = options;
-  const releaseAlone = async (name: string, bump: string): Promise<void> => {
+  const publishAlone = async (name: string, bump: string): Promise<void> => {
     const changeset = `---\n'${name}': ${bump}\n---\n\nA change.\n`;
     writeFileSync(join(copy, '.changeset/rehearsal.md'), changeset);
     await sh('changeset version', copy);
-    assert.deepEqual(await release(options), [name]);
+    assert.deepEqual(await publishPackages(options), [name]);
   };
   const check = async (app: TutorialApp): Promise<void> => {
     app.checkHasLatest(listPackages(copy));
@@ -102,20 +102,20 @@ async function checkUpgrades(options: ReleaseOptions, apps: readonly TutorialApp
       }),
     );
 
-  step('release a patch of one adapter; add it, and install from scratch');
-  await releaseAlone('@rsl/log-nvm', 'patch');
+  step('publish a patch of one adapter; add it, and install from scratch');
+  await publishAlone('@rsl/log-nvm', 'patch');
   await upgrade('add @rsl/log-nvm@latest');
   await install('after-adapter');
 
-  step('release a compatible core; upgrade, and install from scratch');
-  await releaseAlone('@rsl/core', 'minor');
+  step('publish a compatible core; upgrade, and install from scratch');
+  await publishAlone('@rsl/core', 'minor');
   await upgrade('update');
   await install('after-core');
 
   for (const name of ['@rsl/log-nvm', '@rsl/node']) {
     step(`upgrade only ${name}, to a version that needs a newer core`);
-    await releaseAlone('@rsl/core', 'minor');
-    await releaseAlone(name, 'patch');
+    await publishAlone('@rsl/core', 'minor');
+    await publishAlone(name, 'patch');
     await upgrade(`add ${name}@latest`);
   }
 }
@@ -139,9 +139,12 @@ async function checkRefusals(copy: string, registry: string): Promise<void> {
   const folder = join(copy, 'packages/log-file');
   renameSync(join(folder, 'dist'), join(folder, 'hidden'));
   for (const command of ['npm publish', 'pnpm publish --no-git-checks', 'changeset publish'])
-    await assert.rejects(sh(`${command} --registry=${registry} >&2`, folder), /npm run release/);
+    await assert.rejects(
+      sh(`${command} --registry=${registry} >&2`, folder),
+      /npm run publish-packages/,
+    );
   const missing = /@rsl\/log-file: dist\/production\/index\.js is missing/;
-  await assert.rejects(release({ root: copy, registry }), missing);
+  await assert.rejects(publishPackages({ root: copy, registry }), missing);
   assert.equal((await fetch(`${registry}@rsl%2fcore`)).status, 404);
   renameSync(join(folder, 'hidden'), join(folder, 'dist'));
 }

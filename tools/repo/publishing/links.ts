@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fromMarkdown } from 'mdast-util-from-markdown';
-import { ReleaseError } from './workspace.ts';
+import { PublishError } from './workspace.ts';
 
 export interface LinkOptions {
   readonly root: string;
@@ -52,7 +52,7 @@ function checkSupported(node: Node, file: string): void {
   const urls = node.type === 'definition' ? [node.url] : [];
   if (node.type === 'html') urls.push(...(node.value.match(/(?<=\b(src|href)=["'])[^"']+/g) ?? []));
   const url = urls.find(isRelative);
-  if (url !== undefined) throw new ReleaseError(`${file}: use an inline Markdown link for ${url}`);
+  if (url !== undefined) throw new PublishError(`${file}: use an inline Markdown link for ${url}`);
 }
 
 function resolveUrl(
@@ -61,7 +61,7 @@ function resolveUrl(
 ): string | undefined {
   const target = posix.join(posix.dirname(file), url);
   const path = join(root, decodeURI(target.replace(/#.*/, '')));
-  if (!existsSync(path)) throw new ReleaseError(`${file} links to ${url}, which does not exist`);
+  if (!existsSync(path)) throw new PublishError(`${file} links to ${url}, which does not exist`);
   if (repositoryUrl === undefined) return undefined;
   const page = statSync(path).isDirectory() ? 'tree' : 'blob';
   return `${repositoryUrl}/${type === 'image' ? 'raw' : page}/${commit}/${target}`;

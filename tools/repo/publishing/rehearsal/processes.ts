@@ -1,4 +1,4 @@
-/** Runs the commands and servers of the release rehearsal. */
+/** Runs the commands and servers of the rehearsal of publishing. */
 import { exec, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { promisify } from 'node:util';
