@@ -58,7 +58,9 @@ export const fingerprintOf = (folder: string): string[] =>
   });
 
 export const refusalText = (format: string): RegExp =>
-  new RegExp(`has ${format} version 2, but this version of RSL supports only up to version 1`);
+  new RegExp(
+    `has ${format} version 2, but this version of RSL supports only up to version 1; use the`,
+  );
 
 /** Expects each operation to refuse version 2 of `format`, and to change nothing in `folder`. */
 export async function expectRefusals(

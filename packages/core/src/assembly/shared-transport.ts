@@ -63,7 +63,7 @@ export function openSharedTransport<T extends Transport>(
 
 /** Runs the replicas of many groups on one transport. Create it with `openSharedTransport`. */
 export class SharedTransport<T extends Transport = Transport> {
-  /** The underlying transport, for diagnostics such as TCP's `counters()`. `close` closes it. */
+  /** The underlying transport, for diagnostics such as TCP's `counters()`. Do not close it. */
   readonly transport: T;
   /** Where `@rsl/core` was loaded from, to detect an application that mixes two copies of it. */
   readonly coreModuleUrl = coreModuleUrl;
