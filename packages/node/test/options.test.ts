@@ -110,5 +110,6 @@ test.each([
   [{ module: `${import.meta.url}.missing`, options: {} }, 'inline'],
 ])('a state on disk defaults to a thread only if one can open the log: %#', (remote, isolation) => {
   const factory = { remote } as never;
-  expect(ownEngineOptions({ store() {} } as never, factory, factory).isolation).toBe(isolation);
+  const network = { transport: factory };
+  expect(ownEngineOptions({ store() {} } as never, factory, network).isolation).toBe(isolation);
 });

@@ -144,7 +144,7 @@ function canOpenOnThread({ remote }: Factory<unknown>): boolean {
 export function ownEngineOptions<T extends Factory<unknown>>(
   { clock, isolation, random, store, timings }: NodeOptions,
   log: Factory<unknown>,
-  transport: T,
+  { transport }: { readonly transport: T },
 ): { readonly isolation: 'inline' | 'thread'; readonly transport: T } {
   const wantsThread = store && !(clock ?? random ?? timings?.quiesceAfterMs);
   const usesThread = wantsThread && canOpenOnThread(log) && canOpenOnThread(transport);

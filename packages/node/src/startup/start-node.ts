@@ -113,9 +113,7 @@ export async function assembleNode(
     stateMachine,
     heap: resolveHeap(options),
     log,
-    ...(shared
-      ? { sharedTransport: shared.transport }
-      : ownEngineOptions(options, log, network.transport)),
+    ...(shared ? { sharedTransport: shared.transport } : ownEngineOptions(options, log, network)),
     snapshots,
     configChange: changes,
     peers: members.filter((member) => member !== ownMember),
