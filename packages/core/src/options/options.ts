@@ -88,7 +88,7 @@ export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> =
   stateMachine: true,
   log: true,
   transport: true,
-  runtime: true,
+  sharedTransport: true,
   peers: true,
   limits: true,
   timings: true,

@@ -1,6 +1,6 @@
 /** `startNode`: assembles a replica with a log, a transport, snapshots and membership changes. */
 import { configChange } from '@rsl/config-change';
-import { type Clock, type Logger, RslError, type Runtime, startReplica } from '@rsl/core';
+import { type Clock, type Logger, RslError, type SharedTransport, startReplica } from '@rsl/core';
 import type { Invocation } from '@rsl/machine';
 import { combineTlsControls, defaultGroup, resolveUsers } from '@rsl/client/internal';
 import { checkNoDuplicateCore } from '@rsl/core/internal';
@@ -56,7 +56,7 @@ import { logWhileWaiting } from './waiting-log.ts';
  *   replace it.
  * - RSL_REPLAY_MISMATCH if the replay differs from what the group did originally.
  * - RSL_INCOMPATIBLE if the code that the log needs cannot run; see docs/guide/upgrades.md.
- * - RSL_INCOMPATIBLE if a later release has written `dataDir` in a newer format.
+ * - RSL_INCOMPATIBLE if a later RSL version has written `dataDir` in a newer format.
  * - RSL_STORAGE_LOCKED if `dataDir` is in use.
  * - RSL_LISTEN_FAILED if the node cannot listen on its address.
  */
@@ -70,8 +70,8 @@ export async function startNode(options: NodeOptions | LocalNodeOptions): Promis
 
 /** What a node shares with the nodes of other groups in its process, apart from its options. */
 export interface SharedParts {
-  readonly runtime: Runtime;
-  /** The runtime's clock. Nodes with the same clock share the budgets for their clients. */
+  readonly transport: SharedTransport;
+  /** The transport's clock. Nodes with the same clock share the budgets for their clients. */
   readonly clock: Clock;
   readonly network: Network;
   readonly copyFiles: SharedCopyFiles;
@@ -113,7 +113,7 @@ export async function assembleNode(
     stateMachine,
     heap: resolveHeap(options),
     log,
-    ...(shared ? { runtime: shared.runtime } : ownEngineOptions(options, log, network.transport)),
+    ...(shared ? { sharedTransport: shared.transport } : ownEngineOptions(options, log, network)),
     snapshots,
     configChange: changes,
     peers: members.filter((member) => member !== ownMember),
