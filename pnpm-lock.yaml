@@ -237,6 +237,9 @@ catalogs:
     socket.io:
       specifier: 4.8.4
       version: 4.8.4
+    tinypool:
+      specifier: 2.2.0
+      version: 2.2.0
     ts-blank-space:
       specifier: 0.10.1
       version: 0.10.1
@@ -460,6 +463,9 @@ importers:
       '@rsl/platform':
         specifier: workspace:*
         version: link:../../packages/platform
+      '@rsl/scheduling':
+        specifier: workspace:*
+        version: link:../../packages/scheduling
       '@types/functional-red-black-tree':
         specifier: 'catalog:'
         version: 1.0.6
@@ -655,6 +661,9 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
+      '@rsl/scheduling':
+        specifier: workspace:*
+        version: link:../scheduling
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -678,6 +687,9 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
+      '@rsl/scheduling':
+        specifier: workspace:*
+        version: link:../scheduling
       fastest-levenshtein:
         specifier: 'catalog:'
         version: 1.0.16
@@ -742,6 +754,9 @@ importers:
       '@rsl/core':
         specifier: workspace:*
         version: link:../core
+      '@rsl/scheduling':
+        specifier: workspace:*
+        version: link:../scheduling
       msgpackr:
         specifier: 'catalog:'
         version: 2.1.3
@@ -819,8 +834,13 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
+      '@rsl/scheduling':
+        specifier: workspace:*
+        version: link:../scheduling
 
   packages/platform: {}
+
+  packages/scheduling: {}
 
   packages/simulator:
     dependencies:
@@ -926,6 +946,9 @@ importers:
       '@rsl/core':
         specifier: workspace:*
         version: link:../core
+      '@rsl/scheduling':
+        specifier: workspace:*
+        version: link:../scheduling
       '@rsl/storage':
         specifier: workspace:*
         version: link:../storage
@@ -966,6 +989,9 @@ importers:
       '@rsl/peering':
         specifier: workspace:*
         version: link:../peering
+      birpc:
+        specifier: 'catalog:'
+        version: 4.2.0
 
   tools:
     devDependencies:
@@ -1089,6 +1115,9 @@ importers:
       rsl:
         specifier: workspace:*
         version: link:../packages/cli
+      tinypool:
+        specifier: 'catalog:'
+        version: 2.2.0
       typescript7:
         specifier: 'catalog:'
         version: typescript@7.0.2
@@ -5991,6 +6020,10 @@ packages:
   tinyglobby@0.2.17:
     resolution: {integrity: sha512-wXR/dYpcqKmfWpEdZjiKJOwCNFndD0DMnrW/cYjVGttEkBfVgcLFHoNrlj47mjOVic9yyNu65alsgF4NQyTa2g==}
     engines: {node: '>=12.0.0'}
+
+  tinypool@2.2.0:
+    resolution: {integrity: sha512-jBrmx4lYmaC9k/mgPbylxs7kBUxHtD8256up+HjLaDFfXScKJQyil+SWXSvhAtT7XHo+yTVlpB81PGmHP8oLSQ==}
+    engines: {node: ^20.0.0 || >=22.0.0}
 
   tinyrainbow@3.2.0:
     resolution: {integrity: sha512-LgO3D9yZJjApUiuUfl9iFAwrtaX4+lok3wJIqttGoKCHlWUqHqbQpnxCf82L8FjgKsh4iGo78hqJwgL8F6To2A==}
@@ -11171,6 +11204,8 @@ snapshots:
     dependencies:
       fdir: 6.5.0(picomatch@4.0.7)
       picomatch: 4.0.7
+
+  tinypool@2.2.0: {}
 
   tinyrainbow@3.2.0: {}
 

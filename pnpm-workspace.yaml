@@ -124,6 +124,7 @@ catalog:
   reflect-metadata: 0.2.2
   shell-quote: 1.12.0
   socket.io: 4.8.4
+  tinypool: 2.2.0
   ts-blank-space: 0.10.1
   tsup: 8.5.1
   tsx: 4.23.16

@@ -2,5 +2,8 @@ import { defineConfig } from 'tsup';
 import { createBuildConfig } from '../../tools/repo/build/tsup-preset.ts';
 
 export default defineConfig(
-  createBuildConfig({ entry: { index: 'src/index.ts', remote: 'src/remote.ts' } }),
+  createBuildConfig({
+    entry: { index: 'src/index.ts', remote: 'src/remote.ts' },
+    bundle: ['birpc'],
+  }),
 );

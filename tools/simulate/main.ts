@@ -17,7 +17,7 @@ const scriptsFolder = new URL('../../packages/simulator/test/scripts/', import.m
 const cliArgs = parseArguments();
 const pool = new ProcessPool(cliArgs.trace ? 0 : cliArgs.jobs, cliArgs.build);
 process.exitCode = await main(cliArgs);
-pool.close();
+await pool.close();
 
 async function main(args: SimulateArguments): Promise<number> {
   if (args.seed === undefined) return runMany(args);

@@ -1,10 +1,9 @@
 /** Runs seeds in a pool of child processes, one seed at a time in each. */
-import { type ChildProcess, fork } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
+import { Tinypool } from 'tinypool';
 import type { BuildName } from './arguments.ts';
 import type { SeedCase, SeedResult } from './run-seed.ts';
 
-const worker = fileURLToPath(new URL('worker.ts', import.meta.url));
+const worker = new URL('worker.ts', import.meta.url).href;
 const loader = new URL('../repo/build/run-sources.mjs', import.meta.url).href;
 
 const conditions: Readonly<Record<BuildName, readonly string[]>> = {
@@ -28,47 +27,28 @@ const gcFlags = [
 ];
 
 export class ProcessPool {
-  readonly #idle: ChildProcess[];
-  readonly #children: readonly ChildProcess[];
-  readonly #waiting: ((child: ChildProcess) => void)[] = [];
+  readonly #pool: Tinypool;
 
   constructor(jobs: number, build: BuildName) {
-    const execArgv = [...conditions[build], ...gcFlags, '--import', loader];
-    this.#children = Array.from({ length: jobs }, () => fork(worker, { execArgv }));
-    this.#idle = [...this.#children];
+    this.#pool = new Tinypool({
+      runtime: 'child_process',
+      minThreads: jobs,
+      maxThreads: jobs,
+      execArgv: [...conditions[build], ...gcFlags, '--import', loader],
+      env: process.env as Record<string, string>,
+    });
   }
 
+  /** Rejects if the worker cannot load the code, or exits. */
   async run(seedCase: SeedCase): Promise<SeedResult> {
-    const child = await this.#acquire();
     try {
-      return await new Promise<SeedResult>((resolve, reject) => {
-        const onExit = (code: number | null): void =>
-          reject(new Error(`seed ${seedCase.seed}: the worker exited with code ${code}`));
-        child.once('exit', onExit);
-        child.once('message', (result: SeedResult) => {
-          child.off('exit', onExit);
-          resolve(result);
-        });
-        child.send(seedCase);
-      });
-    } finally {
-      this.#release(child);
+      return (await this.#pool.run(seedCase, { filename: worker, name: 'run' })) as SeedResult;
+    } catch (cause) {
+      throw new Error(`seed ${seedCase.seed}: ${(cause as Error).message}`, { cause });
     }
   }
 
-  close(): void {
-    for (const child of this.#children) child.kill();
-  }
-
-  #acquire(): Promise<ChildProcess> {
-    const child = this.#idle.pop();
-    if (child !== undefined) return Promise.resolve(child);
-    return new Promise((resolve) => this.#waiting.push(resolve));
-  }
-
-  #release(child: ChildProcess): void {
-    const next = this.#waiting.shift();
-    if (next === undefined) this.#idle.push(child);
-    else next(child);
+  close(): Promise<void> {
+    return this.#pool.destroy();
   }
 }

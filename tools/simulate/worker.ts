@@ -1,12 +1,8 @@
 /** A worker process of the pool. Runs the seeds that it receives, one at a time. */
 import { type SeedCase, type SeedResult, runSeed } from './run-seed.ts';
 
-process.on('message', (seedCase: SeedCase) => {
-  void runWithStackOnFailure(seedCase).then((result) => process.send?.(result));
-});
-
 /** Stack traces are costly and errors are routine, so only a failing seed is rerun with them. */
-async function runWithStackOnFailure(seedCase: SeedCase): Promise<SeedResult> {
+export async function run(seedCase: SeedCase): Promise<SeedResult> {
   Error.stackTraceLimit = 0;
   const result = await runSeed(seedCase);
   if (result.failure === undefined) return result;
@@ -14,4 +10,5 @@ async function runWithStackOnFailure(seedCase: SeedCase): Promise<SeedResult> {
   const rerun = await runSeed(seedCase);
   return rerun.failure === undefined ? result : rerun;
 }
+
 process.on('disconnect', () => process.exit());

@@ -44,6 +44,5 @@ export { SessionSender } from './proposals/session-sender.ts';
 export { slotResultBytesMaxOf, smallResultBytes } from './sessions/session-limits.ts';
 export { AbortListeners } from './system/abort-listeners.ts';
 export { callListener } from './system/guarded-logger.ts';
-export { RunningClock } from './system/running-clock.ts';
 export { systemRandom } from './system/system-random.ts';
 export { checkWorkerModule } from './system/worker-entry.ts';

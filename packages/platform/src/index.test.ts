@@ -1,7 +1,7 @@
 /** Tests the behavior on each system, with the platform and the system calls replaced. */
 import fs from 'node:fs';
 import os from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import * as platform from './index.ts';
 
@@ -132,5 +132,37 @@ describe('a boot', () => {
     runOn('linux');
     vi.spyOn(fs, 'readFileSync').mockImplementation(failWith('ENOENT'));
     expect(platform.isCurrentBoot(platform.readBootId())).toBe(false);
+  });
+});
+
+describe('replacing a file', () => {
+  test.each([false, true])('keeps the old file after a failure (isShared: %s)', (isShared) => {
+    const directory = createDirectory();
+    const file = join(directory, 'settings');
+    platform.replaceFile(file, 'old', { isShared });
+    vi.spyOn(fs, 'renameSync').mockImplementationOnce(failWith('EIO'));
+    expect(() => platform.replaceFile(file, 'new', { isShared })).toThrow('EIO');
+    expect(fs.readdirSync(directory)).toEqual(['settings']);
+    expect(fs.readFileSync(file, 'utf8')).toBe('old');
+  });
+
+  test('overwrites the temporary file that a crash has left behind', () => {
+    const directory = createDirectory();
+    fs.writeFileSync(join(directory, 'settings.new'), 'incomplete');
+    platform.replaceFile(join(directory, 'settings'), 'new');
+    expect(fs.readdirSync(directory)).toEqual(['settings']);
+    expect(fs.readFileSync(join(directory, 'settings'), 'utf8')).toBe('new');
+  });
+
+  test('follows a link to a shared file', ({ skip }) => {
+    if (process.platform === 'win32') skip('needs symbolic links to files');
+    const [link, target] = [join(createDirectory(), 'link'), join(createDirectory(), 'users')];
+    fs.writeFileSync(target, 'old');
+    fs.symlinkSync(target, link);
+    const synced: number[] = [];
+    vi.spyOn(fs, 'fsyncSync').mockImplementation((fd) => synced.push(fs.fstatSync(fd).ino));
+    platform.replaceFile(link, 'new', { isShared: true });
+    expect(fs.readFileSync(target, 'utf8')).toBe('new');
+    expect(synced.at(-1)).toBe(fs.statSync(dirname(target)).ino);
   });
 });

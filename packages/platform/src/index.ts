@@ -5,6 +5,7 @@
  * Each function calls `os.platform()` itself, because the simulator replaces that function for each
  * simulated host.
  */
+import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -231,6 +232,35 @@ export function removeFileSync(file: string): void {
   } catch (error) {
     if (codeOf(error) !== 'ENOENT') throw error;
   }
+}
+
+export interface ReplaceOptions {
+  /** The permissions of the new file. The default is 0o600. */
+  readonly mode?: number;
+  /**
+   * True for a file that an operator manages, and that other processes may replace concurrently. If
+   * it is a symbolic link, its target is replaced. When run as root, the file keeps its owner.
+   */
+  readonly isShared?: boolean;
+}
+
+/** Creates or replaces a small file atomically and durably, by renaming a temporary file. */
+export function replaceFile(file: string, text: string, options: ReplaceOptions = {}): void {
+  const { isShared = false, mode = 0o600 } = options;
+  const previous = isShared ? fs.statSync(file, { throwIfNoEntry: false }) : undefined;
+  const target = previous === undefined ? file : fs.realpathSync(file);
+  // A sole writer reuses one name, so that it overwrites what a crash has left behind.
+  const temporary = isShared ? `${target}.${randomUUID()}.new` : `${target}.new`;
+  try {
+    fs.writeFileSync(temporary, text, { flag: isShared ? 'wx' : 'w', flush: true, mode });
+    if (previous !== undefined && process.getuid?.() === 0)
+      fs.chownSync(temporary, previous.uid, previous.gid);
+    retryIfOpenSync(() => fs.renameSync(temporary, target));
+  } catch (error) {
+    if (fs.existsSync(temporary)) removeFileSync(temporary);
+    throw error;
+  }
+  syncDirectorySync(path.dirname(target));
 }
 
 // File systems

@@ -7,7 +7,7 @@
 import { randomUUID } from 'node:crypto';
 import { InvalidOptionError } from '@rsl/core';
 import { type HostPort, parseAddress } from '@rsl/peering';
-import { ThreadCalls } from './thread-calls.ts';
+import { openThreadCalls } from './thread-calls.ts';
 import type {
   AddressResolver,
   AuthorizeRequest,
@@ -43,8 +43,8 @@ export interface SecuritySpec {
 }
 
 interface OwnerMethods {
-  attach(argument: undefined): { tls: TlsSettings | undefined; hasResolver: boolean };
-  detach(argument: undefined): void;
+  attach(): { tls: TlsSettings | undefined; hasResolver: boolean };
+  detach(): void;
   authorize: Authorize;
   resolve(address: string): Promise<HostPort>;
 }
@@ -123,7 +123,7 @@ export class SecurityOptions implements SecuritySource {
     const name = `rsl-tcp-${randomUUID()}`;
     const worker: WorkerMethods = {
       reload: (settings) =>
-        withTimeout(calls.call('reload', settings), workerTimeoutMs).catch((error: Error) => {
+        withTimeout(calls.reload(settings), workerTimeoutMs).catch((error: Error) => {
           // Ignore the failure if the worker has detached in the meantime.
           if (this.#subscribers.has(worker)) throw error;
         }),
@@ -135,13 +135,12 @@ export class SecurityOptions implements SecuritySource {
       },
       detach: () => {
         this.#subscribers.delete(worker);
-        calls.close();
+        calls.$close();
       },
       authorize: (request) => this.#authorize(request),
       resolve: (address) => this.#resolve(address),
     };
-    const calls = new ThreadCalls<WorkerMethods>(name, methods);
-    calls.unref();
+    const calls = openThreadCalls<WorkerMethods>(name, methods, { keepsThreadAlive: false });
     return name;
   }
 
@@ -213,16 +212,18 @@ export function createSecurityProxy(spec: SecuritySpec | undefined): SecuritySou
       const methods: WorkerMethods = {
         reload: async (settings) => (await opening).tls?.reload(settings),
       };
-      const owner = new ThreadCalls<OwnerMethods>(spec.channel, methods);
-      const authorize: Authorize = (request) => owner.call('authorize', request);
-      const opening = owner.call('attach', undefined).then(
+      const owner = openThreadCalls<OwnerMethods>(spec.channel, methods, {
+        keepsThreadAlive: true,
+      });
+      const authorize: Authorize = (request) => owner.authorize(request);
+      const opening = owner.attach().then(
         ({ hasResolver, tls }): Security => ({
           tls: tls && new TlsContext(tls, authorize, environment),
-          resolve: hasResolver ? (address) => owner.call('resolve', address) : undefined,
+          resolve: hasResolver ? (address) => owner.resolve(address) : undefined,
           close() {
             // The owner closes the channel without replying, so ignore the failure of this call.
-            owner.call('detach', undefined).catch(() => {});
-            owner.close();
+            owner.detach().catch(() => {});
+            owner.$close();
           },
         }),
       );

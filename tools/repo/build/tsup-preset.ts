@@ -11,6 +11,7 @@ const privatePackages = [
   '@rsl/contracts',
   '@rsl/certificates',
   '@rsl/platform',
+  '@rsl/scheduling',
   '@rsl/storage',
   '@rsl/peering',
 ];

@@ -92,7 +92,7 @@ async function withPool<T>(
     pool = new copy.ProcessPool(jobs, 'source');
     return await use(pool);
   } finally {
-    pool?.close();
+    await pool?.close();
     for (const revert of reverts) revert();
   }
 }

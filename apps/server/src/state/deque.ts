@@ -1,4 +1,8 @@
-/** A double-ended queue, implemented as a ring buffer whose capacity is a power of two. */
+/**
+ * A double-ended queue, implemented as a ring buffer whose capacity is a power of two. The buffer
+ * shrinks as items are removed, because a list's memory is estimated from its items. An array may
+ * keep its capacity, and the `denque` package never shrinks a small buffer.
+ */
 
 const capacityMin = 4;
 

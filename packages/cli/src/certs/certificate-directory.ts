@@ -8,7 +8,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CertificateRequest, KeyAndCertificate } from '@rsl/certificates';
 import { InvalidOptionError } from '@rsl/core';
-import { replaceFile } from '../common/replace-file.ts';
+import { replaceFile } from '@rsl/platform';
 
 export interface IssuedCertificate {
   /** The base name of the holder's files, such as `member-1`. */
@@ -66,11 +66,11 @@ export class CertificateDirectory {
   }
 
   writeCertificates(name: string, pem: string): void {
-    replaceFile(this.pathOf(`${name}.crt`), pem, 0o644);
+    replaceFile(this.pathOf(`${name}.crt`), pem, { mode: 0o644, isShared: true });
   }
 
   writeKey(name: string, pem: string): void {
-    replaceFile(this.pathOf(`${name}.key`), pem, 0o600);
+    replaceFile(this.pathOf(`${name}.key`), pem, { mode: 0o600, isShared: true });
   }
 
   /**

@@ -2,9 +2,9 @@
 import { existsSync, statSync } from 'node:fs';
 import { InvalidOptionError, type Role } from '@rsl/core';
 import { createUsers, hashPassword } from '@rsl/client';
+import { replaceFile } from '@rsl/platform';
 import { printJson, printMessage } from '../common/output.ts';
 import { readOptionFile, readPasswordFile } from '../common/read-secret.ts';
-import { replaceFile } from '../common/replace-file.ts';
 import { toFlagError } from '../common/tls-files.ts';
 import { askForPassword } from './password-prompt.ts';
 
@@ -68,7 +68,7 @@ function readLines(path: string): string[] {
 
 function writeLines(path: string, lines: readonly string[]): void {
   const mode = statSync(path, { throwIfNoEntry: false })?.mode ?? 0o600;
-  replaceFile(path, `${lines.join('\n')}\n`, mode);
+  replaceFile(path, `${lines.join('\n')}\n`, { mode, isShared: true });
 }
 
 const fieldsOf = (line: string): string[] => line.replace(/#.*/s, '').trim().split(/\s+/);

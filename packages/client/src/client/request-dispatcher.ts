@@ -17,11 +17,11 @@ import { frameError } from '@rsl/core/protocol';
 import {
   decodeSubBatch,
   type MulticallTarget,
-  RunningClock,
   SessionSender,
   slotNotReachedError,
 } from '@rsl/core/internal';
 import type { Subscriber } from '@rsl/machine/internal';
+import { RunningClock } from '@rsl/scheduling';
 import type {
   ClientRequest,
   ClientResponse,

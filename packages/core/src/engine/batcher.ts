@@ -7,6 +7,7 @@
  * Client sessions expire by *leader time*, a clock that runs only while a leader can propose. Each
  * batch carries the leader time that has elapsed since the previous batch.
  */
+import { RunningClock } from '@rsl/scheduling';
 import { batchCommandCountOf, sealBatch } from '../codec/batch.ts';
 import { createValueAllocator } from '../codec/checksum.ts';
 import { ScratchBuffer } from '../codec/scratch-buffer.ts';
@@ -74,7 +75,7 @@ export class Batcher {
   /** True if local commands left no room for forwarded ones, which then get the next batch. */
   #preferForwarded = false;
   #leaderTimeMs = 0; // The leader time accumulated since the last batch.
-  #lastTickMs = 0;
+  readonly #runningClock = new RunningClock(leaderTimeStepMsMax, /* startMs */ 0);
   #lastBatchAtMs = -Infinity;
   /**
    * The last proposed slot that may contain a settings change. No further change is proposed until
@@ -109,8 +110,8 @@ export class Batcher {
   /** Accumulates leader time, so that sessions age only while their clients can use them. */
   advanceLeaderTime(protocol: Protocol | undefined, acceptsCommands: boolean, nowMs: number): void {
     const canPropose = acceptsCommands && protocol !== undefined && protocol.view.freeSlots > 0;
-    if (canPropose) this.#leaderTimeMs += Math.min(leaderTimeStepMsMax, nowMs - this.#lastTickMs);
-    this.#lastTickMs = nowMs;
+    const stepMs = this.#runningClock.advance(nowMs);
+    if (canPropose) this.#leaderTimeMs += stepMs;
   }
 
   /** Proposes or forwards as many commands as possible. Called once per pass of the event loop. */

@@ -54,6 +54,9 @@ export class SessionState implements SessionKey {
   chunks: ResultChunk[] = [];
   /** The memory of `chunks`. */
   bytes = 0;
+  /** These two belong to the table's `ExpiryQueue`, and are not part of the replicated state. */
+  heapIndex = -1;
+  queuedExpiryMs = 0;
 
   constructor({ slot, offset }: SessionKey, ttlMs: number, lastUsedMs: number, owner?: string) {
     this.slot = slot;

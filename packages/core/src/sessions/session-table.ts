@@ -37,7 +37,7 @@ interface Usage {
 export class SessionTable {
   #byId = new Map<SessionId, SessionState>();
   #usages = new Map<string | undefined, Usage>();
-  #expiries = new ExpiryQueue<SessionState>((session) => this.isOpen(session));
+  #expiries = new ExpiryQueue<SessionState>();
   #capacity = sessionCapacityOf(initialGroupSettings.memoryBytesMax);
   /**
    * The sessions that users hold beyond `#userSessionsMax`, which happens after the limit falls.
@@ -195,8 +195,8 @@ export class SessionTable {
   close(key: SessionKey): boolean {
     const session = this.#byId.get(sessionIdOf(key));
     if (session === undefined) return false;
-    // The expiry queue may still refer to the session, so free its results now.
     this.#evict(session);
+    this.#expiries.remove(session);
     this.#byId.delete(session.id);
     this.#unusedInTerm.delete(session);
     const usage = this.#usageOf(session);
@@ -246,8 +246,7 @@ export class SessionTable {
     this.#byId = restored.#byId;
     this.#usages = restored.#usages;
     this.#recountExcess();
-    this.#expiries = new ExpiryQueue<SessionState>((session) => this.isOpen(session));
-    for (const session of this.all()) this.#expiries.add(session);
+    this.#expiries = restored.#expiries;
     this.leaderTimeMs = restored.leaderTimeMs;
     this.bytes = restored.bytes;
     this.beginTerm();

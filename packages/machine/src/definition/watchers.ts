@@ -4,8 +4,9 @@
  * consumer costs no memory.
  */
 import { type CallOptions, type Clock, InvalidOptionError } from '@rsl/core';
-import { AbortListeners, callOptionNames, RunningClock } from '@rsl/core/internal';
+import { AbortListeners, callOptionNames } from '@rsl/core/internal';
 import { abortedError, checkInteger, checkOptionNames, StreamEndPacer } from '@rsl/core/protocol';
+import { RunningClock } from '@rsl/scheduling';
 import type { Watch } from './definition.ts';
 
 /** Receives the results of one watched query. Neither method may throw. */

@@ -3,6 +3,7 @@
  * files counts *steps*, and so does each read of the state. A step stands for a few nanoseconds.
  * The counts decide which commands execute, so all versions must agree on the numbers here.
  */
+import { RunningClock } from '@rsl/scheduling';
 import { currentPhase, isTopLevel, refuseIfInCall } from './determinism.ts';
 
 export const stepCosts = {
@@ -27,8 +28,7 @@ const localMsPerStep = 25e-6;
 const sliceMsMax = 1_000;
 
 const meter = { leftInSlice: sliceSteps, used: 0, objects: 0, longestScan: 0 };
-let elapsedMs = 0;
-let checkedAtMs = 0;
+let callClock = new RunningClock(sliceMsMax);
 let owner: { onAborted(): void } | undefined;
 
 export function resetSteps(nextOwner: typeof owner): void {
@@ -84,9 +84,8 @@ function endSlice(): void {
 }
 
 function checkTime(used: number): void {
-  const nowMs = performance.now();
-  elapsedMs = meter.used === 0 ? 0 : elapsedMs + Math.min(nowMs - checkedAtMs, sliceMsMax);
-  checkedAtMs = nowMs;
+  if (meter.used === 0) callClock = new RunningClock(sliceMsMax);
+  const elapsedMs = callClock.read(performance.now());
   if (elapsedMs > localMsMin + localMsPerStep * used)
     abort(`ran for more than ${Math.floor(elapsedMs / 1_000)} s`);
 }

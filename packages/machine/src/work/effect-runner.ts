@@ -147,7 +147,7 @@ function createJob(
     hasHung,
     quotas: undefined,
     windowShare: 0,
-    position: 0,
+    heapIndex: -1,
   };
 }
 

@@ -10,9 +10,9 @@
  * - Any other job passes through a `ReportWindow`, and is ready once its start has been reported.
  */
 import { indexKeyOf } from '@rsl/bytes';
+import { PriorityQueue } from '@rsl/scheduling';
 import type { Effect } from './effect.ts';
 import { isRetry, type Job, needsReport, startsBefore } from './job.ts';
-import { PriorityQueue } from './priority-queue.ts';
 import { type QuotaRules, Quotas } from './quotas.ts';
 import { ReportWindow, windowMs } from './report-window.ts';
 import { payloadOf, type WorkItem } from './work-item.ts';

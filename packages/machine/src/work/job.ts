@@ -1,8 +1,8 @@
 /** A *job* is the next attempt at an effect, from when the leader queues it until it has ended. */
-import type { Positioned } from './priority-queue.ts';
+import type { HeapElement } from '@rsl/scheduling';
 import type { WorkItem } from './work-item.ts';
 
-export interface Job extends Positioned {
+export interface Job extends HeapElement {
   readonly effect: WorkItem;
   /** Counts from 1. */
   readonly attempt: number;

@@ -4,6 +4,7 @@
  * slots, and snapshots contain them. See docs/decisions/0069-pending-work.md.
  */
 import type { Backlogs, SessionId, Slot } from '@rsl/core';
+import { PriorityQueue } from '@rsl/scheduling';
 import type { AnyDefinition, Invocation } from '../definition/definition.ts';
 import { PrimitivePool } from '../values/primitive-pool.ts';
 import { Blocklist } from './blocklist.ts';
@@ -16,7 +17,6 @@ import {
   type Usage,
   workLimitsOf,
 } from './limits.ts';
-import { PriorityQueue } from './priority-queue.ts';
 import { isGuilty } from './suspects.ts';
 import { type Update, updateKinds } from './work-commands.ts';
 import {

@@ -2,8 +2,8 @@
  * A *quota* is a part of an effect's concurrency that some jobs (attempts at effects) may not
  * exceed together, such as the jobs of one key. A job that finds a quota used up waits here.
  */
+import { PriorityQueue } from '@rsl/scheduling';
 import { type Job, startsBefore } from './job.ts';
-import { PriorityQueue } from './priority-queue.ts';
 
 interface Quota {
   used: number;

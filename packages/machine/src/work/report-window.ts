@@ -6,8 +6,8 @@
  * each key. But while attempts finish quickly, a job holds only a small *share* of one place. It
  * keeps that share until it ends, so the jobs of a key that begins to hang stay within their quota.
  */
+import { PriorityQueue } from '@rsl/scheduling';
 import { type Job, startsBefore } from './job.ts';
-import { PriorityQueue } from './priority-queue.ts';
 import { type QuotaRules, Quotas } from './quotas.ts';
 
 /** The window holds about as many jobs as can run in this time. */

@@ -3,10 +3,10 @@
  * MessagePack array: either the item's fields and any status, or the fields of the header.
  */
 import { createHash } from 'node:crypto';
+import type { HeapElement } from '@rsl/scheduling';
 import type { PrimitivePool } from '../values/primitive-pool.ts';
 import { packTokens, packTokensToLatin1, unpackTokens } from '../values/tokens.ts';
 import { readValue, tokensOf } from '../values/value-codec.ts';
-import type { Positioned } from './priority-queue.ts';
 
 /**
  * Where a `Store` keeps the timers and effects, such as a table of its database. The library
@@ -123,14 +123,14 @@ function shareTraits({ isFromTimer, isRelative, kind, name, status }: Traits): T
 }
 
 /** Holds `WorkFields` in little heap, because an application may have a timer for each row. */
-export class WorkItem implements WorkFields, Positioned {
+export class WorkItem implements WorkFields, HeapElement {
   readonly id: number;
   readonly payload: string;
   readonly dueAtMs: number;
   /** Unlike a time, this is usually a small integer, which needs no allocation of its own. */
   readonly #delayMs: number;
   readonly #traits: Traits;
-  position = 0;
+  heapIndex = -1;
 
   constructor(fields: WorkFields) {
     this.id = fields.id;

@@ -15,9 +15,8 @@ import { dirname, join, resolve } from 'node:path';
 import { InvalidOptionError, type Logger, RslError } from '@rsl/core';
 import type { OpenSharedLog } from '@rsl/log-file';
 import { type RestoredBackup, restoreBackup } from '@rsl/snapshot/offline';
-import { retryIfOpen, syncDirectory } from '@rsl/platform';
+import { replaceFile, retryIfOpen, syncDirectory } from '@rsl/platform';
 import { checkNoLaterSlots } from '../storage/check-backup.ts';
-import { replaceFile } from '../storage/replace-file.ts';
 import type { HostedRestoreOptions } from './api.ts';
 import { directoryNameOf, groupOf } from './directory-names.ts';
 

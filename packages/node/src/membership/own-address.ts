@@ -13,9 +13,9 @@ import type { ConfigChange } from '@rsl/config-change';
 import { type Addresses, type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
 import { encodeCheckedJson, parseCheckedJson, realTimers } from '@rsl/core/protocol';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
+import { replaceFile } from '@rsl/platform';
 import { haveSameAddresses, peerAddressOf } from '../addresses.ts';
 import { waitForLatestConfiguration } from './membership-warnings.ts';
-import { replaceFile } from '../storage/replace-file.ts';
 
 const retryDelayMsMin = 200;
 const retryDelayMsMax = 2_000;

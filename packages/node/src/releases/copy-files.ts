@@ -4,8 +4,8 @@ import { join, resolve } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { Logger } from '@rsl/core';
 import { encodeCheckedJson, parseCheckedJson } from '@rsl/core/protocol';
-import { removeFileSync, syncDirectorySync } from '@rsl/platform';
-import { createDirectory, replaceFile, withStorageErrors } from '../storage/replace-file.ts';
+import { removeFileSync, replaceFile, syncDirectorySync } from '@rsl/platform';
+import { createDirectory, withStorageErrors } from '../storage/data-files.ts';
 import type { Copy } from './copy.ts';
 
 const formatVersion = 1;

@@ -8,10 +8,10 @@ import { resolve } from 'node:path';
 import { hasMethod, isRecord } from '@rsl/client/internal';
 import { type Factory, InvalidOptionError, type Logger, RslError } from '@rsl/core';
 import { realTimers, type Transport } from '@rsl/core/protocol';
-import { removeFileSync } from '@rsl/platform';
+import { removeFileSync, replaceFile } from '@rsl/platform';
 import type { LocalNodeOptions, NodeOptions } from '../api.ts';
 import { readLocation } from '../storage/log-location.ts';
-import { createDirectory, replaceFile, withStorageErrors } from '../storage/replace-file.ts';
+import { createDirectory, withStorageErrors } from '../storage/data-files.ts';
 import type { RunningNode } from '../running/running-node.ts';
 
 const address = 'local';

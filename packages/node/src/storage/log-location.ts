@@ -6,7 +6,8 @@ import fs from 'node:fs';
 import { isAbsolute, join, resolve, sep } from 'node:path';
 import { type Factory, RslError } from '@rsl/core';
 import { createOpenContext, type LogStore, type OpenContext } from '@rsl/core/protocol';
-import { replaceFile, withStorageErrors } from './replace-file.ts';
+import { replaceFile } from '@rsl/platform';
+import { withStorageErrors } from './data-files.ts';
 
 const defaultLocation = 'log'; // Relative to `dataDir`.
 const unknownLocation = 'a custom store';

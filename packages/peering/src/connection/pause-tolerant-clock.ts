@@ -4,6 +4,7 @@
  * time out.
  */
 import type { Clock } from '@rsl/core';
+import { RunningClock } from '@rsl/scheduling';
 
 /** The period of the timer that checks all timeouts. */
 export const tickMs = 25;
@@ -11,6 +12,7 @@ const advanceMsMax = 4 * tickMs;
 
 export class PauseTolerantClock {
   readonly #clock: Clock;
+  readonly #runningClock: RunningClock;
   #lastTickMs: number;
   #lastGapMs = 0;
   #ticks = 0;
@@ -20,6 +22,7 @@ export class PauseTolerantClock {
   constructor(clock: Clock) {
     this.#clock = clock;
     this.#lastTickMs = clock.nowMs();
+    this.#runningClock = new RunningClock(advanceMsMax, this.#lastTickMs);
   }
 
   /**
@@ -39,7 +42,7 @@ export class PauseTolerantClock {
   tick(): void {
     const realMs = this.#clock.nowMs();
     this.#lastGapMs = realMs - this.#lastTickMs;
-    this.nowMs += Math.min(this.#lastGapMs, advanceMsMax);
+    this.nowMs = this.#runningClock.read(realMs);
     this.#lastTickMs = realMs;
     this.#ticks += 1;
   }

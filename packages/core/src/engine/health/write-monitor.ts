@@ -3,11 +3,11 @@
  * Probes a log that has nothing to write, so that there is always recent evidence about the disk.
  * It samples on ticks, which keeps the clock out of the path of each append.
  */
+import { RunningClock } from '@rsl/scheduling';
 import { RslError } from '../../errors/errors.ts';
 import type { Timings } from '../../limits.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { LogStore } from '../../ports/log-store.ts';
-import { RunningClock } from '../../system/running-clock.ts';
 import type { Lifecycle } from '../lifecycle.ts';
 import type { Quiescence } from '../quiescence.ts';
 import type { AppendQueue } from '../space/append-queue.ts';
