@@ -12,8 +12,8 @@ const pendingCallsMax = 2_048;
 
 /**
  * Opens one end of the channel `name`, which serves `methods`. `Remote` lists the methods of the
- * other end. Arguments and results must be cloneable, and errors keep only their message. Calls have
- * no timeout. `$close` closes the channel and rejects the pending calls.
+ * other end. Arguments and results must be cloneable, and errors keep only their message. Calls
+ * have no timeout. `$close` closes the channel and rejects the pending calls.
  */
 export function openThreadCalls<Remote extends object>(
   name: string,
