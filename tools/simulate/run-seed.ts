@@ -19,6 +19,7 @@ export interface SeedCase extends Pick<InternalSimulationOptions, 'mode' | 'stat
   readonly boundaryLimits?: boolean;
   readonly finiteBandwidth?: boolean;
   readonly watches?: boolean;
+  readonly multicalls?: boolean;
   readonly faults?: Partial<FaultProfile>;
 }
 
@@ -43,11 +44,18 @@ export interface SeedResult {
 /**
  * Every third seed runs the server's state machine. Long runs do not: keys are rotated, so after
  * hours there would be so many that saving them would dominate the run time. Neither do runs
- * that ask for scarce resources, whose bursts are not Redis commands, for watches or for a store.
+ * that ask for scarce resources, whose bursts are not Redis commands, or for watches, multicalls or
+ * a store.
  */
 function machineOf(seedCase: SeedCase): 'digest' | 'key-value' {
   const { seed, machine, soakMsMax = 0 } = seedCase;
-  const features = ['boundaryLimits', 'finiteBandwidth', 'watches', 'stateOnDisk'] as const;
+  const features = [
+    'boundaryLimits',
+    'finiteBandwidth',
+    'watches',
+    'multicalls',
+    'stateOnDisk',
+  ] as const;
   const needsDigest = soakMsMax > 0 || features.some((name) => seedCase[name]);
   return machine ?? (seed % 3 === 0 && !needsDigest ? 'key-value' : 'digest');
 }

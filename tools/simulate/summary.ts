@@ -33,6 +33,7 @@ export interface RunSummary {
   readonly notExecuted: number;
   readonly reads: number;
   readonly retried: number;
+  readonly multicalls: Readonly<Record<string, number>>;
   /** How many times a replica was sampled as quiescent. */
   readonly quiescentSamples: number;
   /** The number of configurations, by voter count. */
@@ -81,6 +82,7 @@ export function summarize(results: readonly SeedResult[]): RunSummary {
     notExecuted: sum(reports.map((r) => r.notExecuted)),
     reads: sum(reports.map((r) => r.reads)),
     retried: sum(reports.map((r) => r.retried)),
+    multicalls: mergeCounts(reports.map((r) => r.multicalls)),
     quiescentSamples: sum(reports.map((r) => r.quiescentSamples)),
     configurations: mergeCounts(
       reports.flatMap((r) => r.voterCounts.map((size) => ({ [size]: 1 }))),

@@ -3,6 +3,7 @@ import { ApplicationError, RslError, silentLogger, type StateMachine } from '@rs
 import { withInternalOptions } from '@rsl/core/internal';
 import { connect, type RslClient } from '@rsl/node';
 import type { SeededRandom } from '@rsl/testing';
+import { type BurstCommands, BurstSender } from './application/burst-sender.ts';
 import { slotQuery } from './application/topic-machine.ts';
 import { WatchConsumer } from './application/watch-consumer.ts';
 import { check } from './checkers/check.ts';
@@ -41,6 +42,7 @@ export interface ExternalClientsOptions {
   /** True for runs with a soak phase, which use longer session TTLs and a coarser timer tick. */
   readonly isSoak: boolean;
   readonly hasWatches: boolean;
+  readonly hasMulticalls: boolean;
   readonly nextCommandId: () => number;
   readonly onFailure: (error: unknown) => void;
 }
@@ -108,23 +110,23 @@ export class ExternalClients {
     const { faultContext, hasWatches, isSoak, onFailure, quiesceAfterMs } = this.#options;
     const process = host.spawn();
     const pauseMsMax = random.pick([100, 600, 1_200]);
-    const connectTo = (addresses: readonly string[]): Client =>
+    const connectTo = (addresses: readonly string[]): RslClient =>
       connect({
         group: groupName,
         logger: silentLogger,
         addresses,
         // Keep-alives must be rare enough for the group to go idle between them.
         sessionTtlMs: Math.max(10 * quiesceAfterMs, random.pick(isSoak ? longTtlsMs : ttlsMs)),
-        ...(isSoak ? withInternalOptions({ timings: { tickMs: 100 } }) : {}),
+        ...(isSoak ? withInternalOptions<object>({ timings: { tickMs: 100 } }) : {}),
         limits: withInternalOptions({ frameCommandsMax: random.pick([1, 3, 1_024]) }),
         clock: process,
         random,
-      }).client;
-    let connected: { readonly addresses: readonly string[]; readonly client: Client } | undefined;
+      });
+    let connected: (RslClient & { readonly addresses: readonly string[] }) | undefined;
     const loop = (): void => {
       const addresses = this.#addresses;
       if (connected === undefined) {
-        connected = { addresses, client: connectTo(addresses) };
+        connected = { ...connectTo(addresses), addresses };
         if (hasWatches) this.#watch(index, connected.client, process, random);
       }
       const { client } = connected;
@@ -139,6 +141,18 @@ export class ExternalClients {
     };
     this.#pendingCalls.set(index, new Set());
     process.defer(loop);
+    if (this.#options.hasMulticalls)
+      this.#sendBursts(process, () => connected?.commands as BurstCommands | undefined, random);
+  }
+
+  #sendBursts(
+    process: HostProcess,
+    commands: () => BurstCommands | undefined,
+    clientRandom: SeededRandom,
+  ): void {
+    const { checkers, nextCommandId } = this.#options;
+    const random = clientRandom.fork('bursts');
+    new BurstSender({ process, commands, checkers, load: this, nextCommandId, random }).start();
   }
 
   #watch(index: number, client: Client, process: HostProcess, random: SeededRandom): void {

@@ -14,10 +14,10 @@ import type {
 } from '@rsl/core';
 import { crc32, u32At } from '@rsl/bytes';
 import { type ChangeFeed, type Invocation, machineCodec, type MachineInstance } from '@rsl/machine';
-import { callNameOf } from '@rsl/machine/internal';
+import { callNameOf, MachineCodec } from '@rsl/machine/internal';
 import type { ExecutedBatch } from './checkers/agreement.ts';
 
-/** Every simulated command is prefixed with a unique ID, so that checkers can trace it. */
+/** A simulated command is prefixed with a unique ID, so that checkers can trace it. */
 export const commandIdBytes = 4;
 /** Reported as the ID of any command that is shorter than `commandIdBytes`. */
 export const noCommandId = 0;
@@ -48,8 +48,33 @@ function idOffsetOf(bytes: Uint8Array, start: number, end: number): number {
   return headerAt + 1 + 2 ** ((bytes[headerAt] as number) - 0xc4);
 }
 
-const commandOffsetOf = (bytes: Uint8Array, start: number, end: number): number =>
-  Math.min(idOffsetOf(bytes, start, end) + commandIdBytes, end);
+/**
+ * True for a *typed call*: a call or a multicall just as the library encodes it, in which the
+ * argument of each call is its ID. It is a MessagePack array whose fourth and fifth bytes are not
+ * zero. In an ID, which is below 2^24, the fourth byte is zero. In a random command of the default
+ * workload, the fifth is.
+ */
+export function isTypedCall(bytes: Uint8Array, start: number, end: number): boolean {
+  if (end - start < 5 || (bytes[start] as number) < 0x90) return false;
+  return (
+    bytes[start + 3] !== 0 && bytes[start + 4] !== 0 && idOffsetOf(bytes, start, end) === start
+  );
+}
+
+const typedCodec = new MachineCodec();
+
+/** Returns the ID of a command, or those of the calls in a multicall. */
+function commandIdsOf(bytes: Uint8Array, start: number, end: number): number[] {
+  if (isTypedCall(bytes, start, end))
+    return typedCodec.decodeCommands(bytes.subarray(start, end)).map(({ args }) => args as number);
+  const offset = idOffsetOf(bytes, start, end);
+  return [end - offset >= commandIdBytes ? u32At(bytes, offset) : noCommandId];
+}
+
+function commandOffsetOf(bytes: Uint8Array, start: number, end: number): number {
+  if (isTypedCall(bytes, start, end)) return start;
+  return Math.min(idOffsetOf(bytes, start, end) + commandIdBytes, end);
+}
 
 /** Replaces the command within `bytes`, and keeps its ID. */
 function mapCommand(bytes: Uint8Array, map: (command: Uint8Array) => Uint8Array): Uint8Array {
@@ -97,6 +122,13 @@ export interface StateSummary {
 
 export type OnState = (event: 'saved' | 'loaded', state: StateSummary) => void;
 
+interface RecordedMachine
+  extends StateMachine,
+    Partial<Pick<MachineInstance, 'changes' | 'codec'>> {
+  /** Takes whole commands, with their IDs, and accepts multicalls. */
+  readonly multicallCodec?: CommandCodec<Uint8Array, Uint8Array>;
+}
+
 export class RecordingStateMachine implements StateMachine {
   readonly #machine: StateMachine;
   readonly #onExecuted: OnExecuted;
@@ -111,8 +143,9 @@ export class RecordingStateMachine implements StateMachine {
   readonly version: number;
   /** The node's offer. Set it before the node starts. */
   memoryBytesMax: number | undefined;
-  /** These two are defined only if the machine has releases. */
+  /** Defined only if the machine has releases. */
   declare readonly releases?: Releases;
+  /** Defined only if the machine has releases, or accepts multicalls. */
   declare readonly codec?: CommandCodec<Uint8Array, Uint8Array>;
   readonly changes: ChangeFeed | undefined;
   readonly commandVersion?: NonNullable<StateMachine['commandVersion']>;
@@ -128,7 +161,7 @@ export class RecordingStateMachine implements StateMachine {
    * the digest continues from the slot at which it opens.
    */
   constructor(
-    machine: StateMachine & Partial<Pick<MachineInstance, 'changes' | 'codec'>>,
+    machine: RecordedMachine,
     onExecuted: OnExecuted,
     onState: OnState = () => {},
     previous?: RecordingStateMachine,
@@ -146,7 +179,7 @@ export class RecordingStateMachine implements StateMachine {
         decodeResult: (bytes) => bytes,
         validateCommand: (bytes) => mapCommand(bytes, validate),
       };
-    }
+    } else if (machine.multicallCodec !== undefined) this.codec = machine.multicallCodec;
     if (machine.close !== undefined) this.close = () => machine.close?.();
     this.changes = machine.changes;
     const open = machine.open?.bind(machine);
@@ -184,11 +217,8 @@ export class RecordingStateMachine implements StateMachine {
     const facts = `${slot} ${timeMs} ${version} ${memoryBytesMax} ${checksum}`;
     this.digest = crc32OfText(facts, this.digest);
     const commandIds: number[] = [];
-    for (let i = 0; i < batch.count; i += 1) {
-      const offset = idOffsetOf(batch.bytes, batch.start(i), batch.end(i));
-      const hasId = batch.end(i) - offset >= commandIdBytes;
-      commandIds.push(hasId ? u32At(batch.bytes, offset) : noCommandId);
-    }
+    for (let i = 0; i < batch.count; i += 1)
+      commandIds.push(...commandIdsOf(batch.bytes, batch.start(i), batch.end(i)));
     const unprefixed = this.#batch;
     unprefixed.inner = batch;
     const refusedIds = (this.releases === undefined ? [] : commandIds).filter((_, i) =>

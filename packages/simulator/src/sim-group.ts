@@ -7,6 +7,7 @@ import type { ReplayMismatchError, Replica, RetiredError, RslError, StateMachine
 import { withInternalOptions } from '@rsl/core/internal';
 import type { Lane } from '@rsl/core/protocol';
 import type { SeededRandom } from '@rsl/testing';
+import { BurstSender, localCommandsOf } from './application/burst-sender.ts';
 import { NodeApplication } from './application/node-application.ts';
 import { createStoreDirectory, StoreFile } from './application/store-file.ts';
 import type { TopicObserver } from './application/topic-machine.ts';
@@ -230,11 +231,21 @@ export class SimGroup {
       onSetAside: (label) => this.checkers.runGuarded(() => effects.onSetAside(label)),
       onRemoved: (label, how) => this.checkers.runGuarded(() => effects.onRemoved(label, how)),
     };
-    const { options, stateOnDisk: hasStore } = this.environment.plan;
+    const { hasMulticalls, options, stateOnDisk: hasStore } = this.environment.plan;
+    const multicalls = hasMulticalls ? this.checkers.multicalls : undefined;
     const storeFile = hasStore ? new StoreFile(running) : undefined;
     const machine: StateMachine =
       options.stateMachine?.(id, this.operator.deploys.machineOf(process)) ??
-      new SimMachine({ id, version, onDeviation, isEdited, observer, hasStore, storeFile });
+      new SimMachine({
+        id,
+        version,
+        onDeviation,
+        isEdited,
+        observer,
+        hasStore,
+        storeFile,
+        multicalls,
+      });
     this.checkers.versions.onStart(id, machine.version ?? 1);
     return machine;
   }
@@ -247,6 +258,17 @@ export class SimGroup {
     const { expectedErrorCodes, id, startCount, stateMachine: machine } = node;
     const { nextCommandId, plan } = this.environment;
     if (!plan.hasBuiltInMachine || !(machine instanceof SimMachine)) return undefined;
+    if (plan.hasMulticalls) {
+      const commands = localCommandsOf(machine.topics.instance, replica);
+      new BurstSender({
+        process,
+        commands: () => commands,
+        checkers: () => this.checkers,
+        load: this.clients,
+        nextCommandId,
+        random: this.#random.fork(`bursts ${id} ${startCount}`),
+      }).start();
+    }
     return new NodeApplication({
       replica,
       machine,

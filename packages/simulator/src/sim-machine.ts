@@ -7,6 +7,7 @@
 import type {
   Batch,
   BatchResults,
+  CommandCodec,
   ReplicaId,
   Slot,
   SlotContext,
@@ -98,6 +99,8 @@ export class SimMachine implements StateMachine {
   };
   /** Defined only if the machine has a `storeFile`. */
   declare readonly open?: () => Promise<StoredPosition>;
+  /** Defined only with the option `multicalls`. */
+  declare readonly multicallCodec?: CommandCodec<Uint8Array, Uint8Array>;
   readonly #options: SimMachineOptions;
   readonly #digest = new DigestMachine();
   #slotQueryCount = 0;
@@ -119,6 +122,7 @@ export class SimMachine implements StateMachine {
       storeFile?.commit({ ...this.#ownState, editedSlot, model: topics.model.data, contents });
     };
     this.topics = new TopicMachine(options, { contents: stored?.contents, commit });
+    if (options.multicalls !== undefined) this.multicallCodec = this.topics.createCodec();
     if (storeFile !== undefined) this.open = () => this.#open(stored);
   }
 
@@ -163,7 +167,8 @@ export class SimMachine implements StateMachine {
     const topicOutcomes = this.topics.execute(batch);
     for (let i = 0; i < batch.count; i += 1) {
       const outcome = topicOutcomes.get(i);
-      if (outcome?.error !== undefined) results.recordError(...outcome.error);
+      for (const error of outcome?.errors ?? []) results.recordError(...error);
+      if (outcome?.summary !== undefined) results.summarize?.(outcome.summary);
       if (outcome === undefined) this.#executeCommand(batch, i, results);
       else results.push(outcome.result, outcome.failure);
     }

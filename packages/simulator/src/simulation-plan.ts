@@ -55,6 +55,8 @@ export interface SimulationOptions {
 export interface InternalSimulationOptions extends SimulationOptions, ResourceOptions {
   /** Whether nodes and remote clients watch queries. Needs the default machine and workload. */
   readonly watches?: boolean;
+  /** Whether nodes and remote clients send multicalls. Needs the default machine and workload. */
+  readonly multicalls?: boolean;
   /** How each process runs its node. `thread` cannot be combined with `timings.quiesceAfterMs`. */
   readonly mode?: NodeMode;
   /** Whether the state is in a store on disk. Needs the default machine and workload. */
@@ -94,6 +96,7 @@ export interface SimulationPlan {
   readonly options: InternalSimulationOptions;
   readonly hasBuiltInMachine: boolean;
   readonly hasWatches: boolean;
+  readonly hasMulticalls: boolean;
   readonly mode: NodeMode;
   readonly stateOnDisk: boolean;
   readonly resources: ResourcePlan;
@@ -121,7 +124,7 @@ export function planSimulation(
   // The labels passed to `fork` are arbitrary. They only seed independent random streams.
   const random = seed.fork('group');
   const hasBuiltInMachine = stateMachine === undefined && workload === undefined;
-  for (const name of ['watches', 'stateOnDisk'] as const)
+  for (const name of ['watches', 'multicalls', 'stateOnDisk'] as const)
     if (options[name] === true && !hasBuiltInMachine)
       throw new InvalidOptionError(name, 'needs the default state machine and workload');
   const resources = new ResourcePlan(options, hasBuiltInMachine, seed);
@@ -147,6 +150,7 @@ export function planSimulation(
     options,
     hasBuiltInMachine,
     hasWatches,
+    hasMulticalls: hasBuiltInMachine && (options.multicalls ?? seed.fork('multicalls').chance(50)),
     mode,
     stateOnDisk: hasBuiltInMachine && (options.stateOnDisk ?? seed.fork('store').chance(33)),
     resources,

@@ -1,4 +1,5 @@
 /** The report that a simulation returns. */
+import type { MulticallCounts } from './checkers/multicalls.ts';
 import type { SnapshotCounts } from './checkers/snapshots.ts';
 import type { DivergenceCounts } from './faults/divergence-faults.ts';
 
@@ -52,7 +53,7 @@ export interface SimulationReport {
   /** True if a majority was allowed to lose data, so that liveness was not checked. */
   readonly safetyOnly: boolean;
   readonly slots: number;
-  /** The number of commands executed. */
+  /** The number of commands executed. Each call in a multicall counts as one. */
   readonly executed: number;
   /** `acknowledged`, `unknown` and `notExecuted` count the outcomes that callers saw. */
   readonly acknowledged: number;
@@ -67,6 +68,8 @@ export interface SimulationReport {
   readonly effectsSetAside: number;
   /** Session commands that succeeded after more than one attempt. */
   readonly retried: number;
+  /** All zero with a custom state machine or workload, and in half of the other runs. */
+  readonly multicalls: MulticallCounts;
   /** How many times a replica was found idle, with its heartbeats suspended. */
   readonly quiescentSamples: number;
   /** Membership changes that completed. */

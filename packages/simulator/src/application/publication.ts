@@ -1,6 +1,6 @@
 /**
- * The one command of the simulator's typed machine, whether a client, a timer or a side effect
- * sends it. It publishes to a *topic*, whose value is the slot of the last such command.
+ * The commands of the simulator's typed machine, whether a client, a timer or a side effect sends
+ * them. Each publishes to a *topic*, whose value is the slot of the last such command.
  */
 import { machineCodec } from '@rsl/machine';
 import type { Slot } from '@rsl/core';
@@ -64,6 +64,20 @@ export function randomPublication(random: SeededRandom, nextLabel: () => number)
 }
 
 export const plainPublication: Publication = { id: 0, topic: 0, labels: [], fails: false };
+
+/**
+ * The commands that clients call in bursts, with only an ID, so that many fit into a multicall.
+ * `add` succeeds. `reject` and `crash` publish and then throw. The schema of `invalid` refuses it.
+ */
+export type BurstCallName = 'add' | 'reject' | 'crash' | 'invalid';
+
+export const publicationOfId = (id: number): Publication => ({
+  ...plainPublication,
+  id,
+  topic: id % topics.length,
+});
+
+export const resultOfAdd = (id: number, slot: Slot): string => `${id} in ${slot}`;
 
 export const topicMarker = Buffer.from('\0topics ');
 

@@ -7,6 +7,7 @@ import {
   effect,
   type MachineInstance,
   onDisk,
+  type Schema,
   type Store,
   timer,
 } from '@rsl/machine';
@@ -14,6 +15,8 @@ import {
   effectLimits,
   initialState,
   type Publication,
+  publicationOfId,
+  resultOfAdd,
   type TopicState,
   updateTopic,
 } from './publication.ts';
@@ -35,10 +38,34 @@ function publish(state: TopicState, publication: Publication, context: Context):
   if (publication.fails) throw new ApplicationError('failed', 'a command that fails');
 }
 
+function add(state: TopicState, id: number, { slot }: Context): string {
+  updateTopic(state, publicationOfId(id), slot);
+  return resultOfAdd(id, slot);
+}
+
+function reject(state: TopicState, id: number, context: Context): void {
+  add(state, id, context);
+  throw new ApplicationError('failed', 'a call that fails', id);
+}
+
+function crash(state: TopicState, id: number, context: Context): void {
+  add(state, id, context);
+  throw new TypeError('a call that throws');
+}
+
+const refusingSchema: Schema<number, number> = {
+  '~standard': {
+    version: 1,
+    vendor: 'rsl',
+    validate: () => ({ issues: [{ message: 'no argument is valid' }] }),
+  },
+};
+
 const handlers = {
   effects: { notify: effect<number>(withInternalOptions({ ...effectLimits, key: keyOfEffect })) },
   timers: { publish: timer<Publication>() },
-  commands: { publish },
+  schemas: { invalid: refusingSchema },
+  commands: { publish, add, reject, crash, invalid: add },
   queries: { topic: ({ slots }: TopicState, topic: number) => slots.get(topic) },
 };
 

@@ -3,10 +3,12 @@
  * run uses the library's transactions, timers, side effects and tracking of reads. Compares it with
  * a model after each slot.
  */
-import type { Batch, BatchResults, Slot, SlotContext } from '@rsl/core';
+import type { Batch, BatchResults, CommandCodec, Slot, SlotContext } from '@rsl/core';
 import type { Invocation, MachineInstance } from '@rsl/machine';
 import { isSetAside, workOf } from '@rsl/machine/internal';
 import { check } from '../checkers/check.ts';
+import type { MulticallCounter } from '../checkers/multicalls.ts';
+import { isTypedCall } from '../recording-state-machine.ts';
 import { topicMarker, topics, type TopicState } from './publication.ts';
 import { copyOfState, createInMemory, createOnDisk, type TopicFile } from './topic-definition.ts';
 import { type EffectObserver, type ModelData, TopicModel } from './topic-model.ts';
@@ -26,6 +28,8 @@ export interface TopicMachineOptions {
   /** Must be the same on all replicas, because it changes the format of snapshots. */
   readonly hasStore: boolean;
   readonly observer?: TopicObserver;
+  /** Without this, the replica accepts no multicalls from remote clients. */
+  readonly multicalls?: MulticallCounter | undefined;
 }
 
 export interface SavedTopics {
@@ -38,24 +42,47 @@ export interface SavedTopics {
 interface Outcome {
   readonly result: Uint8Array;
   readonly failure: Parameters<BatchResults['push']>[1];
-  readonly error: Parameters<BatchResults['recordError']> | undefined;
+  readonly errors: readonly Parameters<BatchResults['recordError']>[];
+  readonly summary: number | undefined;
 }
 
 export class TopicMachine {
   readonly instance: MachineInstance;
   readonly #hasStore: boolean;
   readonly #observer: TopicObserver | undefined;
+  readonly #multicalls: MulticallCounter | undefined;
   readonly model: TopicModel;
   /** The batch that `instance` has executed, until `endSlot`. */
   #batch: Batch | undefined;
   /** The replicated time before a reset in the slot that is about to execute. */
   #previousTimeMs: number | undefined;
 
-  constructor({ hasStore, observer }: TopicMachineOptions, file?: TopicFile) {
+  constructor({ hasStore, multicalls, observer }: TopicMachineOptions, file?: TopicFile) {
     this.#observer = observer;
     this.#hasStore = hasStore;
+    this.#multicalls = multicalls;
     this.model = new TopicModel(observer);
     this.instance = hasStore ? createOnDisk(file) : createInMemory();
+  }
+
+  /** Returns a codec for the outer machine, which treats typed calls as `instance` does. */
+  createCodec(): CommandCodec<Uint8Array, Uint8Array> {
+    const codec = this.instance.codec as Required<MachineInstance['codec']>;
+    const countCalls = (bytes: Uint8Array, start: number, end: number): number | undefined =>
+      isTypedCall(bytes, start, end) ? codec.countCalls(bytes, start, end) : undefined;
+    return {
+      encodeCommand: (bytes) => bytes,
+      decodeResult: (bytes) => bytes,
+      countCalls,
+      callErrorsOf: (result) => codec.callErrorsOf(result),
+      forEachCall: (...args) => codec.forEachCall(...args),
+      validateCommand: (bytes, gate, isSuspect) => {
+        if (!isTypedCall(bytes, 0, bytes.length)) return bytes;
+        const valid = codec.validateCommand(bytes, gate, isSuspect);
+        if (gate !== undefined) this.#multicalls?.onReceived(codec.decodeCommands(valid));
+        return valid;
+      },
+    };
   }
 
   get hasWorkSetAside(): boolean {
@@ -75,7 +102,13 @@ export class TopicMachine {
   execute(batch: Batch): ReadonlyMap<number, Outcome> {
     const { bytes, live, memoryBytesMax, reportProgress, requestSnapshot, slot, timeMs } = batch;
     const offsets: number[] = [];
-    for (let i = 0; i < batch.count; i += 1) if (isTopicCommand(batch, i)) offsets.push(i);
+    const starts: number[] = [];
+    for (let i = 0; i < batch.count; i += 1) {
+      const start = innerStartOf(batch, i);
+      if (start === undefined) continue;
+      offsets.push(i);
+      starts.push(start);
+    }
     const isDue = (this.model.nextTimer?.dueAtMs ?? Infinity) <= timeMs;
     // A store commits its position after every slot.
     const isAffected = offsets.length > 0 || isDue || this.#previousTimeMs !== undefined;
@@ -91,10 +124,11 @@ export class TopicMachine {
       timeMs,
       version: 1,
       count: offsets.length,
-      start: (i) => batch.start(offsets[i] as number) + topicMarker.length,
+      start: (i) => starts[i] as number,
       end: (i) => batch.end(offsets[i] as number),
       session: (i) => batch.session(offsets[i] as number),
     };
+    this.#countMulticalls(inner);
     const errorCodes = this.model.execute(inner);
     const outcomes = this.#executeInner(inner, errorCodes);
     this.#previousTimeMs = undefined;
@@ -110,20 +144,40 @@ export class TopicMachine {
     this.#checkAndReport(`slot ${batch.slot}`);
   }
 
+  #countMulticalls(batch: Batch): void {
+    const codec = this.instance.codec as Required<MachineInstance['codec']>;
+    for (let i = 0; i < batch.count; i += 1) {
+      const count = codec.countCalls(batch.bytes, batch.start(i), batch.end(i));
+      if (count === undefined) continue;
+      const calls = codec.decodeCommands(batch.bytes.subarray(batch.start(i), batch.end(i)));
+      const isRemote = batch.session(i) !== undefined;
+      this.#multicalls?.onExecuted({ calls, refusedCount: count - calls.length, isRemote });
+    }
+  }
+
   #executeInner(batch: Batch, expected: readonly unknown[]): Outcome[] {
     const { instance } = this;
     const outcomes: Outcome[] = [];
-    let error: Outcome['error'];
+    const errors: Outcome['errors'][number][] = [];
+    let summary: number | undefined;
     if (this.#previousTimeMs !== undefined) instance.timeReset?.(this.#previousTimeMs, batch);
     instance.execute(batch, {
       isWanted: () => true,
-      recordError: (...recorded) => void (error = recorded),
+      recordError: (...recorded) => errors.push(recorded),
+      summarize(value) {
+        summary = value;
+      },
       push(result, failure) {
-        outcomes.push({ result: new Uint8Array(result), failure, error });
-        error = undefined;
+        outcomes.push({
+          result: new Uint8Array(result),
+          failure,
+          errors: errors.splice(0),
+          summary,
+        });
+        summary = undefined;
       },
     });
-    const codes = outcomes.map((outcome) => outcome.error?.[0]);
+    const codes = outcomes.map((outcome) => outcome.errors.map(([code]) => code));
     checkEqual(`in slot ${batch.slot}, the errors of the commands are`, codes, expected);
     return outcomes;
   }
@@ -183,8 +237,11 @@ function checkEqual(subject: string, actual: unknown, expected: unknown): void {
   check(text === expectedText, () => `${subject} ${text} instead of ${expectedText}`);
 }
 
-function isTopicCommand(batch: Batch, i: number): boolean {
-  const start = batch.start(i);
-  if (batch.end(i) - start <= topicMarker.length) return false;
-  return topicMarker.every((byte, j) => byte === batch.bytes[start + j]);
+/** Returns where the inner machine's command begins, or undefined if command `i` has none. */
+function innerStartOf(batch: Batch, i: number): number | undefined {
+  const [start, end] = [batch.start(i), batch.end(i)];
+  if (isTypedCall(batch.bytes, start, end)) return start;
+  if (end - start <= topicMarker.length) return undefined;
+  const hasMarker = topicMarker.every((byte, j) => byte === batch.bytes[start + j]);
+  return hasMarker ? start + topicMarker.length : undefined;
 }

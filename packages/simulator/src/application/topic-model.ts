@@ -5,11 +5,13 @@
 import type { Batch, Slot } from '@rsl/core';
 import { FollowUp, MachineCodec, Report, updateKinds } from '@rsl/machine/internal';
 import type { Invocation } from '@rsl/machine';
+import { check } from '../checkers/check.ts';
 import type { EffectChecker } from '../checkers/effects.ts';
 import {
   effectLimits,
   initialState,
   type Publication,
+  publicationOfId,
   type TopicState,
   updateTopic,
 } from './publication.ts';
@@ -81,23 +83,33 @@ export class TopicModel {
     for (const item of this.data.items) if (item.isRelative) item.dueAtMs += ms;
   }
 
-  /** Returns the code of each command's error, or undefined if it succeeds. */
-  execute(batch: Batch): (string | undefined)[] {
+  /** Returns for each command the codes of its errors. A multicall has one per failed call. */
+  execute(batch: Batch): string[][] {
     this.data.slot = batch.slot;
     this.#runDueTimers(batch);
     return Array.from({ length: batch.count }, (_, i) => {
-      const command = codec.decodeAny(batch.bytes, batch.start(i), batch.end(i));
+      const bytes = batch.bytes.subarray(batch.start(i), batch.end(i));
+      const command = codec.decodeAny(bytes, 0, bytes.length);
       if (command instanceof Report) {
         for (const [kind, id, value] of command.updates) this.#update(kind, id, value as number);
-        return undefined;
+        return [];
       }
-      const publication = (command as Invocation).args as Publication;
       const origin = command instanceof FollowUp ? 'follow-up' : 'call';
-      if (!this.hasRoomFor(publication, origin)) return 'RSL_EFFECT_BACKLOG_FULL';
-      if (publication.fails) return 'failed';
-      this.#publish(publication, origin, batch);
-      return undefined;
+      const calls = Array.isArray(command) ? codec.decodeCommands(bytes) : [command];
+      return calls.flatMap((call) => this.#executeCall(call, origin, batch) ?? []);
     });
+  }
+
+  /** Returns the code of the call's error, or undefined if it succeeds. */
+  #executeCall({ args, name }: Invocation, origin: Origin, batch: Batch): string | undefined {
+    check(name !== 'invalid', () => `slot ${batch.slot} has a call that its schema refuses`);
+    if (name === 'reject') return 'failed';
+    if (name === 'crash') return 'TypeError';
+    const publication = name === 'add' ? publicationOfId(args as number) : (args as Publication);
+    if (!this.hasRoomFor(publication, origin)) return 'RSL_EFFECT_BACKLOG_FULL';
+    if (publication.fails) return 'failed';
+    this.#publish(publication, origin, batch);
+    return undefined;
   }
 
   /** A timer that another one schedules waits for the next slot. */

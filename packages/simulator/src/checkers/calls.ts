@@ -3,6 +3,8 @@
 export interface PendingCall {
   readonly description: string;
   readonly deadlineMs: number;
+  /** The caller's process, if the call is left pending when that ends. */
+  readonly process?: { readonly isKilled: boolean };
 }
 
 export class CallChecker {
@@ -19,7 +21,8 @@ export class CallChecker {
 
   /** Returns true if every call with a deadline before `timeMs` has ended. */
   hasNoOverdueCalls(timeMs: number): boolean {
-    for (const { deadlineMs } of this.#pendingCalls) if (deadlineMs < timeMs) return false;
+    for (const { deadlineMs, process } of this.#pendingCalls)
+      if (deadlineMs < timeMs && process?.isKilled !== true) return false;
     return true;
   }
 }

@@ -6,6 +6,7 @@ import { CallChecker } from './calls.ts';
 import { check } from './check.ts';
 import { DecisionChecker } from './decisions.ts';
 import { EffectChecker } from './effects.ts';
+import { MulticallCounter } from './multicalls.ts';
 import { type CommandPosition, OutcomeChecker } from './outcomes.ts';
 import { PlacementChecker } from './placement.ts';
 import { ReadChecker } from './reads.ts';
@@ -31,6 +32,7 @@ export interface InheritedState {
 export class CheckerSet {
   readonly agreement = new AgreementChecker();
   readonly outcomes = new OutcomeChecker();
+  readonly multicalls = new MulticallCounter();
   readonly exclusiveCommands = new PlacementChecker();
   readonly reads = new ReadChecker();
   readonly watches = new WatchChecker();
