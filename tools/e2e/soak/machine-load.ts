@@ -1,11 +1,12 @@
-/** The soak test's `connect` clients: writers, watches and side effects. */
+/** The soak test's `connect` clients: writers, watches, side effects and orders. */
 import assert from 'node:assert/strict';
+import { RandomOrders } from '@rsl/bench/src/typed/shop.ts';
 import type { ClientConnector } from '@rsl/core/protocol';
 import { connect, isRslError, type RslClient } from '@rsl/node';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
 import type { Load } from './load.ts';
-import { machine } from './machine.ts';
+import { catalogSize, machine } from './machine.ts';
 import { Sequence } from './sequence.ts';
 
 type Client = RslClient<typeof machine>;
@@ -14,6 +15,8 @@ const options = { timeoutMs: hangTimeoutMs };
 const padding = 'x'.repeat(2_000);
 /** Short, so that the sessions of vanished clients expire soon. */
 const sessionTtlMs = 10_000;
+/** Orders are placed together, so that their calls travel in multicalls. */
+const ordersPerBurst = 8;
 
 /** Starts the clients, and returns the checks to run after `load` has stopped. */
 export function startMachineLoad(load: Load): () => Promise<void> {
@@ -30,6 +33,10 @@ export function startMachineLoad(load: Load): () => Promise<void> {
   let tag = 0;
   load.repeat('machine short watches', 4, () => tolerate(peek(toLeader, second, ++tag)));
   load.repeat('machine side effects', 2, () => tolerate(runJob(toAny)));
+  const orders = new RandomOrders(catalogSize);
+  load.repeat('machine bursts of orders', 1, () =>
+    Promise.all(Array.from({ length: ordersPerBurst }, () => placeOrder(toAny, orders))),
+  );
 
   const visit = async (sequence: Sequence, vanishes: boolean): Promise<boolean> => {
     const { connector, cut } = createCuttableConnector();
@@ -55,6 +62,9 @@ export function startMachineLoad(load: Load): () => Promise<void> {
     const signal = AbortSignal.timeout(hangTimeoutMs);
     for await (const count of toAny.watch.leftovers(undefined, { ...options, signal }))
       if (count === 0) break;
+    for await (const sent of toAny.watch.receiptsSent(undefined, { ...options, signal }))
+      if (sent >= orders.receiptCount) break;
+    orders.verify(await toAny.queries.totals(undefined, options), orders.receiptCount);
     await Promise.all([toLeader.close(), toAny.close()]);
   };
 }
@@ -65,7 +75,7 @@ function open(load: Load, connectTo: 'leader' | 'any', transport?: ClientConnect
 }
 
 /** Returns false after the errors that a client must expect on a slow machine with faults. */
-async function tolerate(work: Promise<void>): Promise<boolean> {
+async function tolerate(work: Promise<unknown>): Promise<boolean> {
   try {
     await work;
     return true;
@@ -113,6 +123,21 @@ async function peek(client: Client, { acknowledged, name }: Sequence, tag: numbe
 async function runJob(client: Client): Promise<void> {
   const job = await client.commands.startJob(undefined, options);
   for await (const isPending of client.watch.isPending(job, options)) if (!isPending) break;
+}
+
+/** Reserves, buys and ships an order, each exactly once. */
+async function placeOrder({ commands, queries }: Client, orders: RandomOrders): Promise<void> {
+  const order = orders.create();
+  const { id } = order;
+  const advanceTo = async (status: string | undefined, send: () => Promise<unknown>) => {
+    // After an unknown outcome, repeat the command only if it has had no effect.
+    while (!(await tolerate(send())))
+      if ((await queries.orderStatus(id, options)) === status) break;
+  };
+  await advanceTo('reserved', () => commands.reserve(order, options));
+  orders.receiptCount += 1;
+  await advanceTo('bought', () => commands.buy({ id, withReceipt: true }, options));
+  await advanceTo(undefined, () => commands.ship(id, options));
 }
 
 /** After `cut`, the group sees what it would see if the client's process had been killed. */

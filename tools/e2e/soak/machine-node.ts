@@ -30,6 +30,9 @@ const node = await startNode({
       if (job % 10 === 0 && attempt === 1) throw new Error('every tenth job fails once');
       await commands.confirmJob(job, { signal });
     },
+    async receipt(_, { commands, signal }) {
+      await commands.countReceipt(undefined, { signal });
+    },
   },
   // Everything that grows up to a bound reaches it within a minute.
   limits: { cacheBytesMax: MiB / 4, streamBytesMax: MiB / 4 },

@@ -40,10 +40,16 @@ interface OrderLoad {
 }
 
 export class RandomOrders {
-  readonly #soldByItem = new Float64Array(catalogSize);
-  readonly #spentByCustomer = new Float64Array(catalogSize);
+  readonly #soldByItem: Float64Array;
+  readonly #spentByCustomer: Float64Array;
   /** The number of receipts that were asked for. */
   receiptCount = 0;
+
+  /** `size` is the number of items, and also of customers. */
+  constructor(size = catalogSize) {
+    this.#soldByItem = new Float64Array(size);
+    this.#spentByCustomer = new Float64Array(size);
+  }
 
   /** The expected result of the shop's query `totals`, once all created orders have shipped. */
   get totals(): [name: string, total: number][] {
@@ -57,12 +63,12 @@ export class RandomOrders {
   create(): NewOrder {
     let total = 0;
     const lines = [1, 2, 3].map((count) => {
-      const item = randomBelow(catalogSize);
+      const item = randomBelow(this.#soldByItem.length);
       this.#soldByItem[item] = (this.#soldByItem[item] as number) + count;
       total += (lowestPrice + item) * count;
       return { item: itemIdOf(item), count };
     });
-    const customer = randomBelow(catalogSize);
+    const customer = randomBelow(this.#spentByCustomer.length);
     this.#spentByCustomer[customer] = (this.#spentByCustomer[customer] as number) + total;
     return { id: randomUUID(), customer: customerIdOf(customer), lines };
   }

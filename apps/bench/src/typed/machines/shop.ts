@@ -2,7 +2,14 @@
  * The state machine for `rsl-bench --api typed --load orders`. Like a typical application, it has
  * schemas, string IDs, nested rows, an index, a timer and a side effect.
  */
-import { ApplicationError, defineMachine, effect, timer, type TimerId } from '@rsl/node';
+import {
+  ApplicationError,
+  defineMachine,
+  defineSlice,
+  effect,
+  timer,
+  type TimerId,
+} from '@rsl/node';
 import { z } from 'zod';
 
 /** The number of items, and also of customers. */
@@ -31,8 +38,8 @@ interface Order extends Omit<NewOrder, 'id'> {
   readonly expiry: TimerId;
 }
 
-export function createShop() {
-  const all = Array.from({ length: catalogSize }, (_, n) => n);
+export function createShop(size = catalogSize) {
+  const all = Array.from({ length: size }, (_, n) => n);
   return {
     items: new Map(all.map((n) => [itemIdOf(n), { stock: initialStock, price: lowestPrice + n }])),
     customers: new Map(all.map((n) => [customerIdOf(n), { spent: 0, open: new Set<string>() }])),
@@ -67,9 +74,8 @@ function removeOrder({ customers, orders }: Shop, id: string): void {
   orders.delete(id);
 }
 
-export const shop = defineMachine({
-  module: import.meta.url,
-  state: createShop,
+/** The soak test adds this slice to its own machine. */
+export const orderSlice = defineSlice(createShop, {
   schemas,
   timers: { expire: timer<string>() },
   effects: { receipt: effect<{ id: string; total: number }>() },
@@ -97,4 +103,10 @@ export const shop = defineMachine({
       return totals;
     },
   },
+});
+
+export const shop = defineMachine({
+  module: import.meta.url,
+  state: createShop,
+  slices: { orderSlice },
 });
