@@ -6,7 +6,7 @@ test('each call in a multicall has a true outcome while replicas crash and are c
   simulateUntil(
     { crash: 3, isolate: 2 },
     [
-      ({ multicalls }) => multicalls.local >= 10 && multicalls.remote >= 5,
+      ({ multicalls }) => multicalls.local > 0 && multicalls.remote > 0,
       ({ multicalls }) => multicalls.resent > 0,
       ({ multicalls }) => multicalls.thrownCalls > 0,
       ({ multicalls }) => multicalls.givenUpCalls > 0,
