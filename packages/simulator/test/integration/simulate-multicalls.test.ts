@@ -12,5 +12,5 @@ test('each call in a multicall has a true outcome while replicas crash and are c
       ({ multicalls }) => multicalls.givenUpCalls > 0,
       ({ multicalls }) => multicalls.refusedCalls > 0,
     ],
-    { multicalls: true, watches: false, faultPhaseMs: 10_000 },
+    { multicalls: true, watches: false, faultPhaseMs: 10_000, durationMs: 60_000 },
   ));
