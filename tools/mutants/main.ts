@@ -27,17 +27,19 @@ if (recent !== undefined && !(Number.isSafeInteger(recent) && recent >= 1)) {
   console.error(`--recent must be a positive integer, got "${values.recent}"`);
   process.exit(2);
 }
-/** With --simulated, the simulator alone must kill these membership change mutants. */
-const simulatedMutantNames = [
-  'R2: leaves a configuration before its stop',
-  'R8: saves a snapshot at a stop with the old membership',
-  'S2: identifies a member by replica ID without its store',
-  'S2: lets a non-voter promise',
-];
-const simulatedMutants = simulatedMutantNames.map((name) => {
+/** With --simulated, the simulator alone must kill these mutants, in these test files. */
+const simulatedKillers = {
+  'P9: removes calls from a multicall that may have executed':
+    'packages/simulator/test/integration/simulate-multicalls.test.ts',
+  'R2: leaves a configuration before its stop': membershipSeedsTestFile,
+  'R8: saves a snapshot at a stop with the old membership': membershipSeedsTestFile,
+  'S2: identifies a member by replica ID without its store': membershipSeedsTestFile,
+  'S2: lets a non-voter promise': membershipSeedsTestFile,
+};
+const simulatedMutants = Object.entries(simulatedKillers).map(([name, killer]) => {
   const mutant = mutants.find((candidate) => candidate.name === name);
   if (mutant === undefined) throw new Error(`there is no mutant named '${name}'`);
-  return { ...mutant, killer: membershipSeedsTestFile };
+  return { ...mutant, killer };
 });
 const matching = (simulated ? simulatedMutants : mutants).filter(
   ({ name, file }) => only === undefined || only.some((text) => `${file} ${name}`.includes(text)),

@@ -27,6 +27,7 @@ for (let seed = 1; seed <= 12; seed += 1) {
       // Bursts of large commands would take most of the time.
       boundaryLimits: false,
       finiteBandwidth: false,
+      multicalls: false,
     } as const;
     const { failure } = await runSeed(seedCase);
     if (failure !== undefined) throw new Error(failure.message);

@@ -90,13 +90,6 @@ export const executionMutants: readonly Mutant[] = [
     killer: 'packages/machine/test/integration/multicalls/call-options.test.ts',
   },
   {
-    name: 'P9: sends a call of a multicall after reporting it as not executed',
-    file: 'packages/core/src/proposals/sub-batch-packer.ts',
-    find: 'if (call.multicall !== undefined) this.#pending.removeGivenUpCalls(s);',
-    replace: '',
-    killer: 'packages/simulator/test/integration/simulate-multicalls.test.ts',
-  },
-  {
     name: 'P9: accepts a duplicate forwarded frame',
     file: 'packages/core/src/engine/forwarding.ts',
     find: 'if (number !== source.received + 1) return;',
