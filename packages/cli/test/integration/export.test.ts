@@ -74,7 +74,7 @@ test('writes every kind of value so that it can be read back', async () => {
     ]),
     tags: [{ $map: [] }, { $ref: 1 }, { $a: 1, b: 2 }, { a: 1, $id: 2 }, { $object: { $date: 1 } }],
     binary: [Buffer.from('abc'), Float32Array.of(0.5, Number.NaN), BigInt64Array.of(-1n)],
-    // Enough for many parts, each of which numbers the property names anew.
+    // Enough for many parts, each of which has its own numbers for property names.
     rows: Array.from({ length: 20_000 }, (_, i) => ({ [`k${i % 7}`]: i, at: new Date(i) })),
   };
   expect(fromTaggedJson(await exportedState(await backupOfState(state)))).toEqual(state);

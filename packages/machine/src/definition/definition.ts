@@ -86,7 +86,7 @@ type Synchronous<H, K> = K extends keyof H
   : unknown;
 
 /**
- * The handlers and declarations of a slice, or those that a machine has besides its slices.
+ * The handlers and declarations of a slice, or those that a machine defines itself.
  *
  * `S` is the type of the state. `CN` and `QN` are the names of the commands and the queries. `C`,
  * `Q` and `V` are the types of `commands`, `queries` and `schemas`. `E` holds the payload types of
