@@ -12,7 +12,6 @@ const scenarioEntries = {
   counters: 'src/scenarios/watches/counters.ts',
   customers: 'src/scenarios/scaling/customers.ts',
   main: 'src/scenarios/main.ts',
-  'routed-tcp': 'src/scenarios/shared/routed-tcp.ts',
 };
 
 const command = createBuildConfig({ entry: { ...machines, main: 'src/main.ts' } });

@@ -214,7 +214,13 @@ export const portsPerServer = 3;
 export interface ClusterOptions
   extends Pick<
     ServerProcessOptions,
-    'build' | 'certificates' | 'environment' | 'lease' | 'program' | 'snapshotEverySlots'
+    | 'build'
+    | 'certificates'
+    | 'environment'
+    | 'extraArgs'
+    | 'lease'
+    | 'program'
+    | 'snapshotEverySlots'
   > {
   readonly hosts: readonly Host[];
   /** Defaults to all servers. */
@@ -222,12 +228,10 @@ export interface ClusterOptions
   readonly directory: string;
   /** The servers use `portsPerServer` consecutive ports each, starting here. */
   readonly firstPort: number;
-  /** More arguments for `rsl-server start`: the same for all servers, or by ID. */
-  readonly extraArgs?: readonly string[] | ((id: number) => readonly string[]);
 }
 
 export function createServers(options: ClusterOptions): ServerProcess[] {
-  const { hosts, directory, firstPort, extraArgs = [], initialMemberIds, ...shared } = options;
+  const { hosts, directory, firstPort, initialMemberIds, ...shared } = options;
   const peerPort = (i: number): number => firstPort + portsPerServer * i;
   const members = hosts
     .map(({ address }, i) => `${i + 1}=${address}:${peerPort(i)}`)
@@ -244,7 +248,6 @@ export function createServers(options: ClusterOptions): ServerProcess[] {
         directory: `${directory}/${i + 1}`,
         logFile: `${directory}/${i + 1}.log`,
         members,
-        extraArgs: typeof extraArgs === 'function' ? extraArgs(i + 1) : extraArgs,
       }),
   );
 }

@@ -12,7 +12,6 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
   overload: ['overload/main.ts', 'servers keep working at five times their capacity'],
   'long-scripts': ['long-scripts.ts', 'the longest Lua scripts finish or are undone in time'],
   'worst-requests': ['worst-requests/main.ts', 'no single request causes an election or a crash'],
-  'admin-cost': ['admin-cost.ts', 'an open dashboard and scrapes barely lower the throughput'],
   combinations: ['combinations/main.ts', 'all stores, transports and optional parts work together'],
   demo: ['demo/main.ts', '`npm start` serves redis-cli, redis-benchmark, ioredis and node-redis'],
   deploy: ['deploy/main.ts', 'the images build, and run as the Compose and Kubernetes files say'],

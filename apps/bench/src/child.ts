@@ -21,7 +21,6 @@ export interface ChildOptions {
   readonly setup?: object;
   /** Node flags to add to those of this process. Defaults to `largeOldSpaceFlag`. */
   readonly nodeFlags?: readonly string[];
-  readonly env?: NodeJS.ProcessEnv;
   /** The path of the script to run. Defaults to this program. */
   readonly program?: string;
   /** A program and its arguments, such as `nsenter`, that replaces itself with the child. */
@@ -40,10 +39,9 @@ export class ChildRpc<F extends object> {
   #exitError: Error | undefined;
 
   constructor(role: string, options: ChildOptions = {}) {
-    const { env, nodeFlags = [largeOldSpaceFlag], program = programPath(), setup = {} } = options;
+    const { nodeFlags = [largeOldSpaceFlag], program = programPath(), setup = {} } = options;
     const [execPath, ...launcherArgs] = [...(options.launcher ?? []), process.execPath];
     const child = fork(program, [childCommand, role, JSON.stringify(setup)], {
-      env,
       execPath,
       execArgv: [...launcherArgs, ...process.execArgv, ...nodeFlags],
       serialization: 'advanced',

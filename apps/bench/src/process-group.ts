@@ -1,7 +1,6 @@
 /** A replicated group on this machine, with one child process for each member. */
 import { mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import type { PeerAddress } from '@rsl/core';
 import type { ChildOptions, ChildRpc } from './child.ts';
 import type { Testbed } from './testbed.ts';
 import { waitFor } from './wait-for.ts';
@@ -18,8 +17,8 @@ export interface MemberSetup {
 }
 
 interface MemberFunctions {
-  /** The ID of the leader that the member knows of. A process with several groups needs `group`. */
-  leader(group: string): number | undefined | Promise<number | undefined>;
+  /** The ID of the leader that the member knows of. */
+  leader(): number | undefined | Promise<number | undefined>;
 }
 
 interface GroupOptions extends ChildOptions {
@@ -30,11 +29,8 @@ interface GroupOptions extends ChildOptions {
 export type Member<F extends object> = ChildRpc<F> & { readonly id: number };
 
 /** Assigns the IDs, which count from 1. */
-export const membersOf = (addresses: readonly string[]): Members =>
+const membersOf = (addresses: readonly string[]): Members =>
   Object.fromEntries(addresses.map((address, i) => [i + 1, address]));
-
-export const tcpPeersOf = (members: Members): PeerAddress[] =>
-  Object.entries(members).map(([id, tcp]) => ({ id: Number(id), addresses: { tcp } }));
 
 export class ProcessGroup<F extends MemberFunctions> {
   readonly members: Record<number, string>;
@@ -82,9 +78,9 @@ export class ProcessGroup<F extends MemberFunctions> {
   }
 
   /** Waits until the running members agree that one of them is the leader. */
-  findLeader(group = ''): Promise<Member<F>> {
+  findLeader(): Promise<Member<F>> {
     return waitFor('the members to agree on a leader', async () => {
-      const leaders = await this.callAll(async ({ rpc }) => (rpc as MemberFunctions).leader(group));
+      const leaders = await this.callAll(async ({ rpc }) => (rpc as MemberFunctions).leader());
       return this.running.find(({ id }) => leaders.every((leader) => leader === id));
     });
   }

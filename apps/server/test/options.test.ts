@@ -51,7 +51,6 @@ test('omitted options take their defaults', async () => {
     transport: 'tcp',
     data: 'data/1',
     moved: false,
-    direct: false,
     group: 'default',
     renewLostStores: false,
     skipSlots: [],

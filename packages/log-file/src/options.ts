@@ -20,12 +20,6 @@ export interface FileLogOptions {
    */
   readonly sync?: 'thread' | 'none';
   /**
-   * Bypasses the page cache with `O_DIRECT`; appends are still synced. This avoids stalls under
-   * page cache pressure, but large writes may be slower, and reads go to disk. If direct I/O is
-   * unsupported, the log warns and uses the cache. Defaults to false. Invalid with `sync: 'none'`.
-   */
-  readonly direct?: boolean;
-  /**
    * The size of each log file (segment): 64 KiB to 1 GiB, a multiple of 4,096. Defaults to 64 MiB,
    * or about a sixteenth of `storeBytesMax` if that is less. If the volume is small or nearly full,
    * new segments are smaller, down to 1 MiB.
@@ -61,7 +55,6 @@ export type ResolvedOptions = Required<FileLogOptions> & typeof internalOptions;
 
 const publicOptions: Required<FileLogOptions> = {
   sync: 'thread',
-  direct: false,
   segmentBytes: 64 * MiB,
   storeBytesMax: Number.MAX_SAFE_INTEGER,
   moved: false,
@@ -81,13 +74,8 @@ const ranges = {
 function checkNonNumericOptions(options: ResolvedOptions): void {
   if (!['thread', 'none'].includes(options.sync))
     throw new InvalidOptionError('sync', `expected thread or none, got ${String(options.sync)}`);
-  for (const name of ['direct', 'moved'] as const) {
-    if (typeof options[name] === 'boolean') continue;
-    throw new InvalidOptionError(name, `expected a boolean, got ${String(options[name])}`);
-  }
-  if (options.direct && options.sync === 'none') {
-    throw new InvalidOptionError('direct', "cannot be combined with sync: 'none'");
-  }
+  if (typeof options.moved !== 'boolean')
+    throw new InvalidOptionError('moved', `expected a boolean, got ${String(options.moved)}`);
 }
 
 export function resolveOptions(directory: string, overrides: FileLogOptions): ResolvedOptions {

@@ -22,13 +22,8 @@ afterAll(() => {
 });
 
 /** Creates an empty directory, on tmpfs if available. It is deleted after the file's tests. */
-export const createTempDirectory = (): string =>
-  createDirectoryIn(fs.existsSync('/dev/shm') ? '/dev/shm' : os.tmpdir());
-
-/** Like `createTempDirectory`, but likely on a real disk; tmpfs does not enforce alignment. */
-export const createDirectoryOnDisk = (): string => createDirectoryIn(os.tmpdir());
-
-function createDirectoryIn(root: string): string {
+export function createTempDirectory(): string {
+  const root = fs.existsSync('/dev/shm') ? '/dev/shm' : os.tmpdir();
   const directory = fs.mkdtempSync(path.join(root, 'rsl-log-'));
   directories.push(directory);
   return directory;

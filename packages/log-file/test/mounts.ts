@@ -28,10 +28,6 @@ function mount(mountPoint: string, args: readonly string[]): string | undefined 
 export const mountTmpfs = (options: string): string | undefined =>
   mount(createTempDirectory(), ['-t', 'tmpfs', '-o', options, 'tmpfs']);
 
-/** ramfs does not support `O_DIRECT`. */
-export const mountRamfs = (): string | undefined =>
-  mount(createTempDirectory(), ['-t', 'ramfs', 'ramfs']);
-
 /** Bind-mounts `directory` read-only and returns the mount point. */
 export function mountReadOnly(directory: string): string | undefined {
   const mountPoint = mount(createTempDirectory(), ['--bind', directory]);

@@ -16,16 +16,12 @@ const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code
 
 // Flushing
 
-// A simulated Linux host needs these two flags even where Node does not define them. Any unused bit
-// then stands in for a flag, because the simulated disk is all that sees it.
-const linuxFlags: { O_DSYNC?: number; O_DIRECT?: number } = fs.constants;
+// A simulated Linux host needs this flag even where Node does not define it. Any unused bit then
+// stands in for the flag, because the simulated disk is all that sees it.
+const linuxFlags: { O_DSYNC?: number } = fs.constants;
 
 /** `O_DSYNC`. Use it only if it is the `flushMethod`. */
 export const dsyncFlag: number = linuxFlags.O_DSYNC ?? 0x400_0000;
-
-/** Returns `O_DIRECT`, which bypasses the page cache, or 0 on a system other than Linux. */
-export const directFlag = (): number =>
-  os.platform() === 'linux' ? (linuxFlags.O_DIRECT ?? 0x200_0000) : 0;
 
 /**
  * Returns the call that makes a write durable. Only on Linux is `O_DSYNC` known to flush the

@@ -76,7 +76,6 @@ export function randomStorageOptions(
   const store = withInternalOptions({
     compression: random.pick(['none', 'none', canSimulateZlib ? 'deflate' : 'none'] as const),
     deleteBytesPerSecondMax: random.pick([0, 0, 8 * KiB]),
-    direct: random.chance(10),
     chunkBytes: random.pick([4 * KiB, 64 * KiB]),
   });
   const snapshots = withInternalOptions({
@@ -108,10 +107,7 @@ export function randomStorageOptions(
     retainSlotsMax: random.pick([1_000, 10_000]),
     bytesPerSecondMax: random.pick([0, 0, 64 * KiB]),
   });
-  const log = {
-    direct: random.chance(10),
-    segmentBytes: random.pick([64, 64, 256, 256, 2_048]) * KiB,
-  };
+  const log = { segmentBytes: random.pick([64, 64, 256, 256, 2_048]) * KiB };
   if (!groupRandom.chance(25)) return { log: () => log, snapshots };
   // Close to the smallest log that is allowed. It is full until a snapshot makes room.
   // A shared log needs another segment to compact into.

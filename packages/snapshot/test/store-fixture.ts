@@ -18,13 +18,8 @@ afterAll(() => {
 });
 
 /** Uses tmpfs where available. The directory is deleted when the test file ends. */
-export const createTempDirectory = (): string =>
-  createDirectoryIn(fs.existsSync('/dev/shm') ? '/dev/shm' : os.tmpdir());
-
-/** Avoids /dev/shm, because tmpfs does not enforce the alignment rules of direct I/O. */
-export const createTempDirectoryOnDisk = (): string => createDirectoryIn(os.tmpdir());
-
-function createDirectoryIn(root: string): string {
+export function createTempDirectory(): string {
+  const root = fs.existsSync('/dev/shm') ? '/dev/shm' : os.tmpdir();
   const directory = fs.mkdtempSync(path.join(root, 'rsl-snapshot-'));
   directories.push(directory);
   return directory;

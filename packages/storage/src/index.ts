@@ -2,8 +2,8 @@
  * Building blocks for durable storage: the acceptor's state, binary encoding and damage reports.
  * This private package is bundled into the log stores, @rsl/snapshot and @rsl/testing.
  *
- * The separate entry points `byte-view`, `direct-io` and `file-id` do not load @rsl/core, so a
- * worker thread can import them cheaply. The entry point `acceptor-state` performs no I/O.
+ * The separate entry points `byte-view` and `file-id` do not load @rsl/core, so a worker thread can
+ * import them cheaply. The entry point `acceptor-state` performs no I/O.
  */
 export { AcceptorState, type LogRecordVisitor } from './acceptor-state.ts';
 export { DamageList, withDirectoryErrors } from './damage-list.ts';

@@ -1,5 +1,5 @@
 // Preloaded into the servers for the control run, so that no write is durable. It turns every sync
-// into a no-op and removes O_SYNC, O_DSYNC and O_DIRECT from every open.
+// into a no-op and removes O_SYNC and O_DSYNC from every open.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -20,7 +20,7 @@ int sync_file_range(int file, off_t from, off_t bytes, unsigned flags) {
   va_end(more);                                                    \
   static int (*original)();                                        \
   if (!original) original = (int (*)())dlsym(RTLD_NEXT, name);     \
-  return original(__VA_ARGS__, flags & ~(O_SYNC | O_DIRECT), mode)
+  return original(__VA_ARGS__, flags & ~O_SYNC, mode)
 
 int open(const char *path, int flags, ...) { OPEN("open", path); }
 int open64(const char *path, int flags, ...) { OPEN("open64", path); }

@@ -23,13 +23,9 @@ export class PowerLossCluster implements ClusterUnderTest {
     const directory = '/mnt/servers';
     mkdirSync(directory, { recursive: true });
     const hosts = localHosts(replicas);
-    this.#servers = createServers({
-      hosts,
-      directory,
-      firstPort: 27_900,
-      environment,
-      extraArgs: (id) => (id === 2 ? ['--direct'] : []),
-    }).map((server, i) => server.withDirectory(`${this.#disks.mountPoints[i]}/data`));
+    this.#servers = createServers({ hosts, directory, firstPort: 27_900, environment }).map(
+      (server, i) => server.withDirectory(`${this.#disks.mountPoints[i]}/data`),
+    );
     this.endpoints = this.#servers.map(({ endpoint }) => endpoint);
   }
 

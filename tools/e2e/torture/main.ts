@@ -79,8 +79,6 @@ const servers = await TestCluster.create(directory, {
   useTls: values.tls,
   snapshotEverySlots,
   lease: values.lease,
-  // One server bypasses the page cache, so that every run covers direct and buffered writes.
-  extraArgs: (id) => (id === 2 ? ['--direct'] : []),
 });
 const cluster = new ProcessCluster(servers);
 const faults = generateSchedule(createRandom(seed, 'schedule'), {

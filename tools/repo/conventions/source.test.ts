@@ -152,6 +152,6 @@ test('only @rsl/platform uses the file calls that differ between systems', () =>
   const portable = /^(packages\/(core|log-file|node|snapshot|storage)|apps\/server)\/src\//;
   const files = inPackages.filter((path) => portable.test(path) && !source.isTest(path));
   expect(files).not.toEqual([]);
-  const pattern = /\brmSync\(|constants\b.*\bO_(DSYNC|DIRECT)\b|\bO_(DSYNC|DIRECT)\b.*constants/;
+  const pattern = /\brmSync\(|constants\b.*\bO_DSYNC\b|\bO_DSYNC\b.*constants/;
   expect(files.filter((path) => pattern.test(source.read(path)))).toEqual([]);
 });

@@ -12,11 +12,6 @@ const scenarioRoles: Roles = {
     (await import('./instructions/slots.ts')).runCountedSlots(setup),
   'counted-timers': async (setup) =>
     (await import('./instructions/timers.ts')).runCountedTimers(setup),
-  'large-state-replica': async (setup) =>
-    new (await import('./shared/large-state-replica.ts')).LargeStateReplica(setup),
-  'blocking-replicas': async (setup) =>
-    new (await import('./block/blocking-replicas.ts')).BlockingReplicas(setup),
-  'snapshot-transfer': async () => (await import('./snapshot-transfer/main.ts')).childFunctions,
   'shop-node': async (setup) => (await import('./scaling/processes.ts')).nodeFunctions(setup),
   'shop-client': async (setup) => (await import('./scaling/processes.ts')).clientFunctions(setup),
   'watched-node': async (setup) => (await import('./watches/processes.ts')).nodeFunctions(setup),

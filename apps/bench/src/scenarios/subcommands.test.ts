@@ -13,16 +13,11 @@ function createCommandLine() {
 
 const names = [
   'allocations',
-  'block',
   'compare',
   'instructions',
   'pipelining',
-  'restart',
   'scaling',
-  'snapshot-save',
-  'snapshot-transfer',
   'tracking',
-  'system-calls',
   'watches',
 ];
 
@@ -34,8 +29,8 @@ test.each(names)('%s is listed in the help and runs without options', async (nam
 });
 
 test.each([
-  ['block --seconds 601', /an integer from 1 to 600/],
-  ['snapshot-save --quiet-seconds 0.5', /a number from 1 to/],
+  ['watches --per-second 20001', /an integer from 1 to 20000/],
+  ['pipelining --seconds 0', /a number from 0.1 to/],
   ['scaling --state-mb 10,0', /an integer from 1/],
   ['watches --queries some', /distinct, equal/],
   ['allocations --in-flight many', /an integer from 1/],

@@ -13,15 +13,10 @@ interface Scenario {
 
 const loaders = {
   compare: () => import('./compare/main.ts'),
-  'system-calls': () => import('./system-calls/main.ts'),
   scaling: () => import('./scaling/main.ts'),
   allocations: () => import('./allocations.ts'),
   instructions: () => import('./instructions/main.ts'),
   pipelining: () => import('./pipelining.ts'),
-  restart: () => import('./restart.ts'),
-  'snapshot-save': () => import('./snapshot-save.ts'),
-  'snapshot-transfer': () => import('./snapshot-transfer/main.ts'),
-  block: () => import('./block/main.ts'),
   tracking: () => import('./tracking.ts'),
   watches: () => import('./watches/main.ts'),
 } satisfies Record<string, () => Promise<Scenario>>;
@@ -33,7 +28,6 @@ const smallOption = [
   'run a short version that only checks that the scenario works',
 ] as const;
 const parseSeconds = decimalParser(0.1, 3_600);
-const parseMebibytes = integerParser(1, 1_048_576);
 
 export function addScenarios(bench: Command, runScenario: RunScenario): void {
   const add: AddScenario = (name, description) => {
@@ -44,8 +38,6 @@ export function addScenarios(bench: Command, runScenario: RunScenario): void {
   };
   addCompareScenario(add);
   addThroughputScenarios(add);
-  addSnapshotScenarios(add);
-  addRuntimeScenarios(add);
   addWatchScenario(add);
 }
 
@@ -69,7 +61,6 @@ function addThroughputScenarios(add: AddScenario): void {
   add('tracking', 'Compares handlers on a tracked state and on ordinary objects.').option(
     ...smallOption,
   );
-  add('system-calls', 'Checks the number of system calls per command.');
   add('scaling', 'Measures how saving, catching up and restarting grow with the state.')
     .option('--state-mb <numbers>', 'sizes of the state (default: 10,100,1000)', (text) =>
       text.split(',').map(integerParser(1, 100_000)),
@@ -97,38 +88,6 @@ function addThroughputScenarios(add: AddScenario): void {
   );
   const pipelining = add('pipelining', 'Measures throughput with 1 to 64 slots in flight.');
   pipelining.option('--seconds <n>', 'duration of each measurement', parseSeconds, 3);
-}
-
-function addSnapshotScenarios(add: AddScenario): void {
-  add('restart', 'Measures restart time as more commands are executed.').option(...smallOption);
-  add('snapshot-save', 'Measures how saving a snapshot affects commands.')
-    .option(...smallOption)
-    .option('--cached', 'write logs and snapshots through the page cache')
-    .option(
-      '--state-mib <n>',
-      'size of the state (default: 1024, or 32 with --small)',
-      parseMebibytes,
-    )
-    // 16 is half of the library's default rate, because three replicas share one disk here.
-    .option('--save-mib-per-second <n>', 'maximum rate of writing a snapshot', parseMebibytes, 16)
-    .option(
-      '--quiet-seconds <n>',
-      'duration of each phase in which no snapshot is saved (default: 20, or 2 with --small)',
-      decimalParser(1, 86_400),
-    );
-  add('snapshot-transfer', 'Measures how fast a replica catches up from a snapshot.')
-    .option(...smallOption)
-    .option(
-      '--state-mib <n>',
-      'size of the state (default: 1024, or 48 with --small)',
-      parseMebibytes,
-    )
-    .option('--per-second <n>', 'background commands per second', decimalParser(1, 1e7), 2_000);
-}
-
-function addRuntimeScenarios(add: AddScenario): void {
-  const block = add('block', 'Measures the effect of a blocked state machine.');
-  block.option('--seconds <n>', 'how long the state machine blocks', integerParser(1, 600), 30);
 }
 
 function addWatchScenario(add: AddScenario): void {

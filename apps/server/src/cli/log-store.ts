@@ -10,8 +10,8 @@ import type { StartSettings } from './start-settings.ts';
 /** Returns the `log` option of `startNode`. */
 export function createLogOption(settings: StartSettings): FileLogOptions | Factory<LogStore> {
   // With `moved`, the operator confirms that the log was moved here and no other copy will be used.
-  const { direct, log: nvmPath, logBytes: bytes, moved } = settings;
-  return nvmPath === undefined ? { direct, moved } : nvmLog(nvmPath, { bytes, moved });
+  const { log: nvmPath, logBytes: bytes, moved } = settings;
+  return nvmPath === undefined ? { moved } : nvmLog(nvmPath, { bytes, moved });
 }
 
 /**

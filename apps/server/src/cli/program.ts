@@ -177,7 +177,6 @@ function addConsensusOptions(command: Command): void {
 function addStorageOptions(command: Command): void {
   command
     .optionsGroup('Log:')
-    .option('--direct', 'bypass the page cache when writing the log and snapshots', false)
     .option('--log <nvm:path>', 'store the log in this file on persistent memory', parseNvmLogPath);
   addNumberOptions(command, 'diskStallMs', 'logBytes', 'retainSlots', 'retainBytes');
   command

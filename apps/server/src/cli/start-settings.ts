@@ -34,8 +34,6 @@ export interface StartSettings extends SecuritySettings, NumberSettings {
   readonly log?: string;
   /** The operator confirms that the log was moved here, and that no other copy will be used. */
   readonly moved: boolean;
-  /** Bypass the page cache when writing files under `data`. */
-  readonly direct: boolean;
   /** If true, a member that restarts with an empty disk becomes a voter again automatically. */
   readonly renewLostStores: boolean;
   /** Slots whose commands are not executed. Must be the same on every replica. */

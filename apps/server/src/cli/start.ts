@@ -158,7 +158,6 @@ function openNode(
 }
 
 const snapshotOptionsOf = (settings: StartSettings): NodeSnapshotOptions => ({
-  store: { direct: settings.direct },
   everyBytes: settings.snapshotEveryBytes,
   everyExecutionMs: settings.snapshotEveryExecutionMs,
   everySlots: settings.snapshotEverySlots,

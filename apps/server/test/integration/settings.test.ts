@@ -62,9 +62,9 @@ test('--config overrides RSL_CONFIG, before or after the command, and may be JSO
 });
 
 test('values keep their spelling, and false turns a flag off', async () => {
-  const file = `${host}group: 007\ndirect: true\nveto: true`;
-  const flags = await parse('start', file, { RSL_DIRECT: 'false' });
-  expect(flags).toMatchObject({ group: '007', direct: false, veto: true });
+  const file = `${host}group: 007\nrenew-lost-stores: true\nveto: true`;
+  const flags = await parse('start', file, { RSL_RENEW_LOST_STORES: 'false' });
+  expect(flags).toMatchObject({ group: '007', renewLostStores: false, veto: true });
 });
 
 test('a list from one source replaces the list from another', async () => {
@@ -119,7 +119,7 @@ test("a new user does not get the operator's own password", async () => {
 test.for([
   ['window: SECRET', {}, 'window in FILE: Expected an integer from 1 to 128'],
   ['', { RSL_TRANSPORT: 'SECRET' }, 'RSL_TRANSPORT: Allowed choices are tcp'],
-  ['', { RSL_DIRECT: 'SECRET' }, 'RSL_DIRECT: Expected true or false'],
+  ['', { RSL_VETO: 'SECRET' }, 'RSL_VETO: Expected true or false'],
   ['users-file:', {}, 'users-file in FILE: Expected one value'],
   ['group: [a, b]', {}, 'group in FILE: Expected one value'],
   ['logLevel: SECRET', {}, 'logLevel in FILE: unknown key; did you mean log-level?'],

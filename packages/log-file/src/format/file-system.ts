@@ -4,10 +4,8 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
-import { allocateAlignedBytes } from '@rsl/storage/direct-io';
 import { statFileId } from '@rsl/storage/file-id';
 import {
-  directFlag,
   dsyncFlag,
   flushMethod,
   freeBytesOf,
@@ -18,11 +16,8 @@ import {
 import { headerWithFileId } from './header-file-id.ts';
 
 export interface FileSystem {
-  /**
-   * Opens a file for writing. A write returns once it is durable, unless durability is 'none'.
-   * With `isDirect`, writes bypass the page cache and must be whole blocks from aligned memory.
-   */
-  open(this: void, file: string, mode: 'create' | 'existing', isDirect?: boolean): number;
+  /** Opens a file for writing. A write returns once it is durable, unless durability is 'none'. */
+  open(this: void, file: string, mode: 'create' | 'existing'): number;
   /** With `flush: 'later'`, the write need not be durable until a later one to the file is. */
   write(this: void, fd: number, bytes: Uint8Array, position: number, flush?: 'now' | 'later'): void;
   close(this: void, fd: number): void;
@@ -49,9 +44,9 @@ export function createFileSystem(durability: Durability): FileSystem {
   const syncFlag = durability === 'durable' && flushMethod() === 'O_DSYNC' ? dsyncFlag : 0;
   const needsFlush = durability === 'durable' && syncFlag === 0;
   return {
-    open(file, mode, isDirect = false) {
+    open(file, mode) {
       const flags = O_RDWR | syncFlag | (mode === 'create' ? O_CREAT | O_EXCL : 0);
-      return fs.openSync(file, flags | (isDirect ? directFlag() : 0), 0o600);
+      return fs.openSync(file, flags, 0o600);
     },
     write(fd, bytes, position, flush = 'now') {
       writeFully(fd, bytes, position);
@@ -90,7 +85,7 @@ export function* zeroFillSteps(
   to: number,
   flushBytes: number = zeroFillStepBytes,
 ): Generator<void> {
-  zeros ??= allocateAlignedBytes(zeroFillStepBytes);
+  zeros ??= new Uint8Array(zeroFillStepBytes);
   for (let offset = from; offset < to; offset += zeroFillStepBytes) {
     const end = Math.min(to, offset + zeroFillStepBytes);
     const flush = end === to || (end - from) % flushBytes === 0 ? 'now' : 'later';
@@ -105,7 +100,6 @@ interface PreallocateTask {
   readonly temp: string;
   readonly file: string;
   readonly bytes: number;
-  readonly isDirect?: boolean;
 }
 
 /** A file operation other than an append. */
@@ -174,13 +168,10 @@ export function* taskSteps(files: FileSystem, task: FileTask): Generator<void> {
   }
 }
 
-function* preallocate(
-  files: FileSystem,
-  { bytes, temp, file, isDirect }: PreallocateTask,
-): Generator<void> {
+function* preallocate(files: FileSystem, { bytes, temp, file }: PreallocateTask): Generator<void> {
   checkFreeSpace(path.dirname(file), bytes);
   files.remove(temp);
-  const fd = files.open(temp, 'create', isDirect);
+  const fd = files.open(temp, 'create');
   try {
     try {
       yield* zeroFillSteps(files, fd, 0, bytes, preallocationFlushBytes);

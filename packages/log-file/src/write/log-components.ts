@@ -20,7 +20,6 @@ import { repairLostTail, restoreSegmentFiles } from './lost-tail.ts';
 import { fileMissingError } from './errors.ts';
 import { createFileSystem, type FileSystem } from '../format/file-system.ts';
 import { Appender } from './appender.ts';
-import { supportsDirectIo } from '@rsl/storage/direct-io';
 import { type DirectoryLock, lockDirectory } from '@rsl/storage/directory-lock';
 import { type CopyStatus, warnMovedOptionIgnored } from '@rsl/storage';
 import { canFlush, freeBytesOf } from '@rsl/platform';
@@ -271,9 +270,7 @@ function createComponents<S extends SegmentCatalog>(
   });
   const descriptorWaiter = new DescriptorWaiter(directory, clock, logger);
   const writer = descriptorWaiter.wrap(setup.writer);
-  const isDirect = usesDirectIo(setup, state.current.file);
   const poolOptions = {
-    isDirect,
     directory,
     logger,
     spares,
@@ -300,7 +297,7 @@ function createComponents<S extends SegmentCatalog>(
   const onReclaimed = () => setup.onChanged?.();
   const hooks = { onProgress, onReclaimed, rewriteEndMarker: endMarker.rewrite.bind(endMarker) };
   const appender: Appender = new Appender(
-    { ...options, directory, isDirect },
+    { ...options, directory },
     { catalog: state, files, writer, pool, clock, random, descriptorWaiter, ...hooks },
     isSyncMarkerNeeded,
   );
@@ -308,11 +305,4 @@ function createComponents<S extends SegmentCatalog>(
   endMarker.schedule();
   const components = { pool, diskMonitor, writer, descriptorWaiter, appender, endMarker };
   return { ...setup, ...components, volume, state };
-}
-
-function usesDirectIo<S extends SegmentCatalog>(setup: LogSetup<S>, file: string): boolean {
-  const { context, directory, options } = setup;
-  if (!options.direct || supportsDirectIo(file)) return options.direct;
-  context.logger.warn({ directory }, 'direct I/O is not supported here; using the page cache');
-  return false;
 }

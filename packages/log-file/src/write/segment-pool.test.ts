@@ -30,7 +30,6 @@ function createPool(
     segmentBytes,
     storeBytesMax: 3 * segmentBytes,
     reserveBytes: segmentBytes,
-    isDirect: false,
     logger: silentLogger,
     spares: Array.from({ length: spareCount }, () => ({ file: 'spare-1', bytes: segmentBytes })),
     disk: { ...disk, measureNow: () => {}, deductFromFreeBytes: () => {} },

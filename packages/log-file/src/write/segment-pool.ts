@@ -49,8 +49,6 @@ export interface SegmentPoolOptions {
   readonly storeBytesMax: number;
   /** The replica's `logReserveBytes`. */
   readonly reserveBytes: number;
-  /** Whether zero-filling bypasses the page cache. */
-  readonly isDirect: boolean;
   readonly logger: Logger;
   readonly spares: readonly Spare[];
   readonly disk: Pick<
@@ -358,12 +356,12 @@ export class SegmentPool {
       return;
     }
     const fileNumber = this.#nextFileNumber++;
-    const { directory, disk, isDirect } = this.#options;
+    const { directory, disk } = this.#options;
     const file = spareFile(directory, fileNumber);
     const temp = tempFile(directory, fileNumber);
     this.#allocatingBytes += bytes;
     this.#tempFiles.add(temp);
-    this.#writer.run({ kind: 'preallocate', temp, file, bytes, isDirect }, (error) => {
+    this.#writer.run({ kind: 'preallocate', temp, file, bytes }, (error) => {
       this.#allocatingBytes -= bytes;
       this.#tempFiles.delete(temp);
       if (error === undefined) disk.deductFromFreeBytes(bytes);

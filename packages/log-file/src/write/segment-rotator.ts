@@ -18,8 +18,6 @@ import type { Writer } from './writer.ts';
 export interface SegmentRotatorOptions {
   readonly directory: string;
   readonly writeBytesMax: number;
-  /** Whether writes bypass the page cache. */
-  readonly isDirect: boolean;
 }
 
 export interface SegmentRotatorContext {
@@ -49,9 +47,9 @@ export class SegmentRotator {
     this.#options = options;
     this.#context = context;
     const { file } = context.catalog.current;
-    this.#fd = context.files.open(file, 'existing', options.isDirect);
+    this.#fd = context.files.open(file, 'existing');
     this.#activeFile = { file, inode: fs.fstatSync(this.#fd).ino };
-    context.writer.setTarget({ ...this.#activeFile, isDirect: options.isDirect });
+    context.writer.setTarget(this.#activeFile);
   }
 
   get fd(): number {
@@ -100,15 +98,15 @@ export class SegmentRotator {
     callbacks: RotationCallbacks,
   ): void {
     const { descriptorWaiter, files, pool, writer } = this.#context;
-    const { directory, isDirect } = this.#options;
+    const { directory } = this.#options;
     const file = segmentFile(directory, header.sequence);
     const open = (): void => {
       try {
-        const fd = retryIfOpenSync(() => files.open(file, 'existing', isDirect));
+        const fd = retryIfOpenSync(() => files.open(file, 'existing'));
         files.close(this.#fd);
         this.#fd = fd;
         this.#activeFile = { file, inode: fs.fstatSync(fd).ino };
-        writer.setTarget({ ...this.#activeFile, isDirect });
+        writer.setTarget(this.#activeFile);
       } catch (cause) {
         if (descriptorWaiter.retryLater(cause, open)) return;
         return callbacks.onFailed(fileOperationError(directory, cause as Error));

@@ -5,7 +5,6 @@
 import { requires } from '@rsl/contracts';
 import type { RslError, Slot } from '@rsl/core';
 import { realTimers } from '@rsl/core/protocol';
-import { allocateAlignedBuffer } from '@rsl/storage/direct-io';
 import { type ByteView, byteViewOf, roundUp } from '@rsl/storage';
 import type { WriteGroup, WriteGroupFields, WriteGroupHeader } from '../format/record.ts';
 import {
@@ -46,8 +45,8 @@ export class WriteBuffer {
 
   constructor(index: 0 | 1, bytes: number, segment: Segment) {
     this.index = index;
-    this.sharedBuffer = allocateAlignedBuffer(bytes);
-    this.memory = byteViewOf(new Uint8Array(this.sharedBuffer, 0, bytes));
+    this.sharedBuffer = new SharedArrayBuffer(bytes);
+    this.memory = byteViewOf(new Uint8Array(this.sharedBuffer));
     this.segment = segment;
     this.start = segment.end;
   }
@@ -82,8 +81,8 @@ export class WriteBuffer {
 
   grow(bytes: number): void {
     requires(() => this.usedBytes === 0, 'file-6: only an empty buffer grows');
-    this.sharedBuffer = allocateAlignedBuffer(roundUp(bytes, blockBytes));
-    this.memory = byteViewOf(new Uint8Array(this.sharedBuffer, 0, this.sharedBuffer.byteLength));
+    this.sharedBuffer = new SharedArrayBuffer(roundUp(bytes, blockBytes));
+    this.memory = byteViewOf(new Uint8Array(this.sharedBuffer));
   }
 
   add(

@@ -33,7 +33,7 @@ test.each([
   });
   const length = 4 * zeroFillStepBytes;
   const [temp, file] = [path.join(directory, 'temp'), path.join(directory, 'spare')];
-  const task = { kind: 'preallocate', temp, file, bytes: 4 * length, isDirect: false };
+  const task = { kind: 'preallocate', temp, file, bytes: 4 * length };
   port1.postMessage({ kind: 'set-buffer', buffer: 0, memory: new SharedArrayBuffer(length) });
   port1.postMessage({ kind: 'task', task });
   control[controlIndex.length] = length;

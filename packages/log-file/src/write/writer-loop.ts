@@ -136,8 +136,8 @@ export class WriterLoop {
     this.#target = next;
   }
 
-  #open({ file, inode, isDirect }: WriteTarget): number {
-    const fd = this.#files.open(file, 'existing', isDirect);
+  #open({ file, inode }: WriteTarget): number {
+    const fd = this.#files.open(file, 'existing');
     if (fs.fstatSync(fd).ino === inode) return fd;
     this.#files.close(fd);
     throw new Error(`${file} was replaced while the log was open`);

@@ -24,7 +24,6 @@ export const controlBytes = 7 * Int32Array.BYTES_PER_ELEMENT;
 export interface WriteTarget {
   readonly file: string;
   readonly inode: number;
-  readonly isDirect: boolean;
 }
 
 /** Infrequent requests, sent over the message port. Writes use the control array instead. */

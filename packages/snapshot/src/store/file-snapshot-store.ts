@@ -180,11 +180,7 @@ export class FileSnapshotStore implements SnapshotStore {
     this.#writtenSlots.save = descriptor.slot;
     const file = draftPath(this.#directory, this.#draftCount);
     const onClosed = (): void => void (this.#saveWriter = undefined);
-    const options = {
-      ...this.#writerOptions(descriptor, file),
-      isDirect: this.#options.direct,
-      onClosed,
-    };
+    const options = { ...this.#writerOptions(descriptor, file), onClosed };
     const writer = await this.#openWriter(options, async () => false); // A save never resumes.
     this.#saveWriter = writer;
     return writer;

@@ -6,8 +6,7 @@ import fs from 'node:fs/promises';
 import path from 'node:path';
 import { ancestorsOf, ignoreUnsyncable } from '@rsl/storage';
 import { type DirectoryLock, lockDirectory } from '@rsl/storage/directory-lock';
-import { directFlag, freeBytesOf, retryIfOpen, syncDirectory } from '@rsl/platform';
-import { DirectFile, type WritableHandle } from './direct-file.ts';
+import { freeBytesOf, retryIfOpen, syncDirectory } from '@rsl/platform';
 
 export interface OpenFile {
   /** Writes all parts consecutively, starting at `position`. */
@@ -23,11 +22,8 @@ export interface OpenFile {
 }
 
 export interface FileSystem {
-  /**
-   * Mode `create` fails if the file exists; `write` and `read` fail if it does not. If `isDirect`,
-   * writes bypass the page cache where possible, and only one write may be in progress at a time.
-   */
-  open(file: string, mode: 'create' | 'write' | 'read', isDirect?: boolean): Promise<OpenFile>;
+  /** Mode `create` fails if the file exists; `write` and `read` fail if it does not. */
+  open(file: string, mode: 'create' | 'write' | 'read'): Promise<OpenFile>;
   /** Replaces `to` if it exists. */
   rename(from: string, to: string): Promise<void>;
   /** Deletes the file. A missing file is not an error. */
@@ -58,11 +54,7 @@ export async function readBytesAt(
 const flagsByMode = { create: 'wx+', write: 'r+', read: 'r' } as const;
 
 export const nodeFileSystem: FileSystem = {
-  async open(file, mode, isDirect = false) {
-    const handle = await fs.open(file, flagsByMode[mode], 0o600);
-    const direct = isDirect ? await openDirect(file) : undefined;
-    return new NodeFile(handle, direct === undefined ? handle : new DirectFile(handle, direct));
-  },
+  open: async (file, mode) => new NodeFile(await fs.open(file, flagsByMode[mode], 0o600)),
   rename: (from, to) => retryIfOpen(() => fs.rename(from, to)),
   remove: (file) => retryIfOpen(() => fs.rm(file, { force: true })),
   list: (directory) => fs.readdir(directory),
@@ -81,12 +73,6 @@ export const nodeFileSystem: FileSystem = {
   },
 };
 
-/** Opens the file for direct I/O. Returns undefined on failure; writes then use the page cache. */
-async function openDirect(file: string): Promise<fs.FileHandle | undefined> {
-  if (directFlag() === 0) return undefined;
-  return fs.open(file, fs.constants.O_WRONLY | directFlag()).catch(() => undefined);
-}
-
 async function exists(directory: string): Promise<boolean> {
   try {
     await fs.stat(directory);
@@ -99,10 +85,8 @@ async function exists(directory: string): Promise<boolean> {
 
 class NodeFile implements OpenFile {
   readonly #handle: fs.FileHandle;
-  readonly #writable: WritableHandle;
 
-  constructor(handle: fs.FileHandle, writable: WritableHandle) {
-    this.#writable = writable;
+  constructor(handle: fs.FileHandle) {
     this.#handle = handle;
   }
 
@@ -112,7 +96,7 @@ class NodeFile implements OpenFile {
       // A short write is not an error. If a full disk caused it, the next write reports that.
       for (let bytesDone = 0; bytesDone < part.length; ) {
         const remaining = part.length - bytesDone;
-        const { bytesWritten } = await this.#writable.write(part, bytesDone, remaining, offset);
+        const { bytesWritten } = await this.#handle.write(part, bytesDone, remaining, offset);
         if (bytesWritten === 0) throw Object.assign(new Error('nothing was written'), ioErrorCode);
         bytesDone += bytesWritten;
         offset += bytesWritten;
@@ -147,7 +131,7 @@ class NodeFile implements OpenFile {
   }
 
   close(): Promise<void> {
-    return this.#writable.close();
+    return this.#handle.close();
   }
 }
 

@@ -35,8 +35,6 @@ export interface SnapshotWriterOptions {
   readonly header: SnapshotHeader;
   /** When copying an existing snapshot, the size and digest that the result must match. */
   readonly expected?: SnapshotMeta;
-  /** Bypasses the page cache. */
-  readonly isDirect?: boolean;
   /**
    * True if the store already lists a snapshot at `target`, or another writer may be committing one
    * there. A failed commit must then not delete that file.
@@ -202,8 +200,8 @@ export class FileSnapshotWriter implements SnapshotWriter {
   }
 
   async #open(resume: boolean): Promise<void> {
-    const { file, files, isDirect } = this.#options;
-    this.#file = await files.open(file, resume ? 'write' : 'create', isDirect);
+    const { file, files } = this.#options;
+    this.#file = await files.open(file, resume ? 'write' : 'create');
     if (resume) await this.#resume(this.#file);
     await this.#file.write([this.#headerBytes], 0);
     if (this.#chunkCount > 0) await this.#sync();

@@ -13,12 +13,6 @@ export interface FileSnapshotsOptions {
    */
   readonly compression?: Compression;
   /**
-   * Saves with `O_DIRECT` where supported, so a large save does not evict the page cache. The file
-   * is still fsynced. Snapshots downloaded from peers always go through the page cache, as they are
-   * usually loaded right away. Defaults to false.
-   */
-  readonly direct?: boolean;
-  /**
    * Limits how fast a deleted snapshot's disk space is freed. Defaults to 0 (unlimited). On a file
    * system mounted with `discard`, freeing a large file at once can stall the log. With a limit,
    * the file is truncated in steps, even if another process has it open. A file that has another
@@ -41,7 +35,6 @@ const internalOptions = { chunkBytes: 1024 * 1024, locksDirectory: true };
 
 const defaultStoreOptions: Required<FileSnapshotsOptions> = {
   compression: 'none',
-  direct: false,
   deleteBytesPerSecondMax: 0,
 };
 
@@ -54,13 +47,10 @@ export function resolveStoreOptions(
   checkPath('directory', directory);
   checkOptionNames(options, defaultStoreOptions, '', internalOptions);
   const resolved = withDefaults({ ...defaultStoreOptions, ...internalOptions }, options);
-  const { compression, direct, deleteBytesPerSecondMax } = resolved;
+  const { compression, deleteBytesPerSecondMax } = resolved;
   if (compression !== 'none' && compression !== 'deflate') {
     const reason = `expected 'none' or 'deflate', got ${JSON.stringify(compression)}`;
     throw new InvalidOptionError('compression', reason);
-  }
-  if (typeof direct !== 'boolean') {
-    throw new InvalidOptionError('direct', `expected true or false, got ${JSON.stringify(direct)}`);
   }
   checkInteger('deleteBytesPerSecondMax', deleteBytesPerSecondMax, 0, 2 ** 53 - 1);
   return resolved;
