@@ -224,7 +224,7 @@ export const smallScenarios: readonly Scenario[] = [
   },
 ];
 
-/** For the nightly run. */
+/** For `npm run test:full`. */
 export const largeScenarios: readonly Scenario[] = [
   {
     name: 'every-message',

@@ -1,6 +1,6 @@
 /**
  * `npm run stryker -- --sample`: mutates one line in 60, because all mutants together take
- * hours. Each day starts one line later, so the nightly runs test different mutants.
+ * hours. Each day starts one line later, so runs on different days test different mutants.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
