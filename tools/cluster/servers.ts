@@ -2,7 +2,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { readResidentBytes } from '@rsl/bench/src/resident-bytes.ts';
 import type { ReplicaStatus } from '@rsl/core';
 import { type AdminConnection, connectAdmin } from '@rsl/node';
 import { Redis } from 'ioredis';
@@ -10,6 +9,7 @@ import { atMostOnceOptions, type Endpoint } from './connection.ts';
 import { hangTimeoutMs, waitUntil } from './deadline.ts';
 import type { ClusterCertificates } from './certificates.ts';
 import type { Host } from './hosts.ts';
+import { readResidentBytes } from './resident-bytes.ts';
 
 export type Build = 'production' | 'development';
 

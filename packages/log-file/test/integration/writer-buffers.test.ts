@@ -1,11 +1,22 @@
-/** Tests the race between replacing a write buffer and writing from it. */
+/** Tests values that need a larger write buffer. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { setEnvironmentData } from 'node:worker_threads';
 import { expect, test } from 'vitest';
 import { ThreadWriter } from '../../src/write/writer.ts';
 import { gate } from '../gate.ts';
-import { eventually, createTempDirectory } from '../fixture.ts';
+import {
+  append,
+  createTempDirectory,
+  eventually,
+  formatRecords,
+  KiB,
+  MiB,
+  openAndRecover,
+  smallOptions,
+  vote,
+  writers,
+} from '../fixture.ts';
 
 test('writes from the newest buffer even if the thread has just polled for requests', async () => {
   const control = new Int32Array(new SharedArrayBuffer(8));
@@ -30,3 +41,18 @@ test('writes from the newest buffer even if the thread has just polled for reque
   fs.closeSync(fd);
   await writer.close();
 });
+
+test.each(['thread', 'inline'] as const)(
+  'the %s writer stores values larger than a write and larger than a segment',
+  async (kind) => {
+    const directory = createTempDirectory();
+    const options = { ...smallOptions, segmentBytes: 256 * KiB, ...writers[kind] };
+    const { log } = await openAndRecover(directory, options);
+    const votes = [vote(1, 1, 100 * KiB + 1), vote(2, 1, MiB + 1), vote(3)];
+    for (const record of votes) await append(log, [record]);
+    await log.close();
+    const reopened = await openAndRecover(directory, options);
+    expect(formatRecords(reopened.records)).toEqual(formatRecords(votes));
+    await reopened.log.close();
+  },
+);
