@@ -2,7 +2,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { readResidentBytes } from '@rsl/bench/src/resident-bytes.ts';
 import type { ReplicaStatus } from '@rsl/core';
 import { type AdminConnection, connectAdmin } from '@rsl/node';
 import { Redis } from 'ioredis';
@@ -10,6 +9,7 @@ import { atMostOnceOptions, type Endpoint } from './connection.ts';
 import { hangTimeoutMs, waitUntil } from './deadline.ts';
 import type { ClusterCertificates } from './certificates.ts';
 import type { Host } from './hosts.ts';
+import { readResidentBytes } from './resident-bytes.ts';
 
 export type Build = 'production' | 'development';
 
@@ -214,7 +214,13 @@ export const portsPerServer = 3;
 export interface ClusterOptions
   extends Pick<
     ServerProcessOptions,
-    'build' | 'certificates' | 'environment' | 'lease' | 'program' | 'snapshotEverySlots'
+    | 'build'
+    | 'certificates'
+    | 'environment'
+    | 'extraArgs'
+    | 'lease'
+    | 'program'
+    | 'snapshotEverySlots'
   > {
   readonly hosts: readonly Host[];
   /** Defaults to all servers. */
@@ -222,12 +228,10 @@ export interface ClusterOptions
   readonly directory: string;
   /** The servers use `portsPerServer` consecutive ports each, starting here. */
   readonly firstPort: number;
-  /** More arguments for `rsl-server start`: the same for all servers, or by ID. */
-  readonly extraArgs?: readonly string[] | ((id: number) => readonly string[]);
 }
 
 export function createServers(options: ClusterOptions): ServerProcess[] {
-  const { hosts, directory, firstPort, extraArgs = [], initialMemberIds, ...shared } = options;
+  const { hosts, directory, firstPort, initialMemberIds, ...shared } = options;
   const peerPort = (i: number): number => firstPort + portsPerServer * i;
   const members = hosts
     .map(({ address }, i) => `${i + 1}=${address}:${peerPort(i)}`)
@@ -244,7 +248,6 @@ export function createServers(options: ClusterOptions): ServerProcess[] {
         directory: `${directory}/${i + 1}`,
         logFile: `${directory}/${i + 1}.log`,
         members,
-        extraArgs: typeof extraArgs === 'function' ? extraArgs(i + 1) : extraArgs,
       }),
   );
 }
