@@ -225,7 +225,10 @@ function onExit(replica, code) {
   replica.hasExited = true;
   if (isStopping) return;
   console.log(describeFailure(replica, code));
-  if (!isReady) return void stop(1);
+  if (!isReady) {
+    void stop(1);
+    return;
+  }
   console.log('You can restart it from the dashboard.');
 }
 

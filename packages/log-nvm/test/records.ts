@@ -53,7 +53,10 @@ export function vote(slot: number, round = 1, length = 20): LogRecord {
 export async function recoverRecords(log: LogStore): Promise<LogRecord[]> {
   const records: LogRecord[] = [];
   await log.recover((record) => {
-    if (record.kind !== 'vote') return void records.push(record);
+    if (record.kind !== 'vote') {
+      records.push(record);
+      return;
+    }
     const { ballot, value } = record.vote;
     const bytes = value.bytes.slice();
     records.push({ ...record, vote: { ballot, value: { ...value, bytes } } });

@@ -133,7 +133,8 @@ export class ExternalClients {
       const closesEarly = hasWatches && faultContext().isFaultPhase && random.chance(closePercent);
       if (connected.addresses !== addresses || closesEarly) {
         connected = undefined;
-        return void this.#close(index, client, process).then(loop).catch(onFailure);
+        this.#close(index, client, process).then(loop).catch(onFailure);
+        return;
       }
       if (shouldClientAct(this, random))
         this.#makeRandomCall(index, client, random).catch(onFailure);

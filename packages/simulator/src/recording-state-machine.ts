@@ -302,7 +302,9 @@ export class RecordingStateMachine implements StateMachine {
     }
     const rest = { [Symbol.asyncIterator]: () => iterator };
     let stateChecksum = 0;
-    const onChecksum = (checksum: number): void => void (stateChecksum = checksum);
+    const onChecksum = (checksum: number): void => {
+      stateChecksum = checksum;
+    };
     await this.#machine.load(
       withChecksum(prepend(head.subarray(headerBytes), rest), onChecksum),
       version,

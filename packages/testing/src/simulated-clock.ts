@@ -42,7 +42,9 @@ export class SimulatedClock implements Clock {
       tick();
     };
     this.schedule(periodMs, fire);
-    return () => void (isActive = false);
+    return () => {
+      isActive = false;
+    };
   }
 
   defer(run: () => void): void {

@@ -130,7 +130,10 @@ export class SimulatedLinks {
   transmit(from: ReplicaId, to: ReplicaId, lane: Lane, frame: Transmission): void {
     this.#update(from, ({ flows }) => {
       const flow = flows.find((other) => other.to === to && other.lane === lane);
-      if (flow !== undefined) return void flow.frames.push(frame);
+      if (flow !== undefined) {
+        flow.frames.push(frame);
+        return;
+      }
       flows.push({ to, lane, frames: [frame], firstFrameBytesLeft: frame.bytes, bytesPerMs: 0 });
     });
   }

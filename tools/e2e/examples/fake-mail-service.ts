@@ -37,7 +37,10 @@ export class FakeMailService {
     const attempt = (this.attempts.get(key) ?? 0) + 1;
     this.attempts.set(key, attempt);
     const fault = attempt === 1 ? this.attempts.size % 3 : 0;
-    if (fault === 1) return void response.writeHead(500).end('try again');
+    if (fault === 1) {
+      response.writeHead(500).end('try again');
+      return;
+    }
     if (!this.sent.has(key)) this.sent.set(key, email);
     if (fault === 2) response.destroy();
     else if (this.unanswered === undefined) response.end();

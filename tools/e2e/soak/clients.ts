@@ -17,7 +17,10 @@ async function stop(): Promise<void> {
 }
 
 process.on('message', (message: Ports | 'stop') => {
-  if (message === 'stop') return void stop();
+  if (message === 'stop') {
+    void stop();
+    return;
+  }
   load.ports = message;
   process.send?.(load.counts);
 });

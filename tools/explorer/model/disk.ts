@@ -35,13 +35,17 @@ export class Disk {
         if (this.#bySlot[record.slot]?.kind !== 'decided') this.#bySlot[record.slot] = record;
         return this.#raisePromise(record.vote.ballot);
       case 'decided':
-        return void (this.#bySlot[record.slot] = record);
+        this.#bySlot[record.slot] = record;
+        return;
       case 'decided-through':
-        return void (this.#decidedThrough = Math.max(this.#decidedThrough, record.slot));
+        this.#decidedThrough = Math.max(this.#decidedThrough, record.slot);
+        return;
       case 'lease':
-        return void (this.#leaseMs = Math.max(this.#leaseMs, record.leaseMs));
+        this.#leaseMs = Math.max(this.#leaseMs, record.leaseMs);
+        return;
       case 'configuration':
-        return void (this.membership = record.membership);
+        this.membership = record.membership;
+        return;
       default:
         throw new Error(`the model has no ${record.kind} records`);
     }

@@ -393,7 +393,10 @@ export class ModelReplica {
   #send(to: ReplicaId, payload: Payload): void {
     const { isChange, message } = payload;
     this.#checkMessage(message);
-    if (to === this.id) return void this.inputs.push(inputOf(to, payload));
+    if (to === this.id) {
+      this.inputs.push(inputOf(to, payload));
+      return;
+    }
     if (this.bounds !== undefined && this.group.scenario.lost?.includes(message.kind)) return;
     const isTagged = !isChange && messageKinds[message.kind][0] === channels.paxos;
     const membership = isTagged ? this.membership : undefined;

@@ -177,8 +177,10 @@ async function logIn({ auth, port, reads, signal }: Conversation) {
     if (message.kind === 'changes') post({ kind: 'watch', removed: [], added: [], bytes: empty });
     if (isReady || message.kind === 'leader') return;
     const body = { what: 'open', ttlMs: sessionTtlMs } as const;
-    if (message.kind === 'welcome')
-      return void post({ kind: 'request', number: 1, timeoutMs: 10_000, body, bytes: empty });
+    if (message.kind === 'welcome') {
+      post({ kind: 'request', number: 1, timeoutMs: 10_000, body, bytes: empty });
+      return;
+    }
     if (message.kind === 'response') session = decodeSessionKey(message.bytes);
     isReady = true;
     if (!reads) connection.pause();

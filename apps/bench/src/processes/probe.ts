@@ -8,7 +8,9 @@ let session: Session | undefined;
 let cpuAtReset = sampleCpu();
 
 export const probeFunctions = {
-  resetCpu: async (): Promise<void> => void (cpuAtReset = sampleCpu()),
+  resetCpu: async (): Promise<void> => {
+    cpuAtReset = sampleCpu();
+  },
   /** The average number of busy cores since `resetCpu`. */
   coresUsed: async (): Promise<number> => coresUsedSince(cpuAtReset),
   /** The CPU time of all threads since `resetCpu`. */

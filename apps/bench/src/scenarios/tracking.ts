@@ -58,9 +58,15 @@ const idioms: Record<string, (state: Rows, id: number) => void> = {
     const lastId = rows.length - 1;
     (rows.find((row) => row.id === lastId) as { n: number }).n += 1;
   },
-  filter: (state, id) => void (state.rows = state.rows.filter((row) => row.id !== id)),
-  spread: (state, id) => void (state.rows = [...state.rows, { id, n: 0 }]),
-  slice: (state) => void (state.rows = state.rows.slice(-state.rows.length)),
+  filter: (state, id) => {
+    state.rows = state.rows.filter((row) => row.id !== id);
+  },
+  spread: (state, id) => {
+    state.rows = [...state.rows, { id, n: 0 }];
+  },
+  slice: (state) => {
+    state.rows = state.rows.slice(-state.rows.length);
+  },
 };
 
 function heapBytes(): number {
@@ -85,7 +91,13 @@ function startMachine<S>(state: () => S) {
   const machine: MachineInstance = definition.create();
   const bareCall = machine.codec.encodeCommand({ name: 'run' });
   let failures = 0;
-  const results = { isWanted: () => false, push() {}, recordError: () => void (failures += 1) };
+  const results = {
+    isWanted: () => false,
+    push() {},
+    recordError: () => {
+      failures += 1;
+    },
+  };
   let slot = 0;
   return {
     checkSucceeded(): void {

@@ -251,7 +251,8 @@ export class Waiters implements WaiterListener {
     if (this.#update !== undefined || this.#replica.ended.aborted) return;
     if (this.#isOverdue) {
       this.#stopYielding();
-      return void this.#proposeUpdate(headerFlags.isUrgent | headerFlags.isOverdue);
+      void this.#proposeUpdate(headerFlags.isUrgent | headerFlags.isOverdue);
+      return;
     }
     const { waiters } = this.#machine.keyspace;
     const canServe = isReady && waiters.hasServable(registration);

@@ -156,7 +156,10 @@ export class WaiterExecutor {
     const failure = waiter.request.errorFor?.(keyspace.find(key)?.value);
     const refusal = failure === undefined ? this.#tryCharge(command, args) : undefined;
     // Let the waiter keep its place. Its server proposes another bundle while the queue is ready.
-    if (refusal?.refusal === 'busy') return void (this.#mayServe = false);
+    if (refusal?.refusal === 'busy') {
+      this.#mayServe = false;
+      return;
+    }
     keyspace.waiters.remove(registration, waiter.id);
     const reply = keyspace.waiters.listener?.onServing(registration, waiter.id) ?? nullReplySink;
     if (failure !== undefined) return reply.error(failure);

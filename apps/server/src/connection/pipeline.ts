@@ -398,7 +398,10 @@ export class Pipeline implements ResultListener, Retrier {
 
   #executeReads(run: ReadRun, hasTurn = false): void {
     const [lane, output] = [this.#lane, this.#output];
-    if (hasTurn ? lane.isSliceOver : lane.mustWait) return void this.#deferReads(run);
+    if (hasTurn ? lane.isSliceOver : lane.mustWait) {
+      void this.#deferReads(run);
+      return;
+    }
     const startMs = lane.clock.nowMs();
     const { reply } = output;
     const { bytes } = run.bundle;
@@ -421,7 +424,10 @@ export class Pipeline implements ResultListener, Retrier {
     if (needsTime) return this.#refreshTime(run);
     if (run.complete && execReply) return this.#completeExec(run.complete, execReply);
     if (run.offset === bytes.length) return this.#finishRun();
-    if (!output.isFull) return void this.#deferReads(run);
+    if (!output.isFull) {
+      void this.#deferReads(run);
+      return;
+    }
     this.#state = 'reads-paused';
     this.onWaiting();
   }

@@ -56,7 +56,9 @@ export class EntryTable {
   clear(): () => void {
     const before = [this.#shards, this.#viewsOpenedAtCopy, this.#size] as const;
     [this.#shards, this.#viewsOpenedAtCopy, this.#size] = [[], [], 0];
-    return () => void ([this.#shards, this.#viewsOpenedAtCopy, this.#size] = before);
+    return () => {
+      [this.#shards, this.#viewsOpenedAtCopy, this.#size] = before;
+    };
   }
 
   /** Opens a view that yields the current shards, and releases each shard after yielding it. */

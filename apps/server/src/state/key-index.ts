@@ -41,6 +41,8 @@ export class KeyIndex {
   clear(): () => void {
     const before = this.#entries;
     this.#entries = new NameIndex(this.#primarySizeMax);
-    return () => void (this.#entries = before);
+    return () => {
+      this.#entries = before;
+    };
   }
 }

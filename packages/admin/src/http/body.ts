@@ -42,7 +42,10 @@ function readBytes(request: IncomingMessage): Promise<Buffer> {
     }, bodyTimeoutMs);
     request.on('data', (chunk: Buffer | string) => {
       bytes += chunk.length;
-      if (bytes <= bodyBytesMax) return void chunks.push(Buffer.from(chunk));
+      if (bytes <= bodyBytesMax) {
+        chunks.push(Buffer.from(chunk));
+        return;
+      }
       request.pause();
       reject(tooLarge());
     });

@@ -56,7 +56,8 @@ export class Scenario {
       case 'campaign':
         return cluster.step(id, { kind: 'campaign' });
       case 'read':
-        return void cluster.read(id);
+        cluster.read(id);
+        return;
       case 'save':
         return this.#save(cluster.node(id));
       case 'wipe':

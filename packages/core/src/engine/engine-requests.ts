@@ -29,7 +29,9 @@ export function createCalls(components: EngineComponents): EngineCalls {
     setElectionPolicy: (policy) => election.setPolicy(policy),
     awaitTakeoverRequest: () => election.awaitTakeoverRequest(),
     setUserData: async (values) => void Object.assign(userData, values),
-    setMetadata: async (metadata) => void (responder.metadata = metadata),
+    setMetadata: async (metadata) => {
+      responder.metadata = metadata;
+    },
     sendReport: async (to, message) => (lifecycle.isStopped ? undefined : send(to, message)),
     setHeapReport: async (report, isUrgent) => {
       heapRelay.ownReport = report;

@@ -165,15 +165,19 @@ export class MultiPaxos implements Protocol {
       case 'slow-execution':
         return this.#onSlowExecution(input.tookMs, nowMs);
       case 'storage':
-        return void (this.#isDiskFull = input.isDiskFull);
+        this.#isDiskFull = input.isDiskFull;
+        return;
       case 'log-stall':
-        return void (this.willingness.isLogStalled = input.isLogStalled);
+        this.willingness.isLogStalled = input.isLogStalled;
+        return;
       case 'policy':
         return this.#onPolicy(input.policy, nowMs);
       case 'clock-skew':
-        return void (this.#skewedMembers = input.skewed);
+        this.#skewedMembers = input.skewed;
+        return;
       case 'rollback-check-passed': // Peers confirmed that our log is not an outdated copy.
-        return void (this.#isVoter = isVoter(this.membership, this.#settings));
+        this.#isVoter = isVoter(this.membership, this.#settings);
+        return;
       case 'suspended': // The host slept, so the lease may have expired unnoticed.
         return this.proposer.reads?.lease.relinquish();
       case 'woken': // Ticks have resumed after the group paused its heartbeats.
@@ -187,7 +191,8 @@ export class MultiPaxos implements Protocol {
       case 'transfer':
         return this.#onTransfer(input, nowMs);
       case 'closing':
-        return void (this.willingness.isClosing = true);
+        this.willingness.isClosing = true;
+        return;
       case 'connection':
         return this.#onConnection(input, nowMs);
       case 'loading':

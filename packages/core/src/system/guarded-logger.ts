@@ -9,7 +9,10 @@ export function callGuarded(
 ): void {
   try {
     const result = run() as Partial<PromiseLike<unknown>> | undefined;
-    if (typeof result?.then === 'function') return void result.then(onSuccess, onFailure);
+    if (typeof result?.then === 'function') {
+      void result.then(onSuccess, onFailure);
+      return;
+    }
   } catch (error) {
     return onFailure(error);
   }

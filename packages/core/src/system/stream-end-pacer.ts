@@ -40,8 +40,10 @@ export class StreamEndPacer {
 
   #schedule(resume: () => void): void {
     if (this.#pausesSinceClose <= 1) return this.#clock.defer(resume);
-    if (this.#pausesSinceClose > keptAliveDelaysMax)
-      return void realTimers.setTimeout(resume, reopenDelayMs).unref();
+    if (this.#pausesSinceClose > keptAliveDelaysMax) {
+      realTimers.setTimeout(resume, reopenDelayMs).unref();
+      return;
+    }
     const cancel = this.#clock.everyMs(reopenDelayMs, () => {
       cancel();
       resume();

@@ -96,7 +96,10 @@ export class WorkerHandle {
 
   onMessage(response: MessageFromEngine): void {
     if (response.kind === 'opened') return this.#onOpened(response);
-    if (response.kind === 'find-snapshot-slot') return void this.#sendSnapshotSlot(response.group);
+    if (response.kind === 'find-snapshot-slot') {
+      void this.#sendSnapshotSlot(response.group);
+      return;
+    }
     if (response.kind === 'checksum') return this.#onChecksum?.(response.checksum);
     if (response.kind === 'replayed') return this.#onReplayed();
     if (response.kind === 'running') {

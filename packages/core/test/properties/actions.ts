@@ -98,15 +98,18 @@ export class ActionRunner {
       case 'campaign':
       case 'turn-end':
         cluster.trace.push(`${action.id} ${action.kind}`);
-        return void cluster.step(action.id, { kind: action.kind });
+        cluster.step(action.id, { kind: action.kind });
+        return;
       case 'propose':
-        return void this.propose(action.id, action.isStop);
+        this.propose(action.id, action.isStop);
+        return;
       case 'executed':
         return this.reportExecuted(action.id, action.lag);
       case 'tick':
         cluster.nowMs += action.ms;
         cluster.trace.push(`${action.id} tick at ${cluster.nowMs}`);
-        return void cluster.step(action.id, { kind: 'tick' });
+        cluster.step(action.id, { kind: 'tick' });
+        return;
       case 'crash': {
         const losesVote = action.losesVote && action.id === this.#profile.losesVotesOf;
         return cluster.crash(action.id, action.writesKept, losesVote);

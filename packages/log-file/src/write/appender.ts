@@ -271,7 +271,10 @@ export class Appender {
       this.#advance();
     };
     this.#isProbing = true;
-    if (isSegmentFull) return void this.#context.rewriteEndMarker().then(onEnded);
+    if (isSegmentFull) {
+      void this.#context.rewriteEndMarker().then(onEnded);
+      return;
+    }
     this.#standby.zeroFirstBlock();
     this.#context.writer.write(this.#standby.index, blockBytes, this.#rotator.fd, start, onEnded);
   }

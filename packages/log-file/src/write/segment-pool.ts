@@ -203,7 +203,10 @@ export class SegmentPool {
     const retry = (): void => this.acquire(bytesMin, done);
     const neededBytes = Math.max(bytesMin, this.#segmentBytesMin);
     const needsRecycledFile = this.#renamingBytes > 0 && neededBytes > this.#unclaimedQuotaBytes;
-    if (this.#isPreallocating || needsRecycledFile) return void (this.#waitingAcquire = retry);
+    if (this.#isPreallocating || needsRecycledFile) {
+      this.#waitingAcquire = retry;
+      return;
+    }
     // Use the headroom if necessary, because the append may be part of an election.
     const allocatableBytes = () => this.#allocatableBytes(noHeadroom, this.#unclaimedQuotaBytes);
     const regularBytes = Math.min(this.preferredSegmentBytes, allocatableBytes());

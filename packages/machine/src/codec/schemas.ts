@@ -288,7 +288,9 @@ function runInTime(
   try {
     while (attempts > 0 && timeout <= timeoutMsMax) {
       const run = prepare();
-      context['run'] = () => void (result = { value: run() });
+      context['run'] = () => {
+        result = { value: run() };
+      };
       let usageBefore: NodeJS.CpuUsage | undefined;
       try {
         runInterruptibly(schema, () => {

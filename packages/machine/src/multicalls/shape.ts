@@ -45,7 +45,10 @@ export class Shape {
 
   #parse(): Node | undefined {
     const tokens = this.#tokens;
-    if (tokens[this.#position++] !== null) return void this.#leafPositions.push(this.#position - 1);
+    if (tokens[this.#position++] !== null) {
+      this.#leafPositions.push(this.#position - 1);
+      return;
+    }
     const tag = tokens[this.#position++] as number;
     const node: Node = { tag, names: [], children: [] };
     if (tag < tags.date) return node;

@@ -168,8 +168,14 @@ export class ArrayView extends ProxyView {
     const needsUndo = this.#beginWrite(index < length ? 1 : 0, 1);
     owner.addToChecksum(index);
     if (!needsUndo) return;
-    if (index >= length) owner.undoSteps.push(() => void (data.length = length));
-    else if (index in data) owner.undoSteps.push(() => void (data[index] = old));
+    if (index >= length)
+      owner.undoSteps.push(() => {
+        data.length = length;
+      });
+    else if (index in data)
+      owner.undoSteps.push(() => {
+        data[index] = old;
+      });
     else owner.undoSteps.push(() => void Reflect.deleteProperty(data, index));
   }
 
@@ -184,7 +190,10 @@ export class ArrayView extends ProxyView {
     const next = Number(value); // A `valueOf` can change the length.
     const { length } = data;
     if (next >>> 0 !== next) throw new RangeError('Invalid array length');
-    if (next <= length) return void this.replace(next, length - next, [], /* isWanted */ false);
+    if (next <= length) {
+      this.replace(next, length - next, [], /* isWanted */ false);
+      return;
+    }
     this.#checkMayHaveHoles(next);
     this.#beginElementWrite(length);
     owner.addToChecksum(`length ${next}`);

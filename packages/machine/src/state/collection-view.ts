@@ -106,7 +106,9 @@ export class CollectionView extends View {
     const { cell, owner, table } = this;
     owner.beginWrite(this, allKeys);
     cell.data = createTable(cell.tag);
-    owner.undoSteps.push(() => void (cell.data = table));
+    owner.undoSteps.push(() => {
+      cell.data = table;
+    });
   }
 
   override readInto({ items }: Contents): void {

@@ -123,7 +123,9 @@ export class ObjectView extends ProxyView {
     const old = exists ? data[key] : deleted;
     if (exists) {
       data[key] = item;
-      owner.undoSteps.push(() => void (data[key] = old));
+      owner.undoSteps.push(() => {
+        data[key] = old;
+      });
     } else {
       setProperty(data, key, item);
       owner.undoSteps.push(() => void delete data[key]);
@@ -133,7 +135,10 @@ export class ObjectView extends ProxyView {
   }
 
   addLateKey(data: Fields, key: string): void {
-    if (this.lateKeys !== undefined) return void this.lateKeys.set(key, true);
+    if (this.lateKeys !== undefined) {
+      this.lateKeys.set(key, true);
+      return;
+    }
     const keys = (this.lateKeys = new SeededMap<string, true>().set(key, true));
     this.owner.undoSteps.push(() => (this.lateKeys = undefined));
     this.owner.commitSteps.push(() => {
@@ -154,7 +159,9 @@ export class ObjectView extends ProxyView {
     this.owner.addToChecksum(deleted);
     data[key] = deleted;
     this.lateKeys?.delete(key);
-    this.owner.undoSteps.push(() => void (data[key] = old));
+    this.owner.undoSteps.push(() => {
+      data[key] = old;
+    });
     this.owner.commitSteps.push(() => void (data[key] === deleted && delete data[key]));
     this.owner.onRemoved(old);
     return true;

@@ -348,7 +348,9 @@ export class Tracker implements Transactions, ViewOwner {
     } else {
       if (hasItems(contents, [tag === tags.date ? old : bytesOf(old as object)])) return;
       this.#announceWrite(draft, allKeys, costBytes.write);
-      this.undoSteps.push(() => void (cell.data = old));
+      this.undoSteps.push(() => {
+        cell.data = old;
+      });
       this.#leavesChecksum = (this.#leavesChecksum + mixLeaf(draft.id, name, items[0])) | 0;
     }
     cell.data = createData(draft, contents);

@@ -60,7 +60,9 @@ export class SlotExecutor {
     machine.work.listener = {
       onEffectAdded() {},
       onLoaded() {},
-      onFailed: (item, cause) => void (this.#setAsideError ??= setAsideError(item, cause)),
+      onFailed: (item, cause) => {
+        this.#setAsideError ??= setAsideError(item, cause);
+      },
     };
   }
 
@@ -119,7 +121,9 @@ export class SlotExecutor {
       { ...context, ...commands, count: command === undefined ? 0 : 1 },
       {
         isWanted: () => true,
-        push: (pushed, error) => void (result = { bytes: new Uint8Array(pushed), error }),
+        push: (pushed, error) => {
+          result = { bytes: new Uint8Array(pushed), error };
+        },
         recordError() {},
       },
     );

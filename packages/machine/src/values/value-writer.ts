@@ -136,7 +136,10 @@ export class ValueWriter {
   #writeObject(object: object): void {
     const { tokens } = this;
     const number = this.#source.numberOf(object);
-    if (number !== undefined) return void tokens.push(null, tags.reference, number);
+    if (number !== undefined) {
+      tokens.push(null, tags.reference, number);
+      return;
+    }
     if (this.#isArgument && this.#stack.length >= argumentDepthMax) this.#fail(tooDeepProblem);
     const contents = this.#source.registerAndRead(object, this.#objectCount);
     this.#objectCount += 1;
@@ -147,10 +150,14 @@ export class ValueWriter {
     if (problem !== undefined) this.#fail(problem);
     if (this.#isArgument) this.#surcharge += surchargeOf(tag, items.length);
     tokens.push(null, tag);
-    if (tag === tags.date) return void tokens.push(Number.isNaN(items[0]) ? null : items[0]);
+    if (tag === tags.date) {
+      tokens.push(Number.isNaN(items[0]) ? null : items[0]);
+      return;
+    }
     if (tag === tags.binary) {
       this.weight += (items[0] as Uint8Array).length;
-      return void tokens.push(name, items[0]);
+      tokens.push(name, items[0]);
+      return;
     }
     tokens.push(items.length);
     if (items.length > 0)

@@ -258,7 +258,8 @@ export class LeaderEffectRunner implements EffectRunner {
     const replica = this.#replica;
     while (isNeeded() && !replica.ended.aborted) {
       try {
-        return void (await replica.barrier('linearizable'));
+        await replica.barrier('linearizable');
+        return;
       } catch {
         await pause(this.#clock, replica.ended);
       }

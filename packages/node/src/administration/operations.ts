@@ -241,7 +241,9 @@ async function changeMembers(
 ) {
   if (typeof force !== 'boolean')
     throw new InvalidOptionError('force', `expected true or false, got ${describeValue(force)}`);
-  const onProgress = (lagging: readonly LaggingMember[]): void => void (progress.lagging = lagging);
+  const onProgress = (lagging: readonly LaggingMember[]): void => {
+    progress.lagging = lagging;
+  };
   try {
     const result = await node.members.change(change, { force, role, timeoutMs, onProgress });
     return { ...result, members: node.members.list().map(({ id }) => id) };

@@ -192,7 +192,8 @@ export class OwnAddressUpdater {
   async #catchUp(): Promise<void> {
     for (;;) {
       try {
-        return void (await this.#replica.barrier('linearizable'));
+        await this.#replica.barrier('linearizable');
+        return;
       } catch {
         await this.#sleep(retryDelayMsMin);
       }

@@ -59,7 +59,9 @@ async function isEmpty(factory: Factory<LogStore>, context: OpenContext): Promis
   let recordCount = 0;
   try {
     log = await factory.open(context);
-    await log.recover(() => void (recordCount += 1));
+    await log.recover(() => {
+      recordCount += 1;
+    });
     return recordCount === 0;
   } catch (error) {
     // Treat a corrupt log as not empty. The replica may be able to repair it with a snapshot.

@@ -101,7 +101,9 @@ function createStore(file?: TopicFile): Store & TopicState {
   const store: Store & TopicState = {
     ...contents,
     open: () => contents.position,
-    begin: () => void (savepoint = copyOfState(store)),
+    begin: () => {
+      savepoint = copyOfState(store);
+    },
     release() {},
     rollBack: () => void Object.assign(store, savepoint),
     isStoreFault: () => false,

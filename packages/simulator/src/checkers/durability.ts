@@ -150,7 +150,10 @@ export class DurabilityChecker {
     for (const sentBase of bases) if (sentBase <= through + 1) base = Math.max(base, sentBase);
     const highest = this.#highest2bs.get(from) ?? { ballot, through: base - 1 };
     if (!sameBallot(highest.ballot, ballot)) Object.assign(highest, { ballot, through: base - 1 });
-    if (through <= highest.through) return void this.#highest2bs.set(from, highest);
+    if (through <= highest.through) {
+      this.#highest2bs.set(from, highest);
+      return;
+    }
     const snapshotSlot = Math.max(0, ...data.durableSnapshotSlots);
     for (
       let slot = Math.max(snapshotSlot, highest.through, base - 1) + 1;

@@ -98,7 +98,8 @@ export class SnapshotChecker {
         if (injectedDeviationOf(process.stateMachine) !== undefined) {
           // An injected fault has made this replica diverge, so the state may be wrong. Exempt it
           // from the checks, both now and when a replica loads it.
-          return void this.#divergedChecksums.add(summary.stateChecksum);
+          this.#divergedChecksums.add(summary.stateChecksum);
+          return;
         }
         if (event === 'saved') return this.#onSaved(process.id, summary);
         if (this.#divergedChecksums.has(summary.stateChecksum)) return;

@@ -90,7 +90,8 @@ export class WastedBytesChecker {
     const dropped = this.#droppedFramesOf(to);
     if (dropped > (this.#lastDropCounts.get(name) ?? 0)) {
       this.#lastDropCounts.set(name, dropped);
-      return void this.#links.delete(name);
+      this.#links.delete(name);
+      return;
     }
     const problem = `only ${distinctBytes} of ${sentBytes} bytes of values are distinct`;
     const last = `the last frame has channel ${bytes[channelOffset]} and kind ${bytes[kindOffset]}`;

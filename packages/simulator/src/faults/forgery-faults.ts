@@ -56,8 +56,10 @@ export class ForgeryFaults {
     if (this.#context.faultProfile.forgery === 0) return;
     const attack = this.#attack;
     // Remember ordinary traffic. Check only the frames that the victim sends to the attacker.
-    if (attack?.attacker.id !== to || attack.victim.id !== from)
-      return void this.#recordedFrames.set(codeOfFrame(frame), Uint8Array.from(frame));
+    if (attack?.attacker.id !== to || attack.victim.id !== from) {
+      this.#recordedFrames.set(codeOfFrame(frame), Uint8Array.from(frame));
+      return;
+    }
     if (attack.attacker === stranger) return checkFrameToStranger(from, frame);
     // Skip the check if the removed member may have been added again since the attack began.
     if (!isDialedBy(attack.victim, to) && this.#configurations().at(-1) === attack.membership)

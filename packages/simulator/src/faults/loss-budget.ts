@@ -43,7 +43,9 @@ export class LossBudget {
   /** Forbids all losses until the returned function is called. */
   forbidLosses(): () => void {
     this.#prohibitions += 1;
-    return () => void (this.#prohibitions -= 1);
+    return () => {
+      this.#prohibitions -= 1;
+    };
   }
 
   get areLossesForbidden(): boolean {

@@ -107,7 +107,11 @@ export class NeedlessRepairs {
     const options = { interruptPercent: 0, random: this.#random };
     const { error, value } = await runTool(context, process, options, async () => {
       const machine = new SimMachine({ id, version, hasStore, onDeviation() {} });
-      const stateMachine = Object.assign(machine, { slotSkipped: () => void (hasSkipped = true) });
+      const stateMachine = Object.assign(machine, {
+        slotSkipped: () => {
+          hasSkipped = true;
+        },
+      });
       const log = await openSurvivorLog(logDirectory, { group: groupName });
       return replay({ stateMachine, log, snapshots: data.snapshotDirectory, skip: [slot] });
     }).catch(ignoreDiskFault);

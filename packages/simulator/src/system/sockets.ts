@@ -115,7 +115,10 @@ export class SimSocket extends Duplex implements KernelObject, TcpEvents {
     address: string,
   ): void {
     if (this.destroyed) return;
-    if (server === undefined) return void this.destroy(systemError(refusal, 'connect', address));
+    if (server === undefined) {
+      this.destroy(systemError(refusal, 'connect', address));
+      return;
+    }
     const { dialer, listener } = new TcpConnection(this.#process, server.process, port);
     this.attach(dialer);
     server.accept(listener);
@@ -198,7 +201,10 @@ export class SimSocket extends Duplex implements KernelObject, TcpEvents {
   }
 
   override _final(done: Callback): void {
-    if (this.#end === undefined) return void this.once('connect', () => this._final(done));
+    if (this.#end === undefined) {
+      this.once('connect', () => this._final(done));
+      return;
+    }
     this.#end.write(null);
     done();
   }
@@ -240,7 +246,8 @@ export class SimServer extends EventEmitter implements KernelObject, TcpListener
         if (lookupError !== null) throw lookupError;
         this.#bind(typeof address === 'string' ? address : { host: ip, port: address.port });
       } catch (error) {
-        return void this.emit('error', error);
+        this.emit('error', error);
+        return;
       }
       onListening();
     };

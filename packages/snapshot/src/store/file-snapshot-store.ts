@@ -179,7 +179,9 @@ export class FileSnapshotStore implements SnapshotStore {
     this.#draftCount += 1;
     this.#writtenSlots.save = descriptor.slot;
     const file = draftPath(this.#directory, this.#draftCount);
-    const onClosed = (): void => void (this.#saveWriter = undefined);
+    const onClosed = (): void => {
+      this.#saveWriter = undefined;
+    };
     const options = { ...this.#writerOptions(descriptor, file), onClosed };
     const writer = await this.#openWriter(options, async () => false); // A save never resumes.
     this.#saveWriter = writer;
@@ -192,7 +194,9 @@ export class FileSnapshotStore implements SnapshotStore {
     this.#copyWriter = 'opening';
     this.#writtenSlots.copy = meta.slot;
     const file = copyPath(this.#directory, meta);
-    const onClosed = (): void => void (this.#copyWriter = undefined);
+    const onClosed = (): void => {
+      this.#copyWriter = undefined;
+    };
     const { layout, membership, slot } = meta;
     const options: SnapshotWriterOptions = {
       ...this.#writerOptions({ slot, membership, layout }, file),

@@ -92,7 +92,10 @@ export class TlsHandshakes {
     if (!this.#pending.has(entry)) return;
     const { socket } = entry;
     const bytes = socket.read() as Buffer | null;
-    if (bytes === null) return void socket.destroy(); // The other end has closed.
+    if (bytes === null) {
+      socket.destroy();
+      return;
+    } // The other end has closed.
     socket.unshift(bytes);
     if (bytes[0] === tlsFirstByte) this.#startTls(entry);
     // Wait until Node has processed the removal of our `readable` listener, which blocks `data`

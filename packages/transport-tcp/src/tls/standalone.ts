@@ -98,7 +98,10 @@ export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
     for (const part of [time, tls, handshakes]) part.tick();
   }, tickMs).unref();
   const refuse = (socket: ReadySocket, reply: string): void => {
-    if (refused.size >= limits.handshakesMax) return void socket.destroy();
+    if (refused.size >= limits.handshakesMax) {
+      socket.destroy();
+      return;
+    }
     refused.add(socket);
     socket.once('close', () => refused.delete(socket));
     // Drain the input. Closing with unread data would reset the connection and could lose the

@@ -74,7 +74,11 @@ export function shopNodeFunctions({ dataDir, id, members }: MemberSetup) {
   };
   const started = (async () => {
     const options = { id, members, dataDir, logger: { ...logger, info }, allowPlaintext: true };
-    const effects = { receipt: async () => void (counts.receipts += 1) };
+    const effects = {
+      receipt: async () => {
+        counts.receipts += 1;
+      },
+    };
     const node = await startNode({ machine: shop, effects, ...options });
     if (id === 1) await node.createGroup();
     await node.queries.balance('', { timeoutMs: 120_000 });

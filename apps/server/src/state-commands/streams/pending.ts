@@ -173,7 +173,10 @@ class Claim {
     const { deliveredAtMs, deliveryCount, idleMsMin, isForced, repliesWithIds } = this.#options;
     this.#call.charge(2 * streamStepsTo.lookUp);
     const entry = this.#target.stream.find(id);
-    if (entry === undefined) return void (stored && this.dropped.add(stored));
+    if (entry === undefined) {
+      stored && this.dropped.add(stored);
+      return;
+    }
     const pending = this.#added.get(id) ?? stored;
     if (pending === undefined ? !isForced : idleMsOf(this.#call, pending) < idleMsMin) return;
     this.#call.charge(streamStepsTo.changePending + streamStepsTo.visit);

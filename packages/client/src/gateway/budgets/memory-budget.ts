@@ -216,7 +216,9 @@ export class MemoryBudget {
       isOverShare: () =>
         this.isOverHalfUsed && this.#blamedBytesOf(account) > this.#shareOf(account),
       update: () => this.#update(account),
-      onProgress: () => void (account.progressAt = ++this.#updates),
+      onProgress: () => {
+        account.progressAt = ++this.#updates;
+      },
       close: () => this.#close(account),
     };
   }

@@ -136,7 +136,9 @@ export class ConnectionQueries {
         [hasTurn, mayRead] = [true, false];
       } else if (!mayRead) {
         // This waits while a snapshot loads, and fails if the replica has diverged or stopped.
-        const onFailed = (error: unknown): void => void (request.failure ??= { error });
+        const onFailed = (error: unknown): void => {
+          request.failure ??= { error };
+        };
         await replica.barrier('local', { timeoutMs: request.timeoutMs }).then(undefined, onFailed);
         mayRead = true;
       } else {

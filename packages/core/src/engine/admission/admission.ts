@@ -192,7 +192,10 @@ export class Admission {
     const { latestConfigNumber, membership } = this.#tracker;
     if (envelope.configuration <= latestConfigNumber || envelope.group === noGroup) return;
     if (membership.number > 0 && envelope.group !== membership.group) return;
-    if (isAllowed(trustedSourceClasses, classes)) return void this.#peersAhead.add(from);
+    if (isAllowed(trustedSourceClasses, classes)) {
+      this.#peersAhead.add(from);
+      return;
+    }
     if (classes.has('seed')) return;
     const atMs = this.#deps.clock.nowMs();
     this.#claim = { peer: from, sinceMs: this.#claim?.sinceMs ?? atMs, atMs };

@@ -101,7 +101,10 @@ export class DivergenceMonitor implements Component {
 
   onOwnDigest(effect: Effect & { kind: 'hashing' | 'state-digest' }): void {
     const { clock, ownDigests, poller } = this.#deps;
-    if (effect.kind === 'hashing') return void (ownDigests.hashingSlot = effect.slot);
+    if (effect.kind === 'hashing') {
+      ownDigests.hashingSlot = effect.slot;
+      return;
+    }
     this.#digestPolicy = effect;
     ownDigests.add(effect);
     poller.requestAll();

@@ -182,7 +182,10 @@ export class LinkMonitor implements LinkView {
   }
 
   #onEcho(link: Link, { route, sentAtMs }: LinkProbe, nowMs: number): void {
-    if (route === 'delivery') return void (link.shared.echoedAtMs = nowMs);
+    if (route === 'delivery') {
+      link.shared.echoedAtMs = nowMs;
+      return;
+    }
     if (route === 'votes') {
       link.echoedProbeSentAtMs = sentAtMs;
       link.roundTripMs = nowMs - sentAtMs;

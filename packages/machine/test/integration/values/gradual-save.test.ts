@@ -131,7 +131,10 @@ function checkSteps(seed: number, steps: readonly Step[], stepWeight?: number): 
   const advance = (open: OpenSave | undefined): void => {
     const part = open?.parts.next();
     if (open === undefined || part === undefined) return;
-    if (part.done !== true) return void open.written.push(part.value);
+    if (part.done !== true) {
+      open.written.push(part.value);
+      return;
+    }
     saves.splice(saves.indexOf(open), 1);
     const bytes = Buffer.concat(open.written);
     assert.equal(describeValue((load(bytes) as Root).top), open.description);
