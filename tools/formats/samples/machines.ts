@@ -77,8 +77,9 @@ function workSamples(): Samples {
         extraTimers: 3,
         memoryBytesMax: 2 ** 30,
         blocks: [
-          { kind: 'call', name: 'add', slot: 7, digests: ['a', 'b'], isNarrowed: true },
-          { kind: 'timer', name: 'add', slot: 7, digests: [], isNarrowed: false },
+          { kind: 'call', name: 'add', slot: 7, timeMs: 9, digests: ['a', 'b'], isNarrowed: true },
+          { kind: 'timer', name: 'add', slot: 7, timeMs: 9, digests: [], isNarrowed: false },
+          { kind: 'overrun', name: 'add', slot: 8, timeMs: 10, digests: ['c'], isNarrowed: true },
         ],
       }),
       timer: encodeItem({ kind: 'timer', isRelative: true }),

@@ -18,6 +18,8 @@ import { MulticallResults } from '../multicalls/multicall-results.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
 import type { MachineParts, MachineReleases } from '../releases/machine-releases.ts';
 import { packTokensIntoScratch } from '../values/tokens.ts';
+import type { Blocklist } from '../work/blocklist.ts';
+import { Overruns } from '../work/overruns.ts';
 import { type PendingWork, sessionHook } from '../work/pending-work.ts';
 import type { Origin } from '../work/staged-work.ts';
 import { TimerRunner } from '../work/timer-runner.ts';
@@ -43,7 +45,9 @@ const emptyBytes = new Uint8Array(0);
 export class CommandRunner {
   readonly timers: TimerRunner;
   readonly #active: ActiveRelease;
+  readonly #blocklist: Blocklist;
   readonly #codec: MachineCodec;
+  readonly #overruns: Overruns;
   readonly #releases: MachineReleases;
   readonly #transactions: TransactionRunner;
   readonly #validated: ValidatedCommands;
@@ -52,18 +56,21 @@ export class CommandRunner {
   /** How many calls have run, and how many sessions have ended, in the current slot. */
   callCount = 0;
   #endedSessionCount = 0;
-  /** These two are set for each slot, and keep the cost of a call low. */
-  #hasBlocks = false;
+  /** The `callCount` at the start of the current command. */
+  #commandOffset = 0;
+  /** This is reset for each slot, and keeps the cost of a call low. */
   #lastHandler: Handler | undefined;
 
   constructor(parts: MachineParts, releases: MachineReleases, validated: ValidatedCommands) {
     const active = (this.#active = parts.active);
+    this.#blocklist = parts.work.blocklist;
     this.#codec = parts.codec;
+    this.#overruns = new Overruns(parts.work);
     this.#releases = releases;
     this.#transactions = parts.transactions;
     this.#validated = validated;
     this.#work = parts.work;
-    this.timers = new TimerRunner(parts.work, parts.transactions, {
+    this.timers = new TimerRunner(parts.work, parts.transactions, this.#overruns, {
       command: (state, { args, name }, batch) =>
         checkSynchronous(name, this.#runCommand(active.commands.get(name), state, args, batch)),
       sessionEnded: (state, session, slot) => this.#callSessionEnded(state, session, slot),
@@ -72,7 +79,6 @@ export class CommandRunner {
 
   execute(batch: Batch, results: BatchResults): void {
     this.callCount = this.#endedSessionCount = 0;
-    this.#hasBlocks = this.#work.blocklist.blocks.length > 0;
     this.#lastHandler = undefined;
     this.#meter.beginSlot(batch.memoryBytesMax);
     if (this.#active.isChosen) this.timers.runDue(batch);
@@ -81,7 +87,7 @@ export class CommandRunner {
   }
 
   /** Blocks the calls in the commands of a skipped slot. */
-  block(commands: readonly Uint8Array[], { slot }: SlotContext): void {
+  block(commands: readonly Uint8Array[], slot: SlotContext): void {
     for (const command of commands) {
       let calls: Invocation[];
       try {
@@ -100,6 +106,7 @@ export class CommandRunner {
   }
 
   #executeCommand(batch: Batch, i: number, results: BatchResults): void {
+    this.#commandOffset = this.callCount;
     let decoded: Invocation | CoalescedCalls | Report;
     try {
       decoded = this.#decodeCommand(batch.bytes, batch.start(i), batch.end(i));
@@ -190,7 +197,8 @@ export class CommandRunner {
     results: BatchResults,
     origin: Origin = 'call',
   ) {
-    if (this.#hasBlocks && this.#tryRefuseBlocked(handler, args, results)) return callFailed;
+    if (this.#blocklist.blocks.length > 0 && this.#tryRefuseBlocked(handler, args, results))
+      return callFailed;
     if (this.#meter.isRefused(handler)) {
       this.callCount += 1;
       pushResultsFull(batch, this.#codec, results);
@@ -209,6 +217,7 @@ export class CommandRunner {
       // Encode an ApplicationError first, because its data may be a part of the state.
       const refusal = this.#encodeApplicationError(handler, exception, results.isWanted(i));
       this.#transactions.rollBack(thrown);
+      this.#overruns.onFailed(exception, batch, () => this.#decodeLastCall(batch, i));
       const { fullBacklog } = this.#transactions.staged;
       if (fullBacklog !== undefined) pushBacklogFull(fullBacklog, this.#codec, results);
       else if (exception === slotFull) pushResultsFull(batch, this.#codec, results);
@@ -222,8 +231,18 @@ export class CommandRunner {
     }
   }
 
+  /** Decodes the call that has just run, which is in command `i`. */
+  #decodeLastCall(batch: Batch, i: number): Invocation {
+    const decoded = this.#codec.decodeAny(batch.bytes, batch.start(i), batch.end(i));
+    if (!Array.isArray(decoded)) return decoded as Invocation;
+    const calls = decoded.flatMap(({ label, values }) =>
+      values.map((args) => ({ name: label, args })),
+    );
+    return calls[this.callCount - 1 - this.#commandOffset] as Invocation;
+  }
+
   #tryRefuseBlocked({ name }: Handler, args: unknown, results: BatchResults): boolean {
-    const block = this.#work.blocklist.findForCall({ name, args });
+    const block = this.#blocklist.findForCall('call', { name, args });
     if (block === undefined) return false;
     this.callCount += 1;
     pushBlocked(block, this.#codec, results);
@@ -246,6 +265,8 @@ export class CommandRunner {
   #runCommand(handler: Handler, state: object, args: unknown, batch: Batch, i?: number): unknown {
     const offset = this.callCount;
     this.callCount += 1;
+    if (this.#blocklist.blocks.length > 0)
+      this.#overruns.throwIfBlocked({ name: handler.name, args }, batch);
     if (handler !== this.#lastHandler) {
       this.#lastHandler = handler;
       handler.lastSlot = batch.slot;
@@ -260,6 +281,7 @@ export class CommandRunner {
   }
 
   #callSessionEnded(state: object, session: SessionId, slot: SlotContext): void {
+    this.#overruns.throwIfBlocked({ name: sessionHook, args: session }, slot);
     const { definition } = this.#active;
     const context = createHookContext(slot, this.#transactions.staged.servicesOf(definition));
     this.#releases.lastSlots.set('the hook sessionEnded', slot.slot);

@@ -1,15 +1,21 @@
 /**
  * Keeps the calls and timers of a slot that an operator has skipped from stopping the group again
- * in a later slot. The list is replicated state, and a switch of releases clears it. See
+ * in a later slot, and those that have run out of steps from stalling it again and again, as a
+ * circuit breaker does. The list is replicated state, and a switch of releases clears it. See
  * docs/decisions/0017-skipped-slots.md.
  */
 import { createHash } from 'node:crypto';
-import type { Slot } from '@rsl/core';
+import type { Slot, SlotContext } from '@rsl/core';
 import type { Invocation } from '../definition/definition.ts';
 import { type Block, toPayload } from './work-item.ts';
 
 /** A command that was skipped with more distinct arguments stays blocked for all arguments. */
 const digestsMax = 256;
+
+/** How long the block of a handler lasts after its latest overrun. */
+const overrunBlockMs = 60_000;
+/** At this many overruns, the fault is hardly in the arguments, so all of them are blocked. */
+const overrunsMax = 10;
 
 function digestOf(args: unknown): string {
   try {
@@ -29,24 +35,38 @@ export class Blocklist {
   }
 
   /** Returns the block that refuses a call, if any. */
-  findForCall({ args, name }: Invocation): Block | undefined {
-    const block = this.find('call', name);
+  findForCall(kind: 'call' | 'overrun', { args, name }: Invocation): Block | undefined {
+    const block = this.find(kind, name);
     return block?.isNarrowed && !block.digests.includes(digestOf(args)) ? undefined : block;
   }
 
   /** Blocks every call of the command, until `narrowThrough` limits that to this argument. */
-  addCall({ args, name }: Invocation, slot: Slot): void {
+  addCall({ args, name }: Invocation, { slot, timeMs }: SlotContext): void {
     const old = this.find('call', name);
     const digest = digestOf(args);
     if (old?.digests.length === 0 || old?.digests.includes(digest)) return;
     // If a narrowed block has not prevented this skip, other arguments stop the group too.
     const staysWide = old?.isNarrowed || old?.digests.length === digestsMax;
     const digests = staysWide ? [] : [...(old?.digests ?? []), digest];
-    this.#put({ kind: 'call', name, slot, digests, isNarrowed: false });
+    this.#put({ kind: 'call', name, slot, timeMs, digests, isNarrowed: false });
   }
 
-  addTimer(name: string, slot: Slot): void {
-    this.#put({ kind: 'timer', name, slot, digests: [], isNarrowed: false });
+  addTimer(name: string, { slot, timeMs }: SlotContext): void {
+    this.#put({ kind: 'timer', name, slot, timeMs, digests: [], isNarrowed: false });
+  }
+
+  addOverrun({ args, name }: Invocation, { slot, timeMs }: SlotContext): void {
+    const digests = [...(this.find('overrun', name)?.digests ?? []), digestOf(args)];
+    const isNarrowed = digests.length < overrunsMax;
+    const block = { kind: 'overrun', name, slot, timeMs, isNarrowed } as const;
+    this.#put({ ...block, digests: isNarrowed ? digests : [] });
+  }
+
+  expireOverruns(timeMs: number): void {
+    // An operator can set the replicated time back.
+    for (const block of this.blocks)
+      if (block.kind === 'overrun' && Math.abs(timeMs - block.timeMs) >= overrunBlockMs)
+        this.remove('overrun', block.name);
   }
 
   #put(block: Block): void {

@@ -3,7 +3,7 @@
  * they failed. They are replicated state: every replica changes them in the same way in the same
  * slots, and snapshots contain them. See docs/decisions/0069-pending-work.md.
  */
-import type { Backlogs, SessionId, Slot } from '@rsl/core';
+import type { Backlogs, SessionId, SlotContext } from '@rsl/core';
 import { PriorityQueue } from '@rsl/scheduling';
 import type { AnyDefinition, Invocation } from '../definition/definition.ts';
 import { PrimitivePool } from '../values/primitive-pool.ts';
@@ -259,12 +259,22 @@ export class PendingWork {
   }
 
   /** Blocks the calls of a slot that an operator has skipped. */
-  blockCalls(calls: readonly Invocation[], slot: Slot): void {
+  blockCalls(calls: readonly Invocation[], slot: SlotContext): void {
     if (calls.length === 0) return;
     for (const call of calls) this.blocklist.addCall(call, slot);
-    // Use up an ID, because the header that holds the blocks is saved only once one has been used.
-    this.nextId = Math.max(2, this.nextId);
+    this.#keepHeader();
     this.listener?.onCallsBlocked?.();
+  }
+
+  /** Blocks a call that has run out of steps. */
+  blockOverrun(call: Invocation, slot: SlotContext): void {
+    this.blocklist.addOverrun(call, slot);
+    this.#keepHeader();
+  }
+
+  /** Uses up an ID, because the header that holds the blocks is saved only once one is used. */
+  #keepHeader(): void {
+    this.nextId = Math.max(2, this.nextId);
   }
 
   /** Applies an update from a report. Returns false if it does not apply to its item. */

@@ -8,6 +8,7 @@ import { errorCodeOf, isStoreFault } from '../execution/command-errors.ts';
 import type { Invocation } from '../definition/definition.ts';
 import { mixPrimitive } from '../state/checksum.ts';
 import type { TransactionRunner } from '../execution/transaction-runner.ts';
+import type { Overruns } from './overruns.ts';
 import { type PendingWork, sessionHook } from './pending-work.ts';
 import { payloadOf, type WorkFields, type WorkItem } from './work-item.ts';
 
@@ -31,9 +32,16 @@ const skippedError = (slot: Slot): RslError =>
 export class TimerRunner {
   readonly #work: PendingWork;
   readonly #transactions: TransactionRunner;
+  readonly #overruns: Overruns;
   readonly #handlers: TimerHandlers;
 
-  constructor(work: PendingWork, transactions: TransactionRunner, handlers: TimerHandlers) {
+  constructor(
+    work: PendingWork,
+    transactions: TransactionRunner,
+    overruns: Overruns,
+    handlers: TimerHandlers,
+  ) {
+    this.#overruns = overruns;
     this.#work = work;
     this.#transactions = transactions;
     this.#handlers = handlers;
@@ -87,6 +95,7 @@ export class TimerRunner {
 
   #onFailed(item: WorkFields, exception: unknown, slot: SlotContext): void {
     this.#transactions.addToChecksum(mixPrimitive(0, errorCodeOf(exception)));
+    this.#overruns.onFailed(exception, slot, () => ({ name: item.name, args: payloadOf(item) }));
     this.#setAside(item, exception, slot);
   }
 
@@ -104,7 +113,7 @@ export class TimerRunner {
     const error = skippedError(slot.slot);
     const setAside = (item: WorkFields): void => {
       this.#setAside(item, error, slot);
-      if (blocksLater) this.#work.blocklist.addTimer(item.name, slot.slot);
+      if (blocksLater) this.#work.blocklist.addTimer(item.name, slot);
     };
     if (wouldRunTimers) this.#work.skipDueTimers(slot.timeMs, setAside);
     for (const session of sessions) setAside(this.#work.createSessionItem(session, slot.timeMs));

@@ -195,32 +195,43 @@ const textLengthMax = 256;
 export const toErrorText = (text: string): string =>
   text.slice(0, textLengthMax).replace(/[\p{Surrogate}\ufeff]/gu, '?');
 
-/** Keeps a handler from running, because it may be why an operator had to skip `slot`. */
+const blockKinds = ['call', 'timer', 'overrun'] as const;
+
+/** Keeps a handler from running, because it may have stopped the group in `slot`. */
 export interface Block {
-  /** Blocked calls are refused. Blocked timers, which include `sessionEnded`, are set aside. */
-  readonly kind: 'call' | 'timer';
+  /**
+   * After a skip, blocked calls are refused, and blocked timers, which include `sessionEnded`, are
+   * set aside. An *overrun*, a call or timer that has run out of steps, blocks both for a while.
+   */
+  readonly kind: (typeof blockKinds)[number];
   readonly name: string;
   readonly slot: number;
-  /** The hashes of the skipped calls' arguments. Empty if the block is never narrowed. */
+  /** The replicated time of `slot`. */
+  readonly timeMs: number;
+  /** The hashes of the suspect arguments. Empty if the block is never narrowed. */
   readonly digests: readonly string[];
   /** True if only the arguments in `digests` are blocked. */
   readonly isNarrowed: boolean;
 }
 
-const tokensPerBlock = 5;
+const malformedError = (): Error => new Error('a stored timer or effect is malformed');
 
-function encodeBlock({ digests, isNarrowed, kind, name, slot }: Block): unknown[] {
-  return [kind === 'call', name, slot, digests.join(' '), isNarrowed];
+const tokensPerBlock = 6;
+
+function encodeBlock({ digests, isNarrowed, kind, name, slot, timeMs }: Block): unknown[] {
+  return [blockKinds.indexOf(kind), name, slot, timeMs, digests.join(' '), isNarrowed];
 }
 
 function decodeBlocks(tokens: readonly unknown[]): Block[] {
   return Array.from({ length: tokens.length / tokensPerBlock }, (_, i) => {
-    const [isCall, name, slot, text, isNarrowed] = tokens.slice(
+    const [kindIndex, name, slot, timeMs, text, isNarrowed] = tokens.slice(
       i * tokensPerBlock,
       (i + 1) * tokensPerBlock,
     );
     const digests = text === '' ? [] : (text as string).split(' ');
-    return { kind: isCall ? 'call' : 'timer', name, slot, digests, isNarrowed } as Block;
+    const kind = blockKinds[kindIndex as number];
+    if (kind === undefined) throw malformedError();
+    return { kind, name, slot, timeMs, digests, isNarrowed } as Block;
   });
 }
 
@@ -257,7 +268,7 @@ export function encodeRecord(record: WorkRecord): Uint8Array {
 const recordTypes = new RegExp(
   '^number number( string object number number boolean boolean' +
     '(( number){3}( string| object){3}( number)?)?' +
-    '| number( boolean string number string boolean)*)$',
+    '| number( number string number number string boolean)*)$',
 );
 
 /** Throws if `bytes` is not a record. Records with the same `pool` share names and messages. */
@@ -270,7 +281,7 @@ export function decodeRecord(bytes: Uint8Array, pool?: PrimitivePool): WorkRecor
     !recordTypes.test(tokens.map((t) => typeof t).join(' ')) ||
     isItem !== (typeof name === 'string')
   )
-    throw new Error('a stored timer or effect is malformed');
+    throw malformedError();
   if (!isItem)
     return {
       nextId: id as number,

@@ -93,7 +93,12 @@ test('a mistake fails one call with advice, and a deploy fixes it', {
     const { kind, name, needs } = mistake;
     const call = callOf(mistake);
     await expect(onNode('commands.run', call), name).rejects.toThrow(refusalOf('run', mistake));
-    if (!isSlow(mistake))
+    if (kind === 'steps') {
+      const repeated = onNode('commands.run', call);
+      await expect(repeated, name).rejects.toThrow(refusalOf('run', mistake));
+      await expect(repeated, name).rejects.toThrow('this call did not run');
+    }
+    if (kind !== 'memory')
       await expect(commands.run(call, patiently), name).rejects.toThrow(adviceByKind[kind]);
     if (needs !== 'writes')
       await expect(onNode('queries.ask', call), name).rejects.toThrow(refusalOf('ask', mistake));

@@ -1,0 +1,37 @@
+/**
+ * Fails the repetitions of an *overrun*, a call that has run out of steps, without running them.
+ * Each would stall the group for seconds, and callers retry.
+ */
+import type { SlotContext } from '@rsl/core';
+import { messageOf } from '@rsl/core/protocol';
+import type { Invocation } from '../definition/definition.ts';
+import { mistakeOf } from '../execution/command-errors.ts';
+import { GuardError } from '../guards/guard-error.ts';
+import type { PendingWork } from './pending-work.ts';
+
+export class Overruns {
+  readonly #work: PendingWork;
+  /** What each handler's last overrun was. The line may differ between replicas. */
+  readonly #problems = new Map<string, string>();
+
+  constructor(work: PendingWork) {
+    this.#work = work;
+  }
+
+  /** `decodeCall` must decode the call afresh, because the handler may have changed its argument. */
+  onFailed(exception: unknown, slot: SlotContext, decodeCall: () => Invocation): void {
+    if (mistakeOf(exception) !== 'steps') return;
+    const call = decodeCall();
+    this.#work.blockOverrun(call, slot);
+    this.#problems.set(call.name, messageOf(exception).replace(/;[^;]*$/, ''));
+  }
+
+  throwIfBlocked(call: Invocation, { timeMs }: SlotContext): void {
+    const { blocklist } = this.#work;
+    blocklist.expireOverruns(timeMs);
+    const block = blocklist.findForCall('overrun', call);
+    if (block === undefined) return;
+    const problem = this.#problems.get(call.name) ?? `${call.name} ran out of steps`;
+    throw new GuardError('blocked', `${problem} in slot ${block.slot}, so this call did not run`);
+  }
+}

@@ -1,0 +1,90 @@
+/** Tests which calls fail without running after one has run out of steps. */
+import { MachineGroup, Solo, withReleases } from '@rsl/fixtures/machine/machines.ts';
+import { defineMachine, timer } from '@rsl/machine';
+import { beforeEach, expect, test } from 'vitest';
+import { GuardError } from '../../../src/guards/guard-error.ts';
+
+let overrunCount = 0;
+beforeEach(() => {
+  overrunCount = 0;
+});
+
+/** Stands in for the budget, which takes seconds to spend. */
+function overrun(name: string): never {
+  overrunCount += 1;
+  throw new GuardError('steps', `${name} took too many steps`);
+}
+
+const machine = defineMachine({
+  state: () => ({}),
+  timers: { pack: timer<{ size: number }>() },
+  commands: {
+    pack(_, parcel: { size: number }) {
+      if (parcel.size > 0) return parcel.size;
+      parcel.size = 1;
+      return overrun('pack');
+    },
+    plan(_, sizes: number[], { timers }) {
+      for (const size of sizes) timers.after(1).pack({ size });
+    },
+    ship: () => 'shipped',
+  },
+  sessionEnded: () => overrun('sessionEnded'),
+});
+const startSolo = () => new Solo(withReleases(machine, machine).create());
+const badSizes = Array.from({ length: 1_000 }, (_, i) => -i);
+
+test('a repetition fails without running, also after a restart, for a minute', async () => {
+  const first = startSolo();
+  await expect(first.commands.pack({ size: 0 })).rejects.toThrow('every loop ends');
+  await expect(first.commands.pack({ size: 0 })).rejects.toThrow(
+    'pack took too many steps in slot 1, so this call did not run',
+  );
+
+  const second = await startSolo().restoreFrom(first);
+  second.timeMs += 59_999;
+  await expect(second.commands.pack({ size: 0 })).rejects.toThrow('pack ran out of steps');
+  expect(await second.commands.pack({ size: 1 })).toBe(1);
+  expect(overrunCount).toBe(1);
+
+  second.timeMs += 1;
+  await expect(second.commands.pack({ size: 0 })).rejects.toThrow('every loop ends');
+  expect(overrunCount).toBe(2);
+});
+
+test('ten overruns block all arguments of that command, until a switch', async () => {
+  const first = startSolo();
+  for (const size of badSizes)
+    await expect(first.commands.pack({ size })).rejects.toThrow('every loop ends');
+  expect(overrunCount).toBe(10);
+
+  const second = await startSolo().restoreFrom(first);
+  await expect(second.commands.pack({ size: 1 })).rejects.toThrow('did not run');
+  expect(await second.commands.ship()).toBe('shipped');
+  second.switchTo(0);
+  expect(await second.commands.pack({ size: 1 })).toBe(1);
+});
+
+test('timers and ended sessions cause ten overruns at most', async () => {
+  const solo = startSolo();
+  await solo.commands.plan(badSizes);
+  solo.timeMs += 1;
+  while (solo.machine.wakeAtMs?.() !== undefined) solo.execute();
+  expect(overrunCount).toBe(10);
+  for (const size of badSizes) solo.machine.sessionEnded?.(String(size), solo.context);
+  expect(overrunCount).toBe(20);
+});
+
+test('in a multicall, only the call that overran is blocked', async () => {
+  const group = await new MachineGroup(machine).createGroup();
+  const commands = group.commands((await group.cluster.leader()).id);
+  const sizes = Array.from({ length: 300 }, (_, i) => (i + 1) % 50);
+  const outcomes = sizes.map((size) =>
+    (size === 7 ? commands.ship() : commands.pack({ size })).catch(() => 'failed'),
+  );
+  expect(await Promise.all(outcomes)).toEqual(
+    sizes.map((size) => (size === 7 ? 'shipped' : size || 'failed')),
+  );
+  await group.states();
+  expect(overrunCount).toBe(group.cluster.ids.length);
+});
