@@ -108,7 +108,7 @@ export const storageMutants: readonly Mutant[] = [
     file: 'packages/log-file/src/write/log-components.ts',
     find: '!result.recovered.isTailLost',
     replace: 'result.state.segments.length > 0',
-    killer: 'packages/log-file/test/lost-tail.test.ts',
+    killer: 'packages/log-file/test/integration/lost-tail.test.ts',
   },
   {
     name: 'S4: trusts the log when an fsync succeeds after a failed one',

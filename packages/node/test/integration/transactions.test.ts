@@ -11,7 +11,7 @@ import {
   type Machine,
   type NodeOptions,
   startNode,
-} from '../src/index.ts';
+} from '../../src/index.ts';
 
 const waiting = { timeout: patiently.timeoutMs };
 

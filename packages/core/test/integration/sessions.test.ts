@@ -2,7 +2,7 @@
 import type { Replica } from '@rsl/core';
 import { bytesOf, textOf, until } from '@rsl/fixtures/core/cluster.ts';
 import { afterEach, expect, test } from 'vitest';
-import { relayAll, SessionCluster } from './session-fixture.ts';
+import { relayAll, SessionCluster } from '../session-fixture.ts';
 
 let cluster: SessionCluster;
 

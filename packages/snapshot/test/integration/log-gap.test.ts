@@ -1,7 +1,7 @@
 /** Tests startup with a snapshot that is ahead of the log, which must not leave a gap. */
 import type { SnapshotMeta } from '@rsl/core/protocol';
 import { afterEach, expect, test } from 'vitest';
-import { Group, until } from './group.ts';
+import { Group, until } from '../group.ts';
 
 let group: Group;
 

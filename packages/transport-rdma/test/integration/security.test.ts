@@ -1,14 +1,14 @@
 /** Authentication, option validation and the listen address, with the fake verbs. */
 import { withInternalOptions } from '@rsl/core/internal';
 import { afterEach, expect, test } from 'vitest';
-import { type RdmaTransport, rdma } from '../src/index.ts';
-import { createHello } from '../src/hello.ts';
-import { createPortContext } from './context.ts';
-import { buildFakeVerbs } from './fake-verbs.ts';
-import { RawClient } from './raw-client.ts';
-import { TestPeer, sharedKey } from './test-peer.ts';
-import { securityCases } from './security-cases.ts';
-import { until } from './until.ts';
+import { type RdmaTransport, rdma } from '../../src/index.ts';
+import { createHello } from '../../src/hello.ts';
+import { createPortContext } from '../context.ts';
+import { buildFakeVerbs } from '../fake-verbs.ts';
+import { RawClient } from '../raw-client.ts';
+import { TestPeer, sharedKey } from '../test-peer.ts';
+import { securityCases } from '../security-cases.ts';
+import { until } from '../until.ts';
 
 const opened: RdmaTransport[] = [];
 afterEach(async () => {

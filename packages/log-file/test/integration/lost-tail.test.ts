@@ -3,13 +3,13 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { lostTailLogCases } from '@rsl/testing';
 import { describe, expect, test } from 'vitest';
-import { listDirectory, segmentFile } from '../src/format/directory.ts';
-import { endMarkerFiles, readEndMarkers } from '../src/format/end-marker.ts';
-import { inspectLog, openSurvivorLog } from '../src/inspect/index.ts';
-import { CrashFileSystem } from './crash-file-system.ts';
-import { append, createManualTimers, createTempDirectory, eventually, KiB } from './fixture.ts';
-import { openAndRecover, openFileLog, range, smallOptions, writers, vote } from './fixture.ts';
-import { createSharedLog, openGroup } from './shared/fixture.ts';
+import { listDirectory, segmentFile } from '../../src/format/directory.ts';
+import { endMarkerFiles, readEndMarkers } from '../../src/format/end-marker.ts';
+import { inspectLog, openSurvivorLog } from '../../src/inspect/index.ts';
+import { CrashFileSystem } from '../crash-file-system.ts';
+import { append, createManualTimers, createTempDirectory, eventually, KiB } from '../fixture.ts';
+import { openAndRecover, openFileLog, range, smallOptions, writers, vote } from '../fixture.ts';
+import { createSharedLog, openGroup } from '../shared/fixture.ts';
 
 const ballot = { configuration: 1, round: 3, proposer: 2 };
 const segmentsOf = (directory: string): string[] =>
