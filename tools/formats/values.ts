@@ -87,7 +87,11 @@ export const distantTimeMs = Date.UTC(3000, 0, 1);
 export const valuesMachine = defineMachine({
   module: import.meta.url,
   state: () => ({ values: [] as (Key & { value: unknown })[], sum: 0, migrations: 0 }),
-  migrate: { 2: (state) => void (state.migrations += 1) },
+  migrate: {
+    2: (state) => {
+      state.migrations += 1;
+    },
+  },
   effects: { deliver: effect<Key & { value: unknown }>() },
   timers: { add: timer<{ amount: number }>(), failLater: timer<string>() },
   commands: {

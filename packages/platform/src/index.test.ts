@@ -146,6 +146,17 @@ describe('replacing a file', () => {
     expect(fs.readFileSync(file, 'utf8')).toBe('old');
   });
 
+  test('accepts a directory that cannot be synced only for a shared file', () => {
+    runOn('linux');
+    const directory = createDirectory();
+    const { openSync } = fs;
+    vi.spyOn(fs, 'openSync').mockImplementation((path, ...rest) =>
+      path === directory ? failWith('EACCES')() : openSync(path, ...rest),
+    );
+    platform.replaceFile(join(directory, 'users'), 'new', { isShared: true });
+    expect(() => platform.replaceFile(join(directory, 'state'), 'new')).toThrow('EACCES');
+  });
+
   test('overwrites the temporary file that a crash has left behind', () => {
     const directory = createDirectory();
     fs.writeFileSync(join(directory, 'settings.new'), 'incomplete');

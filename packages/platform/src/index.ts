@@ -230,6 +230,25 @@ export function removeFileSync(file: string): void {
   }
 }
 
+/**
+ * This user may be unable to open a directory, Windows may report it as in use by another program,
+ * or its file system may have nothing to sync.
+ */
+const unsyncableCodes = new Set([
+  'EACCES',
+  'EBUSY',
+  'EINVAL',
+  'ENOTSUP',
+  'EPERM',
+  'EROFS',
+  'ERR_ACCESS_DENIED',
+]);
+
+/** Rethrows the error of a directory's sync, unless it can never be synced. */
+export function ignoreUnsyncable(error: unknown): void {
+  if (!unsyncableCodes.has(codeOf(error))) throw error;
+}
+
 export interface ReplaceOptions {
   /** The permissions of the new file. The default is 0o600. */
   readonly mode?: number;
@@ -256,7 +275,12 @@ export function replaceFile(file: string, text: string, options: ReplaceOptions 
     if (fs.existsSync(temporary)) removeFileSync(temporary);
     throw error;
   }
-  syncDirectorySync(path.dirname(target));
+  try {
+    syncDirectorySync(path.dirname(target));
+  } catch (error) {
+    if (!isShared) throw error;
+    ignoreUnsyncable(error); // An operator's file may be on any file system.
+  }
 }
 
 // File systems

@@ -5,6 +5,7 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
+import { ignoreUnsyncable } from '@rsl/platform';
 
 /**
  * Returns the directories to sync so that `directory`, which must exist, is durable. If its path
@@ -23,23 +24,4 @@ export function ancestorsOf(directory: string): string[] {
 function parentsOf(absolute: string): string[] {
   const parent = path.dirname(absolute);
   return parent === absolute ? [] : [parent, ...parentsOf(parent)];
-}
-
-/**
- * This user may be unable to open an ancestor, Windows may report it as in use by another program,
- * or its file system may have nothing to sync.
- */
-const unsyncableCodes = new Set([
-  'EACCES',
-  'EBUSY',
-  'EINVAL',
-  'ENOTSUP',
-  'EPERM',
-  'EROFS',
-  'ERR_ACCESS_DENIED',
-]);
-
-/** Rethrows the error of an ancestor's sync, unless that directory can never be synced. */
-export function ignoreUnsyncable(error: unknown): void {
-  if (!unsyncableCodes.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
 }

@@ -21,4 +21,4 @@ export { fieldsOf, isNatural, isStoreId, parseJson, parseVoteBounds } from './js
 export { RecordCodec, valueBytesOf } from './record-codec.ts';
 export { type SlotIndexEntry, SlotIndex, type ValueLocation } from './slot-index.ts';
 export { generateStoreId } from './store-id.ts';
-export { ancestorsOf, ignoreUnsyncable } from './ancestors.ts';
+export { ancestorsOf } from './ancestors.ts';

@@ -91,7 +91,9 @@ export class SecurityOptions implements SecuritySource {
     return {
       tls,
       resolve: this.#resolver && ((address) => this.#resolve(address)),
-      close: () => void (tls && this.#subscribers.delete(tls)),
+      close: () => {
+        if (tls) this.#subscribers.delete(tls);
+      },
     };
   }
 

@@ -41,6 +41,8 @@ export function openThreadCalls<Remote extends object>(
       pendingCalls += 1;
       await send().finally(() => (pendingCalls -= 1));
     },
+    // If a result cannot be cloned, birpc then replies with the error instead of throwing it here.
+    onGeneralError: (_error, servedMethod) => servedMethod !== undefined,
     timeout: -1,
   });
   if (!keepsThreadAlive) channel.unref();

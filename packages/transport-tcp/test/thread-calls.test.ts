@@ -21,6 +21,11 @@ test('reports the message of an error that cannot be cloned', async () => {
   await expect(caller.fail()).rejects.toThrow('no such host');
 });
 
+test('fails a call whose result cannot be cloned', async () => {
+  const { caller } = connectTo({ create: () => () => {} });
+  await expect(caller.create()).rejects.toThrow('could not be cloned');
+});
+
 test('refuses calls while 2,048 are pending, and accepts them again afterwards', async () => {
   const { caller } = connectTo({ double: (n: number) => 2 * n });
   const pending = Array.from({ length: 2_048 }, (_, i) => caller.double(i));

@@ -51,7 +51,9 @@ const machine = defineMachine({
     schedule: (_, args, { timers }) => timers.after(2_000).echo(args),
     notify: (_, args, { effects }) => effects.notify(args),
     clear: (state) => void Object.assign(state, emptyState()),
-    beat: (state) => void (state.beats += 1),
+    beat: (state) => {
+      state.beats += 1;
+    },
   },
   queries: {
     get: (state, args) => get(state, args),

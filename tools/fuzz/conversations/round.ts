@@ -175,7 +175,9 @@ export class Round {
         const extremes = new Extremes(new SeededRandom(seed), family, i * keysApart, 3e5 / size);
         const auth = { username: `${role}-${i % 3}`, password };
         const runBytesMax = (64 * MiB) / size;
-        const onSent = (bytes: number): void => void (this.#sentBytes += bytes);
+        const onSent = (bytes: number): void => {
+          this.#sentBytes += bytes;
+        };
         return client({ extremes, port, auth, reads, runBytesMax, stop, signal, onSent });
       });
       // A client whose node has stopped reading ends only when it disconnects.

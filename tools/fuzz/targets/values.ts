@@ -97,7 +97,12 @@ const remoteMulticalls: Decoder = {
     const { multicallBytesMax, multicallCallsMax } = sessionLimits;
     if (count > multicallCallsMax || input.length > multicallBytesMax) return;
     let refusals = 0;
-    const gate = { refusalOf: () => undefined, onRefused: () => void (refusals += 1) };
+    const gate = {
+      refusalOf: () => undefined,
+      onRefused: () => {
+        refusals += 1;
+      },
+    };
     const valid = measure(() => validator.validateCommand?.(input, gate)) as Uint8Array;
     equal(codec.decodeCommands(valid).length + refusals, count);
   },

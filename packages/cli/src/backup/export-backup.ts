@@ -6,7 +6,7 @@ import { InvalidOptionError, isRslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import { readSavedItems, walkSavedState } from '@rsl/machine/internal';
 import { checkNoLaterSlots, readLocation } from '@rsl/node/internal';
-import { syncDirectory } from '@rsl/platform';
+import { ignoreUnsyncable, syncDirectory } from '@rsl/platform';
 import { type BackupContent, readBackup } from '@rsl/snapshot/offline';
 import { onExitSignal } from '../common/on-exit-signal.ts';
 import { printJson, printToStderr, programName } from '../common/output.ts';
@@ -84,7 +84,7 @@ async function writeDatabase(content: BackupContent, file: string): Promise<void
     await store.load(items, { version }).catch(rethrowAsForeign);
     await store.close?.();
     renameSync(sqliteFileIn(scratch), file);
-    await syncDirectory(dirname(file));
+    await syncDirectory(dirname(file)).catch(ignoreUnsyncable);
   } finally {
     await store.close?.();
     removeScratch();

@@ -31,7 +31,8 @@ export interface Alarm {
    *   its release for two minutes.
    * - `timer-stuck`: the machine's `wakeAtMs` stays in the past, and slots report no progress.
    * - `skip-unconfirmed`: this replica stays out of its group until `member` confirms a skip.
-   * - `calls-blocked`: calls like those of a skipped slot are refused until the next deploy.
+   * - `calls-blocked`: calls like those of a skipped slot, or all calls of a command that keeps
+   *   looping, are refused. A deploy ends that.
    * - `work-set-aside`: timers, side effects or `sessionEnded` calls have failed, and wait for an
    *   operator to retry or drop them.
    * - `backlog-full`: so many side effects or timers are pending that commands which add more fail.

@@ -2,7 +2,8 @@
 import fs from 'node:fs';
 import { CorruptionError, type StoreId } from '@rsl/core';
 import { type OpenContext, realTimers } from '@rsl/core/protocol';
-import { ancestorsOf, generateStoreId, unknownFileId, ignoreUnsyncable } from '@rsl/storage';
+import { ignoreUnsyncable } from '@rsl/platform';
+import { ancestorsOf, generateStoreId, unknownFileId } from '@rsl/storage';
 import {
   type DirectoryListing,
   createIdentity,

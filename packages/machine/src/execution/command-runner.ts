@@ -217,7 +217,9 @@ export class CommandRunner {
       // Encode an ApplicationError first, because its data may be a part of the state.
       const refusal = this.#encodeApplicationError(handler, exception, results.isWanted(i));
       this.#transactions.rollBack(thrown);
-      this.#overruns.onFailed(exception, batch, () => this.#decodeLastCall(batch, i));
+      this.#overruns.onFailed('call-overrun', exception, batch, () =>
+        this.#decodeLastCall(batch, i),
+      );
       const { fullBacklog } = this.#transactions.staged;
       if (fullBacklog !== undefined) pushBacklogFull(fullBacklog, this.#codec, results);
       else if (exception === slotFull) pushResultsFull(batch, this.#codec, results);
@@ -265,8 +267,10 @@ export class CommandRunner {
   #runCommand(handler: Handler, state: object, args: unknown, batch: Batch, i?: number): unknown {
     const offset = this.callCount;
     this.callCount += 1;
-    if (this.#blocklist.blocks.length > 0)
-      this.#overruns.throwIfBlocked({ name: handler.name, args }, batch);
+    if (this.#blocklist.blocks.length > 0) {
+      const kind = i === undefined ? 'timer-overrun' : 'call-overrun';
+      this.#overruns.throwIfBlocked(kind, { name: handler.name, args }, batch);
+    }
     if (handler !== this.#lastHandler) {
       this.#lastHandler = handler;
       handler.lastSlot = batch.slot;
@@ -281,7 +285,7 @@ export class CommandRunner {
   }
 
   #callSessionEnded(state: object, session: SessionId, slot: SlotContext): void {
-    this.#overruns.throwIfBlocked({ name: sessionHook, args: session }, slot);
+    this.#overruns.throwIfBlocked('timer-overrun', { name: sessionHook, args: session }, slot);
     const { definition } = this.#active;
     const context = createHookContext(slot, this.#transactions.staged.servicesOf(definition));
     this.#releases.lastSlots.set('the hook sessionEnded', slot.slot);

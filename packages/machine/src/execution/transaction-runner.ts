@@ -8,6 +8,7 @@ import { callRefusal, leaveHandler } from '../guards/determinism.ts';
 import { mix, mixPrimitive } from '../state/checksum.ts';
 import type { Transactions } from '../state/transactions.ts';
 import type { Origin, StagedWork } from '../work/staged-work.ts';
+import { mistakeOf } from './command-errors.ts';
 
 function handlerRefusal(): Error | undefined {
   restoreBuiltIns();
@@ -36,7 +37,7 @@ export class TransactionRunner {
       origin === 'migration' && this.#state.beginMigration !== undefined
         ? this.#state.beginMigration()
         : this.#state.begin(memoryBytesMax);
-    this.staged.begin(origin, timeMs);
+    this.staged.begin(origin, timeMs, memoryBytesMax);
     return state;
   }
 
@@ -67,7 +68,8 @@ export class TransactionRunner {
     } catch (thrown) {
       const exception = failureOf(thrown);
       this.rollBack(thrown);
-      this.staged.throwIfRefused();
+      // A loop that retries a refused effect must count as endless, or it would run again.
+      if (mistakeOf(exception) !== 'steps') this.staged.throwIfRefused();
       throw exception;
     }
   }

@@ -162,7 +162,9 @@ export class ObjectView extends ProxyView {
     this.owner.undoSteps.push(() => {
       data[key] = old;
     });
-    this.owner.commitSteps.push(() => void (data[key] === deleted && delete data[key]));
+    this.owner.commitSteps.push(() => {
+      if (data[key] === deleted) delete data[key];
+    });
     this.owner.onRemoved(old);
     return true;
   }

@@ -2,7 +2,7 @@
  * Keeps the calls and timers of a slot that an operator has skipped from stopping the group again
  * in a later slot, and those that have run out of steps from stalling it again and again, as a
  * circuit breaker does. The list is replicated state, and a switch of releases clears it. See
- * docs/decisions/0017-skipped-slots.md.
+ * docs/decisions/0017-skipped-slots.md and 0072-one-release-per-slot.md.
  */
 import { createHash } from 'node:crypto';
 import type { Slot, SlotContext } from '@rsl/core';
@@ -12,8 +12,12 @@ import { type Block, toPayload } from './work-item.ts';
 /** A command that was skipped with more distinct arguments stays blocked for all arguments. */
 const digestsMax = 256;
 
-/** How long the block of a handler lasts after its latest overrun. */
+export type OverrunKind = 'call-overrun' | 'timer-overrun';
+
+/** How long the block of a handler lasts once the group has resumed after its latest overrun. */
 const overrunBlockMs = 60_000;
+/** A slot that is no later than this after an overrun's may have been proposed before its stall. */
+const pipelineMs = 1_000;
 /** At this many overruns, the fault is hardly in the arguments, so all of them are blocked. */
 const overrunsMax = 10;
 
@@ -35,7 +39,7 @@ export class Blocklist {
   }
 
   /** Returns the block that refuses a call, if any. */
-  findForCall(kind: 'call' | 'overrun', { args, name }: Invocation): Block | undefined {
+  findForCall(kind: 'call' | OverrunKind, { args, name }: Invocation): Block | undefined {
     const block = this.find(kind, name);
     return block?.isNarrowed && !block.digests.includes(digestOf(args)) ? undefined : block;
   }
@@ -48,25 +52,33 @@ export class Blocklist {
     // If a narrowed block has not prevented this skip, other arguments stop the group too.
     const staysWide = old?.isNarrowed || old?.digests.length === digestsMax;
     const digests = staysWide ? [] : [...(old?.digests ?? []), digest];
-    this.#put({ kind: 'call', name, slot, timeMs, digests, isNarrowed: false });
+    this.#put({ kind: 'call', name, slot, timeMs, untilMs: 0, digests, isNarrowed: false });
   }
 
   addTimer(name: string, { slot, timeMs }: SlotContext): void {
-    this.#put({ kind: 'timer', name, slot, timeMs, digests: [], isNarrowed: false });
+    this.#put({ kind: 'timer', name, slot, timeMs, untilMs: 0, digests: [], isNarrowed: false });
   }
 
-  addOverrun({ args, name }: Invocation, { slot, timeMs }: SlotContext): void {
-    const digests = [...(this.find('overrun', name)?.digests ?? []), digestOf(args)];
+  addOverrun(kind: OverrunKind, { args, name }: Invocation, { slot, timeMs }: SlotContext): void {
+    const digests = [...(this.find(kind, name)?.digests ?? []), digestOf(args)];
     const isNarrowed = digests.length < overrunsMax;
-    const block = { kind: 'overrun', name, slot, timeMs, isNarrowed } as const;
+    const block = { kind, name, slot, timeMs, untilMs: 0, isNarrowed };
     this.#put({ ...block, digests: isNarrowed ? digests : [] });
   }
 
-  expireOverruns(timeMs: number): void {
-    // An operator can set the replicated time back.
-    for (const block of this.blocks)
-      if (block.kind === 'overrun' && Math.abs(timeMs - block.timeMs) >= overrunBlockMs)
-        this.remove('overrun', block.name);
+  /**
+   * Starts and ends the periods of the overruns' blocks. A period that started with the overrun's
+   * slot could be over before the stall is. An operator can also set the replicated time back.
+   */
+  advanceTo(timeMs: number): void {
+    for (const block of this.blocks) {
+      const { kind, name, untilMs } = block;
+      if (kind === 'call' || kind === 'timer') continue;
+      if (untilMs !== 0) {
+        if (timeMs >= untilMs || timeMs < untilMs - overrunBlockMs) this.remove(kind, name);
+      } else if (Math.abs(timeMs - block.timeMs) > pipelineMs)
+        this.#put({ ...block, untilMs: timeMs + overrunBlockMs });
+    }
   }
 
   #put(block: Block): void {

@@ -52,6 +52,11 @@ type WorkLimits = ReturnType<typeof workLimitsOf>;
 /** The limit on the timers that timers add, given the timers of calls. */
 export const addedTimersMaxOf = ({ bytes, count }: Usage, { headroom }: WorkLimits): Usage =>
   sumOf({ count: count / 2, bytes: bytes / 2 }, headroom);
+/** The limit on what one transaction adds, so that an endless loop cannot exhaust the heap. */
+export const addedBytesMaxOf = (memoryBytesMax: number): number =>
+  Math.max(32 * mebibyte, memoryBytesMax / 2);
+/** What an item counts against that limit, in addition to its payload. */
+export const itemBytes = 160;
 /** A timer may always replace itself with one whose payload has its own size, or at most this. */
 export const successorBytes = 256;
 /** One slot runs at most this many timers, so that commands and heartbeats get their turn. */

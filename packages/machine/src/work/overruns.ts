@@ -7,6 +7,7 @@ import { messageOf } from '@rsl/core/protocol';
 import type { Invocation } from '../definition/definition.ts';
 import { mistakeOf } from '../execution/command-errors.ts';
 import { GuardError } from '../guards/guard-error.ts';
+import type { OverrunKind } from './blocklist.ts';
 import type { PendingWork } from './pending-work.ts';
 
 export class Overruns {
@@ -19,17 +20,22 @@ export class Overruns {
   }
 
   /** `decodeCall` must decode the call afresh, because the handler may have changed its argument. */
-  onFailed(exception: unknown, slot: SlotContext, decodeCall: () => Invocation): void {
+  onFailed(
+    kind: OverrunKind,
+    exception: unknown,
+    slot: SlotContext,
+    decodeCall: () => Invocation,
+  ): void {
     if (mistakeOf(exception) !== 'steps') return;
     const call = decodeCall();
-    this.#work.blockOverrun(call, slot);
+    this.#work.blockOverrun(kind, call, slot);
     this.#problems.set(call.name, messageOf(exception).replace(/;[^;]*$/, ''));
   }
 
-  throwIfBlocked(call: Invocation, { timeMs }: SlotContext): void {
+  throwIfBlocked(kind: OverrunKind, call: Invocation, { timeMs }: SlotContext): void {
     const { blocklist } = this.#work;
-    blocklist.expireOverruns(timeMs);
-    const block = blocklist.findForCall('overrun', call);
+    blocklist.advanceTo(timeMs);
+    const block = blocklist.findForCall(kind, call);
     if (block === undefined) return;
     const problem = this.#problems.get(call.name) ?? `${call.name} ran out of steps`;
     throw new GuardError('blocked', `${problem} in slot ${block.slot}, so this call did not run`);

@@ -7,7 +7,7 @@ import type { Backlogs, SessionId, SlotContext } from '@rsl/core';
 import { PriorityQueue } from '@rsl/scheduling';
 import type { AnyDefinition, Invocation } from '../definition/definition.ts';
 import { PrimitivePool } from '../values/primitive-pool.ts';
-import { Blocklist } from './blocklist.ts';
+import { Blocklist, type OverrunKind } from './blocklist.ts';
 import {
   addedTimersMaxOf,
   extraTimersMax,
@@ -267,8 +267,8 @@ export class PendingWork {
   }
 
   /** Blocks a call that has run out of steps. */
-  blockOverrun(call: Invocation, slot: SlotContext): void {
-    this.blocklist.addOverrun(call, slot);
+  blockOverrun(kind: OverrunKind, call: Invocation, slot: SlotContext): void {
+    this.blocklist.addOverrun(kind, call, slot);
     this.#keepHeader();
   }
 

@@ -6,11 +6,14 @@ import { types } from 'node:util';
 import { InvalidOptionError, RslError } from '@rsl/core';
 import type { ContextServices } from '../execution/context.ts';
 import type { AnyDefinition } from '../definition/definition.ts';
+import { refuseIfInCall } from '../guards/determinism.ts';
 import { mix, mixPrimitive } from '../state/checksum.ts';
 import {
+  addedBytesMaxOf,
   addedTimersMaxOf,
   backlogFullError,
   hasReached,
+  itemBytes,
   successorBytes,
   sumOf,
   type Usage,
@@ -29,7 +32,7 @@ import {
 
 /**
  * What a transaction runs, which decides its limits. A `follow-up` finishes earlier work: it is a
- * call from an effect's function, or `sessionEnded`. A migration has no limits.
+ * call from an effect's function, or `sessionEnded`. A migration ignores full backlogs.
  */
 export type Origin = 'call' | 'follow-up' | 'migration' | { readonly timer: WorkItem };
 
@@ -42,6 +45,8 @@ export class StagedWork {
   #origin: Origin | undefined;
   #timeMs = 0;
   #added: WorkItem[] = [];
+  #addedBytes = 0;
+  #memoryBytesMax = 0;
   #canceled: Set<number> | undefined;
   /** The items that a migration has changed. */
   #rewritten: Map<number, WorkItem> | undefined;
@@ -97,7 +102,8 @@ export class StagedWork {
     }
   }
 
-  begin(origin: Origin, timeMs: number): void {
+  begin(origin: Origin, timeMs: number, memoryBytesMax: number): void {
+    this.#memoryBytesMax = memoryBytesMax;
     this.#origin = origin;
     this.#timeMs = timeMs;
     this.fullBacklog = undefined;
@@ -139,6 +145,7 @@ export class StagedWork {
   discard(): void {
     this.#origin = undefined;
     this.#added = [];
+    this.#addedBytes = 0;
     this.#canceled = this.#rewritten = undefined;
     this.#usages = new Usages();
     this.#successor = undefined;
@@ -157,6 +164,10 @@ export class StagedWork {
 
   #add(fields: Omit<WorkFields, 'id' | 'status' | 'timeMs'>): WorkItem {
     const { dueAtMs, isFromTimer, isRelative, kind, name, payload } = fields;
+    this.#addedBytes += itemBytes + payload.length;
+    const bytesMax = addedBytesMaxOf(this.#memoryBytesMax);
+    if (this.#addedBytes > bytesMax)
+      refuseIfInCall('steps', `added more than ${bytesMax} bytes of effects and timers`);
     const id = this.#work.nextId + this.#added.length;
     const timeMs = this.#timeMs;
     const status = initialStatus;

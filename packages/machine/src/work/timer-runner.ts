@@ -4,7 +4,7 @@
  */
 import { type Batch, RslError, type SessionId, type Slot, type SlotContext } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
-import { errorCodeOf, isStoreFault } from '../execution/command-errors.ts';
+import { errorCodeOf, isStoreFault, mistakeOf } from '../execution/command-errors.ts';
 import type { Invocation } from '../definition/definition.ts';
 import { mixPrimitive } from '../state/checksum.ts';
 import type { TransactionRunner } from '../execution/transaction-runner.ts';
@@ -72,7 +72,8 @@ export class TimerRunner {
     } catch (exception) {
       if (isStoreFault(exception)) throw exception;
       const waitsFor = transactions.staged.fullBacklog;
-      if (typeof waitsFor === 'string') this.#work.change(timer, { waitsFor });
+      if (typeof waitsFor === 'string' && mistakeOf(exception) !== 'steps')
+        this.#work.change(timer, { waitsFor });
       else this.#onFailed(timer, exception, batch);
     }
   }
@@ -95,7 +96,8 @@ export class TimerRunner {
 
   #onFailed(item: WorkFields, exception: unknown, slot: SlotContext): void {
     this.#transactions.addToChecksum(mixPrimitive(0, errorCodeOf(exception)));
-    this.#overruns.onFailed(exception, slot, () => ({ name: item.name, args: payloadOf(item) }));
+    const decodeCall = (): Invocation => ({ name: item.name, args: payloadOf(item) });
+    this.#overruns.onFailed('timer-overrun', exception, slot, decodeCall);
     this.#setAside(item, exception, slot);
   }
 

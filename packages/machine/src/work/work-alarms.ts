@@ -2,6 +2,7 @@
 import type { Alarm } from '@rsl/core';
 import { addedTimersMaxOf, hasReached } from './limits.ts';
 import { dueSinceOf, type PendingWork, persistentFailuresMin } from './pending-work.ts';
+import type { Block } from './work-item.ts';
 
 const lateMs = 10_000;
 /** An effect is late after this time, or after its `timeoutMs` if that is longer. */
@@ -9,7 +10,8 @@ const effectLateMs = 60_000;
 
 const messages = {
   'calls-blocked': (names: string) =>
-    `calls like those of a skipped slot are refused (${names}); deploy the fix to every member`,
+    `calls like those that have hung the group are refused (${names}); ` +
+    'deploy the fix to every member',
   'work-set-aside': (names: string) =>
     `work that failed is set aside (${names}); see why with \`rsl set-aside list\`, fix the ` +
     'cause, and then run `rsl set-aside retry --all`',
@@ -28,6 +30,10 @@ const messages = {
 };
 
 type Kind = keyof typeof messages;
+
+/** An overrun matters once it blocks all arguments. Its block is removed only by a later call. */
+const isAlarming = ({ isNarrowed, kind, untilMs }: Block, timeMs: number): boolean =>
+  kind === 'call' || (kind === 'call-overrun' && !isNarrowed && timeMs < (untilMs || Infinity));
 
 export class WorkAlarms {
   readonly #work: PendingWork;
@@ -76,8 +82,10 @@ export class WorkAlarms {
       check('effects-failing', name, () => failingPersistently > 0);
       check('effects-behind', name, (share) => ageMs > share * ageMsMax);
     }
-    for (const { kind, name, slot } of this.#work.blocklist.blocks)
-      check('calls-blocked', `${name} in slot ${slot}`, () => kind === 'call');
+    for (const block of this.#work.blocklist.blocks)
+      check('calls-blocked', `${block.name} in slot ${block.slot}`, () =>
+        isAlarming(block, timeMs),
+      );
     const { ofCalls, ofTimers } = timerUsages;
     const hasTooManyTimers = (share: number): boolean =>
       hasReached(ofCalls, limits.timers, share) ||

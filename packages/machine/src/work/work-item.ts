@@ -195,19 +195,22 @@ const textLengthMax = 256;
 export const toErrorText = (text: string): string =>
   text.slice(0, textLengthMax).replace(/[\p{Surrogate}\ufeff]/gu, '?');
 
-const blockKinds = ['call', 'timer', 'overrun'] as const;
+const blockKinds = ['call', 'timer', 'call-overrun', 'timer-overrun'] as const;
 
 /** Keeps a handler from running, because it may have stopped the group in `slot`. */
 export interface Block {
   /**
    * After a skip, blocked calls are refused, and blocked timers, which include `sessionEnded`, are
-   * set aside. An *overrun*, a call or timer that has run out of steps, blocks both for a while.
+   * set aside. An *overrun*, a call or timer that has run out of steps, blocks others of its kind
+   * for a while. The two kinds are separate, so that no caller can get sound timers set aside.
    */
   readonly kind: (typeof blockKinds)[number];
   readonly name: string;
   readonly slot: number;
   /** The replicated time of `slot`. */
   readonly timeMs: number;
+  /** When the block of an overrun ends. 0 for the other kinds, and until the group has resumed. */
+  readonly untilMs: number;
   /** The hashes of the suspect arguments. Empty if the block is never narrowed. */
   readonly digests: readonly string[];
   /** True if only the arguments in `digests` are blocked. */
@@ -216,22 +219,23 @@ export interface Block {
 
 const malformedError = (): Error => new Error('a stored timer or effect is malformed');
 
-const tokensPerBlock = 6;
+const tokensPerBlock = 7;
 
-function encodeBlock({ digests, isNarrowed, kind, name, slot, timeMs }: Block): unknown[] {
-  return [blockKinds.indexOf(kind), name, slot, timeMs, digests.join(' '), isNarrowed];
+function encodeBlock(block: Block): unknown[] {
+  const { digests, isNarrowed, kind, name, slot, timeMs, untilMs } = block;
+  return [blockKinds.indexOf(kind), name, slot, timeMs, untilMs, digests.join(' '), isNarrowed];
 }
 
 function decodeBlocks(tokens: readonly unknown[]): Block[] {
   return Array.from({ length: tokens.length / tokensPerBlock }, (_, i) => {
-    const [kindIndex, name, slot, timeMs, text, isNarrowed] = tokens.slice(
+    const [kindIndex, name, slot, timeMs, untilMs, text, isNarrowed] = tokens.slice(
       i * tokensPerBlock,
       (i + 1) * tokensPerBlock,
     );
     const digests = text === '' ? [] : (text as string).split(' ');
     const kind = blockKinds[kindIndex as number];
     if (kind === undefined) throw malformedError();
-    return { kind, name, slot, timeMs, digests, isNarrowed } as Block;
+    return { kind, name, slot, timeMs, untilMs, digests, isNarrowed } as Block;
   });
 }
 
@@ -268,7 +272,7 @@ export function encodeRecord(record: WorkRecord): Uint8Array {
 const recordTypes = new RegExp(
   '^number number( string object number number boolean boolean' +
     '(( number){3}( string| object){3}( number)?)?' +
-    '| number( number string number number string boolean)*)$',
+    '| number( number string( number){3} string boolean)*)$',
 );
 
 /** Throws if `bytes` is not a record. Records with the same `pool` share names and messages. */

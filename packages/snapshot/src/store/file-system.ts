@@ -4,9 +4,9 @@
  */
 import fs from 'node:fs/promises';
 import path from 'node:path';
-import { ancestorsOf, ignoreUnsyncable } from '@rsl/storage';
+import { ancestorsOf } from '@rsl/storage';
 import { type DirectoryLock, lockDirectory } from '@rsl/storage/directory-lock';
-import { freeBytesOf, retryIfOpen, syncDirectory } from '@rsl/platform';
+import { freeBytesOf, ignoreUnsyncable, retryIfOpen, syncDirectory } from '@rsl/platform';
 
 export interface OpenFile {
   /** Writes all parts consecutively, starting at `position`. */

@@ -93,9 +93,9 @@ export class TlsHandshakes {
     const { socket } = entry;
     const bytes = socket.read() as Buffer | null;
     if (bytes === null) {
-      socket.destroy();
+      socket.destroy(); // The other end has closed.
       return;
-    } // The other end has closed.
+    }
     socket.unshift(bytes);
     if (bytes[0] === tlsFirstByte) this.#startTls(entry);
     // Wait until Node has processed the removal of our `readable` listener, which blocks `data`

@@ -174,7 +174,7 @@ class Claim {
     this.#call.charge(2 * streamStepsTo.lookUp);
     const entry = this.#target.stream.find(id);
     if (entry === undefined) {
-      stored && this.dropped.add(stored);
+      if (stored) this.dropped.add(stored);
       return;
     }
     const pending = this.#added.get(id) ?? stored;

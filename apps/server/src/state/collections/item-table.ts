@@ -77,7 +77,10 @@ export abstract class ItemTable<Value> {
    * Like `undoOfRemove`, it restores only the table, and not the tree of a sorted set.
    */
   undoOfPut(name: string, previous: Value | undefined): () => void {
-    return () => void (previous === undefined ? this.#remove(name) : this.#put(name, previous));
+    return () => {
+      if (previous === undefined) this.#remove(name);
+      else this.#put(name, previous);
+    };
   }
 
   /** Returns a function that undoes the removal of the item that is now at `position`. */

@@ -320,13 +320,17 @@ export class ReplicaConnection {
     const { connector, group, on, runningMs } = this.#options;
     const isPasswordSafe = isSafeToDial(address, this.#options);
     const events: Parameters<ClientConnector['connect']>[1] = {
-      open: () => void (this.#dials.has(dial) && this.#sendHello(dial, isPasswordSafe)),
+      open: () => {
+        if (this.#dials.has(dial)) this.#sendHello(dial, isPasswordSafe);
+      },
       frame: (bytes) => {
         if (dial === this.#current) this.#onMessage(readClientMessage(bytes));
         else if (this.#dials.has(dial)) this.#onHandshake(dial, readClientMessage(bytes));
         else this.#lateResponses.get(dial)?.message(readClientMessage(bytes));
       },
-      drain: () => void (dial === this.#current && on.drain()),
+      drain: () => {
+        if (dial === this.#current) on.drain();
+      },
       closed: (error) => this.#onClosed(dial, error),
     };
     const connection = connector.connect(address, events, group);

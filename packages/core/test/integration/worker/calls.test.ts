@@ -2,4 +2,4 @@
 import { clusterMode } from '@rsl/fixtures/core/cluster.ts';
 
 clusterMode.useWorker = true;
-await import('../../calls.test.ts');
+await import('../calls.test.ts');

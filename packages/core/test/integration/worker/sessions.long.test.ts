@@ -2,4 +2,4 @@
 import { clusterMode } from '@rsl/fixtures/core/cluster.ts';
 
 clusterMode.useWorker = true;
-await import('../../sessions.test.ts');
+await import('../sessions.test.ts');

@@ -1,8 +1,10 @@
 /** Tests which calls fail without running after one has run out of steps. */
 import { MachineGroup, Solo, withReleases } from '@rsl/fixtures/machine/machines.ts';
-import { defineMachine, timer } from '@rsl/machine';
+import { defineMachine, effect, onDisk, timer } from '@rsl/machine';
 import { beforeEach, expect, test } from 'vitest';
+import { refuse } from '../../../src/guards/determinism.ts';
 import { GuardError } from '../../../src/guards/guard-error.ts';
+import { createDisk, type MailStore, storeOn } from '../../stored-mailer.ts';
 
 let overrunCount = 0;
 beforeEach(() => {
@@ -12,7 +14,7 @@ beforeEach(() => {
 /** Stands in for the budget, which takes seconds to spend. */
 function overrun(name: string): never {
   overrunCount += 1;
-  throw new GuardError('steps', `${name} took too many steps`);
+  return refuse(() => new GuardError('steps', `${name} took too many steps`));
 }
 
 const machine = defineMachine({
@@ -41,6 +43,8 @@ test('a repetition fails without running, also after a restart, for a minute', a
     'pack took too many steps in slot 1, so this call did not run',
   );
 
+  first.timeMs += 600_000; // The stall does not count.
+  await first.commands.ship();
   const second = await startSolo().restoreFrom(first);
   second.timeMs += 59_999;
   await expect(second.commands.pack({ size: 0 })).rejects.toThrow('pack ran out of steps');
@@ -61,6 +65,13 @@ test('ten overruns block all arguments of that command, until a switch', async (
   const second = await startSolo().restoreFrom(first);
   await expect(second.commands.pack({ size: 1 })).rejects.toThrow('did not run');
   expect(await second.commands.ship()).toBe('shipped');
+  expect(second.machine.alarms).toMatchObject([{ kind: 'calls-blocked' }]);
+
+  await second.commands.plan([1]);
+  second.timeMs += 1;
+  second.execute();
+  expect(second.machine.backlogs?.().timers).toMatchObject([{ pending: 0, setAside: 0 }]);
+
   second.switchTo(0);
   expect(await second.commands.pack({ size: 1 })).toBe(1);
 });
@@ -87,4 +98,70 @@ test('in a multicall, only the call that overran is blocked', async () => {
   );
   await group.states();
   expect(overrunCount).toBe(group.cluster.ids.length);
+});
+
+test('a timer that loops because a backlog is full is set aside', async () => {
+  const retrying = defineMachine({
+    state: () => ({}),
+    effects: { send: effect<number>({ backlogMax: 1 }) },
+    timers: { flood: timer<number>() },
+    commands: {
+      plan: (_, n: number, { timers }) => timers.after(0).flood(n),
+      flood(_, n: number, { effects }) {
+        try {
+          effects.send(n);
+        } catch {
+          overrun('flood');
+        }
+      },
+    },
+  });
+  const solo = new Solo(retrying.create());
+  await solo.commands.plan(1);
+  await solo.commands.plan(2);
+  solo.execute();
+  expect(solo.machine.backlogs?.().timers).toMatchObject([{ pending: 0, setAside: 1 }]);
+});
+
+test('a state on disk keeps the blocks', async () => {
+  const stored = defineMachine({
+    state: onDisk<MailStore>(),
+    commands: { pack: () => overrun('pack') },
+  });
+  const disk = createDisk();
+  const first = new Solo(stored.create(storeOn(disk)));
+  await expect(first.commands.pack()).rejects.toThrow('every loop ends');
+  const second = new Solo(stored.create(storeOn(disk)));
+  await second.machine.open?.();
+  second.slot = first.slot;
+  await expect(second.commands.pack()).rejects.toThrow('did not run');
+});
+
+test('a loop that adds work without end fails before it exhausts the heap', () => {
+  const first = defineMachine({
+    state: () => ({}),
+    effects: { send: effect<string>() },
+    commands: {
+      send(_, count: number, { effects }) {
+        for (let i = 0; i < count; i += 1) effects.send('text');
+      },
+    },
+  });
+  const second = defineMachine({
+    state: () => ({}),
+    timers: { wake: timer() },
+    commands: { wake() {} },
+    migrate: {
+      2(_: object, { timers }) {
+        for (;;) timers.after(1).wake();
+      },
+    },
+  });
+  const solo = new Solo(withReleases(first, second).create());
+  solo.memoryBytesMax = 2 ** 26;
+  solo.switchTo(0);
+  expect(() => solo.execute({ name: 'send', args: Infinity })).toThrow('every loop ends');
+  solo.execute({ name: 'send', args: 100_000 });
+  expect(solo.switchTo(1)).toContain('migration 2');
+  expect(solo.machine.backlogs?.().effects).toMatchObject([{ pending: 100_000 }]);
 });

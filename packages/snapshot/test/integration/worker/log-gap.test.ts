@@ -2,4 +2,4 @@
 import { mode } from '../../group.ts';
 
 mode.useWorker = true;
-await import('../../log-gap.test.ts');
+await import('../log-gap.test.ts');
