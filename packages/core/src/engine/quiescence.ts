@@ -65,7 +65,7 @@ interface Asking {
   readonly unacked: Set<ReplicaId>;
 }
 
-/** A follower has received `quiesce`. It acknowledges once it is ready, or declines at `untilMs`. */
+/** A follower has received `quiesce`. It acknowledges when ready, or declines at `untilMs`. */
 interface Asked {
   readonly kind: 'asked' | 'asked-while-quiescent';
   readonly request: QuiesceRequest;

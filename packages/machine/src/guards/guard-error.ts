@@ -19,8 +19,8 @@ const advice = {
   variable: 'keep changing data in the state, and make a cached value a top-level constant',
   steps: 'make sure that every loop ends, or spread the work over several calls',
   blocked:
-    'make sure that every loop ends. Running out of steps blocks a handler for a minute, or until ' +
-    'a deploy: for that argument, and after ten times for all arguments',
+    'make sure that every loop ends. Running out of steps blocks a handler for a minute, or ' +
+    'until a deploy: for that argument, and after ten times for all arguments',
 };
 
 export type Mistake = keyof typeof advice;

@@ -19,7 +19,7 @@ export class Overruns {
     this.#work = work;
   }
 
-  /** `decodeCall` must decode the call afresh, because the handler may have changed its argument. */
+  /** `decodeCall` must decode afresh, because the handler may have changed its argument. */
   onFailed(
     kind: OverrunKind,
     exception: unknown,
