@@ -102,9 +102,9 @@ export function pushException(
 export const mistakeOf = (exception: unknown): Mistake | undefined =>
   types.isNativeError(exception) && exception instanceof GuardError ? exception.mistake : undefined;
 
-/** Maps a stack to the source files, except that of an ApplicationError: nobody reads that one. */
-export function mapStack({ code }: ActiveRelease, exception: unknown): void {
-  if (applicationErrorOf(exception) === undefined) code.mapStack?.(exception);
+/** Maps a stack to the source files, unless nobody reads it: a caller's ApplicationError. */
+export function mapStack({ code }: ActiveRelease, exception: unknown, hasCaller = true): void {
+  if (!hasCaller || applicationErrorOf(exception) === undefined) code.mapStack?.(exception);
 }
 
 export const isStoreFault = (exception: unknown): boolean =>

@@ -122,7 +122,7 @@ export class RunningMachine implements StateMachine {
       this.open = () => this.#open();
       this.close = () => this.#storage.close();
     }
-    const onThrown = (exception: unknown): void => mapStack(active, exception);
+    const onThrown = mapStack.bind(undefined, active);
     const transactions = new TransactionRunner(this.#state, new StagedWork(work), onThrown);
     this.#transactions = transactions;
     const tracker = this.#tracker;

@@ -17,14 +17,16 @@ function handlerRefusal(): Error | undefined {
 /** Returns why a handler has failed. It may have caught a refusal, and thrown something else. */
 export const failureOf = (thrown: unknown): unknown => handlerRefusal() ?? thrown;
 
+type OnThrown = (exception: unknown, hasCaller: boolean) => void;
+
 export class TransactionRunner {
   readonly #state: Transactions;
   readonly staged: StagedWork;
-  readonly #onThrown: (exception: unknown) => void;
+  readonly #onThrown: OnThrown;
   /** The checksum of the current slot's transactions so far. */
   checksum = 0;
 
-  constructor(state: Transactions, staged: StagedWork, onThrown: (exception: unknown) => void) {
+  constructor(state: Transactions, staged: StagedWork, onThrown: OnThrown) {
     this.#onThrown = onThrown;
     this.#state = state;
     this.staged = staged;
@@ -50,10 +52,10 @@ export class TransactionRunner {
   }
 
   /** Throws StoreFaultError if `exception` is a fault of the store. */
-  rollBack(exception: unknown): void {
+  rollBack(exception: unknown, hasCaller = true): void {
     const failure = failureOf(exception);
     leaveHandler();
-    this.#onThrown(failure);
+    this.#onThrown(failure, hasCaller);
     this.staged.discard();
     this.#state.rollBack(exception);
   }
@@ -66,7 +68,7 @@ export class TransactionRunner {
       this.commit(undefined);
     } catch (thrown) {
       const exception = failureOf(thrown);
-      this.rollBack(thrown);
+      this.rollBack(thrown, /* hasCaller */ false);
       this.staged.throwIfRefused();
       throw exception;
     }

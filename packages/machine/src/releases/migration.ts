@@ -89,9 +89,14 @@ export function migrate(
 
 /** Describes a failed switch for its alarm. `exception` is that of the application. */
 export function describeFailure(prefix: string, exception: unknown): string {
-  const place = /\n\s*(at .*)/.exec(stackOf(exception))?.[1];
+  const frames = (stackOf(exception).match(/^ +at .*/gm) ?? []).map((frame) => frame.trim());
+  // The innermost frame may be in a package, as after a failed SQL statement.
+  const place = frames.find(isApplicationFrame) ?? frames[0];
   return `${prefix}: ${messageOf(exception).slice(0, 500)}${place ? ` (${place})` : ''}`;
 }
+
+const isApplicationFrame = (frame: string): boolean =>
+  /:\d+\)?$/.test(frame) && !/[ (]node:|[/\\]node_modules[/\\]/.test(frame);
 
 function stackOf(exception: unknown): string {
   try {

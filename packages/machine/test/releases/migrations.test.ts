@@ -176,11 +176,20 @@ describe('a switch that fails', () => {
     });
   const revoked = Proxy.revocable({}, {});
   revoked.revoke();
+  const packageError = new Error('in a package');
+  packageError.stack = `Error: in a package
+    at JSON.parse (<anonymous>)
+    at new URL (node:internal/url:806:29)
+    at Big (C:\\app\\node_modules\\big.js\\big.mjs:90:11)
+    at SqliteStore.run (file:///app/node_modules/@rsl/state-sqlite/index.js:81:12)
+    at toCents (/app/shop.js:7:3)
+    at migrate (/app/shop.js:20:5)`;
 
   test.each<[string, Machine]>([
     ['has run migration 2, which this release lacks', release()],
     ['needs migration 3, which this release lacks', noting(2, 4)],
     ['migration 4 failed: broken (at ', throwing(new TypeError('broken'))],
+    ['failed: in a package (at toCents (/app/shop.js:7:3))', throwing(packageError)],
     ['migration 4 failed: a value that cannot be printed', throwing(revoked.proxy)],
     ['state.bad is a function', failing((state) => (state['bad'] = Date))],
     ['state.bad.f is a function', failing((state) => void (state['bad'] = { f() {} }))],
