@@ -44,12 +44,13 @@ const adviceByCode: Readonly<Partial<Record<RslErrorCode, string>>> = {
   RSL_PERMISSION_DENIED:
     'If a role is missing, pass the --tls-cert, or the --user and --password-file, of an admin.',
   RSL_CLIENT_REFUSED: addressAdvice,
-  RSL_UNREACHABLE: addressAdvice,
+  RSL_UNREACHABLE: `The node may be down, or busy, as during a migration. ${addressAdvice}`,
   RSL_INVALID_OPTION: '',
   RSL_LOG_CORRUPT: '',
   RSL_DEVICE_UNAVAILABLE: '',
   RSL_STATE_MACHINE_FAILED: '',
   RSL_UNSUPPORTED_ENVIRONMENT: '',
+  RSL_WRONG_STORE: '',
 };
 
 /** The message of Commander's error when no command is given. */
