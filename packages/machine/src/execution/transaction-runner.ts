@@ -18,14 +18,16 @@ function handlerRefusal(): Error | undefined {
 /** Returns why a handler has failed. It may have caught a refusal, and thrown something else. */
 export const failureOf = (thrown: unknown): unknown => handlerRefusal() ?? thrown;
 
+type OnThrown = (exception: unknown, hasCaller: boolean) => void;
+
 export class TransactionRunner {
   readonly #state: Transactions;
   readonly staged: StagedWork;
-  readonly #onThrown: (exception: unknown) => void;
+  readonly #onThrown: OnThrown;
   /** The checksum of the current slot's transactions so far. */
   checksum = 0;
 
-  constructor(state: Transactions, staged: StagedWork, onThrown: (exception: unknown) => void) {
+  constructor(state: Transactions, staged: StagedWork, onThrown: OnThrown) {
     this.#onThrown = onThrown;
     this.#state = state;
     this.staged = staged;
@@ -51,10 +53,10 @@ export class TransactionRunner {
   }
 
   /** Throws StoreFaultError if `exception` is a fault of the store. */
-  rollBack(exception: unknown): void {
+  rollBack(exception: unknown, hasCaller = true): void {
     const failure = failureOf(exception);
     leaveHandler();
-    this.#onThrown(failure);
+    this.#onThrown(failure, hasCaller);
     this.staged.discard();
     this.#state.rollBack(exception);
   }
@@ -67,7 +69,7 @@ export class TransactionRunner {
       this.commit(undefined);
     } catch (thrown) {
       const exception = failureOf(thrown);
-      this.rollBack(thrown);
+      this.rollBack(thrown, /* hasCaller */ false);
       // A loop that retries a refused effect must count as endless, or it would run again.
       if (mistakeOf(exception) !== 'steps') this.staged.throwIfRefused();
       throw exception;
