@@ -23,6 +23,18 @@ test.each([
   expect(error.mock.calls.map(([fields]) => fields.slot)).toEqual(slots);
 });
 
+test.each([
+  ['migration 2', true],
+  ['migrationDone', false],
+])('a start after an unfinished %s advises waiting before a skip: %s', (handler, expected) => {
+  const dataDir = fs.mkdtempSync(join(tmpdir(), 'rsl-watchdog-'));
+  onTestFinished(() => fs.rmSync(dataDir, { recursive: true }));
+  fs.writeFileSync(join(dataDir, 'executing-slot'), `7 7\npack\n${handler}\n`);
+  const error = vi.fn();
+  watchSlots(dataDir, { ...silentLogger, error });
+  expect(/let it finish.*skip: \[7\]/.test(error.mock.calls[0]?.[1])).toBe(expected);
+});
+
 test('the marker names the slow handlers of a slot, and goes when the slot ends', async () => {
   const dataDir = fs.mkdtempSync(join(tmpdir(), 'rsl-watchdog-'));
   onTestFinished(() => fs.rmSync(dataDir, { recursive: true }));

@@ -24,6 +24,13 @@ const advice =
   'discards the calls in the slot and refuses their retries; see "A command crashes every ' +
   'replica" in docs/guide/operations.md';
 
+/** Precedes `advice`. While a sound migration runs, no member gets past its slot either. */
+const migrationAdvice =
+  'A migration of a large state can take minutes, during which the group answers nothing, so let ' +
+  'it finish unless it takes far longer than on a restored backup. ';
+/** Matches the name under which a migration is reported as a handler. */
+const migrationName = /^migration \d+$/;
+
 /** The indexes of the shared integers. */
 const cells = {
   /** Counts the starts and ends of slots, so it is odd while a slot executes. */
@@ -52,9 +59,10 @@ const workerCode = `
     return Buffer.from(names.slice(start, names.indexOf(0, start))).toString();
   }
   function report(file, number, name) {
-    fs.writeSync(2, new Date().toISOString() + ' rsl error: slot ' + number +
-      ' is still executing' + (name && ' (in ' + name + ')') +
-      ' after ${reportAfterMs} ms, and may hang. ' +
+    const isMigration = ${migrationName}.test(name);
+    fs.writeSync(2, new Date().toISOString() + ' rsl ' + (isMigration ? 'warning' : 'error') +
+      ': slot ' + number + ' is still executing' + (name && ' (in ' + name + ')') +
+      ' after ${reportAfterMs} ms' + (isMigration ? '. ${migrationAdvice}' : ', and may hang. ') +
       advice.replace('SLOT', number) + ' (event=stuck-slot, marker=' + file + ')\\n');
   }
   // A full disk or a closed stderr must not end the worker, which has nowhere to report that.
@@ -180,10 +188,11 @@ export function watchSlots(
   const { handlers, hasFailedInReplay, slot } = readMarker(marker);
   if (slot > 0) {
     const place = handlers.length > 0 ? ` (in ${handlers.join(', ')})` : '';
+    const waitAdvice = handlers.some((name) => migrationName.test(name)) ? migrationAdvice : '';
     logger.error(
       { event: 'unfinished-slot', slot, handlers },
       `the previous process ended while it was executing slot ${slot}${place}, which may hang or ` +
-        `exhaust memory. ${advice.replace('SLOT', String(slot))}`,
+        `exhaust memory. ${waitAdvice}${advice.replace('SLOT', String(slot))}`,
     );
   }
   let hasOldMarker = slot > 0;

@@ -86,6 +86,8 @@ test.each([
   expect(stderr).toContain(`every member with skip: [${slot}]`);
   expect(stderr).toContain(`slot ${slot} (in ${handler})`);
   if (body === hang) expect(output).toContain(`every member with skip: [${slot}]`);
+  // A sound migration of a large state causes the same report.
+  expect(/rsl warning: slot .*let it finish/.test(output)).toBe(place === 'migration');
   const setAside = place === 'timer' || place === 'sessionEnded' ? 1 : 0;
   const hasFailed = place === 'migration';
   expect(JSON.parse(stdout)).toEqual({ steps: ['initial'], setAside, hasFailed });
