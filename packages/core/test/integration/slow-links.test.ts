@@ -35,14 +35,17 @@ const caughtUp = (id: number, leader: Replica): Promise<void> =>
 
 test('a leader on a slow link sends each value once, stays leader, and logs why', async () => {
   const warnings: unknown[] = [];
-  const logger: Logger = { ...silentLogger, warn: (fields) => void warnings.push(fields) };
+  const warn: Logger['warn'] = (fields, message) => void warnings.push({ ...fields, message });
+  const logger: Logger = { ...silentLogger, warn };
   const { leader, links, first, second, valueBytesTo } = await setUp({ logger });
   const { ballot } = leader.status();
   links.setSenderRate(leader.id, slowBytesPerSecond);
   await Promise.all([write(leader, 2, 100 * KiB), write(leader, 2, 100 * KiB)]);
   expect(valueBytesTo(first) + valueBytesTo(second)).toBeLessThan(810 * KiB);
   expect(leader.status()).toMatchObject({ state: 'leader', ballot });
-  expect(warnings).toContainEqual(expect.objectContaining({ event: 'slow-link' }));
+  // A replica cannot tell a slow network from a peer that is too busy to read, so it names both.
+  const message = expect.stringMatching(/CPU.*bandwidth/);
+  expect(warnings).toContainEqual(expect.objectContaining({ event: 'slow-link', message }));
   expect(warnings.length).toBeLessThanOrEqual(3);
 });
 

@@ -248,7 +248,8 @@ export class LinkMonitor implements LinkView {
     this.#warnedAtMs = nowMs;
     this.#deps.logger.warn(
       { event: 'slow-link', peer, direction, lagMs },
-      'values are queuing on the link to a peer; send less data, or add bandwidth',
+      'values are queuing on the link to a peer; unless the receiver is catching up or short of ' +
+        'CPU, send less data, or add bandwidth',
     );
   }
 
