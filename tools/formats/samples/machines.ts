@@ -67,6 +67,7 @@ function workSamples(): Samples {
   const encodeItem = (fields: Partial<WorkFields>): Uint8Array =>
     encodeRecord(new WorkItem({ ...effect, ...fields }));
   const attempts = { ...initialStatus, started: 3, ended: 2, soloAttempts: 1 };
+  const block = { name: 'add', slot: 7, timeMs: 9, untilMs: 0, digests: [], isNarrowed: false };
   const failure = { ...initialStatus, error: 'TypeError', message: 'text' };
   return {
     ...samplesOf('work update kind', updateKinds),
@@ -77,42 +78,10 @@ function workSamples(): Samples {
         extraTimers: 3,
         memoryBytesMax: 2 ** 30,
         blocks: [
-          {
-            kind: 'call',
-            name: 'add',
-            slot: 7,
-            timeMs: 9,
-            untilMs: 0,
-            digests: ['a', 'b'],
-            isNarrowed: true,
-          },
-          {
-            kind: 'timer',
-            name: 'add',
-            slot: 7,
-            timeMs: 9,
-            untilMs: 0,
-            digests: [],
-            isNarrowed: false,
-          },
-          {
-            kind: 'call-overrun',
-            name: 'add',
-            slot: 8,
-            timeMs: 10,
-            untilMs: 11,
-            digests: ['c'],
-            isNarrowed: true,
-          },
-          {
-            kind: 'timer-overrun',
-            name: 'add',
-            slot: 8,
-            timeMs: 10,
-            untilMs: 0,
-            digests: [],
-            isNarrowed: false,
-          },
+          { ...block, kind: 'call', digests: ['a', 'b'], isNarrowed: true },
+          { ...block, kind: 'timer' },
+          { ...block, kind: 'call-overrun', untilMs: 11, digests: ['c'], isNarrowed: true },
+          { ...block, kind: 'timer-overrun' },
         ],
       }),
       timer: encodeItem({ kind: 'timer', isRelative: true }),
