@@ -165,16 +165,12 @@ export class MultiPaxos implements Protocol {
       case 'slow-execution':
         return this.#onSlowExecution(input.tookMs, nowMs);
       case 'storage':
-        this.#isDiskFull = input.isDiskFull;
-        return;
       case 'log-stall':
-        this.willingness.isLogStalled = input.isLogStalled;
-        return;
+      case 'clock-skew':
+      case 'closing':
+        return this.#onHealth(input);
       case 'policy':
         return this.#onPolicy(input.policy, nowMs);
-      case 'clock-skew':
-        this.#skewedMembers = input.skewed;
-        return;
       case 'rollback-check-passed': // Peers confirmed that our log is not an outdated copy.
         this.#isVoter = isVoter(this.membership, this.#settings);
         return;
@@ -190,9 +186,6 @@ export class MultiPaxos implements Protocol {
         return this.election.onCampaignProgress(input.candidate, nowMs);
       case 'transfer':
         return this.#onTransfer(input, nowMs);
-      case 'closing':
-        this.willingness.isClosing = true;
-        return;
       case 'connection':
         return this.#onConnection(input, nowMs);
       case 'loading':
@@ -212,6 +205,14 @@ export class MultiPaxos implements Protocol {
       default:
         return unreachable(input);
     }
+  }
+
+  /** These inputs affect only whether the replica is fit to lead. */
+  #onHealth(input: Input & { kind: 'storage' | 'log-stall' | 'clock-skew' | 'closing' }): void {
+    if (input.kind === 'storage') this.#isDiskFull = input.isDiskFull;
+    else if (input.kind === 'log-stall') this.willingness.isLogStalled = input.isLogStalled;
+    else if (input.kind === 'clock-skew') this.#skewedMembers = input.skewed;
+    else this.willingness.isClosing = true;
   }
 
   /** While it loads a snapshot, the replica neither executes nor leads. */
