@@ -49,6 +49,13 @@ test.for([
   expect(disagreements.join()).toMatch(pattern);
 });
 
+test('prefers the answer of a member that has the release of the group', () => {
+  const lacking = { ...answerOf(1), status: { release: { missing: 'a' } } as ReplicaStatus };
+  const serving = answerOf(2);
+  expect(compareAnswers([lacking, serving]).shown).toBe(serving);
+  expect(compareAnswers([cutOff, lacking]).shown).toBe(lacking);
+});
+
 test('shows alarms and progress, but does not present a stale report as current', () => {
   const report: MemberReport = {
     state: 'follower',

@@ -15,7 +15,7 @@ export interface Answer {
 export type EndpointResult = Answer | { readonly endpoint: string; readonly error: string };
 
 export interface GroupReport {
-  /** The answer to display: the first that reports a working group, or else simply the first. */
+  /** The answer to display: the first from a node that can serve, if there is one. */
   readonly shown: Answer | undefined;
   readonly endpoints: readonly EndpointResult[];
   readonly disagreements: readonly string[];
@@ -69,7 +69,7 @@ function askEndpoint(target: ConnectAdminOptions & { timeoutMs: number }): Promi
 
 export function compareAnswers(endpoints: readonly EndpointResult[]): GroupReport {
   const answers = endpoints.filter((result) => 'overview' in result);
-  const shown = answers.find(isAvailable) ?? answers[0];
+  const shown = answers.find(canServe) ?? answers.find(isAvailable) ?? answers[0];
   if (shown === undefined) return { shown, endpoints, disagreements: [], exitCode: 1 };
   const disagreements = answers.flatMap((answer) => findDisagreements(answer, shown));
   const report = { shown, endpoints, disagreements };
@@ -83,6 +83,10 @@ export function compareAnswers(endpoints: readonly EndpointResult[]): GroupRepor
 
 const isAvailable = ({ overview }: Answer): boolean =>
   ['healthy', 'degraded'].includes(overview.health.kind);
+
+/** A node that lacks a release executes nothing, so its releases and pending work are outdated. */
+const canServe = (answer: Answer): boolean =>
+  isAvailable(answer) && answer.status.release?.missing === undefined;
 
 /** The name is not enough, as many groups are named `default`. A waiting node has no ID yet. */
 const isSameGroup = ({ overview: a }: Answer, { overview: b }: Answer): boolean =>

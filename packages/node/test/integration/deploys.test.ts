@@ -208,6 +208,19 @@ describe.each([false, true])('with a worker: %s', (usesWorker) => {
     expect(await group.member(3).queries['log']?.()).toEqual([]);
   });
 
+  test('canStop on a member that lacks a release names no migration that has run', async () => {
+    const edited = defineMachine({ ...base(7), migrate: { 2() {} } });
+    const group = await new DeployedGroup({ ...releases, edited }, { usesWorker }).create('a');
+    await group.deploy('migrated');
+    await group.untilActive('migrated');
+    await group.loseDisk(1);
+    await group.start(1, 'edited');
+    await group.restart(2, 'edited');
+    await wait(2_000);
+    expect(alarmsOf(group, 1)).toContain('release-missing');
+    expect(await group.member(1).replica.canStop(3)).not.toHaveProperty('migration');
+  });
+
   test('a member that slept through a release catches up from a snapshot', async () => {
     const group = await createGroup('a');
     await group.stop(3);

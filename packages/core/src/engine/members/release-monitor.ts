@@ -4,7 +4,7 @@
  * that the replica lacks, and says which snapshots would get it past that.
  */
 import type { PendingMigration, ReleaseStatus } from '../../api/health.ts';
-import { type GroupRelease, isRetriedWith, type ReleaseId } from '../../codec/group-settings.ts';
+import { type GroupSettings, isRetriedWith, type ReleaseId } from '../../codec/group-settings.ts';
 import type { StatusReply } from '../../codec/status-codec.ts';
 import { missingReleaseError } from '../../errors/missing-release.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
@@ -21,10 +21,18 @@ interface ReleaseMonitorDeps extends EngineContext {
   readonly poller: StatusPoller;
 }
 
+/** A return to the active release forgets the failed one, so that it can be deployed again. */
+const needsSwitchTo = (id: ReleaseId, { memoryBytesMax, release }: GroupSettings): boolean =>
+  id !== (release?.failedId ?? release?.id) || isRetriedWith(release, memoryBytesMax);
+
+/** Returns the settings that reflect more switches, or `a` if they reflect the same. */
+const laterOf = (a: GroupSettings, b: GroupSettings | undefined): GroupSettings =>
+  b !== undefined && (b.release?.number ?? 0) > (a.release?.number ?? 0) ? b : a;
+
 export class ReleaseMonitor implements Component, ExecutionGate {
   readonly #deps: ReleaseMonitorDeps;
-  /** The latest switch and the last executed slot that any member has reported. */
-  #reported: GroupRelease | undefined;
+  /** The settings with the latest switch, and the last executed slot, that any member reported. */
+  #reported: GroupSettings | undefined;
   #reportedThrough: Slot = 0;
   /** The switch that execution has stopped at, until a snapshot covers it. */
   #refused: { readonly slot: Slot; readonly id: ReleaseId } | undefined;
@@ -41,19 +49,14 @@ export class ReleaseMonitor implements Component, ExecutionGate {
   nextSwitch(): Switch | undefined {
     const { application, installed } = this.#deps;
     const id = installed.releases?.own;
-    const { applicationVersion, release } = application.progress.settings;
+    const { settings } = application.progress;
+    const { applicationVersion, release } = settings;
     const { id: activeId, number = 0 } = release ?? {};
-    if (id === undefined || !this.#needsSwitchTo(id)) return undefined;
+    if (id === undefined || !needsSwitchTo(id, settings)) return undefined;
     if (activeId !== undefined && this.#votersAwaitedFor(id).length > 0) return undefined;
     const version = installed.applicationVersion;
     const migratesFrom = version > applicationVersion ? activeId : undefined;
     return { kind: 'switch', number, id, version, migratesFrom };
-  }
-
-  #needsSwitchTo(id: ReleaseId): boolean {
-    const { memoryBytesMax, release } = this.#deps.application.progress.settings;
-    // A return to the active release forgets the failed one, so that it can be deployed again.
-    return id !== (release?.failedId ?? release?.id) || isRetriedWith(release, memoryBytesMax);
   }
 
   /** Returns the migration that the group would run once `member` has stopped, if any. */
@@ -63,12 +66,14 @@ export class ReleaseMonitor implements Component, ExecutionGate {
     const others = voters.filter((id) => id !== member && (id === self || poller.isConnected(id)));
     const [other = self] = others;
     const release = this.#releaseOf(other);
-    if (release === undefined || !this.#needsSwitchTo(release)) return undefined;
+    // This replica may not have executed the latest switch, as when it lacks that release.
+    const settings = laterOf(application.progress.settings, this.#reported);
+    if (release === undefined || !needsSwitchTo(release, settings)) return undefined;
     if (others.length < size || others.some((id) => this.#releaseOf(id) !== release))
       return undefined;
     const supported = other === self ? installed : poller.lastReplyOf(other)?.supported;
     const version = supported?.applicationVersion ?? 0;
-    const isNewer = version > application.progress.settings.applicationVersion;
+    const isNewer = version > settings.applicationVersion;
     return isNewer ? { release, version, members: others } : undefined;
   }
 
@@ -116,11 +121,11 @@ export class ReleaseMonitor implements Component, ExecutionGate {
     return this.missing === undefined;
   }
 
-  onMemberReply({ executedThrough, settings: { release } }: StatusReply): void {
+  onMemberReply({ executedThrough, settings }: StatusReply): void {
     this.#reportedThrough = Math.max(this.#reportedThrough, executedThrough);
     // A lagging member may report a release that this replica has left behind, and never had.
-    for (const other of [release, this.#deps.application.progress.settings.release])
-      if ((other?.number ?? 0) > (this.#reported?.number ?? 0)) this.#reported = other;
+    const own = this.#deps.application.progress.settings;
+    this.#reported = laterOf(laterOf(own, settings), this.#reported);
     this.#update();
   }
 
@@ -132,13 +137,13 @@ export class ReleaseMonitor implements Component, ExecutionGate {
   /** See `WrapperContext.firstUsableSnapshotSlot`. */
   get firstUsableSnapshotSlot(): Slot | undefined {
     const isOutcomeKnown = this.#reportedThrough >= (this.#refused?.slot ?? 0);
-    const { id, slot = 0 } = this.#reported ?? {};
+    const { id, slot = 0 } = this.#reported?.release ?? {};
     return isOutcomeKnown && !this.#lacks(id) ? slot : undefined;
   }
 
   #update(): void {
     const { application, self: member } = this.#deps;
-    const reported = this.#reported?.id;
+    const reported = this.#reported?.release?.id;
     const missing = this.#lacks(reported) ? reported : this.#refused?.id;
     if (missing === this.missing) return;
     this.missing = missing;
