@@ -293,7 +293,10 @@ export class StateMachineRunner {
       isUsableBatch = valueKindOf(value) === 'batch' && this.#openBatch(value);
       if (isUsableBatch) this.#processBatch(slot, value, live, previousTimeMs);
     } catch (error) {
-      throw failureOf(slot, error);
+      const failure = failureOf(slot, error);
+      if (!(failure instanceof StateMachineFailedError))
+        this.#machine.releases?.onSlotAbandoned?.();
+      throw failure;
     }
     const wasApplied = slot <= this.stored.appliedThrough;
     if (wasApplied) this.#checkApplied(slot, value, isUsableBatch && live);

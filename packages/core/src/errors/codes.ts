@@ -263,9 +263,8 @@ const descriptions = {
       'log than the slots gave originally. The code is not deterministic, or depends on a ' +
       'package, runtime or processor that has changed. The data is intact.',
     action:
-      'Start with the previous packages and runtime again, then follow the guide that the ' +
-      'message names. If nothing reproduces the log, replace the member, provided that a ' +
-      'majority of the voters serves without it. As a last resort, set `acceptMismatchAt`.',
+      'Restart no other member. Start with the previous packages and runtime again, and follow ' +
+      'the guide that the message names, which also covers code that cannot reproduce its log.',
   },
   RSL_UPGRADE_FAILED: {
     outcome: 'not-executed',

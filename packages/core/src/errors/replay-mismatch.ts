@@ -68,7 +68,8 @@ function describeMismatch({ jsRuntimes, kind = 'changed', slot, suspects }: Mism
       (original === current ? 'Either' : runtimeChange) +
       ' an external package of the machine was changed, or the code of a byte-level machine, ' +
       'or the code breaks a rule in docs/guide/machines.md, as by keeping a counter outside ' +
-      'the state. The data is intact: undo that change, and see docs/guide/upgrades.md',
+      'the state. The data is intact. Restart no other member, because it may fail in the same ' +
+      'way, and see "The replay check" in docs/guide/upgrades.md',
     diverged: `${difference}This replica has diverged. ${restore}`,
     unverifiable: `this replica has diverged, and its slot ${slot} cannot be verified. ${restore}`,
     skipped: `slot ${slot} has executed, so skipping it would undo its calls. ${override}`,

@@ -428,6 +428,8 @@ export interface Releases {
   readonly unfinishedSlot?: Slot;
   /** True if `unfinishedSlot` has failed only in replays, and so may have succeeded before. */
   readonly hasFailedInReplay?: boolean;
+  /** Is called if the replica gives up a slot before `endSlot`, though no handler is at fault. */
+  onSlotAbandoned?(): void;
   /** Names what has run after `slot`, for an error message: `the command add, migration 2`. */
   describeSlotsAfter(slot: Slot): string;
 }

@@ -183,6 +183,10 @@ export class MachineReleases implements Releases {
     return this.#parts.active.copies.unfinishedSlot ?? 0;
   }
 
+  onSlotAbandoned(): void {
+    this.#parts.active.copies.onExecuting?.(0);
+  }
+
   describeSlotsAfter(slot: Slot): string {
     const { commands } = this.#parts.active;
     const ran = commands.names.map((n) => [`the command ${n}`, commands.get(n).lastSlot] as const);

@@ -4,16 +4,18 @@
  */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { join } from 'node:path';
+import { copyFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { ReplayMismatchError } from '@rsl/core';
 import { patiently } from '@rsl/fixtures/node/test-group.ts';
 import { inspectLog, openDecidedLog } from '@rsl/log-file/inspect';
+import { definitionOf, withCopies } from '@rsl/machine/internal';
 import { replay } from '@rsl/snapshot/offline';
 import { expect, onTestFinished, test } from 'vitest';
 import { onFiles } from '../shop/shop-group.ts';
-import { adding, shopWith, withAdd } from '../shop/shop.ts';
+import { adding, type Edit, shopWith, withAdd } from '../shop/shop.ts';
 
 const doubling = withAdd(adding(() => 10));
 const countingTwice = withAdd(
@@ -48,6 +50,54 @@ test.each([
     await group.expectRefusal(1, edit, mismatch);
   }),
 );
+
+// Otherwise the next start would say that the slot may hang, and explain how to skip it.
+test('a slot that fails the check is not left marked as executing', () =>
+  onFiles(1, {}, async (group) => {
+    const executing: number[] = [];
+    const start = (edit: Edit): Promise<void> => {
+      const machine = shopWith(edit);
+      const copies = {
+        own: 'a',
+        ids: ['a'],
+        load: () => ({ definition: definitionOf(machine), kind: 'imported' as const }),
+        store: async () => {},
+        onExecuting: (slot: number) => void executing.push(slot),
+      };
+      return group.start(1, edit, { machine: withCopies(machine, copies) });
+    };
+    await start({});
+    await group.node(1).createGroup();
+    await group.addEverywhere();
+    await group.stop(1);
+    const error = await start(doubling).catch((cause) => cause);
+    expect(error).toMatchObject({ code: 'RSL_REPLAY_MISMATCH' });
+    expect(executing.slice(-2)).toEqual([error.slot, 0]);
+  }));
+
+test('snapshots without later calls get every member past a counter outside the state', () =>
+  onFiles(3, {}, async (group) => {
+    const counting = (count = 0) => withAdd(adding(() => (count += 1)));
+    for (const id of group.ids) await group.start(id, counting());
+    await group.node(1).createGroup();
+    await group.addEverywhere();
+    for (const id of group.ids) await group.node(id).snapshots.saveNow();
+    await group.addEverywhere();
+    await group.stop(1);
+    await group.expectRefusal(1, counting(), /^RSL_REPLAY_MISMATCH.*Restart no other member/);
+    await group.addEverywhere([2, 3]);
+
+    for (const id of [2, 3]) await group.node(id).queries.state(undefined, patiently);
+    const { location } = await group.node(2).snapshots.saveNow();
+    await group.node(3).snapshots.saveNow();
+    copyFileSync(location, join(group.hosts.dataDir(1), 'snapshots', basename(location)));
+    await group.start(1, {});
+    for (const id of [2, 3]) {
+      await group.stop(id);
+      await group.start(id, {});
+    }
+    await group.expectIntact();
+  }));
 
 test('a process that was killed refuses an edited handler', () =>
   onFiles(1, {}, async (group) => {
