@@ -24,13 +24,19 @@ const nowOwner = Object.hasOwn(performancePrototype, 'now') ? performancePrototy
  */
 export const realTimers = {
   Date: originalOf(Date, 'Date'),
+  /** The original `performance.now`. */
   nowMs: nowOwner.now.bind(performance),
   setTimeout: originalOf(setTimeout, 'setTimeout').bind(globalThis),
+  /** The original `clearTimeout`. */
   clearTimeout: originalOf(clearTimeout, 'clearTimeout').bind(globalThis),
+  /** The original `setInterval`. */
   setInterval: originalOf(setInterval, 'setInterval').bind(globalThis),
+  /** The original `clearInterval`. */
   clearInterval: originalOf(clearInterval, 'clearInterval').bind(globalThis),
   setImmediate: originalOf(setImmediate, 'setImmediate').bind(globalThis),
+  /** The original `queueMicrotask`. */
   queueMicrotask: originalOf(queueMicrotask, 'queueMicrotask').bind(globalThis),
+  /** The original `process.nextTick`. */
   // oxlint-disable-next-line typescript/unbound-method -- It does not use `this`.
   nextTick: originalOf(process.nextTick, 'nextTick'),
 
