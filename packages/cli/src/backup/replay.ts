@@ -61,6 +61,7 @@ export function runReplay(options: ReplayOptions): Promise<void> {
       migrationSlot,
       saved,
       slot,
+      switchSlot,
       timeMs,
     }: Replayed): void => {
       const savedFields = saved && { digest: saved.meta.digest, location: saved.location };
@@ -70,6 +71,7 @@ export function runReplay(options: ReplayOptions): Promise<void> {
         time,
         ...counts,
         from: baseSnapshot?.slot ?? 0,
+        switchSlot,
         migrationSlot,
         ...savedFields,
       });

@@ -17,7 +17,12 @@ test('a migration can be undone after more deploys than a node keeps copies of',
   const migrate = 'migrate: { 2(state) { state.values = []; } },';
   for (let n = 0; n < 17; n += 1) await app.runOnce(machineSource(String(n), '', migrate));
 
-  const through = String((await rsl('replay')).migrationSlot - 1);
+  const { migrationSlot, switchSlot } = await rsl('replay');
+  const earlier = await rsl('replay', '--through', String(switchSlot - 1));
+  expect(earlier.switchSlot).toBeLessThan(switchSlot);
+  expect(earlier.switchSlot).toBeGreaterThan(migrationSlot);
+
+  const through = String(migrationSlot - 1);
   const { digest, from } = await rsl('replay', '--through', through, '--to', 'good');
   expect(from).toBe(backup.slot);
   fs.rmSync(join(app.dataDir, 'snapshots'), { recursive: true });

@@ -55,6 +55,10 @@ export class LocalReplicatedState implements ReplicatedState {
     return this.#runner.sessions.leaderTimeMs;
   }
 
+  get switchSlot(): Slot | undefined {
+    return this.#runner.settings.release?.slot;
+  }
+
   get migration(): ReplicatedState['migration'] {
     return this.#runner.settings.release?.migration;
   }

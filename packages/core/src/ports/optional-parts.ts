@@ -218,6 +218,8 @@ export interface ReplicatedState {
    * and never decreases.
    */
   readonly leaderTimeMs: number;
+  /** The slot of the latest switch of releases, if any, whether or not it succeeded. */
+  readonly switchSlot?: Slot | undefined;
   /** The latest migration that the state has been through, if any. */
   readonly migration?: GroupMigration | undefined;
   /**

@@ -75,6 +75,8 @@ export interface ReplayResult {
   readonly timeMs: number;
   /** How many of the executed slots had a record of their original outcomes, and matched it. */
   readonly verifiedSlots: number;
+  /** The slot of the latest switch of releases up to `slot`, if any, even if it failed. */
+  readonly switchSlot: Slot | undefined;
   /** The slot of the latest migration up to `slot`, if any. */
   readonly migrationSlot: Slot | undefined;
   /** The snapshot that the replay started from, if any. */
@@ -163,6 +165,7 @@ async function replayOnOpenMachine(
     slot,
     timeMs,
     verifiedSlots: offline.verifiedSlots,
+    switchSlot: offline.state.switchSlot,
     migrationSlot: offline.state.migration?.slot,
     baseSnapshot,
     saved,

@@ -144,6 +144,17 @@ test('createGroup fails if the members have different initial states', async () 
   await expect(creating).rejects.toThrow(/replica 3 has an empty state/);
 });
 
+test('if the member that proposes was not restored, the error says to restore', async () => {
+  const backup = await createBackup();
+  group = newGroup('new');
+  for (const id of [1, 2]) await restore(id, backup);
+  for (const id of group.ids) await group.start(id);
+  await expect(group.replica(3).createGroup(members())).rejects.toThrow(
+    /proposal of member 3: .* from an empty state.* restore the same backup into each/,
+  );
+  await expect(group.replica(1).createGroup(members())).rejects.toThrow('restore the same backup');
+});
+
 test('rejects a backup for a replica whose group did not start from it', async () => {
   const backup = await createBackup();
   group = await newGroup('new').createGroup();

@@ -336,7 +336,9 @@ export class GroupCreator {
     const { id, store } = this.#deps.self;
     const current = this.#membership ?? this.#accepted;
     if (current !== undefined && current.group !== membership.group) {
-      return `replica ${id} already belongs to another group`;
+      return this.#membership === undefined
+        ? `replica ${id} has accepted an earlier attempt, which differs from this one`
+        : `replica ${id} already belongs to another group`;
     }
     if (current === undefined && this.#deps.admission.mayGroupAlreadyExist) {
       return `replica ${id} is being contacted by an existing group; see its alarms`;
@@ -374,7 +376,9 @@ export class GroupCreator {
 
   #onRefused(from: PeerIdentity, { group, reason }: CreationRefused): void {
     if (this.#attempt?.membership?.group !== group || this.#membership !== undefined) return;
-    const message = `member ${from.id} refused: ${reason}; check that member's status`;
+    const message =
+      `member ${from.id} refused the proposal of member ${this.#deps.self.id}: ${reason}. Check ` +
+      `the status of every member, and ${startOverAdvice}`;
     this.#attempt.conflict ??= { message };
   }
 
@@ -478,8 +482,8 @@ export class GroupCreator {
       const { group, members } = this.#accepted;
       const message =
         `this store already accepted group ${group} of members ${idsOf(members)}, but the list ` +
-        "or a member's data directory has changed since; if all members are running and none " +
-        'has a group, empty all of their data directories, and create the group again';
+        "or a member's data directory has changed since; " +
+        startOverAdvice;
       attempt.conflict ??= { message };
       return;
     }
@@ -584,6 +588,11 @@ function mismatchWith(existing: Membership, listed: readonly PeerAddress[]): Rsl
   const message = `the group exists with members ${actual}, not ${expected}; nothing was changed`;
   return new RslError('RSL_GROUP_EXISTS', message);
 }
+
+/** The old directories stay, because one may hold the only copy of a recovered state. */
+const startOverAdvice =
+  'if all members are running and none has a group, give all of them new data directories, ' +
+  'restore the same backup into each if you have one, and create the group again';
 
 const describeState = (initialState: InitialState | undefined): string =>
   initialState === undefined
