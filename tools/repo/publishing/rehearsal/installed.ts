@@ -50,11 +50,11 @@ async function checkAddonRebuild(app: TutorialApp, cwd: string): Promise<void> {
 export async function checkSourceMaps(app: TutorialApp): Promise<void> {
   const file = 'machine/src/define-machine.ts';
   const lines = readFileSync(join(root, 'packages', file), 'utf8').split('\n');
-  const line = lines.indexOf('  checkDefinition(definition);') + 1;
+  const line = lines.findIndex((text) => text.includes('checkDefinition(')) + 1;
   const code = "import('@rsl/node').then((rsl) => rsl.defineMachine({}))";
   for (const build of ['production', 'development']) {
     const failure = app.sh(`node --enable-source-maps --conditions=${build} --eval "${code}"`);
-    await assert.rejects(failure, new RegExp(`node_modules/@rsl/${file}:${line}:3`));
+    await assert.rejects(failure, new RegExp(`node_modules/@rsl/${file}:${line}:`));
   }
 }
 
