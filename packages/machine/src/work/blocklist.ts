@@ -16,9 +16,9 @@ export type OverrunKind = 'call-overrun' | 'timer-overrun';
 
 /** How long the block of a handler lasts once the group has resumed after its latest overrun. */
 const overrunBlockMs = 60_000;
-/** A slot that is no later than this after an overrun's may have been proposed before its stall. */
+/** A slot within this time of an overrun may have been proposed before the stall began. */
 const pipelineMs = 1_000;
-/** At this many overruns, the fault is hardly in the arguments, so all of them are blocked. */
+/** At this many overruns, the bug probably affects most arguments, so all are blocked. */
 const overrunsMax = 10;
 
 function digestOf(args: unknown): string {

@@ -12,7 +12,7 @@ import type { PendingWork } from './pending-work.ts';
 
 export class Overruns {
   readonly #work: PendingWork;
-  /** What each handler's last overrun was. The line may differ between replicas. */
+  /** Each handler's last error, without its advice. Not replicated: its line may differ. */
   readonly #problems = new Map<string, string>();
 
   constructor(work: PendingWork) {

@@ -202,7 +202,7 @@ export interface Block {
   /**
    * After a skip, blocked calls are refused, and blocked timers, which include `sessionEnded`, are
    * set aside. An *overrun*, a call or timer that has run out of steps, blocks others of its kind
-   * for a while. The two kinds are separate, so that no caller can get sound timers set aside.
+   * for a while. The two kinds are separate, so that looping calls set no timers aside.
    */
   readonly kind: (typeof blockKinds)[number];
   readonly name: string;
