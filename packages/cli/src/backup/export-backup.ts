@@ -52,7 +52,7 @@ async function printState(content: BackupContent): Promise<void> {
       `${programName}: the state is on disk, so the JSON has the items that its store has saved; ` +
         'for a SQLite database, pass --sqlite FILE',
     );
-  async function* generate(): AsyncGenerator<string> {
+  async function* generate(): AsyncGenerator<Buffer> {
     const writer = new JsonWriter(summaryOf(content), survey);
     for await (const _ of walkSavedState(content.readState(), writer)) yield writer.take();
     yield writer.end();

@@ -94,6 +94,12 @@ export class ObjectSurvey implements StateVisitor {
 /** The state's fields and their items each start a line, so that line-based tools can be used. */
 const lineDepthMax = 2;
 
+/**
+ * Until a string is used, V8 keeps each piece that was appended to it, at several times the size
+ * of a short piece. So text of this length moves out of the heap.
+ */
+const textLengthMax = 16_384;
+
 const stringify = (value: unknown): string => JSON.stringify(toTaggedJson(value));
 
 /** The second pass. */
@@ -102,6 +108,7 @@ export class JsonWriter implements StateVisitor {
   /** A shared date is repeated, as in `createdAt` and `updatedAt`, instead of referred to. */
   readonly #sharedDatesMs = new NumberTable();
   readonly #open: (OpenContainer & { readonly closing: string; readonly hasId: boolean })[] = [];
+  readonly #buffers: Buffer[] = [];
   #text: string;
   #workCount = 0;
 
@@ -111,22 +118,22 @@ export class JsonWriter implements StateVisitor {
     this.#text = `${JSON.stringify(header).slice(0, -1)},"work":[`;
   }
 
-  /** Returns the text since the previous call. */
-  take(): string {
-    const text = this.#text;
-    this.#text = '';
-    return text;
+  /** Returns the output since the previous call. */
+  take(): Buffer {
+    this.#moveText();
+    return Buffer.concat(this.#buffers.splice(0));
   }
 
-  end(): string {
-    return `${this.take()}}\n`;
+  end(): Buffer {
+    this.#write('}\n');
+    return this.take();
   }
 
   onWork(item: WorkItem): void {
     const { dueAtMs, id, kind, name, status } = item;
     const args = toTaggedJson(payloadOf(item));
     const fields = { id, kind, name, args, dueAtMs, setAside: status.error ?? undefined };
-    this.#text += `${this.#workCount++ === 0 ? '' : ','}\n${JSON.stringify(fields)}`;
+    this.#write(`${this.#workCount++ === 0 ? '' : ','}\n${JSON.stringify(fields)}`);
   }
 
   onPrimitive(value: unknown): void {
@@ -163,23 +170,30 @@ export class JsonWriter implements StateVisitor {
 
   onClose(): void {
     const { closing = '', count = 0, kind } = this.#open.pop() ?? {};
-    this.#text += kind === 'map' && count > 0 ? `]${closing}` : closing;
+    this.#write(kind === 'map' && count > 0 ? `]${closing}` : closing);
   }
 
   /** Writes what separates an item from the one before it, and then `text`. */
   #startItem(text: string): void {
     const parent = this.#open.at(-1);
-    if (parent === undefined) {
-      this.#text += `],\n"state":${text}`;
-      return;
-    }
+    if (parent === undefined) return this.#write(`],\n"state":${text}`);
     const { count, hasId, kind } = parent;
     parent.count += 1;
     const newline = this.#open.length <= lineDepthMax ? '\n' : '';
     const isValue = count % 2 === 1;
-    if (kind === 'map') this.#text += isValue ? ',' : `${count > 0 ? '],' : ''}${newline}[`;
-    else if (kind === 'object' && isValue) this.#text += ':';
-    else this.#text += count > 0 || hasId ? `,${newline}` : newline;
+    if (kind === 'map') this.#write(isValue ? ',' : `${count > 0 ? '],' : ''}${newline}[`);
+    else if (kind === 'object' && isValue) this.#write(':');
+    else this.#write(count > 0 || hasId ? `,${newline}` : newline);
+    this.#write(text);
+  }
+
+  #write(text: string): void {
     this.#text += text;
+    if (this.#text.length >= textLengthMax) this.#moveText();
+  }
+
+  #moveText(): void {
+    this.#buffers.push(Buffer.from(this.#text));
+    this.#text = '';
   }
 }
