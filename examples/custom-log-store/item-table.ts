@@ -14,6 +14,8 @@ const openSql = `PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = EXTRA;
   CREATE INDEX IF NOT EXISTS item_by_slot ON item (slot)`;
 /** libsql closes the file lazily, so unlock it explicitly. The SELECT makes that take effect. */
 const unlockSql = 'PRAGMA locking_mode = NORMAL; SELECT position FROM item LIMIT 1';
+const reusableSql =
+  'SELECT freelist_count * page_size AS bytes FROM pragma_freelist_count, pragma_page_size';
 
 interface Row {
   readonly position: number;
@@ -30,6 +32,8 @@ export class ItemTable {
   readonly path: string;
   readonly #db: Database.Database;
   readonly #statements = new Map<string, Database.Statement>();
+  /** SQLite does not shrink its file. It keeps the pages of deleted rows for new ones. */
+  #reusableBytes = 0;
 
   constructor(path: string) {
     this.path = path;
@@ -49,6 +53,7 @@ export class ItemTable {
   /** Applies `change` atomically. The change is durable when this returns. */
   transact(change: () => void): void {
     this.#db.transaction(change)();
+    this.#reusableBytes = (this.#prepare(reusableSql).get() as { bytes: number }).bytes;
   }
 
   put(position: number, kind: string, slot: number | null, content: unknown): void {
@@ -91,7 +96,8 @@ export class ItemTable {
 
   diskUsage(): { readonly bytesUsed: number; readonly bytesFree: number } {
     const { bavail, bsize } = statfsSync(this.path);
-    return { bytesUsed: statSync(this.path).size, bytesFree: bavail * bsize };
+    const bytesUsed = statSync(this.path).size - this.#reusableBytes;
+    return { bytesUsed, bytesFree: bavail * bsize + this.#reusableBytes };
   }
 
   /** Creates an RSL_LOG_CORRUPT error for this file. */
