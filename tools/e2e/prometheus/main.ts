@@ -63,12 +63,21 @@ function promtool(args: readonly string[], input = ''): void {
   execFileSync('promtool', args, { cwd: group.directory, input, encoding: 'utf8' });
 }
 
-/** Writes until Prometheus has scraped each server twice, and has seen a sampled latency. */
+/**
+ * Writes until Prometheus has scraped each server twice, and has seen every histogram of the
+ * dashboard grow. Some grow only on the leader, whose scrapes may be the last to come.
+ */
 async function checkScrapes(): Promise<void> {
+  const histograms = new Set(
+    readPanelQueries().flatMap((query) => query.match(/\w+(?=_bucket)/g) ?? []),
+  );
+  const hasGrown = async (name: string): Promise<boolean> => {
+    const rates = await prometheus.query(`rate(${name}_count[5m])`);
+    return rates.length === memberIds.length && rates.some((rate) => rate > 0);
+  };
   const hasMeasuredAll = async (): Promise<boolean> => {
     await group.call(1, 'INCR', 'count');
-    const rates = await prometheus.query('rate(rsl_command_duration_seconds_count[5m])');
-    return rates.length === memberIds.length && rates.some((rate) => rate > 0);
+    return (await Promise.all([...histograms].map(hasGrown))).every(Boolean);
   };
   await pWaitFor(hasMeasuredAll, waitOptions('two scrapes of each server')).catch(
     async (error: unknown) => {
