@@ -13,6 +13,9 @@ export const forms: System['forms'] = {
 
 export const warmUpMs = 9_000;
 
+/** With 1,000 callers, a request waits for seconds, and on a busy machine etcd times it out. */
+export const smallCallersMax = 64;
+
 /** The number of accounts that one transaction creates. */
 const accountsPerLoad = 500;
 

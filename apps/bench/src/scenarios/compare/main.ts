@@ -79,7 +79,7 @@ async function measureSystems(testbed: Testbed, setup: Setup, { rounds, small }:
   const all = [];
   for (const name of Object.keys(systems) as SystemName[]) {
     if (systems[name].forms[setup.workload].length > 0)
-      all.push(await startSystem(testbed, name, setup));
+      all.push(await startSystem(testbed, name, setup, small === true));
   }
   // Finish writing the files of the setup, which would otherwise compete for the disk.
   await runProgram(['sync', '--file-system', testbed.directory]);
@@ -117,9 +117,13 @@ async function measureLoad(name: SystemName, running: RunningSystem, load: Load,
   return { perSecond: stats.commandsPerSecond, p50Ms: stats.p50Us / 1_000, snapshots };
 }
 
-async function startSystem(testbed: Testbed, name: SystemName, setup: Setup) {
+async function startSystem(testbed: Testbed, name: SystemName, setup: Setup, isSmall: boolean) {
   const { roundTripMs, workload } = setup;
-  const forms = systems[name].forms[workload];
+  const callersMax = (isSmall ? systems[name].smallCallersMax : undefined) ?? Infinity;
+  const forms = systems[name].forms[workload].map((form) => ({
+    ...form,
+    callerCounts: form.callerCounts.filter((callers) => callers <= callersMax),
+  }));
   const hosts = await createHosts(testbed, roundTripMs);
   const ping = async (from: Host, ms: number) =>
     roundTripMs === 0 ? 0 : measureRoundTripMs(from, hosts[from === hosts[0] ? 1 : 0] as Host, ms);
