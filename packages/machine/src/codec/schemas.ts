@@ -18,6 +18,7 @@ import { discardIfPromise } from '../definition/synchronous.ts';
 import { GuardError } from '../guards/guard-error.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
 import { runInterruptibly } from '../releases/copy-definition.ts';
+import { sampleOf } from './argument-sample.ts';
 import { ArgumentSize } from './argument-size.ts';
 import { copyArgument, SchemaResult, tryCopy } from './stripped-keys.ts';
 
@@ -32,6 +33,8 @@ const untimedTextCostMax = 1_024 ** 2;
 interface TimeLimit {
   readonly cpuMs: number;
   readonly attempts: number;
+  /** A short attempt comes first, after which an argument that is full of problems is refused. */
+  readonly hasManyItems?: boolean;
 }
 
 const fewItemsLimit: TimeLimit = { cpuMs: 500, attempts: 1 };
@@ -43,11 +46,13 @@ const fewItemsLimit: TimeLimit = { cpuMs: 500, attempts: 1 };
  */
 function manyItemsLimit(): TimeLimit {
   const affordableMs = Math.floor(getHeapStatistics().total_available_size / heapBytesPerMs);
-  return { cpuMs: Math.min(Math.max(cpuMsMin, affordableMs), fewItemsLimit.cpuMs), attempts: 2 };
+  const cpuMs = Math.min(Math.max(cpuMsMin, affordableMs), fewItemsLimit.cpuMs);
+  return { cpuMs, attempts: 2, hasManyItems: true };
 }
 
 const heapBytesPerMs = 4_000_000;
 const cpuMsMin = 80;
+const shortLimit: TimeLimit = { cpuMs: cpuMsMin, attempts: 1 };
 /** Ends the attempts of a schema that waits, and so uses no CPU time. */
 const timeoutMsMax = 4_000;
 const singleRunLimit: TimeLimit = { cpuMs: timeoutMsMax, attempts: 1 };
@@ -158,10 +163,7 @@ export function tryAllSchemas(calls: readonly (readonly [Handler, unknown])[]): 
     }
   };
   const [first] = calls.find(([{ schema }]) => schema !== undefined) ?? [];
-  return (
-    first === undefined ||
-    runInTime(first, () => applyAll, { cpuMs: cpuMsMin, attempts: 1 }) !== undefined
-  );
+  return first === undefined || runInTime(first, () => applyAll, shortLimit) !== undefined;
 }
 
 /** These limits keep an error small, because a few bytes from a client can cause it. */
@@ -267,11 +269,42 @@ function applySchemaInTime(handler: Handler, args: unknown, usualLimit: TimeLimi
     unused = undefined;
     return () => applySchema(handler, value);
   };
+  if (isCopyable && limit.hasManyItems) {
+    const early = runInTime(handler, prepare, shortLimit);
+    if (early !== undefined) return early.value;
+    if (hasMoreProblemsThanItems(handler, args))
+      throw onTimeout(handler, `did not finish listing its problems within ${cpuMsMin} ms`);
+  }
   const result = runInTime(handler, prepare, isCopyable ? limit : singleRunLimit);
   if (result !== undefined) return result.value;
+  throw onTimeout(handler, `did not finish within ${limit.cpuMs} ms`);
+}
+
+function onTimeout(handler: Handler, problem: string): RslError {
   timedOut.add(handler);
   void Promise.resolve().then(() => timedOut.clear());
-  throw tooExpensiveError(handler, `did not finish within ${limit.cpuMs} ms`);
+  return tooExpensiveError(handler, problem);
+}
+
+/**
+ * Finds out whether a schema is slow because it lists problems, which is not worth an election. The
+ * sample of a valid argument can have problems too, such as references to rows that it lacks, but
+ * each of those takes an item.
+ */
+function hasMoreProblemsThanItems(handler: Handler, args: unknown): boolean {
+  const prepare = () => {
+    const sample = copyArgument(sampleOf(args));
+    const { items } = new ArgumentSize(sample);
+    return () => {
+      try {
+        const result = handler.schema?.['~standard'].validate(sample) ?? { value: sample };
+        return !discardIfPromise(result) && (result.issues?.length ?? 0) > items;
+      } catch {
+        return false;
+      }
+    };
+  };
+  return runInTime(handler, prepare, shortLimit)?.value === true;
 }
 
 let timed: { readonly script: Script; readonly context: Context } | undefined;

@@ -158,6 +158,56 @@ test('a schema is interrupted if it takes too long for a large argument', () => 
   );
 });
 
+describe.each<[string, (rows: object[]) => unknown, (row: z.ZodType) => z.ZodType]>([
+  ['an array', (rows) => rows, z.array],
+  ['a nested set', (rows) => ({ rows: new Set(rows) }), (of) => z.object({ rows: z.set(of) })],
+  ['a map', (rows) => new Map(rows.entries()), (of) => z.map(z.number(), of)],
+  [
+    'a record',
+    (rows) => Object.fromEntries(rows.map((item, i) => [`row${i}`, item])),
+    (of) => z.record(z.string(), of),
+  ],
+])('a schema that is slow for %s', (_, collect, collectionOf) => {
+  /** Returns the error of a schema that never ends for the whole argument. */
+  function errorFor(item: z.ZodType, createRow: (i: number) => object): unknown {
+    let rowCount = 0;
+    const counted = z.preprocess((value) => {
+      rowCount += 1;
+      return value;
+    }, item);
+    const check = (value: unknown) => {
+      rowCount = 0;
+      const result = collectionOf(counted)['~standard'].validate(value);
+      if (rowCount > 100) for (;;);
+      return result;
+    };
+    const { codec } = defineMachine({
+      state: () => ({}),
+      schemas: { add: { '~standard': { validate: check } } },
+      commands: { add: (_state, _rows) => 0 },
+    }).create();
+    try {
+      return codec.encodeCommand({ name: 'add', args: collect(times(1_000, createRow)) });
+    } catch (error) {
+      return error;
+    }
+  }
+
+  test('gets little time if most fields are missing', () => {
+    const full = Object.fromEntries(Object.keys(row.shape).map((name) => [name, '']));
+    expect(errorFor(row, (i) => (i < 50 ? full : {}))).toEqual(
+      errorWith('RSL_COMMAND_TOO_LARGE', 'listing its problems within 80 ms'),
+    );
+  });
+
+  test('gets the full time if each row of a sample has a problem', () => {
+    const linked = z.object({ parent: z.number().refine(() => false) });
+    expect(errorFor(linked, (i) => ({ parent: i + 1 }))).toEqual(
+      errorWith('RSL_COMMAND_TOO_LARGE', 'did not finish within'),
+    );
+  });
+});
+
 test('a schema may take a large buffer, but not list its bytes as properties', () => {
   const data = Buffer.alloc(1_000_000, 1);
   const asObject = encodeCall('strict', [null, tags.binary, 'Buffer', data]);
