@@ -59,6 +59,11 @@ export class Blocklist {
     this.#put({ kind: 'timer', name, slot, timeMs, untilMs: 0, digests: [], isNarrowed: false });
   }
 
+  unblockTimer(name: string): void {
+    this.#remove('timer', name);
+    this.#remove('timer-overrun', name);
+  }
+
   addOverrun(kind: OverrunKind, { args, name }: Invocation, { slot, timeMs }: SlotContext): void {
     const digests = [...(this.find(kind, name)?.digests ?? []), digestOf(args)];
     const isNarrowed = digests.length < overrunsMax;
@@ -75,18 +80,18 @@ export class Blocklist {
       const { kind, name, untilMs } = block;
       if (kind === 'call' || kind === 'timer') continue;
       if (untilMs !== 0) {
-        if (timeMs >= untilMs || timeMs < untilMs - overrunBlockMs) this.remove(kind, name);
+        if (timeMs >= untilMs || timeMs < untilMs - overrunBlockMs) this.#remove(kind, name);
       } else if (Math.abs(timeMs - block.timeMs) > pipelineMs)
         this.#put({ ...block, untilMs: timeMs + overrunBlockMs });
     }
   }
 
   #put(block: Block): void {
-    this.remove(block.kind, block.name);
+    this.#remove(block.kind, block.name);
     this.blocks = [...this.blocks, block];
   }
 
-  remove(kind: Block['kind'], name: string): void {
+  #remove(kind: Block['kind'], name: string): void {
     const old = this.find(kind, name);
     if (old !== undefined) this.blocks = this.blocks.filter((block) => block !== old);
   }

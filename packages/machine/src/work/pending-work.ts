@@ -309,7 +309,7 @@ export class PendingWork {
       const status = { ended, error: null, message: null, soloAttempts: 0 };
       const retried = this.change(item, status, times);
       if (item.kind === 'effect') this.listener?.onEffectAdded(retried);
-      else this.blocklist.remove('timer', item.name);
+      else this.blocklist.unblockTimer(item.name);
       return true;
     }
     const hasRoom = item.status.message === null && this.#messageCount < messagesMax;

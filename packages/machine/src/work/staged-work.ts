@@ -166,8 +166,10 @@ export class StagedWork {
     const { dueAtMs, isFromTimer, isRelative, kind, name, payload } = fields;
     this.#addedBytes += itemBytes + payload.length;
     const bytesMax = addedBytesMaxOf(this.#memoryBytesMax);
-    if (this.#addedBytes > bytesMax)
-      refuseIfInCall('steps', `added more than ${bytesMax} bytes of effects and timers`);
+    if (this.#addedBytes > bytesMax) {
+      const limit = `the ${bytesMax} bytes that memoryBytesMax allows`;
+      refuseIfInCall('steps', `added more effects and timers than ${limit}`);
+    }
     const id = this.#work.nextId + this.#added.length;
     const timeMs = this.#timeMs;
     const status = initialStatus;

@@ -1,6 +1,6 @@
 /** Tests which calls fail without running after one has run out of steps. */
 import { MachineGroup, Solo, withReleases } from '@rsl/fixtures/machine/machines.ts';
-import { defineMachine, effect, onDisk, timer } from '@rsl/machine';
+import { defineMachine, effect, onDisk, testMachine, timer } from '@rsl/machine';
 import { beforeEach, expect, test } from 'vitest';
 import { refuse } from '../../../src/guards/determinism.ts';
 import { GuardError } from '../../../src/guards/guard-error.ts';
@@ -84,6 +84,16 @@ test('timers and ended sessions cause ten overruns at most', async () => {
   expect(overrunCount).toBe(10);
   for (const size of badSizes) solo.machine.sessionEnded?.(String(size), solo.context);
   expect(overrunCount).toBe(20);
+});
+
+test('a timer that an operator retries runs, although its overrun has blocked it', async () => {
+  const tested = await testMachine(machine);
+  await tested.commands.plan([0]);
+  await expect(tested.advanceTime(1)).rejects.toThrow('pack');
+  const ids = (await tested.setAside.list()).map(({ id }) => id);
+  const retrying = tested.setAside.retry(ids).then(() => tested.advanceTime(0));
+  await expect(retrying).rejects.toThrow('pack');
+  expect(overrunCount).toBe(2);
 });
 
 test('in a multicall, only the call that overran is blocked', async () => {
