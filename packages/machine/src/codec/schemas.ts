@@ -18,7 +18,7 @@ import { discardIfPromise } from '../definition/synchronous.ts';
 import { GuardError } from '../guards/guard-error.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
 import { runInterruptibly } from '../releases/copy-definition.ts';
-import { sampleOf } from './argument-sample.ts';
+import { ArgumentSample } from './argument-sample.ts';
 import { ArgumentSize } from './argument-size.ts';
 import { copyArgument, SchemaResult, tryCopy } from './stripped-keys.ts';
 
@@ -33,7 +33,7 @@ const untimedTextCostMax = 1_024 ** 2;
 interface TimeLimit {
   readonly cpuMs: number;
   readonly attempts: number;
-  /** A short attempt comes first, after which an argument that is full of problems is refused. */
+  /** `shortLimit` applies instead if a sample of the argument is full of problems. */
   readonly hasManyItems?: boolean;
 }
 
@@ -175,10 +175,15 @@ const keyLengthMax = 64;
 /** How many issues the error's message repeats. */
 const shownIssuesMax = 5;
 
+type PathStep = PropertyKey | { readonly key: PropertyKey };
+
 interface SchemaIssue {
   readonly message: string;
-  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+  readonly path?: readonly PathStep[] | undefined;
 }
+
+const keyOf = (step: PathStep): PropertyKey =>
+  typeof step === 'object' && step !== null ? step.key : step;
 
 /** Returns the schema's output. Throws RSL_INVALID_ARGUMENT. */
 function applySchema({ name, schema }: Handler, args: unknown): unknown {
@@ -225,7 +230,7 @@ function boundedIssuesOf(found: readonly SchemaIssue[]): ArgumentIssue[] {
   let length = 0;
   for (const { message, path = [] } of found.slice(0, issuesMax)) {
     const keys = Array.from(path.slice(0, pathStepsMax), (step) => {
-      const key = typeof step === 'object' && step !== null ? step.key : step;
+      const key = keyOf(step);
       // Adding 0 turns -0 into 0.
       if (typeof key === 'number' && Number.isFinite(key)) return key + 0;
       return String(key).slice(0, keyLengthMax);
@@ -260,7 +265,7 @@ const timedOut = new Set<Handler>();
 const restOfBurstLimit: TimeLimit = { cpuMs: 10, attempts: 1 };
 
 function applySchemaInTime(handler: Handler, args: unknown, usualLimit: TimeLimit): unknown {
-  const limit = timedOut.has(handler) ? restOfBurstLimit : usualLimit;
+  let limit = timedOut.has(handler) ? restOfBurstLimit : usualLimit;
   // A schema may change its argument in place, so each attempt needs its own copy.
   let unused = tryCopy(args);
   const isCopyable = unused !== undefined;
@@ -269,54 +274,48 @@ function applySchemaInTime(handler: Handler, args: unknown, usualLimit: TimeLimi
     unused = undefined;
     return () => applySchema(handler, value);
   };
-  if (isCopyable && limit.hasManyItems) {
-    const early = runInTime(handler, prepare, shortLimit);
-    if (early !== undefined) return early.value;
-    if (hasMoreProblemsThanItems(handler, args))
-      throw onTimeout(handler, `did not finish listing its problems within ${cpuMsMin} ms`);
-  }
+  if (isCopyable && limit.hasManyItems && hasMoreProblemsThanItems(handler, args))
+    limit = shortLimit;
   const result = runInTime(handler, prepare, isCopyable ? limit : singleRunLimit);
   if (result !== undefined) return result.value;
-  throw onTimeout(handler, `did not finish within ${limit.cpuMs} ms`);
-}
-
-function onTimeout(handler: Handler, problem: string): RslError {
   timedOut.add(handler);
   void Promise.resolve().then(() => timedOut.clear());
-  return tooExpensiveError(handler, problem);
+  const task = limit === shortLimit ? ' listing its problems' : '';
+  throw tooExpensiveError(handler, `did not finish${task} within ${limit.cpuMs} ms`);
 }
 
 /**
- * Finds out whether a schema is slow because it lists problems, which is not worth an election. The
- * sample of a valid argument can have problems too, such as references to rows that it lacks, but
- * each of those takes an item.
+ * Listing such problems for every row could take long enough to cause an election. The sample of a
+ * valid argument can have problems too, such as references to rows that it lacks, but each of those
+ * takes an item.
  */
 function hasMoreProblemsThanItems(handler: Handler, args: unknown): boolean {
-  const prepare = () => {
-    const sample = copyArgument(sampleOf(args));
-    const { items } = new ArgumentSize(sample);
-    return () => {
-      try {
-        const result = handler.schema?.['~standard'].validate(sample) ?? { value: sample };
-        return !discardIfPromise(result) && (result.issues?.length ?? 0) > items;
-      } catch {
-        return false;
-      }
-    };
+  const sample = new ArgumentSample(args);
+  if (sample.rows.size === 0) return false;
+  const { items } = new ArgumentSize(sample.rows);
+  const countProblems = (): number => {
+    try {
+      const result = handler.schema?.['~standard'].validate(sample.value);
+      const issues = result === undefined || discardIfPromise(result) ? [] : (result.issues ?? []);
+      return issues.filter(({ path = [] }) => sample.isInRow(path.map(keyOf))).length;
+    } catch {
+      // The schema may rely on a row that the sample lacks.
+      return 0;
+    }
   };
-  return runInTime(handler, prepare, shortLimit)?.value === true;
+  return (runInTime(handler, () => countProblems, shortLimit)?.value ?? 0) > items;
 }
 
 let timed: { readonly script: Script; readonly context: Context } | undefined;
 
 /** `prepare` returns the function of one attempt. Returns undefined if those exceed `limit`. */
-function runInTime(
+function runInTime<T>(
   { schema }: Handler,
-  prepare: () => () => unknown,
+  prepare: () => () => T,
   limit: TimeLimit,
-): { value: unknown } | undefined {
+): { value: T } | undefined {
   const { context, script } = (timed ??= { script: new Script('run()'), context: createContext() });
-  let result: { value: unknown } | undefined;
+  let result: { value: T } | undefined;
   let { attempts, cpuMs: timeout } = limit;
   try {
     while (attempts > 0 && timeout <= timeoutMsMax) {

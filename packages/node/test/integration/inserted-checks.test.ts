@@ -154,6 +154,17 @@ test('a schema that runs out of time leaves no trace', async () => {
   expect(await node.commands.run('a', patiently)).toBe(0);
 });
 
+test('a schema that breaks a rule only for the sample of an argument accepts it', async () => {
+  // As zod does, it turns to asynchronous code if a refinement throws.
+  const head = `function validate(rows) {
+    try { return { value: rows[999].line }; } catch (error) { return Promise.reject(error); }
+  }`;
+  const schemas = "schemas: { run: { '~standard': { validate } } },";
+  const node = await new TestApp().start(machineSource('argument', head, schemas));
+  const rows = Array.from({ length: 1_000 }, (_, line) => ({ line }));
+  expect(await node.commands.run(rows, patiently)).toBe(999);
+});
+
 test('a repeated schema gets an unchanged argument, and a burst gets less time', async () => {
   let hangs = 1;
   const validate = (value: unknown) => {

@@ -208,6 +208,38 @@ describe.each<[string, (rows: object[]) => unknown, (row: z.ZodType) => z.ZodTyp
   });
 });
 
+test('the problems of rows that a sample lacks do not shorten the time of a schema', () => {
+  const keys = times(3_000, (i) => `key${i}`);
+  const labels = z.record(z.enum(keys), z.object({})).refine(() => {
+    for (;;);
+  });
+  const { codec } = defineMachine({
+    state: () => ({}),
+    schemas: { add: labels },
+    commands: { add: (_state, _labels) => 0 },
+  }).create();
+  const args = Object.fromEntries(keys.map((key) => [key, {}]));
+  expect(() => codec.encodeCommand({ name: 'add', args })).toThrow('did not finish within');
+});
+
+test('what a schema changes in its sample does not reach the argument', () => {
+  const doubled = z.instanceof(Float64Array).transform((array) => array.fill(2 * (array[0] ?? 0)));
+  const item = z.object({ price: doubled });
+  const { codec } = defineMachine({
+    state: () => ({}),
+    schemas: { add: item.extend({ items: z.array(item) }) },
+    commands: { add: (_state, _order) => 0 },
+  }).create();
+  const orderOf = (price: number) => ({
+    price: Float64Array.of(price),
+    items: times(1_000, () => ({ price: Float64Array.of(price) })),
+  });
+  const args = orderOf(1);
+  const command = codec.encodeCommand({ name: 'add', args });
+  expect(codec.decodeCommand?.(command).args).toEqual(orderOf(2));
+  expect(args).toEqual(orderOf(1));
+});
+
 test('a schema may take a large buffer, but not list its bytes as properties', () => {
   const data = Buffer.alloc(1_000_000, 1);
   const asObject = encodeCall('strict', [null, tags.binary, 'Buffer', data]);
