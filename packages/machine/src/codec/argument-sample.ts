@@ -34,7 +34,8 @@ export class ArgumentSample {
     if (typeof value !== 'object' || value === null) return value;
     if (Array.isArray(value)) return this.#sampleEntries([...value.entries()]).map(([, v]) => v);
     if (value instanceof Set) return new Set(this.#sample([...value]) as unknown[]);
-    if (value instanceof Map) return new Map(this.#sampleEntries([...value]));
+    if (value instanceof Map)
+      return new Map(this.#sampleEntries([...value]).map(([k, v]) => [copyValue(k, 'args'), v]));
     return Object.getPrototypeOf(value) === Object.prototype
       ? Object.fromEntries(this.#sampleEntries(Object.entries(value)))
       : copyValue(value, 'args');

@@ -287,12 +287,12 @@ function applySchemaInTime(handler: Handler, args: unknown, usualLimit: TimeLimi
 /**
  * Listing such problems for every row could take long enough to cause an election. The sample of a
  * valid argument can have problems too, such as references to rows that it lacks, but each of those
- * takes an item.
+ * takes an item, or an element of a typed array.
  */
 function hasMoreProblemsThanItems(handler: Handler, args: unknown): boolean {
   const sample = new ArgumentSample(args);
   if (sample.rows.size === 0) return false;
-  const { items } = new ArgumentSize(sample.rows);
+  const { binaryBytes, items } = new ArgumentSize(sample.rows);
   const countProblems = (): number => {
     try {
       const result = handler.schema?.['~standard'].validate(sample.value);
@@ -303,7 +303,7 @@ function hasMoreProblemsThanItems(handler: Handler, args: unknown): boolean {
       return 0;
     }
   };
-  return (runInTime(handler, () => countProblems, shortLimit)?.value ?? 0) > items;
+  return (runInTime(handler, () => countProblems, shortLimit)?.value ?? 0) > items + binaryBytes;
 }
 
 let timed: { readonly script: Script; readonly context: Context } | undefined;

@@ -200,9 +200,11 @@ describe.each<[string, (rows: object[]) => unknown, (row: z.ZodType) => z.ZodTyp
     );
   });
 
-  test('gets the full time if each row of a sample has a problem', () => {
-    const linked = z.object({ parent: z.number().refine(() => false) });
-    expect(errorFor(linked, (i) => ({ parent: i + 1 }))).toEqual(
+  test('gets the full time if the rows of a sample refer to others', () => {
+    const links = z.instanceof(Uint8Array).superRefine((ids, context) => {
+      for (const id of ids) context.addIssue(`there is no row ${id}`);
+    });
+    expect(errorFor(z.object({ links }), () => ({ links: new Uint8Array(8) }))).toEqual(
       errorWith('RSL_COMMAND_TOO_LARGE', 'did not finish within'),
     );
   });
@@ -225,14 +227,16 @@ test('the problems of rows that a sample lacks do not shorten the time of a sche
 test('what a schema changes in its sample does not reach the argument', () => {
   const doubled = z.instanceof(Float64Array).transform((array) => array.fill(2 * (array[0] ?? 0)));
   const item = z.object({ price: doubled });
+  const stock = z.map(doubled, z.number());
   const { codec } = defineMachine({
     state: () => ({}),
-    schemas: { add: item.extend({ items: z.array(item) }) },
+    schemas: { add: item.extend({ items: z.array(item), stock }) },
     commands: { add: (_state, _order) => 0 },
   }).create();
   const orderOf = (price: number) => ({
     price: Float64Array.of(price),
     items: times(1_000, () => ({ price: Float64Array.of(price) })),
+    stock: new Map([[Float64Array.of(price), 1]]),
   });
   const args = orderOf(1);
   const command = codec.encodeCommand({ name: 'add', args });
