@@ -1,7 +1,11 @@
 /** The advice that the command line adds to an error of the library. */
 import { RslError } from '@rsl/core';
-import { expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { formatFailure } from '../src/common/failure.ts';
+import { setProgramName } from '../src/common/output.ts';
+
+// An earlier file of the same process may have run rsl-server's program.
+beforeAll(() => setProgramName('rsl'));
 
 test('a backup directory of another group gets no advice about starting replicas', () => {
   const message = 'backups has snapshots of group a, not b; give each group its own directory';
