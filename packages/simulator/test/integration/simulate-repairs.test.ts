@@ -2,7 +2,10 @@
 import { test } from 'vitest';
 import { simulateUntil } from './simulate-until.ts';
 
-test('a needless skip or renewal changes no acknowledged result', () =>
+/** The goals take many seeds, and over a minute of CPU time. */
+const slow = { timeout: 600_000 };
+
+test('a needless skip or renewal changes no acknowledged result', slow, () =>
   simulateUntil(
     { needlessRepair: 3 },
     [
@@ -13,4 +16,5 @@ test('a needless skip or renewal changes no acknowledged result', () =>
     ],
     // A snapshot that includes the slot would refuse the skip, whatever the log has recorded.
     { snapshots: () => ({ everySlots: 100_000, everyBytes: 2 ** 30 }) },
-  ));
+  ),
+);
