@@ -151,7 +151,8 @@ export function copyArgument(
   replacement?: number,
 ): unknown {
   if (!isObject(value)) return value;
-  if (value instanceof Date || value instanceof Uint8Array) return tryCopy(value)?.value ?? value;
+  if (value instanceof Date || value instanceof ArrayBuffer || ArrayBuffer.isView(value))
+    return tryCopy(value)?.value ?? value;
   const children = childrenOf(value);
   const names = keys?.get(value);
   const entries = [...children]
@@ -160,7 +161,8 @@ export function copyArgument(
       ([name, child]) =>
         [name, names?.has(name) ? replacement : copyArgument(child, keys, replacement)] as const,
     );
-  if (value instanceof Map) return new Map(entries);
+  if (value instanceof Map)
+    return new Map(entries.map(([key, child]) => [copyArgument(key), child]));
   if (value instanceof Set) return new Set(entries.map(([, child]) => child));
   if (Array.isArray(value)) return entries.map(([, child]) => child);
   const prototype = Reflect.getPrototypeOf(value);

@@ -158,3 +158,15 @@ describe('a member with only the old code', () => {
     expect(reported.length).toBeLessThan(300);
   });
 });
+
+test('the runs that look for stripped keys do not change the output again', async () => {
+  const double = (array: Float64Array) => array.fill(2 * (array[0] ?? 0));
+  const doubled = z.instanceof(Float64Array).transform(double);
+  const schema = z.object({ price: doubled, stock: z.map(doubled, z.number()) });
+  const orderOf = (price: number) => ({
+    price: Float64Array.of(price),
+    stock: new Map([[Float64Array.of(price), 1]]),
+  });
+  const { commands } = startDeploy(schema, schema);
+  expect(await commands.order({ ...orderOf(1), unknown: 0 })).toEqual(orderOf(2));
+});
