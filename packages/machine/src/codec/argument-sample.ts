@@ -1,7 +1,7 @@
 /** A shortened copy of a large argument, on which a schema can show cheaply how wrong it is. */
 import { copyValue } from '../values/value-codec.ts';
 
-/** A collection with more entries is taken for a list of rows. */
+/** A collection with more entries counts as a list of rows, not as a record or a tuple. */
 const fieldsMax = 256;
 const sampledRows = 16;
 
@@ -10,6 +10,7 @@ type Entry<K> = readonly [K, unknown];
 export class ArgumentSample {
   /** Has evenly spaced rows of each outermost list. Shares no object with the argument. */
   readonly value: unknown;
+  /** The rows in `value` that are objects. */
   readonly rows = new Set<unknown>();
 
   /** `args` must be plain data. */

@@ -285,9 +285,9 @@ function applySchemaInTime(handler: Handler, args: unknown, usualLimit: TimeLimi
 }
 
 /**
- * Listing such problems for every row could take long enough to cause an election. The sample of a
- * valid argument can have problems too, such as references to rows that it lacks, but each of those
- * takes an item, or an element of a typed array.
+ * Runs the schema on a sample. If it reports that many problems, listing them for all rows could
+ * cause an election. The sample of a valid argument can have problems too, such as references to
+ * rows that it lacks, but rarely more than one for each item or element of a typed array.
  */
 function hasMoreProblemsThanItems(handler: Handler, args: unknown): boolean {
   const sample = new ArgumentSample(args);

@@ -44,7 +44,7 @@ export interface System {
   readonly forms: Readonly<Record<WorkloadName, readonly Form[]>>;
   /** How long the system and its client need to reach their full speed. */
   readonly warmUpMs: number;
-  /** With `--small`, the system gets no load with more callers. */
+  /** With `--small`, the loads with more callers than this are skipped. */
   readonly smallCallersMax?: number;
   /** Starts a durable replica on each host. `secret` is for a system that needs a password. */
   start(
