@@ -52,7 +52,7 @@ export class RemoteValidator {
       const unpacked = unpackCall(bytes, 0, bytes.length);
       return [found, unpacked, readCall(unpacked)] as const;
     });
-    const args = this.#validateArgument(handler, call.args, isSuspect);
+    const args = this.#validateArgument(handler, call.args, isSuspect, tokens);
     if (handler.schema === undefined) {
       this.validated.add(bytes, tokens.length, returning(call));
       return bytes;
@@ -184,12 +184,17 @@ export class RemoteValidator {
   }
 
   /** Returns the schema's output, if any. */
-  #validateArgument(handler: Handler, args: unknown, isSuspect: boolean): unknown {
+  #validateArgument(
+    handler: Handler,
+    args: unknown,
+    isSuspect: boolean,
+    tokens?: unknown[],
+  ): unknown {
     if (handler.isInternal) {
       const message = `the command ${handler.name} is internal, so no client may call it`;
       throw new RslError('RSL_PERMISSION_DENIED', message);
     }
-    return validateArgument(handler, args, this.#active, isSuspect);
+    return validateArgument(handler, args, this.#active, isSuspect, tokens);
   }
 }
 

@@ -20,7 +20,7 @@ import type { ActiveRelease } from '../releases/active-release.ts';
 import { runInterruptibly } from '../releases/copy-definition.ts';
 import { ArgumentSample } from './argument-sample.ts';
 import { ArgumentSize } from './argument-size.ts';
-import { copyArgument, SchemaResult, tryCopy } from './stripped-keys.ts';
+import { copyArgument, SchemaResult } from './stripped-keys.ts';
 
 /**
  * A time limit starts a thread, which costs far more than a typical call. So a schema runs without
@@ -53,6 +53,7 @@ function manyItemsLimit(): TimeLimit {
 const heapBytesPerMs = 4_000_000;
 const cpuMsMin = 80;
 const shortLimit: TimeLimit = { cpuMs: cpuMsMin, attempts: 1 };
+const sampleLimit: TimeLimit = { cpuMs: cpuMsMin, attempts: 2 };
 /** Ends the attempts of a schema that waits, and so uses no CPU time. */
 const timeoutMsMax = 4_000;
 const singleRunLimit: TimeLimit = { cpuMs: timeoutMsMax, attempts: 1 };
@@ -64,12 +65,14 @@ const triesMax = { untimed: 32, timed: 8, timedForLog: 1 };
 /**
  * Returns the argument for the handler: `args` itself, or its schema's output. `isSuspect` means
  * that the schema may have hung another replica, and so is timed however small the argument is.
+ * `tokens` is the call that `args` was decoded from. Decoding it again is the cheapest copy.
  */
 export function validateArgument(
   handler: Handler,
   args: unknown,
   active: ActiveRelease,
   isSuspect = false,
+  tokens?: readonly unknown[],
 ): unknown {
   checkArgument(handler, args);
   if (handler.schema === undefined) return args;
@@ -80,8 +83,8 @@ export function validateArgument(
     active.isOutdated ||
     (active.copies.onStrippedKey !== undefined && handler.sampler.tryPick(size.shape));
   return inspectsKeys && size.isComplete && typeof args === 'object'
-    ? runSchemaAndInspectKeys(handler, args, active, size, limit)
-    : runSchema(handler, args, size, limit);
+    ? runSchemaAndInspectKeys(handler, args, active, size, limit, tokens)
+    : runSchema(handler, args, size, limit, tokens);
 }
 
 function runSchemaAndInspectKeys(
@@ -90,12 +93,13 @@ function runSchemaAndInspectKeys(
   active: ActiveRelease,
   size: ArgumentSize,
   limit: TimeLimit | undefined,
+  tokens: readonly unknown[] | undefined,
 ): unknown {
   const { kind, name, sampler } = handler;
   const isSampled = !active.isOutdated || sampler.tryPick(size.shape);
   const validate = (input: unknown): unknown => {
     if (isSampled) sampler.chargePasses(Math.ceil(size.items / untimedItemsMax));
-    return runSchema(handler, input, size, limit);
+    return runSchema(handler, input, size, limit, input === args ? tokens : undefined);
   };
   // A schema may delete keys in place. Under a time limit, it already gets a copy.
   const original = limit === undefined ? copyArgument(args) : args;
@@ -130,9 +134,20 @@ function runSchema(
   args: unknown,
   size: ArgumentSize,
   limit?: TimeLimit,
+  tokens?: readonly unknown[],
 ): unknown {
   if (size.binaryBytes > listedElementsMax) checkBinaryIsNotListed(handler, args, limit);
-  return limit === undefined ? applySchema(handler, args) : applySchemaInTime(handler, args, limit);
+  if (limit === undefined) return applySchema(handler, args);
+  return applySchemaInTime(handler, args, limit, tokens ?? tryTokensOf(args));
+}
+
+/** Returns undefined for a local caller's value that only its schema turns into plain data. */
+function tryTokensOf(args: unknown): unknown[] | undefined {
+  try {
+    return tokensOf('unused header', args, 'args');
+  } catch {
+    return undefined;
+  }
 }
 
 function checkSize({ name }: Handler, { bytes, items }: ArgumentSize, bytesMax: number): void {
@@ -264,14 +279,17 @@ const timedOut = new Set<Handler>();
 /** The usual limits of a burst would add up to minutes, on each node that it is sent to. */
 const restOfBurstLimit: TimeLimit = { cpuMs: 10, attempts: 1 };
 
-function applySchemaInTime(handler: Handler, args: unknown, usualLimit: TimeLimit): unknown {
+function applySchemaInTime(
+  handler: Handler,
+  args: unknown,
+  usualLimit: TimeLimit,
+  tokens: readonly unknown[] | undefined,
+): unknown {
   let limit = timedOut.has(handler) ? restOfBurstLimit : usualLimit;
-  // A schema may change its argument in place, so each attempt needs its own copy.
-  let unused = tryCopy(args);
-  const isCopyable = unused !== undefined;
+  const isCopyable = tokens !== undefined;
   const prepare = () => {
-    const { value } = unused ?? tryCopy(args) ?? { value: args };
-    unused = undefined;
+    // A schema may change its argument in place, so each attempt needs its own copy.
+    const value = isCopyable ? readValue(tokens, 1, /* isArgument */ true) : args;
     return () => applySchema(handler, value);
   };
   if (isCopyable && limit.hasManyItems && hasMoreProblemsThanItems(handler, args))
@@ -290,10 +308,10 @@ function applySchemaInTime(handler: Handler, args: unknown, usualLimit: TimeLimi
  * rows that it lacks, but rarely more than one for each item or element of a typed array.
  */
 function hasMoreProblemsThanItems(handler: Handler, args: unknown): boolean {
-  const sample = new ArgumentSample(args);
-  if (sample.rows.size === 0) return false;
-  const { binaryBytes, items } = new ArgumentSize(sample.rows);
-  const countProblems = (): number => {
+  let unused: ArgumentSample | undefined = new ArgumentSample(args);
+  if (unused.rows.size === 0) return false;
+  const { binaryBytes, items } = new ArgumentSize(unused.rows);
+  const countProblems = (sample: ArgumentSample): number => {
     try {
       const result = handler.schema?.['~standard'].validate(sample.value);
       const issues = result === undefined || discardIfPromise(result) ? [] : (result.issues ?? []);
@@ -303,7 +321,12 @@ function hasMoreProblemsThanItems(handler: Handler, args: unknown): boolean {
       return 0;
     }
   };
-  return (runInTime(handler, () => countProblems, shortLimit)?.value ?? 0) > items + binaryBytes;
+  const prepare = () => {
+    const sample = unused ?? new ArgumentSample(args);
+    unused = undefined;
+    return () => countProblems(sample);
+  };
+  return (runInTime(handler, prepare, sampleLimit)?.value ?? 0) > items + binaryBytes;
 }
 
 let timed: { readonly script: Script; readonly context: Context } | undefined;

@@ -152,7 +152,7 @@ export function copyArgument(
 ): unknown {
   if (!isObject(value)) return value;
   if (value instanceof Date || value instanceof ArrayBuffer || ArrayBuffer.isView(value))
-    return tryCopy(value)?.value ?? value;
+    return copyIfPlain(value);
   const children = childrenOf(value);
   const names = keys?.get(value);
   const entries = [...children]
@@ -171,12 +171,11 @@ export function copyArgument(
   return Object.setPrototypeOf(Object.fromEntries(entries), prototype);
 }
 
-/** Returns undefined for a local caller's value that only its schema turns into plain data. */
-export function tryCopy(args: unknown): { value: unknown } | undefined {
+function copyIfPlain(value: object): unknown {
   try {
-    return { value: copyValue(args, 'args') };
+    return copyValue(value, 'args');
   } catch {
-    return undefined;
+    return value;
   }
 }
 

@@ -169,13 +169,18 @@ describe.each<[string, (rows: object[]) => unknown, (row: z.ZodType) => z.ZodTyp
   ],
 ])('a schema that is slow for %s', (_, collect, collectionOf) => {
   /** Returns the error of a schema that never ends for the whole argument. */
-  function errorFor(item: z.ZodType, createRow: (i: number) => object): unknown {
+  function errorFor(
+    item: z.ZodType,
+    createRow: (i: number) => object,
+    onRun?: () => void,
+  ): unknown {
     let rowCount = 0;
     const counted = z.preprocess((value) => {
       rowCount += 1;
       return value;
     }, item);
     const check = (value: unknown) => {
+      onRun?.();
       rowCount = 0;
       const result = collectionOf(counted)['~standard'].validate(value);
       if (rowCount > 100) for (;;);
@@ -196,6 +201,15 @@ describe.each<[string, (rows: object[]) => unknown, (row: z.ZodType) => z.ZodTyp
   test('gets little time if most fields are missing', () => {
     const full = Object.fromEntries(Object.keys(row.shape).map((name) => [name, '']));
     expect(errorFor(row, (i) => (i < 50 ? full : {}))).toEqual(
+      errorWith('RSL_COMMAND_TOO_LARGE', 'listing its problems within 80 ms'),
+    );
+  });
+
+  test('gets little time even if a pause uses up the first attempt on the sample', () => {
+    const pauseOnce = vi.fn<() => void>().mockImplementationOnce(() => {
+      for (;;);
+    });
+    expect(errorFor(row, () => ({}), pauseOnce)).toEqual(
       errorWith('RSL_COMMAND_TOO_LARGE', 'listing its problems within 80 ms'),
     );
   });
