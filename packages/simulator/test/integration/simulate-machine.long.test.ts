@@ -69,7 +69,8 @@ describe('a correct machine passes', () => {
         return state.isConsistent;
       },
       faults,
-      seeds: 1,
+      // If most clocks are ahead when the first command runs, time freezes for that seed.
+      seeds: 3,
     });
     expect(fired).toBeGreaterThan(10);
   });
