@@ -29,34 +29,37 @@ import { copyArgument, SchemaResult } from './stripped-keys.ts';
 const untimedItemsMax = 1_024;
 const untimedTextCostMax = 1_024 ** 2;
 
-/** A schema is refused once it has used `cpuMs` of CPU time in each of `attempts` runs. */
+/** A schema is refused once each of its attempts has used the CPU time that it is allowed. */
 interface TimeLimit {
+  /** The time of the first attempt. */
   readonly cpuMs: number;
-  readonly attempts: number;
+  /** The time of a second attempt. Collecting the garbage of a large state can use up the first. */
+  readonly retryCpuMs?: number;
   /** `shortLimit` applies instead if a sample of the argument is full of problems. */
   readonly hasManyItems?: boolean;
 }
 
-const fewItemsLimit: TimeLimit = { cpuMs: 500, attempts: 1 };
+const cpuMsMin = 80;
+/** The second attempt is short, because a regular expression that backtracks uses up both. */
+const fewItemsLimit: TimeLimit = { cpuMs: 500, retryCpuMs: cpuMsMin };
 
 /**
  * This limit also bounds memory, so it is shorter if little heap is free. A schema reports every
  * problem that it finds: for 300 KB of empty objects, zod needs 500 MB to list the ten fields that
- * each one lacks. The garbage collector can use up one attempt.
+ * each one lacks.
  */
 function manyItemsLimit(): TimeLimit {
   const affordableMs = Math.floor(getHeapStatistics().total_available_size / heapBytesPerMs);
   const cpuMs = Math.min(Math.max(cpuMsMin, affordableMs), fewItemsLimit.cpuMs);
-  return { cpuMs, attempts: 2, hasManyItems: true };
+  return { cpuMs, retryCpuMs: cpuMs, hasManyItems: true };
 }
 
 const heapBytesPerMs = 4_000_000;
-const cpuMsMin = 80;
-const shortLimit: TimeLimit = { cpuMs: cpuMsMin, attempts: 1 };
-const sampleLimit: TimeLimit = { cpuMs: cpuMsMin, attempts: 2 };
+const shortLimit: TimeLimit = { cpuMs: cpuMsMin };
+const sampleLimit: TimeLimit = { cpuMs: cpuMsMin, retryCpuMs: cpuMsMin };
 /** Ends the attempts of a schema that waits, and so uses no CPU time. */
 const timeoutMsMax = 4_000;
-const singleRunLimit: TimeLimit = { cpuMs: timeoutMsMax, attempts: 1 };
+const singleRunLimit: TimeLimit = { cpuMs: timeoutMsMax };
 /** How many elements of binary values a schema may list, as it does if it expects an object. */
 const listedElementsMax = 8_192;
 /** How often a schema is tried without some keys of its argument, to see whether it uses them. */
@@ -264,9 +267,14 @@ function checkBinaryIsNotListed(handler: Handler, args: unknown, limit?: TimeLim
     tag === tags.binary ? standInFor(object, (count) => (listedElements += count)) : object;
   try {
     const tokens = tokensOf(handler.name, args, 'args');
-    const standIn = readValue(tokens, 1, /* isArgument */ true, { ...plainBuilder, wrap });
-    if (limit === undefined) applySchema(handler, standIn);
-    else runInTime(handler, () => () => applySchema(handler, standIn), limit);
+    const prepare = () => {
+      // A second attempt counts anew, but is too short to reverse the verdict of the first.
+      if (listedElements <= listedElementsMax) listedElements = 0;
+      const standIn = readValue(tokens, 1, /* isArgument */ true, { ...plainBuilder, wrap });
+      return () => applySchema(handler, standIn);
+    };
+    if (limit === undefined) prepare()();
+    else runInTime(handler, prepare, limit);
   } catch {
     // The schema may have recognized a stand-in. Its verdict on the real argument follows.
   }
@@ -277,7 +285,7 @@ function checkBinaryIsNotListed(handler: Handler, args: unknown, limit?: TimeLim
 /** The handlers whose schemas have run out of time since the node last did anything else. */
 const timedOut = new Set<Handler>();
 /** The usual limits of a burst would add up to minutes, on each node that it is sent to. */
-const restOfBurstLimit: TimeLimit = { cpuMs: 10, attempts: 1 };
+const restOfBurstLimit: TimeLimit = { cpuMs: 10 };
 
 function applySchemaInTime(
   handler: Handler,
@@ -339,9 +347,12 @@ function runInTime<T>(
 ): { value: T } | undefined {
   const { context, script } = (timed ??= { script: new Script('run()'), context: createContext() });
   let result: { value: T } | undefined;
-  let { attempts, cpuMs: timeout } = limit;
+  const attemptsMs = [limit.cpuMs, limit.retryCpuMs];
+  let cpuMs = attemptsMs.shift();
+  let slowdown = 1;
   try {
-    while (attempts > 0 && timeout <= timeoutMsMax) {
+    while (cpuMs !== undefined && cpuMs * slowdown <= timeoutMsMax) {
+      const timeout = cpuMs * slowdown;
       const run = prepare();
       context['run'] = () => {
         result = { value: run() };
@@ -359,8 +370,8 @@ function runInTime<T>(
       // The timeout also runs while the process is paused or waits for a processor. If it has lost
       // more than a quarter of its time in that way, the attempt does not count.
       const { system, user } = process.cpuUsage(usageBefore);
-      if ((system + user) / 1_000 >= 0.75 * limit.cpuMs) attempts -= 1;
-      else timeout *= 2;
+      if ((system + user) / 1_000 >= 0.75 * cpuMs) cpuMs = attemptsMs.shift();
+      else slowdown *= 2;
     }
   } finally {
     context['run'] = undefined;

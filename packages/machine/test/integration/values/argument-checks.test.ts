@@ -27,6 +27,15 @@ const encode = (name: string, args: unknown) => machineCodec().encodeCommand({ n
 const backtracking = (length: number): string => `${'a'.repeat(length)}!`;
 const tooSlow = errorWith('RSL_COMMAND_TOO_LARGE', 'did not finish');
 
+/** Makes the next check use all of its CPU time. A stall of the process costs no other attempt. */
+function useUpOneAttempt(): void {
+  const cpuUsage = vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: 0, system: 0 });
+  onCheck.mockImplementationOnce(() => {
+    cpuUsage.mockReturnValueOnce({ user: 1e9, system: 0 });
+    for (;;);
+  });
+}
+
 const callers: Record<string, (args: unknown) => Promise<unknown>> = {
   'a local command': async (args) => (await testMachine(definition)).commands.write(args),
   'a local query': async (args) => (await testMachine(definition)).queries.read(args),
@@ -54,6 +63,12 @@ describe.each(Object.entries(callers))('%s', (_, call) => {
   test('is interrupted in a pattern that backtracks', async () => {
     await expect(call(backtracking(2_000))).rejects.toEqual(tooSlow);
   });
+
+  test('passes although a garbage collection uses up the first attempt', async () => {
+    useUpOneAttempt();
+    const text = 'a'.repeat(2_000);
+    expect(await call(text)).toBe(text);
+  });
 });
 
 test('a coalesced call is interrupted too, and fails alone', async () => {
@@ -75,6 +90,23 @@ test('a pause of the process does not count against a schema', () => {
   const call = { name: 'write', args: 'a'.repeat(2_000) };
   expect(codec.decodeCommand?.(codec.encodeCommand(call))).toEqual(call);
   expect(cpuUsage).toHaveBeenCalled();
+});
+
+test('a second attempt does not add to the bytes that the first has listed', async () => {
+  const validate = (value: unknown) => {
+    Object.keys((value as { icon: Uint8Array }).icon);
+    return { value: onCheck(value) };
+  };
+  const { commands } = await testMachine(
+    defineMachine({
+      state: () => ({}),
+      schemas: { upload: { '~standard': { validate } } },
+      commands: { upload: () => 'stored' },
+    }),
+  );
+  useUpOneAttempt();
+  const [icon, image] = [new Uint8Array(5_000), new Uint8Array(50_000)];
+  expect(await commands.upload({ icon, image, text: 'a'.repeat(2_000) })).toBe('stored');
 });
 
 test('a resent command is interrupted however small it is, and fails alone', () => {
