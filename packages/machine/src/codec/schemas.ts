@@ -268,7 +268,7 @@ function checkBinaryIsNotListed(handler: Handler, args: unknown, limit?: TimeLim
   try {
     const tokens = tokensOf(handler.name, args, 'args');
     const prepare = () => {
-      // A second attempt counts anew, but is too short to reverse the verdict of the first.
+      // A second attempt counts from zero, but must not reverse a refusal by the first.
       if (listedElements <= listedElementsMax) listedElements = 0;
       const standIn = readValue(tokens, 1, /* isArgument */ true, { ...plainBuilder, wrap });
       return () => applySchema(handler, standIn);
