@@ -90,7 +90,7 @@ export interface Application {
   readonly leadership: LeadershipListener;
   readonly emit: EmitEvent;
   readonly condition: Condition;
-  readonly isIdle: boolean; // True if no command or read is pending.
+  readonly isIdle: boolean; // True if nothing needs ticks, such as a pending command or read.
   /** True if a caller or client of this replica may be waiting for another slot to execute. */
   readonly awaitsDecisions: boolean;
   /** True while no slot may execute. Absent if the engine has a thread of its own. */
@@ -184,6 +184,8 @@ export interface Engine {
   wake(): void;
   /** True if this replica is the leader and is low on disk space. */
   readonly isBlockedByFullLog: boolean;
+  /** How long the links and disks take to decide a command of this replica, in whole ms. */
+  readonly roundTripMs: number;
   /** Runs one of the `EngineCalls`. Rejects with RSL_CLOSED if the engine stops first. */
   call<Name extends keyof EngineCalls>(
     name: Name,

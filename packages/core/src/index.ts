@@ -10,7 +10,12 @@ export * from './api/api.ts';
 export type * from './api/replica-metrics.ts';
 export type * from './api/replica-options.ts';
 export type * from './api/replica-status.ts';
-export type { RelayOptions, SessionCommandRange, SessionLookup } from './api/relay-types.ts';
+export type {
+  RelayLoad,
+  RelayOptions,
+  SessionCommandRange,
+  SessionLookup,
+} from './api/relay-types.ts';
 export type {
   GroupHealth,
   MemberHealth,

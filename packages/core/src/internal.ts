@@ -5,6 +5,7 @@ export { checkRole } from './api/roles.ts';
 export { ImageStream } from './application/image-stream.ts';
 export { createEmptyImage, ImageReader, toInitialStateImage } from './application/image.ts';
 export { OfflineState } from './application/offline-state.ts';
+export type { QueryPacer } from './application/query-pacer.ts';
 export { encodeSessionId } from './application/session-relay.ts';
 export { incompleteResetHistory } from './application/stored-state.ts';
 export { TimerMonitor } from './application/timer-monitor.ts';
@@ -38,8 +39,18 @@ export { SendWindow } from './paxos/links/send-window.ts';
 export { TransferTimer } from './paxos/links/transfer-timer.ts';
 export { membershipAfterStop } from './paxos/membership.ts';
 export { Quorum } from './paxos/quorum.ts';
+export type { CallWindow } from './proposals/call-window.ts';
 export { decodeSubBatch } from './proposals/command-list.ts';
-export { SessionSender } from './proposals/session-sender.ts';
+export {
+  canShareDeadline,
+  isLate,
+  lateCallError,
+  lateCallLimit,
+  LateCalls,
+  type WaitingCall,
+} from './proposals/late-calls.ts';
+export { timeoutOf } from './proposals/proposal-api.ts';
+export { createClientWindow, SessionSender } from './proposals/session-sender.ts';
 export { slotResultBytesMaxOf, smallResultBytes } from './sessions/session-limits.ts';
 export { AbortListeners } from './system/abort-listeners.ts';
 export { callListener } from './system/guarded-logger.ts';

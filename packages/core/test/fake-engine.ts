@@ -3,6 +3,7 @@ export function fakeEngine() {
   const engine = {
     wakes: 0,
     isBlockedByFullLog: false,
+    roundTripMs: 0,
     call: (): never => {
       throw new Error('the fake engine takes no calls');
     },

@@ -41,6 +41,7 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'disk-stalled': 0,
   'timeouts-grown': 0,
   'heap-full': 0,
+  overloaded: 0,
   'snapshot-failed': 0,
   'snapshot-large': 0,
   'snapshot-space': 0,

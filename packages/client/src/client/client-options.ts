@@ -66,8 +66,7 @@ export const defaultClientTimings = {
   retryMsMax: 2_000,
   /**
    * The client switches to another replica if it waits this long without any response. The timeout
-   * doubles with each switch, up to the maximum, and resets on a response. The maximum is below
-   * `replicaSideTimeoutMs`, after which the replica reports failure itself.
+   * doubles with each switch, up to the maximum, and resets on a response.
    */
   responseTimeoutMsMin: 2_000,
   responseTimeoutMsMax: 8_000,

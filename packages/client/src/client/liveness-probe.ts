@@ -1,36 +1,35 @@
 /**
- * Tells a replica that hangs in a query from one that merely waits, for example for a leader. While
- * queries go unanswered, the client sends *probes*: requests that a replica answers at once.
+ * Pings the replica while the client waits for it. A replica answers a ping at once, so the answer
+ * tells a replica that hangs from one that merely waits or is busy, and measures the round trip.
  */
-
-/** The wait before a probe is sent, and the time that the replica has to answer it. */
-const probeIntervalMs = 400;
+import { pingIntervalMs } from '../protocol/client-messages.ts';
 
 export class LivenessProbe {
-  /** When the last probe was sent, or when a message last arrived or the wait began. */
+  /** When the unanswered ping was sent, or else when the wait for the next one began. */
   #sinceMs: number | undefined;
-  /** The request number of the unanswered probe. */
+  /** The request number of the unanswered ping. */
   #number: number | undefined;
 
-  /** Call on every tick. `send` returns the probe's request number. */
-  onTick(isAwaitingQueries: boolean, nowMs: number, send: () => number): void {
+  /** Call on every tick. `send` returns the ping's request number. */
+  onTick(isWaiting: boolean, nowMs: number, send: () => number): void {
     if (this.#number !== undefined) return;
-    this.#sinceMs = isAwaitingQueries ? (this.#sinceMs ?? nowMs) : undefined;
-    if (nowMs - (this.#sinceMs ?? nowMs) < probeIntervalMs) return;
+    this.#sinceMs = isWaiting ? (this.#sinceMs ?? nowMs) : undefined;
+    if (nowMs - (this.#sinceMs ?? nowMs) < pingIntervalMs) return;
     this.#number = send();
     this.#sinceMs = nowMs;
   }
 
-  /** Returns true if the response answers the probe. */
-  onResponse(number: number): boolean {
-    const isProbe = number === this.#number;
-    if (isProbe || this.#number === undefined) this.reset();
-    return isProbe;
+  /** If the response answers the ping, returns how long that has taken. */
+  onResponse(number: number, nowMs: number): number | undefined {
+    if (number !== this.#number) return undefined;
+    const tookMs = nowMs - (this.#sinceMs ?? nowMs);
+    this.reset();
+    return tookMs;
   }
 
   isOverdue(nowMs: number, roundTripMs: number): boolean {
     const waitedMs = nowMs - (this.#sinceMs ?? nowMs);
-    return this.#number !== undefined && waitedMs >= probeIntervalMs + roundTripMs;
+    return this.#number !== undefined && waitedMs >= pingIntervalMs + roundTripMs;
   }
 
   reset(): void {

@@ -42,7 +42,7 @@ function createFixture(limits: Partial<ClientLimits> = {}) {
   };
   const respond = ({ number }: ClientRequest, ...results: string[]): void => {
     const response = executeQueryBatch(encodeQueries(results.map(bytes)), (result) => result);
-    queries.onResponse({ kind: 'response', number, slot: 7, bytes: response });
+    queries.onResponse({ kind: 'response', number, slot: 7, bytes: response }, 0);
   };
   return { add, outcomes, sendQueued, queries, respond };
 }

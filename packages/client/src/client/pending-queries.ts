@@ -2,7 +2,8 @@
  * Holds a client's queries until they are answered. Unsent queries with the same consistency level
  * are sent as one request. For each request, the replica checks that its state is recent enough. A
  * query never joins a request that was already sent, because that check may predate a write that
- * the query must see.
+ * the query must see. Like commands, queries pass through a window, and are refused if they wait
+ * too long for it.
  *
  * A query can crash or hang the replica that runs it, so a replica announces each request that it
  * starts. If it then falls silent, the request is *stalled*: it is not sent again, and can be
@@ -13,11 +14,18 @@
  */
 import { ensures } from '@rsl/contracts';
 import { OverloadedError, type ReadLevel, RslError, type Slot } from '@rsl/core';
-import { AbortListeners } from '@rsl/core/internal';
+import {
+  AbortListeners,
+  createClientWindow,
+  lateCallError,
+  LateCalls,
+  type WaitingCall,
+} from '@rsl/core/internal';
 import { plainViewOf } from '@rsl/bytes';
 import type { ClientRequest, ClientResponse, RequestDenied } from '../protocol/client-messages.ts';
 import { encodeQueries, readResponse } from '../protocol/query-batch.ts';
 import { fromWireError } from '../protocol/wire-error.ts';
+import type { PacedCalls } from './call-pacing.ts';
 import type { ClientLimits } from './client-options.ts';
 import type { LateResponse } from './connection/replica-connection.ts';
 import { isRetryableDenial, remainingMs, tooLargeError } from './pending-requests.ts';
@@ -26,10 +34,9 @@ import { isRetryableDenial, remainingMs, tooLargeError } from './pending-request
 export type Consistency = Exclude<ReadLevel, object> | Slot;
 
 /** One query. Exactly one of the two methods is called, once, and must not throw. */
-export interface PendingQuery {
+export interface PendingQuery extends WaitingCall {
   readonly bytes: Uint8Array;
   readonly consistency: Consistency;
-  readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
   /**
    * Where `PendingQueries` keeps the query: in a set until it is sent, then in a batch. Undefined
@@ -45,7 +52,19 @@ export interface SentBatch {
   /** The queries in request order, including any that have since ended. */
   readonly queries: readonly PendingQuery[];
   pendingCount: number;
+  /** Where its pending queries count as sent, if anywhere. */
+  lane: Lane | undefined;
 }
+
+interface Lane extends PacedCalls {
+  sentCount: number;
+}
+
+const createLane = (): Lane => ({
+  window: createClientWindow(),
+  lateCalls: new LateCalls(),
+  sentCount: 0,
+});
 
 /** The suspects are resent in about this many requests, so up to this many are each sent alone. */
 export const suspectRequestsMax = 64;
@@ -56,6 +75,8 @@ export const lossesMax = 4;
 type QueriesByLevel = Map<Consistency, Set<PendingQuery>>;
 
 export class PendingQueries {
+  /** Linearizable queries wait for a leader, and must not hold back the others meanwhile. */
+  readonly lanes = [createLane(), createLane()] as const;
   readonly #limits: ClientLimits;
   readonly #nextRequestNumber: () => number;
   readonly #unsent: QueriesByLevel = new Map();
@@ -67,6 +88,11 @@ export class PendingQueries {
   readonly #sent = new Map<number, SentBatch>();
   readonly #stalled = new Map<number, SentBatch>();
   readonly #aborts = new AbortListeners<PendingQuery>((query, error) => this.#fail(query, error));
+  /**
+   * A replica answers only as much of a request as fits into a short time, and the rest costs
+   * another round trip. Requests therefore shrink after such an answer, and grow after a full one.
+   */
+  #requestQueriesMax: number;
   #pendingBytes = 0;
   #nextDeadlineMs = Infinity;
   count = 0;
@@ -75,6 +101,7 @@ export class PendingQueries {
 
   constructor(limits: ClientLimits, nextRequestNumber: () => number) {
     this.#limits = limits;
+    this.#requestQueriesMax = limits.frameCommandsMax;
     this.#nextRequestNumber = nextRequestNumber;
   }
 
@@ -106,9 +133,43 @@ export class PendingQueries {
   sendQueued(nowMs: number, send: (request: ClientRequest) => boolean, hasLeader = true): void {
     if (this.#unsentSuspects.size > 0) this.#sendSuspects(nowMs, send, hasLeader);
     for (const [level, unsent] of this.#unsent) {
-      while (unsent.size > 0)
-        if (!this.#sendRequest(level, unsent, this.#limits.frameCommandsMax, nowMs, send)) return;
+      while (unsent.size > 0) {
+        const countMax = Math.min(this.#pollRoom(level, unsent, nowMs), this.#requestQueriesMax);
+        if (countMax <= 0) break;
+        if (!this.#sendRequest(level, unsent, countMax, nowMs, send)) return;
+      }
     }
+  }
+
+  /** A query for a slot that may not exist yet has no lane, because it may wait for any time. */
+  #laneOf(level: Consistency): Lane | undefined {
+    if (typeof level === 'number' && level > this.seenThrough) return undefined;
+    return this.lanes[level === 'linearizable' ? 0 : 1];
+  }
+
+  #pollRoom(level: Consistency, unsent: ReadonlySet<PendingQuery>, nowMs: number): number {
+    const lane = this.#laneOf(level);
+    if (lane === undefined) return Infinity;
+    const { deadlineMs } = unsent.values().next().value as PendingQuery;
+    const queueMs = lane.window.queueMsFor(deadlineMs - nowMs);
+    return Math.ceil(lane.window.pollRoom(lane.sentCount, queueMs, nowMs));
+  }
+
+  /** Refuses the unsent queries that are late, and returns their number. Call on every tick. */
+  refuseLate(nowMs: number): number {
+    const late: PendingQuery[] = [];
+    for (const lane of this.lanes) {
+      const { lateCalls, window } = lane;
+      if (this.#unsent.size === 0) window.endBurst();
+      if (!lateCalls.tryBeginCheck(nowMs, this.count, window.roundTripMs)) continue;
+      for (const [level, unsent] of this.#unsent)
+        if (this.#laneOf(level) === lane)
+          for (const query of unsent) if (lateCalls.pollLate(query)) late.push(query);
+    }
+    if (late.length === 0) return 0;
+    const error = lateCallError();
+    for (const query of late) this.#fail(query, error);
+    return late.length;
   }
 
   /** Keeps one request with suspects in flight. Levels that may have to wait for a slot go last. */
@@ -142,7 +203,7 @@ export class PendingQueries {
     const request = requestFor(queries, level, this.#nextRequestNumber(), nowMs);
     try {
       if (!send(request)) return false;
-      this.#markSent(request.number, queries);
+      this.#markSent(request.number, queries, this.#laneOf(level));
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
       // The request is too large for the connection. Halve it, or fail its only query.
@@ -159,11 +220,14 @@ export class PendingQueries {
     if (batch === undefined) return undefined;
     this.#sent.delete(number);
     this.#stalled.set(number, batch);
+    if (batch.lane !== undefined) batch.lane.sentCount -= batch.pendingCount;
+    batch.lane = undefined;
     for (const query of batch.queries) this.#suspects.delete(query);
     return {
       isAwaited: () => batch.pendingCount > 0,
       message: (message) => {
-        if (message.kind === 'response' && message.number === number) this.onResponse(message);
+        if (message.kind === 'response' && message.number === number)
+          this.onResponse(message, /* nowMs */ 0);
         if (message.kind === 'denied' && message.number === number) this.onDenied(message);
       },
       closed: () => {
@@ -206,11 +270,17 @@ export class PendingQueries {
    * Settles the answered queries and requeues the unanswered ones. Ignores a response that matches
    * no sent batch. Throws RSL_FRAME_INVALID if the response is malformed.
    */
-  onResponse({ bytes, number, slot }: ClientResponse): void {
+  onResponse({ bytes, number, slot }: ClientResponse, nowMs: number): void {
     const batch = this.#sent.get(number) ?? this.#stalled.get(number);
     if (batch === undefined) return;
     const { count, failures, offsets } = readResponse(bytes, batch.queries.length);
     this.seenThrough = Math.max(this.seenThrough, slot);
+    batch.lane?.window.onAnswered(count, nowMs);
+    batch.lane?.lateCalls.onAnswer();
+    if (count < batch.queries.length)
+      this.#requestQueriesMax = Math.max(1, count, batch.queries.length >> 1);
+    else if (count >= this.#requestQueriesMax)
+      this.#requestQueriesMax = Math.min(2 * count, this.#limits.frameCommandsMax);
     this.#requeue(batch, count);
     const view = plainViewOf(bytes);
     for (let i = 0; i < count; i += 1) {
@@ -233,6 +303,7 @@ export class PendingQueries {
       this.#requeue(batch, /* from */ 0);
       return true;
     }
+    batch.lane?.lateCalls.onAnswer();
     const failure = fromWireError(error);
     for (const query of batch.queries) this.#fail(query, failure);
     return false;
@@ -279,12 +350,14 @@ export class PendingQueries {
     query.container = unsent.add(query);
   }
 
-  #markSent(number: number, queries: readonly PendingQuery[]): void {
-    const batch = { number, queries, pendingCount: queries.length };
+  #markSent(number: number, queries: readonly PendingQuery[], lane: Lane | undefined): void {
+    const batch = { number, queries, pendingCount: queries.length, lane };
+    if (lane !== undefined) lane.sentCount += queries.length;
     this.#sent.set(number, batch);
     for (const query of queries) {
       this.#detach(query);
       query.container = batch;
+      query.wait = undefined;
     }
   }
 
@@ -305,6 +378,7 @@ export class PendingQueries {
       if (container.size === 0) this.#queueOf(query).delete(query.consistency);
     } else if (container !== undefined) {
       container.pendingCount -= 1;
+      if (container.lane !== undefined) container.lane.sentCount -= 1;
       if (container.pendingCount > 0) return;
       this.#sent.delete(container.number);
       this.#stalled.delete(container.number);

@@ -1,6 +1,6 @@
 /** Resends a client's session and status requests until they are answered or time out. */
 import { OverloadedError, RslError } from '@rsl/core';
-import { AbortListeners } from '@rsl/core/internal';
+import { AbortListeners, lateCallLimit } from '@rsl/core/internal';
 import { abortedError } from '@rsl/core/protocol';
 import type {
   ClientResponse,
@@ -23,7 +23,12 @@ interface PendingRequest {
 const retryableCodes = new Set(['RSL_CLOSED', 'RSL_NOT_LEADER', 'RSL_OVERLOADED']);
 const emptyBytes = new Uint8Array(0);
 
-export const isRetryableDenial = ({ code }: WireError): boolean => retryableCodes.has(code);
+/** True if the replica has refused a call that had waited for too much of its timeout. */
+export const isLateCall = ({ code, fields }: WireError): boolean =>
+  code === 'RSL_OVERLOADED' && fields?.limit === lateCallLimit;
+
+export const isRetryableDenial = (error: WireError): boolean =>
+  retryableCodes.has(error.code) && !isLateCall(error);
 
 export const remainingMs = (deadlineMs: number, nowMs: number): number =>
   Math.max(1, Math.ceil(deadlineMs - nowMs));

@@ -85,6 +85,7 @@ class AwaitedQuery implements PendingQuery {
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
   container: PendingQuery['container'] = undefined;
+  wait: PendingQuery['wait'] = undefined;
   readonly #codec: QueryCodec;
   readonly #resolve: (result: unknown) => void;
   readonly onError: (error: unknown) => void;
@@ -125,6 +126,7 @@ class ListenerQuery implements PendingQuery {
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
   container: PendingQuery['container'] = undefined;
+  wait: PendingQuery['wait'] = undefined;
   readonly #listener: Required<ResultListener>;
   readonly #index: number;
 

@@ -35,13 +35,14 @@ import type {
   WatchRequest,
   Welcome,
 } from '../protocol/client-messages.ts';
-import { confirmIntervalMs, replicaSideTimeoutMs } from '../protocol/client-messages.ts';
+import { confirmIntervalMs, internalTimeoutMs, parsePong } from '../protocol/client-messages.ts';
 import { fromWireError } from '../protocol/wire-error.ts';
+import { CallPacing } from './call-pacing.ts';
 import type { ClientOptions, ResolvedClientOptions } from './client-options.ts';
 import { ReplicaConnection } from './connection/replica-connection.ts';
 import { LivenessProbe } from './liveness-probe.ts';
 import { PendingQueries, type PendingQuery } from './pending-queries.ts';
-import { PendingRequests, tooLargeError } from './pending-requests.ts';
+import { isLateCall, PendingRequests, remainingMs, tooLargeError } from './pending-requests.ts';
 import { ResponseTimeout } from './response-timeout.ts';
 import { ResultPieces } from './result-pieces.ts';
 import { RemoteWatches } from './watches/remote-watches.ts';
@@ -91,6 +92,7 @@ export class RequestDispatcher<C, R> {
   /** Separate, because a replica that has lost its quorum still answers some requests. */
   readonly #confirmationTimeout: ResponseTimeout;
   readonly #probe = new LivenessProbe();
+  readonly #pacing: CallPacing;
   readonly #resultPieces = new ResultPieces();
   /** The size limit for the commands in one frame. Reduced whenever a frame proves too large. */
   #frameBytesMax = 0;
@@ -128,6 +130,7 @@ export class RequestDispatcher<C, R> {
     this.calls = this.#sender.api;
     this.#requests = new PendingRequests(limits.pendingCallsMax);
     this.#queries = new PendingQueries(limits, () => this.#requests.nextNumber());
+    this.#pacing = new CallPacing([this.#sender, ...this.#queries.lanes]);
     const on = {
       up: (welcome: Welcome, roundTripMs: number) => this.#onUp(welcome, roundTripMs),
       down: (reason: string, lostRun: number | undefined) => this.#onDown(reason, lostRun),
@@ -249,12 +252,9 @@ export class RequestDispatcher<C, R> {
         notice?.what === 'queries' ? this.#queries.markStalled(notice.number) : undefined;
       this.#connection.disconnect('response timed out', { isReplicaGone: this.#isSilent }, late);
     }
-    const isAwaitingQueries = this.#connection.isUp && this.#queries.awaitsReplica;
-    this.#probe.onTick(
-      isAwaitingQueries || this.#confirmationTimeout.waitedMs > probedAfterMs,
-      runningMs,
-      this.#sendProbe,
-    );
+    this.#probe.onTick(this.#needsPing, runningMs, this.#sendPing);
+    this.#pacing.unreportedCount +=
+      this.#sender.refuseLate(nowMs) + this.#queries.refuseLate(nowMs);
     const callCount = this.#sender.pending.count + this.#queries.count + this.#requests.count;
     if (callCount + this.#watches.count > 0) this.#connection.redialIfRefused();
     this.#connection.onTick();
@@ -287,13 +287,18 @@ export class RequestDispatcher<C, R> {
     return this.#probe.isOverdue(this.#runningMs(), this.#responseTimeout.roundTripMs);
   }
 
-  /** Sends a request that changes nothing, and returns its number. */
-  readonly #sendProbe = (): number => {
+  get #needsPing(): boolean {
+    if (this.#connection.isUp && this.#pacing.unreportedCount > 0) return true;
+    return this.#isAwaitingResponse || this.#confirmationTimeout.waitedMs > probedAfterMs;
+  }
+
+  /** Returns the request's number. */
+  readonly #sendPing = (): number => {
     const number = this.#requests.nextNumber();
-    const body = { what: 'ping' } as const;
-    const request = { number, body, timeoutMs: replicaSideTimeoutMs, bytes: new Uint8Array(0) };
+    const body = { what: 'ping', refusedCount: this.#pacing.unreportedCount } as const;
+    const request = { number, body, timeoutMs: internalTimeoutMs, bytes: new Uint8Array(0) };
     // If the send queue is full, the probe counts as unanswered, as the replica is not reading.
-    this.#connection.send({ kind: 'request', ...request });
+    if (this.#connection.send({ kind: 'request', ...request })) this.#pacing.unreportedCount = 0;
     return number;
   };
 
@@ -324,6 +329,7 @@ export class RequestDispatcher<C, R> {
   #onUp(welcome: Welcome, roundTripMs: number): void {
     this.#responseTimeout.onConnected(roundTripMs);
     this.#confirmationTimeout.onConnected(roundTripMs);
+    this.#pacing.onConnected(roundTripMs, welcome.roundTripMs);
     // The replica refuses commands that do not fit into its queue, so a frame must fit.
     this.#frameBytesMax = Math.min(
       this.#options.limits.frameCommandBytesMax,
@@ -352,14 +358,7 @@ export class RequestDispatcher<C, R> {
       case 'failed':
         return this.#onFailed(message);
       case 'response':
-        // An answered probe is no progress. The client must still leave a replica without a leader.
-        if (this.#probe.onResponse(message.number)) return;
-        this.#responseTimeout.onResponse();
-        this.#requests.onResponse(message);
-        this.#queries.onResponse(message);
-        // Send any remaining queries. A response may answer only part of a batch of queries.
-        if (this.#queries.count > 0 || this.#connection.isDraining) this.#scheduleSend();
-        return;
+        return this.#onResponse(message);
       case 'denied':
         return this.#onDenied(message);
       case 'leader':
@@ -370,6 +369,22 @@ export class RequestDispatcher<C, R> {
       default:
         throw frameError(`unexpected ${message.kind} message from a replica`);
     }
+  }
+
+  #onResponse(message: ClientResponse): void {
+    const pingMs = this.#probe.onResponse(message.number, this.#runningMs());
+    if (pingMs !== undefined) {
+      const pong = parsePong(message.bytes);
+      this.#pacing.onPong(pong, pingMs);
+      // A pong alone is no progress. The client must still leave a replica without a leader.
+      if (pong.isAnswering) this.#responseTimeout.restartWait();
+      return;
+    }
+    this.#responseTimeout.onResponse();
+    this.#requests.onResponse(message);
+    this.#queries.onResponse(message, this.#options.clock.nowMs());
+    // Send any remaining queries. A response may answer only part of a batch of queries.
+    if (this.#queries.count > 0 || this.#connection.isDraining) this.#scheduleSend();
   }
 
   #onChanges(message: WatchChanges): void {
@@ -385,7 +400,10 @@ export class RequestDispatcher<C, R> {
     if (willRetry) {
       this.#connection.onRetryableError(fromWireError(message.error));
       this.#backOff();
-    } else this.#responseTimeout.onResponse();
+    } else {
+      this.#responseTimeout.onResponse();
+      this.#scheduleSend();
+    }
   }
 
   /** Resolves consecutive commands with the results that are encoded in `subBatch`. */
@@ -406,9 +424,13 @@ export class RequestDispatcher<C, R> {
     this.#responseTimeout.onResponse();
     const { firstSequence } = session;
     for (let i = 0; i < count; i += 1) this.#checkWasSent(firstSequence + i);
-    if (joined !== undefined) this.#sender.pending.resolve(firstSequence, joined);
+    const { lateCalls, pending, window } = this.#sender;
+    const { sentWeight } = pending;
+    if (joined !== undefined) pending.resolve(firstSequence, joined);
     // A command that is no longer pending, such as the one that was just resolved, is skipped.
-    this.#sender.pending.resolveRange(firstSequence, count, results);
+    pending.resolveRange(firstSequence, count, results);
+    window.onAnswered(Math.max(0, sentWeight - pending.sentWeight), this.#sessionUsedAtMs);
+    lateCalls.onAnswer();
     this.#scheduleSend();
   }
 
@@ -419,7 +441,11 @@ export class RequestDispatcher<C, R> {
     if (message.call !== undefined)
       return this.#sender.onCallFailed(message.sequence, message.call, error);
     if (error.code === 'RSL_SESSION_EXPIRED') return this.#onSessionExpired(error);
-    if (!retryableCodes.has(error.code)) {
+    // A late command is resent only to learn the outcome of an earlier attempt.
+    const isFinal =
+      isLateCall(message.error) && !this.#sender.pending.hasUnknownAttempt(message.sequence);
+    if (isFinal || !retryableCodes.has(error.code)) {
+      this.#sender.lateCalls.onAnswer();
       this.#responseTimeout.onResponse();
       this.#sender.pending.reject(message.sequence, error);
       return this.#scheduleSend();
@@ -441,7 +467,7 @@ export class RequestDispatcher<C, R> {
     if (this.#isOpeningSession) return;
     this.#isOpeningSession = true;
     const { clock, ttlMs } = this.#options;
-    const deadlineMs = clock.nowMs() + replicaSideTimeoutMs;
+    const deadlineMs = clock.nowMs() + internalTimeoutMs;
     this.#requests.add({ what: 'open', ttlMs }, deadlineMs).then(
       ({ bytes }) => {
         this.#isOpeningSession = false;
@@ -518,13 +544,13 @@ export class RequestDispatcher<C, R> {
     if (this.session === undefined && this.#sender.pending.count > 0) this.#openSession();
     // Commands normally go last. After a backoff they go first. Otherwise keep-alive requests could
     // keep filling the replica's queue, and the retried commands would never get in.
-    if (this.session !== undefined && this.#backoffMs > backoffMsMin) this.#sendCommands();
+    if (this.session !== undefined && this.#backoffMs > backoffMsMin) this.#sendCommands(nowMs);
     this.#requests.sendQueued(nowMs, send);
     this.#queries.sendQueued(nowMs, send, this.#connection.hasLeader);
-    if (this.session !== undefined) this.#sendCommands();
+    if (this.session !== undefined) this.#sendCommands(nowMs);
   }
 
-  #sendCommands(): void {
+  #sendCommands(nowMs: number): void {
     for (;;) {
       if (this.#unsentFrame !== undefined) {
         if (!this.#sendOrReject(this.#unsentFrame)) return;
@@ -532,12 +558,21 @@ export class RequestDispatcher<C, R> {
       }
       const { frameCommandsMax } = this.#options.limits;
       const isSuspect = this.#sender.pending.firstQueued <= this.#suspectThrough;
-      const subBatch = this.#sender.takeSubBatch(frameCommandsMax, this.#frameBytesMax);
+      const isClosing = !this.#isAcceptingCalls;
+      const subBatch = this.#sender.takeSubBatch(
+        frameCommandsMax,
+        this.#frameBytesMax,
+        nowMs,
+        isClosing,
+      );
       if (subBatch === undefined) return;
       const sentThrough = this.#sender.pending.firstQueued - 1;
       this.#responseTimeout.onCommandsSent(subBatch.length, sentThrough);
       this.#sentThrough = Math.max(this.#sentThrough, sentThrough);
-      const frame = { kind: 'commands', timeoutMs: replicaSideTimeoutMs, subBatch } as const;
+      // The result must travel back too. A round trip that takes most of the time may be outdated.
+      const leftMs = remainingMs(this.#sender.takenDeadlineMs, nowMs);
+      const timeoutMs = Math.ceil(Math.max(leftMs - this.#pacing.shortestPingMs, leftMs / 2));
+      const frame = { kind: 'commands', timeoutMs, subBatch } as const;
       this.#unsentFrame = isSuspect ? { ...frame, isSuspect } : frame;
     }
   }

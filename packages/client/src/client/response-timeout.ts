@@ -61,6 +61,10 @@ export class ResponseTimeout {
     this.#waitingSinceMs = notWaiting;
   }
 
+  restartWait(): void {
+    this.#waitingSinceMs = notWaiting;
+  }
+
   /**
    * Extends the timeout if a frame of commands is large. The extension lasts until all commands up
    * to `lastSequence` have finished.
@@ -78,7 +82,7 @@ export class ResponseTimeout {
    */
   onProgress(doneThrough: number, partialBytes: number): void {
     if (doneThrough >= this.#lastLargeSequence) this.#transferMs = 0;
-    if (partialBytes > this.#previousPartialBytes) this.#waitingSinceMs = notWaiting;
+    if (partialBytes > this.#previousPartialBytes) this.restartWait();
     this.#previousPartialBytes = partialBytes;
   }
 

@@ -36,7 +36,7 @@ const requestBody: Arbitrary<RequestBody> = fc.oneof(
     consistency: fc.oneof(kind('local'), kind('linearizable'), fc.record({ atLeast: fc.nat() })),
   }),
   fc.record({ what: kind('status') }),
-  fc.record({ what: kind('ping') }),
+  fc.record({ what: kind('ping'), refusedCount: u32 }),
 );
 const value = fc.record({ bytes });
 const changes = fc.array(fc.record({ id: u32, isFailure: fc.boolean(), value }));
@@ -47,6 +47,7 @@ const message: Arbitrary<ClientMessage> = fc.oneof(
   fc.record({
     kind: kind('welcome'),
     replica: u16,
+    roundTripMs: u32,
     leader: text,
     condition: text,
     commandBytesMax: u32,

@@ -29,8 +29,10 @@ export const clientProtocolVersion = 1;
 const clientChannel = 4;
 /** A hello has no request number, so the reply to a failed login uses this one. */
 export const helloRequestNumber = 0;
-/** How long a replica waits for a client's command to finish before it reports a failure. */
-export const replicaSideTimeoutMs = 10_000;
+/** The timeout of the work that no single caller waits for, such as opening a session. */
+export const internalTimeoutMs = 10_000;
+/** How often a client sends a `ping` while it waits for the replica. */
+export const pingIntervalMs = 400;
 /** How often a replica with watches confirms, through a quorum, that its state is current. */
 export const confirmIntervalMs = 500;
 /** The maximum size of a command's result, which may arrive in several frames. */
@@ -92,6 +94,7 @@ export interface Welcome extends GroupIdentity {
   readonly condition: string; // As in `LeaderHint`.
   /** Spares the next replica the slow check of the password. It is as secret as the password. */
   readonly ticket?: Uint8Array | undefined;
+  readonly roundTripMs: number; // As in `Pong`.
   /** This and the next three fields are the replica's limits, which the client must respect. */
   readonly commandBytesMax: number;
   readonly multicallBytesMax: number;
@@ -108,6 +111,7 @@ export interface ConnectionRefused {
 /** Consecutive commands of one session, packed as a sub-batch (a header and a list of commands). */
 export interface ClientCommands {
   readonly kind: 'commands';
+  /** How long after their arrival the callers will still wait for the results to be sent. */
   readonly timeoutMs: number;
   readonly subBatch: Uint8Array;
   /** Some of the commands went unanswered on an earlier connection, and may have hung a replica. */
@@ -164,7 +168,8 @@ export interface ClientRequest {
 
 /**
  * `open`, `use` (a keep-alive) and `close` manage a session. `acknowledged` is the sequence number
- * up to which the client needs no more results. `ping` only asks for a response.
+ * up to which the client needs no more results. `ping` asks for a `Pong`, and reports how many
+ * calls the client has refused as overloaded since its last ping.
  */
 export type RequestBody =
   | { readonly what: 'open'; readonly ttlMs: number }
@@ -173,7 +178,24 @@ export type RequestBody =
   | { readonly what: 'queries'; readonly consistency: ReadLevel }
   | { readonly what: 'admin'; readonly operation: string }
   | { readonly what: 'status' }
-  | { readonly what: 'ping' };
+  | { readonly what: 'ping'; readonly refusedCount: number };
+
+/** The response to a `ping`, as JSON. */
+export interface Pong {
+  /** How long the links and disks take to decide a command of this replica. */
+  readonly roundTripMs: number;
+  /** The replica is working through a queue, so the client's calls will get their turn. */
+  readonly isAnswering: boolean;
+  /** The ping may have waited behind the client's own calls, so its time says nothing. */
+  readonly wasHeld: boolean;
+}
+
+/** Throws RSL_FRAME_INVALID if the response is malformed. */
+export function parsePong(bytes: Uint8Array): Pong {
+  const { isAnswering, roundTripMs, wasHeld } = parseJsonObject(bytes);
+  if (!isCount(roundTripMs)) throw frameError('the response to a ping has no round trip');
+  return { roundTripMs, isAnswering: isAnswering === true, wasHeld: wasHeld === true };
+}
 
 /** Work that runs the application's code on one replica, and so may hang or crash that replica. */
 export type AnnouncedWork =
@@ -353,6 +375,7 @@ function writeHello(message: Hello, out: FrameWriter): void {
 function writeWelcome(message: Welcome, out: FrameWriter): void {
   const { fields } = out;
   fields.u16(message.replica);
+  fields.u32(message.roundTripMs);
   fields.u32(message.commandBytesMax);
   fields.u32(message.multicallBytesMax);
   fields.u32(message.pendingBytesMax);
@@ -396,11 +419,12 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
     case 'hello':
       return readHello(fields, next);
     case 'welcome': {
-      const replica = fields.u16();
+      const [replica, roundTripMs] = [fields.u16(), fields.u32()];
       const sizes = { commandBytesMax: fields.u32(), multicallBytesMax: fields.u32() };
       const limits = { pendingBytesMax: fields.u32(), pendingCommandsMax: fields.u32() };
       const hint = { leader: textOf(next()), condition: textOf(next()), ...readTicket(next()) };
-      return { kind, replica, ...sizes, ...limits, ...hint, ...readGroupIdentity(fields, next) };
+      const identity = readGroupIdentity(fields, next);
+      return { kind, replica, roundTripMs, ...sizes, ...limits, ...hint, ...identity };
     }
     case 'refused':
       return { kind, reason: textOf(next()) };
@@ -580,13 +604,17 @@ const unwritableNumbers = [Infinity, -Infinity, Number.NaN, -0];
 const isNumber = (value: unknown): value is number =>
   typeof value === 'number' && !unwritableNumbers.some((number) => Object.is(number, value));
 
+const isCount = (value: unknown): value is number =>
+  isNumber(value) && Number.isInteger(value) && value >= 0 && value < 2 ** 32;
+
 const requestBodyBytesMax = 1_024;
 
 function parseRequestBody(value: Uint8Array): RequestBody {
   if (value.length > requestBodyBytesMax) {
     throw frameError(`a request has ${value.length} bytes; the limit is ${requestBodyBytesMax}`);
   }
-  const { acknowledged, consistency, operation, session, ttlMs, what } = parseJsonObject(value);
+  const body = parseJsonObject(value);
+  const { acknowledged, consistency, operation, refusedCount, session, ttlMs, what } = body;
   const hasSession = typeof session === 'string';
   if (what === 'open' && isNumber(ttlMs)) return { what, ttlMs };
   if (what === 'use' && hasSession && isNumber(acknowledged)) {
@@ -595,7 +623,8 @@ function parseRequestBody(value: Uint8Array): RequestBody {
   if (what === 'close' && hasSession) return { what, session };
   if (what === 'queries') return { what, consistency: parseConsistency(consistency) };
   if (what === 'admin' && typeof operation === 'string') return { what, operation };
-  if (what === 'status' || what === 'ping') return { what };
+  if (what === 'status') return { what };
+  if (what === 'ping' && isCount(refusedCount)) return { what, refusedCount };
   throw frameError('unknown or malformed request');
 }
 

@@ -42,6 +42,15 @@ export function encodeQueries(queries: readonly Uint8Array[]): Uint8Array {
   return writer.end();
 }
 
+/** Returns the number of queries in a sub-batch. A malformed one counts as one query. */
+export function countQueries(queries: Uint8Array): number {
+  try {
+    return decodeSubBatch(queries).header.count;
+  } catch {
+    return 1;
+  }
+}
+
 /**
  * Runs the queries in a sub-batch and returns the encoded response. Results are copied, so
  * `runQuery` may reuse its buffer. Leaves the remaining queries unanswered once the response is

@@ -10,7 +10,7 @@ import type { CommandCodec } from '../ports/state-machine.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { GroupHealth, StopVerdict } from './health.ts';
-import type { RelayOptions, SessionCommandRange, SessionLookup } from './relay-types.ts';
+import type { RelayLoad, RelayOptions, SessionCommandRange, SessionLookup } from './relay-types.ts';
 import type { PeerReport, ReplicaStatus } from './replica-status.ts';
 import type { ReplicaHistograms, ReplicaMetrics } from './replica-metrics.ts';
 
@@ -198,8 +198,8 @@ export interface SessionRelay {
   readonly multicallBytesMax: number;
   /** The codec's `countCalls`, if it has one. */
   readonly countCalls?: CommandCodec<unknown, unknown>['countCalls'];
-  /** The time that the command [start, end) is expected to execute for, in whole microseconds. */
-  readonly expectedUsOf: (bytes: Uint8Array, start: number, end: number) => number;
+  /** What a client needs in order to pace its calls. */
+  readonly load: RelayLoad;
   /** Resets the session's expiry timer. For `acknowledged`, see `SessionCommandRange`. */
   keepAlive(session: SessionId, acknowledged: number, options?: CallOptions): Promise<void>;
   /** Ends the session on every replica. Rejects with RSL_SESSION_EXPIRED if it already ended. */

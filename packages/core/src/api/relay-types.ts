@@ -38,3 +38,16 @@ export interface RelayOptions {
    */
   readonly onCallFailed?: (i: number, call: number, error: RslError) => void;
 }
+
+/** How busy a replica is, for a gateway that lets its clients pace their calls. */
+export interface RelayLoad {
+  /** How long the links and disks take to decide a command of this replica, in whole ms. */
+  roundTripMs(): number;
+  /** The time since a command of this replica last executed. Infinity if none has. */
+  sinceLastResultMs(): number;
+  /**
+   * Counts calls that the gateway or a client has refused because they waited too long. They appear
+   * in the counter `callsRefused`, and can raise the alarm `overloaded`.
+   */
+  onLateCalls(count: number): void;
+}

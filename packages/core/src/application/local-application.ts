@@ -42,6 +42,7 @@ import type {
 import type { Logger } from '../ports/logger.ts';
 import type { CommandCodec, SlotContext, StateMachine } from '../ports/state-machine.ts';
 import { OutcomeJournal } from './outcome-journal.ts';
+import { OverloadMonitor } from './overload-monitor.ts';
 import { ReadBarriers } from './read-barriers.ts';
 import type { ProposalSink } from '../proposals/proposal-api.ts';
 import { StateMachineRunner } from './state-machine-runner.ts';
@@ -50,6 +51,7 @@ import { HeapGuard } from './heap/heap-guard.ts';
 import { SharedHeap } from './heap/shared-heap.ts';
 import { CommandCosts } from '../proposals/command-costs.ts';
 import { commandAt, commandCountOf } from '../proposals/command-list.ts';
+import { lateCallError } from '../proposals/late-calls.ts';
 import { sessionIdOf, type SessionKey } from '../sessions/session-key.ts';
 import { LeadershipTracker } from './leadership-tracker.ts';
 import { InstrumentedStateMachine, type Metrics } from '../metrics/metrics.ts';
@@ -98,10 +100,8 @@ export interface LocalApplicationOptions {
 
 type ApplicationEngine = Pick<
   Engine,
-  'call' | 'describeConnections' | 'isBlockedByFullLog' | 'onSlowExecution' | 'wake'
+  'call' | 'describeConnections' | 'isBlockedByFullLog' | 'onSlowExecution' | 'roundTripMs' | 'wake'
 >;
-
-const overloadLogIntervalMs = 10_000;
 
 export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   implements Application, ProposalSink
@@ -117,6 +117,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   readonly #runner: StateMachineRunner;
   readonly #proposals: ProposalQueue;
   readonly #barriers: ReadBarriers;
+  readonly #overload: OverloadMonitor;
   #heapGuard: HeapGuard | undefined;
   readonly #sharedHeap: SharedHeap | undefined;
   /** The error for all calls, while the engine has found that the state may be wrong. */
@@ -133,7 +134,6 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   /** Set while this replica lacks the group's release, or the group's first release has failed. */
   #releaseError: RslError | undefined;
   #isReleaseMissing = false;
-  #overloadLoggedAtMs = -Infinity;
   #isClosing = false;
   /** Set once the replica has stopped. `failure` is undefined after a normal close. */
   #closed: { readonly failure: RslError | undefined } | undefined;
@@ -154,12 +154,14 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
       runId,
       limits,
       costs: this.costs,
+      clock,
       findSession: (key) => this.#runner.sessions.find(sessionIdOf(key)),
       versionOf: createVersionReader(stateMachine),
       stampOf: stateMachine.releases && (() => releaseStampOf(this.#runner.settings)),
       onSize: (bytes, bytesMax) => metrics.checkCommandSize(bytes, bytesMax),
     });
-    this.#barriers = new ReadBarriers(limits, (error) => this.#logOverload(error));
+    this.#overload = new OverloadMonitor(options, () => this.#reportAlarms());
+    this.#barriers = new ReadBarriers(limits, (error) => this.onRefused(1, error));
     const instrumented = new InstrumentedStateMachine(stateMachine, clock, metrics);
     this.#runner = new StateMachineRunner(instrumented, self, this.#proposals, {
       skip,
@@ -213,6 +215,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   }
 
   get isIdle(): boolean {
+    if (this.#overload.isOverloaded) return false;
     return this.#proposals.pending.count === 0 && this.#barriers.waiterCount === 0;
   }
 
@@ -236,12 +239,28 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     if (refusal !== undefined && !this.#areAllAllowedWhileFull(commands, tag)) throw refusal;
     if (this.engine.isBlockedByFullLog) throw logFullError(this.#options.snapshots !== undefined);
     try {
-      const first = this.#proposals.add(commands, listener, deadlineMs, tag);
+      const first = this.#proposals.add(
+        commands,
+        listener,
+        deadlineMs,
+        tag ?? this.#tagOf(commands),
+      );
       this.engine.wake();
       return first;
     } catch (error) {
-      if (error instanceof OverloadedError) this.#logOverload(error);
+      if (error instanceof OverloadedError)
+        this.onRefused(tag?.weight ?? commandCountOf(commands), error);
       throw error;
+    }
+  }
+
+  #tagOf(commands: CommandList): ProposalTag | undefined {
+    const { stateMachine } = this.#options;
+    if (stateMachine.isUrgent === undefined || commandCountOf(commands) !== 1) return undefined;
+    try {
+      return stateMachine.isUrgent(commandAt(commands, 0)) ? { isUrgent: true } : undefined;
+    } catch {
+      return undefined;
     }
   }
 
@@ -329,12 +348,10 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     });
   }
 
-  /** Logs a refused call. Otherwise only the caller, which may be remote, would see the error. */
-  #logOverload({ limit, message }: OverloadedError): void {
-    const { clock, logger } = this.#options;
-    if (clock.nowMs() - this.#overloadLoggedAtMs < overloadLogIntervalMs) return;
-    this.#overloadLoggedAtMs = clock.nowMs();
-    logger.warn({ event: 'overloaded', limit }, `refused a call: ${message}`);
+  /** Records that `count` calls were refused with `error`, here or by a client of this replica. */
+  onRefused(count: number, error: OverloadedError): void {
+    this.#overload.onRefused(count, error);
+    this.engine.wake();
   }
 
   cancel(sequence: number, reason: unknown, call?: number): void {
@@ -401,7 +418,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     const error = this.#divergence;
     const member = this.#options.self;
     const otherAlarms = [...this.#snapshotAlarms, ...this.#machineAlarms];
-    otherAlarms.push(...(this.#heapGuard?.alarms ?? []));
+    otherAlarms.push(...(this.#heapGuard?.alarms ?? []), ...this.#overload.alarms);
     if (error === undefined) return otherAlarms;
     return [{ kind: 'diverged', member, message: error.message }, ...otherAlarms];
   }
@@ -571,8 +588,11 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     // Describe the connections at most once, because thousands of calls may expire together.
     let connections: string | undefined;
     const explain = (): string => (connections ??= this.engine.describeConnections());
+    this.#proposals.roundTripMs = this.engine.roundTripMs;
+    const refusedCount = this.#proposals.onTick(nowMs);
+    if (refusedCount > 0) this.onRefused(refusedCount, lateCallError());
+    this.#overload.onTick(nowMs);
     this.#proposals.pending.expire(nowMs, (mayExecute) => deadlineError(mayExecute, explain()));
-    this.#proposals.renewer.onTick(nowMs);
     return this.#barriers.expire(nowMs, explain);
   }
 
@@ -603,7 +623,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   counters(): Record<string, number> {
     const { commandsExecuted, skippedBatches, voidBatches } = this.#runner;
     const batchCounts = { commands: commandsExecuted, skips: skippedBatches, voids: voidBatches };
-    return Object.assign({}, this.#counts, batchCounts);
+    return { ...this.#counts, ...batchCounts, callsRefused: this.#overload.refusedCount };
   }
 }
 

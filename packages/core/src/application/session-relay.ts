@@ -48,7 +48,7 @@ type RelayMachine = Pick<StateMachine, 'commandRole' | 'sessionRefusal'> & {
 };
 
 /** What the relay needs to know of its replica. */
-interface RelayHost extends Pick<SessionRelay, 'expectedUsOf' | 'lookUp'> {
+interface RelayHost extends Pick<SessionRelay, 'load' | 'lookUp'> {
   /** Returns the error for this command if it does not free memory, while a heap is full. */
   heapRefusalOf(session: SessionKey, sequence: number): RslError | undefined;
   sessionRefusal(owner: string | undefined): RslError | undefined;
@@ -77,7 +77,7 @@ export class LocalSessionRelay implements SessionRelay {
   readonly #refsByBuffer = new WeakMap<Uint8Array, SessionRef>();
   readonly #host: RelayHost;
   readonly lookUp: SessionRelay['lookUp'];
-  readonly expectedUsOf: SessionRelay['expectedUsOf'];
+  readonly load: SessionRelay['load'];
   readonly countCalls: SessionRelay['countCalls'];
 
   constructor(api: EncodedApi, machine: RelayMachine, host: RelayHost) {
@@ -86,7 +86,7 @@ export class LocalSessionRelay implements SessionRelay {
     this.#codec = machine.codec ?? {};
     this.#host = host;
     this.lookUp = host.lookUp;
-    this.expectedUsOf = host.expectedUsOf;
+    this.load = host.load;
     this.countCalls = this.#codec.countCalls?.bind(this.#codec);
   }
 
@@ -293,7 +293,8 @@ export class LocalSessionRelay implements SessionRelay {
     decode: (result: Uint8Array) => T,
     options: CallOptions,
   ): Promise<T> {
-    const tag = (): ProposalTag => ({ session: controlMarker });
+    // The end of a session must not overtake the session's commands.
+    const tag = (): ProposalTag => ({ session: controlMarker, isUrgent: control.kind !== 'close' });
     return this.#api.proposeEncoded(() => encodeControl(control), decode, options, tag);
   }
 }

@@ -315,6 +315,7 @@ export class StateMachineRunner {
       () => compareBallots(this.highestBatchBallot, before.ballot) >= 0,
       'executed-3: the highest ballot of any executed batch never decreases',
     );
+    if (live && isUsableBatch) this.#proposals.onExecuted(this.#reader.subBatches);
     if (live) this.#dispatcher.dispatch(isSkipped ? slotSkippedError(slot) : undefined);
     if (!isUsableBatch) return;
     if (this.#plan.switch !== undefined) this.#resendCommands(previousSettings);

@@ -22,6 +22,7 @@ import { batchMsMax } from '../codec/sub-batch.ts';
 import { type DiagnosticSource, readChannel } from '../api/diagnostics.ts';
 import { abortedError, InvalidOptionError, RslError } from '../errors/errors.ts';
 import { ReplicaEmitter, type ReplicaEventQueue } from '../api/events.ts';
+import { lateCallError } from '../proposals/late-calls.ts';
 import { ProposalApi } from '../proposals/proposal-api.ts';
 import { controlMarker, type ProposalTag } from '../proposals/proposal-ring.ts';
 import { encodeControl } from '../sessions/control.ts';
@@ -30,6 +31,7 @@ import { streamExecutedSlots } from '../application/executed-stream.ts';
 import type { Engine } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import { LocalSession } from '../application/local-session.ts';
+import { QueryPacer } from '../application/query-pacer.ts';
 import { LocalSessionRelay } from '../application/session-relay.ts';
 import { TransferApi } from '../application/transfer-api.ts';
 import { VotePayloadSender } from '../application/vote-payload-sender.ts';
@@ -98,6 +100,8 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   readonly #votePayload: VotePayloadSender;
   readonly #streamEnds: StreamEndPacer;
   readonly relay: SessionRelay; // Opens sessions and proposes commands on behalf of clients.
+  /** Not public. A machine from `defineMachine` runs the queries of local callers through it. */
+  readonly queryPacer: QueryPacer;
   #closing: Promise<void> | undefined;
 
   constructor(options: ReplicaOptions<C, R>, context: RunningReplicaContext<C, R>) {
@@ -118,6 +122,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       source: context.source,
       startSample: (count) => application.metrics.sample(count),
     });
+    this.queryPacer = new QueryPacer(this, application, this.#clock);
     this.#transferApi = new TransferApi(application, context.engine);
     const throwIfClosed = (): void => application.throwIfClosed();
     this.#election = new ElectionSettings({ ...options, ...context, throwIfClosed });
@@ -128,7 +133,11 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     );
     this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine, {
       lookUp: (id) => application.state.lookUpSession(id),
-      expectedUsOf: application.costs.expectedUsOf,
+      load: {
+        roundTripMs: () => context.engine.roundTripMs,
+        sinceLastResultMs: () => this.#clock.nowMs() - application.commands.executedAtMs,
+        onLateCalls: (count) => application.onRefused(count, lateCallError()),
+      },
       heapRefusalOf: (session, sequence) => application.heapRefusalOf(session, sequence),
       sessionRefusal: (owner) => application.sessionRefusal(owner),
       commandBytesMax: () => this.#commandBytesMax,

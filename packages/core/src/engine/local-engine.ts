@@ -86,6 +86,10 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#inbox.scheduleTurn();
   }
 
+  get roundTripMs(): number {
+    return this.#components.delays.commandRoundTripMs;
+  }
+
   get isBlockedByFullLog(): boolean {
     return this.#components.logSpace.isBlockedByFullLog;
   }

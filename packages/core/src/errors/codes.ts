@@ -46,8 +46,10 @@ const descriptions = {
   RSL_OVERLOADED: {
     class: 'OverloadedError',
     outcome: 'not-executed',
-    meaning: 'A bounded queue is full, or a budget of memory is used up.',
-    action: 'Retry with backoff. The message names the limit that was reached.',
+    meaning:
+      'The call has waited behind others for half of its timeout, a bounded queue is full, or a ' +
+      'budget of memory is used up.',
+    action: 'Retry with backoff and jitter. `limit` names the limit that was reached.',
   },
   RSL_EFFECT_BACKLOG_FULL: {
     outcome: 'not-executed',

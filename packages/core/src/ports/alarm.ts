@@ -22,6 +22,7 @@ export interface Alarm {
    * - `disk-stalled`: a write to this replica's log is overdue; see `diskStallMsMax`.
    * - `timeouts-grown`: slow links or disks have made the timeouts at least twice as long.
    * - `heap-full`: `member` is running out of heap, so commands fail with RSL_HEAP_FULL.
+   * - `overloaded`: `member` or its clients keep refusing calls with RSL_OVERLOADED.
    * - `snapshot-failed`: this replica's latest save of a snapshot failed, so its log keeps growing.
    * - `snapshot-large`: this replica's newest snapshot exceeds `alarmBytes`.
    * - `snapshot-space`: the snapshot store has no room for `alarmHeadroomSnapshots` more snapshots.
@@ -54,6 +55,7 @@ export interface Alarm {
     | 'disk-stalled'
     | 'timeouts-grown'
     | 'heap-full'
+    | 'overloaded'
     | 'snapshot-failed'
     | 'snapshot-large'
     | 'snapshot-space'

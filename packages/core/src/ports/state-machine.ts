@@ -217,6 +217,13 @@ export interface StateMachine {
    * Called before the command enters the log, and only while a heap is full.
    */
   freesMemory?(command: Uint8Array): boolean;
+  /**
+   * Returns true for a command that finishes work which the group has already accepted, such as the
+   * report of a side effect. It overtakes the commands that wait on this replica, and overload does
+   * not refuse it. Called only for a command that is proposed alone, without options for its slot
+   * and without a session. An exception counts as false.
+   */
+  isUrgent?(command: Uint8Array): boolean;
   /** Executes the commands of one slot in order, and pushes exactly `batch.count` results. */
   execute(batch: Batch, results: BatchResults): void;
   /**

@@ -51,12 +51,6 @@ export class CommandCosts {
     this.#forEachCall(bytes, start, end, this.#addToSum);
   };
 
-  /** Rounds to an integer, which V8 returns without an allocation. */
-  readonly expectedUsOf = (bytes: Uint8Array, start: number, end: number): number => {
-    this.estimate(bytes, start, end);
-    return Math.round(1_000 * this.estimatedMs);
-  };
-
   readonly #addToSum = (kind: number, calls: number): void => {
     this.estimatedMs += calls * this.callMsOf(kind);
   };

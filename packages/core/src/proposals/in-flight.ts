@@ -1,38 +1,48 @@
-/** Sums up the commands that a replica has sent and that have no outcome yet. */
-import type { PendingCommands } from './pending-commands.ts';
+/**
+ * Sums up the commands that a replica has sent and that have not executed yet. A command counts
+ * even after its caller has left, because it still takes the group's time.
+ */
 
+/** The commands of one sub-batch. */
 interface Run {
-  readonly through: number;
+  readonly firstSequence: number;
   readonly bytes: number;
   readonly ms: number;
 }
 
 export class InFlight {
-  /** The runs of commands that were sent together, in the order of their sequence numbers. */
-  readonly #runs: Run[] = [];
-  /** The size and the expected execution time. Call `update` before reading them. */
+  /** In the order in which they were sent, which is the order in which they execute. */
+  #runs: Run[] = [];
+  /** The size and the expected execution time. */
   bytes = 0;
   ms = 0;
 
-  /** Records a run of commands whose last sequence number is `through`. */
-  add(through: number, bytes: number, ms: number): void {
-    this.#runs.push({ through, bytes, ms });
+  add(firstSequence: number, bytes: number, ms: number): void {
+    this.#runs.push({ firstSequence, bytes, ms });
     this.bytes += bytes;
     this.ms += ms;
   }
 
   /**
-   * Removes the finished runs, and those from the first queued command on. That command was queued
-   * again, and must not wait for itself or for later commands.
+   * Removes the run that has executed, and all earlier ones, which were lost on the way. Returns
+   * the run's expected time, or 0 if there is no such run.
    */
-  update({ doneThrough, firstQueued }: Pick<PendingCommands, 'doneThrough' | 'firstQueued'>): void {
+  onExecuted(firstSequence: number): number {
     const runs = this.#runs;
-    while ((runs[0]?.through ?? Infinity) <= doneThrough) this.#subtract(runs.shift() as Run);
-    while ((runs.at(-1)?.through ?? 0) >= firstQueued) this.#subtract(runs.pop() as Run);
+    let index = 0;
+    while (index < runs.length && (runs[index] as Run).firstSequence !== firstSequence) index += 1;
+    if (index === runs.length) return 0;
+    const { ms } = runs[index] as Run;
+    for (; index >= 0; index -= 1) {
+      const run = runs.shift() as Run;
+      this.bytes -= run.bytes;
+      this.ms = runs.length === 0 ? 0 : this.ms - run.ms; // Leaves no rounding error behind.
+    }
+    return ms;
   }
 
-  #subtract({ bytes, ms }: Run): void {
-    this.bytes -= bytes;
-    this.ms -= ms;
+  clear(): void {
+    this.#runs = [];
+    this.bytes = this.ms = 0;
   }
 }

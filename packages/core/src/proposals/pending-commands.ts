@@ -12,6 +12,7 @@ import type { Multicall } from '../api/multicall-target.ts';
 import { abortedError, OverloadedError, RslError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import { commandCountOf, isPacked } from './command-list.ts';
+import { lateCallError, type LateCalls } from './late-calls.ts';
 import { type Call, controlMarker, ProposalRing, type ProposalTag } from './proposal-ring.ts';
 
 const stateDone = 0;
@@ -23,6 +24,9 @@ const stateSent = 2;
 const stateResend = 3;
 
 const isQueued = (state?: number): boolean => state === stateQueued || state === stateResend;
+
+/** Urgent commands may exceed the limits by this part, because overload keeps the queue full. */
+const urgentReserve = 1 / 4;
 
 export interface PendingCommandsOptions {
   readonly limits: Pick<Limits, 'pendingBytesMax' | 'pendingCommandsMax'>;
@@ -49,6 +53,9 @@ export class PendingCommands {
   #bytes = 0;
   /** The sum of `extraWeight` over the pending calls. */
   #extraWeight = 0;
+  #sentWeight = 0;
+  /** The urgent commands that are queued. */
+  readonly #urgent = new Set<number>();
   #nextDeadlineMs = Infinity;
   /**
    * The pending commands that were resent although an earlier attempt may have executed, or may
@@ -80,6 +87,17 @@ export class PendingCommands {
     return this.#cursor;
   }
 
+  /** The first urgent command that is queued, or else `firstQueued`. */
+  get nextToSend(): number {
+    if (this.#urgent.size > 0) for (const sequence of this.#urgent) return sequence;
+    return this.firstQueued;
+  }
+
+  /** The weight of the commands that are sent and pending; see `countWithinWeight`. */
+  get sentWeight(): number {
+    return this.#sentWeight;
+  }
+
   get count(): number {
     return this.#count;
   }
@@ -89,17 +107,17 @@ export class PendingCommands {
   }
 
   /**
-   * Returns how many commands after `doneThrough` weigh at most `weightMax` together. A multicall
+   * Returns how many commands from `from` on weigh at most `weightMax` together. A multicall
    * weighs as much as the calls that it holds, and any other command weighs 1.
    */
-  countWithinWeight(weightMax: number): number {
+  countWithinWeight(from: number, weightMax: number): number {
     if (this.#extraWeight === 0) return weightMax;
-    let s = this.#head;
+    let s = from;
     for (let weight = 0; s < this.#tail; s += 1) {
       weight += this.isPending(s) ? 1 + this.ring.callOf(s).extraWeight : 1;
       if (weight > weightMax) break;
     }
-    return s - this.#head;
+    return s - from;
   }
 
   /** How many more commands, or calls in multicalls, `pendingCommandsMax` allows. */
@@ -121,7 +139,8 @@ export class PendingCommands {
   ): number {
     const count = commandCountOf(commands);
     const weight = tag?.weight ?? count;
-    this.#checkRoom(count, weight, bytes);
+    const isUrgent = tag?.isUrgent === true;
+    this.#checkRoom(count, weight, bytes, isUrgent ? urgentReserve : 0);
     const first = this.#tail;
     if (count === 0) return first;
     const call: Call = {
@@ -129,10 +148,12 @@ export class PendingCommands {
       to: first + count,
       listener,
       deadlineMs,
+      wait: undefined,
       session: tag?.session,
       sessionSequenceDelta: (tag?.firstSessionSequence ?? first) - first,
       placement: tag?.placement ?? 'shared',
       recheck: tag?.recheck,
+      isUrgent,
       extraWeight: weight - count,
       multicall: tag?.multicall,
       packed: isPacked(commands) ? commands.bytes : undefined,
@@ -141,6 +162,7 @@ export class PendingCommands {
     this.ring.ensureCapacity(this.#head, this.#tail, count);
     this.ring.put(call, commands, stateQueued);
     this.#readVersions(call);
+    if (isUrgent) this.#urgent.add(first);
     this.#tail += count;
     this.#queuedCount += count;
     this.#count += count;
@@ -162,16 +184,16 @@ export class PendingCommands {
     }
   }
 
-  #checkRoom(count: number, weight: number, bytes: number): void {
+  #checkRoom(count: number, weight: number, bytes: number, reserve: number): void {
     const { pendingBytesMax, pendingCommandsMax } = this.#options.limits;
     // An empty queue accepts a single command even above the limits. Otherwise such a command
     // could never run.
     if (count === 1 && this.#count === 0) return;
     // The error advises splitting an oversized call, which is impossible with a single command.
     const splittableBytes = count > 1 ? bytes : 0;
-    if (this.#bytes + bytes > pendingBytesMax)
+    if (this.#bytes + bytes > pendingBytesMax * (1 + reserve))
       throw pendingLimitError('pendingBytesMax', pendingBytesMax, splittableBytes);
-    if (weight > this.freeWeight)
+    if (weight > this.freeWeight + pendingCommandsMax * reserve)
       throw pendingLimitError('pendingCommandsMax', pendingCommandsMax, count);
   }
 
@@ -197,26 +219,21 @@ export class PendingCommands {
     return this.ring.states[this.ring.indexOf(sequence)] as number;
   }
 
-  /** Marks the commands [from, to) as sent. They must be the first queued commands. */
-  markSent(from: number, to: number): void {
-    for (let s = from; s < to; s += 1) this.ring.states[this.ring.indexOf(s)] = stateSent;
-    this.#queuedCount -= to - from;
-    this.#cursor = to;
+  /** True if an attempt before the latest one may have executed the command. */
+  hasUnknownAttempt(sequence: number): boolean {
+    return this.#possiblyExecuted.has(sequence);
   }
 
-  /**
-   * Returns the latest deadline among the commands from `from` up to the first queued one, or
-   * Infinity if that range is empty.
-   */
-  lastDeadlineMsOfSent(from: number): number {
-    const to = this.firstQueued;
-    let lastMs = from < to ? -Infinity : Infinity;
-    for (let s = from; s < to; ) {
-      const call = this.isPending(s) ? this.ring.callOf(s) : undefined;
-      lastMs = Math.max(lastMs, call?.deadlineMs ?? lastMs);
-      s = call?.to ?? s + 1;
-    }
-    return lastMs;
+  /** Marks the queued commands [from, to) as sent. */
+  markSent(from: number, to: number): void {
+    const { ring } = this;
+    for (let s = from; s < to; s += 1) ring.states[ring.indexOf(s)] = stateSent;
+    this.#sentWeight += to - from;
+    if (this.#extraWeight > 0)
+      for (let s = from; s < to; s += 1) this.#sentWeight += ring.callOf(s).extraWeight;
+    if (this.#urgent.size > 0) for (let s = from; s < to; s += 1) this.#urgent.delete(s);
+    this.#queuedCount -= to - from;
+    if (this.#cursor === from) this.#cursor = to;
   }
 
   /** Replaces the bytes of a queued command. */
@@ -235,7 +252,6 @@ export class PendingCommands {
   resolve(sequence: number, bytes: Uint8Array, start = 0, end = bytes.length): void {
     if (!this.isPending(sequence)) return;
     requires(() => !this.isUnsent(sequence), 'proposals-2: only a sent command has a result');
-    if (this.isQueued(sequence)) this.#queuedCount -= 1;
     const call = this.ring.callOf(sequence);
     this.#finish(call, sequence, sequence + 1);
     deliver(call.listener, sequence - call.from, bytes, start, end);
@@ -315,6 +331,10 @@ export class PendingCommands {
     if (latestAttempt === 'unknown') this.#possiblyExecuted.add(sequence);
     const state = this.#possiblyExecuted.has(sequence) ? stateResend : stateQueued;
     this.ring.states[this.ring.indexOf(sequence)] = state;
+    const call = this.ring.callOf(sequence);
+    call.wait = undefined;
+    if (call.isUrgent) this.#urgent.add(sequence);
+    this.#sentWeight -= 1 + call.extraWeight;
     this.#queuedCount += 1;
     this.#cursor = Math.min(this.#cursor, sequence);
   }
@@ -340,6 +360,30 @@ export class PendingCommands {
         this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, nextDeadlineMsOf(call));
       }
     }
+  }
+
+  /**
+   * Fails the unsent commands that are late, and returns their weight. Call it during a check of
+   * `lateCalls`. The library's own commands cost next to nothing, and are never refused.
+   */
+  refuseLate(lateCalls: LateCalls, onRefused?: (call: Call) => void): number {
+    let error: RslError | undefined;
+    let weight = 0;
+    for (let s = this.firstQueued, end = this.#tail; s < end; ) {
+      if (this.#stateOf(s) !== stateQueued) {
+        s += 1;
+        continue;
+      }
+      const call = this.ring.callOf(s);
+      if (call.isUrgent || call.session === controlMarker || !lateCalls.pollLate(call)) s = call.to;
+      else onRefused?.(call);
+      for (; s < call.to; s += 1) {
+        if (this.#stateOf(s) !== stateQueued) continue;
+        weight += 1 + call.extraWeight;
+        this.#fail(s, (error ??= lateCallError()));
+      }
+    }
+    return weight;
   }
 
   /** Fails a command whose signal has aborted, or only the given `call` of a multicall. */
@@ -386,14 +430,16 @@ export class PendingCommands {
   }
 
   #fail(sequence: number, error: RslError): void {
-    if (this.isQueued(sequence)) this.#queuedCount -= 1;
     const call = this.ring.callOf(sequence);
     this.#finish(call, sequence, sequence + 1);
     call.listener.error(sequence - call.from, error);
   }
 
-  /** Marks the commands [from, to) as done. They must be pending and belong to `call`. */
+  /** Marks the commands [from, to) as done. They must be all queued or all sent, in `call`. */
   #finish(call: Call, from: number, to: number): void {
+    if (this.isQueued(from)) this.#queuedCount -= to - from;
+    else this.#sentWeight -= to - from + call.extraWeight;
+    if (call.isUrgent) this.#urgent.delete(from);
     this.#bytes -= this.ring.release(call, from, to, stateDone);
     this.#count -= to - from;
     this.#extraWeight -= call.extraWeight;

@@ -6,21 +6,32 @@
  * when its first copy can no longer execute. That is the case once a batch created in a higher
  * ballot has executed, because replicas then skip batches created in lower ballots (see
  * `StateMachineRunner.execute`).
+ *
+ * Under overload, commands wait here and not on the leader (`CallWindow`), because here they can
+ * still be refused with a known outcome (`LateCalls`).
  */
 import type { CommandList, ResultListener } from '../api/api.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
-import { batchMsMax, encodedCommandBytesOf, subBatchHeaderBytesMax } from '../codec/sub-batch.ts';
+import {
+  batchMsMax,
+  encodedCommandBytesOf,
+  type SubBatchHeader,
+  subBatchHeaderBytesMax,
+} from '../codec/sub-batch.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import { RslError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
-import type { Ballot } from '../paxos/ballot.ts';
+import { type Ballot, sameBallot, zeroBallot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
+import type { Clock } from '../ports/clock.ts';
+import { CallWindow } from './call-window.ts';
 import type { CommandCosts } from './command-costs.ts';
 import { commandAt, commandSizesOf } from './command-list.ts';
 import { CommandSizeLimit } from './command-size-limit.ts';
 import { InFlight } from './in-flight.ts';
+import { LateCalls } from './late-calls.ts';
 import { PendingCommands, type PendingCommandsOptions } from './pending-commands.ts';
-import { controlMarker, type ProposalTag } from './proposal-ring.ts';
+import { type Call, controlMarker, type ProposalTag } from './proposal-ring.ts';
 import { SentBallots } from './sent-ballots.ts';
 import { SessionRenewer, type SessionRenewerOptions } from './session-renewer.ts';
 import { SubBatchPacker } from './sub-batch-packer.ts';
@@ -34,39 +45,53 @@ export interface ProposalQueueOptions extends PendingCommandsOptions, SessionRen
   readonly onSize?: (bytes: number, bytesMax: number) => void;
   /** Without this, commands are expected to take no time. */
   readonly costs?: CommandCosts;
+  /** Without this, time stands still. */
+  readonly clock?: Pick<Clock, 'nowMs'>;
 }
 
-/**
- * No further command is sent while those in flight are expected to take this long. The others wait
- * here, where they profit from better predictions, and where a timeout has a known outcome.
- */
-const windowMs = 16 * batchMsMax;
+/** A disk or a network can be the limit too, so this many bytes count as at least a millisecond. */
+const bytesPerMs = 32 * 1024;
+/** See `#mayHaveLostCommands`. */
+const probeAfterMs = 1_000;
 
 export class ProposalQueue {
   readonly runId: number;
   readonly pending: PendingCommands;
   readonly renewer: SessionRenewer;
+  /** When one of these commands last executed. */
+  executedAtMs = -Infinity;
   /** No further command is sent while at least this many bytes of commands are in flight. */
   windowBytes = Infinity;
+  readonly #options: ProposalQueueOptions;
   readonly #inFlight = new InFlight();
+  /** Its unit is a millisecond of expected execution time. */
+  readonly #window = new CallWindow({ sizeMin: batchMsMax, queueMsMax: 100 });
+  readonly #lateCalls = new LateCalls();
   readonly #packer: SubBatchPacker;
   readonly #sizeLimit: CommandSizeLimit;
-  readonly #onSize: ProposalQueueOptions['onSize'];
   #sent = new SentBallots();
+  /** The ballot and the time of the last sub-batch. */
+  #ballot = zeroBallot;
+  #sentAtMs = -Infinity;
   /** True if renewals have gone ahead of the queue since it was last served. */
   #isQueuesTurn = false;
 
   constructor(options: ProposalQueueOptions) {
+    this.#options = options;
     this.runId = options.runId;
     this.pending = new PendingCommands(options);
     this.renewer = new SessionRenewer(this.pending, options);
     this.#packer = new SubBatchPacker(this.pending, options.self, options.runId, options.costs);
     this.#sizeLimit = new CommandSizeLimit(options.limits.commandBytesMax);
-    this.#onSize = options.onSize;
   }
 
   get hasQueued(): boolean {
     return this.pending.queuedCount > 0;
+  }
+
+  /** How long a command takes from here if it waits for no other. */
+  set roundTripMs(roundTripMs: number) {
+    this.#window.roundTripMs = this.#window.startSize = roundTripMs;
   }
 
   /**
@@ -90,7 +115,7 @@ export class ProposalQueue {
       throw error;
     }
     this.#sizeLimit.onQueued(largest);
-    if (!isControl) this.#onSize?.(largest, this.#sizeLimit.bytesMax);
+    if (!isControl) this.#options.onSize?.(largest, this.#sizeLimit.bytesMax);
     return first;
   }
 
@@ -119,18 +144,37 @@ export class ProposalQueue {
     const { pending } = this;
     const { sendableBytesMax } = this.#sizeLimit;
     if (pending.queuedCount === 0 || sendableBytesMax === 0) return undefined;
-    this.#inFlight.update(pending);
+    if (!sameBallot(ballot, this.#ballot)) this.#restartWindow();
+    this.#ballot = ballot;
+    const { nextToSend, queuedCount } = pending;
+    const nowMs = this.#options.clock?.nowMs() ?? 0;
+    const queueMs = this.#window.queueMsFor(pending.ring.callOf(nextToSend).deadlineMs - nowMs);
     const freeBytes = this.windowBytes - this.#inFlight.bytes;
-    if (freeBytes <= 0 || this.#inFlight.ms >= windowMs) return undefined;
-    const { firstQueued, queuedCount } = pending;
-    const packedBytesMax = Math.min(bytesMax, sendableBytesMax, freeBytes);
-    const subBatch = this.#packer.pack(commandsMax, packedBytesMax, scratch, msMax);
-    const end = firstQueued + queuedCount - pending.queuedCount;
+    const hasRoom = this.#window.pollRoom(this.#inFlight.ms, queueMs, nowMs) > 0 && freeBytes > 0;
+    if (!hasRoom && !this.#mayHaveLostCommands(nowMs)) return undefined;
+    const packedBytesMax = hasRoom ? Math.min(bytesMax, sendableBytesMax, freeBytes) : 0;
+    const packedMsMax = Math.min(msMax, queueMs);
+    const subBatch = this.#packer.pack(commandsMax, packedBytesMax, scratch, packedMsMax);
     this.#sent.forgetThrough(pending.doneThrough);
-    this.#sent.add(ballot, firstQueued, end);
-    // The window has room for 16 commands, however long each is expected to take.
-    this.#inFlight.add(end - 1, subBatch.length, Math.min(this.#packer.packedMs, batchMsMax));
+    this.#sent.add(ballot, nextToSend, nextToSend + queuedCount - pending.queuedCount);
+    const ms = Math.max(this.#packer.packedMs, subBatch.length / bytesPerMs);
+    this.#inFlight.add(nextToSend, subBatch.length, ms);
+    this.#sentAtMs = nowMs;
     return subBatch;
+  }
+
+  /**
+   * True if all callers of the commands in flight have left, and nothing has been sent for a while.
+   * One more command is then sent. When that executes, any lost commands leave the window.
+   */
+  #mayHaveLostCommands(nowMs: number): boolean {
+    return this.pending.sentWeight === 0 && nowMs - this.#sentAtMs >= probeAfterMs;
+  }
+
+  /** Call when the commands in flight may never be seen to execute. */
+  #restartWindow(): void {
+    this.#inFlight.clear();
+    this.#window.endBurst();
   }
 
   /**
@@ -186,10 +230,36 @@ export class ProposalQueue {
 
   /** An upper bound on the size of a sub-batch with only the next queued command. */
   get #nextSubBatchBytes(): number {
-    const { firstQueued, ring } = this.pending;
-    const bytes = ring.byteLengthAt(ring.indexOf(firstQueued));
+    const { nextToSend, ring } = this.pending;
+    const bytes = ring.byteLengthAt(ring.indexOf(nextToSend));
     return subBatchHeaderBytesMax + encodedCommandBytesOf(bytes);
   }
+
+  /** Call after each live batch, with its sub-batches. */
+  onExecuted(subBatches: readonly SubBatchHeader[]): void {
+    this.#lateCalls.onAnswer();
+    let ms = 0;
+    for (const { firstSequence, origin, runId } of subBatches)
+      if (origin === this.#options.self && runId === this.runId)
+        ms += this.#inFlight.onExecuted(firstSequence);
+    if (ms === 0) return;
+    this.executedAtMs = this.#options.clock?.nowMs() ?? 0;
+    this.#window.onAnswered(ms, this.executedAtMs);
+  }
+
+  /** Refuses the late commands and returns their weight, and renews the sessions that wait. */
+  onTick(nowMs: number): number {
+    const { pending } = this;
+    this.renewer.onTick(nowMs);
+    if (pending.queuedCount === 0) this.#window.endBurst();
+    if (!this.#lateCalls.tryBeginCheck(nowMs, pending.queuedCount, this.#window.roundTripMs))
+      return 0;
+    return pending.refuseLate(this.#lateCalls, this.#renewSessionOf);
+  }
+
+  readonly #renewSessionOf = ({ session }: Call): void => {
+    if (session !== controlMarker) this.renewer.renew(session);
+  };
 
   /**
    * Requeues commands sent in lower ballots, as not executed. Call only after a batch of `ballot`
@@ -219,6 +289,7 @@ export class ProposalQueue {
     const errors = new Map<number, RslError>();
     // A change of leader must not requeue a command once more, for the sake of its earlier copy.
     this.#sent = new SentBallots();
+    this.#restartWindow();
     for (const sequence of pending.listSequences()) {
       pending.requeue(sequence, 'not-executed');
       ring.versions[ring.indexOf(sequence)] = stamp;
@@ -247,6 +318,7 @@ export class ProposalQueue {
   onSnapshotInstalled(): void {
     const { pending } = this;
     this.#sent = new SentBallots();
+    this.#restartWindow();
     pending.resendSessionCommands();
     pending.rejectEach((mayExecute, sequence) =>
       mayExecute && pending.ring.callOf(sequence).session === undefined

@@ -7,6 +7,7 @@ import type { Multicall } from '../api/multicall-target.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import { type Placement, type SubBatchFields, SubBatchWriter } from '../codec/sub-batch.ts';
 import { isPacked } from './command-list.ts';
+import type { WaitingCall } from './late-calls.ts';
 
 /** A client session. `slot` and `offset` locate the command that opened the session. */
 export interface SessionRef {
@@ -35,19 +36,21 @@ export interface ProposalTag {
   readonly weight?: number | undefined;
   /** Set if the callers of that multicall are in this process. */
   readonly multicall?: Multicall | undefined;
+  /** Set if the call is a single command that goes ahead of the queue, and is never late. */
+  readonly isUrgent?: boolean | undefined;
 }
 
 /** The commands that were added together, which have the sequence numbers [from, to). */
-export interface Call {
+export interface Call extends WaitingCall {
   readonly from: number;
   readonly to: number;
   readonly listener: ResultListener;
-  readonly deadlineMs: number;
   readonly session: SessionRef | typeof controlMarker | undefined;
   /** Add this to a command's sequence number in the ring to get its number in the session. */
   readonly sessionSequenceDelta: number;
   readonly placement: Placement;
   readonly recheck: Recheck | undefined;
+  readonly isUrgent: boolean;
   /** By how much the weight of a multicall exceeds 1. Otherwise 0. */
   extraWeight: number;
   readonly multicall: Multicall | undefined;

@@ -42,7 +42,11 @@ export class SessionRenewer {
   }
 
   onRefused(session: ProposalTag['session'], command: Uint8Array): void {
-    const found = this.#find(session === controlMarker ? keptAliveBy(command) : session);
+    this.renew(session === controlMarker ? keptAliveBy(command) : session);
+  }
+
+  renew(session: SessionKey | undefined): void {
+    const found = this.#find(session);
     if (found !== undefined) this.due.add(found);
   }
 

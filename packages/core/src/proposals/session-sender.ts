@@ -13,7 +13,9 @@ import type { CommandCodec } from '../ports/state-machine.ts';
 import { decodeSessionKey } from '../sessions/control.ts';
 import { type SessionId, sessionIdOf, type SessionKey } from '../sessions/session-key.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
+import { CallWindow } from './call-window.ts';
 import { commandAt, commandSizesOf } from './command-list.ts';
+import { canShareDeadline, LateCalls } from './late-calls.ts';
 import { MulticallSizer } from './multicall-sizer.ts';
 import { PendingCommands } from './pending-commands.ts';
 import { ProposalApi, type ProposalSink } from './proposal-api.ts';
@@ -38,11 +40,18 @@ interface SessionSenderHooks {
   onQueued(): void;
 }
 
+/** The window of a remote client's commands, or of its queries. Its unit is a call. */
+export const createClientWindow = (): CallWindow => new CallWindow({ sizeMin: 4, queueMsMax: 250 });
+
 export class SessionSender<C, R> implements ProposalSink {
   /** Accepts the calls of the client's user, exactly as on a replica. */
   readonly api: ProposalApi<C, R>;
   /** The commands that await an outcome, by their numbers in the session. */
   readonly pending: PendingCommands;
+  readonly window = createClientWindow();
+  readonly lateCalls = new LateCalls();
+  /** The latest deadline in the last sub-batch. */
+  takenDeadlineMs = 0;
   readonly #commandBytesMax: number;
   readonly #hooks: SessionSenderHooks;
   readonly #packer: SubBatchPacker;
@@ -137,26 +146,72 @@ export class SessionSender<C, R> implements ProposalSink {
     this.pending.rejectEach((mayExecute) => (mayExecute ? error : undefined));
   }
 
-  /** Encodes the next commands and marks them as sent. Call it only while there is a session. */
-  takeSubBatch(commandsMax: number, bytesMax: number): Uint8Array | undefined {
+  /** Refuses the late commands, and returns how many calls they held. */
+  refuseLate(nowMs: number): number {
+    const { lateCalls, pending, window } = this;
+    if (pending.queuedCount === 0) window.endBurst();
+    const isChecking = lateCalls.tryBeginCheck(nowMs, pending.queuedCount, window.roundTripMs);
+    return isChecking ? pending.refuseLate(lateCalls) : 0;
+  }
+
+  /**
+   * Encodes the next commands and marks them as sent. Call it only while there is a session. The
+   * client's last commands, before it closes, ignore `window`.
+   */
+  takeSubBatch(
+    commandsMax: number,
+    bytesMax: number,
+    nowMs: number,
+    isClosing = false,
+  ): Uint8Array | undefined {
     const { doneThrough, firstQueued, queuedCount } = this.pending;
     this.#tag.session.acknowledged = doneThrough;
     if (queuedCount === 0) return undefined;
-    const windowRemaining = doneThrough + this.#windowSize + 1 - firstQueued;
-    if (windowRemaining <= 0) return undefined;
-    return this.#packer.pack(Math.min(windowRemaining, commandsMax), bytesMax);
+    const acceptedCount = doneThrough + this.#acceptedCountMax + 1 - firstQueued;
+    const roomCount = isClosing ? commandsMax : this.#pollRoom(nowMs);
+    const countMax = Math.min(acceptedCount, roomCount, commandsMax);
+    if (countMax <= 0) return undefined;
+    return this.#packer.pack(this.#countWithSharedDeadline(countMax, nowMs), bytesMax);
+  }
+
+  /** Returns how many commands the window has room for. Any room is enough for one multicall. */
+  #pollRoom(nowMs: number): number {
+    const { pending, window } = this;
+    const { firstQueued, ring, sentWeight } = pending;
+    const queueMs = window.queueMsFor(ring.callOf(firstQueued).deadlineMs - nowMs);
+    const room = Math.ceil(window.pollRoom(sentWeight, queueMs, nowMs));
+    return room <= 0 ? 0 : Math.max(1, pending.countWithinWeight(firstQueued, room));
+  }
+
+  /** Returns how many of the next commands can travel with one deadline, and sets that deadline. */
+  #countWithSharedDeadline(countMax: number, nowMs: number): number {
+    const { pending } = this;
+    const from = pending.firstQueued;
+    let s = from;
+    for (let shortestMs = Infinity, longestMs = 0; s < from + countMax && pending.isQueued(s); ) {
+      const { deadlineMs, to } = pending.ring.callOf(s);
+      const remainingMs = Math.max(1, deadlineMs - nowMs);
+      shortestMs = Math.min(shortestMs, remainingMs);
+      longestMs = Math.max(longestMs, remainingMs);
+      if (!canShareDeadline(shortestMs, longestMs)) break;
+      this.takenDeadlineMs = nowMs + longestMs;
+      s = to;
+    }
+    return Math.min(countMax, s - from);
   }
 
   /**
    * The number of commands that may be sent past the last acknowledged result. More would be
    * refused, because they would exceed the session's window or overflow the replica's queue.
    */
-  get #windowSize(): number {
+  get #acceptedCountMax(): number {
     const { pendingBytesMax, pendingCommandsMax } = this.#replicaLimits;
+    const { doneThrough } = this.pending;
     const averageBytes = Math.max(1, this.pending.bytes / Math.max(1, this.pending.count));
     // Count each call of a multicall, so that multicalls give a client no larger share.
     const weightMax = Math.min(sessionLimits.sessionWindowMax, pendingCommandsMax);
     const fittingCount = Math.floor(pendingBytesMax / averageBytes);
-    return Math.max(1, Math.min(this.pending.countWithinWeight(weightMax), fittingCount));
+    const count = this.pending.countWithinWeight(doneThrough + 1, weightMax);
+    return Math.max(1, Math.min(count, fittingCount));
   }
 }

@@ -33,11 +33,11 @@ export class SubBatchPacker {
   }
 
   /**
-   * Encodes the first queued commands, of which there must be one, and marks them as sent. Stays
+   * Encodes the next queued commands, of which there must be one, and marks them as sent. Stays
    * within the limits, except that the first command is taken whatever its size.
    */
   pack(commandsMax: number, bytesMax: number, scratch?: ScratchBuffer, msMax = 0): Uint8Array {
-    const from = this.#pending.firstQueued;
+    const from = this.#pending.nextToSend;
     const header = this.#headerAt(from);
     const countMax = header.placement === 'shared' ? commandsMax : 1;
     const commandBytesMax = bytesMax - subBatchHeaderBytesOf(header);
@@ -45,8 +45,7 @@ export class SubBatchPacker {
     ensures(() => to > from, 'proposals-1: a sub-batch has at least one command');
     this.#pending.markSent(from, to);
     const subBatch = this.#pending.ring.encodeSubBatch(header, from, to, scratch);
-    this.packedMs = Math.min(this.packedMs, expectedMsMax);
-    const ms = this.#unstatedMs + this.packedMs;
+    const ms = this.#unstatedMs + Math.min(this.packedMs, expectedMsMax);
     setExpectedMs(subBatch, Math.min(Math.floor(ms), expectedMsMax));
     this.#unstatedMs = ms % 1;
     return subBatch;
@@ -99,8 +98,9 @@ export class SubBatchPacker {
 }
 
 /** True if `next` may share a slot, and continues the same session (or none) without a gap. */
-function canShareSubBatch({ session, sessionSequenceDelta }: Call, next: Call): boolean {
+function canShareSubBatch({ isUrgent, session, sessionSequenceDelta }: Call, next: Call): boolean {
   if (session !== next.session || next.placement !== 'shared') return false;
+  if (isUrgent !== next.isUrgent) return false;
   if (session === undefined || session === controlMarker) return true;
   return sessionSequenceDelta === next.sessionSequenceDelta;
 }

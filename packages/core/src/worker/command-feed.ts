@@ -10,7 +10,6 @@ import type { Limits } from '../limits.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import type { ReadId } from '../paxos/input.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { Clock } from '../ports/clock.ts';
 import type { SharedStatusReader } from './shared-status.ts';
 import { encodeNumber, encodeProgress, encodeSubBatchRecord } from './ring-records.ts';
 import type { RingWriter } from './ring.ts';
@@ -30,7 +29,6 @@ export interface CommandFeedOptions {
   /** Tracks how many more bytes of commands the engine can buffer. */
   readonly credit: StagingCredit;
   readonly limits: Limits;
-  readonly clock: Clock;
 }
 
 export class CommandFeed {
@@ -112,7 +110,7 @@ export class CommandFeed {
   }
 
   #sendCommands(): void {
-    const { application, clock, sharedStatus, credit } = this.#options;
+    const { application, sharedStatus, credit } = this.#options;
     const { commands, progress } = application;
     commands.abandonOlderBallots(progress.highestBatchBallot);
     while (
@@ -124,13 +122,11 @@ export class CommandFeed {
       if (ballot === undefined) return;
       const { payloadBytesMax } = progress.settings;
       const bytesMax = Math.min(this.#bytesMax, credit.availableBytes, payloadBytesMax);
-      const { firstQueued } = commands.pending;
       const subBatches = commands.takeSubBatches(ballot, this.#commandsMax, bytesMax);
       if (subBatches.length === 0) return;
-      const timeoutMs = commands.pending.lastDeadlineMsOfSent(firstQueued) - clock.nowMs();
       for (const subBatch of subBatches) {
         credit.consume(subBatch.length);
-        this.#unsentSubBatches.push(encodeSubBatchRecord({ ballot, timeoutMs, subBatch }));
+        this.#unsentSubBatches.push(encodeSubBatchRecord({ ballot, subBatch }));
       }
     }
   }

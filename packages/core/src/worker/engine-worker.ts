@@ -103,7 +103,6 @@ export class EngineWorker {
     this.#sharedStatus = new SharedStatusWriter(shared.status);
     this.#application = new ApplicationProxy({
       runId: data.runId,
-      clock,
       inputRing: new RingReader(shared.commands),
       releasedBytes: shared.releasedBytes, // Flow control for the commands buffered on this thread.
       slotFeed: () => this.#slotFeed as SlotFeed,
@@ -303,6 +302,7 @@ export class EngineWorker {
       this.#metrics = engineMetricsOf(metrics.snapshot(/* counters */ {}, /* reset */ false));
       this.#histograms = engineMetricsOf(metrics.totals());
     }
+    this.#sharedStatus.writeRoundTripMs(engine.roundTripMs);
     const status = engine.status();
     const counters = {
       ...status.counters,

@@ -43,7 +43,16 @@ export function engineMetricsOf<T>(all: Record<keyof EngineMetrics, T>): typeof 
 }
 
 /** The index of each 32-bit control word. The serialized status follows these words. */
-const word = { version: 0, flags: 1, configuration: 2, round: 3, proposer: 4, lock: 5, length: 6 };
+const word = {
+  version: 0,
+  flags: 1,
+  configuration: 2,
+  round: 3,
+  proposer: 4,
+  lock: 5,
+  length: 6,
+  roundTripMs: 7,
+};
 const controlBytes = 32;
 const flag = { hasLeader: 1, isBlockedByFullLog: 2 } as const;
 const KiB = 1_024;
@@ -113,6 +122,10 @@ export class SharedStatusWriter extends SharedStatus {
     this.store('version', this.load('version') + 1);
   }
 
+  writeRoundTripMs(roundTripMs: number): void {
+    this.store('roundTripMs', roundTripMs);
+  }
+
   /** Returns false if the reader holds the lock; try again later. */
   tryWriteStatus(update: StatusUpdate): boolean {
     const bytes = serialize(update);
@@ -130,6 +143,10 @@ export class SharedStatusReader extends SharedStatus {
   #version = 0;
   #lastUpdate: StatusUpdate | undefined;
   #lastBytes = Buffer.alloc(0);
+
+  readRoundTripMs(): number {
+    return this.load('roundTripMs');
+  }
 
   readLeaderInfo(): LeaderInfo {
     for (let attempt = 0; attempt < readAttemptsMax; attempt += 1) {

@@ -1,5 +1,6 @@
 /** Runs a machine's queries on its current state, for local callers and for remote clients. */
 import { ApplicationError, processHeap, QueryFailedError, type Replica } from '@rsl/core';
+import type { QueryPacer } from '@rsl/core/internal';
 import { handlerOfCall } from '../codec/call-format.ts';
 import {
   applicationErrorOf,
@@ -40,15 +41,18 @@ export class QueryRunner {
 
   /** Returns one function per query. Each waits until the state of `replica` is recent enough. */
   functionsFor(replica: Pick<Replica, 'barrier'>): object {
+    const { queryPacer } = replica as { readonly queryPacer?: QueryPacer };
     const invoke = async ({ name, args }: Invocation, options: QueryCallOptions = {}) => {
       const level = consistencyOf(options);
       const { consistency: _, ...callOptions } = options;
       const handler = this.#active.queries.find(name);
       if (handler !== undefined) checkArgument(handler, args);
       const call = { name, args: copyValue(args, 'args') };
-      await replica.barrier(level, callOptions);
       // The caller gets a copy, so that it can neither change the state nor see it change.
-      return this.#runQuery(call, (result) => copyValue(result, 'result'));
+      const run = () => this.#runQuery(call, (result) => copyValue(result, 'result'));
+      if (queryPacer !== undefined) return queryPacer.run(level, callOptions, run);
+      await replica.barrier(level, callOptions);
+      return run();
     };
     return callsByName(Object.keys(this.#active.own.definition.queries ?? {}), invoke);
   }

@@ -53,7 +53,7 @@ import {
 } from '../work/failed-work.ts';
 import { StagedWork } from '../work/staged-work.ts';
 import { WorkAlarms } from '../work/work-alarms.ts';
-import { FollowUp } from '../work/work-commands.ts';
+import { FollowUp, isFollowUp, isReport } from '../work/work-commands.ts';
 import { WorkItem } from '../work/work-item.ts';
 import { mapStack } from './command-errors.ts';
 import { CommandRunner } from './command-runner.ts';
@@ -183,6 +183,11 @@ export class RunningMachine implements StateMachine {
 
   freesMemory(command: Uint8Array): boolean {
     return this.#validator.freesMemory(command);
+  }
+
+  /** Reports and follow-ups drain the pending effects, which would otherwise pile up. */
+  isUrgent(command: Uint8Array): boolean {
+    return isReport(command, 0, command.length) || isFollowUp(command, 0, command.length);
   }
 
   execute(batch: Batch, results: BatchResults): void {

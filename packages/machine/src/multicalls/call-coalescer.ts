@@ -8,7 +8,7 @@
  */
 import { tracingChannel } from 'node:diagnostics_channel';
 import { isRslError, type ProposeOptions, RslError } from '@rsl/core';
-import type { MulticallTarget } from '@rsl/core/internal';
+import { canShareDeadline, type MulticallTarget, timeoutOf } from '@rsl/core/internal';
 import type { ActiveRelease } from '../releases/active-release.ts';
 import type { Invocation } from '../definition/definition.ts';
 import type { Handler } from '../definition/handler-table.ts';
@@ -32,7 +32,16 @@ interface OpenMulticall {
   readonly callsMax: number;
   /** The sum of `MulticallTarget.callShareOf` over its calls. */
   share: number;
+  /** The range of its calls' timeouts. */
+  timeoutMsMin: number;
+  timeoutMsMax: number;
 }
+
+const defaultTimeoutMs = timeoutOf();
+
+/** A multicall travels with one deadline, and an overloaded group refuses it as a whole. */
+const mayJoin = ({ timeoutMsMax, timeoutMsMin }: OpenMulticall, timeoutMs: number): boolean =>
+  canShareDeadline(Math.min(timeoutMsMin, timeoutMs), Math.max(timeoutMsMax, timeoutMs));
 
 export class CallCoalescer {
   readonly #target: MulticallTarget;
@@ -69,9 +78,13 @@ export class CallCoalescer {
       if (this.#mustGoAlone(handler, options)) return target.propose(call, options);
       const deadlineMs = options === undefined ? undefined : target.proposals.checkCall(options);
       const validArgs = active && handler ? validateArgument(handler, args, active) : args;
+      const timeoutMs = options === undefined ? defaultTimeoutMs : timeoutOf(options.timeoutMs);
+      if (this.#open !== undefined && !mayJoin(this.#open, timeoutMs)) this.#flush();
       const multicall = this.#write(name, validArgs);
       if (multicall === undefined)
         return target.propose(new ValidatedCall(name, validArgs), options);
+      if (timeoutMs < multicall.timeoutMsMin) multicall.timeoutMsMin = timeoutMs;
+      if (timeoutMs > multicall.timeoutMsMax) multicall.timeoutMsMax = timeoutMs;
       const promise = multicall.calls.add(deadlineMs, options?.signal);
       if (multicall.writer.count >= multicall.callsMax) this.#flush();
       return promise;
@@ -120,7 +133,8 @@ export class CallCoalescer {
     if (callsMax === 0 || bytesMaxOfTokens(tokens) > bytesMax / 2 || !writer.add(tokens))
       return undefined;
     const calls = new PendingMulticall(this.#codec, this.#target.proposals, this.#explainFailure);
-    return (this.#open = { writer, calls, callsMax, share: 0 });
+    this.#open = { writer, calls, callsMax, share: 0, timeoutMsMin: Infinity, timeoutMsMax: 0 };
+    return this.#open;
   }
 
   readonly #endBurst = (): void => {

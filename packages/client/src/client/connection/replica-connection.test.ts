@@ -78,6 +78,7 @@ function createFixture(addresses: readonly string[] = ['a', 'b', 'c'], auth?: Cr
     last().on.open();
     receive({
       kind: 'welcome',
+      roundTripMs: 0,
       multicallBytesMax: 0,
       replica: 7,
       leader,

@@ -182,8 +182,10 @@ export class WorkLane {
 
 /** The time that the clients of a process share, and their capacity for pending commands. */
 export class WorkShare {
-  /** For work that a client waits for: parsing, validating, queries and replies. */
+  /** For work that a client waits for: parsing, validating and replies. */
   readonly requests: WorkLane;
+  /** For running queries. It is a lane of its own, so that commands never queue behind them. */
+  readonly queries: WorkLane;
   /**
    * For work that a client causes later: evaluating and sending watches, delivering messages, and
    * cleaning up. It gets at most two thirds of the time, and requests never queue behind it.
@@ -195,10 +197,12 @@ export class WorkShare {
   constructor(clock: ShareClock = systemClock) {
     const pauseAll = (untilMs: number): void => {
       this.requests.pauseUntil(untilMs);
+      this.queries.pauseUntil(untilMs);
       this.background.pauseUntil(untilMs);
     };
     const timeline = { chargedAtMs: 0, idleMs: 0, pauseAll };
     this.requests = new WorkLane(clock, /* restShare */ 0, timeline);
+    this.queries = new WorkLane(clock, /* restShare */ 0, timeline);
     this.background = new WorkLane(clock, /* restShare */ 1 / 2, timeline);
   }
 

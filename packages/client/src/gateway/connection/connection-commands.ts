@@ -1,14 +1,16 @@
 /** The replica's end of one client's commands: proposes them in order, and returns the results. */
 import { isRslError, type RslError, sessionLimits } from '@rsl/core';
-import { decodeSubBatch } from '@rsl/core/internal';
+import { decodeSubBatch, isLate, lateCallError } from '@rsl/core/internal';
 import { frameError } from '@rsl/core/protocol';
-import { type ClientCommands, replicaSideTimeoutMs } from '../../protocol/client-messages.ts';
-import { partAt } from './command-parts.ts';
+import { type ClientCommands, internalTimeoutMs } from '../../protocol/client-messages.ts';
+import { type Part, partAt } from './command-parts.ts';
 import type { FrameSteps } from './inbox.ts';
 import { checkSession, clampTimeout, type ServedClient } from './served-client.ts';
 
 /** The commands of one frame, whose bytes stay in memory while any part of it is pending. */
 type SubBatch = ReturnType<typeof decodeSubBatch> & { pendingPartCount: number };
+
+type Session = NonNullable<SubBatch['header']['session']>;
 
 /** The heap that a pending part of a frame takes, and each command in it. */
 const partOverheadBytes = 2_560;
@@ -18,15 +20,18 @@ export class ConnectionCommands {
   readonly #client: ServedClient;
   /** The last slot that `#awaitSlot` waited for. Sessions opened up to this slot need no wait. */
   #awaitedSlot = 0;
+  /** When the connection last stopped waiting for the group, as it may during a failover. */
+  #resumedAtMs = -Infinity;
 
   constructor(client: ServedClient) {
     this.#client = client;
   }
 
   /** Proposes the message's *sub-batch*: consecutively numbered commands of one session. */
-  *propose(message: ClientCommands): FrameSteps {
+  *propose(message: ClientCommands, receivedAtMs: number): FrameSteps {
     const { context, load, principal } = this.#client;
     const commands = Object.assign(decodeSubBatch(message.subBatch), { pendingPartCount: 0 });
+    const isSuspect = message.isSuspect === true;
     const { header, sessionId: id } = commands;
     const { count, session } = header;
     if (!session || !id || header.bytes !== message.subBatch.length || count === 0) {
@@ -41,17 +46,39 @@ export class ConnectionCommands {
       isAuthenticatedWriter &&
       session.slot > this.#awaitedSlot &&
       context.replica.relay.lookUp(id) === 'unknown';
-    if (isSessionUnknown) yield this.#awaitSlot(session.slot);
+    if (isSessionUnknown) yield* this.#awaitGroup(this.#awaitSlot(session.slot));
+    const deadlineMs = receivedAtMs + clampTimeout(message.timeoutMs);
     for (let from = 0; from < count; ) {
       if (from > 0) yield;
       // To pause reading is not enough: one read can hold tens of thousands of calls.
-      if (load.pendingCount >= context.commandsMax) yield load.whenBelowCommandsMax();
-      const part = partAt(commands, from, context.replica.relay, context.commandsMax);
+      if (load.pendingCount >= context.commandsMax)
+        yield* this.#awaitGroup(load.whenBelowCommandsMax());
+      const part = partAt(commands, from, context.replica.relay);
+      const nowMs = context.share.requests.clock.nowMs();
+      if (isLate(Math.max(receivedAtMs, this.#resumedAtMs), deadlineMs, nowMs)) {
+        from = this.#refusePart(session, from, part);
+        continue;
+      }
       const isAnnounced = context.nativeCode?.() !== undefined;
       if (isAnnounced) yield* this.#announce(session.firstSequence + from, part.to - from);
-      from = this.#proposePart(commands, from, part, message);
+      from = this.#proposePart(commands, from, part, Math.ceil(deadlineMs - nowMs), isSuspect);
       if (isAnnounced) this.#client.replies.announce({ what: 'nothing' });
     }
+  }
+
+  *#awaitGroup(until: Promise<void>): FrameSteps {
+    const { clock } = this.#client.context.share.requests;
+    yield until.then(() => void (this.#resumedAtMs = clock.nowMs()));
+  }
+
+  /** Refuses a part that has waited too long for its turn. Returns the index of the next command. */
+  #refusePart(session: Session, from: number, { to, weight }: Part): number {
+    const { context, replies } = this.#client;
+    const error = lateCallError();
+    for (let i = from; i < to; i += 1)
+      replies.sendFailure(session, session.firstSequence + i, error);
+    context.replica.relay.load.onLateCalls(weight * (to - from));
+    return to;
   }
 
   /** No time limit can end a schema in native code, so its command must reach no other replica. */
@@ -64,7 +91,7 @@ export class ConnectionCommands {
 
   /** Waits for the slot that opened a session. Until then, its owner cannot be checked. */
   async #awaitSlot(slot: number): Promise<void> {
-    const options = { timeoutMs: replicaSideTimeoutMs, signal: this.#client.signal };
+    const options = { timeoutMs: internalTimeoutMs, signal: this.#client.signal };
     await this.#client.context.replica.barrier({ atLeast: slot }, options);
     this.#awaitedSlot = slot;
   }
@@ -73,13 +100,13 @@ export class ConnectionCommands {
   #proposePart(
     commands: SubBatch,
     from: number,
-    { to, weight }: ReturnType<typeof partAt>,
-    message: ClientCommands,
+    { to, weight }: Part,
+    timeoutMs: number,
+    isSuspect: boolean,
   ): number {
-    const { isSuspect = false, timeoutMs } = message;
     const { context, load, principal, replies } = this.#client;
     const { bytes, header, offsets, sessionId } = commands;
-    const session = header.session as NonNullable<typeof header.session>;
+    const session = header.session as Session;
     const { relay } = context.replica;
     load.addPendingCount(weight * (to - from));
     const onSettled = this.#chargePart(commands, to - from);

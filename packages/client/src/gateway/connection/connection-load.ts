@@ -38,6 +38,7 @@ export class ConnectionLoad {
   /** Resumes the commands that wait for `pendingCount` to fall below `commandsMax`. */
   #onBelowCommandsMax: (() => void) | undefined;
   #isReadingPaused = false;
+  #hasPaused = false;
   /** Whether the last flush left results in the outbox. */
   #hasUnsentResults = false;
 
@@ -121,8 +122,16 @@ export class ConnectionLoad {
       this.#hasUnsentResults;
     if (shouldPause === this.#isReadingPaused) return;
     this.#isReadingPaused = shouldPause;
+    this.#hasPaused = true;
     if (shouldPause) connection.pause();
     else connection.resume();
+  }
+
+  /** Returns true if reading has been paused at any time since the last call. */
+  takeHasPaused(): boolean {
+    const hasPaused = this.#hasPaused;
+    this.#hasPaused = this.#isReadingPaused;
+    return hasPaused;
   }
 
   /** Drops the buffers. The pending calls stay charged until they end. */

@@ -41,6 +41,6 @@ test.each(['TCP', 'TLS'])('over %s, each notice is written before its query runs
   const queries = new ConnectionQueries({ context, load, outbox, replies } as never);
   const bytes = encodeQueries([new Uint8Array(1)]);
   for (const number of [1, 2])
-    queries.add({ bytes, number, timeoutMs: 1 } as ClientRequest, 'local');
+    queries.add({ bytes, number, timeoutMs: 60_000 } as ClientRequest, 'local', performance.now());
   await expect.poll(() => events.join()).toBe('starting,query,response,starting,query,response');
 });

@@ -1,8 +1,9 @@
 /** The replica's end of one client's queries. Each request is a batch behind one read barrier. */
 import { setMaxListeners } from 'node:events';
 import { defaultLimits, QueryFailedError, type ReadLevel, RslError } from '@rsl/core';
+import { isLate, lateCallError } from '@rsl/core/internal';
 import type { ClientRequest } from '../../protocol/client-messages.ts';
-import { executeQueryBatch } from '../../protocol/query-batch.ts';
+import { countQueries, executeQueryBatch } from '../../protocol/query-batch.ts';
 import { workSliceMs } from '../budgets/work-share.ts';
 import type { Query } from '../query-machine.ts';
 import { requestOverheadBytes } from './connection-requests.ts';
@@ -11,6 +12,9 @@ import { checkQueryRole, clampTimeout, type ServedClient } from './served-client
 
 interface PendingRequest extends Pick<ClientRequest, 'bytes' | 'number'> {
   readonly timeoutMs: number;
+  readonly deadlineMs: number;
+  /** When its barrier ended. */
+  readyAtMs: number;
   readonly reservedBytes: number;
   writeWaits: number;
   failure?: { readonly error: unknown };
@@ -38,13 +42,19 @@ export class ConnectionQueries {
     this.#client = client;
   }
 
-  add({ bytes, number, timeoutMs }: ClientRequest, consistency: ReadLevel): void {
+  add(
+    { bytes, number, timeoutMs }: ClientRequest,
+    consistency: ReadLevel,
+    receivedAtMs: number,
+  ): void {
     try {
       const request = {
         bytes,
         number,
         reservedBytes: this.#reserve(bytes),
         timeoutMs: clampTimeout(timeoutMs),
+        deadlineMs: receivedAtMs + clampTimeout(timeoutMs),
+        readyAtMs: receivedAtMs,
         writeWaits: 0,
       };
       this.count += 1;
@@ -83,6 +93,35 @@ export class ConnectionQueries {
     if (this.#ready.length > 0) void this.#serve({ mayRead: false });
   }
 
+  get isAwaitingTurn(): boolean {
+    return this.#ready.length > 0;
+  }
+
+  /** Refuses the first requests, as long as they have waited too long for their turn. */
+  refuseLate(): void {
+    const { context, load, replies } = this.#client;
+    const nowMs = context.share.queries.clock.nowMs();
+    let error: RslError | undefined;
+    let refusedCount = 0;
+    for (let next = this.#ready[0]; next !== undefined && this.#canSend; next = this.#ready[0]) {
+      if (next.failure !== undefined || !isLate(next.readyAtMs, next.deadlineMs, nowMs)) break;
+      this.#takeNext();
+      refusedCount += countQueries(next.bytes);
+      replies.deny(next.number, (error ??= lateCallError()));
+    }
+    if (error === undefined) return;
+    context.replica.relay.load.onLateCalls(refusedCount);
+    load.pauseOrResumeReading();
+  }
+
+  #takeNext(): PendingRequest | undefined {
+    const request = this.#ready.shift();
+    if (request === undefined) return undefined;
+    this.count -= 1;
+    this.#client.load.account.release(request.reservedBytes, requestOverheadBytes);
+    return request;
+  }
+
   /** Aborts the barriers, whose timeouts may be days away. */
   *close(): Iterable<undefined> {
     this.#ready = [];
@@ -104,6 +143,7 @@ export class ConnectionQueries {
     group.barrierCount -= 1;
     if (group.barrierCount === 0 && group !== this.#newestGroup) this.#abortGroups.delete(group);
     if (barrierOptions.signal.aborted) return;
+    request.readyAtMs = this.#client.context.share.queries.clock.nowMs();
     this.#ready.push(request);
     void this.#serve({ mayRead: this.#ready.length === 1 });
   }
@@ -123,7 +163,7 @@ export class ConnectionQueries {
     this.#isServing = true;
     const { replica, share } = this.#client.context;
     const { user } = this.#client.load;
-    const lane = share.requests;
+    const lane = share.queries;
     let [hasTurn, mayRead] = [false, start.mayRead];
     for (let next = this.#ready[0]; next !== undefined && this.#canSend; next = this.#ready[0]) {
       const request = next;
@@ -133,6 +173,7 @@ export class ConnectionQueries {
         mayRead = false;
       } else if (!hasTurn && lane.mustWait) {
         await lane.turn(user);
+        this.refuseLate();
         [hasTurn, mayRead] = [true, false];
       } else if (!mayRead) {
         // This waits while a snapshot loads, and fails if the replica has diverged or stopped.
@@ -142,7 +183,7 @@ export class ConnectionQueries {
         await replica.barrier('local', { timeoutMs: request.timeoutMs }).then(undefined, onFailed);
         mayRead = true;
       } else {
-        this.#answer(this.#ready.shift() as PendingRequest);
+        this.#answer(this.#takeNext() as PendingRequest);
         hasTurn = mayRead = false;
       }
     }
@@ -150,13 +191,11 @@ export class ConnectionQueries {
     this.#isServing = false;
   }
 
-  #answer({ bytes: queries, failure, number, reservedBytes }: PendingRequest): void {
+  #answer({ bytes: queries, failure, number }: PendingRequest): void {
     const { context, load, replies } = this.#client;
-    const lane = context.share.requests;
+    const lane = context.share.queries;
     const startMs = lane.clock.nowMs();
     const isTimeUp = (): boolean => lane.clock.nowMs() - startMs >= workSliceMs;
-    this.count -= 1;
-    load.account.release(reservedBytes, requestOverheadBytes);
     try {
       if (failure !== undefined) throw failure.error;
       replies.announce({ what: 'queries', number });

@@ -1,15 +1,38 @@
 /** Answers a client's requests other than queries: for its session, the status, and `admin`. */
 import { unreachable } from '@rsl/contracts';
 import { checkRole, encodeSessionId } from '@rsl/core/internal';
-import type { ClientRequest, RequestBody } from '../../protocol/client-messages.ts';
+import {
+  type ClientRequest,
+  pingIntervalMs,
+  type Pong,
+  type RequestBody,
+} from '../../protocol/client-messages.ts';
 import { answerAdminRequest, hasNonMemberCertificate } from '../admin-requests.ts';
 import { checkSession, clampTimeout, type ServedClient } from './served-client.ts';
 
-type Body = Exclude<RequestBody, { readonly what: 'queries' }>;
+type Body = Exclude<RequestBody, { readonly what: 'queries' | 'ping' }>;
 
 /** The heap that a request takes, including the barrier of a request for queries. */
 export const requestOverheadBytes = 4_096;
 const emptyBytes = new Uint8Array(0);
+
+export function answerPing(
+  { context, load, replies }: ServedClient,
+  queries: { readonly isAwaitingTurn: boolean; refuseLate(): void },
+  number: number,
+  refusedCount: number,
+): void {
+  const replicaLoad = context.replica.relay.load;
+  if (refusedCount > 0) replicaLoad.onLateCalls(refusedCount);
+  const pong: Pong = {
+    roundTripMs: replicaLoad.roundTripMs(),
+    isAnswering: queries.isAwaitingTurn || replicaLoad.sinceLastResultMs() <= pingIntervalMs,
+    wasHeld: load.takeHasPaused(),
+  };
+  // Among many clients, the turn of these queries may come only after their deadlines.
+  queries.refuseLate();
+  replies.send({ kind: 'response', number, slot: 0, bytes: Buffer.from(JSON.stringify(pong)) });
+}
 
 export async function answerRequest(
   client: ServedClient,
@@ -66,8 +89,6 @@ async function runRequest(
     }
     case 'status':
       return Buffer.from(JSON.stringify(context.replica.status()));
-    case 'ping':
-      return emptyBytes;
     default:
       return unreachable(body);
   }

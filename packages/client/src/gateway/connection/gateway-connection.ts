@@ -18,7 +18,7 @@ import { hasNonMemberCertificate } from '../admin-requests.ts';
 import { ConnectionCommands } from './connection-commands.ts';
 import { ConnectionLoad } from './connection-load.ts';
 import { ConnectionQueries } from './connection-queries.ts';
-import { answerRequest } from './connection-requests.ts';
+import { answerPing, answerRequest } from './connection-requests.ts';
 import type { GatewayContext } from './gateway-context.ts';
 import { type FrameSteps, Inbox } from './inbox.ts';
 import { Outbox, slowReaderBytes } from './outbox.ts';
@@ -70,7 +70,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#inbox = new Inbox({
       lane: context.share.requests,
       user: () => this.#load.user,
-      handle: (frame) => this.#onFrame(frame),
+      handle: (frame, receivedAtMs) => this.#onFrame(frame, receivedAtMs),
       onChange: () => this.#load.pauseOrResumeReading(),
       onFailed: (error) => {
         const fields = { user: this.#load.principal?.name, error: toWireError(error).message };
@@ -100,7 +100,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#inbox.receive(bytes);
   }
 
-  *#onFrame(bytes: Uint8Array): FrameSteps {
+  *#onFrame(bytes: Uint8Array, receivedAtMs: number): FrameSteps {
     const message = readMessageFromClient(bytes);
     const state = this.#state;
     if (message.kind === 'hello' && state.kind === 'awaiting-hello') return this.#onHello(message);
@@ -108,12 +108,15 @@ export class GatewayConnection implements ClientConnectionEvents {
       throw frameError('the client must send hello first, and wait for the welcome');
     if (this.isForAdmin !== (message.kind === 'request' && message.body.what === 'admin'))
       throw frameError('admin requests need a connection of their own');
-    if (message.kind === 'commands') yield* state.commands.propose(message);
+    if (message.kind === 'commands') yield* state.commands.propose(message, receivedAtMs);
     else if (message.kind === 'watch')
       yield* (state.watches ??= createWatches(state.client, this.end)).onRequest(message);
     else if (message.kind !== 'request')
       throw frameError(`unexpected ${message.kind} message from a client`);
-    else if (message.body.what === 'queries') state.queries.add(message, message.body.consistency);
+    else if (message.body.what === 'queries')
+      state.queries.add(message, message.body.consistency, receivedAtMs);
+    else if (message.body.what === 'ping')
+      answerPing(state.client, state.queries, message.number, message.body.refusedCount);
     else void answerRequest(state.client, message, message.body);
   }
 
@@ -215,6 +218,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#replies.send({
       kind: 'welcome',
       replica: replica.id,
+      roundTripMs: replica.relay.load.roundTripMs(),
       leader,
       ticket,
       ...hint,

@@ -12,11 +12,16 @@ export interface InboxOptions {
   readonly lane: WorkLane;
   readonly user: () => unknown;
   /** The first step must copy what it needs of `frame`. */
-  readonly handle: (frame: Uint8Array) => FrameSteps;
+  readonly handle: (frame: Uint8Array, receivedAtMs: number) => FrameSteps;
   /** Called when `isHolding` has changed. */
   readonly onChange: () => void;
   /** Called if a frame that had to wait is invalid, or its promise rejects. */
   readonly onFailed: (error: unknown) => void;
+}
+
+interface ReceivedFrame {
+  readonly bytes: Uint8Array;
+  readonly atMs: number;
 }
 
 /** The heap that a held frame takes, apart from its bytes. */
@@ -27,7 +32,7 @@ export class Inbox {
   isHolding = false;
   readonly #options: InboxOptions;
   /** Not parsed yet, because that takes time and memory. */
-  #held: Uint8Array[] = [];
+  #held: ReceivedFrame[] = [];
   #heldBytes = 0;
   #steps: FrameSteps | undefined;
   #currentBytes = 0;
@@ -49,11 +54,12 @@ export class Inbox {
   receive(frame: Uint8Array): void {
     if (this.#isClosed) return;
     const { lane, user } = this.#options;
+    const atMs = lane.clock.nowMs();
     if (!this.isHolding && !lane.mustWait) {
-      this.#begin(frame);
-      return this.#run();
+      this.#begin({ bytes: frame, atMs });
+      return this.#run(atMs);
     }
-    this.#held.push(copyBytes(frame));
+    this.#held.push({ bytes: copyBytes(frame), atMs });
     this.#heldBytes += frame.length;
     if (!this.isHolding) this.#holdUntil(lane.turn(user()));
   }
@@ -65,9 +71,9 @@ export class Inbox {
     this.#begin(undefined);
   }
 
-  #begin(frame: Uint8Array | undefined): void {
-    this.#steps = frame && this.#options.handle(frame);
-    this.#currentBytes = frame?.length ?? 0;
+  #begin(frame: ReceivedFrame | undefined): void {
+    this.#steps = frame && this.#options.handle(frame.bytes, frame.atMs);
+    this.#currentBytes = frame?.bytes.length ?? 0;
   }
 
   #beginNext(): void {
@@ -75,9 +81,8 @@ export class Inbox {
     this.#heldBytes -= this.#currentBytes;
   }
 
-  #run(): void {
+  #run(startMs = this.#options.lane.clock.nowMs()): void {
     const { lane, user } = this.#options;
-    const startMs = lane.clock.nowMs();
     try {
       if (this.#steps === undefined) this.#beginNext();
       while (this.#steps !== undefined) {

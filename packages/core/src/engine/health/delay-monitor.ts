@@ -65,6 +65,8 @@ const voterAt = (rank: number, voters: VoterDelays[], msOf: (voter: VoterDelays)
   voters.sort((a, b) => msOf(a) - msOf(b))[Math.min(rank, voters.length) - 1];
 
 export class DelayMonitor {
+  /** See `Engine.roundTripMs`. */
+  commandRoundTripMs = 0;
   readonly #deps: DelayMonitorDeps;
   #updatedAtMs = -Infinity;
   /** The last voter that was seen to lead, and when. */
@@ -104,6 +106,9 @@ export class DelayMonitor {
       voteMs: Math.round(Math.min(voteMsMax, slowest === undefined ? 0 : voteMsOf(slowest))),
       pauseMs: this.#predictPauseMs(voters, nowMs),
     };
+    // The leader's delay to its quorum is not known here, so this replica's own stands in for it.
+    const forwardMs = voters.find(({ isLeading }) => isLeading)?.roundTripMs ?? 0;
+    this.commandRoundTripMs = links.delays.voteMs + Math.round(Math.min(roundTripMsMax, forwardMs));
     this.#updateAlarm(farthest, slowest, nowMs);
   }
 

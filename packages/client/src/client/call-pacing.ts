@@ -1,0 +1,48 @@
+/**
+ * What a client's windows for commands and queries have in common: the round trip from which they
+ * are sized, and the count of the calls that were refused because they waited too long.
+ */
+import type { CallWindow, LateCalls } from '@rsl/core/internal';
+import type { Pong } from '../protocol/client-messages.ts';
+
+/** The calls that share one window. */
+export interface PacedCalls {
+  readonly window: CallWindow;
+  readonly lateCalls: LateCalls;
+}
+
+/** At the start of a burst, the group is assumed to answer this many calls per millisecond. */
+const startCallsPerMs = 8;
+
+export class CallPacing {
+  /** The refused calls that the next ping reports to the replica, for its metric and its alarm. */
+  unreportedCount = 0;
+  readonly #paced: readonly PacedCalls[];
+  /** The latest and the shortest round trip to the replica, on the current connection. */
+  #pingMs = 0;
+  shortestPingMs = 0;
+
+  constructor(paced: readonly PacedCalls[]) {
+    this.#paced = paced;
+  }
+
+  onConnected(handshakeMs: number, replicaRoundTripMs: number): void {
+    this.#pingMs = this.shortestPingMs = handshakeMs;
+    for (const { window } of this.#paced) window.endBurst();
+    this.#setRoundTrip(replicaRoundTripMs);
+  }
+
+  onPong({ isAnswering, roundTripMs, wasHeld }: Pong, tookMs: number): void {
+    this.#pingMs = wasHeld ? Math.min(this.#pingMs, tookMs) : tookMs;
+    this.shortestPingMs = Math.min(this.shortestPingMs, tookMs);
+    this.#setRoundTrip(roundTripMs);
+    if (isAnswering) for (const { lateCalls } of this.#paced) lateCalls.onAnswer();
+  }
+
+  #setRoundTrip(replicaRoundTripMs: number): void {
+    for (const { window } of this.#paced) {
+      window.roundTripMs = this.#pingMs + replicaRoundTripMs;
+      window.startSize = startCallsPerMs * (this.shortestPingMs + replicaRoundTripMs);
+    }
+  }
+}
