@@ -55,7 +55,7 @@ const bodies: RequestBody[] = [
   { what: 'queries', consistency: 'local' },
   { what: 'queries', consistency: { atLeast: 9 } },
   { what: 'status' },
-  { what: 'ping' },
+  { what: 'ping', refusedCount: 3 },
   { what: 'admin', operation: 'node.status' },
 ];
 const hint = { condition: 'is the leader', groupId: 'ab'.repeat(8), restoredFrom: undefined };
@@ -80,8 +80,8 @@ export const clientMessages: ClientMessage[] = [
   ...bodies.map(
     (body) => ({ kind: 'request', number: 1, timeoutMs: 5, body, bytes: queries }) as const,
   ),
-  { kind: 'welcome', replica: 1, leader: 'db1:7001', ...hint, ...limits },
-  { kind: 'welcome', replica: 1, leader: '', ticket, ...hint, ...limits },
+  { kind: 'welcome', replica: 1, roundTripMs: 2, leader: 'db1:7001', ...hint, ...limits },
+  { kind: 'welcome', replica: 1, roundTripMs: 2, leader: '', ticket, ...hint, ...limits },
   { kind: 'refused', reason: 'another group' },
   { kind: 'leader', address: 'db1:7001', ...hint },
   { kind: 'leader', address: '', ...hint, restoredFrom: 'cd'.repeat(8), members },

@@ -11,7 +11,8 @@ export interface PacedCalls {
   readonly lateCalls: LateCalls;
 }
 
-/** At the start of a burst, the group is assumed to answer this many calls per millisecond. */
+/** A burst starts with this many calls, and as many more per millisecond of the round trip. */
+const startCalls = 32;
 const startCallsPerMs = 8;
 
 export class CallPacing {
@@ -42,7 +43,7 @@ export class CallPacing {
   #setRoundTrip(replicaRoundTripMs: number): void {
     for (const { window } of this.#paced) {
       window.roundTripMs = this.#pingMs + replicaRoundTripMs;
-      window.startSize = startCallsPerMs * (this.shortestPingMs + replicaRoundTripMs);
+      window.startSize = startCalls + startCallsPerMs * (this.shortestPingMs + replicaRoundTripMs);
     }
   }
 }

@@ -18,6 +18,7 @@ function createFixture(limits: Partial<ClientLimits> = {}) {
     { ...defaultClientLimits, ...fixedClientLimits, ...limits },
     () => ++lastNumber,
   );
+  for (const { window } of queries.lanes) window.startSize = 100;
   const outcomes: string[] = [];
   const add = (query: string, overrides: Partial<PendingQuery> = {}): void => {
     queries.checkSpace(1, query.length);
@@ -91,8 +92,9 @@ test('resends only the queries whose results did not fit in the response', () =>
   for (const query of 'abc') add(query);
   respond(sendQueued()[0] as ClientRequest, '1');
   const resent = sendQueued();
-  expect(resent.map(textsOf)).toEqual(['b,c']);
-  respond(resent[0] as ClientRequest, '2', '3');
+  expect(resent.map(textsOf)).toEqual(['b', 'c']);
+  respond(resent[0] as ClientRequest, '2');
+  respond(resent[1] as ClientRequest, '3');
   expect(outcomes).toEqual(['a: 1', 'b: 2', 'c: 3']);
 });
 

@@ -6,6 +6,7 @@ import {
   createConnectedFixtureAt,
   openSession,
   text,
+  pongOf,
 } from '@rsl/fixtures/client/request-dispatcher.ts';
 import { expect, test } from 'vitest';
 import {
@@ -41,7 +42,7 @@ async function createFixtureAt(addresses: string[], queries: string[]) {
     while (replicas.last === old) {
       await wait(100);
       for (const { body, number } of isResponsive ? old.takeReceived('request') : [])
-        if (body.what === 'ping') old.send({ kind: 'response', number, slot: 0, bytes: bytes('') });
+        if (body.what === 'ping') old.send({ kind: 'response', number, slot: 0, bytes: pongOf() });
     }
     replicas.last.acceptConnection('', 7 + (addresses.length > 1 ? replicas.all.length : 0));
   }
@@ -193,7 +194,7 @@ test('a probe that is unanswered because the client was blocked fails no query',
       // Delay an answer, so that the next probe is sent 400 ms later, in the last of these ticks.
       const mayAnswer = ms === timeoutMs - 540;
       for (const { body, number } of mayAnswer ? old.takeReceived('request') : [])
-        if (body.what === 'ping') old.send({ kind: 'response', number, slot: 0, bytes: bytes('') });
+        if (body.what === 'ping') old.send({ kind: 'response', number, slot: 0, bytes: pongOf() });
     }
     await wait(10_000);
     await reconnect(old);

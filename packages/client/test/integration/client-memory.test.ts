@@ -69,8 +69,6 @@ test.each<[string, (i: number) => ClientMessage]>([
 ])('%s take no more heap than is charged, and all is returned', async (name, messageOf) => {
   const group = await new WatchedGroup().start();
   const replica = await group.cluster.leader();
-  // No command executes, so the replica would go on expecting a millisecond for each.
-  if (!name.endsWith('held frames')) Object.assign(replica.relay, { expectedUsOf: () => 0 });
   const machine = group.cluster.machines.get(replica.id);
   const measure = () => ({ oldBytes: 0, youngBytes: 0 });
   const heap = { sizeBytes: 0, clientBytes: 0, measure, collectGarbage: async () => {} };

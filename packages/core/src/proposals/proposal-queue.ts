@@ -168,6 +168,7 @@ export class ProposalQueue {
    * One more command is then sent. When that executes, any lost commands leave the window.
    */
   #mayHaveLostCommands(nowMs: number): boolean {
+    if (this.#inFlight.bytes === 0 || this.windowBytes === 0) return false;
     return this.pending.sentWeight === 0 && nowMs - this.#sentAtMs >= probeAfterMs;
   }
 

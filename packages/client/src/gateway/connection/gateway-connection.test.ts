@@ -15,7 +15,10 @@ import {
 import { SimulatedClock } from '@rsl/testing';
 import {
   encodeClientMessage,
+  type ClientCommands,
   type ClientMessage,
+  type ClientRequest,
+  parsePong,
   readClientMessage,
 } from '../../protocol/client-messages.ts';
 import { encodeQueries, readResponse } from '../../protocol/query-batch.ts';
@@ -68,6 +71,7 @@ function createFixture(commandsMax = 100, users?: Users, shared = createShared()
     proposeError: undefined as Error | undefined,
     closeCount: 0,
     queryCount: 0,
+    sinceLastResultMs: Infinity,
   };
   const replica = {
     limits: {
@@ -85,7 +89,11 @@ function createFixture(commandsMax = 100, users?: Users, shared = createShared()
       return 12;
     },
     relay: {
-      expectedUsOf: () => 0,
+      load: {
+        roundTripMs: () => 0,
+        sinceLastResultMs: () => state.sinceLastResultMs,
+        onLateCalls: (count: number) => void calls.push(`late ${count}`),
+      },
       countCalls: (items: Uint8Array, start: number, end: number) =>
         text(items.subarray(start, end)) === '256 calls' ? 256 : undefined,
       open: async (ttlMs: number) => {
@@ -145,16 +153,16 @@ function createFixture(commandsMax = 100, users?: Users, shared = createShared()
   return { calls, flow, gateway, handshake, sent, proposed, receive, replica, state, turn };
 }
 
-const commands = (firstSequence: number, ...items: string[]): ClientMessage => {
+const commands = (firstSequence: number, ...items: string[]): ClientCommands => {
   const session = { slot: 5, offset: 2, firstSequence, acknowledged: firstSequence - 1 };
   const header = { origin: 0, runId: 0, firstSequence, session };
-  return { kind: 'commands', timeoutMs: 50, subBatch: encodeSubBatch(header, items.map(bytes)) };
+  return { kind: 'commands', timeoutMs: 5_000, subBatch: encodeSubBatch(header, items.map(bytes)) };
 };
 
-const queryRequest = (number: number, ...queries: string[]): ClientMessage => ({
+const queryRequest = (number: number, ...queries: string[]): ClientRequest => ({
   kind: 'request',
   number,
-  timeoutMs: 50,
+  timeoutMs: 5_000,
   body: { what: 'queries', consistency: 'local' },
   bytes: encodeQueries(queries.map(bytes)),
 });
@@ -182,6 +190,7 @@ test("welcomes a client of the same group and sends the leader's address", () =>
   expect(sent).toEqual([
     {
       kind: 'welcome',
+      roundTripMs: 0,
       multicallBytesMax: 0,
       replica: 3,
       leader: 'there',
@@ -578,12 +587,12 @@ test('a connection with many waiting queries delays another by one turn at most'
   greedy.state.callMs = other.state.callMs = 10;
   for (let number = 1; number <= 100; number += 1) greedy.receive(queryRequest(number, 'x'));
   await settle();
-  other.receive(commands(1, 'a'));
-  while (other.proposed.length === 0 && shared.deferred.length > 0) {
+  other.receive(queryRequest(1, 'x'));
+  while (other.state.queryCount === 0 && shared.deferred.length > 0) {
     for (const run of shared.deferred.splice(0)) run();
     await settle();
   }
-  expect([other.proposed.length, greedy.state.queryCount]).toEqual([1, 2]);
+  expect([other.state.queryCount, greedy.state.queryCount]).toEqual([1, 2]);
 });
 
 test('without authentication, a long query pauses only its own connection', async () => {
@@ -683,4 +692,44 @@ test('logs an invalid frame that had to wait for its turn', async () => {
   receive(commands(1, 'before the hello'));
   for (let i = 0; i < 3; i += 1) await turn();
   expect([logRefusal.mock.calls[0]?.[0], state.closeCount]).toEqual(['frame-failed', 1]);
+});
+
+test('refuses the commands and queries that have waited too long for their turn', async () => {
+  const shared = createShared();
+  const { calls, handshake, proposed, receive, sent, state } = createFixture(100, undefined, shared);
+  const runDeferred = async (): Promise<void> => {
+    do {
+      for (const run of shared.deferred.splice(0)) run();
+      await settle();
+    } while (shared.deferred.length > 0);
+  };
+  handshake();
+  state.callMs = 30; // More than half of the timeout.
+  receive({ ...commands(1, 'a'), timeoutMs: 50 });
+  receive({ ...commands(2, 'b'), timeoutMs: 50 });
+  receive({ ...commands(3, 'c'), timeoutMs: 50 });
+  await runDeferred();
+  expect(proposed.flatMap((part) => part.commands)).toEqual(['a', 'b']);
+  receive({ ...queryRequest(1, 'x'), timeoutMs: 50 });
+  receive({ ...queryRequest(2, 'x'), timeoutMs: 50 });
+  receive({ ...queryRequest(3, 'y', 'z'), timeoutMs: 50 });
+  await runDeferred();
+  expect(state.queryCount).toBe(2);
+  const limits = sent.flatMap((message) => ('error' in message ? message.error.fields?.limit : []));
+  expect(limits).toEqual(['timeoutMs', 'timeoutMs']);
+  expect(calls.filter((call) => call.startsWith('late'))).toEqual(['late 1', 'late 2']);
+});
+
+test('a pong says whether the replica is answering, and a ping reports refusals', () => {
+  const { calls, handshake, receive, sent, state } = createFixture();
+  handshake();
+  const ping = (refusedCount: number): boolean => {
+    const body = { what: 'ping', refusedCount } as const;
+    receive({ kind: 'request', number: 1, timeoutMs: 50, body, bytes: bytes('') });
+    return parsePong((sent.at(-1) as { readonly bytes: Uint8Array }).bytes).isAnswering;
+  };
+  expect(ping(0)).toBe(false);
+  state.sinceLastResultMs = 100;
+  expect(ping(7)).toBe(true);
+  expect(calls).toEqual(['late 7']);
 });

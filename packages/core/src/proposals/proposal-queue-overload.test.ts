@@ -1,0 +1,119 @@
+/** Tests `ProposalQueue` in front of a model of a group that executes one command per millisecond. */
+import { expect, test } from 'vitest';
+import { checkSubBatch, type SubBatchHeader } from '../codec/sub-batch.ts';
+import { defaultLimits, type Limits } from '../limits.ts';
+import { CommandCosts } from './command-costs.ts';
+import { deadlineError, ProposalQueue } from './proposal-queue.ts';
+import type { ProposalTag } from './proposal-ring.ts';
+
+const command = new Uint8Array(8);
+
+function createGroup(roundTripMs = 0, limits: Partial<Limits> = {}) {
+  const state = { nowMs: 0, round: 1, isUp: true, executed: 0, backlogMax: 0, busyUntilMs: 0 };
+  const proposals = new ProposalQueue({
+    self: 1,
+    runId: 7,
+    limits: { ...defaultLimits, ...limits },
+    costs: new CommandCosts(), // Expects a millisecond of each command until it learns otherwise.
+    clock: { nowMs: () => state.nowMs },
+  });
+  proposals.roundTripMs = roundTripMs;
+  const sent: { readonly header: SubBatchHeader; readonly dueMs: number }[] = [];
+  const outcomes: Record<string, number> = {};
+  const count = (outcome: string): void => void (outcomes[outcome] = (outcomes[outcome] ?? 0) + 1);
+  const propose = (timeoutMs: number, onResult = (): void => {}, tag?: ProposalTag): void => {
+    const result = (): void => (count('result'), onResult());
+    const error = (_: number, { code }: { code: string }): void => count(code);
+    proposals.add([command], { result, error }, state.nowMs + timeoutMs, tag);
+  };
+  function executeDue(): void {
+    for (let next = sent[0]; next !== undefined; next = sent[0]) {
+      const { count: commandCount, firstSequence } = next.header;
+      if (state.nowMs < Math.max(next.dueMs, state.busyUntilMs) + commandCount) return;
+      state.busyUntilMs = state.nowMs;
+      state.executed += commandCount;
+      proposals.onExecuted([next.header]);
+      for (let i = 0; i < commandCount; i += 1) proposals.pending.resolve(firstSequence + i, command);
+      sent.shift();
+    }
+  }
+  /** Runs for `ms`, and calls `offer` once per millisecond. */
+  function run(ms: number, offer = (): void => {}): void {
+    for (const endMs = state.nowMs + ms; state.nowMs < endMs; state.nowMs += 1) {
+      offer();
+      if (state.isUp) executeDue();
+      if (state.nowMs % 10 === 0) proposals.onTick(state.nowMs);
+      proposals.pending.expire(state.nowMs, deadlineError);
+      const ballot = { configuration: 1, round: state.round, proposer: 1 };
+      for (const subBatch of proposals.takeSubBatches(ballot, 1_000, 2 ** 20))
+        sent.push({ header: checkSubBatch(subBatch), dueMs: state.nowMs + roundTripMs });
+      const backlog = sent.reduce((sum, { header }) => sum + header.count, 0);
+      state.backlogMax = Math.max(state.backlogMax, backlog);
+    }
+  }
+  const repeat = (times: number, call: () => void) => () => Array.from({ length: times }, call);
+  return { outcomes, proposals, propose, repeat, run, sent, state };
+}
+
+test.each([
+  { factor: 2, timeoutMs: 2_000, roundTripMs: 0 },
+  { factor: 10, timeoutMs: 200, roundTripMs: 0 },
+  { factor: 3, timeoutMs: 2_000, roundTripMs: 600 },
+])('gives every executed command a result under overload: %o', (load) => {
+  const { outcomes, propose, repeat, run, state } = createGroup(load.roundTripMs);
+  const offer = repeat(load.factor, () => propose(load.timeoutMs));
+  run(6_000, offer);
+  expect(Object.keys(outcomes).sort()).toEqual(['RSL_OVERLOADED', 'result']);
+  expect(outcomes.result).toBe(state.executed);
+  expect(state.executed).toBeGreaterThan(0.95 * (6_000 - load.roundTripMs));
+  // Reads wait behind this backlog.
+  expect(state.backlogMax).toBeLessThanOrEqual(load.roundTripMs + 170);
+});
+
+test.each([0, 600])('refuses none of a burst that needs half of its timeout, %i ms away', (ms) => {
+  const { outcomes, propose, repeat, run } = createGroup(ms);
+  repeat(2_000 - ms, () => propose(4_100))();
+  run(2_100);
+  expect(outcomes).toEqual({ result: 2_000 - ms });
+});
+
+test('refuses none of 1,000 callers that wait through a long pause', () => {
+  const { outcomes, propose, repeat, run, state } = createGroup();
+  const call = (): void => propose(10_000, call);
+  repeat(1_000, call)();
+  run(1_500);
+  state.isUp = false;
+  run(7_000);
+  state.isUp = true;
+  run(3_000);
+  expect(Object.keys(outcomes)).toEqual(['result']);
+});
+
+test('keeps a command in the window after its caller has left', () => {
+  const { propose, run, state } = createGroup();
+  state.isUp = false;
+  run(900, () => propose(100));
+  expect(state.backlogMax).toBeLessThan(20);
+});
+
+test('frees the window of commands that were lost', () => {
+  const { outcomes, propose, repeat, run, sent, state } = createGroup();
+  state.isUp = false;
+  repeat(100, () => propose(500))();
+  run(600);
+  sent.length = 0;
+  state.isUp = true;
+  repeat(100, () => propose(5_000))();
+  run(600);
+  expect(outcomes.result).toBe(100);
+});
+
+test('sends an urgent command ahead of a full queue, which keeps its order', () => {
+  const { propose, run } = createGroup(0, { pendingCommandsMax: 400 });
+  const order: (number | 'urgent')[] = [];
+  for (let i = 0; i < 400; i += 1) propose(10_000, () => order.push(i));
+  expect(() => propose(10_000)).toThrow('too many pending commands');
+  propose(10_000, () => order.push('urgent'), { isUrgent: true });
+  run(500);
+  expect(order).toEqual(['urgent', ...Array.from({ length: 400 }, (_, i) => i)]);
+});
