@@ -155,6 +155,9 @@ test('elects a leader even if a 1b is larger than the send queue', async () => {
   const recordCount = (): number => cluster.disks.get(follower.id)?.records.length ?? 0;
   // A leader proposes no command until the group's first memory limit has executed.
   await until('the first slot', () => leader.executedThrough > 0);
+  // It keeps many commands in flight only once it has learned that they are cheap.
+  for (let i = 0; i < 4; i += 1) await leader.propose(new Uint8Array(commandBytesMax));
+  const { executedThrough } = leader;
   // Drop the 2b messages, so that the followers accumulate votes for undecided slots.
   cluster.shouldDeliver = (_, to, lane) => to !== leader.id || lane === 'bulk';
   const pending: Promise<unknown>[] = [];
@@ -162,17 +165,17 @@ test('elects a leader even if a 1b is larger than the send queue', async () => {
   const slots = 16;
   for (let i = 0; i < slots; i += 1) {
     const before = recordCount();
-    const command = leader.propose(new Uint8Array(commandBytesMax).fill(i));
+    const command = leader.propose(new Uint8Array(commandBytesMax).fill(i, 1));
     pending.push(command.catch(() => 'outcome unknown'));
     await until('a vote', () => recordCount() > before);
   }
-  expect(follower.status().executedThrough).toBeLessThan(slots);
+  expect(follower.status().executedThrough).toBeLessThanOrEqual(executedThrough);
   for (const id of [1, 2, 3]) await cluster.stop(id);
   cluster.shouldDeliver = () => true;
   // With this queue, the old leader would not have sent so many values without a reply.
   Object.assign(limits, { frameBytesMax: 128 * KiB, sendQueueBytesMax: 128 * KiB });
   for (const id of [1, 2, 3]) if (id !== leader.id) await cluster.start(id);
   const nextLeader = await cluster.leader();
-  expect(await nextLeader.barrier('linearizable')).toBeGreaterThanOrEqual(slots);
+  expect(await nextLeader.barrier('linearizable')).toBeGreaterThanOrEqual(executedThrough + slots);
   await Promise.all(pending);
 });

@@ -16,7 +16,7 @@ import type { Pong } from '../protocol/client-messages.ts';
 import { toWireError } from '../protocol/wire-error.ts';
 import type { Consistency } from './pending-queries.ts';
 
-/** Connects to a nearby replica, and sends the first of `commandCount` commands with a 5 s timeout. */
+/** Connects to a nearby replica, and proposes `commandCount` commands with a 5 s timeout. */
 async function createNearFixture(commandCount: number) {
   const fixture = createFixture();
   const { dispatcher, outcomes, replicas, turn, wait } = fixture;

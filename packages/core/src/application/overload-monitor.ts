@@ -54,7 +54,8 @@ export class OverloadMonitor {
     const { logger, self: member } = this.#options;
     const message =
       `member ${member} and its clients have been refusing calls for over ${overloadMs / 1_000} ` +
-      's, because more arrive than the group can answer; reduce the load, or make the calls cheaper';
+      's, because more arrive than the group can answer; reduce the load, or make the calls ' +
+      'cheaper';
     this.alarms = hasAlarm ? [{ kind: 'overloaded', member, message }] : [];
     if (hasAlarm) logger.warn({ alarm: 'overloaded', member }, message);
     else logger.info({ alarm: 'overloaded', member }, 'alarm ended');

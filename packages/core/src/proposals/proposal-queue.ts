@@ -60,12 +60,14 @@ export class ProposalQueue {
   readonly renewer: SessionRenewer;
   /** When one of these commands last executed. */
   executedAtMs = -Infinity;
+  /** The latest deadline among the sub-batches that `takeSubBatches` last returned. */
+  takenDeadlineMs = 0;
   /** No further command is sent while at least this many bytes of commands are in flight. */
   windowBytes = Infinity;
   readonly #options: ProposalQueueOptions;
   readonly #inFlight = new InFlight();
   /** Its unit is a millisecond of expected execution time. */
-  readonly #window = new CallWindow({ sizeMin: batchMsMax, queueMsMax: 100 });
+  readonly #window = new CallWindow({ sizeMin: 1, queueMsMax: 100 });
   readonly #lateCalls = new LateCalls();
   readonly #packer: SubBatchPacker;
   readonly #sizeLimit: CommandSizeLimit;
@@ -82,6 +84,7 @@ export class ProposalQueue {
     this.pending = new PendingCommands(options);
     this.renewer = new SessionRenewer(this.pending, options);
     this.#packer = new SubBatchPacker(this.pending, options.self, options.runId, options.costs);
+    this.roundTripMs = 0;
     this.#sizeLimit = new CommandSizeLimit(options.limits.commandBytesMax);
   }
 
@@ -91,7 +94,8 @@ export class ProposalQueue {
 
   /** How long a command takes from here if it waits for no other. */
   set roundTripMs(roundTripMs: number) {
-    this.#window.roundTripMs = this.#window.startSize = roundTripMs;
+    this.#window.roundTripMs = roundTripMs;
+    this.#window.startSize = roundTripMs + batchMsMax;
   }
 
   /**
@@ -149,12 +153,18 @@ export class ProposalQueue {
     const { nextToSend, queuedCount } = pending;
     const nowMs = this.#options.clock?.nowMs() ?? 0;
     const queueMs = this.#window.queueMsFor(pending.ring.callOf(nextToSend).deadlineMs - nowMs);
+    const roomMs = this.#window.pollRoom(this.#inFlight.ms, queueMs, nowMs);
     const freeBytes = this.windowBytes - this.#inFlight.bytes;
-    const hasRoom = this.#window.pollRoom(this.#inFlight.ms, queueMs, nowMs) > 0 && freeBytes > 0;
+    const hasRoom = roomMs > 0 && freeBytes > 0;
     if (!hasRoom && !this.#mayHaveLostCommands(nowMs)) return undefined;
-    const packedBytesMax = hasRoom ? Math.min(bytesMax, sendableBytesMax, freeBytes) : 0;
-    const packedMsMax = Math.min(msMax, queueMs);
-    const subBatch = this.#packer.pack(commandsMax, packedBytesMax, scratch, packedMsMax);
+    // Exceed the room a little, or a full window would be refilled in ever smaller pieces.
+    const allowedMs = hasRoom ? Math.max(roomMs, this.#inFlight.ms / 4) : 0;
+    const subBatch = this.#packer.pack(
+      commandsMax,
+      Math.min(bytesMax, sendableBytesMax, freeBytes, allowedMs * bytesPerMs),
+      scratch,
+      Math.min(msMax, queueMs, allowedMs),
+    );
     this.#sent.forgetThrough(pending.doneThrough);
     this.#sent.add(ballot, nextToSend, nextToSend + queuedCount - pending.queuedCount);
     const ms = Math.max(this.#packer.packedMs, subBatch.length / bytesPerMs);
@@ -195,6 +205,7 @@ export class ProposalQueue {
       if (subBatches.length > 0 || renewer.due.size === 0) return subBatches;
     }
     this.#isQueuesTurn = this.hasQueued;
+    this.takenDeadlineMs = Infinity;
     return [renewer.takeSubBatch(commandsMax, bytesMax)];
   }
 
@@ -221,6 +232,8 @@ export class ProposalQueue {
         break;
       const subBatch = this.takeSubBatch(ballot, commandsLeft, bytesMax - bytes, scratch, msLeft);
       if (subBatch === undefined) break;
+      const earlierMs = subBatches.length === 0 ? -Infinity : this.takenDeadlineMs;
+      this.takenDeadlineMs = Math.max(earlierMs, this.#packer.packedDeadlineMs);
       subBatches.push(subBatch);
       bytes += subBatch.length;
       // A run that the time has cut short leaves too little of it for another command.

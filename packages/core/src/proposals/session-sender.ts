@@ -50,8 +50,6 @@ export class SessionSender<C, R> implements ProposalSink {
   readonly pending: PendingCommands;
   readonly window = createClientWindow();
   readonly lateCalls = new LateCalls();
-  /** The latest deadline in the last sub-batch. */
-  takenDeadlineMs = 0;
   readonly #commandBytesMax: number;
   readonly #hooks: SessionSenderHooks;
   readonly #packer: SubBatchPacker;
@@ -174,6 +172,11 @@ export class SessionSender<C, R> implements ProposalSink {
     return this.#packer.pack(this.#countWithSharedDeadline(countMax, nowMs), bytesMax);
   }
 
+  /** The latest deadline in the last sub-batch. */
+  get takenDeadlineMs(): number {
+    return this.#packer.packedDeadlineMs;
+  }
+
   /** Returns how many commands the window has room for. Any room is enough for one multicall. */
   #pollRoom(nowMs: number): number {
     const { pending, window } = this;
@@ -183,7 +186,7 @@ export class SessionSender<C, R> implements ProposalSink {
     return room <= 0 ? 0 : Math.max(1, pending.countWithinWeight(firstQueued, room));
   }
 
-  /** Returns how many of the next commands can travel with one deadline, and sets that deadline. */
+  /** Returns how many of the next commands can travel with one deadline. */
   #countWithSharedDeadline(countMax: number, nowMs: number): number {
     const { pending } = this;
     const from = pending.firstQueued;
@@ -194,7 +197,6 @@ export class SessionSender<C, R> implements ProposalSink {
       shortestMs = Math.min(shortestMs, remainingMs);
       longestMs = Math.max(longestMs, remainingMs);
       if (!canShareDeadline(shortestMs, longestMs)) break;
-      this.takenDeadlineMs = nowMs + longestMs;
       s = to;
     }
     return Math.min(countMax, s - from);

@@ -24,6 +24,8 @@ export class SubBatchPacker {
   /** The expected execution time of the last sub-batch, and whether `msMax` has ended it. */
   packedMs = 0;
   hasRunOutOfTime = false;
+  /** The latest deadline in the last sub-batch. */
+  packedDeadlineMs = 0;
 
   constructor(pending: PendingCommands, origin: ReplicaId, runId: number, costs?: CommandCosts) {
     this.#costs = costs;
@@ -44,6 +46,11 @@ export class SubBatchPacker {
     const to = this.#endOfRun(from, from + countMax, commandBytesMax, msMax);
     ensures(() => to > from, 'proposals-1: a sub-batch has at least one command');
     this.#pending.markSent(from, to);
+    this.packedDeadlineMs = -Infinity;
+    for (let s = from, call; s < to; s = call.to) {
+      call = this.#pending.ring.callOf(s);
+      this.packedDeadlineMs = Math.max(this.packedDeadlineMs, call.deadlineMs);
+    }
     const subBatch = this.#pending.ring.encodeSubBatch(header, from, to, scratch);
     const ms = this.#unstatedMs + Math.min(this.packedMs, expectedMsMax);
     setExpectedMs(subBatch, Math.min(Math.floor(ms), expectedMsMax));

@@ -14,6 +14,7 @@ import type { Ballot } from '../paxos/ballot.ts';
 import type { ReadId } from '../paxos/input.ts';
 import type { OutcomesRecord } from '../paxos/log-record.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
+import type { Clock } from '../ports/clock.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import {
@@ -38,6 +39,7 @@ import {
 export interface ApplicationProxyOptions {
   /** A random number that identifies this run of the replica. */
   readonly runId: number;
+  readonly clock: Clock;
   /** The ring buffer that carries commands, reads and execution progress from the application. */
   readonly inputRing: RingReader;
   /** A shared counter of the bytes that have left the `commands` queue, for flow control. */
@@ -161,7 +163,8 @@ export class ApplicationProxy implements Application {
   }
 
   /** Drops the commands and the combined reads that no caller waits for. Returns those reads. */
-  expire(): readonly ReadId[] {
+  expire(nowMs: number): readonly ReadId[] {
+    this.commands.expire(nowMs);
     const canceled: ReadId[] = [];
     for (const [read, reads] of this.#inFlightReads) {
       if (reads.length > 0) continue;
@@ -190,8 +193,8 @@ export class ApplicationProxy implements Application {
   #onRecord(kind: number, bytes: Uint8Array): void {
     switch (kind) {
       case subBatchRecordKind: {
-        const { ballot, subBatch } = decodeSubBatchRecord(bytes);
-        return this.commands.add(ballot, subBatch);
+        const { ballot, subBatch, timeoutMs } = decodeSubBatchRecord(bytes);
+        return this.commands.add(ballot, subBatch, this.#options.clock.nowMs() + timeoutMs);
       }
       case progressRecordKind:
         return this.#onProgress(decodeProgress(bytes, this.progress.settings));

@@ -10,6 +10,7 @@ import type { Limits } from '../limits.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import type { ReadId } from '../paxos/input.ts';
 import type { Slot } from '../paxos/slot.ts';
+import type { Clock } from '../ports/clock.ts';
 import type { SharedStatusReader } from './shared-status.ts';
 import { encodeNumber, encodeProgress, encodeSubBatchRecord } from './ring-records.ts';
 import type { RingWriter } from './ring.ts';
@@ -29,6 +30,7 @@ export interface CommandFeedOptions {
   /** Tracks how many more bytes of commands the engine can buffer. */
   readonly credit: StagingCredit;
   readonly limits: Limits;
+  readonly clock: Clock;
 }
 
 export class CommandFeed {
@@ -110,7 +112,7 @@ export class CommandFeed {
   }
 
   #sendCommands(): void {
-    const { application, sharedStatus, credit } = this.#options;
+    const { application, clock, sharedStatus, credit } = this.#options;
     const { commands, progress } = application;
     commands.abandonOlderBallots(progress.highestBatchBallot);
     while (
@@ -124,9 +126,10 @@ export class CommandFeed {
       const bytesMax = Math.min(this.#bytesMax, credit.availableBytes, payloadBytesMax);
       const subBatches = commands.takeSubBatches(ballot, this.#commandsMax, bytesMax);
       if (subBatches.length === 0) return;
+      const timeoutMs = commands.takenDeadlineMs - clock.nowMs();
       for (const subBatch of subBatches) {
         credit.consume(subBatch.length);
-        this.#unsentSubBatches.push(encodeSubBatchRecord({ ballot, subBatch }));
+        this.#unsentSubBatches.push(encodeSubBatchRecord({ ballot, timeoutMs, subBatch }));
       }
     }
   }

@@ -87,14 +87,14 @@ export class EngineProxy implements Engine {
 
   constructor(options: EngineProxyOptions) {
     this.#options = options;
-    const { application, limits, send, shared } = options;
+    const { application, clock, limits, send, shared } = options;
     this.#slotRing = new RingReader(shared.slots);
     this.#sharedStatus = new SharedStatusReader(shared.status);
     const ring = new RingWriter(shared.commands, () => send(wakeMessage));
     // Limits the bytes of commands that are queued on the worker thread.
     const credit = new StagingCredit(shared.releasedBytes, limits.stagedBytesMax);
     const sharedStatus = this.#sharedStatus;
-    this.#commandFeed = new CommandFeed({ application, ring, sharedStatus, credit, limits });
+    this.#commandFeed = new CommandFeed({ application, ring, sharedStatus, credit, limits, clock });
   }
 
   /** Call once the saved state is loaded. The engine then sends the decided slots after it. */

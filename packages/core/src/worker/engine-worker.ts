@@ -103,6 +103,7 @@ export class EngineWorker {
     this.#sharedStatus = new SharedStatusWriter(shared.status);
     this.#application = new ApplicationProxy({
       runId: data.runId,
+      clock,
       inputRing: new RingReader(shared.commands),
       releasedBytes: shared.releasedBytes, // Flow control for the commands buffered on this thread.
       slotFeed: () => this.#slotFeed as SlotFeed,

@@ -43,17 +43,19 @@ const ballotNumbers = ({ configuration, round, proposer }: Ballot): number[] => 
 export interface SubBatchRecord {
   /** The ballot of the leader that the commands are meant for. */
   readonly ballot: Ballot;
+  /** The time until the last of the commands times out. The threads' clocks have no common zero. */
+  readonly timeoutMs: number;
   readonly subBatch: Uint8Array;
 }
 
 export function encodeSubBatchRecord(record: SubBatchRecord): readonly Uint8Array[] {
-  return [encodeNumbers(ballotNumbers(record.ballot)), record.subBatch];
+  return [encodeNumbers([...ballotNumbers(record.ballot), record.timeoutMs]), record.subBatch];
 }
 
 export function decodeSubBatchRecord(bytes: Uint8Array): SubBatchRecord {
-  const [configuration = 0, round = 0, proposer = 0] = decodeNumbers(bytes, 3);
-  const subBatch = copyBytes(bytes, 3 * bytesPerNumber);
-  return { ballot: { configuration, round, proposer }, subBatch };
+  const [configuration = 0, round = 0, proposer = 0, timeoutMs = 0] = decodeNumbers(bytes, 4);
+  const subBatch = copyBytes(bytes, 4 * bytesPerNumber);
+  return { ballot: { configuration, round, proposer }, timeoutMs, subBatch };
 }
 
 /** Stands for an undefined `wakeAtMs` or `batchDueInMs`. */

@@ -14,6 +14,8 @@ import { type Ballot, compareBallots, sameBallot } from '../paxos/ballot.ts';
 interface StagedSubBatch {
   readonly ballot: Ballot;
   readonly bytes: Uint8Array;
+  /** By this time, all of the commands have timed out. */
+  readonly deadlineMs: number;
 }
 
 export class StagedSubBatches implements CommandSource {
@@ -24,7 +26,9 @@ export class StagedSubBatches implements CommandSource {
   #bytes = 0;
   /** True if the sub-batches may have different ballots. If false, checking one is enough. */
   #hasMixedBallots = false;
-  /** The number of sub-batches dropped because their ballot was superseded. */
+  /** No sub-batch has an earlier deadline. */
+  #nextDeadlineMs = Infinity;
+  /** The number of sub-batches dropped because they timed out or their ballot was superseded. */
   droppedCount = 0;
 
   constructor(runId: number, memory: SharedArrayBuffer) {
@@ -40,11 +44,12 @@ export class StagedSubBatches implements CommandSource {
     return this.#subBatches.length > 0;
   }
 
-  add(ballot: Ballot, bytes: Uint8Array): void {
+  add(ballot: Ballot, bytes: Uint8Array, deadlineMs = Infinity): void {
     const [first] = this.#subBatches;
     this.#hasMixedBallots =
       first !== undefined && (this.#hasMixedBallots || !sameBallot(first.ballot, ballot));
-    this.#subBatches.push({ ballot, bytes });
+    this.#subBatches.push({ ballot, bytes, deadlineMs });
+    this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, deadlineMs);
     this.#bytes += bytes.length;
   }
 
@@ -65,9 +70,20 @@ export class StagedSubBatches implements CommandSource {
     this.#retainBallots((subBatch) => compareBallots(subBatch.ballot, ballot) >= 0);
   }
 
+  /** Drops the sub-batches that have timed out, which would only delay newer commands. */
+  expire(nowMs: number): void {
+    if (nowMs < this.#nextDeadlineMs) return;
+    this.#retainOnly(({ deadlineMs }) => deadlineMs > nowMs);
+    this.#nextDeadlineMs = this.#subBatches.reduce((ms, s) => Math.min(ms, s.deadlineMs), Infinity);
+  }
+
   #retainBallots(shouldRetain: (subBatch: StagedSubBatch) => boolean): void {
     const [first] = this.#subBatches;
     if (first === undefined || (!this.#hasMixedBallots && shouldRetain(first))) return;
+    this.#retainOnly(shouldRetain);
+  }
+
+  #retainOnly(shouldRetain: (subBatch: StagedSubBatch) => boolean): void {
     const dropped = this.#subBatches.filter((subBatch) => !shouldRetain(subBatch));
     this.#subBatches = this.#subBatches.filter(shouldRetain);
     this.#hasMixedBallots = hasMixedBallots(this.#subBatches);

@@ -88,6 +88,7 @@ function reportProgress(...executedThrough: readonly number[]): void {
   const feed = createFeed();
   feed.start(5, 5);
   const application = new ApplicationProxy({
+    clock: systemClock,
     runId: 7,
     inputRing: new RingReader(memory),
     releasedBytes: new SharedArrayBuffer(4),

@@ -32,7 +32,9 @@ function setUp() {
   };
   /** Sends the next multicall, and returns the arguments of its calls. */
   const sendNext = (): unknown[] => {
-    const { bytes, offsets } = decodeSubBatch(sender.takeSubBatch(1, Infinity, 0, /* isClosing */ true) as Uint8Array);
+    const { bytes, offsets } = decodeSubBatch(
+      sender.takeSubBatch(1, Infinity, 0, /* isClosing */ true) as Uint8Array,
+    );
     return codec.decodeCommands(bytes.subarray(offsets[0], offsets[1])).map(({ args }) => args);
   };
   return { pending: sender.pending, queueMulticall, rewrites, sendNext };

@@ -71,7 +71,7 @@ export class ConnectionCommands {
     yield until.then(() => void (this.#resumedAtMs = clock.nowMs()));
   }
 
-  /** Refuses a part that has waited too long for its turn. Returns the index of the next command. */
+  /** Refuses a part that has waited too long. Returns the index of the next command. */
   #refusePart(session: Session, from: number, { to, weight }: Part): number {
     const { context, replies } = this.#client;
     const error = lateCallError();
