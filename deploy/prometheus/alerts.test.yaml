@@ -156,12 +156,31 @@ tests:
               summary: Member 1 of rsl reports diverged data.
       - { alertname: RslDiverged, eval_time: 2m }
 
+  - name: RslOverloaded fires once for a group, even if the load moves between its members
+    interval: 1m
+    input_series:
+      - series: rsl_alarms{job="rsl",group="a",replica="1",kind="overloaded"}
+        values: 0 1 0 0
+      - series: rsl_alarms{job="rsl",group="a",replica="2",kind="overloaded"}
+        values: 0 0 1 0
+    alert_rule_test:
+      - { alertname: RslOverloaded, eval_time: 1m }
+      - alertname: RslOverloaded
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rsl, group: a }
+            exp_annotations:
+              summary: Group a of rsl is overloaded, and refuses calls.
+      - { alertname: RslOverloaded, eval_time: 3m }
+
   - name: RslAlarm fires for a lasting alarm that has no alert of its own
     interval: 1m
     input_series:
       - series: rsl_alarms{job="rsl",replica="1",kind="clock-skew"}
         values: 0 1 1 1 0
       - series: rsl_alarms{job="rsl",replica="1",kind="diverged"}
+        values: 1x4
+      - series: rsl_alarms{job="rsl",replica="1",kind="overloaded"}
         values: 1x4
     alert_rule_test:
       - { alertname: RslAlarm, eval_time: 2m }

@@ -70,8 +70,15 @@ groups:
         annotations:
           summary: Member {{ $labels.replica }} of {{ $labels.job }} reports diverged data.
 
+      - alert: RslOverloaded
+        expr: max by (job, group) (rsl_alarms{kind="overloaded"}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: Group {{ $labels.group }} of {{ $labels.job }} is overloaded, and refuses calls.
+
       - alert: RslAlarm
-        expr: rsl_alarms{kind!="diverged"} > 0
+        expr: rsl_alarms{kind!~"diverged|overloaded"} > 0
         for: 2m
         labels: { severity: warning }
         annotations:

@@ -30,19 +30,21 @@ async function route(request: IncomingMessage): Promise<unknown> {
 }
 
 /** `outcome` tells the caller whether the command may have executed, and so whether to retry. */
-function describeError(error: unknown): [status: number, body: object] {
+function describeError(error: unknown): [status: number, body: object, headers?: object] {
   if (error instanceof ApplicationError) return [404, { code: error.code, message: error.message }];
   if (!(error instanceof RslError)) return [500, { message: String(error) }];
   const { code, message, outcome } = error;
+  if (code === 'RSL_OVERLOADED') return [503, { code, message, outcome }, { 'retry-after': 1 }];
   const isInvalid = /^RSL_(INVALID_|COMMAND_TOO_LARGE)/.test(code);
   return [isInvalid ? 400 : 503, { code, message, outcome }];
 }
 
 const server = createServer((request, response) => {
   void route(request)
-    .then((result) => [200, result ?? null] as const, describeError)
-    .then(([status, body]) => {
-      response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+    .then((result) => [200, result ?? null, {}] as const, describeError)
+    .then(([status, body, headers]) => {
+      response.writeHead(status, { 'content-type': 'application/json', ...headers });
+      response.end(JSON.stringify(body));
     });
 });
 await once(server.listen(0, '127.0.0.1'), 'listening');

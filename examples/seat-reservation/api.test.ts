@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { startNode } from '@rsl/node';
+import { RslError, startNode } from '@rsl/node';
 import { createApi } from './api.ts';
 import { theater } from './theater.ts';
 
@@ -32,6 +32,13 @@ await test('the status says whether to give up, correct the request or repeat it
   await node.close();
   t.mock.method(console, 'error', () => {});
   assert.equal(await post('/bookings', booking), 503);
+});
+
+await test('a caller that is refused in an overload learns when to retry', async (t) => {
+  const { app } = await startApi(t);
+  app.get('/refused', () => Promise.reject(new RslError('RSL_OVERLOADED', 'too many calls')));
+  const { headers, statusCode } = await app.inject('/refused');
+  assert.deepEqual([statusCode, headers['retry-after']], [503, '1']);
 });
 
 await test('a browser gets the seats, and then each change', async (t) => {

@@ -37,7 +37,9 @@ export function createApi({ commands, watch }: RslNode<typeof theater>, holdMs: 
     const { code, message } = error;
     if (error instanceof ApplicationError) return reply.code(409).send({ code, message });
     if (error instanceof InvalidArgumentError) return reply.code(400).send({ code, message });
-    console.error(error);
+    // An overload has its own alarm, and a log line for each refusal would add to the load.
+    if (code === 'RSL_OVERLOADED') reply.header('retry-after', 1);
+    else console.error(error);
     // After a 503, the caller repeats its request with the same token, on any server.
     return reply.code(error.outcome === 'executed' ? 500 : 503).send({ code });
   });

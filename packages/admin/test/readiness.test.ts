@@ -43,6 +43,7 @@ afterEach(() => void vi.useRealTimers());
 
 test.for([
   ['a voter', {}],
+  ['an overloaded voter', { alarms: [{ kind: 'overloaded' }], health: verdictOf('degraded') }],
   ['a voter with a lost peer', { health: verdictOf('degraded', { problem: 'lacks a link' }) }],
   ['an observer', { members: observers, health: verdictOf('healthy', { isVoting: false }) }],
   ['a member of a quiescent group', { isQuiescent: true, health: verdictOf('unavailable') }],

@@ -55,6 +55,7 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'effects-failing': 0,
   'effects-behind': 0,
   'timers-behind': 0,
+  overloaded: 0,
 };
 
 const healthKinds = ['healthy', 'degraded', 'unavailable'];
@@ -199,6 +200,10 @@ export const scalars: Readonly<Record<string, ScalarDefinition>> = {
   rsl_commands_executed_total: {
     help: 'Commands executed by this replica, excluding those replayed at startup.',
     read: ({ histograms }) => histograms.batchCommands.sum,
+  },
+  rsl_calls_refused_total: {
+    help: 'Calls that failed with RSL_OVERLOADED, on this replica or in its clients.',
+    read: ({ counters }) => counters['callsRefused'] ?? 0,
   },
   rsl_pending_commands: {
     help: 'Proposals of this replica that await a result.',

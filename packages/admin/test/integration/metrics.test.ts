@@ -38,6 +38,16 @@ test('exports the verdict, except while a quiescent group gathers no evidence', 
   expect(await registry.metrics()).not.toMatch(/^rsl_(health|member_voting|failures)/m);
 });
 
+test('exports the refused calls, and the alarm about them', async () => {
+  const { replica } = await startSingleNode();
+  const alarms = [{ kind: 'overloaded', message: '' }] as const;
+  const counters = { callsRefused: 7 };
+  vi.spyOn(replica, 'status').mockReturnValue({ ...replica.status(), alarms, counters });
+  const lines = (await adminHandler({ replica }).registry.metrics()).split('\n');
+  expect(lines).toContain(`rsl_calls_refused_total{${labels}} 7`);
+  expect(lines).toContain(`rsl_alarms{${labels},kind="overloaded"} 1`);
+});
+
 test('the metrics and the status show the backlog of each effect', async () => {
   const machine = defineMachine({
     state: () => ({}),
