@@ -9,7 +9,10 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
   'bullmq-speed': ['bullmq/speed.ts', 'BullMQ completes a quarter as many jobs as on one Redis'],
   'mixed-versions': ['mixed-versions/main.ts', 'a group upgrades from the last version, and back'],
   soak: ['soak/main.ts', 'memory, descriptors and disk use level off in an hour with faults'],
-  overload: ['overload/main.ts', 'servers keep working at five times their capacity'],
+  overload: [
+    'overload/main.ts',
+    'rsl-server and the library give results far above their capacity',
+  ],
   'long-scripts': ['long-scripts.ts', 'the longest Lua scripts finish or are undone in time'],
   'worst-requests': ['worst-requests/main.ts', 'no single request causes an election or a crash'],
   combinations: ['combinations/main.ts', 'all stores, transports and optional parts work together'],

@@ -1,0 +1,91 @@
+/** The runs against the library: overloads, and loads under which no call may be refused. */
+import assert from 'node:assert/strict';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Load } from './callers.ts';
+import { ShopGroup } from './group.ts';
+import { type Overload, overload } from './overload.ts';
+import { Report } from './report.ts';
+import { Source } from './source.ts';
+
+type Scenario = (group: ShopGroup, report: Report) => Promise<void>;
+
+const defineRun =
+  (scenario: Scenario, roundTripMs = 0) =>
+  () =>
+    ShopGroup.run(roundTripMs, async (group) => {
+      const report = new Report();
+      await scenario(group, report);
+      assert.equal(report.failures, 0, 'the checks that are marked FAIL have failed');
+    });
+
+/** The timeout is short, so that an overload of some seconds lasts for many timeouts. */
+function defineOverload(changes: Partial<Overload>, roundTripMs = 0) {
+  const options: Overload = { call: 'order', from: 1, factor: 3, timeoutMs: 2_000, ...changes };
+  return defineRun((group, report) => overload(group, report, options), roundTripMs);
+}
+
+/** Orders with the default timeout, and without retries. */
+const patient: Load = { call: 'order', timeoutMs: 10_000, attempts: 1 };
+
+async function startSources(group: ShopGroup, nodes = group.nodes) {
+  return { client: new Source([await group.startClients(1)]), node: new Source(nodes) };
+}
+
+const burst: Scenario = async (group, report) => {
+  const sources = await startSources(group);
+  const capacity = await sources.client.measureCapacity('order');
+  const calls = Math.round((0.4 * patient.timeoutMs * capacity) / 1_000);
+  for (const [name, source] of Object.entries(sources)) {
+    await source.sumUp();
+    await source.callInTurn(patient, calls, calls);
+    report.checkNoErrors(`a burst from a ${name} gets results`, await source.sumUp());
+  }
+};
+
+const waitingCallers: Scenario = async (group, report) => {
+  for (const [name, source] of Object.entries(await startSources(group))) {
+    await source.sumUp();
+    await source.callInTurn(patient, 1_000, 3_000);
+    report.checkNoErrors(`1,000 callers on a ${name} get results`, await source.sumUp());
+  }
+};
+
+/** Pauses a follower too, so that the first calls wait for over half of their timeout. */
+const failover: Scenario = async (group, report) => {
+  const leaderIndex = (await group.statuses()).findIndex(({ state }) => state === 'leader');
+  const [leader, paused, survivor] = [0, 1, 2].map((i) => group.nodes[(leaderIndex + i) % 3]);
+  assert.ok(leaderIndex >= 0 && leader && paused && survivor, 'the group has a leader');
+  const sources = Object.entries(await startSources(group, [survivor]));
+  for (const [, source] of sources) {
+    await source.callInTurn(patient, 100, 100);
+    await source.offer(patient, 25);
+  }
+  paused.process.kill('SIGSTOP');
+  leader.process.kill('SIGKILL');
+  await delay(0.55 * patient.timeoutMs);
+  paused.process.kill('SIGCONT');
+  await delay(0.2 * patient.timeoutMs);
+  for (const [name, source] of sources) {
+    await source.stop();
+    report.checkNoErrors(`calls from a ${name} wait through a failover`, await source.sumUp());
+  }
+};
+
+const origins = { client: 1, '200-clients': 200, node: 'node' } as const;
+
+export const libraryRuns: Readonly<Record<string, () => Promise<void>>> = {
+  ...Object.fromEntries(
+    Object.entries(origins).flatMap(([name, from]) =>
+      [1.5, 3, 10].map((factor) => [
+        `library/${name}/${factor}x`,
+        defineOverload({ from, factor }),
+      ]),
+    ),
+  ),
+  // A call takes two round trips, which must be well below half of its timeout.
+  'library/round-trip': defineOverload({ timeoutMs: 4_000 }, 300),
+  'library/queries': defineOverload({ call: 'search' }),
+  'library/no-refusals/burst': defineRun(burst),
+  'library/no-refusals/waiting-callers': defineRun(waitingCallers),
+  'library/no-refusals/failover': defineRun(failover),
+};
