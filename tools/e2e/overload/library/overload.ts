@@ -5,7 +5,7 @@ import { hangTimeoutMs } from '../../../cluster/deadline.ts';
 import type { Load } from './callers.ts';
 import type { Child, ShopGroup } from './group.ts';
 import type { Report } from './report.ts';
-import type { shop } from './shop.ts';
+import { costMs, type shop } from './shop.ts';
 import { Source } from './source.ts';
 
 export interface Overload {
@@ -18,7 +18,7 @@ export interface Overload {
 }
 
 /** The measurement leaves out the start of the overload, when the queues are still filling. */
-const [fillingMs, measuredMs] = [5_000, 8_000];
+const [fillingMs, measuredMs] = [4_000, 7_000];
 /** The load before and after the overload, as a multiple of the capacity. */
 const normalFactor = 0.3;
 const growthMiBMax = 20;
@@ -43,6 +43,12 @@ export async function overload(group: ShopGroup, report: Report, options: Overlo
   const load: Load = { call, timeoutMs, attempts: 3 };
 
   const capacity = await source.measureCapacity(call);
+  // With a lower capacity, 1.5 times as much would be no overload, and 0.8 of it no achievement.
+  const capacityMax = 1_000 / costMs;
+  report.check('the handlers limit the capacity', capacity > 0.7 * capacityMax, {
+    capacity,
+    capacityMax,
+  });
   const ballots = await readBallots(group);
   await source.offer(load, normalFactor * capacity);
   const normal = await source.measure(1_500);
@@ -56,7 +62,7 @@ export async function overload(group: ShopGroup, report: Report, options: Overlo
     checkOtherCalls(run, new Source([otherClient])),
     checkWatch(run),
     checkMembers(run),
-    delay(measuredMs - 2_000).then(() => checkCommandLine(run)),
+    delay(measuredMs - 1_000).then(() => checkCommandLine(run)),
   ]);
   const during = await source.sumUp();
   await source.offer(load, normalFactor * capacity);
@@ -65,7 +71,7 @@ export async function overload(group: ShopGroup, report: Report, options: Overlo
   await source.stop();
 
   const resultRatio = during.perSecond / capacity;
-  report.check('results reach 0.8 of the capacity', resultRatio >= 0.8, { capacity, resultRatio });
+  report.check('results reach 0.8 of the capacity', resultRatio >= 0.8, { resultRatio });
   const { RSL_OVERLOADED: refused = 0, ...otherErrors } = during.errors;
   const failed = Object.values(otherErrors).reduce((sum, count) => sum + count, 0);
   report.check('the excess is refused', refused > 0 && failed < during.results / 100, during);
@@ -84,7 +90,12 @@ const readBallots = async (group: ShopGroup): Promise<string> =>
   (await group.statuses()).map(({ ballot }) => Object.values(ballot).join('.')).join();
 
 async function checkMemory({ children, report }: Run): Promise<void> {
-  const measure = () => Promise.all(children.map((child) => child.call('measureLiveMiB')));
+  const measure = async (): Promise<number[]> => {
+    const sizesMiB = [];
+    // One at a time, because concurrent garbage collections can last for an election timeout.
+    for (const child of children) sizesMiB.push(await child.call('measureLiveMiB'));
+    return sizesMiB;
+  };
   const beforeMiB = await measure();
   await delay(measuredMs);
   const growthMiB = (await measure()).map((mib, i) => mib - (beforeMiB[i] as number));

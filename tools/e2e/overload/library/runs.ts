@@ -15,7 +15,7 @@ const defineRun =
     ShopGroup.run(roundTripMs, async (group) => {
       const report = new Report();
       await scenario(group, report);
-      assert.equal(report.failures, 0, 'the checks that are marked FAIL have failed');
+      assert.ok(report.failures === 0, `${report.failures} checks have failed`);
     });
 
 /** The timeout is short, so that an overload of some seconds lasts for many timeouts. */

@@ -3,7 +3,7 @@ import { defineMachine, effect, timer } from '@rsl/node';
 import { z } from 'zod';
 
 /** High enough that the group is the limit, and not the callers, at ten times its capacity. */
-const costMs = 3;
+export const costMs = 3;
 
 /** A machine sees neither the clock nor the process's globals, so the process extends `Atomics`. */
 const work = (): void => Reflect.get(Atomics, 'occupyThread')(costMs);

@@ -65,10 +65,10 @@ export class Source {
   /** Returns the results per second for enough patient callers to keep the group busy. */
   async measureCapacity(call: Load['call']): Promise<number> {
     const load = { call, timeoutMs: hangTimeoutMs, attempts: 1 };
-    await this.callInTurn(load, 400, 400); // Connects the clients, and warms up the code.
+    await this.callInTurn(load, 200, 200); // Connects the clients, and warms up the code.
     const [, { errors, perSecond }] = await Promise.all([
-      this.callInTurn(load, 400, Infinity),
-      delay(1_000)
+      this.callInTurn(load, 600, Infinity),
+      delay(2_000)
         .then(() => this.measure(3_000))
         .finally(() => this.stop()),
     ]);
