@@ -94,9 +94,10 @@ describe.each([false, true])('with a worker: %s', (useWorker) => {
   });
 });
 
-test("a machine's alarm does not keep a member from being stopped", async () => {
+// A deploy may be the cure for either alarm.
+test.for(['work-set-aside', 'overloaded'])('the alarm %s does not block a stop', async (kind) => {
   const leader = await (await startCluster({ replicas: 3, machine: alarmingMachine })).leader();
-  await leader.propose(bytesOf('work-set-aside:one'));
+  await leader.propose(bytesOf(`${kind}:one`));
   expect(leader.status().alarms).toHaveLength(1);
   expect(await leader.canStop()).toMatchObject({ canStop: true });
 });

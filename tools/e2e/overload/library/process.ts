@@ -56,7 +56,8 @@ function startClients({ addresses, clients, id }: ClientSettings): Callers {
 const settings = JSON.parse(process.argv[2] ?? '') as ClientSettings | NodeSettings;
 const operations = 'clients' in settings ? startClients(settings) : await startShop(settings);
 process.on('disconnect', () => process.exit(0));
-process.on('message', async ([callId, name, args]: [number, string, unknown[]]) => {
-  process.send?.([callId, await Reflect.apply(Reflect.get(operations, name), operations, args)]);
+process.on('message', ([callId, name, args]: [number, string, unknown[]]) => {
+  const result: unknown = Reflect.apply(Reflect.get(operations, name), operations, args);
+  void Promise.resolve(result).then((value) => process.send?.([callId, value]));
 });
 process.send?.([0]);

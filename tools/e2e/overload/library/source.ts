@@ -66,12 +66,10 @@ export class Source {
   async measureCapacity(call: Load['call']): Promise<number> {
     const load = { call, timeoutMs: hangTimeoutMs, attempts: 1 };
     await this.callInTurn(load, 200, 200); // Connects the clients, and warms up the code.
-    const [, { errors, perSecond }] = await Promise.all([
-      this.callInTurn(load, 600, Infinity),
-      delay(2_000)
-        .then(() => this.measure(3_000))
-        .finally(() => this.stop()),
-    ]);
+    const calling = this.callInTurn(load, 600, Infinity);
+    await delay(2_000);
+    const { errors, perSecond } = await this.measure(3_000);
+    await Promise.all([this.stop(), calling]);
     assert.deepEqual(errors, {}, 'calls failed during the measurement of the capacity');
     return perSecond;
   }
