@@ -123,7 +123,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
   /** The error for all calls, while the engine has found that the state may be wrong. */
   #divergence: RslError | undefined;
   #snapshotAlarms: readonly Alarm[] = [];
-  readonly #counts = { callsRefused: 0, commandExceptions: 0, divergences: 0 };
+  readonly #counts = { commandExceptions: 0, divergences: 0 };
   readonly #exceptionLogLimit = new ExceptionLogLimit();
   /** The state machine's own alarms and `timer-stuck`, and the inputs that they were made from. */
   #machineAlarms: readonly Alarm[] = [];

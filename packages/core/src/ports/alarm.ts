@@ -40,7 +40,6 @@ export interface Alarm {
    * - `effects-failing`: a pending side effect has failed eight times or more.
    * - `effects-behind`: a side effect is still pending after both a minute and its `timeoutMs`.
    * - `timers-behind`: timers run long after they were due.
-   * - `overloaded`: calls to this replica keep failing with RSL_OVERLOADED.
    */
   readonly kind:
     | 'diverged'
@@ -70,8 +69,7 @@ export interface Alarm {
     | 'backlog-full'
     | 'effects-failing'
     | 'effects-behind'
-    | 'timers-behind'
-    | 'overloaded';
+    | 'timers-behind';
   readonly member?: ReplicaId;
   /** What is wrong and what to do. */
   readonly message: string;
