@@ -57,6 +57,7 @@ export async function overload(group: ShopGroup, report: Report, options: Overlo
   await source.offer(load, factor * capacity);
   await delay(fillingMs);
   await source.sumUp();
+  const costlyCallsBefore = await countCostlyCalls(group);
   await Promise.all([
     checkMemory(run),
     checkOtherCalls(run, new Source([otherClient])),
@@ -65,13 +66,19 @@ export async function overload(group: ShopGroup, report: Report, options: Overlo
     delay(measuredMs - 1_000).then(() => checkCommandLine(run)),
   ]);
   const during = await source.sumUp();
+  // This figure shows whether a group with few results is idle, or works for callers who have left.
+  const resultsPerExecution =
+    during.results / ((await countCostlyCalls(group)) - costlyCallsBefore);
   await source.offer(load, normalFactor * capacity);
   await delay(2 * timeoutMs);
   const after = await source.measure(1_500);
   await source.stop();
 
   const resultRatio = during.perSecond / capacity;
-  report.check('results reach 0.8 of the capacity', resultRatio >= 0.8, { resultRatio });
+  report.check('results reach 0.8 of the capacity', resultRatio >= 0.8, {
+    resultRatio,
+    resultsPerExecution,
+  });
   const { RSL_OVERLOADED: refused = 0, ...otherErrors } = during.errors;
   const failed = Object.values(otherErrors).reduce((sum, count) => sum + count, 0);
   report.check('the excess is refused', refused > 0 && failed < during.results / 100, during);
@@ -85,6 +92,10 @@ export async function overload(group: ShopGroup, report: Report, options: Overlo
 
 const readCallIds = ({ observer }: Run): Promise<readonly number[]> =>
   observer.queries.callIds(undefined, { timeoutMs: hangTimeoutMs });
+
+async function countCostlyCalls({ nodes }: ShopGroup): Promise<number> {
+  return Math.max(...(await Promise.all(nodes.map((node) => node.call('countCostlyCalls')))));
+}
 
 const readBallots = async (group: ShopGroup): Promise<string> =>
   (await group.statuses()).map(({ ballot }) => Object.values(ballot).join('.')).join();

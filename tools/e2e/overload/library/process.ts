@@ -26,12 +26,14 @@ const readClockNs = process.hrtime.bigint.bind(undefined);
 /** Time that the thread has spent on other things counts as work, up to this much. */
 const creditMsMax = 40;
 let busyUntilMs = 0;
+let costlyCalls = 0;
 
 /**
  * Sleeps instead of computing, as if each node had a core of its own. The capacity therefore stays
  * the same during a run, even if the speed of the computer does not.
  */
 function occupyThread(ms: number): void {
+  costlyCalls += 1;
   const nowMs = Number(readClockNs()) / 1e6;
   busyUntilMs = Math.max(busyUntilMs, nowMs - creditMsMax) + ms;
   if (busyUntilMs > nowMs) Atomics.wait(cell, 0, 0, busyUntilMs - nowMs);
@@ -43,6 +45,7 @@ async function startShop({ adminPort, ...options }: NodeSettings) {
   createServer(adminHandler(node)).listen(adminPort, '127.0.0.1');
   return Object.assign(new Callers(options.id, [node]), {
     createGroup: async () => void (await node.createGroup()),
+    countCostlyCalls: () => costlyCalls,
     status: () => node.status(),
   });
 }
