@@ -56,7 +56,6 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'effects-failing': 0,
   'effects-behind': 0,
   'timers-behind': 0,
-  overloaded: 0,
 };
 
 const healthKinds = ['healthy', 'degraded', 'unavailable'];
