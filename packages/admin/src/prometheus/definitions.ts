@@ -201,6 +201,10 @@ export const scalars: Readonly<Record<string, ScalarDefinition>> = {
     help: 'Commands executed by this replica, excluding those replayed at startup.',
     read: ({ histograms }) => histograms.batchCommands.sum,
   },
+  rsl_calls_refused_total: {
+    help: 'Calls that failed with RSL_OVERLOADED, on this replica or in its clients.',
+    read: ({ counters }) => counters['callsRefused'] ?? 0,
+  },
   rsl_pending_commands: {
     help: 'Proposals of this replica that await a result.',
     read: ({ pendingCommands }) => pendingCommands,
