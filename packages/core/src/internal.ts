@@ -1,11 +1,11 @@
 /** Helpers for the other `@rsl` packages. Applications and adapters must not import them. */
 export type { Multicall, MulticallTarget } from './api/multicall-target.ts';
+export type { PacedQueries } from './api/paced-queries.ts';
 export type { ReportChannel } from './api/report-channel.ts';
 export { checkRole } from './api/roles.ts';
 export { ImageStream } from './application/image-stream.ts';
 export { createEmptyImage, ImageReader, toInitialStateImage } from './application/image.ts';
 export { OfflineState } from './application/offline-state.ts';
-export type { QueryPacer } from './application/query-pacer.ts';
 export { encodeSessionId } from './application/session-relay.ts';
 export { incompleteResetHistory } from './application/stored-state.ts';
 export { TimerMonitor } from './application/timer-monitor.ts';

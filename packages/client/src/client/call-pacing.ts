@@ -12,7 +12,7 @@ export interface PacedCalls {
 }
 
 /** A burst starts with this many calls, and as many more per millisecond of the round trip. */
-const startCalls = 32;
+const startCalls = 60;
 const startCallsPerMs = 8;
 
 export class CallPacing {

@@ -127,11 +127,14 @@ test('resends the queries of a denied request only if the error is retryable', (
   const { add, outcomes, sendQueued, queries } = createFixture();
   const deny = (code: string): boolean => {
     const [{ number }] = sendQueued() as [ClientRequest];
-    return queries.onDenied({
-      kind: 'denied',
-      number,
-      error: { code, outcome: 'none', message: '' },
-    });
+    return queries.onDenied(
+      {
+        kind: 'denied',
+        number,
+        error: { code, outcome: 'none', message: '' },
+      },
+      0,
+    );
   };
   for (const query of 'ab') add(query);
   expect([deny('RSL_NOT_LEADER'), deny('RSL_DIVERGED')]).toEqual([true, false]);

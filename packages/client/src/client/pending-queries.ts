@@ -28,7 +28,7 @@ import { fromWireError } from '../protocol/wire-error.ts';
 import type { PacedCalls } from './call-pacing.ts';
 import type { ClientLimits } from './client-options.ts';
 import type { LateResponse } from './connection/replica-connection.ts';
-import { isRetryableDenial, remainingMs, tooLargeError } from './pending-requests.ts';
+import { isLateCall, isRetryableDenial, remainingMs, tooLargeError } from './pending-requests.ts';
 
 /** A consistency level as a Map key: `{ atLeast: 7 }` is represented as `7`. */
 export type Consistency = Exclude<ReadLevel, object> | Slot;
@@ -164,7 +164,7 @@ export class PendingQueries {
       if (!lateCalls.tryBeginCheck(nowMs, this.count, window.roundTripMs)) continue;
       for (const [level, unsent] of this.#unsent)
         if (this.#laneOf(level) === lane)
-          for (const query of unsent) if (lateCalls.pollLate(query)) late.push(query);
+          for (const query of unsent) if (lateCalls.pollRefusal(query)) late.push(query);
     }
     if (late.length === 0) return 0;
     const error = lateCallError();
@@ -228,7 +228,8 @@ export class PendingQueries {
       message: (message) => {
         if (message.kind === 'response' && message.number === number)
           this.onResponse(message, /* nowMs */ 0);
-        if (message.kind === 'denied' && message.number === number) this.onDenied(message);
+        if (message.kind === 'denied' && message.number === number)
+          this.onDenied(message, /* nowMs */ 0);
       },
       closed: () => {
         const error = stalledError();
@@ -277,6 +278,7 @@ export class PendingQueries {
     this.seenThrough = Math.max(this.seenThrough, slot);
     batch.lane?.window.onAnswered(count, nowMs);
     batch.lane?.lateCalls.onAnswer();
+    if (batch.lane !== undefined) batch.lane.lateCalls.sentCount += count;
     if (count < batch.queries.length)
       this.#requestQueriesMax = Math.max(1, count, batch.queries.length >> 1);
     else if (count >= this.#requestQueriesMax)
@@ -296,7 +298,7 @@ export class PendingQueries {
    * Requeues or fails the queries of a denied request. Returns true if they were requeued, in which
    * case the caller should back off.
    */
-  onDenied({ error, number }: RequestDenied): boolean {
+  onDenied({ error, number }: RequestDenied, nowMs: number): boolean {
     const batch = this.#sent.get(number) ?? this.#stalled.get(number);
     if (batch === undefined) return false;
     if (isRetryableDenial(error)) {
@@ -304,6 +306,7 @@ export class PendingQueries {
       return true;
     }
     batch.lane?.lateCalls.onAnswer();
+    if (isLateCall(error)) batch.lane?.window.onRefused(batch.pendingCount, nowMs);
     const failure = fromWireError(error);
     for (const query of batch.queries) this.#fail(query, failure);
     return false;

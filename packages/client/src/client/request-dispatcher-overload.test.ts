@@ -60,17 +60,17 @@ async function createNearFixture(commandCount: number) {
 
 test('sends as many commands as were answered recently', async () => {
   const { countSent, replica, turn, wait } = await createNearFixture(1_000);
-  expect(countSent()).toBe(36);
-  sendResults(replica, 1, ...new Array<string>(36).fill('r'));
-  await turn();
-  expect(countSent()).toBe(40);
-  sendResults(replica, 37, ...new Array<string>(40).fill('r'));
-  await turn();
-  expect(countSent()).toBe(80);
-  await wait(600);
-  sendResults(replica, 77, ...new Array<string>(70).fill('r'));
-  await turn();
   expect(countSent()).toBe(64);
+  sendResults(replica, 1, ...new Array<string>(64).fill('r'));
+  await turn();
+  expect(countSent()).toBe(4 + 64);
+  sendResults(replica, 65, ...new Array<string>(68).fill('r'));
+  await turn();
+  expect(countSent()).toBe(4 + 64 + 68);
+  await wait(600);
+  sendResults(replica, 133, ...new Array<string>(100).fill('r'));
+  await turn();
+  expect(countSent()).toBe(4 + 100 - 36); // The earlier results are too old, and 36 are in flight.
 });
 
 test('stays with a busy replica, refuses the late calls, and reports them', async () => {
@@ -78,8 +78,8 @@ test('stays with a busy replica, refuses the late calls, and reports them', asyn
   for (let i = 0; i < 100; i += 1) query('linearizable');
   await waitWithPongs(2_500, { isAnswering: true });
   expect(outcomes).toEqual([]);
-  expect(await waitWithPongs(1_800, { isAnswering: true })).toBe(128);
-  expect(outcomes).toHaveLength(128);
+  expect(await waitWithPongs(1_800, { isAnswering: true })).toBe(72);
+  expect(outcomes).toHaveLength(72);
   expect(new Set(outcomes)).toEqual(new Set(['x: RSL_OVERLOADED', 'q: RSL_OVERLOADED']));
   expect(replicas.all).toHaveLength(1);
 });
@@ -89,6 +89,15 @@ test('refuses nothing, and leaves a replica that answers only pings', async () =
   await waitWithPongs(4_500, { isAnswering: false });
   expect(outcomes).toEqual([]);
   expect(replicas.all.length).toBeGreaterThan(1);
+});
+
+test('does not replace refused commands at once', async () => {
+  const { countSent, sendLate, wait } = await createNearFixture(100);
+  for (let sequence = countSent(); sequence > 0; sequence -= 1) sendLate(sequence);
+  await wait(200);
+  expect(countSent()).toBe(0);
+  await wait(100);
+  expect(countSent()).toBe(36);
 });
 
 test("sends each command with its caller's remaining time", async () => {

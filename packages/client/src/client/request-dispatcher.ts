@@ -396,7 +396,8 @@ export class RequestDispatcher<C, R> {
   }
 
   #onDenied(message: RequestDenied): void {
-    const willRetry = this.#requests.onDenied(message) || this.#queries.onDenied(message);
+    const nowMs = this.#options.clock.nowMs();
+    const willRetry = this.#requests.onDenied(message) || this.#queries.onDenied(message, nowMs);
     if (willRetry) {
       this.#connection.onRetryableError(fromWireError(message.error));
       this.#backOff();
@@ -441,17 +442,21 @@ export class RequestDispatcher<C, R> {
     if (message.call !== undefined)
       return this.#sender.onCallFailed(message.sequence, message.call, error);
     if (error.code === 'RSL_SESSION_EXPIRED') return this.#onSessionExpired(error);
+    const { lateCalls, pending, window } = this.#sender;
     // A late command is resent only to learn the outcome of an earlier attempt.
-    const isFinal =
-      isLateCall(message.error) && !this.#sender.pending.hasUnknownAttempt(message.sequence);
-    if (isFinal || !retryableCodes.has(error.code)) {
-      this.#sender.lateCalls.onAnswer();
+    const isLate = isLateCall(message.error) && !pending.hasUnknownAttempt(message.sequence);
+    if (isLate || !retryableCodes.has(error.code)) {
+      const { sentWeight } = pending;
       this.#responseTimeout.onResponse();
-      this.#sender.pending.reject(message.sequence, error);
+      lateCalls.onAnswer();
+      pending.reject(message.sequence, error);
+      const weight = Math.max(0, sentWeight - pending.sentWeight);
+      if (isLate) window.onRefused(weight, this.#options.clock.nowMs());
+      else window.onAnswered(weight, this.#options.clock.nowMs());
       return this.#scheduleSend();
     }
     const attempt = error.outcome === 'not-executed' ? 'not-executed' : 'unknown';
-    this.#sender.pending.requeue(message.sequence, attempt);
+    pending.requeue(message.sequence, attempt);
     this.#connection.onRetryableError(error);
     this.#backOff();
   }

@@ -394,7 +394,8 @@ test.each(['leader', 'follower'] as const)(
     await until('the first costly commands', () => costlyCount() >= 200);
     const countBefore = costlyCount();
     await other.propose(bytesOf('a'));
-    expect(costlyCount() - countBefore).toBeLessThan(60);
+    // The busy client keeps about 250 ms in flight, of the 3,200 ms that it has left.
+    expect(costlyCount() - countBefore).toBeLessThan(100);
     await backlog;
     expect(costlyCount()).toBe(1_000);
     expect([busy.session, busy.connectedTo]).toEqual([session, addresses[0]]);

@@ -230,7 +230,7 @@ test('concurrent linearizable queries share a read round, locally and remotely',
     cluster.shouldDeliver = () => (frames += 1) > 0;
     await Promise.all(Array.from({ length: 1_000 }, () => queries.total()));
     expect(frames).toBeGreaterThan(0);
-    expect(frames).toBeLessThan(20);
+    expect(frames).toBeLessThan(40); // A client's window needs a few rounds to grow.
   }
 });
 

@@ -3,6 +3,7 @@
  * query that waits too long for its turn is refused; see `LateCalls`.
  */
 import type { CallOptions, ReadLevel, Replica } from '../api/api.ts';
+import type { PacedQueries } from '../api/paced-queries.ts';
 import { abortedError, OverloadedError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import { lateCallError, LateCalls, type WaitingCall } from '../proposals/late-calls.ts';
@@ -25,7 +26,7 @@ interface Waiter extends WaitingCall {
 
 const sliceMs = 10;
 
-export class QueryPacer {
+export class QueryPacer implements PacedQueries {
   readonly #replica: Pick<Replica, 'barrier' | 'limits'>;
   readonly #application: PacedApplication;
   readonly #clock: Clock;
@@ -46,7 +47,6 @@ export class QueryPacer {
     this.#clock = clock;
   }
 
-  /** Like `barrier`, but then runs `query` in its turn, and resolves with its result. */
   async run<T>(level: ReadLevel, options: CallOptions, query: () => T): Promise<T> {
     const startMs = this.#clock.nowMs();
     await this.#replica.barrier(level, options);
@@ -99,6 +99,7 @@ export class QueryPacer {
     this.#refuseLateQueries();
     for (const waiter of this.#waiters) {
       if (this.#spentMs >= sliceMs) return this.#scheduleSlice();
+      this.#lateCalls.sentCount += 1;
       this.#answer(this.#end(waiter));
     }
   };
@@ -107,7 +108,7 @@ export class QueryPacer {
     const lateCalls = this.#lateCalls;
     lateCalls.onAnswer();
     if (!lateCalls.tryBeginCheck(this.#clock.nowMs(), this.#waiters.size, 0)) return;
-    const late = [...this.#waiters].filter((waiter) => lateCalls.pollLate(waiter));
+    const late = [...this.#waiters].filter((waiter) => lateCalls.pollRefusal(waiter));
     if (late.length === 0) return;
     const error = lateCallError();
     for (const waiter of late) this.#end(waiter).reject(error);

@@ -14,10 +14,11 @@ export interface CallWindowOptions {
   readonly queueMsMax: number;
 }
 
-/** The total work that had been answered before `atMs`. */
+/** The total work that had been answered, and refused by the receiver, before `atMs`. */
 interface Mark {
   readonly atMs: number;
   readonly answered: number;
+  readonly refused: number;
 }
 
 const queueMsMin = 5;
@@ -36,6 +37,7 @@ export class CallWindow {
   readonly #options: CallWindowOptions;
   readonly #marks: Mark[] = [];
   #answered = 0;
+  #refused = 0;
   /** Since when the window has been holding calls back, or Infinity. */
   #fullSinceMs = Infinity;
 
@@ -44,13 +46,22 @@ export class CallWindow {
   }
 
   onAnswered(work: number, nowMs: number): void {
+    this.#mark(nowMs);
+    this.#answered += work;
+  }
+
+  /** Refused work keeps its place for a while, or the receiver would spend its time on refusing. */
+  onRefused(work: number, nowMs: number): void {
+    this.#mark(nowMs);
+    this.#refused += work;
+  }
+
+  #mark(nowMs: number): void {
     const marks = this.#marks;
     const stepMs = (this.roundTripMs + this.#options.queueMsMax) / marksMax;
-    if (marks.length === 0 || nowMs - (marks[marks.length - 1] as Mark).atMs >= stepMs) {
-      marks.push({ atMs: nowMs, answered: this.#answered });
-      if (marks.length > marksMax + 1) marks.shift();
-    }
-    this.#answered += work;
+    if (marks.length > 0 && nowMs - (marks[marks.length - 1] as Mark).atMs < stepMs) return;
+    marks.push({ atMs: nowMs, answered: this.#answered, refused: this.#refused });
+    if (marks.length > marksMax + 1) marks.shift();
   }
 
   /** Call when no call is waiting any longer, or the calls go to another receiver from now on. */
@@ -68,22 +79,20 @@ export class CallWindow {
   pollRoom(inFlight: number, queueMs: number, nowMs: number): number {
     const { queueMsMax, sizeMin } = this.#options;
     const periodMs = this.roundTripMs + queueMs;
-    const isStarting = nowMs - this.#fullSinceMs < 2 * periodMs;
-    const answered = Math.max(
-      this.#answeredSince(nowMs - periodMs),
-      isStarting ? this.startSize : 0,
-    );
-    const room = sizeMin * (queueMs / queueMsMax) + answered - inFlight;
+    const mark = this.#firstMarkSince(nowMs - periodMs);
+    const answered = mark === undefined ? 0 : this.#answered - mark.answered;
+    const refused = mark === undefined ? 0 : this.#refused - mark.refused;
+    const startSize = nowMs - this.#fullSinceMs < 2 * periodMs ? this.startSize : 0;
+    const size = sizeMin * (queueMs / queueMsMax) + Math.max(answered, startSize);
+    const room = size - refused - inFlight;
     if (room <= 0) this.#fullSinceMs = Math.min(this.#fullSinceMs, nowMs);
     return room;
   }
 
-  #answeredSince(sinceMs: number): number {
+  #firstMarkSince(sinceMs: number): Mark | undefined {
     const marks = this.#marks;
-    for (let i = 0; i < marks.length; i += 1) {
-      const mark = marks[i] as Mark;
-      if (mark.atMs >= sinceMs) return this.#answered - mark.answered;
-    }
-    return 0;
+    let i = 0;
+    while (i < marks.length && (marks[i] as Mark).atMs < sinceMs) i += 1;
+    return i < marks.length ? marks[i] : undefined;
   }
 }

@@ -2,9 +2,11 @@
  * Sums up the commands that a replica has sent and that have not executed yet. A command counts
  * even after its caller has left, because it still takes the group's time.
  */
+import { type Ballot, compareBallots } from '../paxos/ballot.ts';
 
 /** The commands of one sub-batch. */
 interface Run {
+  readonly ballot: Ballot;
   readonly firstSequence: number;
   readonly bytes: number;
   readonly ms: number;
@@ -17,10 +19,10 @@ export class InFlight {
   bytes = 0;
   ms = 0;
 
-  add(firstSequence: number, bytes: number, ms: number): void {
-    this.#runs.push({ firstSequence, bytes, ms });
-    this.bytes += bytes;
-    this.ms += ms;
+  add(run: Run): void {
+    this.#runs.push(run);
+    this.bytes += run.bytes;
+    this.ms += run.ms;
   }
 
   /**
@@ -33,12 +35,23 @@ export class InFlight {
     while (index < runs.length && (runs[index] as Run).firstSequence !== firstSequence) index += 1;
     if (index === runs.length) return 0;
     const { ms } = runs[index] as Run;
-    for (; index >= 0; index -= 1) {
-      const run = runs.shift() as Run;
-      this.bytes -= run.bytes;
-      this.ms = runs.length === 0 ? 0 : this.ms - run.ms; // Leaves no rounding error behind.
-    }
+    for (; index >= 0; index -= 1) this.#removeFirst();
     return ms;
+  }
+
+  /** Removes the runs that were sent in lower ballots, and returns true if there were any. */
+  removeOlderThan(ballot: Ballot): boolean {
+    const runs = this.#runs;
+    const count = runs.length;
+    while (runs.length > 0 && compareBallots((runs[0] as Run).ballot, ballot) < 0)
+      this.#removeFirst();
+    return runs.length < count;
+  }
+
+  #removeFirst(): void {
+    const { bytes, ms } = this.#runs.shift() as Run;
+    this.bytes -= bytes;
+    this.ms = this.#runs.length === 0 ? 0 : this.ms - ms; // Leaves no rounding error behind.
   }
 
   clear(): void {

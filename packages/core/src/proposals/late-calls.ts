@@ -1,34 +1,56 @@
 /**
  * Decides which waiting calls are refused under overload. While other calls are being answered, a
  * call is *late* once it has waited for half of the time that it can spare. The longest pause
- * between two answers is not counted, so that a failover makes no call late.
+ * between two answers is not counted, so that a failover makes no call late. Refusing only the
+ * calls that have timed out would not be enough: the oldest call would then always start just
+ * before its deadline, and no caller would ever get a result.
  *
- * Refusing only the calls that have timed out would not be enough. The oldest call would then
- * always start just before its deadline, and no caller would ever get a result.
+ * A late call shows how many calls can be sent in that time. For the length of its timeout, calls
+ * that are no more patient are refused at once if half as many wait ahead of them. Otherwise every
+ * retry would wait again, and the retries would long outlast the overload.
  */
 import { OverloadedError } from '../errors/errors.ts';
 
 export interface WaitingCall {
   readonly deadlineMs: number;
   /** Undefined until a check finds the call waiting, and whenever it is queued anew. */
-  wait?: { readonly sinceMs: number; longestPauseMs: number } | undefined;
+  wait?: Wait | undefined;
+}
+
+interface Wait {
+  readonly sinceMs: number;
+  /** The value of `LateCalls.sentCount` at that time. */
+  readonly sentCount: number;
+  longestPauseMs: number;
+}
+
+/** What a late call has shown. `timeMs` is the time that it had when its wait began. */
+interface QueueLimit {
+  readonly timeMs: number;
+  readonly countMax: number;
+  readonly untilMs: number;
 }
 
 /** A check visits every waiting call, so checks become less frequent as the queue grows. */
 const checkedCallsPerMs = 1_000;
 
 export class LateCalls {
+  /** The number of calls that have left the queue to be executed. The queue's owner counts them. */
+  sentCount = 0;
   #hasNewAnswer = false;
   #checkedAtMs = -Infinity;
   /** The time from the previous check to the current one. */
   #pauseMs = 0;
   #roundTripMs = 0;
+  /** The number of calls that the current check has kept so far. */
+  #keptCount = 0;
+  #limit: QueueLimit | undefined;
 
   onAnswer(): void {
     this.#hasNewAnswer = true;
   }
 
-  /** Call on every tick. If this returns true, call `pollLate` for each waiting call. */
+  /** Call on every tick. If this returns true, call `pollRefusal` for each waiting call in turn. */
   tryBeginCheck(nowMs: number, waitingCount: number, roundTripMs: number): boolean {
     if (!this.#hasNewAnswer || nowMs - this.#checkedAtMs < waitingCount / checkedCallsPerMs)
       return false;
@@ -36,18 +58,35 @@ export class LateCalls {
     this.#pauseMs = nowMs - this.#checkedAtMs;
     this.#checkedAtMs = nowMs;
     this.#roundTripMs = roundTripMs;
+    this.#keptCount = 0;
+    if (this.#limit !== undefined && nowMs >= this.#limit.untilMs) this.#limit = undefined;
     return waitingCount > 0;
   }
 
-  pollLate(call: WaitingCall): boolean {
-    const { deadlineMs, wait } = call;
+  /** Returns true if the call must be refused. It may stand for `count` calls. */
+  pollRefusal(call: WaitingCall, count = 1): boolean {
+    const { deadlineMs } = call;
     const nowMs = this.#checkedAtMs;
-    if (wait === undefined) {
-      call.wait = { sinceMs: nowMs, longestPauseMs: 0 };
-      return nowMs >= deadlineMs;
+    if (call.wait === undefined) {
+      if (nowMs >= deadlineMs) return true;
+      call.wait = { sinceMs: nowMs, sentCount: this.sentCount, longestPauseMs: 0 };
+    } else call.wait.longestPauseMs = Math.max(call.wait.longestPauseMs, this.#pauseMs);
+    const { longestPauseMs, sentCount, sinceMs } = call.wait;
+    const timeMs = deadlineMs - sinceMs;
+    const limit = this.#limit;
+    if (isLate(sinceMs + longestPauseMs, deadlineMs, nowMs, this.#roundTripMs)) {
+      if (limit === undefined || canShareDeadline(timeMs, limit.timeMs))
+        this.#limit = {
+          timeMs,
+          countMax: (this.sentCount - sentCount) / 2,
+          untilMs: nowMs + timeMs,
+        };
+      return true;
     }
-    wait.longestPauseMs = Math.max(wait.longestPauseMs, this.#pauseMs);
-    return isLate(wait.sinceMs + wait.longestPauseMs, deadlineMs, nowMs, this.#roundTripMs);
+    if (limit && this.#keptCount > limit.countMax && canShareDeadline(limit.timeMs, timeMs))
+      return true;
+    this.#keptCount += count;
+    return false;
   }
 }
 
@@ -63,19 +102,19 @@ export function isLate(
 }
 
 /**
- * True if calls with these timeouts may travel with one deadline, the later one. Half of the longer
- * timeout then still leaves the other call a third of its time.
+ * True if a call with `timeMs` may be treated like one with `otherMs`, which is at most a third
+ * longer. Half of the longer time then still leaves the call a third of its own.
  */
-export const canShareDeadline = (shortestMs: number, longestMs: number): boolean =>
-  3 * longestMs <= 4 * shortestMs;
+export const canShareDeadline = (timeMs: number, otherMs: number): boolean =>
+  3 * otherMs <= 4 * timeMs;
 
-/** The `limit` of the error for a late call. */
+/** The `limit` of the error for a call that is refused here. */
 export const lateCallLimit = 'timeoutMs';
 
 export const lateCallError = (): OverloadedError =>
   new OverloadedError(
     lateCallLimit,
-    'the group is overloaded: the call was not started, because it had waited behind other ' +
-      'calls for half of its timeout. Retry with backoff and jitter, or give a large burst of ' +
-      'calls a longer timeoutMs',
+    'the group is overloaded: the call was not started, because too many calls wait ahead of it ' +
+      'for its timeout. Retry with backoff and jitter, or give a large burst of calls a longer ' +
+      'timeoutMs',
   );

@@ -12,7 +12,7 @@ import type { Multicall } from '../api/multicall-target.ts';
 import { abortedError, OverloadedError, RslError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import { commandCountOf, isPacked } from './command-list.ts';
-import { lateCallError, type LateCalls } from './late-calls.ts';
+import { lateCallError, LateCalls } from './late-calls.ts';
 import { type Call, controlMarker, ProposalRing, type ProposalTag } from './proposal-ring.ts';
 
 const stateDone = 0;
@@ -25,7 +25,7 @@ const stateResend = 3;
 
 const isQueued = (state?: number): boolean => state === stateQueued || state === stateResend;
 
-/** Urgent commands may exceed the limits by this part, because overload keeps the queue full. */
+/** Urgent commands have this much room beyond the limits, because overload keeps the queue full. */
 const urgentReserve = 1 / 4;
 
 export interface PendingCommandsOptions {
@@ -41,6 +41,7 @@ export interface PendingCommandsOptions {
 
 export class PendingCommands {
   readonly ring = new ProposalRing();
+  readonly lateCalls = new LateCalls();
   readonly #options: PendingCommandsOptions;
   /** The lowest sequence that is not done. */
   #head = 1;
@@ -56,6 +57,8 @@ export class PendingCommands {
   #sentWeight = 0;
   /** The urgent commands that are queued. */
   readonly #urgent = new Set<number>();
+  /** The urgent commands that occupy the ring, in order, as far as they fit into their reserve. */
+  readonly #reserved: number[] = [];
   #nextDeadlineMs = Infinity;
   /**
    * The pending commands that were resent although an earlier attempt may have executed, or may
@@ -123,7 +126,8 @@ export class PendingCommands {
   /** How many more commands, or calls in multicalls, `pendingCommandsMax` allows. */
   get freeWeight(): number {
     // Finished commands still occupy the ring until all older commands have finished too.
-    return this.#options.limits.pendingCommandsMax - (this.#tail - this.#head) - this.#extraWeight;
+    const weight = this.#tail - this.#head + this.#extraWeight - this.#reserved.length;
+    return this.#options.limits.pendingCommandsMax - weight;
   }
 
   /**
@@ -140,7 +144,10 @@ export class PendingCommands {
     const count = commandCountOf(commands);
     const weight = tag?.weight ?? count;
     const isUrgent = tag?.isUrgent === true;
-    this.#checkRoom(count, weight, bytes, isUrgent ? urgentReserve : 0);
+    const isReserved =
+      isUrgent &&
+      this.#reserved.length + 1 <= this.#options.limits.pendingCommandsMax * urgentReserve;
+    this.#checkRoom(count, weight, bytes, isReserved);
     const first = this.#tail;
     if (count === 0) return first;
     const call: Call = {
@@ -163,6 +170,7 @@ export class PendingCommands {
     this.ring.put(call, commands, stateQueued);
     this.#readVersions(call);
     if (isUrgent) this.#urgent.add(first);
+    if (isReserved) this.#reserved.push(first);
     this.#tail += count;
     this.#queuedCount += count;
     this.#count += count;
@@ -184,16 +192,16 @@ export class PendingCommands {
     }
   }
 
-  #checkRoom(count: number, weight: number, bytes: number, reserve: number): void {
+  #checkRoom(count: number, weight: number, bytes: number, isReserved: boolean): void {
     const { pendingBytesMax, pendingCommandsMax } = this.#options.limits;
     // An empty queue accepts a single command even above the limits. Otherwise such a command
     // could never run.
     if (count === 1 && this.#count === 0) return;
     // The error advises splitting an oversized call, which is impossible with a single command.
     const splittableBytes = count > 1 ? bytes : 0;
-    if (this.#bytes + bytes > pendingBytesMax * (1 + reserve))
+    if (this.#bytes + bytes > pendingBytesMax * (isReserved ? 1 + urgentReserve : 1))
       throw pendingLimitError('pendingBytesMax', pendingBytesMax, splittableBytes);
-    if (weight > this.freeWeight + pendingCommandsMax * reserve)
+    if (weight > this.freeWeight && !isReserved)
       throw pendingLimitError('pendingCommandsMax', pendingCommandsMax, count);
   }
 
@@ -228,9 +236,11 @@ export class PendingCommands {
   markSent(from: number, to: number): void {
     const { ring } = this;
     for (let s = from; s < to; s += 1) ring.states[ring.indexOf(s)] = stateSent;
-    this.#sentWeight += to - from;
+    let weight = to - from;
     if (this.#extraWeight > 0)
-      for (let s = from; s < to; s += 1) this.#sentWeight += ring.callOf(s).extraWeight;
+      for (let s = from; s < to; s += 1) weight += ring.callOf(s).extraWeight;
+    this.#sentWeight += weight;
+    this.lateCalls.sentCount += weight;
     if (this.#urgent.size > 0) for (let s = from; s < to; s += 1) this.#urgent.delete(s);
     this.#queuedCount -= to - from;
     if (this.#cursor === from) this.#cursor = to;
@@ -363,10 +373,11 @@ export class PendingCommands {
   }
 
   /**
-   * Fails the unsent commands that are late, and returns their weight. Call it during a check of
-   * `lateCalls`. The library's own commands cost next to nothing, and are never refused.
+   * Fails the unsent commands that `lateCalls` refuses, and returns their weight. Call it on every
+   * tick. The library's own commands cost next to nothing, and are never refused.
    */
-  refuseLate(lateCalls: LateCalls, onRefused?: (call: Call) => void): number {
+  refuseLate(nowMs: number, roundTripMs: number, onRefused?: (call: Call) => void): number {
+    if (!this.lateCalls.tryBeginCheck(nowMs, this.#queuedCount, roundTripMs)) return 0;
     let error: RslError | undefined;
     let weight = 0;
     for (let s = this.firstQueued, end = this.#tail; s < end; ) {
@@ -375,7 +386,9 @@ export class PendingCommands {
         continue;
       }
       const call = this.ring.callOf(s);
-      if (call.isUrgent || call.session === controlMarker || !lateCalls.pollLate(call)) s = call.to;
+      const isExempt = call.isUrgent || call.session === controlMarker;
+      if (isExempt || !this.lateCalls.pollRefusal(call, call.to - s + call.extraWeight))
+        s = call.to;
       else onRefused?.(call);
       for (; s < call.to; s += 1) {
         if (this.#stateOf(s) !== stateQueued) continue;
@@ -448,6 +461,8 @@ export class PendingCommands {
     if (this.#head === from) this.#head = to;
     while (this.#head < this.#tail && !this.isPending(this.#head)) this.#head += 1;
     this.#cursor = Math.max(this.#cursor, this.#head);
+    const reserved = this.#reserved;
+    while (reserved.length > 0 && (reserved[0] as number) < this.#head) reserved.shift();
     ensures(() => this.#count >= 0 && this.#bytes >= 0, 'proposals-3: each command finishes once');
     ensures(
       () => this.#bytes === 0,

@@ -78,6 +78,26 @@ test.each([0, 600])('refuses none of a burst that needs half of its timeout, %i 
   expect(outcomes).toEqual({ result: 2_000 - ms });
 });
 
+test('is back to normal soon after an overload by callers that retry', () => {
+  const { proposals, run, state } = createGroup();
+  const call = (attempts: number): void => {
+    const error = (): void => void (attempts > 1 && call(attempts - 1));
+    proposals.add([command], { result() {}, error }, state.nowMs + 2_000);
+  };
+  run(5_000, () => [4, 4, 4].forEach(call));
+  run(2_000);
+  expect(proposals.pending.count).toBe(0);
+});
+
+test('a late call does not get more patient ones refused', () => {
+  const { outcomes, propose, repeat, run } = createGroup();
+  repeat(3_000, () => propose(10_000))();
+  run(100, () => propose(500));
+  repeat(1_000, () => propose(10_000))();
+  run(4_200);
+  expect(outcomes).toEqual({ result: 4_000, RSL_OVERLOADED: 100 });
+});
+
 test('refuses none of 1,000 callers that wait through a long pause', () => {
   const { outcomes, propose, repeat, run, state } = createGroup();
   const call = (): void => propose(10_000, call);

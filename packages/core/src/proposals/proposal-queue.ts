@@ -21,7 +21,7 @@ import {
 import { asRslError } from '../errors/as-rsl-error.ts';
 import { RslError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
-import { type Ballot, sameBallot, zeroBallot } from '../paxos/ballot.ts';
+import type { Ballot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Clock } from '../ports/clock.ts';
 import { CallWindow } from './call-window.ts';
@@ -29,7 +29,6 @@ import type { CommandCosts } from './command-costs.ts';
 import { commandAt, commandSizesOf } from './command-list.ts';
 import { CommandSizeLimit } from './command-size-limit.ts';
 import { InFlight } from './in-flight.ts';
-import { LateCalls } from './late-calls.ts';
 import { PendingCommands, type PendingCommandsOptions } from './pending-commands.ts';
 import { type Call, controlMarker, type ProposalTag } from './proposal-ring.ts';
 import { SentBallots } from './sent-ballots.ts';
@@ -68,12 +67,9 @@ export class ProposalQueue {
   readonly #inFlight = new InFlight();
   /** Its unit is a millisecond of expected execution time. */
   readonly #window = new CallWindow({ sizeMin: 1, queueMsMax: 100 });
-  readonly #lateCalls = new LateCalls();
   readonly #packer: SubBatchPacker;
   readonly #sizeLimit: CommandSizeLimit;
   #sent = new SentBallots();
-  /** The ballot and the time of the last sub-batch. */
-  #ballot = zeroBallot;
   #sentAtMs = -Infinity;
   /** True if renewals have gone ahead of the queue since it was last served. */
   #isQueuesTurn = false;
@@ -148,8 +144,6 @@ export class ProposalQueue {
     const { pending } = this;
     const { sendableBytesMax } = this.#sizeLimit;
     if (pending.queuedCount === 0 || sendableBytesMax === 0) return undefined;
-    if (!sameBallot(ballot, this.#ballot)) this.#restartWindow();
-    this.#ballot = ballot;
     const { nextToSend, queuedCount } = pending;
     const nowMs = this.#options.clock?.nowMs() ?? 0;
     const queueMs = this.#window.queueMsFor(pending.ring.callOf(nextToSend).deadlineMs - nowMs);
@@ -168,7 +162,7 @@ export class ProposalQueue {
     this.#sent.forgetThrough(pending.doneThrough);
     this.#sent.add(ballot, nextToSend, nextToSend + queuedCount - pending.queuedCount);
     const ms = Math.max(this.#packer.packedMs, subBatch.length / bytesPerMs);
-    this.#inFlight.add(nextToSend, subBatch.length, ms);
+    this.#inFlight.add({ ballot, firstSequence: nextToSend, bytes: subBatch.length, ms });
     this.#sentAtMs = nowMs;
     return subBatch;
   }
@@ -251,7 +245,7 @@ export class ProposalQueue {
 
   /** Call after each live batch, with its sub-batches. */
   onExecuted(subBatches: readonly SubBatchHeader[]): void {
-    this.#lateCalls.onAnswer();
+    this.pending.lateCalls.onAnswer();
     let ms = 0;
     for (const { firstSequence, origin, runId } of subBatches)
       if (origin === this.#options.self && runId === this.runId)
@@ -266,9 +260,7 @@ export class ProposalQueue {
     const { pending } = this;
     this.renewer.onTick(nowMs);
     if (pending.queuedCount === 0) this.#window.endBurst();
-    if (!this.#lateCalls.tryBeginCheck(nowMs, pending.queuedCount, this.#window.roundTripMs))
-      return 0;
-    return pending.refuseLate(this.#lateCalls, this.#renewSessionOf);
+    return pending.refuseLate(nowMs, this.#window.roundTripMs, this.#renewSessionOf);
   }
 
   readonly #renewSessionOf = ({ session }: Call): void => {
@@ -280,6 +272,7 @@ export class ProposalQueue {
    * has executed.
    */
   abandonOlderBallots(ballot: Ballot): void {
+    if (this.#inFlight.removeOlderThan(ballot)) this.#window.endBurst();
     if (this.#sent.isEmpty) return;
     const { doneThrough } = this.pending;
     this.#sent.forgetThrough(doneThrough);

@@ -15,7 +15,7 @@ import { type SessionId, sessionIdOf, type SessionKey } from '../sessions/sessio
 import { sessionLimits } from '../sessions/session-limits.ts';
 import { CallWindow } from './call-window.ts';
 import { commandAt, commandSizesOf } from './command-list.ts';
-import { canShareDeadline, LateCalls } from './late-calls.ts';
+import { canShareDeadline, type LateCalls } from './late-calls.ts';
 import { MulticallSizer } from './multicall-sizer.ts';
 import { PendingCommands } from './pending-commands.ts';
 import { ProposalApi, type ProposalSink } from './proposal-api.ts';
@@ -49,7 +49,7 @@ export class SessionSender<C, R> implements ProposalSink {
   /** The commands that await an outcome, by their numbers in the session. */
   readonly pending: PendingCommands;
   readonly window = createClientWindow();
-  readonly lateCalls = new LateCalls();
+  readonly lateCalls: LateCalls;
   readonly #commandBytesMax: number;
   readonly #hooks: SessionSenderHooks;
   readonly #packer: SubBatchPacker;
@@ -68,6 +68,7 @@ export class SessionSender<C, R> implements ProposalSink {
     this.#hooks = hooks;
     this.#replicaLimits = limits;
     this.pending = new PendingCommands({ limits });
+    this.lateCalls = this.pending.lateCalls;
     // The origin and the run ID identify a replica, so a client has neither.
     this.#packer = new SubBatchPacker(this.pending, /* origin */ 0, /* runId */ 0);
     const source = { group, replica: undefined };
@@ -146,10 +147,9 @@ export class SessionSender<C, R> implements ProposalSink {
 
   /** Refuses the late commands, and returns how many calls they held. */
   refuseLate(nowMs: number): number {
-    const { lateCalls, pending, window } = this;
+    const { pending, window } = this;
     if (pending.queuedCount === 0) window.endBurst();
-    const isChecking = lateCalls.tryBeginCheck(nowMs, pending.queuedCount, window.roundTripMs);
-    return isChecking ? pending.refuseLate(lateCalls) : 0;
+    return pending.refuseLate(nowMs, window.roundTripMs);
   }
 
   /**

@@ -1,6 +1,6 @@
 /** Runs a machine's queries on its current state, for local callers and for remote clients. */
 import { ApplicationError, processHeap, QueryFailedError, type Replica } from '@rsl/core';
-import type { QueryPacer } from '@rsl/core/internal';
+import type { PacedQueries } from '@rsl/core/internal';
 import { handlerOfCall } from '../codec/call-format.ts';
 import {
   applicationErrorOf,
@@ -41,7 +41,7 @@ export class QueryRunner {
 
   /** Returns one function per query. Each waits until the state of `replica` is recent enough. */
   functionsFor(replica: Pick<Replica, 'barrier'>): object {
-    const { queryPacer } = replica as { readonly queryPacer?: QueryPacer };
+    const { queryPacer } = replica as { readonly queryPacer?: PacedQueries };
     const invoke = async ({ name, args }: Invocation, options: QueryCallOptions = {}) => {
       const level = consistencyOf(options);
       const { consistency: _, ...callOptions } = options;

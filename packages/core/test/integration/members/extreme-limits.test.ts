@@ -119,8 +119,8 @@ test.each(['inline', 'thread'] as const)(
       logs.map((log) => ({ log, limits: { batchBytesMax: KiB } })),
     );
     await group.proposeOnAll();
-    // Few large commands are sent at a time until one has been timed.
-    await group.propose(1, 1, 20 * KiB);
+    // Few large commands are sent at a time until as many have been answered.
+    await Promise.all(times(45, () => group.propose(1, 1, 20 * KiB)));
     lose2b(group);
     const outcomes = times(45, () => group.propose(1, 1, 20 * KiB));
     await group.wait(50);
@@ -137,7 +137,7 @@ test.each(['inline', 'thread'] as const)(
     for (const [i, log] of logs.entries()) await group.start(i + 1, { log, limits });
     expect(await group.proposeOnAll()).toEqual([1, 1, 1]);
     await group.replica(1).barrier('linearizable');
-    expect(group.machine(1).commandCount).toBe(3 + 1 + 45 + 3);
+    expect(group.machine(1).commandCount).toBe(3 + 45 + 45 + 3);
     for (const log of logs) expect(log.peakBytes).toBeLessThanOrEqual(logQueueBytesMax);
   },
 );

@@ -139,6 +139,7 @@ describe.each(['inline', 'thread'] as const)('with isolation %s', (isolation) =>
 test('a candidate with lower limits receives the undecided votes in parts', async () => {
   const group = await startGroup('inline', [large, large, small]);
   await group.proposeOnAll();
+  await burst(group, 1, 8, 60 * KiB); // Opens the leader's window.
   // Only member 2 votes, and the leader does not learn of it.
   const deliver = group.delaysOf;
   group.delaysOf = (from, to) => (from === 1 && to === 2 ? [0] : []);
@@ -150,7 +151,7 @@ test('a candidate with lower limits receives the undecided votes in parts', asyn
   group.delaysOf = deliver;
   expect(await group.propose(3)).toBe(1);
   expect(group.leaderId).toBe(3);
-  expect(group.machine(3).commandCount).toBe(3 + 8 + 1);
+  expect(group.machine(3).commandCount).toBe(3 + 8 + 8 + 1);
 });
 
 test.each([
