@@ -11,6 +11,11 @@ const pollIntervalMs = 100;
 /** Covers the status replies that bring the evidence about a new leader. */
 const evidenceDelayMs = 1_500;
 const failoverMsMax = 20_000;
+/**
+ * The default timeout of a call. While the group executes at full speed, a member that has
+ * restarted stays some seconds behind. It must become ready all the same, or a deploy would stall.
+ */
+const inOrderReadMsMax = 10_000;
 const blockingAlarms: readonly Alarm['kind'][] = ['disk-stalled', 'log-full', 'release-missing'];
 
 /**
@@ -30,8 +35,10 @@ async function findUnreadiness(replica: AdminTarget['replica']): Promise<string 
   const obstacle = findOwnObstacle(status);
   if (obstacle !== undefined) return obstacle;
   // Wait out a failover, which would otherwise make every member unready at once.
-  const timeoutMs = Math.min(failoverMsMax, evidenceDelayMs + 3 * status.timeouts.voteMs);
-  const deadlineMs = performance.now() + timeoutMs;
+  const failoverMs = Math.min(failoverMsMax, evidenceDelayMs + 3 * status.timeouts.voteMs);
+  const deadlineMs = performance.now() + failoverMs;
+  const isInOrder = findProblem(status.health, status) === undefined;
+  const timeoutMs = isInOrder ? Math.max(failoverMs, inOrderReadMsMax) : failoverMs;
   let health: GroupHealth;
   try {
     await replica.barrier('linearizable', { timeoutMs });

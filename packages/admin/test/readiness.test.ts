@@ -70,11 +70,16 @@ test('a check waits out a failover', async () => {
 });
 
 test('a slow read fails, and reveals no address, unless the timeouts have grown', async () => {
-  expect(await settle(createReplica({}, 9_000).check())).toBe(
+  expect(await settle(createReplica({}, 11_000).check())).toBe(
     'A linearizable read failed (Error).',
   );
-  const slow = createReplica({ timeouts: { voteMs: 20_000 } }, 9_000);
+  const slow = createReplica({ timeouts: { voteMs: 20_000 } }, 11_000);
   expect(await settle(slow.check())).toBeUndefined();
+});
+
+test('a read may take some seconds only if the member is otherwise ready', async () => {
+  expect(await settle(createReplica({}, 9_000).check())).toBeUndefined();
+  expect(await settle(createReplica({ health: behind }, 9_000).check())).toContain('read failed');
 });
 
 test('a flood shares one read, and asks for no new evidence', async () => {

@@ -95,6 +95,8 @@ export interface Application {
   readonly awaitsDecisions: boolean;
   /** True while no slot may execute. Absent if the engine has a thread of its own. */
   readonly isLoading?: boolean;
+  /** True while an application on another thread has no room for a further slot. */
+  readonly isFull?: boolean;
   /** Executes a decided slot. Called once per slot, in order. */
   execute(slot: Slot, value: Value): void;
   /** True if `takeOutcomes` would return records. */

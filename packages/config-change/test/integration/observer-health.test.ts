@@ -26,7 +26,7 @@ test('an observer that does not keep up degrades the verdict', async () => {
   await until('good health', () => health().kind === 'healthy');
   group.shouldDeliver = (_, to, bytes) => to !== 3 || bytes < 10_000;
   await group.replica(1).propose(new Uint8Array(10_000));
-  await until('the lag shows', () => health().members[2]?.problem === 'is behind the leader');
+  await until('the lag shows', () => health().members[2]?.problem === 'executes over 10 s behind');
   expect(health().kind).toBe('degraded');
   group.shouldDeliver = () => true;
   await until('good health again', () => health().kind === 'healthy');

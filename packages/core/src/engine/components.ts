@@ -87,10 +87,10 @@ export function createComponents(options: LocalEngineOptions) {
   const membership = createMembership(context, options.peers);
   const monitors = createMonitors(context, membership.rollbackDetector);
   const parts = { ...context, ...membership, ...monitors };
-  const { application, clock, identity, limits, timings } = parts;
+  const { application, clock, identity, timings } = parts;
   const { commands: proposals, progress: execution } = application;
   const batcher = new Batcher({ ...parts, execution, proposals });
-  const executionQueue = new ExecutionQueue({ ...parts, bytesMax: limits.logQueueBytesMax });
+  const executionQueue = new ExecutionQueue(parts);
   const election = new ElectionControl(context);
   return {
     ...parts,

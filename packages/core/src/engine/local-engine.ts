@@ -78,14 +78,6 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#components.quiescence.wake();
   }
 
-  /** Calls `run` once every slot passed to the application so far is durable in the log. */
-  whenDurable(run: () => void): void {
-    this.#components.groupCommit.whenDurable(() => {
-      if (!this.#lifecycle.isStopped) run();
-    });
-    this.#inbox.scheduleTurn();
-  }
-
   get isBlockedByFullLog(): boolean {
     return this.#components.logSpace.isBlockedByFullLog;
   }
@@ -206,7 +198,7 @@ export class LocalEngine implements Engine, TransportEvents {
   #proposeAndAnnounce(protocol: Protocol): void {
     const { backpressure, batcher, logSpace, outcomeWriter } = this.#components;
     const { view } = protocol;
-    if (!backpressure.isBacklogged && !logSpace.pausesProposals)
+    if (!backpressure.pausesProposals && !logSpace.pausesProposals)
       batcher.proposeOrForward(view, (value, isLast) => this.#propose(protocol, value, isLast));
     const { isClosing } = outcomeWriter;
     const awaitsDecisions = isClosing || this.#application.awaitsDecisions;

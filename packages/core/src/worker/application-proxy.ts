@@ -21,11 +21,11 @@ import {
   decodeNumber,
   decodeProgress,
   decodeSubBatchRecord,
+  encodeSlotRecord,
   type ProgressRecord,
 } from './ring-records.ts';
-import type { RingReader } from './ring.ts';
+import type { RingReader, RingWriter } from './ring.ts';
 import { serializeError } from './serialized-error.ts';
-import type { SlotFeed } from './slot-feed.ts';
 import { StagedSubBatches } from './staged-sub-batches.ts';
 import {
   cancelReadRecordKind,
@@ -33,6 +33,7 @@ import {
   type EngineEvent,
   progressRecordKind,
   readRecordKind,
+  slotRecordKind,
   subBatchRecordKind,
 } from './messages.ts';
 
@@ -44,8 +45,8 @@ export interface ApplicationProxyOptions {
   readonly inputRing: RingReader;
   /** A shared counter of the bytes that have left the `commands` queue, for flow control. */
   readonly releasedBytes: SharedArrayBuffer;
-  /** Returns the object that sends decided slots to the state machine. */
-  readonly slotFeed: () => SlotFeed;
+  /** The ring buffer that carries decided slots to the state machine. */
+  readonly slotRing: RingWriter;
   readonly onEvent: (event: EngineEvent) => void;
   readonly onReadsReady: (reads: readonly ReadId[]) => void;
   readonly hasSnapshots: boolean;
@@ -81,6 +82,10 @@ export class ApplicationProxy implements Application {
   readonly #inFlightReads = new Map<ReadId, ReadId[]>();
   #lastReadId: ReadId = 0;
   #outcomes: OutcomesRecord[] = [];
+  /** The last slot that was passed to `execute`, or that the application's state includes. */
+  #sentThrough: Slot = 0;
+  /** The record of that slot, until the ring has room for it. */
+  #unsentRecord: readonly Uint8Array[] | undefined;
   /** Set by the engine's worker. */
   condition: Condition = { alarms: [], isBlocked: false, refusesCalls: false };
 
@@ -117,8 +122,32 @@ export class ApplicationProxy implements Application {
     return count > 0;
   }
 
-  execute(slot: Slot, value: Value): void {
-    this.#options.slotFeed().dispatch(slot, value);
+  /** Continues after `slot`, which the application has restored or loaded from a snapshot. */
+  skipThrough(slot: Slot): void {
+    this.#sentThrough = slot;
+    this.progress.executedThrough = Math.max(this.progress.executedThrough, slot);
+  }
+
+  get isFull(): boolean {
+    return this.#unsentRecord !== undefined;
+  }
+
+  /** `live` is false while the log is replayed at startup. */
+  execute(slot: Slot, value: Value, live = true): void {
+    requires(
+      () => slot === this.#sentThrough + 1 && !this.isFull,
+      'remote-3: no slot is omitted or sent twice (P7)',
+    );
+    this.#sentThrough = slot;
+    this.#unsentRecord = encodeSlotRecord({ slot, live, value });
+    this.flushSlots();
+  }
+
+  /** Writes what did not fit in the ring earlier, as far as there is room now. */
+  flushSlots(): void {
+    const { slotRing } = this.#options;
+    if (this.#unsentRecord === undefined) slotRing.flush();
+    else if (slotRing.tryWrite(slotRecordKind, this.#unsentRecord)) this.#unsentRecord = undefined;
   }
 
   addOutcomes(records: readonly OutcomesRecord[]): void {
@@ -142,8 +171,7 @@ export class ApplicationProxy implements Application {
   }
 
   onSnapshotInstalled(slot: Slot): void {
-    this.#options.slotFeed().skipThrough(slot);
-    this.progress.executedThrough = Math.max(this.progress.executedThrough, slot);
+    this.skipThrough(slot);
     this.#options.onSnapshotInstalled(slot);
   }
 
@@ -213,8 +241,8 @@ export class ApplicationProxy implements Application {
 
   #onProgress(progress: ProgressRecord): void {
     const before = this.progress.executedThrough;
-    const { slotFeed, hasSnapshots } = this.#options;
-    const { sentThrough } = slotFeed();
+    const { hasSnapshots } = this.#options;
+    const sentThrough = this.#sentThrough;
     requires(
       () => progress.executedThrough >= before,
       'remote-1: executedThrough never decreases (P7)',

@@ -4,6 +4,7 @@
  */
 import { unreachable } from '@rsl/contracts';
 import { asRslError } from '../errors/as-rsl-error.ts';
+import { missingSlotError } from '../errors/missing-slot.ts';
 import type { LocalEngine } from '../engine/local-engine.ts';
 import { type Instrumentation, createInstrumentation } from '../metrics/instrumentation.ts';
 import {
@@ -16,7 +17,6 @@ import {
   startEngine,
 } from '../engine/open-engine.ts';
 import type { GroupId } from '../paxos/membership.ts';
-import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { OpenContext } from '../ports/factory.ts';
@@ -33,7 +33,6 @@ import { serializeError } from './serialized-error.ts';
 import { createForwardingLogger } from './forwarding-logger.ts';
 import { ApplicationProxy } from './application-proxy.ts';
 import { RingReader, RingWriter } from './ring.ts';
-import { SlotFeed } from './slot-feed.ts';
 import {
   type EngineStartupData,
   type MessageFromEngine,
@@ -65,16 +64,13 @@ export class EngineWorker {
   readonly #stopTicks: () => void;
   #opening: Promise<EngineResources> | undefined;
   #resources: EngineResources | undefined;
-  /** Sends decided slots to the state machine through a ring buffer in shared memory. */
-  #slotFeed: SlotFeed | undefined;
   #engine: LocalEngine | undefined;
   /** Resolves the pending `findSnapshotSlot` call with the main thread's answer. */
   #onSnapshotSlot: ((slot: Slot) => void) | undefined;
-  #isReplaying = false;
+  /** Resumes the replay, which waits for the state machine. */
+  #onPoll: (() => void) | undefined;
   /** True if nothing can be replayed, because the replica must first fetch a snapshot. */
   #isAwaitingSnapshot = false;
-  /** The replay ends when the state machine has executed through this slot. */
-  #replayThrough: Slot = 0;
   #isRunning = false;
   #isWatchingLog = false;
   #failure: StatusUpdate['failure'];
@@ -106,7 +102,7 @@ export class EngineWorker {
       clock,
       inputRing: new RingReader(shared.commands),
       releasedBytes: shared.releasedBytes, // Flow control for the commands buffered on this thread.
-      slotFeed: () => this.#slotFeed as SlotFeed,
+      slotRing: new RingWriter(shared.slots, () => send(wakeMessage)),
       onEvent: (event) => {
         this.#events.add(event);
         this.#engine?.wake();
@@ -128,7 +124,6 @@ export class EngineWorker {
       this.#opening = openEngineResources(factories, this.#context, data.skips);
       const resources = await this.#opening;
       this.#resources = resources;
-      this.#slotFeed = this.#createSlotFeed(resources);
       const deps = { ...this.#instrumentation, application: this.#application };
       this.#engine = createEngine(data, this.#context, resources, deps);
       this.#events.flush();
@@ -160,9 +155,9 @@ export class EngineWorker {
       case 'snapshot-slot':
         return this.#onSnapshotSlot?.(request.slot);
       case 'start':
-        this.#recordSkipsAndReplay(request.executedThrough).catch((error: unknown) =>
-          this.#fail(error),
-        );
+        this.#recordSkipsAndReplay(request.executedThrough).catch((error: unknown) => {
+          if (this.#closing === undefined) this.#fail(error);
+        });
         return;
       case 'run':
         return this.#startEngine();
@@ -212,29 +207,38 @@ export class EngineWorker {
     );
   }
 
-  /** Durably records which slots the operator chose to skip, and then starts the replay. */
+  /** Durably records which slots the operator chose to skip, and then replays the log. */
   async #recordSkipsAndReplay(executedThrough: Slot): Promise<void> {
-    const { recovered, skipPlan } = this.#resources as EngineResources;
+    const { log, recovered, skipPlan } = this.#resources as EngineResources;
+    const application = this.#application;
+    application.skipThrough(executedThrough);
     await skipPlan.record();
-    if (this.#closing !== undefined) return;
-    this.#startReplay(executedThrough, recovered.restored);
-    this.#pollMainThread();
+    const measuredLog = this.#instrumentation.metrics.measureReads(log);
+    const through = this.#isAwaitingSnapshot ? 0 : recovered.restored.decidedThrough;
+    for (let next = executedThrough + 1; next <= through && this.#closing === undefined; ) {
+      const stored = await measuredLog.read(next, through, this.#context.limits.replyValueBytesMax);
+      if (stored.length === 0) throw missingSlotError(next);
+      for (const { slot, value } of stored) {
+        while (application.isFull) await this.#nextPoll();
+        application.execute(slot, value, /* live */ false);
+      }
+      next += stored.length;
+    }
+    application.drainRing();
+    while (application.progress.executedThrough < through) await this.#nextPoll();
+    if (this.#closing === undefined) this.#options.send({ kind: 'replayed' });
   }
 
-  #startReplay(executedThrough: Slot, { decidedThrough }: RestoredState): void {
-    this.#isReplaying = true;
-    this.#application.progress.executedThrough = executedThrough;
-    this.#replayThrough = this.#isAwaitingSnapshot ? executedThrough : decidedThrough;
-    this.#slotFeed?.start(executedThrough, this.#replayThrough);
+  #nextPoll(): Promise<void> {
+    return new Promise((resolve) => (this.#onPoll = resolve));
   }
 
   #pollMainThread(): void {
     const hasInput = this.#application.drainRing();
+    this.#application.flushSlots();
     if (this.#isRunning && hasInput) this.#engine?.wake();
-    if (!this.#isReplaying || this.#application.progress.executedThrough < this.#replayThrough)
-      return;
-    this.#isReplaying = false;
-    this.#options.send({ kind: 'replayed' });
+    this.#onPoll?.();
+    this.#onPoll = undefined;
   }
 
   #startEngine(): void {
@@ -244,17 +248,6 @@ export class EngineWorker {
     const start = { runId: this.#options.data.runId, isAwaitingSnapshot: this.#isAwaitingSnapshot };
     startEngine(engine, this.#context, resources, start);
     this.#options.send({ kind: 'running', update: this.#publishStatus() });
-  }
-
-  #createSlotFeed({ log }: EngineResources): SlotFeed {
-    const { data, send } = this.#options;
-    return new SlotFeed({
-      ring: new RingWriter(data.shared.slots, () => send(wakeMessage)),
-      log: this.#instrumentation.metrics.measureReads(log),
-      readBytesMax: data.limits.replyValueBytesMax,
-      whenDurable: (run) => (this.#isRunning ? this.#engine?.whenDurable(run) : run()),
-      onFailure: (error) => this.#fail(error),
-    });
   }
 
   #call({ callId, name, args }: Extract<MessageToEngine, { kind: 'call' }>): void {
@@ -275,7 +268,6 @@ export class EngineWorker {
       this.#application.condition = { ...this.#application.condition, isBlocked: true };
     try {
       this.#pollMainThread();
-      this.#slotFeed?.sendBacklog();
       if (this.#isRunning && this.#options.clock.nowMs() - this.#lastStatusMs >= statusIntervalMs)
         this.#publishStatus();
     } catch (error) {
@@ -306,7 +298,6 @@ export class EngineWorker {
     const status = engine.status();
     const counters = {
       ...status.counters,
-      slotFeedLogReads: this.#slotFeed?.logReadCount ?? 0,
       subBatchesDropped: this.#application.commands.droppedCount,
       logLinesDropped: this.#events.logLinesDropped,
     };
@@ -339,7 +330,6 @@ export class EngineWorker {
   #onStopped(failure: RslError | undefined): void {
     this.#failure ??= failure && serializeError(failure);
     if (this.#isRunning) this.#publishStatus();
-    this.#slotFeed?.stop();
     this.#events.end();
     this.#options.send({ kind: 'stopped', error: failure && serializeError(failure) });
   }
@@ -352,7 +342,6 @@ export class EngineWorker {
 
   async #close(): Promise<void> {
     if (this.#isRunning) this.#engine?.stop();
-    this.#slotFeed?.stop();
     this.#stopTicks();
     // Wait for an open in progress, so that its resources are closed too.
     const resources = await this.#opening?.catch(() => undefined);

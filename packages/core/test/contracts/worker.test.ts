@@ -8,7 +8,6 @@ import { initialGroupSettings } from '../../src/codec/group-settings.ts';
 import { encodeProgress } from '../../src/worker/ring-records.ts';
 import { ApplicationProxy } from '../../src/worker/application-proxy.ts';
 import { RingReader, allocateRing, RingWriter } from '../../src/worker/ring.ts';
-import { SlotFeed } from '../../src/worker/slot-feed.ts';
 import { StagedSubBatches } from '../../src/worker/staged-sub-batches.ts';
 import { progressRecordKind } from '../../src/worker/messages.ts';
 import { zeroBallot } from '../../src/paxos/ballot.ts';
@@ -53,46 +52,14 @@ testViolation('staged-1: commands go only to the leader that they were staged fo
   );
 });
 
-/** Creates a feed whose faulty log returns slot n + 1 when slot n is requested. */
-function createFeed(
-  whenDurable: (callback: () => void) => void = (callback) => callback(),
-): SlotFeed {
-  return new SlotFeed({
-    ring: new RingWriter(allocateRing(4_096), noop),
-    log: {
-      read: (from) => {
-        const stored = [{ slot: from + 1, ballot: undefined, value: noOp }];
-        return { then: (read: (records: typeof stored) => void) => read(stored) } as never;
-      },
-    },
-    readBytesMax: 1_000,
-    whenDurable,
-    onFailure: noop,
-  });
-}
-
-testViolation('feed-1: slots are dispatched in order, each once (P7)', () => {
-  const feed = createFeed();
-  feed.start(0, 0);
-  feed.dispatch(2, noOp);
-});
-
-testViolation('feed-2: no slot is omitted or sent twice (P7)', () => {
-  createFeed().start(0, 3);
-});
-
-/** Reports each `executedThrough` to a `ApplicationProxy` whose feed has sent slots up to 5. */
-function reportProgress(...executedThrough: readonly number[]): void {
-  const memory = allocateRing(4_096);
-  const ring = new RingWriter(memory, noop);
-  const feed = createFeed();
-  feed.start(5, 5);
+/** Creates an `ApplicationProxy` that has sent the slots up to 5, and reads from `memory`. */
+function createProxy(memory = allocateRing(4_096)): ApplicationProxy {
   const application = new ApplicationProxy({
     clock: systemClock,
     runId: 7,
     inputRing: new RingReader(memory),
     releasedBytes: new SharedArrayBuffer(4),
-    slotFeed: () => feed,
+    slotRing: new RingWriter(allocateRing(4_096), noop),
     onEvent: noop,
     onReadsReady: noop,
     hasSnapshots: false,
@@ -101,6 +68,14 @@ function reportProgress(...executedThrough: readonly number[]): void {
     onTurnEnd: noop,
     onStopped: noop,
   });
+  application.skipThrough(5);
+  return application;
+}
+
+function reportProgress(...executedThrough: readonly number[]): void {
+  const memory = allocateRing(4_096);
+  const ring = new RingWriter(memory, noop);
+  const application = createProxy(memory);
   for (const through of executedThrough) {
     const sessions = { batchDueInMs: undefined };
     const progress = {
@@ -115,6 +90,10 @@ function reportProgress(...executedThrough: readonly number[]): void {
   }
   application.drainRing();
 }
+
+testViolation('remote-3: no slot is omitted or sent twice (P7)', () =>
+  createProxy().execute(7, noOp),
+);
 
 testViolation('remote-1: executedThrough never decreases (P7)', () => reportProgress(5, 4));
 

@@ -20,7 +20,7 @@ test.each([
   await simulation.run();
   const status = simulation.processes[0]?.replica?.status();
   // Only an engine behind the bridge has this counter.
-  expect(status?.counters['slotFeedLogReads'] !== undefined).toBe(hasThread);
+  expect(status?.counters['subBatchesDropped'] !== undefined).toBe(hasThread);
   expect(status?.log.mode).toMatch(logMode);
 });
 

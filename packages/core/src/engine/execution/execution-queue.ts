@@ -1,87 +1,89 @@
 /**
  * Passes decided slots to the state machine, for a limited time in each *turn* (pass of the
  * engine's event loop). The other slots wait, so that heartbeats and votes get through meanwhile.
+ * Any number of slots may wait, so a replica keeps voting however far its execution is behind.
  */
-import type { Application } from '../../boundary.ts';
-import { expectedMsMax } from '../../codec/sub-batch.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { Value } from '../../paxos/value.ts';
-import type { Clock } from '../../ports/clock.ts';
-import type { Inbox } from '../inbox.ts';
+import type { Component } from '../component.ts';
+import type { EngineContext } from '../engine-context.ts';
 import type { ExecutionLimit } from './execution-limit.ts';
+import { WaitingSlots } from './waiting-slots.ts';
 
-interface ExecutionQueueDeps {
-  readonly application: Pick<Application, 'execute' | 'isLoading' | 'progress'>;
-  readonly clock: Clock;
-  readonly inbox: Pick<Inbox, 'scheduleTurn'>;
-  readonly lifecycle: { readonly isActive: boolean };
+interface ExecutionQueueDeps extends EngineContext {
   readonly executionLimit: Pick<ExecutionLimit, 'tryAdmit'>;
-  readonly bytesMax: number;
 }
 
 /** A turn starts no further slot after this long. */
 const sliceMs = 10;
-/** A full queue holds more work than the time for which a dropped message waits to be resent. */
-const waitingMsMax = 1_000;
 
-export class ExecutionQueue {
+export class ExecutionQueue implements Component {
   readonly #deps: ExecutionQueueDeps;
-  readonly #waiting: { readonly slot: Slot; readonly value: Value }[] = [];
-  #bytes = 0;
-  /** The slots that this turn has started, and when it started the first. */
-  #startedCount = 0;
-  #sliceStartMs = 0;
-  /** The average time of a slot, in the last turn that ran out of time. */
-  #slotMs = 0;
+  readonly #waiting: WaitingSlots;
+  /** When this turn started its first slot. */
+  #sliceStartMs: number | undefined;
 
   constructor(deps: ExecutionQueueDeps) {
     this.#deps = deps;
+    const { counters, groupCommit, inbox, lifecycle, limits, log, metrics } = deps;
+    this.#waiting = new WaitingSlots({
+      limits,
+      log: {
+        read: (...range) => {
+          counters.increment('executionLogReads');
+          return metrics.measureReads(log).read(...range);
+        },
+      },
+      whenDurable: (run) => groupCommit.whenDurable(run),
+      onReady: () => inbox.scheduleTurn(),
+      onFailure: lifecycle.fail,
+    });
   }
 
   get isIdle(): boolean {
-    return this.#waiting.length === 0;
+    return this.#waiting.count === 0;
   }
 
-  /** While true, the replica should accept no new values. */
-  get isFull(): boolean {
-    if (this.isIdle || this.#deps.application.isLoading === true) return false;
-    // One very slow slot, as during a garbage collection, says little about those that wait.
-    const slotMs = Math.min(this.#slotMs, expectedMsMax);
-    return this.#waiting.length * slotMs > waitingMsMax || this.#bytes > this.#deps.bytesMax;
+  get waitingCount(): number {
+    return this.#waiting.count;
   }
 
   onTurnStart(): void {
-    this.#startedCount = 0;
+    this.#sliceStartMs = undefined;
+  }
+
+  onSnapshotInstalled(slot: Slot): void {
+    this.#waiting.removeThrough(slot);
   }
 
   add(slot: Slot, value: Value): void {
-    if (this.isIdle && this.#deps.executionLimit.tryAdmit(slot) && this.#tryStart())
-      return this.#deps.application.execute(slot, value);
-    this.#waiting.push({ slot, value });
-    this.#bytes += value.bytes.length;
-    this.#deps.inbox.scheduleTurn();
+    if (this.isIdle && this.#tryStart(slot)) this.#deps.application.execute(slot, value);
+    else this.#waiting.add(slot, value);
   }
 
   executeWaiting(): void {
-    const { application, executionLimit, inbox, lifecycle } = this.#deps;
-    for (let next; (next = this.#waiting[0]) !== undefined; ) {
-      if (application.isLoading === true || !lifecycle.isActive) return;
-      // A snapshot that was loaded while the slot waited may include it.
-      const isNeeded = next.slot > application.progress.executedThrough;
-      if (isNeeded && !executionLimit.tryAdmit(next.slot)) return;
-      if (isNeeded && !this.#tryStart()) return inbox.scheduleTurn();
-      this.#waiting.shift();
-      this.#bytes -= next.value.bytes.length;
-      if (isNeeded) application.execute(next.slot, next.value);
+    const { application, lifecycle } = this.#deps;
+    const waiting = this.#waiting;
+    // A snapshot that was loaded while the slots waited may include them.
+    if (!this.isIdle) waiting.removeThrough(application.progress.executedThrough);
+    while (!this.isIdle && lifecycle.isActive) {
+      const slot = waiting.firstSlot;
+      const value = waiting.peek();
+      if (value === undefined || !this.#tryStart(slot)) return;
+      waiting.removeThrough(slot);
+      application.execute(slot, value);
     }
   }
 
-  #tryStart(): boolean {
-    const nowMs = this.#deps.clock.nowMs();
-    if (this.#startedCount === 0) this.#sliceStartMs = nowMs;
+  /** Returns whether `slot` may execute now. If not, a turn follows once it may. */
+  #tryStart(slot: Slot): boolean {
+    const { application, clock, executionLimit, inbox } = this.#deps;
+    if (application.isLoading === true || application.isFull === true) return false;
+    if (!executionLimit.tryAdmit(slot)) return false;
+    const nowMs = clock.nowMs();
+    this.#sliceStartMs ??= nowMs;
     const hasTime = nowMs - this.#sliceStartMs < sliceMs;
-    if (hasTime) this.#startedCount += 1;
-    else this.#slotMs = (nowMs - this.#sliceStartMs) / this.#startedCount;
+    if (!hasTime) inbox.scheduleTurn();
     return hasTime;
   }
 }

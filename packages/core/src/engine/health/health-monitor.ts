@@ -17,7 +17,7 @@ import { explainMissingLeader } from '../leadership/election-report.ts';
 import type { ReleaseMonitor } from '../members/release-monitor.ts';
 import type { StatusPoller } from '../members/status-poller.ts';
 import type { StatusResponder } from '../members/status-responder.ts';
-import { exchangePackets, judgeHealth, type MemberFacts } from './verdict.ts';
+import { exchangePackets, executionLagMsMax, judgeHealth, type MemberFacts } from './verdict.ts';
 
 /** The shortest time after which a write, a vote or a status reply is overdue. */
 const overdueMsMin = 2_000;
@@ -48,12 +48,14 @@ interface Check {
   deadlineMs: number;
 }
 
-/** How far the leader had got at one time. */
+/** How far the group had got at one time, as far as this replica knew. */
 interface Mark {
   readonly atMs: number;
   readonly proposedThrough: number;
-  readonly dispatchedThrough: number;
+  readonly knownThrough: number;
 }
+
+const noMark: Mark = { atMs: -Infinity, proposedThrough: 0, knownThrough: 0 };
 
 const rejectAsClosed = (): Promise<never> =>
   Promise.reject(new RslError('RSL_CLOSED', 'the replica stopped before checkHealth completed'));
@@ -62,9 +64,11 @@ export class HealthMonitor implements Component {
   readonly #deps: HealthMonitorDeps;
   /** The running check, and the one for the calls that were made after it had started. */
   readonly #checks: Check[] = [];
-  /** A member is late unless it has reached the older mark. The marks are `#overdueMs` apart. */
-  #olderMark: Mark = { atMs: -Infinity, proposedThrough: 0, dispatchedThrough: 0 };
-  #newerMark = this.#olderMark;
+  /**
+   * At least two marks, oldest first and `#overdueMs` apart. A member should have voted up to the
+   * last but one, and executed up to the first, which is at least `executionLagMsMax` old.
+   */
+  readonly #marks = [noMark, noMark];
   #probedAtMs = -Infinity;
   #askedAtMs = -Infinity;
   /** True soon after a request for new evidence, which needs regular ticks. */
@@ -173,14 +177,17 @@ export class HealthMonitor implements Component {
 
   onTick(nowMs: number): void {
     this.#isRenewing &&= nowMs - this.#probedAtMs < this.#deps.timings.heartbeatMs;
-    if (nowMs - this.#newerMark.atMs >= this.#overdueMs) {
-      const { dispatchedThrough = 0, proposedThrough = 0 } =
-        this.#deps.lifecycle.protocol?.view ?? {};
-      this.#olderMark = this.#newerMark;
-      this.#newerMark = { atMs: nowMs, proposedThrough, dispatchedThrough };
-    }
+    this.#updateMarks(nowMs);
     if (this.#isDiskStalled !== this.#hasDiskAlarm) this.#toggleDiskAlarm();
     if (this.#checks[0] !== undefined) this.#advanceCheck(this.#checks[0], nowMs);
+  }
+
+  #updateMarks(nowMs: number): void {
+    const marks = this.#marks;
+    if (nowMs - (marks.at(-1) ?? noMark).atMs < this.#overdueMs) return;
+    const { knownThrough = 0, proposedThrough = 0 } = this.#deps.lifecycle.protocol?.view ?? {};
+    marks.push({ atMs: nowMs, proposedThrough, knownThrough });
+    while (nowMs - (marks[1] ?? noMark).atMs >= executionLagMsMax) marks.shift();
   }
 
   /** Call once the replica has stopped. */
@@ -219,31 +226,34 @@ export class HealthMonitor implements Component {
   }
 
   /**
-   * The voters that have not voted in this ballot, and the members that lack overdue slots. The
-   * leader is late while it fetches decided slots, because they may exist on one other replica.
+   * The voters that have not voted in this ballot, or whose votes are overdue. The leader is late
+   * while it fetches decided slots, because they may exist on one other replica.
    */
   #lateMembers(view: ReplicaView): ReplicaId[] {
     const { dispatchedThrough, followers, knownThrough = 0, membership, proposedThrough } = view;
-    const mark = this.#olderMark;
+    const mark = this.#marks.at(-2) ?? noMark;
     // The mark may be from an earlier ballot, whose last proposals were never decided.
     const votedThroughMin = Math.min(mark.proposedThrough, proposedThrough);
-    // After a forced change, no quorum of this configuration need have the earlier slots.
-    const executedThroughMin = Math.max(mark.dispatchedThrough, membership.firstSlot - 1);
     const isLate = ({ id, role }: Member): boolean => {
       if (id === this.#deps.self) return dispatchedThrough < knownThrough;
-      const shouldExecute = this.#missingReleaseOf(id) === undefined;
-      if (role !== 'voter') {
-        const reply = this.#deps.poller.contactWith(id)?.reply;
-        const isRecent = reply !== undefined && reply.requestId.sentAtMs > mark.atMs;
-        return shouldExecute && isRecent && reply.executedThrough < mark.dispatchedThrough;
-      }
       const follower = followers?.get(id);
-      if (follower === undefined) return false;
+      if (role !== 'voter' || follower === undefined) return false;
       const { acceptedThrough, executedThrough, payload } = follower;
       const hasVoted = payload !== undefined && acceptedThrough >= votedThroughMin;
-      return !hasVoted || (shouldExecute && executedThrough < executedThroughMin);
+      // After a forced change, no quorum of this configuration need have the earlier slots.
+      const mayLackEarlierSlots = executedThrough < membership.firstSlot - 1;
+      return !hasVoted || (mayLackEarlierSlots && this.#missingReleaseOf(id) === undefined);
     };
     return membership.members.filter(isLate).map(({ id }) => id);
+  }
+
+  #isExecutionBehind(id: ReplicaId): boolean {
+    const { application, poller, self } = this.#deps;
+    const { atMs, knownThrough } = this.#marks[0] ?? noMark;
+    if (id === self) return application.progress.executedThrough < knownThrough;
+    const reply = poller.contactWith(id)?.reply;
+    const isRecent = reply !== undefined && reply.requestId.sentAtMs > atMs;
+    return isRecent && reply.executedThrough < knownThrough;
   }
 
   #missingReleaseOf(id: ReplicaId): string | undefined {
@@ -331,6 +341,9 @@ export class HealthMonitor implements Component {
     const obstacle = reported === undefined ? unproven : obstacleTexts[reported];
     const missingRelease = this.#missingReleaseOf(id);
     const facts = { id, isVoter, canLead, missingRelease, withholdsVotesFrom, reaches, obstacle };
-    return Object.assign(facts, { condition: evidence });
+    return Object.assign(facts, {
+      condition: evidence,
+      isExecutionBehind: this.#isExecutionBehind(id),
+    });
   }
 }

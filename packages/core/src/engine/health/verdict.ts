@@ -3,6 +3,13 @@ import type { GroupHealth, MemberHealth } from '../../api/health.ts';
 import type { Condition } from '../../codec/status-codec.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 
+/**
+ * The default timeout of a call. A member must catch up before it leads, and callers wait out a
+ * shorter pause. Less lag cannot be demanded: while the group executes at full speed, a member that
+ * has restarted stays behind by the time that its restart took.
+ */
+export const executionLagMsMax = 10_000;
+
 /** What is known about one member. Evidence that is too old has already been left out. */
 export interface MemberFacts {
   readonly id: ReplicaId;
@@ -13,6 +20,8 @@ export interface MemberFacts {
   readonly condition?: Condition;
   /** The release without which it votes, but neither executes nor leads. */
   readonly missingRelease?: string | undefined;
+  /** True if it has yet to execute slots that were decided `executionLagMsMax` ago. */
+  readonly isExecutionBehind?: boolean;
   /** The members to which it has delivered a full-size packet. */
   readonly reaches: readonly ReplicaId[];
   readonly withholdsVotesFrom: readonly ReplicaId[];
@@ -54,10 +63,12 @@ function fullyLinked(members: readonly MemberFacts[]): readonly MemberFacts[] {
 }
 
 /** Says why a member that may be voting serves no callers, and so would be of no use as leader. */
-function impairmentOf({ condition, missingRelease }: MemberFacts): string | undefined {
+function impairmentOf(member: MemberFacts): string | undefined {
+  const { condition, isExecutionBehind, missingRelease } = member;
   if (missingRelease) return `lacks release ${missingRelease}, so it only votes`;
   if (condition?.isBlocked) return 'has a blocked main thread';
-  return condition?.refusesCalls ? 'refuses all calls' : undefined;
+  if (condition?.refusesCalls) return 'refuses all calls';
+  return isExecutionBehind ? `executes over ${executionLagMsMax / 1_000} s behind` : undefined;
 }
 
 /** How many of `voting` may fail, whichever they are. Negative if they cannot work as they are. */

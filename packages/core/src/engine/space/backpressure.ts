@@ -20,10 +20,25 @@ export class Backpressure implements Component {
     this.#deps = deps;
   }
 
-  /** True if too many values wait to be written or executed for the replica to accept new ones. */
-  get isBacklogged(): boolean {
-    const { executionQueue, groupCommit, limits } = this.#deps;
-    return groupCommit.pendingBytes > limits.logQueueBytesMax || executionQueue.isFull;
+  /** True if too many values wait to be written for the replica to accept new ones. */
+  get #isLogBehind(): boolean {
+    const { groupCommit, limits } = this.#deps;
+    return groupCommit.pendingBytes > limits.logQueueBytesMax;
+  }
+
+  /**
+   * True if this replica leads, and more than a pipeline of slots waits for its state machine. A
+   * blocked main thread is exempt, because it may never resume, and the other replicas still serve.
+   */
+  get #isLeaderExecutionBehind(): boolean {
+    const { application, executionQueue, lifecycle, limits } = this.#deps;
+    if (executionQueue.waitingCount <= limits.slotsInFlightMax) return false;
+    return lifecycle.protocol?.view.role === 'phase2' && !application.condition.isBlocked;
+  }
+
+  /** True while the replica must neither propose nor forward commands. */
+  get pausesProposals(): boolean {
+    return this.#isLogBehind || this.#isLeaderExecutionBehind;
   }
 
   /** Returns false if the log or its queue has no room for a message of size `bytes`. */
@@ -31,13 +46,13 @@ export class Backpressure implements Component {
     const { appends, logSpace } = this.#deps;
     if (appends.isOverfull) return false;
     if (!carriesValues(kind)) return true;
-    return !this.isBacklogged && logSpace.tryReserveForValues(kind, bytes);
+    return !this.#isLogBehind && logSpace.tryReserveForValues(kind, bytes);
   }
 
   /** Advances *leader time*, the clock by which sessions expire, if commands are being accepted. */
   onTick(nowMs: number): void {
     const { batcher, lifecycle, logSpace } = this.#deps;
-    const acceptsCommands = !this.isBacklogged && !logSpace.isBlockedByFullLog;
+    const acceptsCommands = !this.pausesProposals && !logSpace.isBlockedByFullLog;
     batcher.advanceLeaderTime(lifecycle.protocol, acceptsCommands, nowMs);
   }
 }
