@@ -28,8 +28,8 @@ export interface PrimaryLimits {
   /** The size of the commands pending on this replica. Default: 64 MiB, at most 2 GiB. */
   readonly pendingBytesMax: number;
   /**
-   * The size of the cache of recent values, from which followers are served without reading the
-   * log. Default: 32 MiB, at most 2 GiB.
+   * The size of the cache of recent values, from which followers and a lagging state machine are
+   * served without reading the log. Default: 32 MiB, at most 2 GiB.
    */
   readonly cacheBytesMax: number;
   /**
