@@ -78,6 +78,10 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#components.quiescence.wake();
   }
 
+  get roundTripMs(): number {
+    return this.#components.delays.commandRoundTripMs;
+  }
+
   get isBlockedByFullLog(): boolean {
     return this.#components.logSpace.isBlockedByFullLog;
   }

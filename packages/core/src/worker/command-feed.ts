@@ -124,10 +124,9 @@ export class CommandFeed {
       if (ballot === undefined) return;
       const { payloadBytesMax } = progress.settings;
       const bytesMax = Math.min(this.#bytesMax, credit.availableBytes, payloadBytesMax);
-      const { firstQueued } = commands.pending;
       const subBatches = commands.takeSubBatches(ballot, this.#commandsMax, bytesMax);
       if (subBatches.length === 0) return;
-      const timeoutMs = commands.pending.lastDeadlineMsOfSent(firstQueued) - clock.nowMs();
+      const timeoutMs = commands.takenDeadlineMs - clock.nowMs();
       for (const subBatch of subBatches) {
         credit.consume(subBatch.length);
         this.#unsentSubBatches.push(encodeSubBatchRecord({ ballot, timeoutMs, subBatch }));

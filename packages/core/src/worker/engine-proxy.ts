@@ -121,6 +121,10 @@ export class EngineProxy implements Engine {
     });
   }
 
+  get roundTripMs(): number {
+    return this.#sharedStatus.readRoundTripMs();
+  }
+
   get isBlockedByFullLog(): boolean {
     return this.#sharedStatus.readLeaderInfo().isBlockedByFullLog;
   }

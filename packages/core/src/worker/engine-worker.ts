@@ -295,6 +295,7 @@ export class EngineWorker {
       this.#metrics = engineMetricsOf(metrics.snapshot(/* counters */ {}, /* reset */ false));
       this.#histograms = engineMetricsOf(metrics.totals());
     }
+    this.#sharedStatus.writeRoundTripMs(engine.roundTripMs);
     const status = engine.status();
     const counters = {
       ...status.counters,
