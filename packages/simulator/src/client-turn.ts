@@ -110,7 +110,8 @@ export class ClientTurn {
           return result;
         },
         (error: unknown) => {
-          if (this.#isReplicaAlive && error instanceof RslError) outcomes.onError(id, error);
+          if (this.#isReplicaAlive && error instanceof RslError)
+            this.#options.checkers.runGuarded(() => outcomes.onError(id, error));
           throw error;
         },
       );
@@ -133,7 +134,8 @@ export class ClientTurn {
         return result;
       } catch (error) {
         const isRejected = error instanceof RslError && error.outcome === 'not-executed';
-        if (this.#isReplicaAlive && isRejected) outcomes.countCommandWithoutId('not-executed');
+        if (this.#isReplicaAlive && isRejected)
+          this.#options.checkers.runGuarded(() => outcomes.countCommandWithoutId('not-executed'));
         throw error;
       }
     });
@@ -211,9 +213,9 @@ export class ClientTurn {
           this.#options.checkers.runGuarded(() => this.#onSessionResult(id, pending, bytes));
           resolve();
         };
-        const error = (_: number, { code }: RslError): void => {
+        const error = (_: number, failure: RslError): void => {
           if (this.#isReplicaAlive)
-            this.#options.checkers.runGuarded(() => this.#onSessionError(id, pending, code));
+            this.#options.checkers.runGuarded(() => this.#onSessionError(id, pending, failure));
           resolve();
         };
         replica.relay.propose(sessionHeader, [pending.bytes], { result, error }, { timeoutMs });
@@ -228,8 +230,12 @@ export class ClientTurn {
     checkers.reads.onAcknowledged(checkers.outcomes.onResult(pending.commandId).slot);
   }
 
-  /** Leaves a failed command to be resent, unless it was refused or its session has expired. */
-  #onSessionError(id: SessionId, pending: UnansweredCommand, code: string): void {
+  /**
+   * Leaves a failed command to be resent, unless it was refused, none of its attempts can execute,
+   * or its session has expired.
+   */
+  #onSessionError(id: SessionId, pending: UnansweredCommand, error: RslError): void {
+    const { code, outcome } = error;
     const { commandId, sequence } = pending;
     const { session, checkers, process } = this.#options;
     if (session.id !== id) return;
@@ -243,7 +249,11 @@ export class ClientTurn {
       pending.wasGone = true;
       checkers.reads.onAcknowledged(checkers.outcomes.onResult(commandId).slot);
     }
-    if (isGone || refusalCodes.includes(code)) session.remove(sequence);
+    // The outcome `not-executed` applies only to one attempt.
+    if (outcome === 'not-executed') pending.notExecutedAttempts += 1;
+    const isNotExecuted = pending.notExecutedAttempts === pending.attempts;
+    if (isNotExecuted) checkers.outcomes.onError(commandId, error);
+    if (isGone || isNotExecuted || refusalCodes.includes(code)) session.remove(sequence);
     if (code !== 'RSL_SESSION_EXPIRED') return;
     for (const remaining of session.unanswered)
       checkers.outcomes.onError(remaining.commandId, { outcome: 'unknown' });

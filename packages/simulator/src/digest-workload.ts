@@ -71,6 +71,9 @@ async function proposeThrowing(turn: ClientTurn): Promise<void> {
   if (!(error instanceof RslError)) throw error;
 }
 
+/** The shorter ones expire within an overload. */
+const timeoutsMs = [400, 1_500, 4_000, 4_000] as const;
+
 const makeOrdinaryCall: Workload = async (turn) => {
   const { random } = turn;
   const roll = random.nextInt(100);
@@ -83,7 +86,8 @@ const makeOrdinaryCall: Workload = async (turn) => {
   else if (roll < 64)
     await turn.propose(randomCommand(turn), { timeoutMs: 1 + random.nextInt(300) });
   else if (roll < 67) await proposeAndAbort(turn);
-  else if (roll < 99) await turn.proposeMany(randomCommands(turn, 1 + random.nextInt(4)));
+  else if (roll < 99)
+    await turn.proposeMany(randomCommands(turn, 1 + random.nextInt(4)), random.pick(timeoutsMs));
   else await turn.proposeMany(randomCommands(turn, 20 + random.nextInt(60)));
 };
 

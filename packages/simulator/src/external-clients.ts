@@ -13,7 +13,7 @@ import { callDeadlineMs } from './client-turn.ts';
 import { type FaultContext, faultIntervalMs } from './faults/fault-context.ts';
 import { groupName } from './nodes/data-directory.ts';
 import type { SimProcess } from './nodes/process.ts';
-import { shouldClientAct } from './random-config.ts';
+import { randomActionCount } from './random-config.ts';
 import { remoteCallOf, withCommandId } from './recording-state-machine.ts';
 import { Host, type HostProcess } from './system/host.ts';
 import type { SimNetwork } from './system/network.ts';
@@ -43,6 +43,8 @@ export interface ExternalClientsOptions {
   readonly isSoak: boolean;
   readonly hasWatches: boolean;
   readonly hasMulticalls: boolean;
+  /** Returns how many calls a client makes in place of one. Above 1 during an overload. */
+  readonly loadFactor: () => number;
   readonly nextCommandId: () => number;
   readonly onFailure: (error: unknown) => void;
 }
@@ -73,6 +75,10 @@ export class ExternalClients {
 
   constructor(options: ExternalClientsOptions) {
     this.#options = options;
+  }
+
+  get loadFactor(): number {
+    return this.#options.loadFactor();
   }
 
   start(index: number): void {
@@ -136,7 +142,7 @@ export class ExternalClients {
         this.#close(index, client, process).then(loop).catch(onFailure);
         return;
       }
-      if (shouldClientAct(this, random))
+      for (let count = randomActionCount(this, random); count > 0; count -= 1)
         this.#makeRandomCall(index, client, random).catch(onFailure);
       process.schedule(5 + random.nextInt(pauseMsMax), loop);
     };
@@ -194,7 +200,7 @@ export class ExternalClients {
   async #makeRandomCall(index: number, client: Client, random: SeededRandom): Promise<void> {
     const { network, workload } = this.#options;
     const checkers = this.#options.checkers();
-    const timeoutMs = random.pick([300, 4_000, 4_000, 4_000]);
+    const timeoutMs = random.pick([300, 1_000, 4_000, 4_000]);
     const isQuery = workload === undefined && random.chance(queryPercent);
     const description = `an external client's ${isQuery ? 'query' : 'command'}`;
     const deadlineMs = network.world.nowMs + callDeadlineMs(timeoutMs);

@@ -2,7 +2,7 @@
 import type { SeededRandom } from '@rsl/testing';
 import { ReplicaDownError, ClientTurn, type Workload } from './client-turn.ts';
 import type { SimProcess } from './nodes/process.ts';
-import { shouldClientAct } from './random-config.ts';
+import { randomActionCount } from './random-config.ts';
 import { SimSession } from './session.ts';
 import type { SimWorld } from './system/world.ts';
 import type { CheckerSet } from './checkers/checker-set.ts';
@@ -12,6 +12,8 @@ export interface LocalClientsOptions {
   readonly processes: readonly SimProcess[];
   readonly checkers: CheckerSet;
   readonly workload: Workload;
+  /** Returns how many turns a client takes in place of one. Above 1 during an overload. */
+  readonly loadFactor: () => number;
   readonly nextCommandId: () => number;
   readonly onFailure: (error: unknown) => void;
 }
@@ -26,6 +28,10 @@ export class LocalClients {
 
   constructor(options: LocalClientsOptions) {
     this.#options = options;
+  }
+
+  get loadFactor(): number {
+    return this.#options.loadFactor();
   }
 
   /** The number of session commands that succeeded after more than one attempt. */
@@ -43,9 +49,9 @@ export class LocalClients {
     const scheduleNext = (): void => world.schedule(5 + random.nextInt(pauseMsMax), loop);
     const loop = (): void => {
       const process = random.pick(processes);
-      if (process.replica === undefined || !shouldClientAct(this, random)) return scheduleNext();
-      const done = this.#takeTurn(client, random, process, session);
-      if (isClosedLoop) void done.then(scheduleNext);
+      const length = process.replica === undefined ? 0 : randomActionCount(this, random);
+      const turns = Array.from({ length }, () => this.#takeTurn(client, random, process, session));
+      if (isClosedLoop && length > 0) void Promise.all(turns).then(scheduleNext);
       else scheduleNext();
     };
     scheduleNext();

@@ -119,12 +119,22 @@ export function randomStorageOptions(
   return { log: smallLog, snapshots };
 }
 
-/** Decides whether a client acts now: with probability 1 / `loadDivisor`, and never if paused. */
-export function shouldClientAct(
-  { isPaused, loadDivisor }: { readonly isPaused: boolean; readonly loadDivisor: number },
+/** How much load some clients currently offer. */
+export interface ClientLoad {
+  readonly isPaused: boolean;
+  readonly loadDivisor: number;
+  readonly loadFactor: number;
+}
+
+/**
+ * Returns how many times a client acts now: `loadFactor` times with probability 1 / `loadDivisor`,
+ * and never if paused.
+ */
+export function randomActionCount(
+  { isPaused, loadDivisor, loadFactor }: ClientLoad,
   random: SeededRandom,
-): boolean {
-  return !isPaused && (loadDivisor === 1 || random.nextInt(loadDivisor) === 0);
+): number {
+  return !isPaused && (loadDivisor === 1 || random.nextInt(loadDivisor) === 0) ? loadFactor : 0;
 }
 
 /** The lease setting of a simulated group, and the clock rates that are safe with it. */

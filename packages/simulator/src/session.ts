@@ -7,6 +7,8 @@ export interface UnansweredCommand {
   readonly commandId: number;
   readonly bytes: Uint8Array;
   attempts: number;
+  /** How many of the attempts have failed with the outcome `not-executed`. */
+  notExecutedAttempts: number;
   /** An attempt has failed with RSL_RESULT_GONE. Another may still return the result. */
   wasGone?: true;
 }
@@ -40,7 +42,13 @@ export class SimSession {
 
   enqueue(commandId: number, bytes: Uint8Array): void {
     const sequence = this.#nextSequence++;
-    this.#unanswered.set(sequence, { sequence, commandId, bytes, attempts: 0 });
+    this.#unanswered.set(sequence, {
+      sequence,
+      commandId,
+      bytes,
+      attempts: 0,
+      notExecutedAttempts: 0,
+    });
   }
 
   /**

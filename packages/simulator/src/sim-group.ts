@@ -80,7 +80,8 @@ export class SimGroup {
       recordTrace: (line) => trace.record(line),
     });
     const workload = options.workload ?? this.#createWorkload();
-    const shared = { world, processes, checkers, onFailure: timeline.fail };
+    const loadFactor = (): number => this.faults.load.loadFactor;
+    const shared = { world, processes, checkers, loadFactor, onFailure: timeline.fail };
     const clients = (this.clients = new LocalClients({ ...shared, workload, nextCommandId }));
     const isMember = (process: SimProcess): boolean => this.operator.context.isMember(process);
     this.faults = new FaultSet({ context, plan, timeline, checkers, clients, isMember });
@@ -189,6 +190,7 @@ export class SimGroup {
         if (injectedDeviationOf(stateMachine)) this.faults.divergence.observe(self());
         checkIsUnchanged(`execute slot ${executed.slot}`);
         checkers.onExecuted(id, executed, commands);
+        this.faults.load.onExecuted(self(), commands.length);
       },
       persisted: (record) => {
         checkers.onPersisted(self(), record);

@@ -78,6 +78,7 @@ export class Simulation {
       allProcesses: () => this.#group.allProcesses,
       checkers: () => this.#group.checkers,
       faultContext: () => this.#group.faults.context,
+      loadFactor: () => this.#group.faults.load.loadFactor,
       quiesceAfterMs: plan.timings.quiesceAfterMs,
       isSoak: plan.isSoak,
       hasWatches: plan.hasWatches,

@@ -9,7 +9,7 @@ import type { SeededRandom } from '@rsl/testing';
 import { check } from '../checkers/check.ts';
 import type { CheckerSet } from '../checkers/checker-set.ts';
 import { callDeadlineMs } from '../client-turn.ts';
-import { shouldClientAct } from '../random-config.ts';
+import { type ClientLoad, randomActionCount } from '../random-config.ts';
 import type { HostProcess } from '../system/host.ts';
 import { type BurstCallName, resultOfAdd } from './publication.ts';
 
@@ -23,7 +23,7 @@ export interface BurstSenderOptions {
   /** Returns undefined while there is no client to call. */
   readonly commands: () => BurstCommands | undefined;
   readonly checkers: () => CheckerSet;
-  readonly load: Parameters<typeof shouldClientAct>[0];
+  readonly load: ClientLoad;
   readonly nextCommandId: () => number;
   readonly random: SeededRandom;
 }
@@ -52,7 +52,9 @@ export class BurstSender {
     const { commands, load, process, random } = this.#options;
     process.schedule(random.nextInt(pauseMsMax), () => {
       const current = commands();
-      if (current !== undefined && shouldClientAct(load, random)) this.#sendBurst(current);
+      if (current !== undefined)
+        for (let count = randomActionCount(load, random); count > 0; count -= 1)
+          this.#sendBurst(current);
       this.start();
     });
   }

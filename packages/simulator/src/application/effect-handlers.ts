@@ -1,5 +1,5 @@
 /** Runs a node's side effects with the library's runner, and functions that misbehave at random. */
-import { type Replica, silentLogger } from '@rsl/core';
+import { type Replica, RslError, silentLogger } from '@rsl/core';
 import type { EffectContext, EffectReplica, EffectRunner, SetAside } from '@rsl/machine';
 import { MachineCodec, type Report, updateKinds } from '@rsl/machine/internal';
 import type { SeededRandom } from '@rsl/testing';
@@ -76,22 +76,35 @@ export class EffectHandlers {
     const { checkers, machine, nextCommandId, replica } = this.#options;
     const prefix = (command: Uint8Array): Buffer =>
       withCommandId(nextCommandId(), toTopicCommand(command));
+    const checkOutcome = (prefixed: Buffer, error: unknown): void => {
+      if (!this.#options.process.isKilled && error instanceof RslError)
+        checkers.runGuarded(() => checkers.outcomes.onError(prefixed.readUInt32LE(), error));
+    };
     const commandBytesMax = replica.limits.commandBytesMax - prefix(new Uint8Array(0)).length;
     return {
       ended: replica.ended,
       limits: { ...replica.limits, commandBytesMax },
       status: () => replica.status(),
       on: (event, listener) => replica.on(event, listener),
-      propose: (call) => replica.propose(prefix(machine.instance.codec.encodeCommand(call))),
+      propose: (call) => {
+        const prefixed = prefix(machine.instance.codec.encodeCommand(call));
+        const result = replica.propose(prefixed);
+        result.catch((error: unknown) => checkOutcome(prefixed, error));
+        return result;
+      },
       proposeMany: (commands, outcomes) => {
         const [report = new Uint8Array(0)] = commands;
         const onExecuted = this.#onReport(codec.decodeAny(report, 0, report.length) as Report);
-        const error: typeof outcomes.error = (...args) => outcomes.error(...args);
+        const prefixed = commands.map(prefix);
+        const error = (i: number, failure: RslError): void => {
+          checkOutcome(prefixed[i] as Buffer, failure);
+          outcomes.error(i, failure);
+        };
         const result = (i: number, bytes: Uint8Array): void => {
           onExecuted();
           outcomes.result(i, bytes);
         };
-        replica.proposeMany(commands.map(prefix), { error, result });
+        replica.proposeMany(prefixed, { error, result });
       },
       barrier: async (level, options) => {
         const { time } = checkers.effects;

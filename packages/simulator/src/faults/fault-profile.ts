@@ -77,6 +77,8 @@ export const faultKinds = {
   carelessDeploy: 'one member, or all, restart with code that gives other results for old slots',
   killerEffect: 'a side effect kills the process of each leader that runs it',
   needlessRepair: 'an executed slot is skipped, or an intact member renewed, without an override',
+  overload: 'for a while, callers offer several times as many commands as the group can execute',
+  slowFollower: 'for a while, one follower takes up to 0.3 s to execute each command',
 } as const;
 
 /** The name of a kind of fault. */
@@ -106,6 +108,7 @@ const builtInMachineKinds: readonly FaultKind[] = [
   'killerEffect',
   'divergence',
   'exclusiveCommand',
+  'overload',
   'longRoundTrips',
   'slowWrites',
   'hungDisk',

@@ -15,6 +15,7 @@ import { ElectionFaults } from './election-faults.ts';
 import type { FaultContext } from './fault-context.ts';
 import { ForgeryFaults } from './forgery-faults.ts';
 import { LeaderChurnFaults } from './leader-churn-faults.ts';
+import { LoadFaults } from './load-faults.ts';
 import { NetworkFaults } from './network-faults.ts';
 import { ProcessFaults } from './process-faults.ts';
 import { TransferFaults } from './transfer-faults.ts';
@@ -33,6 +34,7 @@ export class FaultSet {
   readonly network: NetworkFaults;
   readonly bandwidth: BandwidthFaults;
   readonly process: ProcessFaults;
+  readonly load: LoadFaults;
   readonly disk: DiskFaults;
   readonly dataLoss: DataLossFaults;
   readonly leaderChurn: LeaderChurnFaults;
@@ -53,6 +55,7 @@ export class FaultSet {
     this.network = new NetworkFaults(context);
     this.bandwidth = new BandwidthFaults(context, resources.finiteBandwidth, commandBytesMax);
     this.process = new ProcessFaults(context);
+    this.load = new LoadFaults(context, random.fork('load'));
     this.disk = new DiskFaults(context);
     this.dataLoss = new DataLossFaults(context);
     this.leaderChurn = new LeaderChurnFaults(context, this.network);
@@ -80,6 +83,7 @@ export class FaultSet {
     this.network.tick();
     this.bandwidth.tick();
     this.process.tick();
+    this.load.tick();
     this.transfer.tick();
     this.clock.tick();
     this.election.tick();
@@ -99,6 +103,7 @@ export class FaultSet {
     this.network.heal();
     this.bandwidth.heal();
     this.process.heal();
+    this.load.heal();
     this.disk.heal();
     this.clock.heal();
     this.election.heal();
