@@ -255,6 +255,11 @@ export class RecordingStateMachine implements StateMachine {
     return this.#machine.query(query);
   }
 
+  isUrgent(bytes: Uint8Array): boolean {
+    const command = bytes.subarray(commandOffsetOf(bytes, 0, bytes.length));
+    return this.#machine.isUrgent?.(command) ?? false;
+  }
+
   wakeAtMs(): number | undefined {
     return this.#machine.wakeAtMs?.();
   }

@@ -23,6 +23,7 @@ import {
   resultKinds,
 } from '@rsl/machine/internal';
 import { DigestMachine } from '@rsl/testing';
+import { topicMarker } from './application/publication.ts';
 import type { StoreFile } from './application/store-file.ts';
 import type { StoreContents } from './application/topic-definition.ts';
 import {
@@ -151,6 +152,11 @@ export class SimMachine implements StateMachine {
     const instruction = readInstruction(bytes, start, end);
     if (instruction?.kind !== 'version') return 1;
     return instruction.version <= this.version ? instruction.version : undefined;
+  }
+
+  isUrgent(command: Uint8Array): boolean {
+    if (!topicMarker.equals(command.subarray(0, topicMarker.length))) return false;
+    return this.topics.instance.isUrgent?.(command.subarray(topicMarker.length)) ?? false;
   }
 
   execute(batch: Batch, results: BatchResults): void {

@@ -33,15 +33,18 @@ export function exceededLogBound(
   return `${waitingBytes + bytes} bytes are not durable, but the log's bound is ${waitingBytesMax}`;
 }
 
+/** Urgent commands, such as the renewals of sessions, may exceed the limits by a quarter. */
+const urgentFactor = 1.25;
+
 export function checkBounds(usage: ResourceUsage): void {
   const { status, limits, waitingBytes, longestQueueBytes } = usage;
   const bounds: readonly (readonly [string, number, number])[] = [
-    ['pendingCommandsMax', status.pendingCommands, limits.pendingCommandsMax],
+    ['pendingCommandsMax', status.pendingCommands, urgentFactor * limits.pendingCommandsMax],
     [
       'pendingBytesMax',
       // A single command is allowed to exceed this limit.
       status.pendingCommands > 1 ? status.pendingBytes : 0,
-      limits.pendingBytesMax,
+      urgentFactor * limits.pendingBytesMax,
     ],
     // The limit applies to each of a peer's two send queues.
     ['2 * sendQueueBytesMax', longestQueueBytes, 2 * limits.sendQueueBytesMax],
