@@ -1,171 +1,24 @@
 /** Tests GatewayConnection against a fake replica and a scripted client. */
-import { checkSubBatch, encodeSubBatch, iterateCommands } from '@rsl/core/src/codec/sub-batch.ts';
+import {
+  bytes,
+  commands,
+  createFixture,
+  createShared,
+  hint,
+  queryRequest,
+  text,
+} from '@rsl/fixtures/client/gateway-connection.ts';
+import { checkSubBatch, encodeSubBatch } from '@rsl/core/src/codec/sub-batch.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import {
-  type CallOptions,
-  OverloadedError,
-  type PackedCommands,
-  type ReadLevel,
-  type Replica,
-  type ResultListener,
-  RslError,
-  type SessionCommandRange,
-  silentLogger,
-} from '@rsl/core';
+import { OverloadedError, RslError } from '@rsl/core';
 import { SimulatedClock } from '@rsl/testing';
-import {
-  encodeClientMessage,
-  type ClientCommands,
-  type ClientMessage,
-  type ClientRequest,
-  parsePong,
-  readClientMessage,
-} from '../../protocol/client-messages.ts';
+import { type ClientMessage } from '../../protocol/client-messages.ts';
 import { encodeQueries, readResponse } from '../../protocol/query-batch.ts';
 import { AccessControl } from '../access/access-control.ts';
-import { createUsers, type Users } from '../access/users.ts';
+import { createUsers } from '../access/users.ts';
 import { MemoryBudget } from '../budgets/memory-budget.ts';
 import { WorkShare } from '../budgets/work-share.ts';
 import { connectionBytes } from './connection-load.ts';
-import { GatewayConnection } from './gateway-connection.ts';
-
-const hint = { kind: 'leader', address: 'there', condition: 'is up' } as const;
-
-const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-const text = (result: Uint8Array): string => new TextDecoder().decode(result);
-
-const textsOf = ({ bytes: items, offsets }: PackedCommands): string[] =>
-  [...offsets.subarray(1)].map((end, i) => text(items.subarray(offsets[i], end)));
-
-interface Proposed {
-  readonly range: SessionCommandRange;
-  readonly commands: readonly string[];
-  readonly results: ResultListener;
-}
-
-/** What the connections of a listener share. Time passes only when a test advances `time`. */
-function createShared(budget = new MemoryBudget(2 ** 28)) {
-  const deferred: (() => void)[] = [];
-  const time = { nowMs: 0 };
-  const defer = (run: () => void): void => void deferred.push(run);
-  const share = new WorkShare({
-    nowMs: () => time.nowMs,
-    defer,
-    // A pause ends after one pass of the event loop.
-    everyMs: (_, endPause) => (defer(endPause), () => {}),
-  });
-  return { budget, share, deferred, time };
-}
-
-function createFixture(commandsMax = 100, users?: Users, shared = createShared()) {
-  const proposed: Proposed[] = [];
-  const calls: string[] = [];
-  const sent: ClientMessage[] = [];
-  const flow: string[] = [];
-  const { budget, deferred, share, time } = shared;
-  const state = {
-    /** The time that a query takes, and that it takes to validate a command. */
-    callMs: 0,
-    isWritable: true,
-    frameBytesMax: Infinity,
-    proposeError: undefined as Error | undefined,
-    closeCount: 0,
-    queryCount: 0,
-    sinceLastResultMs: Infinity,
-  };
-  const replica = {
-    limits: {
-      commandBytesMax: 99,
-      pendingBytesMax: 98,
-      pendingCommandsMax: 97,
-    },
-    id: 3,
-    status: () => ({ group: 'tested', self: 3 }),
-    // Later than the barrier's slot: more slots execute before the query runs.
-    executedThrough: 14,
-    barrier: async (level: ReadLevel, { signal }: CallOptions) => {
-      calls.push(`barrier ${typeof level === 'string' ? level : level.atLeast}`);
-      signal?.addEventListener('abort', () => calls.push('aborted'));
-      return 12;
-    },
-    relay: {
-      load: {
-        roundTripMs: () => 0,
-        sinceLastResultMs: () => state.sinceLastResultMs,
-        onLateCalls: (count: number) => void calls.push(`late ${count}`),
-      },
-      countCalls: (items: Uint8Array, start: number, end: number) =>
-        text(items.subarray(start, end)) === '256 calls' ? 256 : undefined,
-      open: async (ttlMs: number) => {
-        calls.push(`open ${ttlMs}`);
-        return '5.2';
-      },
-      keepAlive: async (session: string, acknowledged: number) => {
-        calls.push(`use ${session} ${acknowledged}`);
-      },
-      close: async () => {
-        throw new RslError('RSL_SESSION_EXPIRED', 'ended');
-      },
-      propose: (range: SessionCommandRange, commands: PackedCommands, results: ResultListener) => {
-        if (state.proposeError !== undefined) throw state.proposeError;
-        time.nowMs += state.callMs * (commands.offsets.length - 1);
-        proposed.push({ range, commands: textsOf(commands), results });
-      },
-    },
-  };
-  const gateway = new GatewayConnection({
-    replica: replica as unknown as Replica,
-    group: 'tested',
-    connection: {
-      remote: 'a client',
-      queuedBytes: 0,
-      send: (parts) => {
-        const frame = Uint8Array.from(Buffer.concat(parts));
-        if (frame.length > state.frameBytesMax) throw new RangeError(`${frame.length} bytes`);
-        if (!state.isWritable) return false;
-        sent.push(readClientMessage(frame));
-        return true;
-      },
-      pause: () => void flow.push('pause'),
-      resume: () => void flow.push('resume'),
-      close: () => void flow.push('close'),
-    },
-    query: (query) => {
-      state.queryCount += 1;
-      time.nowMs += state.callMs;
-      if (query.length === 0) throw new Error('empty query');
-      return bytes(`about ${text(query)}`);
-    },
-    leaderHint: () => hint,
-    commandsMax,
-    budget,
-    share,
-    access: new AccessControl(users, silentLogger, { nowMs: () => 0 }),
-    onClosed: () => void (state.closeCount += 1),
-  });
-  const receive = (message: ClientMessage): void =>
-    gateway.frame(Uint8Array.from(Buffer.concat(encodeClientMessage(message))));
-  const handshake = (): void => receive({ kind: 'hello', version: 1, group: 'tested' });
-  const turn = async (): Promise<void> => {
-    for (let i = 0; i < 10; i += 1) await Promise.resolve();
-    for (const run of deferred.splice(0)) run();
-  };
-  return { calls, flow, gateway, handshake, sent, proposed, receive, replica, state, turn };
-}
-
-const commands = (firstSequence: number, ...items: string[]): ClientCommands => {
-  const session = { slot: 5, offset: 2, firstSequence, acknowledged: firstSequence - 1 };
-  const header = { origin: 0, runId: 0, firstSequence, session };
-  return { kind: 'commands', timeoutMs: 5_000, subBatch: encodeSubBatch(header, items.map(bytes)) };
-};
-
-const queryRequest = (number: number, ...queries: string[]): ClientRequest => ({
-  kind: 'request',
-  number,
-  timeoutMs: 5_000,
-  body: { what: 'queries', consistency: 'local' },
-  bytes: encodeQueries(queries.map(bytes)),
-});
 
 /** Formats each results frame as `firstSequence: results`. */
 const results = (sent: readonly ClientMessage[]): string[] =>
@@ -692,48 +545,4 @@ test('logs an invalid frame that had to wait for its turn', async () => {
   receive(commands(1, 'before the hello'));
   for (let i = 0; i < 3; i += 1) await turn();
   expect([logRefusal.mock.calls[0]?.[0], state.closeCount]).toEqual(['frame-failed', 1]);
-});
-
-test('refuses the commands and queries that have waited too long for their turn', async () => {
-  const shared = createShared();
-  const { calls, handshake, proposed, receive, sent, state } = createFixture(
-    100,
-    undefined,
-    shared,
-  );
-  const runDeferred = async (): Promise<void> => {
-    do {
-      for (const run of shared.deferred.splice(0)) run();
-      await settle();
-    } while (shared.deferred.length > 0);
-  };
-  handshake();
-  state.callMs = 30; // More than half of the timeout.
-  receive({ ...commands(1, 'a'), timeoutMs: 50 });
-  receive({ ...commands(2, 'b'), timeoutMs: 50 });
-  receive({ ...commands(3, 'c'), timeoutMs: 50 });
-  await runDeferred();
-  expect(proposed.flatMap((part) => part.commands)).toEqual(['a', 'b']);
-  receive({ ...queryRequest(1, 'x'), timeoutMs: 50 });
-  receive({ ...queryRequest(2, 'x'), timeoutMs: 50 });
-  receive({ ...queryRequest(3, 'y', 'z'), timeoutMs: 50 });
-  await runDeferred();
-  expect(state.queryCount).toBe(2);
-  const limits = sent.flatMap((message) => ('error' in message ? message.error.fields?.limit : []));
-  expect(limits).toEqual(['timeoutMs', 'timeoutMs']);
-  expect(calls.filter((call) => call.startsWith('late'))).toEqual(['late 1', 'late 2']);
-});
-
-test('a pong says whether the replica is answering, and a ping reports refusals', () => {
-  const { calls, handshake, receive, sent, state } = createFixture();
-  handshake();
-  const ping = (refusedCount: number): boolean => {
-    const body = { what: 'ping', refusedCount } as const;
-    receive({ kind: 'request', number: 1, timeoutMs: 50, body, bytes: bytes('') });
-    return parsePong((sent.at(-1) as { readonly bytes: Uint8Array }).bytes).isAnswering;
-  };
-  expect(ping(0)).toBe(false);
-  state.sinceLastResultMs = 100;
-  expect(ping(7)).toBe(true);
-  expect(calls).toEqual(['late 7']);
 });

@@ -26,7 +26,8 @@ function setUp(peers: (Peer | undefined)[], ownWriteMs = 0) {
     if (peer === undefined) return undefined;
     const { lateMembers, roundTripMs = 0, unansweredSinceMs, writeMs = 0 } = peer;
     const reply = { evidence: { writeMs, lateMembers } } as Contact['reply'];
-    return { roundTripMs, intervalMs: 500, unansweredSinceMs, reply };
+    const shortestRoundTripMs = roundTripMs;
+    return { roundTripMs, shortestRoundTripMs, intervalMs: 500, unansweredSinceMs, reply };
   };
   const application = { heapBytes: 0 };
   const view = { role: 'follower' };
@@ -127,4 +128,13 @@ test.each<[Peer[], string]>([
   [[{ ...far, ...slow }], 'member 2 takes 450 ms, and a durable write on member 2 takes 500 ms;'],
 ])('the alarm names the cause: %j', (peers, cause) => {
   expect(setUp(peers).run(5_000)[0]?.message).toContain(cause);
+});
+
+test("a command's round trip is the way to the leader, plus the vote of a quorum", () => {
+  const { monitor, run } = setUp([
+    { ...far, lateMembers: [] },
+    { roundTripMs: 20, writeMs: 5 },
+  ]);
+  run(100);
+  expect(monitor.commandRoundTripMs).toBe(450 + 25);
 });

@@ -106,10 +106,20 @@ export class DelayMonitor {
       voteMs: Math.round(Math.min(voteMsMax, slowest === undefined ? 0 : voteMsOf(slowest))),
       pauseMs: this.#predictPauseMs(voters, nowMs),
     };
-    // The leader's delay to its quorum is not known here, so this replica's own stands in for it.
-    const forwardMs = voters.find(({ isLeading }) => isLeading)?.roundTripMs ?? 0;
-    this.commandRoundTripMs = links.delays.voteMs + Math.round(Math.min(roundTripMsMax, forwardMs));
+    this.commandRoundTripMs = this.#measureCommandRoundTripMs(responsive);
     this.#updateAlarm(farthest, slowest, nowMs);
+  }
+
+  /** The leader's delay to its quorum is not known here, so this replica's own stands in for it. */
+  #measureCommandRoundTripMs(voters: VoterDelays[]): number {
+    const { poller, tracker } = this.#deps;
+    const linkMsOf = ({ id }: VoterDelays): number =>
+      poller.contactWith(id)?.shortestRoundTripMs ?? 0;
+    const msOf = (voter: VoterDelays): number => linkMsOf(voter) + voter.writeMs;
+    const slowest = voterAt(tracker.quorum.size, voters, msOf);
+    const leader = voters.find(({ isLeading }) => isLeading);
+    const ms = (slowest ? msOf(slowest) : 0) + (leader ? linkMsOf(leader) : 0);
+    return Math.round(Math.min(voteMsMax, ms));
   }
 
   /**

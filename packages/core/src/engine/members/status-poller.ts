@@ -40,6 +40,7 @@ interface Poll {
 export interface Contact extends Pick<Poll, 'intervalMs' | 'unansweredSinceMs'> {
   readonly reply: StatusReply;
   readonly roundTripMs: number;
+  readonly shortestRoundTripMs: number;
 }
 
 export class StatusPoller implements Component {
@@ -74,7 +75,8 @@ export class StatusPoller implements Component {
     const [poll, status] = [this.#polls.get(id), this.#statuses.get(id)];
     if (poll?.hasReplied !== true || status === undefined) return undefined;
     const { intervalMs, roundTrip, unansweredSinceMs } = poll;
-    return { reply: status.reply, roundTripMs: roundTrip.ms, intervalMs, unansweredSinceMs };
+    const { ms: roundTripMs, shortestMs: shortestRoundTripMs } = roundTrip;
+    return { reply: status.reply, roundTripMs, shortestRoundTripMs, intervalMs, unansweredSinceMs };
   }
 
   peerReports(): PeerReport[] {
