@@ -1,5 +1,11 @@
 /** Tests how GatewayConnection refuses late calls, and tells a client that it is busy. */
-import { bytes, createFixture, createShared } from '@rsl/fixtures/client/gateway-connection.ts';
+import {
+  bytes,
+  commands,
+  createFixture,
+  createShared,
+  queryRequest,
+} from '@rsl/fixtures/client/gateway-connection.ts';
 import { expect, test } from 'vitest';
 import { parsePong } from '../../protocol/client-messages.ts';
 

@@ -8,7 +8,7 @@ import {
   queryRequest,
   text,
 } from '@rsl/fixtures/client/gateway-connection.ts';
-import { checkSubBatch, encodeSubBatch } from '@rsl/core/src/codec/sub-batch.ts';
+import { checkSubBatch, encodeSubBatch, iterateCommands } from '@rsl/core/src/codec/sub-batch.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { OverloadedError, RslError } from '@rsl/core';
 import { SimulatedClock } from '@rsl/testing';
