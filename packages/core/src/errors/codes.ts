@@ -47,7 +47,7 @@ const descriptions = {
     class: 'OverloadedError',
     outcome: 'not-executed',
     meaning:
-      'The call has waited behind others for half of its timeout, a bounded queue is full, or a ' +
+      'Too many calls wait ahead of this one for its timeout, a bounded queue is full, or a ' +
       'budget of memory is used up.',
     action: 'Retry with backoff and jitter. `limit` names the limit that was reached.',
   },
