@@ -16,8 +16,7 @@ export function createApi({ commands, watch }: RslNode<typeof theater>, holdMs: 
   app.post<{ Body: Claim & { email: string } }>('/bookings', ({ body }) => commands.book(body));
 
   app.get('/seats', async ({ socket }, reply) => {
-    const { raw } = reply.hijack();
-    const disconnect = new AbortController();
+    const [{ raw }, disconnect] = [reply.hijack(), new AbortController()];
     const { signal } = disconnect;
     socket.setKeepAlive(true, 30_000); // Closes the socket if the browser vanishes.
     socket.once('close', () => disconnect.abort());
@@ -37,9 +36,8 @@ export function createApi({ commands, watch }: RslNode<typeof theater>, holdMs: 
     const { code, message } = error;
     if (error instanceof ApplicationError) return reply.code(409).send({ code, message });
     if (error instanceof InvalidArgumentError) return reply.code(400).send({ code, message });
-    // An overload has its own alarm, and a log line for each refusal would add to the load.
     if (code === 'RSL_OVERLOADED') reply.header('retry-after', 1);
-    else console.error(error);
+    else console.error(error); // A line for each refusal would add to an overload.
     // After a 503, the caller repeats its request with the same token, on any server.
     return reply.code(error.outcome === 'executed' ? 500 : 503).send({ code });
   });

@@ -12,8 +12,14 @@ export interface PacedCalls {
 }
 
 /** A burst starts with this many calls, and as many more per millisecond of the round trip. */
-const startCalls = 60;
+const startCalls = 12;
 const startCallsPerMs = 8;
+
+/**
+ * The most time that the `count` commands or queries of one answer may have taken. A replica
+ * answers slow ones singly.
+ */
+export const ownMsOf = (count: number): number => (count > 1 ? 0 : Infinity);
 
 export class CallPacing {
   /** The refused calls that the next ping reports to the replica, for its metric and its alarm. */
@@ -22,6 +28,8 @@ export class CallPacing {
   /** The latest and the shortest round trip to the replica, on the current connection. */
   #pingMs = 0;
   shortestPingMs = 0;
+  /** The shortest round trip that the replica has reported. Slow commands lengthen the others. */
+  #shortestReplicaMs = 0;
 
   constructor(paced: readonly PacedCalls[]) {
     this.#paced = paced;
@@ -29,6 +37,7 @@ export class CallPacing {
 
   onConnected(handshakeMs: number, replicaRoundTripMs: number): void {
     this.#pingMs = this.shortestPingMs = handshakeMs;
+    this.#shortestReplicaMs = Infinity;
     for (const { window } of this.#paced) window.endBurst();
     this.#setRoundTrip(replicaRoundTripMs);
   }
@@ -41,9 +50,11 @@ export class CallPacing {
   }
 
   #setRoundTrip(replicaRoundTripMs: number): void {
+    this.#shortestReplicaMs = Math.min(this.#shortestReplicaMs, replicaRoundTripMs);
+    const shortestMs = this.shortestPingMs + this.#shortestReplicaMs;
     for (const { window } of this.#paced) {
       window.roundTripMs = this.#pingMs + replicaRoundTripMs;
-      window.startSize = startCalls + startCallsPerMs * (this.shortestPingMs + replicaRoundTripMs);
+      window.startSize = startCalls + startCallsPerMs * shortestMs;
     }
   }
 }

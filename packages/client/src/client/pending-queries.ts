@@ -25,7 +25,7 @@ import { plainViewOf } from '@rsl/bytes';
 import type { ClientRequest, ClientResponse, RequestDenied } from '../protocol/client-messages.ts';
 import { encodeQueries, readResponse } from '../protocol/query-batch.ts';
 import { fromWireError } from '../protocol/wire-error.ts';
-import type { PacedCalls } from './call-pacing.ts';
+import { ownMsOf, type PacedCalls } from './call-pacing.ts';
 import type { ClientLimits } from './client-options.ts';
 import type { LateResponse } from './connection/replica-connection.ts';
 import { isLateCall, isRetryableDenial, remainingMs, tooLargeError } from './pending-requests.ts';
@@ -123,6 +123,7 @@ export class PendingQueries {
   /** Queues a query to be sent. Call `checkSpace` first. */
   add(query: PendingQuery): void {
     this.#aborts.add(query, query.signal);
+    if (this.#unsent.size === 0) for (const { lateCalls } of this.lanes) lateCalls.endOverload();
     this.count += 1;
     this.#pendingBytes += query.bytes.length;
     if (query.deadlineMs < this.#nextDeadlineMs) this.#nextDeadlineMs = query.deadlineMs;
@@ -276,7 +277,7 @@ export class PendingQueries {
     if (batch === undefined) return;
     const { count, failures, offsets } = readResponse(bytes, batch.queries.length);
     this.seenThrough = Math.max(this.seenThrough, slot);
-    batch.lane?.window.onAnswered(count, nowMs);
+    batch.lane?.window.onAnswered(count, nowMs, ownMsOf(count));
     batch.lane?.lateCalls.onAnswer();
     if (batch.lane !== undefined) batch.lane.lateCalls.sentCount += count;
     if (count < batch.queries.length)

@@ -60,17 +60,23 @@ async function createNearFixture(commandCount: number) {
 
 test('sends as many commands as were answered recently', async () => {
   const { countSent, replica, turn, wait } = await createNearFixture(1_000);
-  expect(countSent()).toBe(64);
-  sendResults(replica, 1, ...new Array<string>(64).fill('r'));
+  expect(countSent()).toBe(16);
+  sendResults(replica, 1, ...new Array<string>(16).fill('r'));
   await turn();
-  expect(countSent()).toBe(4 + 64);
-  sendResults(replica, 65, ...new Array<string>(68).fill('r'));
+  expect(countSent()).toBe(4 + 16);
+  sendResults(replica, 17, ...new Array<string>(20).fill('r'));
   await turn();
-  expect(countSent()).toBe(4 + 64 + 68);
+  expect(countSent()).toBe(4 + 16 + 20);
+  // Commands that are answered together have waited for the work of others.
   await wait(600);
-  sendResults(replica, 133, ...new Array<string>(100).fill('r'));
+  sendResults(replica, 37, ...new Array<string>(40).fill('r'));
   await turn();
-  expect(countSent()).toBe(4 + 100 - 36); // The earlier results are too old, and 36 are in flight.
+  expect(countSent()).toBe(4 + 16 + 20 + 40);
+  // A single one may have taken that long itself.
+  await wait(600);
+  sendResults(replica, 77, 'r');
+  await turn();
+  expect(countSent()).toBe(0);
 });
 
 test('stays with a busy replica, refuses the late calls, and reports them', async () => {
@@ -78,8 +84,8 @@ test('stays with a busy replica, refuses the late calls, and reports them', asyn
   for (let i = 0; i < 100; i += 1) query('linearizable');
   await waitWithPongs(2_500, { isAnswering: true });
   expect(outcomes).toEqual([]);
-  expect(await waitWithPongs(1_800, { isAnswering: true })).toBe(72);
-  expect(outcomes).toHaveLength(72);
+  expect(await waitWithPongs(1_800, { isAnswering: true })).toBe(2 * (100 - 16));
+  expect(outcomes).toHaveLength(2 * (100 - 16));
   expect(new Set(outcomes)).toEqual(new Set(['x: RSL_OVERLOADED', 'q: RSL_OVERLOADED']));
   expect(replicas.all).toHaveLength(1);
 });
@@ -97,7 +103,7 @@ test('does not replace refused commands at once', async () => {
   await wait(200);
   expect(countSent()).toBe(0);
   await wait(100);
-  expect(countSent()).toBe(36);
+  expect(countSent()).toBe(16);
 });
 
 test("sends each command with its caller's remaining time", async () => {

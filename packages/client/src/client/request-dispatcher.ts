@@ -37,7 +37,7 @@ import type {
 } from '../protocol/client-messages.ts';
 import { confirmIntervalMs, internalTimeoutMs, parsePong } from '../protocol/client-messages.ts';
 import { fromWireError } from '../protocol/wire-error.ts';
-import { CallPacing } from './call-pacing.ts';
+import { CallPacing, ownMsOf } from './call-pacing.ts';
 import type { ClientOptions, ResolvedClientOptions } from './client-options.ts';
 import { ReplicaConnection } from './connection/replica-connection.ts';
 import { LivenessProbe } from './liveness-probe.ts';
@@ -430,7 +430,8 @@ export class RequestDispatcher<C, R> {
     if (joined !== undefined) pending.resolve(firstSequence, joined);
     // A command that is no longer pending, such as the one that was just resolved, is skipped.
     pending.resolveRange(firstSequence, count, results);
-    window.onAnswered(Math.max(0, sentWeight - pending.sentWeight), this.#sessionUsedAtMs);
+    const weight = Math.max(0, sentWeight - pending.sentWeight);
+    window.onAnswered(weight, this.#sessionUsedAtMs, ownMsOf(count));
     lateCalls.onAnswer();
     this.#scheduleSend();
   }
@@ -452,7 +453,7 @@ export class RequestDispatcher<C, R> {
       pending.reject(message.sequence, error);
       const weight = Math.max(0, sentWeight - pending.sentWeight);
       if (isLate) window.onRefused(weight, this.#options.clock.nowMs());
-      else window.onAnswered(weight, this.#options.clock.nowMs());
+      else window.onAnswered(weight, this.#options.clock.nowMs(), ownMsOf(1));
       return this.#scheduleSend();
     }
     const attempt = error.outcome === 'not-executed' ? 'not-executed' : 'unknown';

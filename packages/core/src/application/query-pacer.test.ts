@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import type { CallOptions } from '../api/api.ts';
 import type { RslError } from '../errors/errors.ts';
-import { defaultLimits } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import { QueryPacer } from './query-pacer.ts';
 
@@ -20,7 +19,7 @@ function createFixture() {
     state.barrierCount += 1;
     return state.isReadable ? 1 : new Promise(() => {});
   };
-  const pacer = new QueryPacer({ barrier, limits: defaultLimits }, application, clock);
+  const pacer = new QueryPacer({ barrier }, application, clock);
   const query = (): string => ((state.nowMs += 4), (state.ranCount += 1), 'result');
   const ask = (count: number, options: CallOptions): Promise<string>[] =>
     Array.from({ length: count }, () =>

@@ -1,10 +1,10 @@
 /**
  * Runs the queries of local callers in slices, between which the replica votes and executes. A
- * query that waits too long for its turn is refused; see `LateCalls`.
+ * query that waits too long for its turn is refused, which bounds the queue; see `LateCalls`.
  */
 import type { CallOptions, ReadLevel, Replica } from '../api/api.ts';
 import type { PacedQueries } from '../api/paced-queries.ts';
-import { abortedError, OverloadedError } from '../errors/errors.ts';
+import { abortedError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import { lateCallError, LateCalls, type WaitingCall } from '../proposals/late-calls.ts';
 import { timeoutOf } from '../proposals/proposal-api.ts';
@@ -27,21 +27,17 @@ interface Waiter extends WaitingCall {
 const sliceMs = 10;
 
 export class QueryPacer implements PacedQueries {
-  readonly #replica: Pick<Replica, 'barrier' | 'limits'>;
+  readonly #replica: Pick<Replica, 'barrier'>;
   readonly #application: PacedApplication;
   readonly #clock: Clock;
   readonly #waiters = new Set<Waiter>();
   readonly #aborts = new AbortListeners<Waiter>((waiter, error) => this.#end(waiter).reject(error));
   readonly #lateCalls = new LateCalls();
-  /** The time that queries have taken since the pacer last let other work run. */
+  /** The time that queries have taken since the last slice began. */
   #spentMs = 0;
   #isSliceScheduled = false;
 
-  constructor(
-    replica: Pick<Replica, 'barrier' | 'limits'>,
-    application: PacedApplication,
-    clock: Clock,
-  ) {
+  constructor(replica: Pick<Replica, 'barrier'>, application: PacedApplication, clock: Clock) {
     this.#replica = replica;
     this.#application = application;
     this.#clock = clock;
@@ -65,14 +61,8 @@ export class QueryPacer implements PacedQueries {
   }
 
   #wait(query: () => unknown, deadlineMs: number, signal: AbortSignal | undefined) {
-    const { pendingReadsMax } = this.#replica.limits;
-    if (this.#waiters.size >= pendingReadsMax) {
-      const reason = `too many pending queries (pendingReadsMax = ${pendingReadsMax})`;
-      const error = new OverloadedError('pendingReadsMax', `${reason}; retry with backoff`);
-      this.#application.onRefused(1, error);
-      throw error;
-    }
     if (signal?.aborted) throw abortedError(signal.reason);
+    if (this.#waiters.size === 0) this.#lateCalls.endOverload();
     return new Promise((resolve, reject) => {
       const waiter = { deadlineMs, wait: undefined, query, signal, resolve, reject };
       this.#waiters.add(waiter);

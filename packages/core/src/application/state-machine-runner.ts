@@ -89,6 +89,7 @@ export class StateMachineRunner {
   readonly #plan: SlotPlan;
   readonly #dispatcher: ResultDispatcher;
   readonly #proposals: ProposalQueue;
+  readonly #timer: SlotTimer | undefined;
   readonly sessions = new SessionTable();
   readonly checksums = new ChecksumHistory();
   readonly executedSlots: ExecutedSlots;
@@ -131,6 +132,7 @@ export class StateMachineRunner {
     this.timers = new TimerMonitor(machine);
     this.#plan = new SlotPlan(this.#reader, this.sessions, this.timers.reportProgress, timer);
     this.#proposals = proposals;
+    this.#timer = timer;
     this.#dispatcher = new ResultDispatcher(self, this.#reader, this.#plan, proposals, {
       hasSkippedSlots: skip.size > 0,
       onException: (exception, code) => onException?.(exception, code, this.#plan),
@@ -315,7 +317,8 @@ export class StateMachineRunner {
       () => compareBallots(this.highestBatchBallot, before.ballot) >= 0,
       'executed-3: the highest ballot of any executed batch never decreases',
     );
-    if (live && isUsableBatch) this.#proposals.onExecuted(this.#reader.subBatches);
+    if (live && isUsableBatch)
+      this.#proposals.onExecuted(this.#reader.subBatches, this.#timer?.readAtMs ?? 0);
     if (live) this.#dispatcher.dispatch(isSkipped ? slotSkippedError(slot) : undefined);
     if (!isUsableBatch) return;
     if (this.#plan.switch !== undefined) this.#resendCommands(previousSettings);

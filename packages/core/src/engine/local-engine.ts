@@ -302,7 +302,7 @@ export class LocalEngine implements Engine, TransportEvents {
         return outbound.sendPaxosMessage(effect.to, effect.message);
       case 'execute':
         metrics.onDecided(effect.slot);
-        return this.#components.executionQueue.add(effect.slot, effect.value);
+        return this.#components.executionQueue.add(effect.slot, effect.value, metrics.nowMs);
       case 'reject':
         return counters.increment('valuesRejected');
       case 'read-ready':

@@ -219,9 +219,9 @@ export interface StateMachine {
   freesMemory?(command: Uint8Array): boolean;
   /**
    * Returns true for a command that finishes work which the group has already accepted, such as the
-   * report of a side effect. It overtakes the commands that wait on this replica, and overload does
-   * not refuse it. Called only for a command that is proposed alone, without options for its slot
-   * and without a session. An exception counts as false.
+   * report of a side effect. Such commands overtake the others on this replica for up to half of
+   * the time, and overload does not refuse them. Called only for a command that is proposed alone,
+   * without options for its slot and without a session. An exception counts as false.
    */
   isUrgent?(command: Uint8Array): boolean;
   /** Executes the commands of one slot in order, and pushes exactly `batch.count` results. */

@@ -4,7 +4,8 @@
  * can still refuse them. The unit of work is the sender's choice.
  *
  * The round trip must be measured apart from the calls. Their own latency includes the queue that
- * the window permits, so a window that followed it would grow without end.
+ * the window permits, so a window that followed it would grow without end. But time that the calls
+ * spend behind another sender's slow work is no such queue, and hardly ages the earlier answers.
  */
 
 export interface CallWindowOptions {
@@ -16,7 +17,7 @@ export interface CallWindowOptions {
 
 /** The total work that had been answered, and refused by the receiver, before `atMs`. */
 interface Mark {
-  readonly atMs: number;
+  atMs: number;
   readonly answered: number;
   readonly refused: number;
 }
@@ -24,7 +25,9 @@ interface Mark {
 const queueMsMin = 5;
 /** A call queues for at most this part of the time that it can spare. */
 const queueShare = 1 / 3;
-const marksMax = 64;
+const marksMax = 32;
+/** A pause for another sender's work counts as at most this part of the window's period. */
+const pauseShare = 1 / 8;
 
 export class CallWindow {
   /** How long a call takes if it waits for no other. */
@@ -36,6 +39,7 @@ export class CallWindow {
   startSize = 0;
   readonly #options: CallWindowOptions;
   readonly #marks: Mark[] = [];
+  #markedAtMs = -Infinity;
   #answered = 0;
   #refused = 0;
   /** Since when the window has been holding calls back, or Infinity. */
@@ -45,7 +49,11 @@ export class CallWindow {
     this.#options = options;
   }
 
-  onAnswered(work: number, nowMs: number): void {
+  /** `ownMs` is the most time that this work itself may have taken. */
+  onAnswered(work: number, nowMs: number, ownMs: number): void {
+    const pauseMsMax = ownMs + pauseShare * (this.roundTripMs + this.#options.queueMsMax);
+    const pauseMs = nowMs - this.#markedAtMs;
+    if (pauseMs > pauseMsMax) for (const mark of this.#marks) mark.atMs += pauseMs - pauseMsMax;
     this.#mark(nowMs);
     this.#answered += work;
   }
@@ -59,7 +67,8 @@ export class CallWindow {
   #mark(nowMs: number): void {
     const marks = this.#marks;
     const stepMs = (this.roundTripMs + this.#options.queueMsMax) / marksMax;
-    if (marks.length > 0 && nowMs - (marks[marks.length - 1] as Mark).atMs < stepMs) return;
+    if (nowMs - this.#markedAtMs < stepMs) return;
+    this.#markedAtMs = nowMs;
     marks.push({ atMs: nowMs, answered: this.#answered, refused: this.#refused });
     if (marks.length > marksMax + 1) marks.shift();
   }

@@ -9,19 +9,23 @@ interface Run {
   readonly ballot: Ballot;
   readonly firstSequence: number;
   readonly bytes: number;
+  /** The expected execution time, and that or the expected time on the way, if that is more. */
+  readonly executionMs: number;
   readonly ms: number;
 }
 
 export class InFlight {
   /** In the order in which they were sent, which is the order in which they execute. */
   #runs: Run[] = [];
-  /** The size and the expected execution time. */
+  /** The sums over the runs. */
   bytes = 0;
+  executionMs = 0;
   ms = 0;
 
   add(run: Run): void {
     this.#runs.push(run);
     this.bytes += run.bytes;
+    this.executionMs += run.executionMs;
     this.ms += run.ms;
   }
 
@@ -49,13 +53,15 @@ export class InFlight {
   }
 
   #removeFirst(): void {
-    const { bytes, ms } = this.#runs.shift() as Run;
+    const { bytes, executionMs, ms } = this.#runs.shift() as Run;
     this.bytes -= bytes;
-    this.ms = this.#runs.length === 0 ? 0 : this.ms - ms; // Leaves no rounding error behind.
+    this.executionMs -= executionMs;
+    this.ms -= ms;
+    if (this.#runs.length === 0) this.executionMs = this.ms = 0; // Drops the rounding errors.
   }
 
   clear(): void {
     this.#runs = [];
-    this.bytes = this.ms = 0;
+    this.bytes = this.executionMs = this.ms = 0;
   }
 }

@@ -5,9 +5,9 @@
  * calls that have timed out would not be enough: the oldest call would then always start just
  * before its deadline, and no caller would ever get a result.
  *
- * A late call shows how many calls can be sent in that time. For the length of its timeout, calls
- * that are no more patient are refused at once if half as many wait ahead of them. Otherwise every
- * retry would wait again, and the retries would long outlast the overload.
+ * A late call shows how many calls can be sent in that time. For the length of its timeout, or
+ * until the queue is empty, calls that are no more patient are refused at once if half as many wait
+ * ahead of them. Otherwise every retry would wait again, and outlast the overload by far.
  */
 import { OverloadedError } from '../errors/errors.ts';
 
@@ -50,6 +50,11 @@ export class LateCalls {
     this.#hasNewAnswer = true;
   }
 
+  /** Call when a call finds the queue empty. */
+  endOverload(): void {
+    this.#limit = undefined;
+  }
+
   /** Call on every tick. If this returns true, call `pollRefusal` for each waiting call in turn. */
   tryBeginCheck(nowMs: number, waitingCount: number, roundTripMs: number): boolean {
     if (!this.#hasNewAnswer || nowMs - this.#checkedAtMs < waitingCount / checkedCallsPerMs)
@@ -63,18 +68,22 @@ export class LateCalls {
     return waitingCount > 0;
   }
 
-  /** Returns true if the call must be refused. It may stand for `count` calls. */
-  pollRefusal(call: WaitingCall, count = 1): boolean {
+  /**
+   * Returns true if the call must be refused. It may stand for `count` calls. It is also late
+   * if the work in flight, `backlogMs`, would take half of its remaining time.
+   */
+  pollRefusal(call: WaitingCall, count = 1, backlogMs = 0): boolean {
     const { deadlineMs } = call;
     const nowMs = this.#checkedAtMs;
+    const isHopeless = deadlineMs - nowMs <= 2 * backlogMs;
     if (call.wait === undefined) {
-      if (nowMs >= deadlineMs) return true;
+      if (isHopeless) return true;
       call.wait = { sinceMs: nowMs, sentCount: this.sentCount, longestPauseMs: 0 };
     } else call.wait.longestPauseMs = Math.max(call.wait.longestPauseMs, this.#pauseMs);
     const { longestPauseMs, sentCount, sinceMs } = call.wait;
     const timeMs = deadlineMs - sinceMs;
     const limit = this.#limit;
-    if (isLate(sinceMs + longestPauseMs, deadlineMs, nowMs, this.#roundTripMs)) {
+    if (isHopeless || isLate(sinceMs + longestPauseMs, deadlineMs, nowMs, this.#roundTripMs)) {
       if (limit === undefined || canShareDeadline(timeMs, limit.timeMs))
         this.#limit = {
           timeMs,

@@ -42,6 +42,8 @@ export interface PendingCommandsOptions {
 export class PendingCommands {
   readonly ring = new ProposalRing();
   readonly lateCalls = new LateCalls();
+  /** False while urgent commands must wait for their turn. */
+  mayOvertake = true;
   readonly #options: PendingCommandsOptions;
   /** The lowest sequence that is not done. */
   #head = 1;
@@ -90,9 +92,10 @@ export class PendingCommands {
     return this.#cursor;
   }
 
-  /** The first urgent command that is queued, or else `firstQueued`. */
+  /** The first urgent command that is queued, if it may overtake, or else `firstQueued`. */
   get nextToSend(): number {
-    if (this.#urgent.size > 0) for (const sequence of this.#urgent) return sequence;
+    if (this.#urgent.size > 0 && this.mayOvertake)
+      for (const sequence of this.#urgent) return sequence;
     return this.firstQueued;
   }
 
@@ -169,6 +172,7 @@ export class PendingCommands {
     this.ring.ensureCapacity(this.#head, this.#tail, count);
     this.ring.put(call, commands, stateQueued);
     this.#readVersions(call);
+    if (this.#queuedCount === 0) this.lateCalls.endOverload();
     if (isUrgent) this.#urgent.add(first);
     if (isReserved) this.#reserved.push(first);
     this.#tail += count;
@@ -376,7 +380,12 @@ export class PendingCommands {
    * Fails the unsent commands that `lateCalls` refuses, and returns their weight. Call it on every
    * tick. The library's own commands cost next to nothing, and are never refused.
    */
-  refuseLate(nowMs: number, roundTripMs: number, onRefused?: (call: Call) => void): number {
+  refuseLate(
+    nowMs: number,
+    roundTripMs: number,
+    backlogMs = 0,
+    onRefused?: (call: Call) => void,
+  ): number {
     if (!this.lateCalls.tryBeginCheck(nowMs, this.#queuedCount, roundTripMs)) return 0;
     let error: RslError | undefined;
     let weight = 0;
@@ -387,8 +396,8 @@ export class PendingCommands {
       }
       const call = this.ring.callOf(s);
       const isExempt = call.isUrgent || call.session === controlMarker;
-      if (isExempt || !this.lateCalls.pollRefusal(call, call.to - s + call.extraWeight))
-        s = call.to;
+      const count = call.to - s + call.extraWeight;
+      if (isExempt || !this.lateCalls.pollRefusal(call, count, backlogMs)) s = call.to;
       else onRefused?.(call);
       for (; s < call.to; s += 1) {
         if (this.#stateOf(s) !== stateQueued) continue;

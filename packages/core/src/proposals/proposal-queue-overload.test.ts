@@ -10,11 +10,18 @@ const command = new Uint8Array(8);
 
 function createGroup(roundTripMs = 0, limits: Partial<Limits> = {}) {
   const state = { nowMs: 0, round: 1, isUp: true, executed: 0, backlogMax: 0, busyUntilMs: 0 };
+  const costs = new CommandCosts(); // Expects a millisecond of each command until it learns more.
+  let commandMs = 1;
+  const setCommandMs = (ms: number): void => {
+    commandMs = ms;
+    const batch = { bytes: command, count: 1, start: () => 0, end: () => command.length };
+    for (let i = 0; i < 1_000; i += 1) costs.learn(batch, ms);
+  };
   const proposals = new ProposalQueue({
     self: 1,
     runId: 7,
     limits: { ...defaultLimits, ...limits },
-    costs: new CommandCosts(), // Expects a millisecond of each command until it learns otherwise.
+    costs,
     clock: { nowMs: () => state.nowMs },
   });
   proposals.roundTripMs = roundTripMs;
@@ -29,10 +36,10 @@ function createGroup(roundTripMs = 0, limits: Partial<Limits> = {}) {
   function executeDue(): void {
     for (let next = sent[0]; next !== undefined; next = sent[0]) {
       const { count: commandCount, firstSequence } = next.header;
-      if (state.nowMs < Math.max(next.dueMs, state.busyUntilMs) + commandCount) return;
+      if (state.nowMs < Math.max(next.dueMs, state.busyUntilMs) + commandCount * commandMs) return;
       state.busyUntilMs = state.nowMs;
       state.executed += commandCount;
-      proposals.onExecuted([next.header]);
+      proposals.onExecuted([next.header], state.nowMs);
       for (let i = 0; i < commandCount; i += 1)
         proposals.pending.resolve(firstSequence + i, command);
       sent.shift();
@@ -53,7 +60,7 @@ function createGroup(roundTripMs = 0, limits: Partial<Limits> = {}) {
     }
   }
   const repeat = (times: number, call: () => void) => () => Array.from({ length: times }, call);
-  return { outcomes, proposals, propose, repeat, run, sent, state };
+  return { outcomes, proposals, propose, repeat, run, sent, setCommandMs, state };
 }
 
 test.each([
@@ -137,4 +144,48 @@ test('sends an urgent command ahead of a full queue, which keeps its order', () 
   propose(10_000, () => order.push('urgent'), { isUrgent: true });
   run(500);
   expect(order).toEqual(['urgent', ...Array.from({ length: 400 }, (_, i) => i)]);
+});
+
+test('endless urgent commands leave half of the time to the others', () => {
+  const { propose, repeat, run } = createGroup();
+  let [urgentCount, otherCount] = [0, 0];
+  const urgent = (): void =>
+    propose(10_000, () => ((urgentCount += 1), urgent()), { isUrgent: true });
+  repeat(2_000, () => propose(10_000, () => (otherCount += 1)))();
+  repeat(500, urgent)();
+  run(2_000);
+  expect(Math.min(urgentCount, otherCount)).toBeGreaterThan(800);
+});
+
+test('an overload that has ended gets no later burst refused', () => {
+  const { outcomes, propose, repeat, run, setCommandMs } = createGroup();
+  setCommandMs(30);
+  repeat(300, () => propose(10_000))();
+  run(6_000);
+  const { RSL_OVERLOADED: refusedCount } = outcomes;
+  expect(refusedCount).toBeGreaterThan(100);
+  setCommandMs(1);
+  repeat(2_000, () => propose(10_000))();
+  run(2_500);
+  expect(outcomes.RSL_OVERLOADED).toBe(refusedCount);
+});
+
+test('gives slow commands their results under overload', () => {
+  const { outcomes, propose, run, setCommandMs, state } = createGroup();
+  setCommandMs(300);
+  run(20_000, () => state.nowMs % 100 === 0 && propose(2_000));
+  expect(Object.keys(outcomes).sort()).toEqual(['RSL_OVERLOADED', 'result']);
+  expect(outcomes.result).toBeGreaterThan(60);
+});
+
+test("keeps up with cheap commands, which wait for another replica's slow ones", () => {
+  const { outcomes, propose, run, setCommandMs, state } = createGroup();
+  setCommandMs(0.05);
+  run(20_000, () => {
+    state.isUp = state.nowMs % 400 >= 300;
+    if (state.nowMs % 400 === 300) state.busyUntilMs = 0;
+    for (let i = 0; i < 2; i += 1) propose(10_000);
+  });
+  expect(Object.keys(outcomes)).toEqual(['result']);
+  expect(outcomes.result).toBeGreaterThan(38_000);
 });

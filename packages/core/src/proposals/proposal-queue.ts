@@ -73,6 +73,8 @@ export class ProposalQueue {
   #sentAtMs = -Infinity;
   /** True if renewals have gone ahead of the queue since it was last served. */
   #isQueuesTurn = false;
+  /** How much more time the urgent commands that overtook have had than the commands in order. */
+  #overtakenMs = 0;
 
   constructor(options: ProposalQueueOptions) {
     this.#options = options;
@@ -147,12 +149,14 @@ export class ProposalQueue {
     const { nextToSend, queuedCount } = pending;
     const nowMs = this.#options.clock?.nowMs() ?? 0;
     const queueMs = this.#window.queueMsFor(pending.ring.callOf(nextToSend).deadlineMs - nowMs);
-    const roomMs = this.#window.pollRoom(this.#inFlight.ms, queueMs, nowMs);
+    const isAlone = queuedCount === 1 && this.#inFlight.bytes === 0;
+    const roomMs = isAlone ? queueMs : this.#window.pollRoom(this.#inFlight.ms, queueMs, nowMs);
     const freeBytes = this.windowBytes - this.#inFlight.bytes;
     const hasRoom = roomMs > 0 && freeBytes > 0;
     if (!hasRoom && !this.#mayHaveLostCommands(nowMs)) return undefined;
     // Exceed the room a little, or a full window would be refilled in ever smaller pieces.
     const allowedMs = hasRoom ? Math.max(roomMs, this.#inFlight.ms / 4) : 0;
+    const isOvertaking = nextToSend !== pending.firstQueued;
     const subBatch = this.#packer.pack(
       commandsMax,
       Math.min(bytesMax, sendableBytesMax, freeBytes, allowedMs * bytesPerMs),
@@ -161,10 +165,19 @@ export class ProposalQueue {
     );
     this.#sent.forgetThrough(pending.doneThrough);
     this.#sent.add(ballot, nextToSend, nextToSend + queuedCount - pending.queuedCount);
-    const ms = Math.max(this.#packer.packedMs, subBatch.length / bytesPerMs);
-    this.#inFlight.add({ ballot, firstSequence: nextToSend, bytes: subBatch.length, ms });
+    const { packedMs: executionMs } = this.#packer;
+    const { length: bytes } = subBatch;
+    const ms = Math.max(executionMs, bytes / bytesPerMs);
+    this.#inFlight.add({ ballot, firstSequence: nextToSend, bytes, executionMs, ms });
     this.#sentAtMs = nowMs;
+    if (isOvertaking || this.#overtakenMs > 0) this.#addOvertakenMs(isOvertaking ? ms : -ms);
     return subBatch;
+  }
+
+  /** Urgent commands overtake for at most half of the time, because they can be endless too. */
+  #addOvertakenMs(ms: number): void {
+    this.#overtakenMs = this.hasQueued ? Math.max(0, this.#overtakenMs + ms) : 0;
+    this.pending.mayOvertake = this.#overtakenMs < batchMsMax;
   }
 
   /**
@@ -244,15 +257,15 @@ export class ProposalQueue {
   }
 
   /** Call after each live batch, with its sub-batches. */
-  onExecuted(subBatches: readonly SubBatchHeader[]): void {
+  onExecuted(subBatches: readonly SubBatchHeader[], nowMs: number): void {
     this.pending.lateCalls.onAnswer();
     let ms = 0;
     for (const { firstSequence, origin, runId } of subBatches)
       if (origin === this.#options.self && runId === this.runId)
         ms += this.#inFlight.onExecuted(firstSequence);
     if (ms === 0) return;
-    this.executedAtMs = this.#options.clock?.nowMs() ?? 0;
-    this.#window.onAnswered(ms, this.executedAtMs);
+    this.executedAtMs = nowMs;
+    this.#window.onAnswered(ms, nowMs, ms);
   }
 
   /** Refuses the late commands and returns their weight, and renews the sessions that wait. */
@@ -260,7 +273,8 @@ export class ProposalQueue {
     const { pending } = this;
     this.renewer.onTick(nowMs);
     if (pending.queuedCount === 0) this.#window.endBurst();
-    return pending.refuseLate(nowMs, this.#window.roundTripMs, this.#renewSessionOf);
+    const { roundTripMs } = this.#window;
+    return pending.refuseLate(nowMs, roundTripMs, this.#inFlight.executionMs, this.#renewSessionOf);
   }
 
   readonly #renewSessionOf = ({ session }: Call): void => {

@@ -18,7 +18,8 @@ export class SlotTimer {
   readonly warn: () => void;
   #stride = 1;
   #callsUntilReading = Infinity;
-  #readAtMs = 0;
+  /** The last reading of the clock. After a slot with local commands, that of its last result. */
+  readAtMs = 0;
   #warnAtMs = 0;
   #isLearning = false;
   #commandsStartMs = 0;
@@ -35,16 +36,16 @@ export class SlotTimer {
     this.#stride = 1;
     this.#callsUntilReading = live ? 1 : Infinity;
     if (!live) return;
-    this.#commandsStartMs = this.#readAtMs = this.#clock.nowMs();
-    this.#warnAtMs = this.#readAtMs + warningIntervalMs;
+    this.#commandsStartMs = this.readAtMs = this.#clock.nowMs();
+    this.#warnAtMs = this.readAtMs + warningIntervalMs;
   }
 
   readonly warnIfSlow = (): void => {
     if ((this.#callsUntilReading -= 1) > 0) return;
     const nowMs = this.#clock.nowMs();
-    this.#stride = nowMs - this.#readAtMs < 1 ? Math.min(strideMax, 2 * this.#stride) : 1;
+    this.#stride = nowMs - this.readAtMs < 1 ? Math.min(strideMax, 2 * this.#stride) : 1;
     this.#callsUntilReading = this.#stride;
-    this.#readAtMs = nowMs;
+    this.readAtMs = nowMs;
     if (nowMs < this.#warnAtMs) return;
     this.#warnAtMs = nowMs + warningIntervalMs;
     this.warn();
@@ -61,6 +62,7 @@ export class SlotTimer {
   onLastResult(batch: Batch, resultBytes: number): void {
     if (!this.#isLearning) return;
     this.#isLearning = false;
-    this.#costs.learn(batch, this.#clock.nowMs() - this.#commandsStartMs, resultBytes);
+    this.readAtMs = this.#clock.nowMs();
+    this.#costs.learn(batch, this.readAtMs - this.#commandsStartMs, resultBytes);
   }
 }

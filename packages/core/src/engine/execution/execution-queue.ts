@@ -56,16 +56,18 @@ export class ExecutionQueue implements Component {
     this.#waiting.removeThrough(slot);
   }
 
-  add(slot: Slot, value: Value): void {
-    if (this.isIdle && this.#tryStart(slot)) this.#deps.application.execute(slot, value);
+  /** `stepMs` is the time of the protocol's step that has decided the slot. */
+  add(slot: Slot, value: Value, stepMs: number): void {
+    if (this.isIdle && this.#tryStart(slot, stepMs)) this.#deps.application.execute(slot, value);
     else this.#waiting.add(slot, value);
   }
 
   executeWaiting(): void {
+    if (this.isIdle) return;
     const { application, lifecycle } = this.#deps;
     const waiting = this.#waiting;
     // A snapshot that was loaded while the slots waited may include them.
-    if (!this.isIdle) waiting.removeThrough(application.progress.executedThrough);
+    waiting.removeThrough(application.progress.executedThrough);
     while (!this.isIdle && lifecycle.isActive) {
       const slot = waiting.firstSlot;
       const value = waiting.peek();
@@ -76,13 +78,15 @@ export class ExecutionQueue implements Component {
   }
 
   /** Returns whether `slot` may execute now. If not, a turn follows once it may. */
-  #tryStart(slot: Slot): boolean {
+  #tryStart(slot: Slot, stepMs?: number): boolean {
     const { application, clock, executionLimit, inbox } = this.#deps;
     if (application.isLoading === true || application.isFull === true) return false;
     if (!executionLimit.tryAdmit(slot)) return false;
-    const nowMs = clock.nowMs();
-    this.#sliceStartMs ??= nowMs;
-    const hasTime = nowMs - this.#sliceStartMs < sliceMs;
+    if (this.#sliceStartMs === undefined) {
+      this.#sliceStartMs = stepMs ?? clock.nowMs();
+      return true;
+    }
+    const hasTime = clock.nowMs() - this.#sliceStartMs < sliceMs;
     if (!hasTime) inbox.scheduleTurn();
     return hasTime;
   }

@@ -31,8 +31,9 @@ export class Backpressure implements Component {
    * blocked main thread is exempt, because it may never resume, and the other replicas still serve.
    */
   get #isLeaderExecutionBehind(): boolean {
-    const { application, executionQueue, lifecycle, limits } = this.#deps;
+    const { executionQueue, limits } = this.#deps;
     if (executionQueue.waitingCount <= limits.slotsInFlightMax) return false;
+    const { application, lifecycle } = this.#deps;
     return lifecycle.protocol?.view.role === 'phase2' && !application.condition.isBlocked;
   }
 
