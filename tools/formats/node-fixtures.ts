@@ -14,7 +14,7 @@ import {
   startHost,
   startNode,
 } from '@rsl/node';
-import { watchSlots } from '@rsl/node/src/releases/slot-watchdog.ts';
+import { writeMarker } from '@rsl/node/src/watchdog/slot-marker.ts';
 import getPort, { portNumbers } from 'get-port';
 import pWaitFor from 'p-wait-for';
 import { firstRelease } from './first-release.ts';
@@ -192,11 +192,7 @@ export async function writeLocalNodeFixture(folder: string, scratch: string): Pr
   // Without the snapshot of the switch, a start has to replay both releases.
   fs.rmSync(join(dataDir, 'snapshots'), { recursive: true });
 
-  const marker = join(dataDir, 'executing-slot');
-  const { onExecuting } = watchSlots(dataDir, silentLogger);
-  onExecuting(unfinishedSlot);
-  await pWaitFor(() => (fs.statSync(marker, { throwIfNoEntry: false })?.size ?? 0) > 0);
-  // Move the data before the slot ends, which would remove the marker.
+  const names = { handler: 'add', place: 'add (machine.js:1:1)' };
+  writeMarker(dataDir, { ...names, slot: unfinishedSlot, attempts: 1, isReplay: false });
   fs.renameSync(dataDir, join(folder, 'data'));
-  onExecuting(0);
 }

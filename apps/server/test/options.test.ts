@@ -55,7 +55,6 @@ test('omitted options take their defaults', async () => {
     renewLostStores: false,
     skipSlots: [],
     skipWithout: [],
-    unskipSlots: [],
     isolation: 'inline',
     allowPlaintext: false,
     logLevel: 'info',

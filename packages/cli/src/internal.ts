@@ -1,6 +1,7 @@
 /** What `rsl-server` shares with the subcommands of `rsl`. Applications must not import it. */
 export { formatFailure } from './common/failure.ts';
 export {
+  collectReplicaId,
   collectSkipSlot,
   parseBoundedInteger,
   parseGroupName,

@@ -14,6 +14,7 @@ import { addLeaderCommands } from './leader/leader-command.ts';
 import { addMembersCommands } from './members/members-command.ts';
 import { ConfigurableProgram } from './settings/configurable-program.ts';
 import { runnableCommandsOf } from './settings/scopes.ts';
+import { addSkipCommand } from './slots/skip-command.ts';
 import { addSnapshotCommands } from './snapshots/snapshot-command.ts';
 import { addCanStopCommand } from './status/can-stop-command.ts';
 import { addDashboardCommand } from './status/dashboard-command.ts';
@@ -48,6 +49,7 @@ export function addOperatorCommands(root: Command, options: OperatorCommandOptio
   addLeaderCommands(root);
   addCallCommands(root);
   addWorkCommands(root);
+  addSkipCommand(root);
   addSnapshotCommands(root);
   addOfflineCommands(root, options.machine);
   addInspectCommands(root);

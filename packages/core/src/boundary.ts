@@ -6,6 +6,7 @@
 import type { ReplicaHistograms, ReplicaMetrics } from './api/replica-metrics.ts';
 import type { PeerReport, ReplicaStatus } from './api/replica-status.ts';
 import type { GroupHealth, PendingMigration } from './api/health.ts';
+import type { SkipProgress } from './api/skips.ts';
 import type { ChecksumHistory } from './codec/checksum-history.ts';
 import type { ReportMessage } from './codec/engine-codec.ts';
 import type { GroupSettings } from './codec/group-settings.ts';
@@ -99,6 +100,10 @@ export interface Application {
   readonly isFull?: boolean;
   /** Executes a decided slot. Called once per slot, in order. */
   execute(slot: Slot, value: Value): void;
+  /** Makes the later calls of `execute` skip `slot`. */
+  onSkipAgreed(slot: Slot): void;
+  /** Called with each peer's progress. The slots up to there are known to finish. */
+  onPeerExecuted(through: Slot): void;
   /** True if `takeOutcomes` would return records. */
   readonly hasOutcomes: boolean;
   /** Returns the records of the slots executed since the last call. */
@@ -171,6 +176,10 @@ export interface EngineCalls {
   checkHealth(): Promise<GroupHealth>;
   migrationAfterStop(member: ReplicaId): Promise<PendingMigration | undefined>;
   peerReports(): Promise<readonly PeerReport[]>;
+  /** See `Replica.skipSlot`. */
+  skipSlot(slot: Slot, without: readonly ReplicaId[]): Promise<SkipProgress>;
+  /** Resolves with the slot's newest value in the log, if any. */
+  readSlot(slot: Slot): Promise<Value | undefined>;
   setElectionPolicy(policy: ElectionPolicy): Promise<void>;
   /**
    * Resolves when a leader asks this replica to take over. The caller should then poll the

@@ -157,6 +157,13 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    */
   readonly reports?: boolean;
   /**
+   * The watchdog kills the process once a slot, a query or a schema has run for this long: at least
+   * 1,000, and 30,000 by default. Migrations, slots that have finished before, and time in which
+   * the process is paused or its inspector is open do not count. Only a machine with `module` has a
+   * watchdog. See "A slot stops every member" in docs/guide/operations.md.
+   */
+  readonly slotTimeoutMs?: number;
+  /**
    * By default, commands fail with RSL_HEAP_FULL while live objects take over 40% of a voter's
    * heap, unless the machine lists them in `freesMemory`. Pass `false` on every node if the machine
    * bounds its own size, or pass a `Heap` to simulate one. See docs/guide/large-state.md.

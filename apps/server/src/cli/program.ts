@@ -6,6 +6,7 @@ import { createBaseProgram } from 'rsl';
 import {
   addOperatorCommands,
   addPasswordOptions,
+  collectReplicaId,
   collectSkipSlot,
   parseBoundedInteger,
   parseGroupName,
@@ -38,17 +39,15 @@ export interface CliActions {
 
 const basicHeading = 'Basic options:';
 
-type SlotListSettings = 'skipSlots' | 'unskipSlots';
 
 /** The options as commander parses them, before `resolveSettings`. */
-interface StartFlags extends Omit<StartSettings, 'listen' | 'members' | SlotListSettings> {
+interface StartFlags extends Omit<StartSettings, 'listen' | 'members' | 'skipSlots'> {
   readonly listen?: HostPort;
   readonly members?: readonly PeerAddress[];
   readonly skipSlot: readonly number[];
-  readonly unskipSlot: readonly number[];
 }
 
-type JoinFlags = Omit<JoinSettings, SlotListSettings> & Pick<StartFlags, 'skipSlot' | 'unskipSlot'>;
+type JoinFlags = Omit<JoinSettings, 'skipSlots'> & Pick<StartFlags, 'skipSlot'>;
 
 /** The returned program throws CommanderError or InvalidOptionError on an invalid argument. */
 export function createProgram(actions: CliActions): Command {
@@ -121,8 +120,7 @@ function addReplicaOptions(command: Command): Command {
     .option('--moved', 'pass once after moving --data; never start from the old copy', false)
     .option('--renew-lost-stores', 'automatically rejoin as a voter after losing the disk', false)
     .option('--skip-slot <n>', 'skip this slot; see docs/guide/operations.md', collectSkipSlot, [])
-    .option('--skip-without <id>', 'skip without the confirmation of this member', collectId, [])
-    .option('--unskip-slot <n>', 'undo a mistaken --skip-slot', collectSkipSlot, [])
+    .option('--skip-without <id>', 'skip without the proof of this member', collectReplicaId, [])
     .option('--accept-mismatch-at <slot>', 'let history change from this slot on', parseSlot);
   return command;
 }
@@ -203,9 +201,7 @@ function addNumberOptions(command: Command, ...names: (keyof typeof numberOption
   }
 }
 
-const collectId = (text: string, ids: readonly number[]) => [...ids, parseReplicaId(text)];
-
-function resolveSettings({ skipSlot, unskipSlot, ...flags }: StartFlags): StartSettings {
+function resolveSettings({ skipSlot, ...flags }: StartFlags): StartSettings {
   const { members = [] } = flags;
   const transport = flags.transport === 'rdma' ? 'rdma' : 'tcp';
   const ownAddress = members.find(({ id }) => id === flags.id)?.addresses[transport];
@@ -227,10 +223,10 @@ function resolveSettings({ skipSlot, unskipSlot, ...flags }: StartFlags): StartS
     '--client': flags.client,
     '--admin': flags.admin,
   });
-  return { ...flags, members, listen, listenRsl, skipSlots: skipSlot, unskipSlots: unskipSlot };
+  return { ...flags, members, listen, listenRsl, skipSlots: skipSlot };
 }
 
-function defaultRslAddressOf(flags: Omit<StartFlags, 'skipSlot' | 'unskipSlot'>, listen: HostPort) {
+function defaultRslAddressOf(flags: Omit<StartFlags, 'skipSlot'>, listen: HostPort) {
   const { client = '', ...peer } =
     flags.members?.find(({ id }) => id === flags.id)?.addresses ?? {};
   const separate = Object.values(peer).includes(client) ? undefined : parseAddress(client);

@@ -38,10 +38,8 @@ export interface StartSettings extends SecuritySettings, NumberSettings {
   readonly renewLostStores: boolean;
   /** Slots whose commands are not executed. Must be the same on every replica. */
   readonly skipSlots: readonly number[];
-  /** Members whose confirmation `skipSlots` goes without. */
+  /** Members whose proof `skipSlots` goes without. */
   readonly skipWithout: readonly number[];
-  /** Slots to execute after all, although an earlier run listed them in `skipSlots`. */
-  readonly unskipSlots: readonly number[];
   /** The slot from which a replay may differ from the original execution. */
   readonly acceptMismatchAt?: number;
   /** Keeps the group at or below this application version, so that a downgrade stays possible. */

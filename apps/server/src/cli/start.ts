@@ -143,7 +143,6 @@ function openNode(
     snapshots: { ...snapshotOptionsOf(settings), onProgress: snapshots.onProgress },
     skip: settings.skipSlots,
     skipWithout: settings.skipWithout,
-    unskip: settings.unskipSlots,
     ...(settings.acceptMismatchAt !== undefined && { acceptMismatchAt: settings.acceptMismatchAt }),
     limits: { slotsInFlightMax: settings.window },
     timings: { ...scaleTimings(settings.electionTimeoutMs), diskStallMsMax: settings.diskStallMs },

@@ -49,6 +49,7 @@ const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   'release-missing': 0,
   'deploy-unfinished': 0,
   'timer-stuck': 0,
+  'slot-stuck': 0,
   'skip-unconfirmed': 0,
   'calls-blocked': 0,
   'work-set-aside': 0,

@@ -30,6 +30,12 @@ export function parsePriority(text: string): number {
 export const parseSlot = (text: string): number =>
   parseBoundedInteger(text, 0, Number.MAX_SAFE_INTEGER, ' (a slot)');
 
+/** Parses one occurrence of a repeatable option, and appends it to `previous`. */
+export const collectReplicaId = (text: string, previous: readonly number[]): readonly number[] => [
+  ...previous,
+  parseReplicaId(text),
+];
+
 /** Parses one occurrence of the repeatable `--skip-slot` option and appends it to `previous`. */
 export function collectSkipSlot(text: string, previous: readonly number[]): readonly number[] {
   const slot = parseBoundedInteger(text, 1, Number.MAX_SAFE_INTEGER, ' (the slot that failed)');

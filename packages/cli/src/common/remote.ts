@@ -188,17 +188,22 @@ export async function withOneNode<T>(
   });
 }
 
-/** Calls `use` with member `id`: at one of `targets`, or at the address that they have for it. */
+/**
+ * Calls `use` with member `id`: at one of `targets`, or at the address that they have for it. Dials
+ * no further address once `signal` has aborted.
+ */
 export async function withMember<T>(
   id: number,
   targets: readonly ConnectAdminOptions[],
   use: (node: AdminConnection, self: number) => Promise<T>,
+  signal?: AbortSignal,
 ): Promise<T> {
   const queue = [...targets];
   const isFull = (): boolean => queue.length >= targets.length + redialsMax;
   const errors: Error[] = [new RslError('RSL_UNREACHABLE', `cannot find member ${id}`)];
   let known: { memberIds: number[] } | undefined; // Keeps the password from a removed member.
   for (const target of queue) {
+    if (signal?.aborted) break;
     let node: AdminConnection | undefined;
     let isUsed = false;
     try {

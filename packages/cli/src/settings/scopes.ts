@@ -16,7 +16,7 @@ const unsharedFlags = new Set([
   'moved',
   'skip-slot',
   'skip-without',
-  'unskip-slot',
+  'without',
   'accept-mismatch-at',
   'allow-remote',
   'role',

@@ -12,6 +12,7 @@ import type { SessionId } from '../sessions/session-key.ts';
 import type { GroupHealth, StopVerdict } from './health.ts';
 import type { RelayLoad, RelayOptions, SessionCommandRange, SessionLookup } from './relay-types.ts';
 import type { PeerReport, ReplicaStatus } from './replica-status.ts';
+import type { SkipProgress, SkipSlotOptions } from './skips.ts';
 import type { ReplicaHistograms, ReplicaMetrics } from './replica-metrics.ts';
 
 /** Options common to all asynchronous calls. */
@@ -304,6 +305,21 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    * errors of `propose`.
    */
   resetTime(options?: CallOptions): Promise<void>;
+  /**
+   * Asks this replica to skip `slot`: to drop all of its commands, because one of them stops every
+   * member. The skip takes effect once every member has been asked, and has proved that it never
+   * finished the slot. Repeat the call on all members until they report `isAgreed`, as `rsl skip`
+   * does, because a replica holds the slot back for only 10 s after a call.
+   *
+   * Skipped commands fail with RSL_SLOT_SKIPPED. Rejects with RSL_INVALID_OPTION if a member has
+   * finished the slot, or if the slot is in no member's log.
+   */
+  skipSlot(slot: Slot, options?: SkipSlotOptions): Promise<SkipProgress>;
+  /**
+   * Resolves with the commands that this replica's log has for `slot`, or with undefined if it has
+   * none. The slot may be undecided, and may hold repetitions. Needs `codec.decodeCommand`.
+   */
+  readSlot(slot: Slot): Promise<ExecutedSlot<C> | undefined>;
   /**
    * Makes the voter `to` the leader, and resolves with its ID once it leads. Without `to`, the
    * leader picks another voter. Works on any member, and changes nothing if `to` already leads.

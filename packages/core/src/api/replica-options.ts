@@ -41,27 +41,21 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
   /** Operations that exceed these thresholds log a warning, at most once per second per kind. */
   readonly slow?: Partial<SlowThresholds>;
   /**
-   * Up to 1,024 slots whose commands are not executed. This is a last resort for a command that
-   * crashes every replica. List only slots that no replica has executed, and list them on every
-   * replica. Skipped commands fail with RSL_SLOT_SKIPPED. A machine from `defineMachine` also
-   * refuses retries of the skipped calls, until the group switches to another release.
-   *
-   * The replica stays out of its group, with the alarm `skip-unconfirmed`, until every member has
-   * confirmed that it never executed the slots. If its own data shows otherwise, startup fails with
-   * RSL_INVALID_OPTION. A confirmed skip outlasts restarts without this option.
+   * Up to 1,024 slots to skip, as with `Replica.skipSlot`, for a replica that fails before it can
+   * be asked. Every member needs the request. The replica stays out of its group, with the alarm
+   * `skip-unconfirmed`, until they agree or one of them refuses. If its own data shows that it has
+   * executed a slot, startup fails with RSL_INVALID_OPTION. An agreed skip outlasts this option.
    */
   readonly skip?: readonly Slot[];
-  /** Members whose confirmation `skip` goes without. What they alone acknowledged is lost. */
+  /**
+   * Members whose proof `skip` goes without. What they alone acknowledged is lost. A quorum must
+   * still be started with the skip, whether or not its members are listed here.
+   */
   readonly skipWithout?: readonly ReplicaId[];
   /**
-   * Slots to stop skipping, to correct a mistake in an earlier `skip` option. If the replica's
-   * log has reached a listed slot, startup fails with RSL_INVALID_OPTION.
-   */
-  readonly unskip?: readonly Slot[];
-  /**
-   * The slot of an RSL_REPLAY_MISMATCH, or of a refused `skip` or `unskip`, to accept as a last
-   * resort: history then changes from that slot on. A mismatch in another slot is still refused.
-   * See docs/guide/upgrades.md.
+   * The slot of an RSL_REPLAY_MISMATCH, or of a refused `skip`, to accept as a last resort: history
+   * then changes from that slot on. A mismatch in another slot is still refused. See
+   * docs/guide/upgrades.md.
    */
   readonly acceptMismatchAt?: Slot;
   /** From @rsl/snapshot. All members or none need it; to add it, see docs/guide/upgrades.md. */

@@ -4,6 +4,7 @@ import type { ExecutedSlot } from '../api/api.ts';
 import { BatchReader } from '../codec/batch.ts';
 import { abortedError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
+import { type Value, valueKindOf } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
 import { StreamEndPacer } from '../system/stream-end-pacer.ts';
 import { retainedBytesOf, type ExecutedSlots, type RetainedSlot } from './executed-slots.ts';
@@ -57,6 +58,22 @@ async function* readSlots<C>(
       yield decodeSlot(retained, reader, decodeMany);
     }
   }
+}
+
+/** Decodes all of the state machine's commands in a value from the log. */
+export function decodeValue<C>(
+  slot: Slot,
+  value: Value,
+  decode: (command: Uint8Array) => C[],
+): ExecutedSlot<C> | undefined {
+  if (valueKindOf(value) !== 'batch') return undefined;
+  const reader = new BatchReader();
+  reader.open(value);
+  const positions = reader.subBatches
+    .flatMap(({ count, isControl }) => new Array<boolean>(count).fill(isControl))
+    .flatMap((isControl, i) => (isControl ? [] : i));
+  const retained = { slot, timeMs: reader.timestampMs, value };
+  return decodeSlot({ ...retained, positions: Uint32Array.from(positions) }, reader, decode);
 }
 
 /**

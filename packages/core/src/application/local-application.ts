@@ -74,7 +74,7 @@ export interface LocalApplicationOptions {
   /** This replica's offer for the group's `memoryBytesMax`. */
   readonly memoryBytesMax?: number;
   /** The slots whose commands the operator has chosen to skip instead of executing. */
-  readonly skip: ReadonlySet<Slot>;
+  readonly skip: Iterable<Slot>;
   /**
    * Set if, before the restart, this replica's state or results differed from another member's.
    * Reads and commands are rejected until the engine finds that a quorum agrees with this replica.
@@ -462,6 +462,14 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     this.#updateMachineAlarms();
     if (this.isReadable) this.#barriers.onExecuted(slot);
     this.#options.snapshots?.onExecuted(slot, value);
+  }
+
+  onSkipAgreed(slot: Slot): void {
+    this.#runner.skippedSlots.add(slot);
+  }
+
+  onPeerExecuted(through: Slot): void {
+    this.#runner.onFinishedElsewhere(through);
   }
 
   #logSwitch(slot: Slot): void {

@@ -106,24 +106,20 @@ describe('a replay', () => {
   });
 });
 
-describe('a change of the skipped slots', () => {
+describe('a new skip', () => {
   test('needs the override of exactly the first slot that contradicts the record', () => {
-    const check = (added: number[], removed: number[], acceptMismatchAt?: number) => () =>
-      new Run(logOf(10, 20, skip, 40), { acceptMismatchAt }).journal.checkSkipChange(
-        added,
-        removed,
-      );
+    const check = (slots: number[], acceptMismatchAt?: number) => () =>
+      new Run(logOf(10, 20, skip, 40), { acceptMismatchAt }).journal.checkNotExecuted(slots);
     for (const other of [undefined, 1, 4])
-      expect(check([4, 2], [], other)).toThrow(/executed slot 2\..*through 4\./);
-    expect(check([4], [3])).toThrow('has skipped slot 3');
-    expect(check([4, 2], [3], 2)).not.toThrow();
-    expect(check([3, 5], [])).not.toThrow();
+      expect(check([4, 2], other)).toThrow(/executed slot 2\..*through 4\./);
+    expect(check([4, 2], 2)).not.toThrow();
+    expect(check([3, 5])).not.toThrow();
   });
 
   test('needs the override in a gap of the record too', () => {
     const log = logOf(10);
     new Run(log).with({ slot: 2 }).execute(30).write();
-    expect(() => new Run(log).journal.checkSkipChange([2], [])).toThrow('executed slot 2');
+    expect(() => new Run(log).journal.checkNotExecuted([2])).toThrow('executed slot 2');
     expect(() => new Run(log, { acceptMismatchAt: 2 }).execute(10, skip, 31)).not.toThrow();
   });
 });
@@ -197,7 +193,7 @@ test('bounds the size and the number of pending records, and keeps the newest', 
 });
 
 test('refuses to skip an unrecorded slot before the one in which the process ended', () => {
-  const journal = new OutcomeJournal({ unfinishedSlot: 5 } as Releases);
-  expect(() => journal.checkSkipChange([4, 5], [])).toThrow('has executed slot 4');
-  expect(() => journal.checkSkipChange([5], [])).not.toThrow();
+  const journal = new OutcomeJournal({ watchdog: { unfinished: { slot: 5 } } } as Releases);
+  expect(() => journal.checkNotExecuted([4, 5])).toThrow('has executed slot 4');
+  expect(() => journal.checkNotExecuted([5])).not.toThrow();
 });

@@ -17,7 +17,6 @@ import {
 } from '../codec/recorded-outcomes.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import {
-  keepSkipAdvice,
   type MismatchKind,
   overrideOf,
   ReplayMismatchError,
@@ -111,32 +110,23 @@ export class OutcomeJournal {
   }
 
   /**
-   * Throws RSL_INVALID_OPTION if a change to the list of skipped slots contradicts the records,
-   * unless `acceptMismatchAt` is the first slot that does. A removal always needs that, because
-   * another member may have passed the slot.
+   * Throws RSL_INVALID_OPTION if the records show that one of the slots has executed, unless
+   * `acceptMismatchAt` is the first such slot.
    */
-  checkSkipChange(added: readonly Slot[], removed: readonly Slot[]): void {
+  checkNotExecuted(slots: readonly Slot[]): void {
     // A slot that hangs or crashes keeps the slots just before it from being recorded.
-    const last = Math.max(this.#lastRecordedSlot, (this.#releases?.unfinishedSlot ?? 0) - 1);
+    const unfinishedSlot = this.#releases?.watchdog?.unfinished?.slot ?? 0;
+    const last = Math.max(this.#lastRecordedSlot, unfinishedSlot - 1);
     const wasSkipped = (slot: Slot): boolean =>
       recordedChecksumOf(this.#recorded, slot) === skippedChecksum;
     // A slot in a gap of the records has executed too.
-    const executed = added.filter((slot) => slot <= last && !wasSkipped(slot));
-    const slot = Math.min(...executed, ...removed);
+    const slot = Math.min(...slots.filter((one) => one <= last && !wasSkipped(one)));
     if (slot === Infinity || slot === this.#options.acceptMismatchAt) return;
-    const through = Math.max(slot, last);
-    const loss = `may change the acknowledged results of all slots through ${through}`;
-    const override = `To accept that loss, add ${overrideOf(slot)}`;
-    if (executed.includes(slot))
-      throw new InvalidOptionError(
-        'skip',
-        `this replica has executed slot ${slot}. Skipping it would undo its calls, and ${loss}. ` +
-          `Nothing was changed here. ${withdrawSkipAdvice}. ${override}`,
-      );
     throw new InvalidOptionError(
-      'unskip',
-      `this replica has skipped slot ${slot}, and the group may have served since. Executing it ` +
-        `${loss}. ${keepSkipAdvice}. ${override}`,
+      'skip',
+      `this replica has executed slot ${slot}. Skipping it would undo its calls, and may change ` +
+        `the acknowledged results of all slots through ${last}. Nothing was changed here. ` +
+        `${withdrawSkipAdvice}. To accept that loss, add ${overrideOf(slot)}`,
     );
   }
 
@@ -187,7 +177,6 @@ export class OutcomeJournal {
       if (!this.#isUnverifiable(slot, expected)) return undefined;
       kind = 'unverifiable';
     } else if (checksum === skippedChecksum) kind = 'skipped';
-    else if (expected === skippedChecksum) kind = 'unskipped';
     const suspects = this.#releases?.describeSlotsAfter(slot - 1);
     const original = recordedRuntimeOf(this.#recorded, slot);
     const jsRuntimes = { original, current: this.#jsRuntime };

@@ -2,7 +2,7 @@
 import { InvalidOptionError } from '../errors/errors.ts';
 import { missingSlotError } from '../errors/missing-slot.ts';
 import { missingSnapshotsError } from '../errors/missing-snapshots.ts';
-import { keepSkipAdvice, withdrawSkipAdvice } from '../errors/replay-mismatch.ts';
+import { withdrawSkipAdvice } from '../errors/replay-mismatch.ts';
 import { mayPeersReplaceState, type Membership, type StoreId } from '../paxos/membership.ts';
 import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -105,27 +105,14 @@ function acceptWithoutSnapshots(
 }
 
 /**
- * Throws RSL_INVALID_OPTION if a change to the list of skipped slots would change what this replica
- * has executed. A slot in the restored state has no override, because it is not replayed.
+ * Throws RSL_INVALID_OPTION if this replica has executed one of the slots that are to be skipped.
+ * A slot in the restored state has no override, because it is not replayed.
  */
-export function checkSkipChange(
-  { added, removed }: Readonly<Record<'added' | 'removed', readonly Slot[]>>,
-  runner: StateMachineRunner,
-): void {
-  const slot = [...added, ...removed].find((changed) => runner.hasApplied(changed));
-  if (slot !== undefined && added.includes(slot))
-    throw new InvalidOptionError(
-      'skip',
-      `this replica has executed slot ${slot}, and its saved state includes that slot. ` +
-        withdrawSkipAdvice,
-    );
-  if (slot !== undefined)
-    throw new InvalidOptionError(
-      'unskip',
-      `this replica has skipped slot ${slot}, and its saved state depends on that. ` +
-        keepSkipAdvice,
-    );
-  runner.journal.checkSkipChange(added, removed);
+export function checkNotExecuted(slots: readonly Slot[], runner: StateMachineRunner): void {
+  const slot = slots.find((one) => runner.hasApplied(one));
+  if (slot === undefined) return runner.journal.checkNotExecuted(slots);
+  const problem = `this replica has executed slot ${slot}, and its state includes that slot`;
+  throw new InvalidOptionError('skip', `${problem}. ${withdrawSkipAdvice}`);
 }
 
 /** Executes the decided slots that follow the loaded state, and passes them to `snapshots`. */

@@ -22,11 +22,8 @@ import type { CommandOutcome, RejectionReason, SlotPlan } from './slot-plan.ts';
 
 export class ResultDispatcher implements BatchResults {
   readonly #self: ReplicaId;
-  /**
-   * True if the operator has listed slots in the `skip` option. The commands in those slots never
-   * run, but their sessions still treat a retry as a duplicate.
-   */
-  readonly #hasSkippedSlots: boolean;
+  /** The commands in these slots never run, but their sessions treat a retry as a duplicate. */
+  readonly #skippedSlots: ReadonlySet<number>;
   readonly #reader: BatchReader;
   readonly #plan: SlotPlan;
   readonly #runId: number;
@@ -61,9 +58,12 @@ export class ResultDispatcher implements BatchResults {
     reader: BatchReader,
     plan: SlotPlan,
     proposals: ProposalQueue,
-    options: { hasSkippedSlots: boolean; onException: (exception: unknown, code: string) => void },
+    options: {
+      skippedSlots: ReadonlySet<number>;
+      onException: (exception: unknown, code: string) => void;
+    },
   ) {
-    this.#hasSkippedSlots = options.hasSkippedSlots;
+    this.#skippedSlots = options.skippedSlots;
     this.#onException = options.onException;
     this.#self = self;
     this.#reader = reader;
@@ -203,7 +203,7 @@ export class ResultDispatcher implements BatchResults {
   #settle(sequence: number, outcome: CommandOutcome | RslError | undefined): void {
     if (outcome === undefined || outcome === 'stale') return;
     if (outcome instanceof RslError) this.#pending.reject(sequence, outcome);
-    else if (outcome === 'gone' && this.#hasSkippedSlots)
+    else if (outcome === 'gone' && this.#skippedSlots.size > 0)
       this.#pending.reject(sequence, maybeSkippedError());
     else if (typeof outcome === 'string')
       this.#pending.reject(sequence, rejectionError(outcome, this.#plan));

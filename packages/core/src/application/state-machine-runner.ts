@@ -15,6 +15,7 @@ import { type Ballot, compareBallots, zeroBallot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { valueKindOf, type Value } from '../paxos/value.ts';
+import type { SlotWatchdog } from '../ports/slot-watchdog.ts';
 import type { Releases, SlotContext, StateMachine } from '../ports/state-machine.ts';
 import type { Switch } from '../sessions/control.ts';
 import type { SessionState } from '../sessions/session-state.ts';
@@ -54,7 +55,7 @@ export type ExecutingMachine = Pick<
 
 export interface RunnerOptions {
   /** The slots whose commands the operator has chosen to skip instead of executing. */
-  readonly skip?: ReadonlySet<Slot> | undefined;
+  readonly skip?: Iterable<Slot> | undefined;
   /** Those of `skip` that only this offline replay skips, and the group did not. */
   readonly skippedOffline?: readonly Slot[] | undefined;
   readonly limits?: Pick<Limits, 'streamBytesMax' | 'pendingCallsMax'>;
@@ -94,7 +95,10 @@ export class StateMachineRunner {
   readonly checksums = new ChecksumHistory();
   readonly executedSlots: ExecutedSlots;
   readonly timers: TimerMonitor;
-  readonly #slotsToSkip: ReadonlySet<Slot>;
+  readonly skippedSlots: Set<Slot>;
+  readonly #watchdog: SlotWatchdog | undefined;
+  /** The slots up to this one have finished before, here or on a peer, and have no time limit. */
+  #finishedThrough: Slot;
   readonly #skippedOffline: readonly Slot[];
   readonly stored: StoredState;
   readonly journal: OutcomeJournal;
@@ -112,7 +116,7 @@ export class StateMachineRunner {
   commandsExecuted = 0;
   /** The number of batches ignored because they came from a superseded leader; see `execute`. */
   voidBatches = 0;
-  /** The number of batches not executed because of the `skip` option. */
+  /** The number of batches not executed because their slots are skipped. */
   skippedBatches = 0;
   /** Why the last switch of releases failed, if this replica has executed it since its start. */
   switchFailure: string | undefined;
@@ -123,21 +127,24 @@ export class StateMachineRunner {
     proposals: ProposalQueue,
     options: RunnerOptions = {},
   ) {
-    const { limits = defaultLimits, onException, skip = new Set(), timer } = options;
+    const { limits = defaultLimits, onException, skip, timer } = options;
     this.#machine = machine;
     machine.releases?.activate(undefined);
     this.stored = options.stored ?? new StoredState();
     this.journal = options.journal ?? new OutcomeJournal(undefined);
+    this.skippedSlots = new Set(skip);
+    this.#watchdog = machine.releases?.watchdog;
+    const unfinishedSlot = this.#watchdog?.unfinished?.slot ?? 0;
+    this.#finishedThrough = Math.max(this.journal.recordedThrough, unfinishedSlot - 1);
     this.#isVerifyingReplay = options.startsWithReplay === true;
     this.timers = new TimerMonitor(machine);
     this.#plan = new SlotPlan(this.#reader, this.sessions, this.timers.reportProgress, timer);
     this.#proposals = proposals;
     this.#timer = timer;
     this.#dispatcher = new ResultDispatcher(self, this.#reader, this.#plan, proposals, {
-      hasSkippedSlots: skip.size > 0,
+      skippedSlots: this.skippedSlots,
       onException: (exception, code) => onException?.(exception, code, this.#plan),
     });
-    this.#slotsToSkip = skip;
     this.#skippedOffline = options.skippedOffline ?? [];
     this.executedSlots = new ExecutedSlots(limits);
   }
@@ -170,6 +177,10 @@ export class StateMachineRunner {
   /** True while a replica replays its log at startup. */
   get isVerifyingReplay(): boolean {
     return this.#isVerifyingReplay;
+  }
+
+  onFinishedElsewhere(through: Slot): void {
+    if (through > this.#finishedThrough) this.#finishedThrough = through;
   }
 
   endReplay(): void {
@@ -293,11 +304,15 @@ export class StateMachineRunner {
     let isUsableBatch = false;
     try {
       isUsableBatch = valueKindOf(value) === 'batch' && this.#openBatch(value);
-      if (isUsableBatch) this.#processBatch(slot, value, live, previousTimeMs);
+      if (isUsableBatch) {
+        this.#watchdog?.beginSlot(slot, !live, slot > this.#finishedThrough);
+        this.#processBatch(slot, value, live, previousTimeMs);
+        this.#watchdog?.endSlot();
+      }
     } catch (error) {
       const failure = failureOf(slot, error);
-      if (!(failure instanceof StateMachineFailedError))
-        this.#machine.releases?.onSlotAbandoned?.();
+      if (failure instanceof StateMachineFailedError) this.#watchdog?.failSlot();
+      else this.#watchdog?.abandonSlot();
       throw failure;
     }
     const wasApplied = slot <= this.stored.appliedThrough;
@@ -326,7 +341,7 @@ export class StateMachineRunner {
   }
 
   #isSkipped(slot: Slot): boolean {
-    return this.#slotsToSkip.size > 0 && this.#slotsToSkip.has(slot);
+    return this.skippedSlots.size > 0 && this.skippedSlots.has(slot);
   }
 
   /** Attempts a switch of releases, and records its outcome in the settings. */

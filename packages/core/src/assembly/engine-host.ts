@@ -63,7 +63,7 @@ export async function openInlineHost(
   context: OpenContext,
 ): Promise<EngineHost> {
   const resources = await openEngineResources(factories, context, settings.skips);
-  const { log, recovered, skipPlan } = resources;
+  const { log, recovered } = resources;
   const { clock } = context;
   const runId = drawRunId(context);
   let writes: WriteMonitor | undefined;
@@ -81,7 +81,6 @@ export async function openInlineHost(
       setInitialState: (initialState) => engine.groupCreator.setInitialState(initialState),
       setMembership: (membership) => engine.groupCreator.setSnapshotMembership(membership),
       async start() {
-        await skipPlan.record();
         const { stateThrough } = progress;
         const through = progress.isAwaitingSnapshot ? 0 : recovered.restored.decidedThrough;
         await replayLog(metrics.measureReads(log), through, progress, options.snapshots, clock);

@@ -17,6 +17,7 @@ import type {
 import type { ReplicaHistograms, ReplicaMetrics } from '../api/replica-metrics.ts';
 import type { ReplicaOptions } from '../api/replica-options.ts';
 import type { PeerReport, ReplicaStatus } from '../api/replica-status.ts';
+import type { SkipProgress, SkipSlotOptions } from '../api/skips.ts';
 import { metadataBytesMax } from '../codec/status-codec.ts';
 import { batchMsMax } from '../codec/sub-batch.ts';
 import { type DiagnosticSource, readChannel } from '../api/diagnostics.ts';
@@ -27,9 +28,10 @@ import { ProposalApi } from '../proposals/proposal-api.ts';
 import { controlMarker, type ProposalTag } from '../proposals/proposal-ring.ts';
 import { encodeControl } from '../sessions/control.ts';
 import { ElectionSettings } from '../application/election-settings.ts';
-import { streamExecutedSlots } from '../application/executed-stream.ts';
+import { decodeValue, streamExecutedSlots } from '../application/executed-stream.ts';
 import type { Engine } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
+import { checkNotExecuted } from '../application/restore.ts';
 import { LocalSession } from '../application/local-session.ts';
 import { QueryPacer } from '../application/query-pacer.ts';
 import { LocalSessionRelay } from '../application/session-relay.ts';
@@ -42,6 +44,7 @@ import {
   callOptionNames,
   checkBoolean,
   checkCallOptions,
+  checkMemberIds,
   checkPeers,
   checkReadLevel,
   encodeText,
@@ -232,16 +235,10 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   executed(streamOptions: ExecutedStreamOptions = {}): AsyncIterable<ExecutedSlot<C>> {
     checkOptionNames(streamOptions, streamOptionNames);
     const { from, signal } = streamOptions;
-    const { application, codec } = this.#context;
+    const { application } = this.#context;
     const first = from ?? this.executedThrough + 1;
     checkInteger('from', first, 1, Number.MAX_SAFE_INTEGER);
-    if (codec.decodeCommand === undefined) {
-      const reason = 'must have a decodeCommand function to stream executed commands';
-      throw new InvalidOptionError('stateMachine.codec', reason);
-    }
-    const decode = codec.decodeCommand.bind(codec);
-    const decodeMany = codec.decodeCommands?.bind(codec);
-    const options = { clock: this.#clock, decode, decodeMany, from: first, signal };
+    const options = { ...this.#decoders, clock: this.#clock, from: first, signal };
     return streamExecutedSlots(application.progress.executedSlots, options, this.#streamEnds);
   }
 
@@ -288,6 +285,37 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       'the time was set back, but the next timer did not move with it, so it fires that much ' +
         'later; shift stored deadlines with a command, and define the `timeReset` hook',
     );
+  }
+
+  async skipSlot(slot: Slot, options: SkipSlotOptions = {}): Promise<SkipProgress> {
+    checkOptionNames(options, { without: true });
+    const { without = [] } = options;
+    checkInteger('slot', slot, 1, Number.MAX_SAFE_INTEGER);
+    checkMemberIds('without', without);
+    const { application, engine } = this.#context;
+    application.throwIfClosed();
+    // The engine sees neither the recorded outcomes nor how far a state on disk has got.
+    const isAhead = slot > this.executedThrough && !application.progress.skippedSlots.has(slot);
+    if (isAhead) checkNotExecuted([slot], application.progress);
+    return engine.call('skipSlot', slot, without);
+  }
+
+  async readSlot(slot: Slot): Promise<ExecutedSlot<C> | undefined> {
+    checkInteger('slot', slot, 1, Number.MAX_SAFE_INTEGER);
+    const { decode, decodeMany = (bytes: Uint8Array) => [decode(bytes)] } = this.#decoders;
+    this.#context.application.throwIfClosed();
+    const value = await this.#context.engine.call('readSlot', slot);
+    return value && decodeValue(slot, value, decodeMany);
+  }
+
+  get #decoders() {
+    const { codec } = this.#context;
+    if (codec.decodeCommand === undefined) {
+      const reason = 'must have a decodeCommand function to read the commands of a slot';
+      throw new InvalidOptionError('stateMachine.codec', reason);
+    }
+    const decode = codec.decodeCommand.bind(codec);
+    return { decode, decodeMany: codec.decodeCommands?.bind(codec) };
   }
 
   get #wakeAtMs(): number | undefined {

@@ -12,7 +12,7 @@ import type { RslError } from '../errors/errors.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import { openPosition } from '../application/stored-state.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
-import { checkSkipChange, restoreState } from '../application/restore.ts';
+import { checkNotExecuted, restoreState } from '../application/restore.ts';
 import type { GroupId, Membership } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { systemClock } from '../system/system-clock.ts';
@@ -142,7 +142,7 @@ async function assemble<C, R>(
       ...context,
       ...host.log,
       runId: host.runId,
-      skip: new Set(skips.slots),
+      skip: skips.agreed,
       acceptMismatchAt,
       position,
       memoryBytesMax: resolved.offers.memoryBytesMax,
@@ -167,7 +167,8 @@ async function assemble<C, R>(
       submit: (submission) => engine.sendToWrapper({ kind: 'change-submission', submission }),
       fail: (error) => engine.fail(asRslError(error)),
     });
-    checkSkipChange(skips.change, application.progress);
+    checkNotExecuted(skips.requested, application.progress);
+    stateMachine.releases?.watchdog?.start();
     await starting.start();
     application.guardHeap();
     return { application, engine, store, close };

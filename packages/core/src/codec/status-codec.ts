@@ -109,13 +109,13 @@ export interface Capabilities extends InstalledParts {
 }
 
 /** The wire code of a state is its index. */
-const skipStates = ['uncertain', 'starting', 'unexecuted', 'recorded', 'agreed'] as const;
+const skipStates = ['uncertain', 'checking', 'unexecuted', 'recorded', 'agreed'] as const;
 
 /** A slot that a replica skips, or has been told to skip. */
 export interface SkipReport {
   readonly slot: Slot;
   /**
-   * - `starting`: the replica's log has yet to pass the rollback check.
+   * - `checking`: the replica will soon know more, as when its log has passed the rollback check.
    * - `uncertain`: the replica may have executed the slot. `unexecuted`: it has not.
    * - `recorded`: its log says that it never will.
    * - `agreed`: the logs of all members say so.

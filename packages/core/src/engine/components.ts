@@ -35,12 +35,12 @@ import { ReleaseMonitor } from './members/release-monitor.ts';
 import { StatusPoller } from './members/status-poller.ts';
 import { StatusResponder } from './members/status-responder.ts';
 import { OutcomeWriter } from './outcome-writer.ts';
+import { SkipAgreement } from './skips/skip-agreement.ts';
 import { Backpressure } from './space/backpressure.ts';
 import { LogSpace } from './space/log-space.ts';
 import { GroupCreator } from './startup/group-creator.ts';
 import { ProtocolStarter } from './startup/protocol-starter.ts';
 import { RollbackDetector } from './startup/rollback-detector.ts';
-import { SkipAgreement } from './startup/skip-agreement.ts';
 import { StatusReporter } from './status-reporter.ts';
 import { SuspendDetector } from './suspend-detector.ts';
 import { Ticker } from './ticker.ts';
@@ -63,6 +63,7 @@ export const inHookOrder = (c: EngineComponents): readonly Component[] => [
   // These determine who may receive a message, so they precede the components that send to members.
   c.admission,
   c.peerNotifier,
+  c.skipAgreement,
   c.starter,
   // `poller` updates the statuses that the components after it read.
   c.heapRelay,

@@ -12,7 +12,7 @@ import type { LogStore } from '../ports/log-store.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import type { WrapperCodecs } from './inbound.ts';
 import type { RecoveredState } from './recovery.ts';
-import type { SkipPlan } from './startup/skipped-slots.ts';
+import type { SkipPlan } from './skips/skip-plan.ts';
 
 /** What the protocol and its wrappers read from the engine's components. */
 export type ProtocolServices = Pick<
@@ -33,7 +33,7 @@ export interface LocalEngineOptions
   readonly timings: Timings;
   readonly log: LogStore;
   readonly recovered: RecoveredState;
-  readonly skipPlan: Pick<SkipPlan, 'isRecorded' | 'options' | 'pending' | 'slots'>;
+  readonly skipPlan: SkipPlan;
   readonly application: Application;
   readonly codecs: WrapperCodecs;
   readonly createProtocolFactory: (services: ProtocolServices) => ProtocolFactory;

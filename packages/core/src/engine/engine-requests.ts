@@ -18,7 +18,7 @@ export const nonWakingCalls: ReadonlySet<keyof EngineCalls> = new Set([
 
 export function createCalls(components: EngineComponents): EngineCalls {
   const { groupCreator, clock, election, health, heapRelay, lifecycle, outcomeWriter } = components;
-  const { poller, releases, responder, send, transferCalls, userData } = components;
+  const { poller, releases, responder, send, skipAgreement, transferCalls, userData } = components;
   return {
     transfer: (call) => transferCalls.add(call),
     cancelTransfer: async (id) => transferCalls.cancel(id),
@@ -40,6 +40,12 @@ export function createCalls(components: EngineComponents): EngineCalls {
     checkHealth: () => health.check(),
     migrationAfterStop: async (member) => releases.migrationAfterStop(member),
     peerReports: async () => poller.peerReports(),
+    skipSlot: async (slot, without) => skipAgreement.request(slot, new Set(without)),
+    readSlot: async (slot) => {
+      const { log } = components;
+      if (slot < log.info().firstSlot) return undefined;
+      return (await log.read(slot, slot, /* bytesMax */ 1))[0]?.value;
+    },
   };
 }
 

@@ -21,7 +21,7 @@ test('closes the log even if the transport fails to close', async () => {
       transport: { open: async () => transport as Transport },
     },
     { logger } as OpenContext,
-    { skip: new Set(), unskip: new Set(), without: new Set() },
+    { skip: new Set(), without: new Set() },
   );
   await opened.close();
   expect(events).toEqual(['failed to close the transport', 'the log is closed']);

@@ -20,7 +20,7 @@ import { LocalEngine } from './local-engine.ts';
 import { checkLostVotes } from './startup/lost-votes.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import { type RecoveredState, recoverLog, advanceToSnapshot, deferFrom } from './recovery.ts';
-import { planSkips, type SkipPlan } from './startup/skipped-slots.ts';
+import { planSkips, type SkipPlan } from './skips/skip-plan.ts';
 
 export interface EngineFactories {
   readonly log: Factory<LogStore>;
@@ -32,7 +32,6 @@ export interface EngineFactories {
 export interface EngineResources {
   readonly log: LogStore;
   readonly recovered: RecoveredState;
-  /** The slots that the operator has chosen not to execute. */
   readonly skipPlan: SkipPlan;
   readonly transport: Transport;
   readonly snapshots: ProtocolWrapper | undefined;
@@ -52,8 +51,8 @@ export async function openEngineResources(
     });
   const closeLog = (): Promise<void> => warnOnFailure('log', log.close());
   try {
-    const skipPlan = planSkips(log, stored, skips, context);
-    const restored = await deferFrom(log, stored.restored, skipPlan.pending[0] ?? Infinity);
+    const skipPlan = planSkips(stored, skips, context.logger);
+    const restored = await deferFrom(log, stored.restored, skipPlan.heldSlot ?? Infinity);
     const recovered = { ...stored, restored };
     const snapshots = await factories.snapshots?.wrapper.open(context);
     const configChange = await factories.configChange?.wrapper.open(context);
@@ -193,13 +192,14 @@ export interface OpenedLog
   extends Pick<RecoveredState, 'membership' | 'outcomes' | 'recordedDivergence'>,
     Pick<RestoredState, 'decidedThrough' | 'firstSlot'> {
   readonly store: StoreId;
-  readonly skips: Pick<SkipPlan, 'slots' | 'change'>;
+  /** The agreed skips, and those that the `skip` option asks for. */
+  readonly skips: Readonly<Record<'agreed' | 'requested', readonly Slot[]>>;
 }
 
 export function describeLog({ recovered, skipPlan }: EngineResources): OpenedLog {
   const { info, membership, outcomes = noOutcomes, recordedDivergence } = recovered;
   const { decidedThrough, firstSlot } = recovered.restored;
-  const skips = { slots: skipPlan.slots, change: skipPlan.change };
+  const skips = { agreed: recovered.skippedSlots, requested: skipPlan.requested };
   const history = { outcomes, recordedDivergence, decidedThrough, firstSlot, skips };
   return { store: info.store, membership, ...history };
 }

@@ -38,6 +38,8 @@ export class Outbound {
   #envelope = noGroupEnvelope;
   /** The last Paxos message and its encoded frame, which are reused for a broadcast. */
   #last: { readonly message: Message; readonly frame: readonly Uint8Array[] } | undefined;
+  /** If set, only these peers get Paxos messages; see `SkipAgreement`. */
+  recipients: ReadonlySet<ReplicaId> | undefined;
   framesSent = 0;
   framesDropped = 0;
 
@@ -69,7 +71,7 @@ export class Outbound {
   sendPaxosMessage(to: ReplicaId, message: Message): void {
     const { kind } = message;
     const classes = this.#deps.peers.classesOf(to);
-    if (!isAllowed(accessOf(kind).to, classes)) return;
+    if (!isAllowed(accessOf(kind).to, classes) || this.recipients?.has(to) === false) return;
     // A former member may read only the slots of earlier configurations.
     const isForFormerMember = kind === 'learn-reply' && !isAllowed(logReaderClasses, classes);
     const allowed = isForFormerMember

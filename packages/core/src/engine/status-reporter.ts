@@ -13,7 +13,7 @@ import { memberProgressOf } from './members/member-progress.ts';
 import type { ReleaseMonitor } from './members/release-monitor.ts';
 import type { StatusPoller } from './members/status-poller.ts';
 import type { StatusResponder } from './members/status-responder.ts';
-import type { SkipAgreement } from './startup/skip-agreement.ts';
+import type { SkipAgreement } from './skips/skip-agreement.ts';
 
 interface StatusReporterDeps extends EngineContext {
   readonly poller: StatusPoller;

@@ -372,12 +372,12 @@ const descriptions = {
   RSL_STATE_MACHINE_FAILED: {
     class: 'StateMachineFailedError',
     outcome: 'unknown',
-    meaning: 'The state machine threw or returned the wrong number of results. The replica stops.',
+    meaning:
+      'A handler overflowed the stack, or a byte-level state machine threw or returned the wrong ' +
+      'number of results. The replica stops.',
     action:
-      'Fix the state machine: the same slot fails on every replica and on every restart. As a ' +
-      'last resort, if no replica has executed the slot, start all replicas with `skip: [slot]` ' +
-      '(rsl-server: `--skip-slot`). The slot stays skipped after later restarts. ' +
-      'Read docs/guide/operations.md first.',
+      'The slot fails again on every restart, unless it only needs more stack. Follow "A slot ' +
+      'stops every member" in docs/guide/operations.md.',
   },
   RSL_LOAD_FAILED: {
     outcome: 'unknown',

@@ -229,9 +229,9 @@ export class StateMachineFailedError extends RslError {
   constructor(slot: number, cause: unknown) {
     const message =
       `the state machine failed at slot ${slot}: ${messageOf(cause)}. If the cause is local, ` +
-      'such as a full disk, remove it and restart this replica. Otherwise this recurs on every ' +
-      'restart. Fix the state machine or, if no replica has executed the slot, start all ' +
-      `replicas once with skip: [${slot}] (rsl-server: --skip-slot ${slot}); see ` +
+      'such as a small stack, remove it and restart this replica. Otherwise this recurs on every ' +
+      'restart. A node whose machine has `module` then waits for `rsl skip`. Other replicas need ' +
+      `a fix, or a start with skip: [${slot}] (rsl-server: --skip-slot ${slot}); see ` +
       'docs/guide/operations.md';
     super('RSL_STATE_MACHINE_FAILED', message, { cause });
     this.slot = slot;

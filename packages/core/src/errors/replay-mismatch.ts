@@ -6,9 +6,9 @@ import { restoreClassNames, RslError, runtimeAdvice } from './errors.ts';
  * - `changed`: the slot gives other outcomes than the recorded ones.
  * - `diverged`: the same, on a replica that has recorded a divergence.
  * - `unverifiable`: the slot may have caused a divergence, and no record can verify its replay.
- * - `skipped`: the slot has executed before, and is skipped now. `unskipped` is the reverse.
+ * - `skipped`: the slot has executed before, and is skipped now.
  */
-export type MismatchKind = 'changed' | 'diverged' | 'unverifiable' | 'skipped' | 'unskipped';
+export type MismatchKind = 'changed' | 'diverged' | 'unverifiable' | 'skipped';
 
 interface Mismatch {
   readonly kind?: MismatchKind;
@@ -22,19 +22,10 @@ interface Mismatch {
 export const overrideOf = (slot: Slot): string =>
   `acceptMismatchAt: ${slot} (--accept-mismatch-at ${slot})`;
 
-const twoHistoriesAdvice =
-  'there are two histories: stop all members, copy their data, and choose one as in "A command ' +
-  'crashes every replica" in docs/guide/operations.md';
-
 /** For a replica that refuses a skip, which the others cannot have confirmed without it. */
 export const withdrawSkipAdvice =
-  'Start every member without the skip, and give those that failed in the slot the memory and ' +
-  `runtime of this one. But if others have gone on with skipWithout, ${twoHistoriesAdvice}`;
-
-/** For a replica that refuses to undo a skip. */
-export const keepSkipAdvice =
-  `If another replica has executed the slot, ${twoHistoriesAdvice}. ` +
-  'Otherwise remove the option';
+  'Do not skip it, and give the members that fail in it the memory and runtime of this one. But ' +
+  'if they have skipped it without this member, see "Divergence" in docs/guide/operations.md';
 
 /** Executing the log again gave other results or writes than it did originally. */
 export class ReplayMismatchError extends RslError {
@@ -73,6 +64,5 @@ function describeMismatch({ jsRuntimes, kind = 'changed', slot, suspects }: Mism
     diverged: `${difference}This replica has diverged. ${restore}`,
     unverifiable: `this replica has diverged, and its slot ${slot} cannot be verified. ${restore}`,
     skipped: `slot ${slot} has executed, so skipping it would undo its calls. ${override}`,
-    unskipped: `slot ${slot} was skipped, so executing it may change later results. ${override}`,
   }[kind];
 }

@@ -30,6 +30,7 @@ import {
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import { leaseMsMax, leaseMsMin } from '../paxos/reads/lease.ts';
 import type { InstalledParts } from '../codec/status-codec.ts';
+import type { UnfinishedSlot } from '../ports/slot-watchdog.ts';
 import type { Releases } from '../ports/state-machine.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -45,18 +46,15 @@ import {
 /** The bounds of `lease.drift`, the maximum rate error of a clock, as a fraction. */
 const driftMin = 0.00001;
 const driftMax = 0.25;
-/** The maximum length of the `skip` option, which lists slots that must not be executed. */
+/** The most skipped slots that a replica keeps a record of. */
 export const skippedSlotsMax = 1_024;
 
 export interface SkipOptions {
   readonly skip: ReadonlySet<Slot>;
-  /** Slots to stop skipping, to correct an earlier `skip` option. */
-  readonly unskip: ReadonlySet<Slot>;
   /** The members whose confirmation a new skip does not need. */
   readonly without: ReadonlySet<ReplicaId>;
   readonly acceptMismatchAt?: Slot | undefined;
-  /** `Releases.unfinishedSlot`, unless it has failed only in replays. */
-  readonly unfinishedSlot?: Slot | undefined;
+  readonly unfinished?: UnfinishedSlot | undefined;
 }
 
 /** The code that a replica was started with, which decides what it can execute. */
@@ -95,7 +93,6 @@ export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> =
   slow: true,
   skip: true,
   skipWithout: true,
-  unskip: true,
   acceptMismatchAt: true,
   snapshots: true,
   configChange: true,
@@ -277,26 +274,22 @@ function checkParts<C, R>(options: ReplicaOptions<C, R>): void {
 }
 
 function resolveSkips<C, R>(options: ReplicaOptions<C, R>): SkipOptions {
-  const { acceptMismatchAt, skip = [], skipWithout = [], stateMachine, unskip = [] } = options;
+  const { acceptMismatchAt, skip = [], skipWithout = [], stateMachine } = options;
   checkInteger('acceptMismatchAt', acceptMismatchAt ?? 1, 1, Number.MAX_SAFE_INTEGER);
-  if (!Array.isArray(skipWithout))
-    throw new InvalidOptionError('skipWithout', 'expected an array of member IDs');
-  for (const id of skipWithout) checkInteger('skipWithout', id, 1, 65_535);
+  checkMemberIds('skipWithout', skipWithout);
+  if (!Array.isArray(skip)) throw new InvalidOptionError('skip', 'expected an array of slots');
   // Otherwise a forgotten option would apply to the next skip.
   if (skipWithout.length > 0 && skip.length === 0)
     throw new InvalidOptionError('skipWithout', 'applies only together with skip; remove it');
-  for (const [name, slots] of Object.entries({ skip, unskip })) {
-    if (!Array.isArray(slots)) throw new InvalidOptionError(name, 'expected an array of slots');
-    checkInteger(`${name}.length`, slots.length, 0, skippedSlotsMax);
-    for (const slot of slots) checkInteger(name, slot, 1, Number.MAX_SAFE_INTEGER);
-  }
-  const conflict = unskip.find((slot) => skip.includes(slot));
-  if (conflict !== undefined) {
-    throw new InvalidOptionError('unskip', `slot ${conflict} is also in skip; remove it from one`);
-  }
-  const sets = { skip: new Set(skip), unskip: new Set(unskip), without: new Set(skipWithout) };
-  const { hasFailedInReplay = false, unfinishedSlot } = stateMachine.releases ?? {};
-  return { ...sets, acceptMismatchAt, unfinishedSlot: hasFailedInReplay ? 0 : unfinishedSlot };
+  checkInteger('skip.length', skip.length, 0, skippedSlotsMax);
+  for (const slot of skip) checkInteger('skip', slot, 1, Number.MAX_SAFE_INTEGER);
+  const unfinished = stateMachine.releases?.watchdog?.unfinished;
+  return { skip: new Set(skip), without: new Set(skipWithout), acceptMismatchAt, unfinished };
+}
+
+export function checkMemberIds(option: string, ids: readonly ReplicaId[]): void {
+  if (!Array.isArray(ids)) throw new InvalidOptionError(option, 'expected an array of member IDs');
+  for (const id of ids) checkInteger(option, id, 1, 65_535);
 }
 
 export function checkPeers(option: string, peers: readonly PeerAddress[], max: number): void {

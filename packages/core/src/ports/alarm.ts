@@ -1,5 +1,6 @@
 /** The conditions that a replica reports because they need an operator. */
 import type { ReplicaId } from '../paxos/membership.ts';
+import type { Slot } from '../paxos/slot.ts';
 
 /** A condition that needs an operator. It is logged when it begins and when it ends. */
 export interface Alarm {
@@ -31,7 +32,8 @@ export interface Alarm {
    * - `deploy-unfinished`: the group does not run this replica's release, and no member has changed
    *   its release for two minutes.
    * - `timer-stuck`: the machine's `wakeAtMs` stays in the past, and slots report no progress.
-   * - `skip-unconfirmed`: this replica stays out of its group until `member` confirms a skip.
+   * - `slot-stuck`: this replica waits before `slot`, in which its process has ended twice.
+   * - `skip-unconfirmed`: this replica does not execute `slot` until `member` confirms its skip.
    * - `calls-blocked`: calls like those of a skipped slot, or all calls of a command that keeps
    *   looping, are refused. A deploy ends that.
    * - `work-set-aside`: timers, side effects or `sessionEnded` calls have failed, and wait for an
@@ -63,6 +65,7 @@ export interface Alarm {
     | 'release-missing'
     | 'deploy-unfinished'
     | 'timer-stuck'
+    | 'slot-stuck'
     | 'skip-unconfirmed'
     | 'calls-blocked'
     | 'work-set-aside'
@@ -71,6 +74,9 @@ export interface Alarm {
     | 'effects-behind'
     | 'timers-behind';
   readonly member?: ReplicaId;
+  readonly slot?: Slot;
+  /** For `slot-stuck`: the command or hook that was running. Empty if that is unknown. */
+  readonly handler?: string;
   /** What is wrong and what to do. */
   readonly message: string;
 }

@@ -6,6 +6,7 @@ import type { Slot } from '../paxos/slot.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { Role } from './client-transport.ts';
 import type { Heap } from './heap.ts';
+import type { SlotWatchdog } from './slot-watchdog.ts';
 
 /** Describes the slot that is being executed. Only `live` differs between replicas. */
 export interface SlotContext {
@@ -305,8 +306,8 @@ export interface StateMachine {
   endSlot?(context: SlotContext): void;
   /**
    * Called in place of `execute`, `sessionEnded` and `endSlot` for a slot that an operator has
-   * listed in the `skip` option, after any `timeReset`. `endedSessions` are the sessions that the
-   * slot has ended. Use it to keep what crashed or hung from running again in a later slot.
+   * skipped, after any `timeReset`. `endedSessions` are the sessions that the slot has ended.
+   * Use it to keep what crashed or hung from running again in a later slot.
    *
    * `commands` are those that the slot would have executed, and are valid only during the call.
    * They are undefined if only an offline replay skips the slot. The group may then have executed
@@ -431,12 +432,8 @@ export interface Releases {
    * not depend on restarts, loads, queries, saves, or which results are wanted.
    */
   readonly slotChecksum: number;
-  /** The slot in which an earlier process ended, or 0 if unknown. All before it have executed. */
-  readonly unfinishedSlot?: Slot;
-  /** True if `unfinishedSlot` has failed only in replays, and so may have succeeded before. */
-  readonly hasFailedInReplay?: boolean;
-  /** Is called if the replica gives up a slot before `endSlot`, though no handler is at fault. */
-  onSlotAbandoned?(): void;
+  /** Lets the replica recover from a slot that hangs or ends the process. A node has one. */
+  readonly watchdog?: SlotWatchdog | undefined;
   /** Names what has run after `slot`, for an error message: `the command add, migration 2`. */
   describeSlotsAfter(slot: Slot): string;
 }

@@ -86,6 +86,9 @@ export class ApplicationProxy implements Application {
   #sentThrough: Slot = 0;
   /** The record of that slot, until the ring has room for it. */
   #unsentRecord: readonly Uint8Array[] | undefined;
+  /** These two travel with the next slot, because a message could arrive after that slot. */
+  readonly #newSkips: Slot[] = [];
+  #peersExecutedThrough: Slot = 0;
   /** Set by the engine's worker. */
   condition: Condition = { alarms: [], isBlocked: false, refusesCalls: false };
 
@@ -139,8 +142,17 @@ export class ApplicationProxy implements Application {
       'remote-3: no slot is omitted or sent twice (P7)',
     );
     this.#sentThrough = slot;
-    this.#unsentRecord = encodeSlotRecord({ slot, live, value });
+    const [peersExecutedThrough, skips] = [this.#peersExecutedThrough, this.#newSkips.splice(0)];
+    this.#unsentRecord = encodeSlotRecord({ slot, live, value, peersExecutedThrough, skips });
     this.flushSlots();
+  }
+
+  onSkipAgreed(slot: Slot): void {
+    this.#newSkips.push(slot);
+  }
+
+  onPeerExecuted(through: Slot): void {
+    this.#peersExecutedThrough = Math.max(this.#peersExecutedThrough, through);
   }
 
   /** Writes what did not fit in the ring earlier, as far as there is room now. */

@@ -334,7 +334,9 @@ export class EngineProxy implements Engine {
   #executeSlots(): void {
     const { application, clock } = this.#options;
     const executeRecord = (_: number, bytes: Uint8Array): void => {
-      const { slot, live, value } = decodeSlotRecord(bytes); // `live` is false during log replay.
+      const { slot, live, value, peersExecutedThrough, skips } = decodeSlotRecord(bytes);
+      for (const skipped of skips) application.onSkipAgreed(skipped);
+      application.onPeerExecuted(peersExecutedThrough);
       // A snapshot that was loaded while this slot waited in the ring may already include the slot.
       if (slot <= application.progress.executedThrough) return;
       application.execute(slot, value, live);

@@ -155,7 +155,7 @@ export class EngineWorker {
       case 'snapshot-slot':
         return this.#onSnapshotSlot?.(request.slot);
       case 'start':
-        this.#recordSkipsAndReplay(request.executedThrough).catch((error: unknown) => {
+        this.#replay(request.executedThrough).catch((error: unknown) => {
           if (this.#closing === undefined) this.#fail(error);
         });
         return;
@@ -207,12 +207,10 @@ export class EngineWorker {
     );
   }
 
-  /** Durably records which slots the operator chose to skip, and then replays the log. */
-  async #recordSkipsAndReplay(executedThrough: Slot): Promise<void> {
-    const { log, recovered, skipPlan } = this.#resources as EngineResources;
+  async #replay(executedThrough: Slot): Promise<void> {
+    const { log, recovered } = this.#resources as EngineResources;
     const application = this.#application;
     application.skipThrough(executedThrough);
-    await skipPlan.record();
     const measuredLog = this.#instrumentation.metrics.measureReads(log);
     const through = this.#isAwaitingSnapshot ? 0 : recovered.restored.decidedThrough;
     for (let next = executedThrough + 1; next <= through && this.#closing === undefined; ) {

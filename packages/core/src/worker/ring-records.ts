@@ -21,17 +21,24 @@ export interface SlotRecord {
   /** False if the slot is being replayed from the log at startup. */
   readonly live: boolean;
   readonly value: Value;
+  /** See `Application.onPeerExecuted`. */
+  readonly peersExecutedThrough: Slot;
+  /** The skips that have been agreed since the previous record. */
+  readonly skips: readonly Slot[];
 }
 
 /** Returns the buffers that make up the record. The value's bytes are not copied. */
-export function encodeSlotRecord({ slot, live, value }: SlotRecord): readonly Uint8Array[] {
-  return [encodeNumbers([slot, value.checksum, live ? 1 : 0]), value.bytes];
+export function encodeSlotRecord(record: SlotRecord): readonly Uint8Array[] {
+  const { live, peersExecutedThrough, skips, slot, value } = record;
+  const header = [slot, value.checksum, live ? 1 : 0, peersExecutedThrough, skips.length];
+  return [encodeNumbers(header.concat(skips)), value.bytes];
 }
 
 export function decodeSlotRecord(bytes: Uint8Array): SlotRecord {
-  const [slot = 0, checksum = 0, live] = decodeNumbers(bytes, 3);
-  const value = { bytes: copyBytes(bytes, 3 * bytesPerNumber), checksum };
-  return { slot, live: live === 1, value };
+  const [slot = 0, checksum = 0, live, peersExecutedThrough = 0, count = 0] = decodeNumbers(bytes, 5);
+  const skips = count === 0 ? [] : [...decodeNumbers(bytes, 5 + count)].slice(5);
+  const value = { bytes: copyBytes(bytes, (5 + count) * bytesPerNumber), checksum };
+  return { slot, live: live === 1, value, peersExecutedThrough, skips };
 }
 
 const ballotNumbers = ({ configuration, round, proposer }: Ballot): number[] => [

@@ -179,8 +179,6 @@ test.each([
   ['slow.noSuchThing', { slow: { noSuchThing: 1 } }],
   ['skip', { skip: [0] }],
   ['skip', { skip: [1.5] }],
-  ['unskip', { unskip: [0] }],
-  ['unskip', { skip: [7], unskip: [7] }],
   ['skip.length', { skip: Array.from({ length: 1_025 }, (_, i) => i + 1) }],
   ['timings.diskStallMsMax', { timings: { diskStallMsMax: 999 } }],
   ['lease.durationMs', { lease: { durationMs: 300, drift: 0.001 } }],

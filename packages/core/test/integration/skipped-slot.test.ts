@@ -1,4 +1,4 @@
-/** End-to-end tests of the `skip` option, which recovers a group from a poison command. */
+/** End-to-end tests of skips, which recover a group from a poison command. */
 import { Buffer } from 'node:buffer';
 import type { Batch, BatchResults } from '@rsl/core';
 import {
@@ -177,20 +177,23 @@ describe.each(['inline', 'thread'])('the confirmation of a skip, with isolation 
     await expectOneHistory({ skips: 0, commands: 2 });
   }
 
-  test('a majority waits for the member that has executed the slot', async () => {
+  test('a majority does not skip a slot that a member has executed', async () => {
     const slot = await crashMajority();
-    for (const id of followers) await cluster.start(id);
-    await expectToWait(followers, leader, 'has executed it');
     await cluster.stop(leader);
     await expect(cluster.start(leader)).rejects.toThrow(`has executed slot ${slot}`);
+    for (const id of followers) await cluster.start(id);
     await expectToWait(followers, leader, 'has not answered');
-    await withdrawSkip();
+    // The followers withdraw, and try the slot again.
+    [failing, cluster.skip] = [[], []];
+    await cluster.start(leader);
+    await expectOneHistory({ skips: 0 });
   });
 
   test('a replica does not replay past a skip that is not confirmed', async () => {
     failing = [followers[0]];
     await proposeAll(cluster.replica(leader), ['poison']);
     const slot = await stopFailing();
+    for (const id of [leader, followers[1]]) await cluster.stop(id);
     cluster.disks.get(followers[0])?.persist([{ kind: 'decided-through', slot }]);
     const replica = await cluster.start(followers[0]);
     await wait(5_000);
@@ -244,28 +247,75 @@ describe.each(['inline', 'thread'])('the confirmation of a skip, with isolation 
     await expectOneHistory({ skips: 1, commands: 1 });
   });
 
-  test('a member that runs without the skip is waited for', async () => {
-    await crashAllBut(followers[0]);
+  test('a running member is waited for, and confirms without a restart', async () => {
+    const slot = await crashAllBut(followers[0]);
     const others = [leader, followers[1]];
     for (const id of others) await cluster.start(id);
-    await expectToWait(others, followers[0], 'runs without that skip');
-    await cluster.stop(followers[0]);
-    await cluster.start(followers[0]);
+    await expectToWait(others, followers[0], 'has not been asked');
+    await cluster.replica(followers[0]).skipSlot(slot);
     await expectOneHistory({ skips: 1, commands: 1 });
   });
 
-  test('skipWithout gives up a member, which may join the skip later', async () => {
+  test('a member that was given up learns the skip when it returns', async () => {
     await crashAllBut(followers[0]);
     await cluster.stop(followers[0]);
     cluster.skipWithout = [followers[0]];
     for (const id of [leader, followers[1]]) await cluster.start(id);
     await proposeAll(await cluster.leader(), ['later']);
-    cluster.skipWithout = [];
+    [cluster.skip, cluster.skipWithout] = [[], []];
     await cluster.stop(leader);
     await cluster.start(followers[0]);
     await proposeAll(await cluster.leader(), ['latest']);
     await cluster.start(leader);
     await expectOneHistory({ skips: 1, commands: 3 });
+  });
+
+  test('a member with an empty log learns the skip before it executes the slot', async () => {
+    await crashAllBut(followers[0]);
+    await restart();
+    await expectOneHistory({ skips: 1 });
+    await cluster.stop(leader);
+    cluster.disks.delete(leader);
+    cluster.skip = [];
+    await cluster.start(leader);
+    await until('the skip', () => cluster.replica(leader).status().counters['skips'] === 1);
+    expect(reasonOf(leader)).toBe('');
+  });
+
+  test('a minority cannot skip alone, even if it gives up the others', async () => {
+    const slot = await crashAllBut(followers[0]);
+    const request = cluster.replica(followers[0]).skipSlot(slot, { without: [leader, followers[1]] });
+    await expect(request).rejects.toThrow('must leave 2 of the voters');
+    await cluster.stop(followers[0]);
+    cluster.skipWithout = followers;
+    await cluster.start(leader);
+    await wait(5_000);
+    expect(Object.values(objectionsOf(leader)).join()).toContain('A quorum needs it');
+    expect(cluster.replica(leader).status().skippedSlots).toEqual([]);
+  });
+
+  test('a request is refused for a finished slot, and for one that is in no log', async () => {
+    await proposeAll(cluster.replica(leader), ['harmless']);
+    await wait(5_000);
+    const replica = cluster.replica(followers[0]);
+    const slot = replica.executedThrough;
+    await expect(replica.skipSlot(slot, { without: [leader] })).rejects.toThrow('has finished slot');
+    await expect(replica.skipSlot(slot + 1)).rejects.toThrow("in no member's log");
+    cluster.skip = [slot + 50];
+    await restart();
+    await expectOneHistory({ skips: 0 });
+    expect(cluster.replica(leader).status()).toMatchObject({ skippedSlots: [], alarms: [] });
+  });
+
+  test('a request that is not repeated holds its slot for only a while', async () => {
+    await cluster.stop(followers[1]);
+    const slot = cluster.replica(leader).executedThrough + 1;
+    for (const id of [leader, followers[0]]) await cluster.replica(id).skipSlot(slot);
+    void proposeAll(cluster.replica(leader), ['held']).catch(() => {});
+    await wait(5_000);
+    expect(cluster.replica(leader).executedThrough).toBe(slot - 1);
+    await wait(6_000);
+    expect(cluster.replica(leader).status()).toMatchObject({ counters: { commands: 1 } });
   });
 
   test('a member does not confirm a slot just because its second attempt fails', async () => {
@@ -303,12 +353,12 @@ describe.each(['inline', 'thread'])('the confirmation of a skip, with isolation 
     cluster.disks
       .get(followers[0])
       ?.persist([{ kind: 'skipped-slots', slots: [], pending: [slot] }]);
+    [failing, cluster.skip] = [[], []];
     for (const id of followers) await cluster.start(id);
-    await expectToWait(followers, leader, 'has executed it');
-    expect(objectionsOf(followers[0])[leader]).toContain(`unskip: [${slot}]`);
-    await cluster.stop(followers[0]);
-    Object.assign(cluster, { skip: [], unskip: [slot], acceptMismatchAt: slot });
-    await withdrawSkip();
+    await expectOneHistory({ skips: 0 });
+    const { records } = cluster.disks.get(followers[0]) as MemoryDisk;
+    const record = records.findLast(({ kind }) => kind === 'skipped-slots');
+    expect(record).toEqual({ kind: 'skipped-slots', slots: [] });
   });
 
   test('no member goes on before all have recorded the skip', async () => {
@@ -350,43 +400,31 @@ describe.each(['inline', 'thread'])('the confirmation of a skip, with isolation 
     await expectToWait(followers, leader, 'has lost its log');
   });
 
-  test('a majority that has gone on with skipWithout can return to the slot', async () => {
-    const slot = await crashMajority();
+  test('a member that was given up, and has executed the slot, stops as diverged', async () => {
+    await crashMajority();
     await cluster.stop(leader);
     cluster.skipWithout = [leader];
     for (const id of followers) await cluster.start(id);
-    await cluster.leader();
-    for (const id of followers) await proposeAll(cluster.replica(id), ['later']);
-    await expect(cluster.start(leader)).rejects.toThrow(`has executed slot ${slot}`);
-
-    failing = [];
-    Object.assign(cluster, { skip: [], skipWithout: [], unskip: [slot] });
-    await expect(restart()).rejects.toThrow('If another replica has executed the slot');
-    cluster.acceptMismatchAt = slot;
-    await restart();
-    await expectOneHistory({ skips: 0, commands: 4 });
+    await proposeAll(await cluster.leader(), ['later']);
+    [cluster.skip, cluster.skipWithout] = [[], []];
+    const replica = await cluster.start(leader);
+    await until('the divergence', () => replica.status().reason?.code === 'RSL_DIVERGED');
   });
-});
 
-test('a command that is decided in a skipped slot fails with RSL_SLOT_SKIPPED', async () => {
-  cluster = new Cluster({ replicas: 1 });
-  // The empty first batch of the leader takes one of these slots, and commands take the rest.
-  cluster.skip = [1, 2, 3];
-  await cluster.createGroup();
-  const outcomes: string[] = [];
-  for (let i = 0; outcomes.at(-1) !== 'executed'; i += 1) {
-    const call = cluster.replica(1).propose(bytesOf(`command ${i}`));
-    outcomes.push(
-      await call.then(
-        () => 'executed',
-        ({ code, outcome }) => `${code} ${outcome}`,
-      ),
-    );
-  }
-  const skipped = outcomes.slice(0, -1);
-  expect(skipped.length).toBeGreaterThan(0);
-  expect(new Set(skipped)).toEqual(new Set(['RSL_SLOT_SKIPPED not-executed']));
-  expect(cluster.replica(1).status().pendingCommands).toBe(0);
+  test('a command that is decided in a skipped slot fails with RSL_SLOT_SKIPPED', async () => {
+    const replica = cluster.replica(leader);
+    await wait(2_000);
+    await cluster.stop(followers[1]);
+    const slot = replica.executedThrough + 1;
+    for (const id of [leader, followers[0]]) await cluster.replica(id).skipSlot(slot);
+    const outcome = replica.propose(bytesOf('dropped')).catch((error: unknown) => error);
+    await wait(2_000);
+    for (const id of [leader, followers[0]])
+      await cluster.replica(id).skipSlot(slot, { without: [followers[1]] });
+    await until('the skip', () => replica.status().skippedSlots.length > 0);
+    await wait(1_000);
+    expect(await outcome).toMatchObject({ code: 'RSL_SLOT_SKIPPED', outcome: 'not-executed' });
+  });
 });
 
 describe.each(['inline', 'thread'])('the record of skipped slots, with isolation %s', (mode) => {
@@ -406,8 +444,8 @@ describe.each(['inline', 'thread'])('the record of skipped slots, with isolation
   }
 
   /** Restarts the only replica, and returns the slots that it reports as skipped. */
-  async function restartWith(skip: number[], unskip: number[] = []): Promise<readonly number[]> {
-    Object.assign(cluster, { skip, unskip, acceptMismatchAt: skip[0] ?? unskip[0] });
+  async function restartWith(skip: number[]): Promise<readonly number[]> {
+    Object.assign(cluster, { skip, acceptMismatchAt: skip[0] });
     executed = [];
     await restart();
     await proposeAll(cluster.replica(1), ['next']);
@@ -458,33 +496,17 @@ describe.each(['inline', 'thread'])('the record of skipped slots, with isolation
     await proposeAll(await cluster.start(1), ['after']);
   });
 
-  test('loses the slots in unskip for good', async () => {
-    await restartWith([3, 4]);
-    expect(await restartWith([], [3])).toEqual([4]);
-    expect(executed).toContain(3);
-    expect(await restartWith([])).toEqual([4]);
-  });
-
-  test('loses a slot far beyond the log once the option omits it, but not a near one', async () => {
-    expect(await restartWith([20, 47_110])).toEqual([20, 47_110]);
-    expect(await restartWith([47_110])).toEqual([20, 47_110]);
-    expect(await restartWith([])).toEqual([20]);
-    const record = cluster.disks.get(1)?.records.findLast(({ kind }) => kind === 'skipped-slots');
-    expect(record).toMatchObject({ slots: [20] });
-  });
-
   test('refuses a new slot that the saved state includes, and records nothing', async () => {
     await restartWith([2]);
     appliedThrough = 4;
     await expect(restartWith([4])).rejects.toThrow(/has executed slot 4/);
-    await expect(restartWith([], [2])).rejects.toThrow(/has skipped slot 2/);
     expect(await restartWith([2])).toEqual([2]);
   });
 
   test('holds at most 1,024 slots', async () => {
     await restartWith([2]);
     const slots = Array.from({ length: 1_024 }, (_, i) => i + 3);
-    await expect(restartWith(slots)).rejects.toThrow(/adds 1024 slots to the 1 that/);
+    await expect(restartWith(slots)).rejects.toThrow(/adds 1024 slots to the 1 skipped/);
     expect(await restartWith([])).toEqual([2]);
   });
 });

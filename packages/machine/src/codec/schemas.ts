@@ -85,9 +85,15 @@ export function validateArgument(
   const inspectsKeys =
     active.isOutdated ||
     (active.copies.onStrippedKey !== undefined && handler.sampler.tryPick(size.shape));
-  return inspectsKeys && size.isComplete && typeof args === 'object'
-    ? runSchemaAndInspectKeys(handler, args, active, size, limit, tokens)
-    : runSchema(handler, args, size, limit, tokens);
+  const { watchdog } = active.copies;
+  const isWatched = watchdog?.tryBeginCall(handler.name);
+  try {
+    return inspectsKeys && size.isComplete && typeof args === 'object'
+      ? runSchemaAndInspectKeys(handler, args, active, size, limit, tokens)
+      : runSchema(handler, args, size, limit, tokens);
+  } finally {
+    if (isWatched) watchdog?.endCall();
+  }
 }
 
 function runSchemaAndInspectKeys(

@@ -274,7 +274,7 @@ export class CommandRunner {
     if (handler !== this.#lastHandler) {
       this.#lastHandler = handler;
       handler.lastSlot = batch.slot;
-      this.#active.copies.onHandler?.(handler.name);
+      this.#active.copies.watchdog?.onHandler(handler.name, /* isTimed */ true);
     }
     enterHandler(handler.name, batch, offset);
     // Do not create an unused context, which often takes longer than running the handler.
@@ -290,7 +290,7 @@ export class CommandRunner {
     const context = createHookContext(slot, this.#transactions.staged.servicesOf(definition));
     this.#releases.lastSlots.set('the hook sessionEnded', slot.slot);
     this.#lastHandler = undefined;
-    this.#active.copies.onHandler?.(sessionHook);
+    this.#active.copies.watchdog?.onHandler(sessionHook, /* isTimed */ true);
     // Commands use the streams from 0 on, and migrations the even negative ones.
     enterHandler(sessionHook, slot, 1 - 2 * (this.#endedSessionCount += 1));
     checkSynchronous(sessionHook, definition.sessionEnded?.(state, session, context));

@@ -76,6 +76,8 @@ export class QueryRunner {
     const run = handler.run as (state: unknown, args: unknown) => unknown;
     this.#storage.checkReadable();
     return this.#state.read((state) => {
+      const { watchdog } = this.#active.copies;
+      const isWatched = watchdog?.tryBeginCall(name);
       let result: unknown;
       try {
         // Imported code is patched only to tell a watch that its query reads a clock.
@@ -85,6 +87,8 @@ export class QueryRunner {
         result = checkSynchronous(name, returned);
       } catch (cause) {
         throw this.#queryErrorOf(name, cause);
+      } finally {
+        if (isWatched) watchdog?.endCall();
       }
       return detach(result);
     }, this.#memoryBytesMax);

@@ -194,7 +194,6 @@ export class RunningMachine implements StateMachine {
     if (batch.slot <= this.#lastBatchSlot) throw reusedInstanceError(batch.slot);
     this.#lastBatchSlot = batch.slot;
     if (batch.bytes.length > slowSlotBytes) batch.warnOfSlowExecution?.();
-    this.#active.copies.onExecuting?.(batch.slot, !batch.live);
     this.work.setMemoryLimit(batch.memoryBytesMax);
     // Without a replica, nothing switches to the release.
     if (this.#active.isChosen) this.releases.stateVersion ||= this.version;
@@ -217,7 +216,6 @@ export class RunningMachine implements StateMachine {
     this.#commands.endSlot();
     this.#alarms.update(slot.timeMs);
     if (this.#store !== undefined) this.#storage.commit(slot);
-    this.#active.copies.onExecuting?.(0);
   }
 
   // ---- pending work

@@ -42,6 +42,7 @@ export class MachineReleases implements Releases {
   readonly #storage: StateStorage;
   readonly own: ReleaseId;
   readonly available: readonly ReleaseId[];
+  readonly watchdog: Releases['watchdog'];
   /** The last slot in which `sessionEnded` and a switch ran. */
   readonly lastSlots = new Map<string, Slot>();
   /** The version to which the state has been migrated. */
@@ -54,6 +55,7 @@ export class MachineReleases implements Releases {
     this.#parts = parts;
     this.own = parts.active.copies.own;
     this.available = parts.active.copies.ids;
+    this.watchdog = parts.active.copies.watchdog;
   }
 
   store(retained?: ReleaseId): Promise<void> {
@@ -86,7 +88,6 @@ export class MachineReleases implements Releases {
     work.setMemoryLimit(slot.memoryBytesMax);
     const release = active.load(id);
     const { definition } = release;
-    active.copies.onExecuting?.(slot.slot, !slot.live);
     this.lastSlots.set(`the switch to release ${id}`, slot.slot);
     let unusedFields: readonly string[] = [];
     if (this.stateVersion === noState && typeof definition.state === 'function') {
@@ -119,7 +120,7 @@ export class MachineReleases implements Releases {
     let step = '`state()`';
     const onMigration = (version: number): void => {
       step = `migration ${version}`;
-      active.copies.onHandler?.(step);
+      active.copies.watchdog?.onHandler(step, /* isTimed */ false);
     };
     let initial: InitialStates | undefined;
     const run = (state: object, version: number, through: number): void => {
@@ -173,18 +174,6 @@ export class MachineReleases implements Releases {
 
   recheck(command: Uint8Array): Uint8Array {
     return this.#parts.codec.recheck(command);
-  }
-
-  get hasFailedInReplay(): boolean {
-    return this.#parts.active.copies.hasFailedInReplay === true;
-  }
-
-  get unfinishedSlot(): Slot {
-    return this.#parts.active.copies.unfinishedSlot ?? 0;
-  }
-
-  onSlotAbandoned(): void {
-    this.#parts.active.copies.onExecuting?.(0);
   }
 
   describeSlotsAfter(slot: Slot): string {

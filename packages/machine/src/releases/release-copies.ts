@@ -3,7 +3,7 @@
  * *copy* holds a release's module with the files and packages that it imports.
  */
 import { createHash } from 'node:crypto';
-import type { ReleaseId } from '@rsl/core';
+import type { ReleaseId, SlotWatchdog } from '@rsl/core';
 import type { AnyDefinition } from '../definition/definition.ts';
 import type { CodeKind } from '../guards/global-patches.ts';
 
@@ -36,13 +36,17 @@ export interface ReleaseCopies {
   onStrippedKey?(handler: string, path: string): void;
   /** See `Releases.store`. */
   store(retained?: ReleaseId): Promise<void>;
-  /** See `Releases.unfinishedSlot`. */
-  readonly unfinishedSlot?: number;
-  readonly hasFailedInReplay?: boolean;
-  /** Is called with each slot before it executes, and with 0 after it. */
-  onExecuting?(slot: number, isReplay?: boolean): void;
+  readonly watchdog?: MachineWatchdog;
+}
+
+/** The replica reports its slots to the watchdog, and the machine what runs in and between them. */
+export interface MachineWatchdog extends SlotWatchdog {
   /** Is called within a slot, with the name of the command, hook or migration that runs next. */
-  onHandler?(name: string): void;
+  onHandler(name: string, isTimed: boolean): void;
+  /** Starts to time a query or a schema, unless it is a part of other timed work. */
+  tryBeginCall(name: string): boolean;
+  /** Is called if `tryBeginCall` has returned true. */
+  endCall(): void;
 }
 
 /** For a machine that runs as it was defined. The source text of its functions stands for it. */

@@ -9,7 +9,7 @@ import {
   RslError,
 } from '@rsl/core';
 import { checkInteger, type OptionNames } from '@rsl/core/protocol';
-import type { DropWorkOptions, WorkSelection } from '@rsl/machine';
+import type { DropWorkOptions, Invocation, WorkSelection } from '@rsl/machine';
 import { descriptorBudget } from '@rsl/transport-tcp';
 import { checkId } from '../addresses.ts';
 import type { RslNode } from '../api.ts';
@@ -126,6 +126,25 @@ export const operations = {
     await replica.resetTime(call);
     return { previousTimeMs, timeMs: replica.status().timeMs };
   }),
+
+  'slot.skip': withArgs<{ slot: number; without: readonly ReplicaId[] }>('admin', {
+    slot: true,
+    without: true,
+  })(({ replica }, { slot, without }) => replica.skipSlot(slot, { without })),
+  /** Counts the slot's calls by command, and names the timers that are due in it. */
+  'slot.read': withArgs<{ slot: number }>('read-only', { slot: true })(
+    async ({ replica }, { slot }) => {
+      const content = await replica.readSlot(slot);
+      if (content === undefined) return null;
+      const counts = new Map<string, number>();
+      for (const command of content.commands) {
+        const name = (command as Partial<Invocation> | undefined)?.name ?? 'any command';
+        counts.set(name, (counts.get(name) ?? 0) + 1);
+      }
+      const due = replica.status().timers.filter(({ dueAtMs = Infinity }) => dueAtMs <= content.timeMs);
+      return { calls: [...counts], timers: due.map(({ name }) => name) };
+    },
+  ),
 
   'members.list': reading(({ node, progress, replica }) => {
     const state = membersStateOf(node.members.configChange);

@@ -5,9 +5,9 @@ import type { Machine } from '@rsl/machine';
 import { moduleOf, withCopies } from '@rsl/machine/internal';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
 import type { NodeMachine, NodeOptions } from '../api.ts';
+import { NodeWatchdog } from '../watchdog/slot-watchdog.ts';
 import type { SharedCopyFiles } from './copy-files.ts';
 import { openCopies } from './release-copies.ts';
-import { watchSlots } from './slot-watchdog.ts';
 
 /** Returns the machine to run. Creates no files. */
 export async function prepareMachine(
@@ -24,7 +24,8 @@ export async function prepareMachine(
   const copies = await openCopies(machine, dataDir, logger, sharedFiles);
   if (copies === undefined) return machine;
   if (dataDir === undefined || clock !== undefined) return withCopies(machine, copies);
-  return withCopies(machine, { ...copies, ...watchSlots(dataDir, logger) });
+  const watchdog = new NodeWatchdog(dataDir, logger, options.slotTimeoutMs);
+  return withCopies(machine, { ...copies, watchdog });
 }
 
 /** Without stored copies, a group's code can never change, which is acceptable only in tests. */

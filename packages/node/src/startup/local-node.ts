@@ -6,7 +6,7 @@
 import fs from 'node:fs';
 import { resolve } from 'node:path';
 import { hasMethod, isRecord } from '@rsl/client/internal';
-import { type Factory, InvalidOptionError, type Logger, RslError } from '@rsl/core';
+import { type Alarm, type Factory, InvalidOptionError, type Logger, RslError, type Slot } from '@rsl/core';
 import { realTimers, type Transport } from '@rsl/core/protocol';
 import { removeFileSync, replaceFile } from '@rsl/platform';
 import type { LocalNodeOptions, NodeOptions } from '../api.ts';
@@ -94,7 +94,7 @@ export function markLocalDirectory(dataDir: string): () => void {
 /** Creates the group if needed, and waits until it runs this node's release, or never will. */
 export async function startLocalGroup(
   node: RunningNode,
-  dataDir: string,
+  { dataDir, skip = [] }: Pick<NodeOptions, 'skip'> & { readonly dataDir: string },
   logger: Logger,
 ): Promise<void> {
   const { members, store } = node.status();
@@ -111,6 +111,7 @@ export async function startLocalGroup(
   node.once('recovered', () => (isRecovered = true));
   for (; node.status().state !== 'stopped'; await realTimers.sleep(pollMs)) {
     const { alarms, release } = node.status();
+    for (const alarm of alarms) checkNotStuck(alarm, skip);
     if (release === undefined) return;
     const { active, failed, missing, own } = release;
     if (missing !== undefined) throw missingCopyError(missing);
@@ -120,6 +121,23 @@ export async function startLocalGroup(
     const message = `this node's code is not in use: ${reason ?? 'its release has failed'}`;
     return logger.warn({ release: own, active }, message);
   }
+}
+
+/** Nobody else can finish a slot before which a local node waits, or confirm its skip. */
+function checkNotStuck({ handler, kind, slot = 0 }: Alarm, skip: readonly Slot[]): void {
+  if (kind === 'skip-unconfirmed')
+    throw new InvalidOptionError(
+      'skip',
+      `this node cannot tell whether it has finished slot ${slot}, as after a kill. To give up ` +
+        'any results that it has returned from there on, add skipWithout: [1]',
+    );
+  if (kind !== 'slot-stuck' || skip.includes(slot)) return;
+  throw new RslError(
+    'RSL_STATE_MACHINE_FAILED',
+    `the process has ended twice in slot ${slot}${handler ? `, in ${handler}` : ''}. If the slot ` +
+      'needs more memory, stack or time (slotTimeoutMs), start again with more. Otherwise start ' +
+      `with skip: [${slot}], which drops the slot's calls, and with a fix if you have one`,
+  );
 }
 
 /** The marker is empty until the group exists. From then on, a log without a group is a loss. */

@@ -12,7 +12,7 @@ import {
 import type { Machine, MachineInstance } from '@rsl/machine';
 import { checkEffectHandlers } from '@rsl/machine/internal';
 import { checkWorkerModule } from '@rsl/core/internal';
-import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
+import { checkInteger, checkOptionNames, type OptionNames } from '@rsl/core/protocol';
 import { checkId, parseMembers } from '../addresses.ts';
 import type { NodeOptions, SharedReplicaOptions } from '../api.ts';
 
@@ -22,7 +22,6 @@ const forwardedOptionNames: OptionNames<SharedReplicaOptions> = {
   slow: true,
   skip: true,
   skipWithout: true,
-  unskip: true,
   acceptMismatchAt: true,
   groupVersionMax: true,
   leaderCookie: true,
@@ -55,6 +54,7 @@ export const nodeOptionNames: OptionNames<NodeOptions> = {
   users: true,
   snapshots: true,
   reports: true,
+  slotTimeoutMs: true,
   heap: true,
   ...forwardedOptionNames,
 };
@@ -89,6 +89,8 @@ export function checkNodeOptions(
     );
   if (dataDir !== undefined && (typeof dataDir !== 'string' || !/^[^\0]+$/.test(dataDir)))
     throw new InvalidOptionError('dataDir', `expected a path, got ${describeValue(dataDir)}`);
+  if (options.slotTimeoutMs !== undefined)
+    checkInteger('slotTimeoutMs', options.slotTimeoutMs, 1_000, 2_000_000_000);
   if (listen !== undefined) parseHostPort('listen', listen);
   const members = parseMembers('members', options.members);
   const hasCustomTransport = hasMethod(options.transport, 'open');

@@ -57,6 +57,7 @@ import { logWhileWaiting } from './waiting-log.ts';
  * - RSL_REPLAY_MISMATCH if the replay differs from what the group did originally.
  * - RSL_INCOMPATIBLE if the code that the log needs cannot run; see docs/guide/upgrades.md.
  * - RSL_INCOMPATIBLE if a later RSL version has written `dataDir` in a newer format.
+ * - RSL_STATE_MACHINE_FAILED if a slot overflows the stack, or if a local node is stuck before one.
  * - RSL_STORAGE_LOCKED if `dataDir` is in use.
  * - RSL_LISTEN_FAILED if the node cannot listen on its address.
  */
@@ -134,7 +135,7 @@ export async function assembleNode(
   await finishStart(node, async () => {
     if (ownsLog) recordLogLocation(dataDir, log);
     if (ownsLog) warnOfFileSystem(dataDir, logger);
-    if (isLocal && ownsLog) await startLocalGroup(node, dataDir, logger);
+    if (isLocal && ownsLog) await startLocalGroup(node, { ...options, dataDir }, logger);
     const gateway = { administer: createAdministration(node, members, logger), clock, logger };
     node.clients = await serve(replica, network, { ...gateway, stateMachine, users });
   });

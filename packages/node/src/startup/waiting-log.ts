@@ -19,7 +19,8 @@ export function logWhileWaiting(replica: Pick<Replica, 'ended' | 'status'>, logg
   replica.ended.addEventListener('abort', () => clearTimeout(timer));
   const warn = (delayMs: number): void => {
     const status = replica.status();
-    if (status.state !== 'waiting') return;
+    // A held slot has an alarm of its own.
+    if (status.state !== 'waiting' || status.alarms.some(({ slot }) => slot !== undefined)) return;
     logger.warn(...describeWait(status));
     schedule(Math.min(2 * delayMs, delayMsMax));
   };

@@ -71,7 +71,7 @@ test.each([
   stuck.child.stderr?.on('data', (text: string) => (output += text));
   try {
     if (body === exhaust) await ended;
-    const expected = body === exhaust ? 'out of memory' : `is still executing (in ${handler})`;
+    const expected = body === exhaust ? 'out of memory' : `in ${handler}, is still running`;
     await expect.poll(() => output, { timeout: patiently.timeoutMs }).toContain(expected);
   } finally {
     stuck.child.kill('SIGKILL');
@@ -83,11 +83,10 @@ test.each([
   if (place === 'timer')
     await expect(run({ skip: [slot - 1, slot] })).rejects.toThrow(`has executed slot ${slot - 1}`);
   const { stderr, stdout } = await run({ skip: [slot] });
-  expect(stderr).toContain(`every member with skip: [${slot}]`);
-  expect(stderr).toContain(`slot ${slot} (in ${handler})`);
-  if (body === hang) expect(output).toContain(`every member with skip: [${slot}]`);
+  expect(stderr).toContain(`slot ${slot}, in ${handler}`);
+  if (body === hang) expect(output).toContain(`skip: [${slot}]`);
   // A sound migration of a large state causes the same report.
-  expect(/rsl warning: slot .*let it finish/.test(output)).toBe(place === 'migration');
+  expect(/rsl warning: slot .*no time limit/.test(output)).toBe(place === 'migration');
   const setAside = place === 'timer' || place === 'sessionEnded' ? 1 : 0;
   const hasFailed = place === 'migration';
   expect(JSON.parse(stdout)).toEqual({ steps: ['initial'], setAside, hasFailed });

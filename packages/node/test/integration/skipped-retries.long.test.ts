@@ -57,7 +57,7 @@ test.each([
   }
 
   const killStuck = startAll('/^(a+)+$/', {});
-  const advice = /\(in run\).* skip: \[(\d+)\]/;
+  const advice = /in run, .* skip: \[(\d+)\]/;
   await poll('stderr').toMatch(advice);
   await killStuck();
 

@@ -68,14 +68,14 @@ test('the slot of an endless statement is named, and can be skipped', async () =
   const stuck = app.exec('main.js', 'data', 'hang');
   const ended = stuck.catch((error: unknown) => error);
   try {
-    await expect.poll(readMarker, { timeout: 60_000 }).toMatch(/^(\d+) \1\nhang\n$/);
+    await expect.poll(readMarker, { timeout: 60_000 }).toMatch(/^(\d+) \1 1 live\n\["hang"/);
   } finally {
     stuck.child.kill('SIGKILL');
     await ended;
   }
   const slot = Number.parseInt(readMarker(), 10);
   const { stderr, stdout } = await app.exec('main.js', 'data', 'add', `${slot}`);
-  expect(stderr).toContain(`every member with skip: [${slot}]`);
+  expect(stderr).toContain(`has ended in slot ${slot}, in hang`);
   expect(stdout).toBe('2\n');
   // This start does not execute the skipped slot, so the block must come from the database.
   await expect(app.exec('main.js', 'data', 'hang')).rejects.toThrow('RSL_SLOT_SKIPPED');

@@ -4,9 +4,12 @@
  *
  * The recorded outcomes cannot tell, because they follow the replies, and a crash loses the last
  * ones. So whenever execution pauses, the replica writes an *execution limit* into its `start`
- * record. It executes no later slot until another record has lifted the limit. A replica that
- * has a leader is not paused, and so no command waits for an additional write.
+ * record. A replica that has a leader is not paused, and so no command waits for this write.
+ *
+ * Invariant: no slot is admitted beyond what a restart would conclude from any `start` record that
+ * it could find. The exception is a log that refuses all writes.
  */
+import type { SkipReport } from '../../codec/status-codec.ts';
 import type { RslError } from '../../errors/errors.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Slot } from '../../paxos/slot.ts';
@@ -21,29 +24,45 @@ interface ExecutionLimitDeps extends EngineContext {
   readonly poller: Pick<StatusPoller, 'lastReplyOf'>;
 }
 
+/** A slot after which none has executed. After a crash, it is unknown until a quorum replies. */
+type Bound = Slot | 'unknown';
+
+/**
+ * - `starting`: this run has written no record, so no slot is admitted.
+ * - `paused`: the newest record has a limit, so no slot after `through` is admitted.
+ * - `resuming`: the same, until the record that lifts the limit is durable.
+ * - `running`: that record is durable, and any slot is admitted.
+ */
+type State =
+  | { readonly kind: 'starting' | 'running' }
+  | { readonly kind: 'paused' | 'resuming'; readonly through: Slot };
+
 export class ExecutionLimit implements Component {
   readonly #deps: ExecutionLimitDeps;
-  /** No earlier run has executed a later slot. After a crash, Infinity until a quorum replies. */
-  #earlierRunsThrough: Slot;
+  #earlierRuns: Bound;
   #admittedThrough: Slot = 0;
-  /** The lowest limit at which a restart could find the replica paused, or Infinity. */
-  #limit: Slot;
-  #isLifting = false;
-  #hasStartRecord = false;
+  #state: State = { kind: 'starting' };
   #leaderlessSinceMs: number | undefined;
   /** The last slot that a state machine on another thread executed, if it has failed since. */
   failedAfter: Slot | undefined;
 
   constructor(deps: ExecutionLimitDeps) {
     this.#deps = deps;
-    this.#limit = limitAtStartup(deps);
-    this.#earlierRunsThrough = deps.recovered.startCount === 0 ? 0 : this.#limit;
+    this.#earlierRuns = boundAtStartup(deps);
   }
 
-  /** This replica has never executed a later slot. Infinity if it cannot tell. */
-  get executedThroughMax(): Slot {
+  get #allRuns(): Bound {
+    if (this.#earlierRuns === 'unknown') return 'unknown';
     const { executedThrough } = this.#deps.application.progress;
-    return Math.max(this.#earlierRunsThrough, this.#admittedThrough, executedThrough);
+    return Math.max(this.#earlierRuns, this.#admittedThrough, executedThrough);
+  }
+
+  /** Says whether this replica can prove that it has never finished `slot`. */
+  proofFor(slot: Slot): Extract<SkipReport['state'], 'checking' | 'uncertain' | 'unexecuted'> {
+    if (this.#earlierRuns === 'unknown') return 'checking';
+    if (slot <= this.#earlierRuns) return 'uncertain';
+    // An admitted slot is about to finish, or to leave a marker.
+    return slot > (this.#allRuns as Slot) ? 'unexecuted' : 'checking';
   }
 
   /** The last slot in which this replica may have voted. */
@@ -55,17 +74,19 @@ export class ExecutionLimit implements Component {
 
   /** Records this start, and calls `then` once that is durable. */
   recordStart(then: () => void): void {
-    this.#hasStartRecord = true;
-    const keepsLimit = this.#limit !== Infinity && !this.#isLifting;
-    // The replay has ignored the limit, but has served nothing.
-    if (keepsLimit) this.#limit = this.executedThroughMax;
-    this.#write(this.executedThroughMax, keepsLimit, then);
+    const bound = this.#allRuns;
+    const { kind } = this.#state;
+    if (kind === 'running' || kind === 'resuming') return this.#write(/* isPaused */ false, then);
+    // The replay has ignored the earlier limit, but has served nothing.
+    if (bound === 'unknown' || this.#deps.recovered.startCount === 0) this.#resume(0, then);
+    else this.#pause(bound, then);
   }
 
   /** Returns whether `slot` may execute now. If not, a turn is scheduled once it may. */
   tryAdmit(slot: Slot): boolean {
-    if (slot > this.#limit) {
-      this.#lift();
+    const state = this.#state;
+    if (state.kind !== 'running' && !('through' in state && slot <= state.through)) {
+      if (state.kind === 'paused') this.#resume(state.through);
       // A log that is out of space may get more only after further slots have executed.
       if (this.#deps.appends.rejection === undefined) return false;
     }
@@ -74,19 +95,24 @@ export class ExecutionLimit implements Component {
     return true;
   }
 
-  #lift(): void {
-    if (this.#isLifting) return;
-    this.#isLifting = true;
-    this.#write(this.executedThroughMax, /* isPaused */ false, () => {
-      this.#isLifting = false;
-      this.#limit = Infinity;
+  #pause(through: Slot, then = (): void => {}): void {
+    this.#state = { kind: 'paused', through };
+    this.#write(/* isPaused */ true, then);
+  }
+
+  #resume(through: Slot, then = (): void => {}): void {
+    const resuming = (this.#state = { kind: 'resuming', through });
+    this.#write(/* isPaused */ false, () => {
+      if (this.#state === resuming) this.#state = { kind: 'running' };
       this.#leaderlessSinceMs = undefined;
       this.#deps.inbox.scheduleTurn();
+      then();
     });
   }
 
   onTick(nowMs: number): void {
-    if (this.#earlierRunsThrough === Infinity && this.#hasStartRecord) this.#boundEarlierRuns();
+    if (this.#state.kind !== 'running') return;
+    if (this.#earlierRuns === 'unknown') this.#boundEarlierRuns();
     const { application, lifecycle } = this.#deps;
     // A limit that included a slot in which another thread hangs would prevent its skip.
     const isExecuting = this.#admittedThrough > application.progress.executedThrough;
@@ -95,8 +121,7 @@ export class ExecutionLimit implements Component {
       return;
     }
     this.#leaderlessSinceMs ??= nowMs;
-    if (this.#limit === Infinity && nowMs - this.#leaderlessSinceMs >= leaderlessMsMin)
-      this.#setLimit(this.executedThroughMax);
+    if (nowMs - this.#leaderlessSinceMs >= leaderlessMsMin) this.#tryPause();
   }
 
   /** An earlier run executed only decided slots, and every quorum has a vote in each of those. */
@@ -109,8 +134,8 @@ export class ExecutionLimit implements Component {
     };
     const known = voters.map(lastSlotOf).filter((slot) => slot !== undefined);
     if (voters.length === 0 || known.length < tracker.quorum.size) return;
-    this.#earlierRunsThrough = Math.max(...known);
-    if (!disk.isLow) this.#write(this.executedThroughMax, /* isPaused */ false, () => {});
+    this.#earlierRuns = Math.max(...known);
+    if (!disk.isLow) this.#write(/* isPaused */ false, () => {});
   }
 
   close(failure: RslError | undefined): void {
@@ -120,30 +145,30 @@ export class ExecutionLimit implements Component {
     const lastSlot = this.failedAfter ?? (hasMachineFailed ? executedThrough : undefined);
     // The slot that has failed was admitted, but not executed.
     if (lastSlot !== undefined) this.#admittedThrough = lastSlot;
-    this.#setLimit(this.executedThroughMax);
+    if (this.#state.kind !== 'starting') this.#tryPause();
   }
 
-  #setLimit(limit: Slot): void {
-    const isRecorded = limit === this.#limit && !this.#isLifting;
-    if (limit === Infinity || isRecorded || !this.#hasStartRecord || this.#deps.disk.isLow) return;
-    this.#limit = limit;
-    this.#write(limit, /* isPaused */ true, () => {});
+  #tryPause(): void {
+    const [bound, state] = [this.#allRuns, this.#state];
+    const isRecorded = state.kind === 'paused' && state.through === bound;
+    if (bound !== 'unknown' && !isRecorded && !this.#deps.disk.isLow) this.#pause(bound);
   }
 
-  #write(slot: Slot, isPaused: boolean, then: () => void): void {
+  #write(isPaused: boolean, then: () => void): void {
     const { persist, recovered, runId: nonce } = this.#deps;
     const record = { kind: 'start', count: recovered.startCount + 1, nonce } as const;
-    persist(slot === Infinity ? record : { ...record, limit: { slot, isPaused } }, then);
+    const slot = this.#allRuns;
+    persist(slot === 'unknown' ? record : { ...record, limit: { slot, isPaused } }, then);
   }
 }
 
-/** Returns the last slot that earlier runs may have executed, or Infinity if that is unknown. */
-function limitAtStartup({ recovered, skipPlan }: ExecutionLimitDeps): Slot {
-  const { executionLimit, outcomes } = recovered;
-  if (executionLimit === undefined) return Infinity;
+function boundAtStartup({ recovered, skipPlan }: ExecutionLimitDeps): Bound {
+  const { executionLimit, outcomes, startCount } = recovered;
+  if (startCount === 0) return 0;
+  if (executionLimit === undefined) return 'unknown';
   if (executionLimit.isPaused) return executionLimit.slot;
   // The last run has ended within this slot, and no run before that has got so far.
-  const { unfinishedSlot = 0 } = skipPlan.options;
-  const isFirstAttempt = unfinishedSlot > Math.max(executionLimit.slot, outcomes?.through ?? 0);
-  return isFirstAttempt ? unfinishedSlot - 1 : Infinity;
+  const { isReplay = true, slot = 0 } = skipPlan.options.unfinished ?? {};
+  const isFirstAttempt = !isReplay && slot > Math.max(executionLimit.slot, outcomes?.through ?? 0);
+  return isFirstAttempt ? slot - 1 : 'unknown';
 }

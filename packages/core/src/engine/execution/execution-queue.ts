@@ -7,11 +7,13 @@ import type { Slot } from '../../paxos/slot.ts';
 import type { Value } from '../../paxos/value.ts';
 import type { Component } from '../component.ts';
 import type { EngineContext } from '../engine-context.ts';
+import type { SkipAgreement } from '../skips/skip-agreement.ts';
 import type { ExecutionLimit } from './execution-limit.ts';
 import { WaitingSlots } from './waiting-slots.ts';
 
 interface ExecutionQueueDeps extends EngineContext {
   readonly executionLimit: Pick<ExecutionLimit, 'tryAdmit'>;
+  readonly skipAgreement: Pick<SkipAgreement, 'holds'>;
 }
 
 /** A turn starts no further slot after this long. */
@@ -79,9 +81,9 @@ export class ExecutionQueue implements Component {
 
   /** Returns whether `slot` may execute now. If not, a turn follows once it may. */
   #tryStart(slot: Slot, stepMs?: number): boolean {
-    const { application, clock, executionLimit, inbox } = this.#deps;
+    const { application, clock, executionLimit, inbox, skipAgreement } = this.#deps;
     if (application.isLoading === true || application.isFull === true) return false;
-    if (!executionLimit.tryAdmit(slot)) return false;
+    if (skipAgreement.holds(slot) || !executionLimit.tryAdmit(slot)) return false;
     if (this.#sliceStartMs === undefined) {
       this.#sliceStartMs = stepMs ?? clock.nowMs();
       return true;

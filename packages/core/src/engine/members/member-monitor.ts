@@ -7,6 +7,7 @@ import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Component } from '../component.ts';
 import type { DivergenceMonitor } from '../divergence/divergence-monitor.ts';
 import type { EngineContext } from '../engine-context.ts';
+import type { SkipAgreement } from '../skips/skip-agreement.ts';
 import type { LogSpace } from '../space/log-space.ts';
 import type { ClockMonitor } from './clock-monitor.ts';
 import type { Compatibility } from './compatibility.ts';
@@ -21,6 +22,7 @@ interface MemberMonitorDeps extends EngineContext {
   readonly divergence: DivergenceMonitor;
   readonly logSpace: LogSpace;
   readonly releases: ReleaseMonitor;
+  readonly skipAgreement: Pick<SkipAgreement, 'onReply'>;
 }
 
 export class MemberMonitor implements Component {
@@ -51,6 +53,8 @@ export class MemberMonitor implements Component {
   onReply(from: ReplicaId, reply: StatusReply): void {
     const { clocks, compatibility, divergence, logSpace, peers, poller, releases } = this.#deps;
     if (!poller.tryRecord(from, reply)) return;
+    this.#deps.skipAgreement.onReply(from, reply);
+    this.#deps.application.onPeerExecuted(reply.executedThrough);
     compatibility.update();
     if (!peers.isMember(from)) return;
     logSpace.onMemberReply(from, reply);

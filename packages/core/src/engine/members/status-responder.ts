@@ -5,7 +5,7 @@ import type { ReplicaId } from '../../paxos/membership.ts';
 import type { EngineContext } from '../engine-context.ts';
 import type { ExecutionLimit } from '../execution/execution-limit.ts';
 import { electionStatusOf } from '../leadership/election-report.ts';
-import type { SkipAgreement } from '../startup/skip-agreement.ts';
+import type { SkipAgreement } from '../skips/skip-agreement.ts';
 import type { Compatibility } from './compatibility.ts';
 import { readWallMs } from './quorum-clock.ts';
 import type { ReleaseMonitor } from './release-monitor.ts';

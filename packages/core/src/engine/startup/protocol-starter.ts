@@ -1,7 +1,7 @@
 /**
  * Takes a replica from its start to the point where it votes. The replica first finds or creates
  * its group, and then passes the *rollback check*, in which peers confirm that its log is not an
- * older copy. The members must also confirm any new skipped slot. Only then is the protocol
+ * older copy. No slot may be held either; see `SkipAgreement`. Only then is the protocol
  * created. The *store ID* is a random ID by which peers recognize the log.
  */
 import { asRslError } from '../../errors/as-rsl-error.ts';
@@ -16,9 +16,9 @@ import type { Component } from '../component.ts';
 import type { EngineContext } from '../engine-context.ts';
 import type { ExecutionLimit } from '../execution/execution-limit.ts';
 import { checkMemberCount } from '../members/compatibility.ts';
+import type { SkipAgreement } from '../skips/skip-agreement.ts';
 import type { CreationAction, GroupCreator } from './group-creator.ts';
 import type { CheckOutcome, RollbackDetector } from './rollback-detector.ts';
-import type { SkipAgreement } from './skip-agreement.ts';
 
 interface ProtocolStarterDeps extends EngineContext {
   readonly admission: Admission;
@@ -26,13 +26,15 @@ interface ProtocolStarterDeps extends EngineContext {
   readonly groupCreator: GroupCreator;
   readonly rollbackDetector: RollbackDetector;
   readonly executionLimit: Pick<ExecutionLimit, 'recordStart'>;
-  readonly skipAgreement: SkipAgreement;
+  readonly skipAgreement: Pick<SkipAgreement, 'mayJoin'>;
 }
 
 export class ProtocolStarter implements Component {
   readonly #deps: ProtocolStarterDeps;
   readonly #makeProtocol: ProtocolFactory;
   #restored: RestoredState;
+  /** True while only a held slot keeps the protocol from starting. */
+  #isHeld = false;
   /** Inputs from the optional parts' services that arrived before the protocol was created. */
   readonly earlyInputs: Input[] = [];
 
@@ -43,8 +45,8 @@ export class ProtocolStarter implements Component {
   }
 
   get isIdle(): boolean {
-    const { groupCreator, rollbackDetector, skipAgreement } = this.#deps;
-    return groupCreator.isIdle && rollbackDetector.isCheckComplete && skipAgreement.isComplete;
+    const { groupCreator, rollbackDetector } = this.#deps;
+    return groupCreator.isIdle && rollbackDetector.isCheckComplete && !this.#isHeld;
   }
 
   start(restored: RestoredState): void {
@@ -57,7 +59,7 @@ export class ProtocolStarter implements Component {
     this.perform(groupCreator.onTick(nowMs, timings.discoveryIntervalMs, timer.slowdown));
     this.onRollbackCheck(rollbackDetector.recheckIfDue(nowMs));
     rollbackDetector.onTick(nowMs);
-    this.#deps.skipAgreement.poll(() => this.#startProtocol());
+    if (this.#isHeld) this.#tryStartProtocol();
   }
 
   onPeer(peer: PeerIdentity, isUp: boolean): void {
@@ -116,16 +118,18 @@ export class ProtocolStarter implements Component {
   onRollbackCheck(outcome: CheckOutcome, positionSeenByPeer?: number): void {
     if (outcome === undefined) return;
     if (outcome === 'rolled-back') return this.#onRollbackDetected(positionSeenByPeer);
-    const { executionLimit, lifecycle, quiescence, rollbackDetector, skipAgreement } = this.#deps;
+    const { executionLimit, lifecycle, quiescence, rollbackDetector } = this.#deps;
     if (lifecycle.isRolledBack) return;
     executionLimit.recordStart(() => rollbackDetector.onStartCountDurable());
     if (lifecycle.protocol !== undefined) quiescence.wake({ kind: 'rollback-check-passed' });
-    else if (skipAgreement.mayJoin) this.#startProtocol();
+    else this.#tryStartProtocol();
   }
 
-  #startProtocol(): void {
+  #tryStartProtocol(): void {
     const { application, disk, inbox, lifecycle, peers, installed, tracker } = this.#deps;
     if (lifecycle.isRolledBack || lifecycle.protocol !== undefined) return;
+    this.#isHeld = !this.#deps.skipAgreement.mayJoin;
+    if (this.#isHeld) return;
     lifecycle.protocol = this.#makeProtocol(tracker.membership, this.#restored);
     inbox.reportedExecutedThrough = application.progress.executedThrough;
     inbox.inputs.push(...this.earlyInputs.splice(0));

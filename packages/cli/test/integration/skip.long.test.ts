@@ -1,0 +1,97 @@
+/** Each way in which a slot can stop three supervised processes ends with one `rsl skip`. */
+import { SupervisedGroup } from '@rsl/fixtures/node/supervised-group.ts';
+import { packagePath } from '@rsl/fixtures/paths.ts';
+import { expect, test } from 'vitest';
+import { connectTo, machineSource, skipAndDeploy } from '../stuck-slot.ts';
+
+const timeoutMs = 600_000;
+const workOf = (statement: string, head = ''): string =>
+  `${head}\nexport function work(n) { if (n === 1) ${statement}; }`;
+const fillHeap = (megabytes: number): string =>
+  `Array.from({ length: ${megabytes} }, () => new Array(131_072).fill(0.5))`;
+
+const spinPackage = {
+  'node_modules/spin/package.json': '{ "name": "spin", "version": "1.0.0" }',
+  'node_modules/spin/index.js': 'module.exports = function spin() { for (;;); };',
+};
+
+test.each([
+  ['a loop, with the default timeout', 'pack', workOf('for (;;)'), undefined],
+  ['a loop in a package', 'pack', workOf('spin()', "import spin from 'spin';"), 2_000],
+  ['a slow pattern', 'pack', workOf("/^(a+)+$/.test('a'.repeat(64) + '!')"), 2_000],
+  ['endless recursion', 'pack', workOf('work(n)'), undefined],
+  ['a full heap', 'pack', workOf(fillHeap(10_000)), undefined],
+  ['a looping timer', 'packLater', workOf('for (;;)'), 2_000],
+] as const)(
+  '%s',
+  async (_, handler, work, slotTimeoutMs) => {
+    const group = await SupervisedGroup.create();
+    group.app.write({ ...spinPackage, 'machine.js': machineSource, 'work.js': work });
+    for (const id of group.ids) group.flags[id] = ['--max-old-space-size=256'];
+    await group.start({ slotTimeoutMs });
+    await skipAndDeploy(group, handler);
+    if (handler !== 'packLater') return;
+    await group.rsl('set-aside', 'retry', '--all');
+    await expect.poll(() => group.rsl('status'), { timeout: 60_000 }).toBeDefined();
+  },
+  timeoutMs,
+);
+
+const sqliteSource = `
+  import { defineMachine, onDisk } from '@rsl/node';
+  import { work } from './work.js';
+  export const machine = defineMachine({
+    module: import.meta.url,
+    state: onDisk(),
+    migrate: { 2: (db) => db.exec('CREATE TABLE added (n); CREATE TABLE packed (n)') },
+    commands: {
+      add: (db, n) => db.run('INSERT INTO added VALUES (?)', n).changes,
+      pack(db, n) {
+        db.run('INSERT INTO packed VALUES (?)', n);
+        work(n);
+        return db.get('SELECT count(*) AS n FROM packed').n;
+      },
+    },
+    queries: {
+      added: (db) => db.all('SELECT n FROM added').map(({ n }) => n),
+      packed: (db) => db.get('SELECT count(*) AS n FROM packed').n,
+    },
+  });`;
+
+test(
+  'a loop with SQLite, whose engine has a thread of its own',
+  async () => {
+    const group = await SupervisedGroup.create();
+    group.app.link('node_modules/@rsl/state-sqlite', packagePath('@rsl/state-sqlite'));
+    group.app.write({
+      'machine.js': sqliteSource,
+      'work.js': workOf('for (;;)'),
+      'options.js': `import { SqliteStore } from '@rsl/state-sqlite';
+        export default ({ dataDir }) => ({ store: () => new SqliteStore(dataDir + '/db') });`,
+    });
+    await group.start({ slotTimeoutMs: 2_000 });
+    const queries = await skipAndDeploy(group, 'pack');
+    expect(await queries['packed']?.()).toBe(2);
+  },
+  timeoutMs,
+);
+
+test(
+  'with one small heap, `rsl skip` refuses, and more memory helps',
+  async () => {
+    const group = await SupervisedGroup.create();
+    group.app.write({ 'machine.js': machineSource, 'work.js': workOf(fillHeap(400)) });
+    group.flags[3] = ['--max-old-space-size=256'];
+    await group.start();
+    await group.rsl('leader', 'transfer', '1');
+    const { commands } = connectTo(group);
+    expect(await commands['pack']?.(1, { timeoutMs: 60_000 })).toBe(1);
+    await group.pollOutput(3).toContain('another member has finished the slot');
+    const [, slot = ''] = /has ended in slot (\d+)/.exec(group.output[3] ?? '') ?? [];
+    await expect(group.rsl('skip')).rejects.toThrow('as much memory');
+    await expect(group.rsl('skip', slot, '--without=1')).rejects.toThrow('has finished slot');
+    group.flags[3] = [];
+    await expect.poll(() => group.rsl('status'), { timeout: 60_000 }).toBeDefined();
+  },
+  timeoutMs,
+);

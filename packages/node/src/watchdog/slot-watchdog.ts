@@ -1,0 +1,217 @@
+/**
+ * Ends a process that hangs in a slot, a query or a schema, and tells the next process about the
+ * slot. The watchdog has a thread of its own, which serves all nodes of this thread, because only
+ * one of them runs at a time.
+ *
+ * Invariant: the marker of a slot is durably gone before `endSlot` returns, and so before any
+ * result of that slot or a later one leaves the process.
+ */
+import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import threads from 'node:worker_threads';
+import { type Logger, RslError, type Slot, type UnfinishedSlot } from '@rsl/core';
+import { describePlace } from '@rsl/core/internal';
+import { jsRuntime, messageOf, resolveWorkerModule } from '@rsl/core/protocol';
+import type { MachineWatchdog } from '@rsl/machine/internal';
+import { type Marker, readMarker, removeMarker, writeMarker } from './slot-marker.ts';
+import {
+  allocateWatchedWork,
+  cells,
+  phaseMask,
+  phases,
+  readHandler,
+  withPhase,
+} from './watched-work.ts';
+
+export const defaultSlotTimeoutMs = 30_000;
+/** One process may have ended for another reason, such as a power failure. */
+const attemptsMax = 2;
+
+const threadFile = resolveWorkerModule('./watchdog-thread.js', import.meta.url);
+
+/** This thread's end of the memory that it shares with the watchdog's thread. */
+class WatchedThread {
+  readonly work = allocateWatchedWork();
+  readonly #nameOffsets = new Map<string, number>();
+  #namesBytes = 1;
+  #dataDir = '';
+  /** The cell `state` as this thread last wrote it. */
+  #state = 0;
+
+  constructor(logger: Logger) {
+    const warn = (err: unknown): void =>
+      logger.warn({ err }, 'the watchdog has failed, so a slot that hangs will not end the process');
+    try {
+      const inspector = process.features.inspector && process.getBuiltinModule('node:inspector');
+      const wasDebugged = inspector && inspector.url() !== undefined;
+      const workerData = { work: this.work, watchesMainThread: threads.isMainThread, wasDebugged };
+      const options = { workerData, name: 'rsl-watchdog' };
+      new threads.Worker(jsRuntime.workerEntryOf(threadFile), options).on('error', warn).unref();
+    } catch (error) {
+      warn(error);
+    }
+    if (process.pid !== 1) return;
+    const problem = 'this is process 1, which the watchdog cannot kill if a slot hangs';
+    const advice = 'start the container with an init process (`--init`), and restart it if it ends';
+    logger.warn({ event: 'process-1' }, `${problem}; ${advice}`);
+  }
+
+  get isIdle(): boolean {
+    return (this.#state & phaseMask) === phases.idle;
+  }
+
+  setHandler(name: string, timeoutMs: number): void {
+    this.work.cells[cells.nameOffset] = this.#nameOffsets.get(name) ?? this.#addName(name);
+    this.work.cells[cells.timeoutMs] = timeoutMs;
+  }
+
+  #addName(name: string): number {
+    const [offset, bytes] = [this.#namesBytes, Buffer.from(name)];
+    if (offset + bytes.length >= this.work.names.length) return 0;
+    this.work.names.set(bytes, offset);
+    this.#namesBytes += bytes.length + 1;
+    this.#nameOffsets.set(name, offset);
+    return offset;
+  }
+
+  begin(dataDir: string, slot: Slot, attempts: number, isReplay: boolean): void {
+    const { work } = this;
+    if (dataDir !== this.#dataDir) {
+      this.#dataDir = dataDir;
+      work.cells[cells.dataDirBytes] = Buffer.from(work.dataDir.buffer).write(dataDir);
+    }
+    work.slot[0] = slot;
+    work.cells[cells.attempts] = attempts;
+    work.cells[cells.isReplay] = Number(isReplay);
+    this.#state = withPhase(this.#state + phaseMask + 1, phases.running);
+    Atomics.store(work.cells, cells.state, this.#state);
+    if (Atomics.load(work.cells, cells.isAsleep) === 1) Atomics.notify(work.cells, cells.state);
+  }
+
+  /** Returns true if the watchdog has written a marker. It writes none after this call. */
+  end(): boolean {
+    const shared = this.work.cells;
+    const running = this.#state;
+    const idle = (this.#state = withPhase(running, phases.idle));
+    if (Atomics.compareExchange(shared, cells.state, running, idle) === running) return false;
+    const marked = withPhase(running, phases.marked);
+    while (Atomics.compareExchange(shared, cells.state, marked, idle) !== marked)
+      Atomics.wait(shared, cells.state, withPhase(running, phases.writing));
+    return true;
+  }
+}
+
+let watchedThread: WatchedThread | undefined;
+
+export class NodeWatchdog implements MachineWatchdog {
+  readonly unfinished: UnfinishedSlot | undefined;
+  readonly #dataDir: string;
+  readonly #timeoutMs: number;
+  readonly #logger: Logger;
+  readonly #thread: WatchedThread;
+  /** The marker that an earlier process has left, until this one has got past its slot. */
+  #old: Marker | undefined;
+  #running: 'nothing' | 'timed-slot' | 'untimed-slot' = 'nothing';
+
+  /** Changes no file, because another process may still use `dataDir`. */
+  constructor(dataDir: string, logger: Logger, timeoutMs = defaultSlotTimeoutMs) {
+    this.#dataDir = resolve(dataDir);
+    this.#timeoutMs = timeoutMs;
+    this.#logger = logger;
+    this.#thread = watchedThread ??= new WatchedThread(logger);
+    const old = (this.#old = readMarker(this.#dataDir));
+    this.unfinished = old && { ...old, isStuck: old.attempts >= attemptsMax };
+  }
+
+  start(): void {
+    const old = this.#old;
+    if (!isDeepStrictEqual(readMarker(this.#dataDir), old)) {
+      const message = `another process has used ${this.#dataDir} during this start; start again`;
+      throw new RslError('RSL_STORAGE_LOCKED', message);
+    }
+    if (old === undefined) return;
+    const { attempts, handler, slot } = old;
+    this.#logger.error(
+      { event: 'unfinished-slot', slot, handler },
+      `an earlier process has ended in ${describePlace(old)}, which may hang, or need more ` +
+        'memory or stack. If another member has finished the slot, give this one as much as that ' +
+        'member has. Otherwise see `rsl status` once this member has failed twice',
+    );
+    // This process waits. The next one may have more memory, and so tries again.
+    if (attempts >= attemptsMax) this.#rewriteOld({ ...old, attempts: attemptsMax - 1 });
+  }
+
+  #rewriteOld(marker: Marker): void {
+    writeMarker(this.#dataDir, (this.#old = marker));
+  }
+
+  beginSlot(slot: Slot, isReplay: boolean, isTimed: boolean): void {
+    if (this.#old !== undefined && slot > this.#old.slot) this.#removeMarker();
+    const old = this.#old;
+    this.#running = isTimed ? 'timed-slot' : 'untimed-slot';
+    this.onHandler('', /* isTimed */ true);
+    if (old === undefined) return this.#thread.begin(this.#dataDir, slot, 1, isReplay);
+    // An earlier slot must not replace the old marker, which is this member's proof.
+    const attempts = slot < old.slot ? 0 : old.attempts + 1;
+    if (attempts > 0) writeMarker(this.#dataDir, { ...old, attempts });
+    this.#thread.begin(this.#dataDir, slot, attempts, old.isReplay);
+  }
+
+  onHandler(name: string, isTimed: boolean): void {
+    this.#thread.setHandler(name, isTimed && this.#running === 'timed-slot' ? this.#timeoutMs : 0);
+  }
+
+  endSlot(): void {
+    this.#running = 'nothing';
+    const isMarked = this.#thread.end();
+    if (isMarked || this.#old?.slot === this.#thread.work.slot[0]) this.#removeMarker();
+  }
+
+  failSlot(): void {
+    if (!this.#tryStopSlot()) return;
+    const { work } = this.#thread;
+    const [[slot = 0], attempts = 0] = [work.slot, work.cells[cells.attempts]];
+    const isReplay = work.cells[cells.isReplay] === 1;
+    const marker = { slot, attempts, isReplay, handler: readHandler(work), place: '' };
+    if (attempts > 0) writeMarker(this.#dataDir, marker);
+  }
+
+  abandonSlot(): void {
+    if (!this.#tryStopSlot()) return;
+    if (this.#old !== undefined) return this.#rewriteOld(this.#old);
+    try {
+      removeMarker(this.#dataDir);
+    } catch {
+      // The marker is true, and only counts an attempt too many.
+    }
+  }
+
+  #tryStopSlot(): boolean {
+    if (this.#running === 'nothing') return false;
+    this.#running = 'nothing';
+    this.#thread.end();
+    return true;
+  }
+
+  #removeMarker(): void {
+    try {
+      removeMarker(this.#dataDir);
+    } catch (cause) {
+      const problem = `cannot remove the marker of a slot from ${this.#dataDir}`;
+      const message = `${problem}: ${messageOf(cause)}; repair the disk, and restart this node`;
+      throw new RslError('RSL_STORAGE_FAILED', message, { cause });
+    }
+    this.#old = undefined;
+  }
+
+  tryBeginCall(name: string): boolean {
+    if (!this.#thread.isIdle) return false;
+    this.#thread.setHandler(name, this.#timeoutMs);
+    this.#thread.begin(this.#dataDir, /* slot */ 0, /* attempts */ 0, /* isReplay */ false);
+    return true;
+  }
+
+  endCall(): void {
+    this.#thread.end();
+  }
+}

@@ -1,0 +1,79 @@
+/** The watchdog ends a process that is stuck, and none that is paused, debugged or migrating. */
+import { log, TestApp } from '@rsl/fixtures/node/test-app.ts';
+import { patiently } from '@rsl/fixtures/node/test-group.ts';
+import { expect, test } from 'vitest';
+
+const slotTimeoutMs = 1_000;
+
+/** `Reflect.block` stands for native code that blocks without using the processor. */
+const sourceOf = (fields = ''): string => `
+  import { defineMachine } from '@rsl/node';
+  export const machine = defineMachine({
+    module: import.meta.url,
+    state: () => ({}),
+    commands: { block: (_, how) => Reflect.block(how) },
+    queries: { block: (_, how) => Reflect.block(how) },
+    ${fields}
+  });`;
+
+const main = `
+  import { execFileSync } from 'node:child_process';
+  import inspector from 'node:inspector';
+  import { startNode } from '@rsl/node';
+  import { machine } from './machine.js';
+  const { kind = 'commands', how, inspect, skip } = JSON.parse(process.argv[2]);
+  const { wait } = Atomics;
+  const kill = process.kill.bind(process);
+  const never = new Int32Array(new SharedArrayBuffer(4));
+  Reflect.block = (how) => {
+    if (how === 'pause') wait(never, 0, 0, 200), kill(process.pid, 'SIGSTOP');
+    else wait(never, 0, 0, how === 'forever' ? Infinity : ${3 * slotTimeoutMs});
+    return 'done';
+  };
+  const options = { log: ${JSON.stringify(log)}, slotTimeoutMs: ${slotTimeoutMs}, skip };
+  const node = await startNode({ machine, dataDir: 'data', ...options });
+  if (inspect) inspector.open(0);
+  if (how === 'pause')
+    execFileSync('sh', ['-c', \`(sleep 3; kill -CONT \${process.pid}) >/dev/null 2>&1 &\`]);
+  console.log(how ? await node[kind].block(how, ${JSON.stringify(patiently)}) : 'done');
+  await node.close();`;
+
+function createApp() {
+  const app = new TestApp();
+  app.write({ 'main.js': main, 'machine.js': sourceOf() });
+  return { app, run: (options: object) => app.exec('main.js', JSON.stringify(options)) };
+}
+
+const killed = { stderr: expect.stringContaining('killing the process') };
+
+test('a local node that has been killed twice in a slot says how to skip it', async () => {
+  const { run } = createApp();
+  await expect(run({ how: 'forever' })).rejects.toMatchObject(killed);
+  await expect(run({})).rejects.toMatchObject(killed);
+  const { stderr } = await run({}).catch((error: { stderr: string }) => error);
+  const [, slot] = /ended twice in slot \d+, in block\..* skip: \[(\d+)\]/.exec(stderr) ?? [];
+  expect(await run({ skip: [Number(slot)] })).toMatchObject({ stdout: 'done\n' });
+});
+
+test('a query that hangs ends the process, and leaves no marker', async () => {
+  const { run } = createApp();
+  await expect(run({ kind: 'queries', how: 'forever' })).rejects.toMatchObject(killed);
+  expect((await run({})).stderr).not.toContain('unfinished-slot');
+});
+
+test.skipIf(process.platform === 'win32')('a pause of the process does not count', async () => {
+  expect(await createApp().run({ how: 'pause' })).toMatchObject({ stdout: 'done\n' });
+});
+
+test('a slot has no time limit while the inspector is open, nor in its replay', async () => {
+  const { run } = createApp();
+  expect(await run({ how: 'long', inspect: true })).toMatchObject({ stdout: 'done\n' });
+  expect(await run({})).toMatchObject({ stdout: 'done\n' });
+});
+
+test('a migration has no time limit', async () => {
+  const { app, run } = createApp();
+  await run({});
+  app.write({ 'machine.js': sourceOf("migrate: { 2: () => void Reflect.block('long') },") });
+  expect((await run({})).stderr).toContain('migrated the state');
+});
