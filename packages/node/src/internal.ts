@@ -24,3 +24,5 @@ export type {
 export { type GroupMonitor, groupMonitorOf } from './monitor/group-monitor.ts';
 export { replicaStates } from './monitor/member-report.ts';
 export type { GroupOverview, MemberOverview, MemberReport } from './monitor/overview.ts';
+export { NodeWatchdog, WatchedThread } from './watchdog/slot-watchdog.ts';
+export { cells as watchedCells, markRun } from './watchdog/watched-work.ts';

@@ -168,6 +168,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
       limits,
       stored: new StoredState(options.group, options.position),
       journal: createJournal(options),
+      watchdog: stateMachine.watchdog,
       startsWithReplay: true,
       timer: new SlotTimer(clock, this.costs, () => this.engine.onSlowExecution?.()),
       onException: (...details) => this.#onException(...details),
@@ -646,6 +647,7 @@ function createJournal(options: LocalApplicationOptions): OutcomeJournal {
   const { acceptMismatchAt, logger, outcomes, recordedDivergence, stateMachine } = options;
   const journal = new OutcomeJournal(stateMachine.releases, {
     recorded: outcomes,
+    unfinishedSlot: stateMachine.watchdog?.unfinished?.slot,
     divergence: recordedDivergence,
     acceptMismatchAt,
     onMismatchAccepted: ({ code, slot }) =>

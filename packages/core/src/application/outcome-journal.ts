@@ -48,6 +48,8 @@ export interface JournalOptions {
    */
   readonly isOffline?: boolean;
   readonly recorded?: RecordedOutcomes | undefined;
+  /** The slot in which an earlier process has ended, if known. All before it have executed. */
+  readonly unfinishedSlot?: Slot | undefined;
   /** See the option of the same name. */
   readonly acceptMismatchAt?: Slot | undefined;
   readonly onMismatchAccepted?: (error: ReplayMismatchError) => void;
@@ -115,7 +117,7 @@ export class OutcomeJournal {
    */
   checkNotExecuted(slots: readonly Slot[]): void {
     // A slot that hangs or crashes keeps the slots just before it from being recorded.
-    const unfinishedSlot = this.#releases?.watchdog?.unfinished?.slot ?? 0;
+    const unfinishedSlot = this.#options.unfinishedSlot ?? 0;
     const last = Math.max(this.#lastRecordedSlot, unfinishedSlot - 1);
     const wasSkipped = (slot: Slot): boolean =>
       recordedChecksumOf(this.#recorded, slot) === skippedChecksum;

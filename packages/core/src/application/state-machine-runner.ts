@@ -58,6 +58,7 @@ export interface RunnerOptions {
   readonly skip?: Iterable<Slot> | undefined;
   /** Those of `skip` that only this offline replay skips, and the group did not. */
   readonly skippedOffline?: readonly Slot[] | undefined;
+  readonly watchdog?: SlotWatchdog | undefined;
   readonly limits?: Pick<Limits, 'streamBytesMax' | 'pendingCallsMax'>;
   /** What is known about the state that the state machine keeps on disk, if any. */
   readonly stored?: StoredState;
@@ -133,7 +134,7 @@ export class StateMachineRunner {
     this.stored = options.stored ?? new StoredState();
     this.journal = options.journal ?? new OutcomeJournal(undefined);
     this.skippedSlots = new Set(skip);
-    this.#watchdog = machine.releases?.watchdog;
+    this.#watchdog = options.watchdog;
     const unfinishedSlot = this.#watchdog?.unfinished?.slot ?? 0;
     this.#finishedThrough = Math.max(this.journal.recordedThrough, unfinishedSlot - 1);
     this.#isVerifyingReplay = options.startsWithReplay === true;

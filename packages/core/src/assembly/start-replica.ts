@@ -168,7 +168,7 @@ async function assemble<C, R>(
       fail: (error) => engine.fail(asRslError(error)),
     });
     checkNotExecuted(skips.requested, application.progress);
-    stateMachine.releases?.watchdog?.start();
+    stateMachine.watchdog?.start();
     await starting.start();
     application.guardHeap();
     return { application, engine, store, close };

@@ -283,7 +283,7 @@ function resolveSkips<C, R>(options: ReplicaOptions<C, R>): SkipOptions {
     throw new InvalidOptionError('skipWithout', 'applies only together with skip; remove it');
   checkInteger('skip.length', skip.length, 0, skippedSlotsMax);
   for (const slot of skip) checkInteger('skip', slot, 1, Number.MAX_SAFE_INTEGER);
-  const unfinished = stateMachine.releases?.watchdog?.unfinished;
+  const unfinished = stateMachine.watchdog?.unfinished;
   return { skip: new Set(skip), without: new Set(skipWithout), acceptMismatchAt, unfinished };
 }
 

@@ -174,6 +174,11 @@ export interface StateMachine {
    */
   readonly releases?: Releases | undefined;
   /**
+   * Lets the replica recover from a slot that hangs or ends the process. A node gives one to a
+   * machine from `defineMachine`.
+   */
+  readonly watchdog?: SlotWatchdog | undefined;
+  /**
    * The value of the `batchCommands` metric for the last `execute`. Defaults to `batch.count`. Set
    * it if one command can hold several, so that the metric counts each of them.
    */
@@ -432,8 +437,6 @@ export interface Releases {
    * not depend on restarts, loads, queries, saves, or which results are wanted.
    */
   readonly slotChecksum: number;
-  /** Lets the replica recover from a slot that hangs or ends the process. A node has one. */
-  readonly watchdog?: SlotWatchdog | undefined;
   /** Names what has run after `slot`, for an error message: `the command add, migration 2`. */
   describeSlotsAfter(slot: Slot): string;
 }

@@ -70,6 +70,7 @@ export class RunningMachine implements StateMachine {
   readonly version: number;
   readonly codec: MachineCodec;
   readonly releases: MachineReleases;
+  readonly watchdog: ReleaseCopies['watchdog'];
   readonly changes: ReadSets;
   readonly work = new PendingWork();
   /** These three are defined only for a state on disk. */
@@ -129,6 +130,7 @@ export class RunningMachine implements StateMachine {
     this.#storage = new StateStorage(comparesWholeSaves, { work, tracker, store: this.#store });
     const parts = { active, changes, codec, tracker, transactions, work };
     this.releases = new MachineReleases(parts, this.#storage);
+    this.watchdog = active.copies.watchdog;
     this.#commands = new CommandRunner(parts, this.releases, this.#validator.validated);
     this.#queries = new QueryRunner(parts, this.#state, this.#storage);
   }

@@ -42,7 +42,6 @@ export class MachineReleases implements Releases {
   readonly #storage: StateStorage;
   readonly own: ReleaseId;
   readonly available: readonly ReleaseId[];
-  readonly watchdog: Releases['watchdog'];
   /** The last slot in which `sessionEnded` and a switch ran. */
   readonly lastSlots = new Map<string, Slot>();
   /** The version to which the state has been migrated. */
@@ -55,7 +54,6 @@ export class MachineReleases implements Releases {
     this.#parts = parts;
     this.own = parts.active.copies.own;
     this.available = parts.active.copies.ids;
-    this.watchdog = parts.active.copies.watchdog;
   }
 
   store(retained?: ReleaseId): Promise<void> {

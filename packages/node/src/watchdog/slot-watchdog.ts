@@ -30,31 +30,13 @@ const attemptsMax = 2;
 const threadFile = resolveWorkerModule('./watchdog-thread.js', import.meta.url);
 
 /** This thread's end of the memory that it shares with the watchdog's thread. */
-class WatchedThread {
+export class WatchedThread {
   readonly work = allocateWatchedWork();
   readonly #nameOffsets = new Map<string, number>();
   #namesBytes = 1;
   #dataDir = '';
   /** The cell `state` as this thread last wrote it. */
   #state = 0;
-
-  constructor(logger: Logger) {
-    const warn = (err: unknown): void =>
-      logger.warn({ err }, 'the watchdog has failed, so a slot that hangs will not end the process');
-    try {
-      const inspector = process.features.inspector && process.getBuiltinModule('node:inspector');
-      const wasDebugged = inspector && inspector.url() !== undefined;
-      const workerData = { work: this.work, watchesMainThread: threads.isMainThread, wasDebugged };
-      const options = { workerData, name: 'rsl-watchdog' };
-      new threads.Worker(jsRuntime.workerEntryOf(threadFile), options).on('error', warn).unref();
-    } catch (error) {
-      warn(error);
-    }
-    if (process.pid !== 1) return;
-    const problem = 'this is process 1, which the watchdog cannot kill if a slot hangs';
-    const advice = 'start the container with an init process (`--init`), and restart it if it ends';
-    logger.warn({ event: 'process-1' }, `${problem}; ${advice}`);
-  }
 
   get isIdle(): boolean {
     return (this.#state & phaseMask) === phases.idle;
@@ -101,6 +83,26 @@ class WatchedThread {
   }
 }
 
+function startWatching(logger: Logger): WatchedThread {
+  const thread = new WatchedThread();
+  const warn = (err: unknown): void =>
+    logger.warn({ err }, 'the watchdog has failed, so a slot that hangs will not end the process');
+  try {
+    const inspector = process.features.inspector && process.getBuiltinModule('node:inspector');
+    const wasDebugged = inspector && inspector.url() !== undefined;
+    const workerData = { work: thread.work, watchesMainThread: threads.isMainThread, wasDebugged };
+    const options = { workerData, name: 'rsl-watchdog' };
+    new threads.Worker(jsRuntime.workerEntryOf(threadFile), options).on('error', warn).unref();
+  } catch (error) {
+    warn(error);
+  }
+  if (process.pid !== 1) return thread;
+  const problem = 'this is process 1, which the watchdog cannot kill if a slot hangs';
+  const advice = 'start the container with an init process (`--init`), and restart it if it ends';
+  logger.warn({ event: 'process-1' }, `${problem}; ${advice}`);
+  return thread;
+}
+
 let watchedThread: WatchedThread | undefined;
 
 export class NodeWatchdog implements MachineWatchdog {
@@ -113,12 +115,20 @@ export class NodeWatchdog implements MachineWatchdog {
   #old: Marker | undefined;
   #running: 'nothing' | 'timed-slot' | 'untimed-slot' = 'nothing';
 
-  /** Changes no file, because another process may still use `dataDir`. */
-  constructor(dataDir: string, logger: Logger, timeoutMs = defaultSlotTimeoutMs) {
+  /**
+   * Changes no file, because another process may still use `dataDir`. The simulator passes a
+   * `thread` that it watches by itself.
+   */
+  constructor(
+    dataDir: string,
+    logger: Logger,
+    timeoutMs = defaultSlotTimeoutMs,
+    thread = (watchedThread ??= startWatching(logger)),
+  ) {
     this.#dataDir = resolve(dataDir);
     this.#timeoutMs = timeoutMs;
     this.#logger = logger;
-    this.#thread = watchedThread ??= new WatchedThread(logger);
+    this.#thread = thread;
     const old = (this.#old = readMarker(this.#dataDir));
     this.unfinished = old && { ...old, isStuck: old.attempts >= attemptsMax };
   }

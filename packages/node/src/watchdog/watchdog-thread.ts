@@ -6,11 +6,12 @@
 import fs from 'node:fs';
 import { workerData } from 'node:worker_threads';
 import { inspectMainThread } from './main-thread-inspector.ts';
-import { writeMarker } from './slot-marker.ts';
 import {
   cells,
+  markRun,
   phaseMask,
   phases,
+  readDataDir,
   readHandler,
   type WatchedWork,
   withPhase,
@@ -31,20 +32,6 @@ const read = (cell: number): number => Atomics.load(work.cells, cell);
 /** A run is identified by the state with which it began. */
 const isRunning = (run: number): boolean =>
   [run, withPhase(run, phases.marked)].includes(read(cells.state));
-const readDataDir = (): string =>
-  Buffer.from(work.dataDir.slice(0, read(cells.dataDirBytes))).toString();
-
-function mark(run: number, handler: string, place: string): void {
-  const tryLock = (state: number): boolean =>
-    Atomics.compareExchange(work.cells, cells.state, state, withPhase(run, phases.writing)) ===
-    state;
-  if (read(cells.attempts) === 0 || ![run, withPhase(run, phases.marked)].some(tryLock)) return;
-  const [slot = 0] = work.slot;
-  const [attempts, isReplay] = [read(cells.attempts), read(cells.isReplay) === 1];
-  writeMarker(readDataDir(), { slot, attempts, isReplay, handler, place });
-  Atomics.store(work.cells, cells.state, withPhase(run, phases.marked));
-  Atomics.notify(work.cells, cells.state);
-}
 
 function print(event: string, handler: string, stack: readonly string[], text: string): void {
   const [slot] = work.slot;
@@ -77,14 +64,14 @@ async function watch(run: number): Promise<void> {
   let isReported = false;
   for (let ranMs = pollMs, timedMs = pollMs; isRunning(run); ranMs += pollMs) {
     const [name, timeoutMs] = [readHandler(work), read(cells.timeoutMs)];
-    if (name !== handler) mark(run, (handler = name), (place = ''));
+    if (name !== handler) markRun(work, run, (handler = name), (place = ''));
     const isOverdue = timeoutMs > 0 && timedMs >= timeoutMs;
     if (isOverdue || (!isReported && ranMs >= reportAfterMs)) {
-      const seen = await inspectMainThread(watchesMainThread ? readDataDir() : undefined);
+      const seen = await inspectMainThread(watchesMainThread ? readDataDir(work) : undefined);
       if (!isRunning(run)) return;
       if (seen.isDebugged ?? wasDebugged) timedMs = 0;
       else {
-        if (name === readHandler(work)) mark(run, name, (place = seen.place || place));
+        if (name === readHandler(work)) markRun(work, run, name, (place = seen.place || place));
         const text = `is still running after ${ranMs} ms. ${describeOutlook()}`;
         if (!isReported) print('stuck-slot', name, seen.stack, text);
         if (isOverdue) return kill(name, timeoutMs);

@@ -2,6 +2,7 @@
  * The memory through which a thread shows the watchdog's thread what it is running: a slot, a query
  * or a schema. Only the watched thread writes it, except for the phases `writing` and `marked`.
  */
+import { writeMarker } from './slot-marker.ts';
 
 /**
  * The lowest two bits of the cell `state`. The other bits count the runs. While the watchdog is
@@ -50,4 +51,21 @@ export const withPhase = (state: number, phase: number): number => (state & ~pha
 export function readHandler({ cells: values, names }: WatchedWork): string {
   const start = Atomics.load(values, cells.nameOffset);
   return Buffer.from(names.slice(start, names.indexOf(0, start))).toString();
+}
+
+export const readDataDir = (work: WatchedWork): string =>
+  Buffer.from(work.dataDir.slice(0, Atomics.load(work.cells, cells.dataDirBytes))).toString();
+
+/** Writes the marker of the run that began with the state `run`, unless that run has ended. */
+export function markRun(work: WatchedWork, run: number, handler: string, place: string): void {
+  const read = (cell: number): number => Atomics.load(work.cells, cell);
+  const tryLock = (state: number): boolean =>
+    Atomics.compareExchange(work.cells, cells.state, state, withPhase(run, phases.writing)) ===
+    state;
+  if (read(cells.attempts) === 0 || ![run, withPhase(run, phases.marked)].some(tryLock)) return;
+  const [slot = 0] = work.slot;
+  const [attempts, isReplay] = [read(cells.attempts), read(cells.isReplay) === 1];
+  writeMarker(readDataDir(work), { slot, attempts, isReplay, handler, place });
+  Atomics.store(work.cells, cells.state, withPhase(run, phases.marked));
+  Atomics.notify(work.cells, cells.state);
 }
