@@ -251,9 +251,12 @@ export class ClientTurn {
     }
     // The outcome `not-executed` applies only to one attempt.
     if (outcome === 'not-executed') pending.notExecutedAttempts += 1;
-    const isNotExecuted = pending.notExecutedAttempts === pending.attempts;
+    // But every later attempt of a skipped command is a duplicate.
+    const isNotExecuted =
+      pending.notExecutedAttempts === pending.attempts || code === 'RSL_SLOT_SKIPPED';
     if (isNotExecuted) checkers.outcomes.onError(commandId, error);
-    if (isGone || isNotExecuted || refusalCodes.includes(code)) session.remove(sequence);
+    const mayBeSkipped = code === 'RSL_OUTCOME_UNKNOWN' && error.message.includes('skipped slot');
+    if (isGone || isNotExecuted || mayBeSkipped || refusalCodes.includes(code)) session.remove(sequence);
     if (code !== 'RSL_SESSION_EXPIRED') return;
     for (const remaining of session.unanswered)
       checkers.outcomes.onError(remaining.commandId, { outcome: 'unknown' });

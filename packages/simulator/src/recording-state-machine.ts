@@ -10,6 +10,7 @@ import type {
   RslError,
   SessionId,
   SlotContext,
+  SlotWatchdog,
   StateMachine,
 } from '@rsl/core';
 import { crc32, u32At } from '@rsl/bytes';
@@ -110,6 +111,8 @@ export const wrapReleases = (releases: Releases, overrides: Partial<Releases>): 
 
 export type OnExecuted = (executed: ExecutedBatch, commandIds: readonly number[]) => void;
 
+export type OnSkipped = (slot: number, commandIds: readonly number[]) => void;
+
 /** Identifies a saved or loaded state. */
 export interface StateSummary {
   /** The last executed slot that held a batch. */
@@ -143,6 +146,9 @@ export class RecordingStateMachine implements StateMachine {
   readonly version: number;
   /** The node's offer. Set it before the node starts. */
   memoryBytesMax: number | undefined;
+  /** Set these two before the node starts, too. */
+  watchdog: SlotWatchdog | undefined;
+  onSkipped: OnSkipped = () => {};
   /** Defined only if the machine has releases. */
   declare readonly releases?: Releases;
   /** Defined only if the machine has releases, or accepts multicalls. */
@@ -269,6 +275,8 @@ export class RecordingStateMachine implements StateMachine {
     context: SlotContext,
     commands?: readonly Uint8Array[],
   ): void {
+    const commandIds = (commands ?? []).flatMap((bytes) => commandIdsOf(bytes, 0, bytes.length));
+    this.onSkipped(context.slot, commandIds);
     this.#machine.slotSkipped?.(endedSessions, context, commands);
   }
 

@@ -5,7 +5,7 @@
  */
 import type { ReplayMismatchError, Replica, RetiredError, RslError, StateMachine } from '@rsl/core';
 import { withInternalOptions } from '@rsl/core/internal';
-import type { Lane } from '@rsl/core/protocol';
+import type { Lane, LogRecord } from '@rsl/core/protocol';
 import type { SeededRandom } from '@rsl/testing';
 import { BurstSender, localCommandsOf } from './application/burst-sender.ts';
 import { NodeApplication } from './application/node-application.ts';
@@ -42,6 +42,12 @@ export interface Environment {
   readonly nextCommandId: () => number;
 }
 
+export interface SkipObserver {
+  onAppending(process: SimProcess, records: readonly LogRecord[]): void;
+  onPersisted(process: SimProcess, record: LogRecord): void;
+  onSkipped(process: SimProcess, slot: number): void;
+}
+
 export class SimGroup {
   readonly environment: Environment;
   readonly #random: SeededRandom;
@@ -54,6 +60,8 @@ export class SimGroup {
   readonly clients: LocalClients;
   /** Has no nodes unless the mode is `host`. */
   readonly neighbor: NeighborGroup;
+  /** The latest such phase, which aims its faults at the steps of a skip. */
+  skipPhase: SkipObserver | undefined;
   #isRunning = true;
 
   constructor(environment: Environment, random: SeededRandom) {
@@ -170,6 +178,7 @@ export class SimGroup {
         renewsLostStores,
         ...(lease === undefined ? {} : { lease }),
       },
+      hasWatchdog: plan.faultProfile.fatalSlot > 0,
       stateMachine: (version, running) => this.#createMachine(process, version, running),
       application: (replica, running) => this.#startApplication(process, replica, running),
       on: this.#eventsOf(() => process),
@@ -184,6 +193,7 @@ export class SimGroup {
     const checkIsUnchanged = (action: string): void =>
       checkers.runGuarded(() => this.faults.carelessDeploy.checkIsUnchanged(self(), action));
     return {
+      attempting: (slot, running) => this.faults.fatalSlots.onAttempt(self(), slot, running),
       executed: (executed, commands) => {
         const { id, stateMachine } = self();
         trace.record(`x ${id} ${executed.slot} ${executed.digest}`);
@@ -192,9 +202,16 @@ export class SimGroup {
         checkers.onExecuted(id, executed, commands);
         this.faults.load.onExecuted(self(), commands.length);
       },
+      skipped: (slot, commands) => {
+        trace.record(`skip ${self().id} ${slot}`);
+        checkers.runGuarded(() => checkers.skips.onSkipped(self().id, slot, commands));
+        this.skipPhase?.onSkipped(self(), slot);
+      },
+      appending: (records) => this.skipPhase?.onAppending(self(), records),
       persisted: (record) => {
         checkers.onPersisted(self(), record);
         this.operator.creation.onPersisted(self(), record);
+        this.skipPhase?.onPersisted(self(), record);
       },
       truncating: (before) =>
         checkers.runGuarded(() => checkers.snapshots.onTruncate(self(), before)),

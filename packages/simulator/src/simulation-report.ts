@@ -1,5 +1,6 @@
 /** The report that a simulation returns. */
 import type { MulticallCounts } from './checkers/multicalls.ts';
+import type { SkipSituation } from './checkers/skips.ts';
 import type { SnapshotCounts } from './checkers/snapshots.ts';
 import type { DivergenceCounts } from './faults/divergence-faults.ts';
 
@@ -101,6 +102,8 @@ export interface SimulationReport {
   readonly faults: Readonly<Record<string, number>>;
   /** How often the operator completed each step. Omits the steps that it never completed. */
   readonly operator: Readonly<Partial<Record<OperatorStep, number>>>;
+  /** How often the `fatalSlot` fault reached each situation. May omit the others. */
+  readonly skips: Readonly<Partial<Record<SkipSituation, number>>>;
   /** Counts of snapshot activity. All zero unless the replicas save snapshots. */
   readonly snapshots: SnapshotCounts;
   /** A hash of every frame, execution and fault. Identical on every machine and build. */

@@ -21,6 +21,7 @@ import type { ResourceOptions } from './resources/resource-plan.ts';
 import { type Environment, SimGroup } from './sim-group.ts';
 import { planSimulation, type InternalSimulationOptions } from './simulation-plan.ts';
 import type { SimulationReport } from './simulation-report.ts';
+import { SkipPhase } from './skip-phase.ts';
 import { SoakPhase } from './soak-phase.ts';
 import { SimNetwork } from './system/network.ts';
 import { withSimulatedSystem } from './system/system-calls.ts';
@@ -151,6 +152,10 @@ export class Simulation {
     const clients = [this.#group.clients, this.#externalClients];
     const grayFailures = new GrayFailures(this.#group, random.fork('gray failures'));
     if (this.#rounds === 1 && (await grayFailures.run(clients))) await recover();
+    for (let i = 0; this.#rounds === 1 && i < this.faultProfile.fatalSlot; i += 1) {
+      await new SkipPhase(this.#group, random.fork(`skips ${i}`)).run();
+      await recover();
+    }
     const phase = { faultContext: faults.context, clients, advance: timeline.advance, random };
     const { quiesceAfterMs } = plan.timings;
     const isFaultFree = plan.options.faults === 'none';
@@ -277,6 +282,12 @@ export class Simulation {
       burst: addCounts(groups.map(({ checkers }) => checkers.wastedBytes.totals)),
       faults: addCounts(groups.map(({ faults }) => faults.context.counts)),
       operator: addCounts(groups.map(({ operator }) => operator.context.counts)),
+      skips: addCounts(
+        groups.map(({ checkers: { outcomes, skips } }) => ({
+          ...skips.counts,
+          callsSkipped: outcomes.skippedCallCount,
+        })),
+      ),
       snapshots: addCounts(groups.map(({ checkers }) => checkers.snapshots.counts)),
       traceHash: trace.hash,
     };

@@ -11,6 +11,7 @@ import { type CommandPosition, OutcomeChecker } from './outcomes.ts';
 import { PlacementChecker } from './placement.ts';
 import { ReadChecker } from './reads.ts';
 import { DurabilityChecker } from './durability.ts';
+import { SkipChecker } from './skips.ts';
 import { SnapshotChecker } from './snapshots.ts';
 import { TimeChecker } from './time.ts';
 import { VersionChecker } from './versions.ts';
@@ -32,6 +33,7 @@ export interface InheritedState {
 export class CheckerSet {
   readonly agreement = new AgreementChecker();
   readonly outcomes = new OutcomeChecker();
+  readonly skips = new SkipChecker(this.outcomes);
   readonly multicalls = new MulticallCounter();
   readonly exclusiveCommands = new PlacementChecker();
   readonly reads = new ReadChecker();
@@ -80,6 +82,7 @@ export class CheckerSet {
 
   onExecuted(id: number, executed: ExecutedBatch, commands: readonly number[]): void {
     this.runGuarded(() => {
+      this.skips.onFinished(id, executed.slot);
       this.versions.checkVersionSupported(id, executed);
       if (!this.alteredChecksums.has(executed.checksum))
         this.decisions.onExecuted(id, executed.slot, executed.checksum);
@@ -120,6 +123,8 @@ export class CheckerSet {
   #onRecord(process: SimProcess, store: string | undefined, record: LogRecord): void {
     const { id } = process;
     if (record.kind === 'decided' && this.alteredChecksums.has(record.value.checksum)) return;
+    if (record.kind === 'skipped-slots')
+      for (const slot of record.slots) this.skips.onSkipped(id, slot);
     const isNewConfiguration =
       record.kind === 'configuration' &&
       record.membership.number > this.decisions.configurations.length;

@@ -25,6 +25,9 @@ export class OutcomeChecker {
   readonly #executed = new Map<number, CommandPosition>();
   readonly #acknowledged = new Set<number>();
   readonly #notExecuted = new Set<number>();
+  readonly #skipped = new Set<number>();
+  /** How many calls have failed with RSL_SLOT_SKIPPED. */
+  skippedCallCount = 0;
   /** Totals for the commands that are too short to hold an ID, and so cannot be told apart. */
   readonly #withoutId = { allowedToExecute: 0, executed: 0, acknowledged: 0 };
   /** The number of failed commands that may or may not have executed. */
@@ -72,6 +75,9 @@ export class OutcomeChecker {
     check(!this.#notExecuted.has(commandId), () => {
       return `command ${commandId} executed at ${format(position)} after a not-executed outcome`;
     });
+    check(!this.#skipped.has(commandId), () => {
+      return `command ${commandId} executed at ${format(position)} after it was skipped`;
+    });
     this.#executed.set(commandId, position);
     const proposal = this.#proposals.get(commandId);
     if (proposal === undefined) return;
@@ -80,6 +86,16 @@ export class OutcomeChecker {
       return `command ${commandId} executed after the later command ${origin.highestExecutedId}`;
     });
     origin.highestExecutedId = Math.max(origin.highestExecutedId, commandId);
+  }
+
+  /** Records a command of a skipped slot, which may not execute in any other slot either. */
+  onSkipped(commandId: number): void {
+    if (commandId === noCommandId) return;
+    check(!this.#executed.has(commandId), () => {
+      const where = format(this.#executed.get(commandId));
+      return `command ${commandId} was skipped, but executed at ${where}`;
+    });
+    this.#skipped.add(commandId);
   }
 
   /** Requires a command to execute before the later ones of `replica`. */
@@ -131,6 +147,10 @@ export class OutcomeChecker {
     if (code === 'RSL_COMMAND_EXCEPTION') {
       const isExecuted = this.#executed.has(commandId);
       return check(isExecuted, () => `command ${commandId} threw, but was not executed`);
+    }
+    if (code === 'RSL_SLOT_SKIPPED') {
+      check(this.#skipped.has(commandId), () => `command ${commandId} was in no skipped slot`);
+      this.skippedCallCount += 1;
     }
     if (outcome !== 'not-executed') {
       this.unknownCount += 1;

@@ -79,6 +79,7 @@ export const faultKinds = {
   needlessRepair: 'an executed slot is skipped, or an intact member renewed, without an override',
   overload: 'for a while, callers offer several times as many commands as the group can execute',
   slowFollower: 'for a while, one follower takes up to 0.3 s to execute each command',
+  fatalSlot: 'a slot ends the processes of some or all members, and skips are tried at any moment',
 } as const;
 
 /** The name of a kind of fault. */
@@ -104,6 +105,7 @@ const builtInMachineKinds: readonly FaultKind[] = [
   'versionChange',
   'carelessDeploy',
   'needlessRepair',
+  'fatalSlot',
   'throwingCommand',
   'killerEffect',
   'divergence',

@@ -12,6 +12,7 @@ import { DataLossFaults } from './data-loss-faults.ts';
 import { DiskFaults } from './disk-faults.ts';
 import { DivergenceFaults } from './divergence-faults.ts';
 import { ElectionFaults } from './election-faults.ts';
+import { FatalSlotFaults } from './fatal-slot-faults.ts';
 import type { FaultContext } from './fault-context.ts';
 import { ForgeryFaults } from './forgery-faults.ts';
 import { LeaderChurnFaults } from './leader-churn-faults.ts';
@@ -43,6 +44,7 @@ export class FaultSet {
   readonly clock: ClockFaults;
   readonly election: ElectionFaults;
   readonly carelessDeploy: CarelessDeployFaults;
+  readonly fatalSlots: FatalSlotFaults;
   readonly divergence: DivergenceFaults;
 
   constructor({ checkers, clients, context, isMember, plan, timeline }: FaultSetOptions) {
@@ -64,6 +66,7 @@ export class FaultSet {
     this.transfer = new TransferFaults(context, checkers, random.fork('moves'));
     this.election = new ElectionFaults(context, timings, random.fork('elections'), timeline.fail);
     this.carelessDeploy = new CarelessDeployFaults(context);
+    this.fatalSlots = new FatalSlotFaults(context, checkers);
     this.divergence = new DivergenceFaults({
       faultContext: context,
       checkers,

@@ -21,21 +21,26 @@ import type { MemberAddresses, RslHost, RslNode } from '@rsl/node';
 import { isStoreWriteError } from '../application/store-file.ts';
 import { exceededLogBound, type LogBounds } from '../checkers/bounds.ts';
 import { MonotonicityChecker } from '../checkers/monotonicity.ts';
-import type { OnExecuted, OnState } from '../recording-state-machine.ts';
+import type { OnExecuted, OnSkipped, OnState } from '../recording-state-machine.ts';
 import { RecordingStateMachine } from '../recording-state-machine.ts';
 import type { Host, HostProcess } from '../system/host.ts';
 import type { HostClock } from '../system/world.ts';
-import { DataDirectory, dataDir, groupName } from './data-directory.ts';
+import { DataDirectory, dataDir, groupDirectory, groupName } from './data-directory.ts';
 import { type Launch, launchers, type NodeMode } from './modes.ts';
 import type { ObservedLog } from './observed-log.ts';
 import { ObservedTransport } from './observed-transport.ts';
+import { SimWatchdog } from './sim-watchdog.ts';
 
 /** An action of a process. The simulator may kill the process just before the action. */
 export type CrashPoint = 'append' | 'send' | 'execute';
 
 /** Callbacks through which a `SimProcess` reports to the simulation. */
 export interface SimProcessEvents {
+  /** A batch is about to execute. If the callback throws, the batch does not count as executed. */
+  readonly attempting?: (slot: Slot, running: HostProcess) => void;
   readonly executed: OnExecuted;
+  readonly skipped?: OnSkipped;
+  readonly appending?: (records: readonly LogRecord[]) => void;
   readonly persisted: (record: LogRecord) => void;
   readonly truncating: (before: Slot) => void;
   readonly sent: (to: ReplicaId, lane: Lane, frame: Uint8Array) => void;
@@ -88,6 +93,7 @@ export interface SimProcessOptions {
   /** Size limits for appends, if any. A violation is reported to `on.unexpectedError`. */
   readonly logBounds?: LogBounds;
   readonly node: FixedNodeOptions;
+  readonly hasWatchdog?: boolean;
   /** Creates the state machine for an application version. Called each time the process starts. */
   readonly stateMachine: (version: number, running: HostProcess) => StateMachine;
   /** Called each time the node has started. */
@@ -121,6 +127,8 @@ export class SimProcess {
   peers: MemberAddresses;
   /** If set, the next start calls this for its `skip` option, and then clears it. */
   nextSkip: (() => readonly number[]) | undefined;
+  /** Unlike `nextSkip`, these options apply to every start. */
+  skipOptions: Pick<Launch['node'], 'skip' | 'skipWithout'> = {};
   /** The `skip` option with which the process was last started. */
   startedSkip: readonly number[] = [];
   /** The `peers` with which the process was last started. */
@@ -136,6 +144,7 @@ export class SimProcess {
   stateMachine: StateMachine | undefined;
   /** Wraps `stateMachine`, and reports what it executes, saves and loads. */
   recorder: RecordingStateMachine | undefined;
+  watchdog: SimWatchdog | undefined;
   transport = new ObservedTransport();
   monotonicityChecker = new MonotonicityChecker();
   /** Callbacks compare this count to detect that the process has restarted in the meantime. */
@@ -224,7 +233,7 @@ export class SimProcess {
     on.starting?.();
     const running = this.host.spawn();
     this.startedPeers = this.peers;
-    this.startedSkip = this.nextSkip?.() ?? [];
+    this.startedSkip = this.nextSkip?.() ?? this.skipOptions.skip ?? [];
     this.nextSkip = undefined;
     this.isClosing = false;
     this.#running = running;
@@ -234,12 +243,18 @@ export class SimProcess {
     this.transport = new ObservedTransport();
     this.stateMachine = this.options.stateMachine(this.nextVersion, running);
     const executed: OnExecuted = (batch, commands) => {
+      on.attempting?.(batch.slot, running);
       if (!running.isKilled) on.beforeEffect('execute');
       on.executed(batch, commands);
     };
     const onState: OnState = (event, state) => !running.isKilled && this.onState(event, state);
     const recorder = new RecordingStateMachine(this.stateMachine, executed, onState, this.recorder);
     recorder.memoryBytesMax = this.nextMemoryBytesMax ?? this.stateMachine.memoryBytesMax;
+    recorder.onSkipped = (slot, commands) => !running.isKilled && on.skipped?.(slot, commands);
+    if (this.options.hasWatchdog === true) {
+      const directory = mode === 'host' ? groupDirectory : dataDir;
+      recorder.watchdog = this.watchdog = running.enter(() => new SimWatchdog(directory));
+    }
     this.recorder = recorder;
     running
       .call(() => launchers[mode](this.#launchOf(running, recorder)))
@@ -261,6 +276,7 @@ export class SimProcess {
     const { on } = this.options;
     const { log, ...node } = this.options.node;
     const isAlive = (): boolean => !running.isKilled;
+    const skips = { ...this.skipOptions, skip: this.startedSkip };
     return {
       running,
       address,
@@ -271,7 +287,7 @@ export class SimProcess {
         limits: withInternalOptions(this.limits),
         logger: this.#createLogger(running),
       },
-      node: { ...node, ...this.electionOptions, machine, reports: false, skip: this.startedSkip },
+      node: { ...node, ...this.electionOptions, ...skips, machine, reports: false },
       log: log?.(this.limits) ?? {},
       observeTransport: (transport) =>
         this.transport.observe(transport, {
@@ -300,6 +316,7 @@ export class SimProcess {
     const { logBounds, on } = this.options;
     const problem = logBounds && exceededLogBound(records, this.log.pendingBytes, logBounds);
     if (problem !== undefined) on.unexpectedError(problem);
+    on.appending?.(records);
     on.beforeEffect('append');
   }
 
@@ -456,6 +473,7 @@ export class SimProcess {
       error: (fields, message) => {
         const { err, group = groupName, what } = fields as LoggedFields;
         if (running.isKilled) return;
+        if (message.startsWith('refusing to skip the slot')) return;
         if (group !== groupName && this.isExpectedOfNeighbor((err ?? fields) as RslError)) return;
         if (message === 'replica failed' && group === groupName) this.#onStopped(err);
         else if (!this.isExpected(err ?? fields))

@@ -49,7 +49,7 @@ export class MembershipChanges {
   }
 
   tick(): void {
-    const { faults, membership, processes } = this.#context;
+    const { faults, processes } = this.#context;
     const random = this.#random;
     const { nowMs } = faults.world;
     this.reactivateMembers();
@@ -57,6 +57,13 @@ export class MembershipChanges {
       this.#destroyReplica(random.pick(processes));
     if (nowMs < this.#nextChangeMs || !faults.shouldInject('membershipChange', random)) return;
     this.#nextChangeMs = nowMs + random.pick([0, changeGapMs, 5 * changeGapMs]);
+    this.requestRandomChange();
+  }
+
+  /** Does nothing if the group might not survive the change. */
+  requestRandomChange(): void {
+    const { faults, membership, processes } = this.#context;
+    const random = this.#random;
     const candidates = processes.filter(({ node }) => node !== undefined);
     if (candidates.length === 0 || membership === undefined) return;
     const timeoutMs = random.pick([10, 1_000, 1_000, 5_000, 15_000]);
