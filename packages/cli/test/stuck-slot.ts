@@ -75,6 +75,7 @@ export async function skipAndDeploy(group: SupervisedGroup, handler: 'pack' | 'p
   const acknowledged = await stopAdding();
   expect(await queries['added']?.()).toEqual(expect.arrayContaining(acknowledged));
   // A member may have been in its last attempt during the skip.
-  for (const id of group.ids) expect(group.startCounts[id]).toBeLessThan((startCounts[id] ?? 0) + 3);
+  for (const id of group.ids)
+    expect(group.startCounts[id]).toBeLessThan((startCounts[id] ?? 0) + 3);
   return queries;
 }

@@ -30,4 +30,9 @@ export {
 } from './define-machine.ts';
 export type { MachineSource } from './define-machine.ts';
 export type { AnyDefinition } from './definition/definition.ts';
-export { type LoadedRelease, type MachineWatchdog, type ReleaseCopies, versionOf } from './releases/release-copies.ts';
+export {
+  type LoadedRelease,
+  type MachineWatchdog,
+  type ReleaseCopies,
+  versionOf,
+} from './releases/release-copies.ts';

@@ -39,7 +39,6 @@ export interface CliActions {
 
 const basicHeading = 'Basic options:';
 
-
 /** The options as commander parses them, before `resolveSettings`. */
 interface StartFlags extends Omit<StartSettings, 'listen' | 'members' | 'skipSlots'> {
   readonly listen?: HostPort;

@@ -75,7 +75,10 @@ function createFixture() {
   const slots = new RingWriter(shared.slots, () => engine.onMessage({ kind: 'wake' }));
   engine.start();
   const decide = (slot: number, value = noOp): boolean =>
-    slots.tryWrite(slotRecordKind, encodeSlotRecord({ slot, live: true, value }));
+    slots.tryWrite(
+      slotRecordKind,
+      encodeSlotRecord({ slot, live: true, peersExecutedThrough: 0, skips: [], value }),
+    );
   const deliverEvents = (
     engineEvents: Extract<MessageFromEngine, { kind: 'events' }>['events'],
   ): void => engine.onMessage({ kind: 'events', events: engineEvents });

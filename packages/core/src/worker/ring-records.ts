@@ -35,7 +35,10 @@ export function encodeSlotRecord(record: SlotRecord): readonly Uint8Array[] {
 }
 
 export function decodeSlotRecord(bytes: Uint8Array): SlotRecord {
-  const [slot = 0, checksum = 0, live, peersExecutedThrough = 0, count = 0] = decodeNumbers(bytes, 5);
+  const [slot = 0, checksum = 0, live, peersExecutedThrough = 0, count = 0] = decodeNumbers(
+    bytes,
+    5,
+  );
   const skips = count === 0 ? [] : [...decodeNumbers(bytes, 5 + count)].slice(5);
   const value = { bytes: copyBytes(bytes, (5 + count) * bytesPerNumber), checksum };
   return { slot, live: live === 1, value, peersExecutedThrough, skips };

@@ -284,7 +284,9 @@ describe.each(['inline', 'thread'])('the confirmation of a skip, with isolation 
 
   test('a minority cannot skip alone, even if it gives up the others', async () => {
     const slot = await crashAllBut(followers[0]);
-    const request = cluster.replica(followers[0]).skipSlot(slot, { without: [leader, followers[1]] });
+    const request = cluster
+      .replica(followers[0])
+      .skipSlot(slot, { without: [leader, followers[1]] });
     await expect(request).rejects.toThrow('must leave 2 of the voters');
     await cluster.stop(followers[0]);
     cluster.skipWithout = followers;
@@ -299,7 +301,9 @@ describe.each(['inline', 'thread'])('the confirmation of a skip, with isolation 
     await wait(5_000);
     const replica = cluster.replica(followers[0]);
     const slot = replica.executedThrough;
-    await expect(replica.skipSlot(slot, { without: [leader] })).rejects.toThrow('has finished slot');
+    await expect(replica.skipSlot(slot, { without: [leader] })).rejects.toThrow(
+      'has finished slot',
+    );
     await expect(replica.skipSlot(slot + 1)).rejects.toThrow("in no member's log");
     cluster.skip = [slot + 50];
     await restart();

@@ -141,7 +141,9 @@ export const operations = {
         const name = (command as Partial<Invocation> | undefined)?.name ?? 'any command';
         counts.set(name, (counts.get(name) ?? 0) + 1);
       }
-      const due = replica.status().timers.filter(({ dueAtMs = Infinity }) => dueAtMs <= content.timeMs);
+      const due = replica
+        .status()
+        .timers.filter(({ dueAtMs = Infinity }) => dueAtMs <= content.timeMs);
       return { calls: [...counts], timers: due.map(({ name }) => name) };
     },
   ),

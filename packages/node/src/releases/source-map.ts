@@ -34,7 +34,9 @@ export function completeSourceMap(json: string, folder: string, isOwn: (file: st
 
 /** Returns the ID of the release whose copy runs under this file name, if any. */
 export const releaseOfScript = (name: string): string | undefined =>
-  name.startsWith(copyScriptPrefix) ? name.slice(copyScriptPrefix.length, -'.js'.length) : undefined;
+  name.startsWith(copyScriptPrefix)
+    ? name.slice(copyScriptPrefix.length, -'.js'.length)
+    : undefined;
 
 export class CopySourceMap {
   /** The script's name, next to the module, because debuggers ignore maps of other folders. */

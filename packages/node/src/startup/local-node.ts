@@ -6,7 +6,14 @@
 import fs from 'node:fs';
 import { resolve } from 'node:path';
 import { hasMethod, isRecord } from '@rsl/client/internal';
-import { type Alarm, type Factory, InvalidOptionError, type Logger, RslError, type Slot } from '@rsl/core';
+import {
+  type Alarm,
+  type Factory,
+  InvalidOptionError,
+  type Logger,
+  RslError,
+  type Slot,
+} from '@rsl/core';
 import { realTimers, type Transport } from '@rsl/core/protocol';
 import { removeFileSync, replaceFile } from '@rsl/platform';
 import type { LocalNodeOptions, NodeOptions } from '../api.ts';

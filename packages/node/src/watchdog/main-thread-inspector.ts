@@ -42,8 +42,10 @@ async function ask(): Promise<Partial<Answer>> {
     await session.post('Runtime.enable');
     // An `Error` would run the application's `prepareStackTrace`.
     const { exceptionDetails } = await session.post('Runtime.evaluate', { expression: 'throw 0' });
-    const question = { expression: "require('node:inspector').url()", includeCommandLineAPI: true };
-    const { result } = await session.post('Runtime.evaluate', question);
+    const { result } = await session.post('Runtime.evaluate', {
+      expression: "require('node:inspector').url()",
+      includeCommandLineAPI: true,
+    });
     const frames = exceptionDetails?.stackTrace?.callFrames ?? [];
     return { isDebugged: result.type === 'string', frames };
   };

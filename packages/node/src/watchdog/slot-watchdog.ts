@@ -40,7 +40,10 @@ class WatchedThread {
 
   constructor(logger: Logger) {
     const warn = (err: unknown): void =>
-      logger.warn({ err }, 'the watchdog has failed, so a slot that hangs will not end the process');
+      logger.warn(
+        { err },
+        'the watchdog has failed, so a slot that hangs will not end the process',
+      );
     try {
       const inspector = process.features.inspector && process.getBuiltinModule('node:inspector');
       const wasDebugged = inspector && inspector.url() !== undefined;

@@ -21,7 +21,8 @@ test.each([
     application: { progress: { executedThrough: 0 } },
   } as unknown as ConstructorParameters<typeof ExecutionLimit>[0]);
   if (bound === 'unknown') expect(limit.proofFor(100)).toBe('checking');
-  else expect([bound, bound + 1].map((s) => limit.proofFor(s))).toEqual(['uncertain', 'unexecuted']);
+  else
+    expect([bound, bound + 1].map((s) => limit.proofFor(s))).toEqual(['uncertain', 'unexecuted']);
 });
 
 // Otherwise a marker of that slot would count as a first attempt, with the record of the last run.

@@ -110,7 +110,10 @@ export class SkipAgreement implements Component {
       throw new InvalidOptionError('skip', 'this replica has no group yet; ask the members');
     if (voters.filter((id) => !without.has(id)).length < size) {
       const problem = `must leave ${size} of the voters ${voters.join(', ')}`;
-      throw new InvalidOptionError('without', `${problem}; start more members, or restore a backup`);
+      throw new InvalidOptionError(
+        'without',
+        `${problem}; start more members, or restore a backup`,
+      );
     }
     const untilMs = clock.nowMs() + requestMs;
     const skip = this.#pending.get(slot) ?? { phase: 'requested', without, untilMs };
