@@ -21,13 +21,13 @@ import { TickTimer } from './tick-timer.ts';
 export type EngineContext = Readonly<ReturnType<typeof createContext>>;
 
 export function createContext(options: LocalEngineOptions) {
-  const { clock, limits, log, logger, metrics, self, timings } = options;
+  const { application, clock, limits, log, logger, metrics, self, timings } = options;
   const lifecycle = new Lifecycle(logger);
   const inbox = new Inbox(clock, lifecycle);
   const timer = new TickTimer(clock, metrics, inbox, timings);
   const tracker = new MembershipTracker(self);
   const peers = new PeerTable(self, tracker);
-  const outbound = new Outbound({ self, lifecycle, inbox, peers });
+  const outbound = new Outbound({ self, application, lifecycle, inbox, peers });
   const send = outbound.sendEngineMessage;
   const links = new LinkMonitor({ clock, logger, timings, timer, peers, send });
   const base = { ...options, lifecycle, inbox, timer, tracker, peers, outbound, send, links };

@@ -12,10 +12,11 @@ import { messageKinds, writeMessage } from '../codec/message-codec.ts';
 import { fingerprintOf } from '../codec/membership-codec.ts';
 import type { Send } from '../paxos/effect.ts';
 import { emptyMembership, type Membership, noGroup, type ReplicaId } from '../paxos/membership.ts';
-import type { Message, MessageKind } from '../paxos/messages.ts';
+import type { LearnReply, Message, MessageKind } from '../paxos/messages.ts';
 import { logReaderClasses } from '../paxos/peer-class.ts';
 import type { WrapperCodec } from '../ports/optional-parts.ts';
 import type { Lane } from '../ports/transport.ts';
+import type { Application } from '../boundary.ts';
 import { trimToEarlierConfigurations } from './admission/former-member-slots.ts';
 import { accessOf, isAllowed, mustHideGroup } from './admission/message-access.ts';
 import type { PeerTable } from './admission/peer-table.ts';
@@ -24,9 +25,10 @@ import type { Lifecycle } from './lifecycle.ts';
 
 interface OutboundDeps {
   readonly self: ReplicaId;
+  readonly application: Pick<Application, 'progress'>;
   readonly lifecycle: Pick<Lifecycle, 'isActive'>;
   readonly inbox: Pick<Inbox, 'push' | 'scheduleTurn'>;
-  readonly peers: Pick<PeerTable, 'classesOf' | 'endpoint'>;
+  readonly peers: Pick<PeerTable, 'classesOf' | 'endpoint' | 'storeOf'>;
 }
 
 const noGroupEnvelope: Envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
@@ -38,6 +40,8 @@ export class Outbound {
   #envelope = noGroupEnvelope;
   /** The last Paxos message and its encoded frame, which are reused for a broadcast. */
   #last: { readonly message: Message; readonly frame: readonly Uint8Array[] } | undefined;
+  /** Each peer's last reply, if it may have none of the values yet; see `#trimToServable`. */
+  readonly #waitingReplies = new Map<ReplicaId, LearnReply>();
   /** If set, only these peers get Paxos messages; see `SkipAgreement`. */
   recipients: ReadonlySet<ReplicaId> | undefined;
   framesSent = 0;
@@ -72,11 +76,7 @@ export class Outbound {
     const { kind } = message;
     const classes = this.#deps.peers.classesOf(to);
     if (!isAllowed(accessOf(kind).to, classes) || this.recipients?.has(to) === false) return;
-    // A former member may read only the slots of earlier configurations.
-    const isForFormerMember = kind === 'learn-reply' && !isAllowed(logReaderClasses, classes);
-    const allowed = isForFormerMember
-      ? trimToEarlierConfigurations(message, this.#membership)
-      : message;
+    const allowed = kind === 'learn-reply' ? this.#trimToServable(to, message) : message;
     if (allowed === undefined) return;
     if (this.#last?.message !== allowed) {
       const code = messageKinds[kind];
@@ -87,8 +87,36 @@ export class Outbound {
     this.#send(to, carriesValues(kind) ? 'bulk' : 'votes', this.#last.frame);
   }
 
+  /**
+   * A skip asks only the members of the slot's configuration whether they have finished the slot.
+   * So any other peer gets a slot only once this replica has executed it.
+   */
+  #trimToServable(to: ReplicaId, whole: LearnReply): LearnReply | undefined {
+    const { application, peers } = this.#deps;
+    const { firstSlot, previous } = this.#membership;
+    const classes = peers.classesOf(to);
+    // A former member may read only the slots of earlier configurations.
+    const reply = isAllowed(logReaderClasses, classes)
+      ? whole
+      : trimToEarlierConfigurations(whole, this.#membership);
+    if (reply === undefined) return undefined;
+    const { fromSlot, values } = reply;
+    const wasMember = previous.some(({ id, store }) => id === to && store === peers.storeOf(to));
+    let end = Math.max(fromSlot, application.progress.executedThrough + 1);
+    if (wasMember) end = Math.max(end, firstSlot);
+    if (end >= fromSlot + values.length || (end >= firstSlot && classes.has('member'))) return reply;
+    if (end > fromSlot) return { ...reply, values: values.slice(0, end - fromSlot) };
+    this.#waitingReplies.set(to, reply);
+    return undefined;
+  }
+
   /** Called after each event loop pass. Drops the cached frame so it can be garbage collected. */
   onTurnEnd(): void {
+    if (this.#waitingReplies.size > 0) {
+      const replies = [...this.#waitingReplies];
+      this.#waitingReplies.clear();
+      for (const [to, message] of replies) this.deliver({ to, message });
+    }
     this.#last = undefined;
   }
 

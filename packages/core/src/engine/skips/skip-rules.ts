@@ -68,7 +68,9 @@ export function nextSkipStep(group: GroupReports, request: SkipRequest): SkipSte
   if (mayRecord && all.some(isRecorded)) return { kind: 'record' };
   const hasAllReports = awaited.every((id) => reports.has(id));
   const hasQuorumReports = voters.filter((id) => reports.has(id)).length >= quorumSize;
-  const isInNoLog = [...reports.values()].every(({ lastSlot }) => lastSlot < slot);
+  // New members may lack a slot of an earlier configuration, although it is decided.
+  const isInNoLog =
+    slot >= membership.firstSlot && [...reports.values()].every(({ lastSlot }) => lastSlot < slot);
   if (hasAllReports && hasQuorumReports && isInNoLog && !all.some(isRecorded))
     return { kind: 'refuse', reason: `slot ${slot} is in no member's log; check the number` };
   // Members that were given up must take part as far as a quorum needs them, or they could go on
