@@ -153,7 +153,7 @@ export class Simulation {
     const grayFailures = new GrayFailures(this.#group, random.fork('gray failures'));
     if (this.#rounds === 1 && (await grayFailures.run(clients))) await recover();
     for (let i = 0; this.#rounds === 1 && i < this.faultProfile.fatalSlot; i += 1) {
-      await new SkipPhase(this.#group, random.fork(`skips ${i}`)).run();
+      await new SkipPhase(this.#group, random.fork(`skips ${i}`)).run(clients);
       await recover();
     }
     const phase = { faultContext: faults.context, clients, advance: timeline.advance, random };

@@ -35,6 +35,8 @@ export class SkipPhase implements SkipObserver {
   #faultPercent: number;
   readonly #changesMembers: boolean;
   #fatalSlot: Slot | undefined;
+  /** The members that an override has named. They must not be the first to finish the slot. */
+  readonly #givenUp = new Set<ReplicaId>();
   /** The slots that each process has last stored as about to be skipped. */
   readonly #records = new Map<SimProcess, readonly Slot[]>();
   /** For each skipped slot, the logs that existed when it was agreed. */
@@ -56,15 +58,18 @@ export class SkipPhase implements SkipObserver {
   }
 
   /** The caller must run a recovery phase afterwards. */
-  async run(): Promise<void> {
+  async run(clients: readonly { loadDivisor: number }[]): Promise<void> {
     const { environment, faults } = this.#group;
     this.#group.skipPhase = this;
     faults.fatalSlots.isActive = true;
+    const loadDivisor = this.#random.pick([1, 4, 4, 4]);
+    for (const client of clients) client.loadDivisor = loadDivisor;
     let isDone = false;
     this.#context.spawn(this.#operate().then(() => (isDone = true)));
     // Each of the operator's steps has a time limit.
     await environment.timeline.runUntil('the skips to end', () => isDone, Infinity);
     faults.fatalSlots.isActive = false;
+    for (const client of clients) client.loadDivisor = 1;
   }
 
   async #operate(): Promise<void> {
@@ -123,11 +128,6 @@ export class SkipPhase implements SkipObserver {
     if (random.chance(30)) for (const victim of victims) victim.block(random.nextInt(1_500));
     await this.#context.waitFor(() => this.#fatalSlot !== undefined, 3_000);
     if (this.#fatalSlot === undefined) return faults.fatalSlots.cancelNext();
-    // The log of a member that ends now may have no trace of its success.
-    const { skips } = this.#group.checkers;
-    for (const process of processes)
-      if (skips.finishersOf(this.#fatalSlot).includes(process.id) && random.chance(50))
-        faults.context.crash(process, 20 + random.nextInt(3_000));
     await this.#context.sleep(random.nextInt(random.pick([300, 4_000, 4_000])));
   }
 
@@ -171,6 +171,7 @@ export class SkipPhase implements SkipObserver {
   async #attempt(way: 'runCommand' | 'useOption', attempt: SkipAttempt): Promise<SkipResult> {
     const { slot, without } = attempt;
     const wasSkipped = this.#group.checkers.skips.isSkipped(slot);
+    for (const id of without) this.#givenUp.add(id);
     const result = await this.#skips[way](attempt);
     const { firstSlot = 0, members = [] } = this.#context.membership ?? {};
     const isFatal = slot === this.#fatalSlot;
@@ -186,7 +187,7 @@ export class SkipPhase implements SkipObserver {
     if (without.length > 0) this.#count('agreedByOverride');
     else this.#count(way === 'runCommand' ? 'agreedByCommand' : 'agreedByOption');
     if (members.some(({ role }) => role === 'observer')) this.#count('agreedWithObserver');
-    if (this.#fatalSlot === undefined && without.length === 0) this.#count('agreedInFlight');
+    if (!isFatal && without.length === 0) this.#count('agreedInFlight');
     return result;
   }
 
@@ -272,6 +273,9 @@ export class SkipPhase implements SkipObserver {
       this.#count(situation);
       for (const victim of kind === 'all' ? processes : [process])
         faults.context.crash(victim, downMs());
+      // The member returns with more memory.
+      const fatal = faults.fatalSlots.slots.get(this.#fatalSlot ?? 0);
+      if (!this.#givenUp.has(process.id) && random.chance(50)) fatal?.victims.delete(process);
     });
   }
 

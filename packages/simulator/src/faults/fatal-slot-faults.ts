@@ -66,7 +66,13 @@ export class FatalSlotFaults {
     if (fatal?.victims.has(process) && !(isFirstAttempt && fatal.sparesFirstAttempt))
       return this.#die(process, slot, this.#random.pick(fatal.deaths));
     if (unfinished?.isStuck === true && unfinished.slot === slot) skips.count('stuckMembersResumed');
-    if (this.isActive && this.#random.chance(fatal ? 50 : 5)) process.watchdog?.markSlot();
+    if (!this.isActive) return;
+    const random = this.#random;
+    if (random.chance(fatal ? 50 : 5)) process.watchdog?.markSlot();
+    if (fatal === undefined || random.chance(50)) return;
+    // The log of a member that ends now may have no trace of its success.
+    const crash = (): void => this.#context.crash(process, 20 + random.nextInt(2_000));
+    running.schedule(random.nextInt(random.pick([3, 30])) / 10, crash);
   }
 
   #die(process: SimProcess, slot: Slot, death: Death): never {
