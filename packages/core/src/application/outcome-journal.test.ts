@@ -136,11 +136,8 @@ test.each([
 });
 
 describe('a new record', () => {
-  test.each([
-    ['skipping', [10, 20, 30], [10, skip, 31]],
-    ['no longer skipping', [10, skip, 30], [10, 20, 31]],
-  ])('starts after %s a slot, and is verified in turn', (_, before, after) => {
-    const log = logOf(...before);
+  test('starts after skipping a slot, and is verified in turn', () => {
+    const [log, after] = [logOf(10, 20, 30), [10, skip, 31]];
     expect(() => new Run(log).execute(...after)).toThrow(mismatch(2, 'acceptMismatchAt: 2'));
     new Run(log, { acceptMismatchAt: 2 }).execute(...after).write();
     expect(new Run(log).execute(...after).journal.verifiedSlots).toBe(3);

@@ -55,7 +55,6 @@ const coverage = { read: 0, behind: 0, waited: 0, empty: 0 };
 
 /** Executes slots, records what streams should yield, and checks the open streams. */
 class StreamTester {
-  readonly #skippedSlots = new Set<number>();
   readonly #runner: StateMachineRunner;
   readonly #model: { slot: number; timeMs: number; commands: string[] }[] = [];
   readonly #slotBytes: number[] = [];
@@ -69,7 +68,6 @@ class StreamTester {
     const proposals = new ProposalQueue({ self: 1, runId: 7, limits: defaultLimits });
     const limits = { streamBytesMax, pendingCallsMax: 100 };
     this.#runner = new StateMachineRunner(new DigestMachine(), 1, proposals, {
-      skip: this.#skippedSlots,
       limits,
     });
   }
@@ -79,7 +77,7 @@ class StreamTester {
       case 'execute':
         return this.#executeBatch(this.#round + action.round, action.sizes);
       case 'skip':
-        this.#skippedSlots.add(this.#model.length + 1);
+        this.#runner.skippedSlots.add(this.#model.length + 1);
         return this.#executeBatch(this.#round, action.sizes);
       case 'no-op':
         return this.#execute(noOp, []);
@@ -108,7 +106,7 @@ class StreamTester {
     const isVoid = round < this.#round;
     if (!isVoid) this.#timeMs += 10;
     this.#round = Math.max(this.#round, round);
-    const executed = isVoid || this.#skippedSlots.has(slot) ? [] : commands;
+    const executed = isVoid || this.#runner.skippedSlots.has(slot) ? [] : commands;
     this.#execute(sealBatch(this.#timeMs, ballot(round, 1), subBatches), executed);
   }
 

@@ -23,19 +23,20 @@ const main = `
   import { machine } from './machine.js';
   const { kind = 'commands', how, inspect, skip } = JSON.parse(process.argv[2]);
   const { wait } = Atomics;
+  let outcome = 'has not blocked';
   const kill = process.kill.bind(process);
   const never = new Int32Array(new SharedArrayBuffer(4));
   Reflect.block = (how) => {
     if (how === 'pause') wait(never, 0, 0, 200), kill(process.pid, 'SIGSTOP');
     else wait(never, 0, 0, how === 'forever' ? Infinity : ${3 * slotTimeoutMs});
-    return 'done';
+    return (outcome = 'done');
   };
   const options = { log: ${JSON.stringify(log)}, slotTimeoutMs: ${slotTimeoutMs}, skip };
   const node = await startNode({ machine, dataDir: 'data', ...options });
   if (inspect) inspector.open(0);
   if (how === 'pause')
     execFileSync('sh', ['-c', \`(sleep 3; kill -CONT \${process.pid}) >/dev/null 2>&1 &\`]);
-  console.log(how ? await node[kind].block(how, ${JSON.stringify(patiently)}) : 'done');
+  console.log(how ? await node[kind].block(how, ${JSON.stringify(patiently)}) : outcome);
   await node.close();`;
 
 function createApp() {
@@ -52,7 +53,7 @@ test('a local node that has been killed twice in a slot says how to skip it', as
   await expect(run({})).rejects.toMatchObject(killed);
   const { stderr } = await run({}).catch((error: { stderr: string }) => error);
   const [, slot] = /ended twice in slot \d+, in block\..* skip: \[(\d+)\]/.exec(stderr) ?? [];
-  expect(await run({ skip: [Number(slot)] })).toMatchObject({ stdout: 'done\n' });
+  expect(await run({ skip: [Number(slot)] })).toMatchObject({ stdout: 'has not blocked\n' });
 });
 
 test('a query that hangs ends the process, and leaves no marker', async () => {
@@ -75,5 +76,5 @@ test('a migration has no time limit', async () => {
   const { app, run } = createApp();
   await run({});
   app.write({ 'machine.js': sourceOf("migrate: { 2: () => void Reflect.block('long') },") });
-  expect((await run({})).stderr).toContain('migrated the state');
+  expect(await run({})).toMatchObject({ stdout: 'done\n' });
 });

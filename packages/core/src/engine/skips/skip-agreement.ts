@@ -186,9 +186,9 @@ export class SkipAgreement implements Component {
     // Another thread may have been executing the slot when the request came.
     const hasPassed = slot <= this.#deps.application.progress.executedThrough;
     if (phase === 'requested' && (nowMs >= untilMs || hasPassed)) this.#release(slot);
-    const isReady = rollbackDetector.isCheckComplete && this.#pending.has(slot);
-    if (!isReady || (phase !== 'requested' && phase !== 'recorded')) return [];
+    if (!this.#pending.has(slot) || (phase !== 'requested' && phase !== 'recorded')) return [];
     const step = nextSkipStep(group, { slot, without });
+    if (step.kind !== 'wait' && !rollbackDetector.isCheckComplete) return [];
     switch (step.kind) {
       case 'wait':
         return step.objections.map(({ member, message }) => ({
