@@ -198,6 +198,20 @@ describe.each(['inline', 'thread'])('the confirmation of a skip, with isolation 
     await withdrawSkip();
   });
 
+  test('a replay does not finish a slot that the replica can still prove unexecuted', async () => {
+    failing = [followers[0]];
+    await proposeAll(cluster.replica(leader), ['poison']);
+    const slot = await stopFailing();
+    for (const id of [leader, followers[1]]) await cluster.stop(id);
+    cluster.disks.get(followers[0])?.persist([{ kind: 'decided-through', slot }]);
+    // Without a quorum, the replica cannot record its start, and so cannot lift its limit.
+    [failing, cluster.skip] = [[], []];
+    const replica = await cluster.start(followers[0]);
+    await wait(5_000);
+    expect(replica.status().executedThrough).toBe(slot - 1);
+    await withdrawSkip();
+  });
+
   test('a member that was killed before it recorded the slot does not confirm', async () => {
     failing = followers;
     await proposeAll(cluster.replica(leader), ['poison']);

@@ -77,7 +77,6 @@ export class ExecutionLimit implements Component {
     const bound = this.#allRuns;
     const { kind } = this.#state;
     if (kind === 'running' || kind === 'resuming') return this.#write(/* isPaused */ false, then);
-    // The replay has ignored the earlier limit, but has served nothing.
     if (bound === 'unknown' || this.#deps.recovered.startCount === 0) this.#resume(0, then);
     else this.#pause(bound, then);
   }

@@ -11,13 +11,13 @@ export interface SkipPlan {
   readonly requested: readonly Slot[];
   /** The slot in which the process has ended twice, unless the members have agreed to skip it. */
   readonly stuckSlot: Slot | undefined;
-  /** The first slot that must not execute until the members have been asked, if any. */
+  /** The first slot that the replay must leave for later, if any. */
   readonly heldSlot: Slot | undefined;
 }
 
 /** Throws RSL_INVALID_OPTION if the `skip` option lists too many slots. */
 export function planSkips(
-  { membership, pendingSkips = [], restored, skippedSlots }: RecoveredState,
+  { executionLimit, membership, pendingSkips = [], restored, skippedSlots }: RecoveredState,
   options: SkipOptions,
   logger: Logger,
 ): SkipPlan {
@@ -32,7 +32,9 @@ export function planSkips(
     logger.warn({ slots }, 'ignoring slots in the skip option that are not in the log');
   const { isStuck = false, slot = 0 } = options.unfinished ?? {};
   const stuckSlot = isStuck && !skippedSlots.includes(slot) ? slot : undefined;
-  const held = [...pendingSkips, ...requested, ...(stuckSlot ? [stuckSlot] : [])].filter(isInLog);
+  // A replay beyond the limit would finish slots that the next start could prove unexecuted.
+  const beyondLimit = executionLimit?.isPaused === true ? executionLimit.slot + 1 : 0;
+  const held = [...pendingSkips, ...requested, stuckSlot ?? 0, beyondLimit].filter(isInLog);
   const heldSlot = held.length === 0 ? undefined : Math.min(...held);
   return { options, requested, stuckSlot, heldSlot };
 }
