@@ -35,6 +35,7 @@ export class SkipPhase implements SkipObserver {
   #faultPercent: number;
   readonly #changesMembers: boolean;
   #fatalSlot: Slot | undefined;
+  #isFirstRecord = true;
   /** The members that an override has named. They must not be the first to finish the slot. */
   readonly #givenUp = new Set<ReplicaId>();
   /** The slots that each process has last stored as about to be skipped. */
@@ -76,7 +77,7 @@ export class SkipPhase implements SkipObserver {
     const { faults, processes } = this.#group;
     const random = this.#random;
     if (this.#changesMembers) await this.#beginChange();
-    if (random.chance(75)) await this.#strike();
+    if (random.chance(65)) await this.#strike();
     for (let count = 1 + random.nextInt(3); count > 0; count -= 1) await this.#attemptAnySkip();
     this.#faultPercent = 0;
     faults.fatalSlots.cancelNext();
@@ -94,6 +95,11 @@ export class SkipPhase implements SkipObserver {
       if (works() && round > 0) break;
       for (const held of new Set([...this.#heldSlots, slot].filter(Boolean).sort((a, b) => a - b)))
         await this.#repair(held);
+    }
+    // No operator watches over the later phases, in which spares and removed members may start.
+    for (const [fatalSlot, fatal] of faults.fatalSlots.slots) {
+      if (this.#isFinished(fatalSlot)) faults.fatalSlots.slots.delete(fatalSlot);
+      else faults.fatalSlots.slots.set(fatalSlot, { ...fatal, deaths: ['kill'] });
     }
     if (mayWipe && this.#storesAtAgreement.size > 0 && random.chance(60)) this.#wipe();
   }
@@ -162,9 +168,10 @@ export class SkipPhase implements SkipObserver {
     if (kind === 'finished') return Math.max(1, lastSlot - random.nextInt(3));
     if (kind === 'in no log') return lastSlot + 1_000_000;
     const vote = await this.#awaitRecord('vote');
-    // Without its leader, the slot stays in flight for the length of an election.
+    // The slot stays in flight for as long as the leader receives no votes.
     const leader = processes.find(({ isLeader }) => isLeader);
-    if (leader && random.chance(50)) faults.network.isolate(leader, random.nextInt(800), 'both');
+    if (leader && random.chance(75)) faults.election.loseVotes(leader, random.nextInt(1_500));
+    await this.#context.sleep(random.nextInt(10));
     return vote?.kind === 'vote' ? vote.slot : lastSlot + 1;
   }
 
@@ -222,7 +229,11 @@ export class SkipPhase implements SkipObserver {
       const everyone = [...new Set(idsOf([...members, ...removed]))];
       if (isOpen()) await this.#attempt('useOption', { ...attempt, without: everyone });
     }
-    if (skips.isAgreed(slot)) return;
+    if (skips.isAgreed(slot)) {
+      // A member that was given up, and leaves no marker, ends before it can learn of the skip.
+      for (const process of processes) if (!process.isUp) process.nextSkip = () => [slot];
+      return;
+    }
     // More memory takes a restart, but a member that waits goes on once another is past the slot.
     if (this.#isFinished(slot) && slots.delete(slot)) this.#count('fatalForSome');
     const isPassed = processes.some(({ node }) => (node?.status().executedThrough ?? 0) >= slot);
@@ -231,13 +242,17 @@ export class SkipPhase implements SkipObserver {
   }
 
   onAppending(process: SimProcess, records: readonly LogRecord[]): void {
+    const awaited = records.find(({ kind }) => kind === this.#awaited?.kind);
+    if (awaited !== undefined) this.#awaited?.resolve(awaited);
     const record = records.find(({ kind }) => kind === 'skipped-slots');
     if (record?.kind !== 'skipped-slots') return;
+    const isFirst = this.#isFirstRecord;
+    this.#isFirstRecord = false;
+    if (isFirst && this.#random.chance(this.#faultPercent)) return this.#leaveAlone(process);
     this.#disturb(process, record.pending ? 'crashesAfterRequest' : 'crashesAfterRecord');
   }
 
   onPersisted(process: SimProcess, record: LogRecord): void {
-    if (record.kind === this.#awaited?.kind) this.#awaited.resolve(record);
     if (record.kind !== 'skipped-slots') return;
     const { pending = [], slots } = record;
     const ended = (this.#records.get(process) ?? []).filter((slot) => !pending.includes(slot));
@@ -273,10 +288,23 @@ export class SkipPhase implements SkipObserver {
       this.#count(situation);
       for (const victim of kind === 'all' ? processes : [process])
         faults.context.crash(victim, downMs());
-      // The member returns with more memory.
-      const fatal = faults.fatalSlots.slots.get(this.#fatalSlot ?? 0);
-      if (!this.#givenUp.has(process.id) && random.chance(50)) fatal?.victims.delete(process);
+      if (random.chance(50)) this.#addMemory(process);
     });
+  }
+
+  /** Cuts off a member that has all proofs. The others forget the request, and try the slot. */
+  #leaveAlone(process: SimProcess): void {
+    const { faults, processes } = this.#group;
+    faults.network.isolate(process, 3_000, 'both');
+    for (const other of processes.filter((one) => one !== process)) {
+      faults.context.crash(other, 20 + this.#random.nextInt(100));
+      this.#addMemory(other);
+    }
+  }
+
+  #addMemory(process: SimProcess): void {
+    const fatal = this.#group.faults.fatalSlots.slots.get(this.#fatalSlot ?? 0);
+    if (!this.#givenUp.has(process.id)) fatal?.victims.delete(process);
   }
 
   #count(situation: SkipSituation): void {

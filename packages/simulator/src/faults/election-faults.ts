@@ -199,6 +199,11 @@ export class ElectionFaults {
     };
   }
 
+  /** Keeps the leader's slots in flight for a while. */
+  loseVotes(leader: SimProcess, forMs: number): void {
+    this.#messageLoss = { id: leader.id, lost: '2b', untilMs: this.#context.world.nowMs + forMs };
+  }
+
   #pickVictim(): SimProcess {
     const leaders = this.#context.leaders();
     const picksLeader = leaders.length > 0 && this.#random.chance(60);
