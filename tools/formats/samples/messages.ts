@@ -85,7 +85,7 @@ export const clientMessages: ClientMessage[] = [
   { kind: 'refused', reason: 'another group' },
   { kind: 'leader', address: 'db1:7001', ...hint },
   { kind: 'leader', address: '', ...hint, restoredFrom: 'cd'.repeat(8), members },
-  { kind: 'results', subBatch },
+  { kind: 'results', executionUs: 7, subBatch },
   { kind: 'failed', slot: 6, offset: 7, sequence: 8, error },
   { kind: 'failed', slot: 6, offset: 7, sequence: 8, call: 9, error },
   { kind: 'piece', bytes: queries },

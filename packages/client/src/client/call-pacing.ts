@@ -9,17 +9,11 @@ import type { Pong } from '../protocol/client-messages.ts';
 export interface PacedCalls {
   readonly window: CallWindow;
   readonly lateCalls: LateCalls;
+  /** A burst starts with this many calls, and `startCallsPerMs` for the round trip. */
+  readonly startCalls: number;
 }
 
-/** A burst starts with this many calls, and as many more per millisecond of the round trip. */
-const startCalls = 12;
 const startCallsPerMs = 8;
-
-/**
- * The most time that the `count` commands or queries of one answer may have taken. A replica
- * answers slow ones singly.
- */
-export const ownMsOf = (count: number): number => (count > 1 ? 0 : Infinity);
 
 export class CallPacing {
   /** The refused calls that the next ping reports to the replica, for its metric and its alarm. */
@@ -52,7 +46,7 @@ export class CallPacing {
   #setRoundTrip(replicaRoundTripMs: number): void {
     this.#shortestReplicaMs = Math.min(this.#shortestReplicaMs, replicaRoundTripMs);
     const shortestMs = this.shortestPingMs + this.#shortestReplicaMs;
-    for (const { window } of this.#paced) {
+    for (const { startCalls, window } of this.#paced) {
       window.roundTripMs = this.#pingMs + replicaRoundTripMs;
       window.startSize = startCalls + startCallsPerMs * shortestMs;
     }

@@ -25,7 +25,7 @@ import { plainViewOf } from '@rsl/bytes';
 import type { ClientRequest, ClientResponse, RequestDenied } from '../protocol/client-messages.ts';
 import { encodeQueries, readResponse } from '../protocol/query-batch.ts';
 import { fromWireError } from '../protocol/wire-error.ts';
-import { ownMsOf, type PacedCalls } from './call-pacing.ts';
+import type { PacedCalls } from './call-pacing.ts';
 import type { ClientLimits } from './client-options.ts';
 import type { LateResponse } from './connection/replica-connection.ts';
 import { isLateCall, isRetryableDenial, remainingMs, tooLargeError } from './pending-requests.ts';
@@ -63,6 +63,7 @@ interface Lane extends PacedCalls {
 const createLane = (): Lane => ({
   window: createClientWindow(),
   lateCalls: new LateCalls(),
+  startCalls: 60,
   sentCount: 0,
 });
 
@@ -152,8 +153,7 @@ export class PendingQueries {
     const lane = this.#laneOf(level);
     if (lane === undefined) return Infinity;
     const { deadlineMs } = unsent.values().next().value as PendingQuery;
-    const queueMs = lane.window.queueMsFor(deadlineMs - nowMs);
-    return Math.ceil(lane.window.pollRoom(lane.sentCount, queueMs, nowMs));
+    return Math.ceil(lane.window.pollRoom(lane.sentCount, deadlineMs - nowMs, nowMs));
   }
 
   /** Refuses the unsent queries that are late, and returns their number. Call on every tick. */
@@ -277,7 +277,8 @@ export class PendingQueries {
     if (batch === undefined) return;
     const { count, failures, offsets } = readResponse(bytes, batch.queries.length);
     this.seenThrough = Math.max(this.seenThrough, slot);
-    batch.lane?.window.onAnswered(count, nowMs, ownMsOf(count));
+    // A replica answers slow queries singly.
+    batch.lane?.window.onAnswered(count, nowMs, count > 1 ? 0 : undefined);
     batch.lane?.lateCalls.onAnswer();
     if (batch.lane !== undefined) batch.lane.lateCalls.sentCount += count;
     if (count < batch.queries.length)

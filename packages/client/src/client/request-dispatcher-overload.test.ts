@@ -6,6 +6,7 @@ import {
   pongOf,
   sendFailure,
   sendResults,
+  sendTimedResults,
   sessionKey,
   takeCommands,
 } from '@rsl/fixtures/client/request-dispatcher.ts';
@@ -67,16 +68,16 @@ test('sends as many commands as were answered recently', async () => {
   sendResults(replica, 17, ...new Array<string>(20).fill('r'));
   await turn();
   expect(countSent()).toBe(4 + 16 + 20);
-  // Commands that are answered together have waited for the work of others.
+  // These have waited for the work of others.
   await wait(600);
   sendResults(replica, 37, ...new Array<string>(40).fill('r'));
   await turn();
   expect(countSent()).toBe(4 + 16 + 20 + 40);
-  // A single one may have taken that long itself.
+  // These have taken that long themselves, so the earlier results are too old. 20 are in flight.
   await wait(600);
-  sendResults(replica, 77, 'r');
+  sendTimedResults(replica, 77, new Array<string>(60).fill('r'), /* executionUs */ 600_000);
   await turn();
-  expect(countSent()).toBe(0);
+  expect(countSent()).toBe(4 + 60 - 20);
 });
 
 test('stays with a busy replica, refuses the late calls, and reports them', async () => {
@@ -84,8 +85,8 @@ test('stays with a busy replica, refuses the late calls, and reports them', asyn
   for (let i = 0; i < 100; i += 1) query('linearizable');
   await waitWithPongs(2_500, { isAnswering: true });
   expect(outcomes).toEqual([]);
-  expect(await waitWithPongs(1_800, { isAnswering: true })).toBe(2 * (100 - 16));
-  expect(outcomes).toHaveLength(2 * (100 - 16));
+  expect(await waitWithPongs(1_800, { isAnswering: true })).toBe(100 - 16 + (100 - 64));
+  expect(outcomes).toHaveLength(100 - 16 + (100 - 64));
   expect(new Set(outcomes)).toEqual(new Set(['x: RSL_OVERLOADED', 'q: RSL_OVERLOADED']));
   expect(replicas.all).toHaveLength(1);
 });

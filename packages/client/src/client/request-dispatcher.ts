@@ -26,6 +26,7 @@ import type {
   ClientRequest,
   ClientResponse,
   ClientCommands,
+  ClientResults,
   CommandFailed,
   ClientMessage,
   RequestBody,
@@ -37,7 +38,7 @@ import type {
 } from '../protocol/client-messages.ts';
 import { confirmIntervalMs, internalTimeoutMs, parsePong } from '../protocol/client-messages.ts';
 import { fromWireError } from '../protocol/wire-error.ts';
-import { CallPacing, ownMsOf } from './call-pacing.ts';
+import { CallPacing } from './call-pacing.ts';
 import type { ClientOptions, ResolvedClientOptions } from './client-options.ts';
 import { ReplicaConnection } from './connection/replica-connection.ts';
 import { LivenessProbe } from './liveness-probe.ts';
@@ -351,7 +352,7 @@ export class RequestDispatcher<C, R> {
           this.#started = { notice: message, atMs: this.#runningMs() };
         return;
       case 'results':
-        return this.#onResults(message.subBatch);
+        return this.#onResults(message);
       case 'piece':
         this.#responseTimeout.onResponse();
         return this.#resultPieces.add(message.bytes);
@@ -408,7 +409,7 @@ export class RequestDispatcher<C, R> {
   }
 
   /** Resolves consecutive commands with the results that are encoded in `subBatch`. */
-  #onResults(subBatch: Uint8Array): void {
+  #onResults({ executionUs, subBatch }: ClientResults): void {
     const results = decodeSubBatch(subBatch);
     const { count, session } = results.header;
     if (session === undefined) throw frameError('received results without a session');
@@ -431,7 +432,7 @@ export class RequestDispatcher<C, R> {
     // A command that is no longer pending, such as the one that was just resolved, is skipped.
     pending.resolveRange(firstSequence, count, results);
     const weight = Math.max(0, sentWeight - pending.sentWeight);
-    window.onAnswered(weight, this.#sessionUsedAtMs, ownMsOf(count));
+    window.onAnswered(weight, this.#sessionUsedAtMs, executionUs / 1_000);
     lateCalls.onAnswer();
     this.#scheduleSend();
   }
@@ -453,7 +454,7 @@ export class RequestDispatcher<C, R> {
       pending.reject(message.sequence, error);
       const weight = Math.max(0, sentWeight - pending.sentWeight);
       if (isLate) window.onRefused(weight, this.#options.clock.nowMs());
-      else window.onAnswered(weight, this.#options.clock.nowMs(), ownMsOf(1));
+      else window.onAnswered(weight, this.#options.clock.nowMs());
       return this.#scheduleSend();
     }
     const attempt = error.outcome === 'not-executed' ? 'not-executed' : 'unknown';

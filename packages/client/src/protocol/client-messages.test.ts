@@ -58,7 +58,7 @@ const message: Arbitrary<ClientMessage> = fc.oneof(
   fc.record({ kind: kind('refused'), reason: text }),
   fc.record({ kind: kind('leader'), address: text, condition: text }),
   fc.record({ kind: kind('commands'), timeoutMs: u32, subBatch: bytes }),
-  fc.record({ kind: kind('results'), subBatch: bytes }),
+  fc.record({ kind: kind('results'), executionUs: fc.nat(), subBatch: bytes }),
   fc.record({
     kind: kind('commands'),
     timeoutMs: u32,

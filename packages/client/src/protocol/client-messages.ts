@@ -122,6 +122,8 @@ export interface ClientCommands {
 export interface ClientResults {
   readonly kind: 'results';
   readonly subBatch: Uint8Array;
+  /** How long the replica has executed this connection's commands since the last `results`. */
+  readonly executionUs: number;
 }
 
 /** Identifies a session by the position in the log at which it was opened. */
@@ -325,6 +327,7 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
       out.bytes(message.subBatch);
       return message.isSuspect && fields.u8(1);
     case 'results':
+      fields.u32(Math.min(2 ** 32 - 1, message.executionUs));
       return out.bytes(message.subBatch);
     case 'failed':
       fields.u64(message.slot);
@@ -438,7 +441,8 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
     case 'commands':
       return readCommands(fields, next);
     case 'results':
-      return { kind, subBatch: values.nextView(fields) }; // Unlike `next`, does not copy.
+      // Unlike `next`, `nextView` does not copy.
+      return { kind, executionUs: fields.u32(), subBatch: values.nextView(fields) };
     case 'failed': {
       const command = { slot: fields.slot(), offset: fields.u32(), sequence: fields.u64() };
       const failure = { kind, ...command, error: parseWireError(next()) };

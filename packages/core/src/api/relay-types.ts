@@ -45,6 +45,8 @@ export interface RelayLoad {
   roundTripMs(): number;
   /** The time since a command of this replica last executed. Infinity if none has. */
   sinceLastResultMs(): number;
+  /** How long these commands take to execute, judging by this replica's recent slots. */
+  executionMsOf(commands: { readonly bytes: Uint8Array; readonly offsets: Uint32Array }): number;
   /**
    * Counts calls that the gateway or a client has refused because they waited too long. They appear
    * in the counter `callsRefused`, and can raise the alarm `overloaded`.

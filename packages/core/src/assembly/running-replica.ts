@@ -136,6 +136,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       load: {
         roundTripMs: () => context.engine.roundTripMs,
         sinceLastResultMs: () => this.#clock.nowMs() - application.commands.executedAtMs,
+        executionMsOf: ({ bytes, offsets }) => application.costs.estimateAll(bytes, offsets),
         onLateCalls: (count) => application.onRefused(count, lateCallError()),
       },
       heapRefusalOf: (session, sequence) => application.heapRefusalOf(session, sequence),

@@ -5,7 +5,8 @@
  *
  * The round trip must be measured apart from the calls. Their own latency includes the queue that
  * the window permits, so a window that followed it would grow without end. But time that the calls
- * spend behind another sender's slow work is no such queue, and hardly ages the earlier answers.
+ * spend behind another sender's slow work is no such queue. It hardly ages the earlier answers,
+ * until they are as old as a third of the next call's timeout.
  */
 
 export interface CallWindowOptions {
@@ -17,7 +18,8 @@ export interface CallWindowOptions {
 
 /** The total work that had been answered, and refused by the receiver, before `atMs`. */
 interface Mark {
-  atMs: number;
+  readonly atMs: number;
+  readonly realAtMs: number;
   readonly answered: number;
   readonly refused: number;
 }
@@ -39,6 +41,10 @@ export class CallWindow {
   startSize = 0;
   readonly #options: CallWindowOptions;
   readonly #marks: Mark[] = [];
+  /** The marks' clock is behind the real one by this much. */
+  #uncountedMs = 0;
+  /** The real time of the last answer or refusal. */
+  #lastAtMs = 0;
   #markedAtMs = -Infinity;
   #answered = 0;
   #refused = 0;
@@ -49,11 +55,14 @@ export class CallWindow {
     this.#options = options;
   }
 
-  /** `ownMs` is the most time that this work itself may have taken. */
-  onAnswered(work: number, nowMs: number, ownMs: number): void {
-    const pauseMsMax = ownMs + pauseShare * (this.roundTripMs + this.#options.queueMsMax);
-    const pauseMs = nowMs - this.#markedAtMs;
-    if (pauseMs > pauseMsMax) for (const mark of this.#marks) mark.atMs += pauseMs - pauseMsMax;
+  /** `executionMs` is the time that this work itself has taken, if that is known. */
+  onAnswered(work: number, nowMs: number, executionMs?: number): void {
+    if (executionMs !== undefined && this.#marks.length > 0) {
+      const pauseMs = nowMs - this.#lastAtMs;
+      const othersMsMax = pauseShare * (this.roundTripMs + this.#options.queueMsMax);
+      const agedMs = executionMs + Math.max(0, Math.min(pauseMs - executionMs, othersMsMax));
+      this.#uncountedMs += pauseMs - agedMs;
+    }
     this.#mark(nowMs);
     this.#answered += work;
   }
@@ -67,9 +76,11 @@ export class CallWindow {
   #mark(nowMs: number): void {
     const marks = this.#marks;
     const stepMs = (this.roundTripMs + this.#options.queueMsMax) / marksMax;
-    if (nowMs - this.#markedAtMs < stepMs) return;
-    this.#markedAtMs = nowMs;
-    marks.push({ atMs: nowMs, answered: this.#answered, refused: this.#refused });
+    const atMs = nowMs - this.#uncountedMs;
+    this.#lastAtMs = nowMs;
+    if (atMs - this.#markedAtMs < stepMs) return;
+    this.#markedAtMs = atMs;
+    marks.push({ atMs, realAtMs: nowMs, answered: this.#answered, refused: this.#refused });
     if (marks.length > marksMax + 1) marks.shift();
   }
 
@@ -80,15 +91,20 @@ export class CallWindow {
 
   /** Returns how long a call with `remainingMs` until its deadline may queue once it is sent. */
   queueMsFor(remainingMs: number): number {
-    const shareMs = queueShare * (remainingMs - this.roundTripMs);
-    return Math.max(queueMsMin, Math.min(this.#options.queueMsMax, shareMs));
+    return Math.min(this.#options.queueMsMax, this.#spareMsOf(remainingMs));
   }
 
-  /** Returns how much more work may be sent. Call it only while a call waits to be sent. */
-  pollRoom(inFlight: number, queueMs: number, nowMs: number): number {
+  #spareMsOf(remainingMs: number): number {
+    return Math.max(queueMsMin, queueShare * (remainingMs - this.roundTripMs));
+  }
+
+  /** Returns how much more work may be sent. Call it only while a call waits, for that call. */
+  pollRoom(inFlight: number, remainingMs: number, nowMs: number): number {
+    const queueMs = this.queueMsFor(remainingMs);
     const { queueMsMax, sizeMin } = this.#options;
     const periodMs = this.roundTripMs + queueMs;
-    const mark = this.#firstMarkSince(nowMs - periodMs);
+    const realSinceMs = nowMs - this.roundTripMs - this.#spareMsOf(remainingMs);
+    const mark = this.#firstMarkSince(nowMs - this.#uncountedMs - periodMs, realSinceMs);
     const answered = mark === undefined ? 0 : this.#answered - mark.answered;
     const refused = mark === undefined ? 0 : this.#refused - mark.refused;
     const startSize = nowMs - this.#fullSinceMs < 2 * periodMs ? this.startSize : 0;
@@ -98,10 +114,9 @@ export class CallWindow {
     return room;
   }
 
-  #firstMarkSince(sinceMs: number): Mark | undefined {
-    const marks = this.#marks;
-    let i = 0;
-    while (i < marks.length && (marks[i] as Mark).atMs < sinceMs) i += 1;
-    return i < marks.length ? marks[i] : undefined;
+  #firstMarkSince(sinceMs: number, realSinceMs: number): Mark | undefined {
+    for (const mark of this.#marks)
+      if (mark.atMs >= sinceMs && mark.realAtMs >= realSinceMs) return mark;
+    return undefined;
   }
 }

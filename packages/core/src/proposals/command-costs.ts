@@ -51,6 +51,14 @@ export class CommandCosts {
     this.#forEachCall(bytes, start, end, this.#addToSum);
   };
 
+  /** Returns the expected time of the commands between consecutive `offsets`. */
+  estimateAll(bytes: Uint8Array, offsets: Uint32Array): number {
+    this.estimatedMs = 0;
+    for (let i = 1; i < offsets.length; i += 1)
+      this.#forEachCall(bytes, offsets[i - 1] as number, offsets[i] as number, this.#addToSum);
+    return this.estimatedMs;
+  }
+
   readonly #addToSum = (kind: number, calls: number): void => {
     this.estimatedMs += calls * this.callMsOf(kind);
   };

@@ -148,9 +148,10 @@ export class ProposalQueue {
     if (pending.queuedCount === 0 || sendableBytesMax === 0) return undefined;
     const { nextToSend, queuedCount } = pending;
     const nowMs = this.#options.clock?.nowMs() ?? 0;
-    const queueMs = this.#window.queueMsFor(pending.ring.callOf(nextToSend).deadlineMs - nowMs);
+    const leftMs = pending.ring.callOf(nextToSend).deadlineMs - nowMs;
+    const queueMs = this.#window.queueMsFor(leftMs);
     const isAlone = queuedCount === 1 && this.#inFlight.bytes === 0;
-    const roomMs = isAlone ? queueMs : this.#window.pollRoom(this.#inFlight.ms, queueMs, nowMs);
+    const roomMs = isAlone ? queueMs : this.#window.pollRoom(this.#inFlight.ms, leftMs, nowMs);
     const freeBytes = this.windowBytes - this.#inFlight.bytes;
     const hasRoom = roomMs > 0 && freeBytes > 0;
     if (!hasRoom && !this.#mayHaveLostCommands(nowMs)) return undefined;
@@ -259,13 +260,14 @@ export class ProposalQueue {
   /** Call after each live batch, with its sub-batches. */
   onExecuted(subBatches: readonly SubBatchHeader[], nowMs: number): void {
     this.pending.lateCalls.onAnswer();
+    const { executionMs } = this.#inFlight;
     let ms = 0;
     for (const { firstSequence, origin, runId } of subBatches)
       if (origin === this.#options.self && runId === this.runId)
         ms += this.#inFlight.onExecuted(firstSequence);
     if (ms === 0) return;
     this.executedAtMs = nowMs;
-    this.#window.onAnswered(ms, nowMs, ms);
+    this.#window.onAnswered(ms, nowMs, executionMs - this.#inFlight.executionMs);
   }
 
   /** Refuses the late commands and returns their weight, and renews the sessions that wait. */

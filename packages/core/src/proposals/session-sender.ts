@@ -49,6 +49,8 @@ export class SessionSender<C, R> implements ProposalSink {
   /** The commands that await an outcome, by their numbers in the session. */
   readonly pending: PendingCommands;
   readonly window = createClientWindow();
+  /** A burst starts small, because the calls of other clients wait behind these if they are slow. */
+  readonly startCalls = 12;
   readonly lateCalls: LateCalls;
   readonly #commandBytesMax: number;
   readonly #hooks: SessionSenderHooks;
@@ -181,8 +183,8 @@ export class SessionSender<C, R> implements ProposalSink {
   #pollRoom(nowMs: number): number {
     const { pending, window } = this;
     const { firstQueued, ring, sentWeight } = pending;
-    const queueMs = window.queueMsFor(ring.callOf(firstQueued).deadlineMs - nowMs);
-    const room = Math.ceil(window.pollRoom(sentWeight, queueMs, nowMs));
+    const remainingMs = ring.callOf(firstQueued).deadlineMs - nowMs;
+    const room = Math.ceil(window.pollRoom(sentWeight, remainingMs, nowMs));
     return room <= 0 ? 0 : Math.max(1, pending.countWithinWeight(firstQueued, room));
   }
 

@@ -22,6 +22,7 @@ export class SlotTimer {
   readAtMs = 0;
   #warnAtMs = 0;
   #isLearning = false;
+  #hasStartedCommands = false;
   #commandsStartMs = 0;
 
   constructor(clock: Clock, costs: CommandCosts, warn: () => void) {
@@ -33,6 +34,7 @@ export class SlotTimer {
   /** Only a replica that proposes commands needs to learn from them. */
   begin(live: boolean, hasLocalCommands: boolean): void {
     this.#isLearning = hasLocalCommands;
+    this.#hasStartedCommands = false;
     this.#stride = 1;
     this.#callsUntilReading = live ? 1 : Infinity;
     if (!live) return;
@@ -56,7 +58,9 @@ export class SlotTimer {
    * Smaller batches would not shorten its other work, such as due timers or a commit to disk.
    */
   onFirstCommand(): void {
-    if (this.#isLearning) this.#commandsStartMs = this.#clock.nowMs();
+    if (!this.#isLearning || this.#hasStartedCommands) return;
+    this.#hasStartedCommands = true;
+    this.#commandsStartMs = this.#clock.nowMs();
   }
 
   onLastResult(batch: Batch, resultBytes: number): void {

@@ -118,8 +118,12 @@ export class ConnectionCommands {
       isExclusive: header.placement === 'exclusive',
     };
     let overload: unknown;
+    const part = { bytes, offsets: offsets.subarray(from, to + 1) };
+    let commandMs: number | undefined;
     const resultRange = (i: number, result: Uint8Array, start: number, end: number): void => {
       onSettled();
+      // By the first result, the replica has timed even a kind of command that is new to it.
+      replies.addExecutionMs((commandMs ??= relay.load.executionMsOf(part) / (to - from)));
       this.#client.replies.sendResult(session, firstSequence + i, weight, result, start, end);
     };
     const results = {
@@ -139,7 +143,6 @@ export class ConnectionCommands {
       load.account.checkAbandoned();
       const { role } = principal;
       const options = { timeoutMs: clampTimeout(timeoutMs), role, isSuspect, onCallFailed };
-      const part = { bytes, offsets: offsets.subarray(from, to + 1) };
       relay.propose(range, part, results, options);
     } catch (error) {
       for (let i = 0; i < to - from; i += 1) results.error(i, error);

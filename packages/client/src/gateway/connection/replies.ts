@@ -65,6 +65,11 @@ export class Replies {
   }
 
   /** The command stays pending, with its `weight`, until the next flush. */
+  /** Tells the client with its next results, so that it can tell its own load from other load. */
+  addExecutionMs(ms: number): void {
+    this.#outbox.results.executionMs += ms;
+  }
+
   sendResult(
     session: SessionKey,
     sequence: number,

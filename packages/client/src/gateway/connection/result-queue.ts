@@ -31,9 +31,9 @@ class ResultRun extends SubBatchBuilder {
     return session.slot === slot && session.offset === offset && firstSequence + count === sequence;
   }
 
-  toFrame(): readonly Uint8Array[] {
+  toFrame(executionUs: number): readonly Uint8Array[] {
     const subBatch = this.encode(this.session, this.firstSequence);
-    return encodeClientMessage({ kind: 'results', subBatch });
+    return encodeClientMessage({ kind: 'results', subBatch, executionUs });
   }
 
   /** Returns halves that can be sent instead. Those of a single result start with a `Piece`. */
@@ -89,6 +89,8 @@ export class ResultQueue {
   #runs: Outgoing[] = [];
   /** The memory of all runs but the last, which may still grow. */
   #earlierBytes = 0;
+  /** The execution time that the next frame of results reports. */
+  executionMs = 0;
 
   get memoryBytes(): number {
     if (this.isEmpty) return 0;
@@ -135,7 +137,9 @@ export class ResultQueue {
     let sent = 0;
     for (let run = this.#runs[0]; run !== undefined; run = this.#runs[sent]) {
       try {
-        if (!send(run.toFrame())) break;
+        const executionUs = Math.floor(1_000 * this.executionMs);
+        if (!send(run.toFrame(executionUs))) break;
+        if (run instanceof ResultRun) this.executionMs = 0;
         sent += 1;
       } catch (error) {
         if (!(error instanceof RangeError)) throw error;

@@ -47,7 +47,7 @@ describe.each(cases)('a call on a $place, $way', ({ place, way }) => {
     const burst = (count: number, optionsOf: (n: number) => ProposeOptions | undefined) =>
       Promise.all(times(count, (n) => call(n, optionsOf(n)).catch(outcomeOf)));
     await call(-1);
-    await Promise.all(times(30, () => call(-1))); // Multicalls start small.
+    await Promise.all(times(100, () => call(-1))); // Multicalls and windows start small.
     const others = cluster.ids.filter((other) => other !== id);
     /** Leaves the group without a leader, so that calls stay unsent. */
     const stopGroup = async (): Promise<() => Promise<unknown>> => {
