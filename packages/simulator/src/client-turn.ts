@@ -256,7 +256,8 @@ export class ClientTurn {
       pending.notExecutedAttempts === pending.attempts || code === 'RSL_SLOT_SKIPPED';
     if (isNotExecuted) checkers.outcomes.onError(commandId, error);
     const mayBeSkipped = code === 'RSL_OUTCOME_UNKNOWN' && error.message.includes('skipped slot');
-    if (isGone || isNotExecuted || mayBeSkipped || refusalCodes.includes(code)) session.remove(sequence);
+    if (isGone || isNotExecuted || mayBeSkipped || refusalCodes.includes(code))
+      session.remove(sequence);
     if (code !== 'RSL_SESSION_EXPIRED') return;
     for (const remaining of session.unanswered)
       checkers.outcomes.onError(remaining.commandId, { outcome: 'unknown' });

@@ -190,7 +190,7 @@ test('bounds the size and the number of pending records, and keeps the newest', 
 });
 
 test('refuses to skip an unrecorded slot before the one in which the process ended', () => {
-  const journal = new OutcomeJournal({ watchdog: { unfinished: { slot: 5 } } } as Releases);
+  const journal = new OutcomeJournal(undefined, { unfinishedSlot: 5 });
   expect(() => journal.checkNotExecuted([4, 5])).toThrow('has executed slot 4');
   expect(() => journal.checkNotExecuted([5])).not.toThrow();
 });

@@ -104,7 +104,8 @@ export class Outbound {
     const wasMember = previous.some(({ id, store }) => id === to && store === peers.storeOf(to));
     let end = Math.max(fromSlot, application.progress.executedThrough + 1);
     if (wasMember) end = Math.max(end, firstSlot);
-    if (end >= fromSlot + values.length || (end >= firstSlot && classes.has('member'))) return reply;
+    if (end >= fromSlot + values.length || (end >= firstSlot && classes.has('member')))
+      return reply;
     if (end > fromSlot) return { ...reply, values: values.slice(0, end - fromSlot) };
     this.#waitingReplies.set(to, reply);
     return undefined;

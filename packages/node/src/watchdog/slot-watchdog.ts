@@ -123,7 +123,8 @@ export class NodeWatchdog implements MachineWatchdog {
     dataDir: string,
     logger: Logger,
     timeoutMs = defaultSlotTimeoutMs,
-    thread = (watchedThread ??= startWatching(logger)),
+    thread = (watchedThread ??=
+      startWatching(logger)),
   ) {
     this.#dataDir = resolve(dataDir);
     this.#timeoutMs = timeoutMs;

@@ -65,7 +65,8 @@ export class FatalSlotFaults {
     const { unfinished } = process.watchdog ?? {};
     if (fatal?.victims.has(process) && !(isFirstAttempt && fatal.sparesFirstAttempt))
       return this.#die(process, slot, this.#random.pick(fatal.deaths));
-    if (unfinished?.isStuck === true && unfinished.slot === slot) skips.count('stuckMembersResumed');
+    if (unfinished?.isStuck === true && unfinished.slot === slot)
+      skips.count('stuckMembersResumed');
     if (!this.isActive) return;
     const random = this.#random;
     if (random.chance(fatal ? 50 : 5)) process.watchdog?.markSlot();

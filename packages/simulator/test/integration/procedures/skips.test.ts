@@ -39,7 +39,9 @@ test('a removed member finishes no slot that the members can still skip', () =>
     // The leader holds the slot back instead of failing in it, and so can still serve its log.
     const slot = 1 + (await group.on(1, (node) => node.status().executedThrough));
     group.host(2).disk.hooks.latencyMs = () => 20;
-    const call = group.begin(3, ({ replica }) => replica.propose(poison as never)).catch((error) => error);
+    const call = group
+      .begin(3, ({ replica }) => replica.propose(poison as never))
+      .catch((error) => error);
     await group.pass(10);
     await group.on(1, ({ replica }) => replica.skipSlot(slot));
     await group.pass(500);
