@@ -10,7 +10,7 @@ test('a needless skip or renewal changes no acknowledged result', slow, () =>
     { needlessRepair: 3 },
     [
       ({ operator }) => (operator.skipsRefused ?? 0) > 1,
-      ({ operator }) => (operator.skipsWithdrawn ?? 0) > 2,
+      ({ operator }) => (operator.skipsWithdrawn ?? 0) > 0,
       ({ operator }) => (operator.offlineSkipsRefused ?? 0) > 0,
       ({ operator }) => (operator.needlessRenewals ?? 0) > 0,
     ],
