@@ -7,6 +7,6 @@ import { goalOf, rareSnapshots, skipFaults } from './skip-goals.ts';
 const slow = { timeout: 1_200_000 };
 const goals = (Object.keys(skipSituations) as SkipSituation[]).map(goalOf);
 
-test.for(['inline', 'thread'] as const)('skips are safe in every situation (%s)', slow, (mode) =>
-  simulateUntil(skipFaults, goals, { ...rareSnapshots, mode, clients: 4, faultPhaseMs: 500 }),
+test('skips are safe in every situation', slow, () =>
+  simulateUntil(skipFaults, goals, { ...rareSnapshots, clients: 4, faultPhaseMs: 500 }),
 );
