@@ -6,6 +6,6 @@ import { goalOf, skipFaults } from './skip-goals.ts';
 const slow = { timeout: 600_000 };
 
 test.for(['inline', 'thread'] as const)('no skip undoes a finished slot (%s)', slow, (mode) => {
-  const situations = ['agreedByCommand', 'refusedAsFinishedByOne', 'crashesAfterRecord'] as const;
+  const situations = ['stuckMembers', 'refusedAsFinishedByOne', 'abandoned'] as const;
   return simulateUntil(skipFaults, situations.map(goalOf), { mode, faultPhaseMs: 500 });
 });
