@@ -5,7 +5,8 @@ export const adviceByKind = {
   exit: 'throw an error instead',
   key: 'use a Map',
   variable: 'keep changing data in the state',
-  steps: 'make sure that every loop ends',
+  /** Only a query or a schema has a time limit. */
+  timeout: 'make sure that every loop ends',
   memory: 'spread the work over several commands',
 };
 
@@ -114,10 +115,10 @@ export const mistakes: readonly Mistake[] = [
   },
   { name: 'a counter of IDs', kind: 'variable', head: 'let nextId = 1;', body: 'return nextId++;' },
   { name: 'a setting in a global', kind: 'variable', body: 'globalThis.rate = 2;' },
-  { name: 'an empty loop', kind: 'steps', body: 'for (;;);' },
+  { name: 'an empty loop', kind: 'timeout', body: 'for (;;);' },
   {
     name: 'a date that never advances',
-    kind: 'steps',
+    kind: 'timeout',
     body: 'for (const day = new Date(0); day < 1; ) new Date(day).setDate(2);',
   },
   {
@@ -236,21 +237,21 @@ export const mistakes: readonly Mistake[] = [
   },
   {
     name: 'a walk up a cycle, retried on any error',
-    kind: 'steps',
+    kind: 'timeout',
     body: `retry: for (;;) try { let at = 'a'; do at = state.parents.get(at); while (at);
       break; } catch { continue retry; }`,
     needs: 'state',
   },
   {
     name: 'exponential recursion without a loop',
-    kind: 'steps',
+    kind: 'timeout',
     head: 'const ways = (n) => n < 2 ? 1 : ways(n - 1) + ways(n - 2);',
     body: 'ways(arg);',
     arg: 90,
   },
   {
     name: 'a Map refreshed inside its own forEach',
-    kind: 'steps',
+    kind: 'timeout',
     body: `const recent = new Map([['a', 1]]); recent.forEach((value, key) => {
       recent.delete(key); recent.set(key, value); });`,
   },

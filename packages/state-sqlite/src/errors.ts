@@ -1,5 +1,6 @@
 /** Tells the errors of a statement, which every replica gets, from the faults of one node. */
 import { ApplicationError, RslError } from '@rsl/core';
+import { findLimitError } from '@rsl/machine/internal';
 import Database from 'better-sqlite3';
 
 /** Refuses SQL whose effect could differ between replicas, or could not be saved. */
@@ -22,6 +23,8 @@ export function toStatementError(error: unknown): unknown {
   // The driver reports wrong arguments with these classes, and V8 a lack of memory.
   if (error instanceof TypeError || error instanceof RangeError)
     return message.endsWith('allocation failed') ? undefined : error;
+  // A full stack is no fault of the file. It fails a query, and stops the node in a slot.
+  if (findLimitError(error) !== undefined) return error;
   const code = codeOf(error) ?? '';
   if (message === largestRowIdMessage) return largestRowIdError();
   if (/^SQLITE_(CONSTRAINT|MISMATCH)/.test(code))

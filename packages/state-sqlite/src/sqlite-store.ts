@@ -1,4 +1,5 @@
 /** Keeps a machine's state in a SQLite file, and gives its handlers deterministic SQL. */
+import { constants } from 'node:buffer';
 import { chmodSync, existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
@@ -24,6 +25,8 @@ interface Connection {
 
 /** Another version may choose other query plans, and so return rows in another order. */
 const sqliteVersion = '3.53.2';
+/** The driver takes SQLite's limit on lengths from V8, and SQLITE_TOOBIG fails a statement. */
+const stringLengthMax = 2 ** 29 - 24;
 /** Bounds the rows of one statement, which may be endless, long before they fill the heap. */
 const resultBytesMax = 256 * 1024 * 1024;
 const cellBytes = 32;
@@ -170,6 +173,7 @@ export class SqliteStore implements Store {
   /** Opens the file. Throws RSL_STORAGE_FAILED if that fails. */
   open(): StoredPosition {
     checkVersion();
+    checkLengthLimit();
     try {
       const { db, runner } = this.#connect();
       db.pragma('foreign_keys = ON');
@@ -395,6 +399,14 @@ function readAll(statement: Database.Statement, values: unknown[]): unknown[] {
     rows.push(row);
   }
   return rows;
+}
+
+function checkLengthLimit(): void {
+  if (constants.MAX_STRING_LENGTH === stringLengthMax) return;
+  const problem =
+    `every replica must limit SQLite's values to ${stringLengthMax} bytes, but this runtime ` +
+    `limits them to ${constants.MAX_STRING_LENGTH}`;
+  throw new RslError('RSL_UNSUPPORTED_ENVIRONMENT', `${problem}; use a 64-bit build of Node`);
 }
 
 function checkVersion(): void {

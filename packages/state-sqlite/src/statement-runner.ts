@@ -3,7 +3,6 @@
  * and not on what this connection has done since it was opened.
  */
 import { ApplicationError } from '@rsl/core';
-import { chargeScan, chargeSteps } from '@rsl/machine/internal';
 import type Database from 'better-sqlite3';
 import { largestRowIdError, largestRowIdMessage } from './errors.ts';
 import { checkHiddenColumns, moduleOf } from './full-text-rules.ts';
@@ -27,13 +26,6 @@ const preparedStatementsMax = 500;
 const largestRowId = '9223372036854775807';
 /** Even a skipped row raises an AUTOINCREMENT counter, so leave more room than a statement uses. */
 const counterMax = '9000000000000000000';
-/** Ends an endless loop after two million statements, and a few more for each row of a result. */
-const statementSteps = 500;
-
-function chargeRows<T>(result: T): T {
-  if (Array.isArray(result)) chargeScan(result.length, 5 * result.length);
-  return result;
-}
 
 export class StatementRunner {
   readonly #db: Database.Database;
@@ -82,8 +74,7 @@ export class StatementRunner {
   run<T>(source: string, use: (statement: Database.Statement, isData: boolean) => T): T {
     const prepared = this.#prepare(source);
     const { kind, statement } = prepared;
-    chargeSteps(statementSteps);
-    if (statement.readonly) return chargeRows(use(statement, false));
+    if (statement.readonly) return use(statement, false);
     this.hasWritten = true;
     const changesSchema = kind !== 'data' && kind !== 'pragma';
     const hasFullText = this.#fullTextTables.length > 0;

@@ -6,6 +6,7 @@
  */
 import { type Batch, type BatchResults, isRslError } from '@rsl/core';
 import { slotResultBytesMaxOf } from '@rsl/core/internal';
+import { throwIfLimit } from '@rsl/machine/internal';
 import { Args } from '../args.ts';
 import { type Cursor, MalformedError } from '../encoding.ts';
 import { nullReplySink, type ReplySink } from '../resp/reply-sink.ts';
@@ -215,6 +216,7 @@ export class BundleExecutor {
       // Rethrow to stop this replica. Other replicas may have executed the command, so continuing
       // could make this replica diverge.
       if (this.#results !== undefined && isRslError(error, 'RSL_INCOMPATIBLE')) throw error;
+      if (this.#results !== undefined && !this.#isSkippableRead) throwIfLimit(error);
       if (isInTransaction && this.#stopsTransaction(error)) throw error;
       const willBeRepeated = this.keyspace.scripts.unloggedRead?.lacksTime === true;
       if (error instanceof LimitError && error.refusal !== undefined && !willBeRepeated) {

@@ -4,6 +4,7 @@
  * inside a script or transaction.
  */
 import type { BatchResults } from '@rsl/core';
+import { throwIfLimit } from '@rsl/machine/internal';
 import { Args } from '../args.ts';
 import { MalformedError } from '../encoding.ts';
 import { nullReplySink, type ReplySink } from '../resp/reply-sink.ts';
@@ -168,6 +169,7 @@ export class WaiterExecutor {
       if (refusal === undefined) command.execute(keyspace, args, reply);
       else reply.error(refusal.message);
     } catch (error) {
+      throwIfLimit(error);
       reply.truncate(0);
       if (error instanceof CommandError) return reply.error(error.message);
       this.#results.recordError(`exception in waiter ${waiter.id}`, error);

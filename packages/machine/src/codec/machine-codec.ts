@@ -43,6 +43,7 @@ import { RemoteValidator } from './remote-validator.ts';
 import { validateArgument } from './schemas.ts';
 import { backlogFullError } from '../work/limits.ts';
 import { FollowUp, isReport, Report } from '../work/work-commands.ts';
+import { throwIfLimit } from '../guards/runtime-limits.ts';
 
 export type { Invocation };
 
@@ -204,14 +205,16 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   /**
-   * Encodes a result, and never throws: a value that cannot be encoded becomes an error result. All
-   * codecs share the output buffer, so the bytes are valid only until the next result is encoded.
+   * Encodes a result. A value that cannot be encoded becomes an error result, so this throws only
+   * at a limit of the runtime. All codecs share the output buffer, so the bytes are valid only until
+   * the next result is encoded.
    */
   encodeResult(kind: number, value: unknown): Uint8Array {
     try {
       const name = kind === resultKinds.value ? 'result' : 'error';
       return packTokensIntoScratch(tokensOf(kind, value, name, resultWeightMax));
     } catch (error) {
+      throwIfLimit(error);
       const reason = reasonOf(error);
       if (kind === resultKinds.applicationError && (value as ErrorFields).data !== undefined)
         return this.encodeResult(kind, withoutErrorData(value as ErrorFields, reason));
@@ -317,7 +320,8 @@ export function applicationErrorOf(exception: unknown): ErrorFields | undefined 
     if (!(exception instanceof ApplicationError)) return undefined;
     const { code, message, data } = exception;
     return { code: String(code), message: String(message), data };
-  } catch {
+  } catch (error) {
+    throwIfLimit(error);
     return undefined;
   }
 }

@@ -20,6 +20,7 @@ import { StoreFaultError } from '../state/transactions.ts';
 import { UnsupportedValueError } from '../state/view.ts';
 import { backlogFullError } from '../work/limits.ts';
 import type { Block } from '../work/work-item.ts';
+import { throwIfLimit } from '../guards/runtime-limits.ts';
 
 type ResultEncoder = Pick<MachineCodec, 'encodeResult'>;
 
@@ -29,6 +30,7 @@ export function pushDecodeError(
   codec: ResultEncoder,
   results: BatchResults,
 ): void {
+  throwIfLimit(exception);
   const error = commandUnreadableError(exception);
   results.recordError(error.code, error);
   results.push(codec.encodeResult(resultKinds.unreadable, /* unused */ 0), error);
@@ -110,12 +112,13 @@ export function mapStack({ code }: ActiveRelease, exception: unknown, hasCaller 
 export const isStoreFault = (exception: unknown): boolean =>
   types.isNativeError(exception) && exception instanceof StoreFaultError;
 
-/** Names the error of work that is set aside, in the same way on all replicas. Never throws. */
+/** Names the error of work that is set aside, in the same way on all replicas. */
 export function errorCodeOf(exception: unknown): string {
   try {
     if (exception instanceof RslError || exception instanceof ApplicationError)
       return String(exception.code);
-  } catch {
+  } catch (error) {
+    throwIfLimit(error);
     // A revoked proxy, or a getter.
   }
   return errorNameOf(exception) ?? 'Error';
@@ -125,7 +128,8 @@ export function errorCodeOf(exception: unknown): string {
 function errorNameOf(exception: unknown): string | undefined {
   try {
     return exception instanceof Error ? String(exception.name) : undefined;
-  } catch {
+  } catch (error) {
+    throwIfLimit(error);
     return undefined;
   }
 }

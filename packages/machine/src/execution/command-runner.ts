@@ -36,6 +36,7 @@ import { createCommandContext, createHookContext } from './context.ts';
 import { enterHandler } from '../guards/determinism.ts';
 import { ResultMeter, slotFull } from './result-meter.ts';
 import { failureOf, type TransactionRunner } from './transaction-runner.ts';
+import { throwIfLimit } from '../guards/runtime-limits.ts';
 
 type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
 
@@ -92,7 +93,8 @@ export class CommandRunner {
       let calls: Invocation[];
       try {
         calls = this.#codec.decodeCommands(command);
-      } catch {
+      } catch (error) {
+        throwIfLimit(error);
         continue; // The command would have run no handler.
       }
       const known = calls.filter(({ name }) => this.#active.commands.find(name) !== undefined);
@@ -213,6 +215,7 @@ export class CommandRunner {
       this.#transactions.commit(this.#meter.addResult(handler, result));
       return result;
     } catch (thrown) {
+      this.#transactions.stopAtLimit(thrown, handler.name);
       const exception = failureOf(thrown);
       // Encode an ApplicationError first, because its data may be a part of the state.
       const refusal = this.#encodeApplicationError(handler, exception, results.isWanted(i));

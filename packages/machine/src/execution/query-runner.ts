@@ -17,6 +17,7 @@ import { checkArgument } from '../definition/handler-table.ts';
 import { checkSynchronous } from '../definition/synchronous.ts';
 import { isNotingClocks } from '../guards/determinism.ts';
 import { withPatchedGlobals } from '../guards/global-patches.ts';
+import { findLimitError } from '../guards/runtime-limits.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
 import type { MachineParts } from '../releases/machine-releases.ts';
 import type { Transactions } from '../state/transactions.ts';
@@ -90,13 +91,17 @@ export class QueryRunner {
       } finally {
         if (isWatched) watchdog?.endCall();
       }
-      return detach(result);
+      try {
+        return detach(result);
+      } catch (cause) {
+        throw findLimitError(cause) === undefined ? cause : this.#queryErrorOf(name, cause);
+      }
     }, this.#memoryBytesMax);
   }
 
   #queryErrorOf(query: string, cause: unknown): Error {
     mapStack(this.#active, cause);
-    if (mistakeOf(cause) === 'steps') this.#active.copies.onEndlessQuery?.(query, cause as Error);
+    if (mistakeOf(cause) === 'timeout') this.#active.copies.onEndlessQuery?.(query, cause as Error);
     const fields = applicationErrorOf(cause);
     if (fields === undefined)
       return new QueryFailedError(`the query ${query} threw ${textOf(cause)}`, { cause, query });

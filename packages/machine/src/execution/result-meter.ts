@@ -16,6 +16,7 @@ import { UnsupportedValueError } from '../state/view.ts';
 import { isObject } from '../values/contents.ts';
 import { utf8BytesOf } from '../values/tokens.ts';
 import { tokensOf, type ValueName, ValueTooLargeError } from '../values/value-codec.ts';
+import { throwIfLimit } from '../guards/runtime-limits.ts';
 
 /** What a token counts as, besides the length of its text or its bytes. */
 const tokenBytes = 8;
@@ -84,6 +85,7 @@ export class ResultMeter {
     try {
       this.tokens = this.#tokenize(handler, result, 'result');
     } catch (error) {
+      throwIfLimit(error);
       if (error instanceof ValueTooLargeError) throw isFull ? slotFull : this.#tooLargeError();
       this.tokens = tokensOf(resultKinds.unsupportedResult, reasonOf(error), 'error');
       return undefined;
@@ -107,6 +109,7 @@ export class ResultMeter {
       if (data !== undefined) this.#tokenize(handler, data, 'error.data');
       return fields;
     } catch (error) {
+      throwIfLimit(error);
       return withoutErrorData(fields, reasonOf(error));
     }
   }

@@ -203,7 +203,12 @@ export class RunningMachine implements StateMachine {
 
   #changeState(runHandlers: () => void): void {
     this.#storage.isChanging = true;
-    withPatchedGlobals(this.#active.code.kind, runHandlers);
+    try {
+      withPatchedGlobals(this.#active.code.kind, runHandlers);
+    } catch (error) {
+      this.#transactions.abandonSlot();
+      throw error;
+    }
     this.#storage.isChanging = false;
     this.releases.slotChecksum = this.#transactions.checksum;
   }

@@ -5,10 +5,11 @@
 import type { SlotContext } from '@rsl/core';
 import { restoreBuiltIns } from '../guards/built-ins.ts';
 import { callRefusal, leaveHandler } from '../guards/determinism.ts';
+import { findLimitError, throwIfLimit } from '../guards/runtime-limits.ts';
+import { describeFailure } from '../releases/migration.ts';
 import { mix, mixPrimitive } from '../state/checksum.ts';
 import type { Transactions } from '../state/transactions.ts';
 import type { Origin, StagedWork } from '../work/staged-work.ts';
-import { mistakeOf } from './command-errors.ts';
 
 function handlerRefusal(): Error | undefined {
   restoreBuiltIns();
@@ -61,17 +62,38 @@ export class TransactionRunner {
     this.#state.rollBack(exception);
   }
 
-  /** Runs a transaction that has no caller. If `run` throws, it is undone, and this throws too. */
+  /**
+   * Throws if the handler `name` has reached a limit of the runtime, such as the size of the stack.
+   * Another replica may get further, so the slot must end without a result.
+   */
+  stopAtLimit(exception: unknown, name: string): void {
+    const cause = findLimitError(exception);
+    if (cause === undefined) return;
+    this.#onThrown(cause, /* hasCaller */ false);
+    throw new Error(describeFailure(`${name} reached a limit of this process`, cause), { cause });
+  }
+
+  /** Follows a slot that has thrown. Restores what this machine shares with the process. */
+  abandonSlot(): void {
+    restoreBuiltIns();
+    leaveHandler();
+    this.endSlot();
+  }
+
+  /**
+   * Runs a transaction that has no caller. If `run` throws, this throws too, and the transaction is
+   * undone unless it has reached a limit of the runtime.
+   */
   run(origin: Origin, slot: SlotContext, run: (state: object) => void): void {
     const state = this.begin(origin, slot);
     try {
       run(state);
       this.commit(undefined);
     } catch (thrown) {
+      throwIfLimit(thrown);
       const exception = failureOf(thrown);
       this.rollBack(thrown, /* hasCaller */ false);
-      // A loop that retries a refused effect must count as endless, or it would run again.
-      if (mistakeOf(exception) !== 'steps') this.staged.throwIfRefused();
+      this.staged.throwIfRefused();
       throw exception;
     }
   }

@@ -1,7 +1,6 @@
 /** Replaces `Date` with a class that asks determinism.ts for the current time. */
 import { callSitesOf } from './call-sites.ts';
 import { currentPhase, readTime } from './determinism.ts';
-import { chargeSteps, stepCosts } from './steps.ts';
 
 type Callee = (...args: never[]) => unknown;
 
@@ -18,14 +17,12 @@ export function guardDate(
   const now = (): number => Math.floor(read('Date.now()', now));
   const toString = (): string => original.toString();
   const apply = (): string => new original(read('Date()', apply)).toString();
-  const construct = (_: unknown, args: unknown[], newTarget: object): object => {
-    chargeSteps(stepCosts.date);
-    return Reflect.construct(
+  const construct = (_: unknown, args: unknown[], newTarget: object): object =>
+    Reflect.construct(
       original,
       args.length === 0 ? [read('new Date()', construct)] : args,
       newTarget === proxy ? original : (newTarget as DateConstructor),
     );
-  };
   const get = (_: unknown, key: string | symbol, receiver: unknown): unknown => {
     if (key === 'now') return now;
     return key === 'toString' && receiver === proxy ? toString : Reflect.get(original, key);

@@ -1,7 +1,7 @@
 /** The functions that a node inserts into the application's own files, when it copies them. */
 import { builtInPrototypes } from './built-ins.ts';
 import { refuseIfInCall } from './determinism.ts';
-import { takeSteps } from './steps.ts';
+import { pollTimeLimit } from './time-limit.ts';
 
 const builtInNames = new Set([...builtInPrototypes].flatMap((one) => Reflect.ownKeys(one)));
 
@@ -35,7 +35,7 @@ const identity = (value: unknown): unknown => value;
 /** The names are part of the format of a copy. */
 export const insertedChecks = {
   /** Starts each function and each iteration of a loop. */
-  __rslStep: takeSteps,
+  __rslPoll: pollTimeLimit,
 
   /** `name = value` becomes `__rslAssign('name')(name = value)`, for a top-level variable. */
   __rslAssign: (name: string): typeof identity => {

@@ -13,7 +13,8 @@ import {
   leaveLocalCall,
 } from '../guards/determinism.ts';
 import { runningCodeKind, withPatchedGlobals } from '../guards/global-patches.ts';
-import { resetSteps } from '../guards/steps.ts';
+import { findLimitError } from '../guards/runtime-limits.ts';
+import { startTimeLimit, stopTimeLimit } from '../guards/time-limit.ts';
 
 interface Evaluation {
   readonly guards: CopyGuards;
@@ -56,6 +57,7 @@ export function definitionOfCopy(
       const { guards } = local();
       localGuards = guards;
       enterLocalCall(name);
+      startTimeLimit(abortLocalCall);
       const uses = countRealUses();
       try {
         return call(first, second);
@@ -72,8 +74,11 @@ export function definitionOfCopy(
   });
 }
 
+const abortLocalCall = (): void => localGuards?.onAborted();
+
 /** Returns the call's refusal, which replaces whatever it has returned or thrown. */
 function endLocalCall(): Error | undefined {
+  stopTimeLimit();
   restoreBuiltIns();
   const refusal = callRefusal();
   leaveLocalCall();
@@ -167,8 +172,13 @@ function delegate(
     // A slot patches the globals once for all of its commands.
     if (runningCodeKind() !== 'copy') return withPatches(first, second, third);
     if (found.guards !== current().guards) found = find(current());
-    resetSteps(found.guards);
-    return found.method.call(found.self, first, second, third);
+    try {
+      return found.method.call(found.self, first, second, third);
+    } catch (error) {
+      // A full stack also fails `finally` blocks. Other groups of a host share this evaluation.
+      if (findLimitError(error) !== undefined) found.guards.onAborted();
+      throw error;
+    }
   };
   wrappedFunctions.set(call, found.method);
   return call;

@@ -3,6 +3,7 @@ import { type ReleaseId, type Releases, RslError, type Slot, type SlotContext } 
 import type { ActiveRelease } from './active-release.ts';
 import { isStoreFault } from '../execution/command-errors.ts';
 import { withPatchedGlobals } from '../guards/global-patches.ts';
+import { findLimitError, throwIfLimit } from '../guards/runtime-limits.ts';
 import { createInitialState } from '../execution/initial-state.ts';
 import type { MachineCodec } from '../codec/machine-codec.ts';
 import {
@@ -139,6 +140,7 @@ export class MachineReleases implements Releases {
         ),
       );
     } catch (error) {
+      this.#stopAtLimit(error, step, release);
       if (isStoreFault(error)) throw error;
       this.#prepareViewsFor(active.code);
       release.mapStack?.(error);
@@ -146,6 +148,15 @@ export class MachineReleases implements Releases {
     }
     const find = (state: object) => initial && findUnusedFields(state, initial);
     return { unusedFields: tracker?.read(find, /* memoryBytesMax */ Infinity) ?? [] };
+  }
+
+  #stopAtLimit(exception: unknown, step: string, release: LoadedRelease): void {
+    const error = findLimitError(exception);
+    if (error === undefined) return;
+    release.mapStack?.(error);
+    this.#storage.isChanging = true; // Nothing may read or save the half-migrated state.
+    this.#parts.transactions.abandonSlot();
+    this.#parts.transactions.stopAtLimit(error, step);
   }
 
   /**
@@ -158,6 +169,7 @@ export class MachineReleases implements Releases {
     try {
       return transact(this.stateVersion, last);
     } catch (error) {
+      throwIfLimit(error);
       const canSplit = !active.isChosen && tracker !== undefined && last > this.stateVersion + 1;
       // Any error may stem from the limit, because a migration can wrap what it catches.
       if (!canSplit) throw error;
@@ -167,6 +179,7 @@ export class MachineReleases implements Releases {
       for (let version = this.stateVersion; version < last; version += 1)
         transact(version, version + 1);
     } catch (error) {
+      throwIfLimit(error);
       undo();
       throw error;
     }

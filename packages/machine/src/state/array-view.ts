@@ -2,7 +2,6 @@
  * The view of an array in the state. Every method of `Array` would work through the traps, one
  * element at a time. The common ones, and those that move elements, work on the cell directly.
  */
-import { chargeScan, chargeSteps } from '../guards/steps.ts';
 import { type Contents, hole, holesMax, viewKey, withHoles } from '../values/contents.ts';
 import { costBytes } from './call-meter.ts';
 import { Cell } from './cell.ts';
@@ -73,14 +72,12 @@ export class ArrayView extends ProxyView {
   }
 
   reach(item: unknown, index: number): unknown {
-    chargeScan(index);
     return item instanceof Cell ? this.owner.reach(this, index, item) : item;
   }
 
   /** Returns an ordinary array with what a handler gets for these elements. */
   slice(start = 0, end?: number): unknown[] {
     const items = this.data.slice(start, end);
-    chargeScan(start + items.length, items.length);
     for (let i = 0; i < items.length; i += 1) {
       const item = items[i];
       if (item instanceof Cell) items[i] = this.owner.reach(this, start + i, item);
@@ -322,7 +319,6 @@ define('splice', (view, args) => {
 });
 
 define('includes indexOf lastIndexOf', ({ data, owner }, [value, ...rest], native) => {
-  chargeSteps(data.length >> 2);
   return native.call(data, owner.lookUp(value), ...rest);
 });
 

@@ -2,7 +2,6 @@
  * The view of a map or a set in the state. It is a real `Map` or `Set`, so that libraries
  * recognize it, but its methods use the cell's `Table`.
  */
-import { chargeScan } from '../guards/steps.ts';
 import { type Contents, viewKey } from '../values/contents.ts';
 import { addSubtype } from '../values/object-types.ts';
 import { tags } from '../values/tokens.ts';
@@ -148,7 +147,6 @@ class TableIterator extends ViewIterator {
     if (position < 0) return { value: undefined, done: true };
     this.#position = position + table.width;
     this.#count += 1;
-    chargeScan(this.#count);
     const part = this.#part;
     let key = table.items[position];
     if (key instanceof Cell) {

@@ -9,6 +9,7 @@ import { type Contents, hole, readContents } from '../values/contents.ts';
 import { tags } from '../values/tokens.ts';
 import { setProperty } from '../values/value-reader.ts';
 import { View, viewOf } from './view.ts';
+import { throwIfLimit } from '../guards/runtime-limits.ts';
 
 /** Up to this many drafts are searched one by one, which is faster than hashing new objects. */
 const unindexedDraftsMax = 24;
@@ -47,7 +48,8 @@ export class Draft extends View {
       for (const key of hasProperties && Object.isExtensible(object) ? Object.keys(object) : [])
         if (!isAccessor(object, key)) Reflect.deleteProperty(object, key);
       writeContents(object, original);
-    } catch {
+    } catch (error) {
+      throwIfLimit(error);
       // The handler has frozen the object, or detached its buffer. The state is not affected.
     }
   }

@@ -1,6 +1,5 @@
 /** The view of a plain object in the state: a proxy, whose handler is the view itself. */
 import { SeededMap } from '@rsl/bytes';
-import { chargeScan } from '../guards/steps.ts';
 import { keyLengthMax, longNameProblem } from '../values/argument-limits.ts';
 import { type Contents, viewKey } from '../values/contents.ts';
 import { setProperty } from '../values/value-reader.ts';
@@ -101,7 +100,6 @@ export class ObjectView extends ProxyView {
     const late = this.lateKeys;
     this.owner.onRead(this, allKeys);
     const keys = Object.keys(data).filter((key) => data[key] !== deleted);
-    chargeScan(keys.length, 10 * (keys.length + 1)); // V8 checks each key that a proxy lists.
     if (late === undefined) return keys;
     // Let an object order the keys, because those that are integers stay first.
     const all = [...keys.filter((key) => !late.has(key)), ...late.keys()];

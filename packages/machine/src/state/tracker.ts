@@ -10,7 +10,6 @@
  *   its contents if it is still stored. The state thus holds nothing that other code can reach.
  */
 import { RslError } from '@rsl/core';
-import { chargeSteps, countObject, stepCosts, withoutSteps } from '../guards/steps.ts';
 import { keyLengthMax, longNameProblem } from '../values/argument-limits.ts';
 import { type Contents, hole, isObject, readContents } from '../values/contents.ts';
 import { binaryTypes, type ObjectType, typeOf } from '../values/object-types.ts';
@@ -139,7 +138,7 @@ export class Tracker implements Transactions, ViewOwner {
     const { freeBytes } = this.meter;
     this.#isPeeking = true;
     try {
-      return withoutSteps(read);
+      return read();
     } finally {
       this.#isPeeking = wasPeeking;
       this.meter.freeBytes = freeBytes;
@@ -161,7 +160,6 @@ export class Tracker implements Transactions, ViewOwner {
   // ---- reads
 
   onRead(view: View, key: unknown): void {
-    chargeSteps(stepCosts.read);
     this.#readSets.recording?.onRead(view, key);
   }
 
@@ -173,7 +171,6 @@ export class Tracker implements Transactions, ViewOwner {
     if (known !== undefined) return known.value;
     const { tag } = cell;
     if (isInCall) this.meter.add(costOfView(tag));
-    countObject();
     const view = tag >= tags.object ? new ObjectView(this, cell) : this.#createView(cell);
     if (parent !== undefined && this.#mode === 'write')
       view.id = mixKey(parent.id, parent.originalKeyOf(key));

@@ -5,6 +5,7 @@ import { tags } from '../values/tokens.ts';
 import { copyValue } from '../values/value-codec.ts';
 import { formatPath, keyStepOf } from '../values/value-writer.ts';
 import type { Cell } from './cell.ts';
+import { throwIfLimit } from '../guards/runtime-limits.ts';
 
 /** In place of a key: all of a cell's contents. */
 export const allKeys = Symbol('all keys');
@@ -129,7 +130,8 @@ export function viewOf(object: object): View | undefined {
   try {
     const view = (object as { [viewKey]?: View })[viewKey];
     return view?.value === object ? view : undefined;
-  } catch {
+  } catch (error) {
+    throwIfLimit(error);
     return undefined; // A proxy of the application has thrown.
   }
 }
@@ -152,6 +154,7 @@ export function inspectView(this: object): unknown {
   try {
     return copyOf(this);
   } catch (error) {
+    throwIfLimit(error);
     return `[${(error as Error).message}]`;
   }
 }

@@ -2,11 +2,12 @@
  * Executes slots on one instance of a machine, for `testMachine`. It makes the calls that a replica
  * makes, in the same order, but needs no log, clock or peers.
  */
-import { InvalidOptionError, RslError, type SessionId, type Slot } from '@rsl/core';
+import { InvalidOptionError, RslError, type SessionId, type Slot, StateMachineFailedError } from '@rsl/core';
 import { defaultMemoryBytesMax, withInternalOptions } from '@rsl/core/internal';
 import { messageOf } from '@rsl/core/protocol';
 import type { Machine } from '../define-machine.ts';
 import { RunningMachine } from '../execution/running-machine.ts';
+import { findLimitError } from '../guards/runtime-limits.ts';
 import type { WorkItem } from '../work/work-item.ts';
 import type { TestMachineOptions } from './api.ts';
 
@@ -96,7 +97,8 @@ export class SlotExecutor {
     this.#setAsideError = undefined;
     try {
       result = this.#execute(content);
-    } catch (error) {
+    } catch (thrown) {
+      const error = findLimitError(thrown) ? new StateMachineFailedError(this.slot, thrown) : thrown;
       this.#failure ??= { error };
       throw error;
     }

@@ -5,6 +5,7 @@ import { isDeepStrictEqual, types } from 'node:util';
 import { isRslError } from '@rsl/core';
 import { isFakeDate, typeWith } from './object-types.ts';
 import { tags } from './tokens.ts';
+import { throwIfLimit } from '../guards/runtime-limits.ts';
 
 /** Stands for a missing element of a sparse array. */
 export const hole = Symbol('hole');
@@ -45,12 +46,13 @@ const keyPath = (key: string | symbol): string =>
 /** A `quick` read calls getters, and overlooks symbols and non-enumerable properties. */
 type Care = 'quick' | 'thorough';
 
-/** Returns a shallow copy of `object`. Failures go to `problem`, except that of a call's limit. */
+/** Returns a shallow copy of `object`. Failures go to `problem`, except those of limits. */
 export function readContents(object: object, care: Care = 'thorough'): Contents {
   const contents = new Contents();
   try {
     contents.problem = read(object, contents, care);
   } catch (error) {
+    throwIfLimit(error);
     if (types.isNativeError(error) && isRslError(error, 'RSL_UNSUPPORTED_VALUE')) throw error;
     contents.problem = ' throws when it is read; use plain data instead';
   }
@@ -174,7 +176,8 @@ function isDetached(buffer: ArrayBuffer): boolean {
   try {
     void new Uint8Array(buffer);
     return false;
-  } catch {
+  } catch (error) {
+    throwIfLimit(error);
     return true;
   }
 }

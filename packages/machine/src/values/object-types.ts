@@ -1,6 +1,7 @@
 /** The types of objects that can be encoded. */
 import { realTimers } from '@rsl/core/protocol';
 import { tags } from './tokens.ts';
+import { throwIfLimit } from '../guards/runtime-limits.ts';
 
 export interface ObjectType {
   readonly tag: number;
@@ -59,7 +60,8 @@ const typesInOtherRealms = new WeakMap<object, ObjectType>();
 export function typeOf(object: object): ObjectType | string {
   try {
     return typeWith(Reflect.getPrototypeOf(object));
-  } catch {
+  } catch (error) {
+    throwIfLimit(error);
     return ' throws when it is read; use plain data instead';
   }
 }

@@ -7,6 +7,7 @@ import { isOrdinaryName } from './argument-limits.ts';
 import { readContents, viewKey } from './contents.ts';
 import { isEncodedLosslessly, isSingleToken, tags } from './tokens.ts';
 import { createStateArray, createStateObject } from './value-reader.ts';
+import { throwIfLimit } from '../guards/runtime-limits.ts';
 
 export const notPlain = Symbol('not plain data');
 
@@ -32,7 +33,8 @@ export function plainTokensOf(header: unknown, value: unknown, isArgument: boole
   try {
     writer.push(header);
     return writer.tryWrite(value, /* depth */ 0) ? tokens.slice(0, writer.length) : undefined;
-  } catch {
+  } catch (error) {
+    throwIfLimit(error);
     return undefined; // A Proxy threw.
   } finally {
     // A short string can be a slice that keeps a long one alive.

@@ -168,7 +168,7 @@ export class StagedWork {
     const bytesMax = addedBytesMaxOf(this.#memoryBytesMax);
     if (this.#addedBytes > bytesMax) {
       const limit = `the ${bytesMax} bytes that memoryBytesMax allows`;
-      refuseIfInCall('steps', `added more effects and timers than ${limit}`);
+      refuseIfInCall('workSize', `added more effects and timers than ${limit}`);
     }
     const id = this.#work.nextId + this.#added.length;
     const timeMs = this.#timeMs;

@@ -70,6 +70,7 @@ export class TimerRunner {
       });
       this.#work.remove(timer.id);
     } catch (exception) {
+      transactions.stopAtLimit(exception, timer.name);
       if (isStoreFault(exception)) throw exception;
       const waitsFor = transactions.staged.fullBacklog;
       if (typeof waitsFor === 'string' && mistakeOf(exception) !== 'steps')
@@ -84,6 +85,7 @@ export class TimerRunner {
       this.#checkNotBlocked(sessionHook);
       this.#transactions.run('follow-up', slot, run);
     } catch (exception) {
+      this.#transactions.stopAtLimit(exception, sessionHook);
       if (isStoreFault(exception)) throw exception;
       this.#onFailed(this.#work.createSessionItem(session, slot.timeMs), exception, slot);
     }

@@ -1,12 +1,14 @@
 /** Tests that the checks in a copy leave correct programs alone, and their less obvious cases. */
 import { writeFileSync } from 'node:fs';
+import inspector from 'node:inspector';
+import { Solo } from '@rsl/fixtures/machine/machines.ts';
 import { machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { patiently } from '@rsl/fixtures/node/test-group.ts';
-import { defineMachine, testMachine } from '@rsl/node';
+import { defineMachine, testMachine, withReleases } from '@rsl/node';
 import { simulateMachine } from '@rsl/simulator';
 import { buildSync, transformSync } from 'esbuild';
 import ts from 'typescript';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 
 const program = `
   let total = 0
@@ -210,20 +212,60 @@ test("the simulator finds data in a module's Map", async () => {
   await expect(simulateMachine(machine, options)).rejects.toThrow('does not survive a snapshot');
 });
 
-test('the budget of steps allows for scanning and sorting a large state', async () => {
-  const rows = process.env['RSL_LONG'] === '1' ? 1_000_000 : 100_000;
-  const head = `const sorted = (rows) => [...rows.values()].sort(
-    (a, b) => a.customer.localeCompare(b.customer) || a.total - b.total)[0].total;
-    function fill(rows, from) {
-      for (let i = from; i < from + 50_000; i++)
-        rows.set(i, { customer: 'c' + ((i * 7919) % 1009), total: i });
+/** Returns an instance that runs a copy, in which each call loops `argument` times. */
+async function startLooping() {
+  const head = 'function count(n) { let i = 0; while (i < n) i += 1; return i; }';
+  const queries = 'queries: { read: (_, n) => count(n) },';
+  const app = new TestApp();
+  const { machine } = await app.deploy(machineSource('count(argument)', head, queries));
+  return new Solo((await withReleases(machine, app.dataDir)).create());
+}
+
+/** Makes a minute pass between any two readings of the time. */
+function speedUpTime({ usesCpu }: { usesCpu: boolean }): void {
+  let nowMs = 0;
+  const cpu = { user: usesCpu ? 60e6 : 0, system: 0 };
+  vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 60_000));
+  vi.spyOn(process, 'cpuUsage').mockReturnValue(cpu);
+  onTestFinished(() => void vi.restoreAllMocks());
+}
+
+test('time ends a query, but never a command, however many iterations it takes', async () => {
+  const { commands, queries } = await startLooping();
+  speedUpTime({ usesCpu: true });
+  await expect(queries.read(1_000)).rejects.toThrow('read ran for more than 4 s');
+  expect(await commands.run(1e9)).toBe(1e9);
+});
+
+test('time does not end a query in a process that was paused', async () => {
+  const { queries } = await startLooping();
+  speedUpTime({ usesCpu: false });
+  expect(await queries.read(1_000)).toBe(1_000);
+});
+
+test('time does not end a query in a process that is being debugged', async () => {
+  const { queries } = await startLooping();
+  speedUpTime({ usesCpu: true });
+  vi.spyOn(inspector, 'url').mockReturnValue('ws://127.0.0.1:9229');
+  expect(await queries.read(1_000)).toBe(1_000);
+});
+
+test('a replay with an empty cache gives the result that a warm one has acknowledged', async () => {
+  const head = `const costs = new Map();
+    function cost(n) {
+      if (!costs.has(n)) { let i = 0; while (i < n) i += 1; costs.set(n, i); }
+      return costs.get(n);
     }`;
-  const fields = `state: () => ({ values: [], rows: new Map() }),
-    queries: { read: ({ rows }) => sorted(rows) },`;
-  const expression = 'argument < 0 ? sorted(state.rows) : fill(state.rows, argument)';
-  const { commands, queries } = await new TestApp().start(machineSource(expression, head, fields));
-  for (let from = 0; from < rows; from += 50_000) await commands.run(from, patiently);
-  expect([await commands.run(-1, patiently), await queries.read(0, patiently)]).toEqual([0, 0]);
+  const source = machineSource('cost(6e8)', head);
+  const app = new TestApp();
+  const warm = await app.start(source);
+  await warm.commands.run(0, patiently);
+  await warm.snapshots.saveNow();
+  expect(await warm.commands.run(0, patiently)).toBe(6e8);
+  await warm.close();
+  // The start verifies that its replay has the recorded outcomes.
+  const cold = await app.start(source);
+  expect(await cold.commands.run(0, patiently)).toBe(6e8);
 });
 
 test.each([

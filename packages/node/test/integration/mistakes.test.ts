@@ -9,11 +9,13 @@ import { expect, onTestFinished, test } from 'vitest';
 import { adviceByKind, type Mistake, mistakes as all } from '../mistakes.ts';
 import { Server, serverSource } from '../server-process.ts';
 
-// An endless loop takes seconds on each member, and a migration needs a deploy.
+// An endless loop takes seconds, and a migration needs a deploy.
 const isLong = process.env['RSL_LONG'] === '1';
-const isSlow = ({ kind }: Mistake): boolean => kind === 'steps' || kind === 'memory';
+const isSlow = ({ kind }: Mistake): boolean => kind === 'timeout' || kind === 'memory';
 const mistakes = all.filter((one) => isLong || !isSlow(one) || one === all.find(isSlow));
-const inMigrations = isLong ? mistakes : mistakes.slice(0, 1);
+const inMigrations = (isLong ? mistakes : mistakes.slice(0, 1)).filter(
+  ({ kind }) => kind !== 'timeout',
+);
 
 type Calls<Name extends string> = Record<Name, (arg: unknown, options: object) => Promise<unknown>>;
 type App = Machine<unknown, Calls<'run' | 'plan' | 'parse' | 'ping'>, Calls<'ask' | 'state'>>;
@@ -92,20 +94,16 @@ test('a mistake fails one call with advice, and a deploy fixes it', {
   for (const mistake of mistakes) {
     const { kind, name, needs } = mistake;
     const call = callOf(mistake);
-    await expect(onNode('commands.run', call), name).rejects.toThrow(refusalOf('run', mistake));
-    if (kind === 'steps') {
-      const repeated = onNode('commands.run', call);
-      await expect(repeated, name).rejects.toThrow(refusalOf('run', mistake));
-      await expect(repeated, name).rejects.toThrow('this call did not run');
-    }
-    if (kind !== 'memory')
-      await expect(commands.run(call, patiently), name).rejects.toThrow(adviceByKind[kind]);
     if (needs !== 'writes')
       await expect(onNode('queries.ask', call), name).rejects.toThrow(refusalOf('ask', mistake));
     if (needs === undefined) {
       const refusal = refusalOf('the schema of parse', mistake);
       await expect(onNode('commands.parse', call), name).rejects.toThrow(refusal);
     }
+    if (kind === 'timeout') continue;
+    await expect(onNode('commands.run', call), name).rejects.toThrow(refusalOf('run', mistake));
+    if (kind !== 'memory')
+      await expect(commands.run(call, patiently), name).rejects.toThrow(adviceByKind[kind]);
     await commands.plan(call, patiently);
     const setAside = async () => JSON.stringify(await onNode('setAside.list'));
     await expect.poll(setAside, eventually).toMatch(refusalOf('fire', mistake));

@@ -1,34 +1,17 @@
 /** Tests releases with real packages from the registry. */
-import { execFile } from 'node:child_process';
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { deserialize } from 'node:v8';
 import { freePort } from '@rsl/fixtures/free-port.ts';
+import { appFiles, install, namesWith, npmInstall, run, uses, versionsOf } from '@rsl/fixtures/node/popular-packages.ts';
 import { machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { patiently } from '@rsl/fixtures/node/test-group.ts';
 import { connect, type Machine, type RslClient } from '@rsl/node';
 import { expect, test } from 'vitest';
-import { appFiles, namesWith, uses } from '../popular-packages.ts';
 import { Server, serverSource } from '../server-process.ts';
 
 type Calls<Name extends string> = Record<Name, (name: string, options: object) => Promise<unknown>>;
 type Shop = Machine<unknown, Calls<'run' | 'refuse'>, Calls<'results' | 'allow' | 'rounding'>>;
-
-const run = (cwd: string, program: string, ...args: string[]) =>
-  promisify(execFile)(program, args, { cwd });
-const npmInstall = ['install', '--ignore-scripts', '--no-audit', '--prefer-offline'];
-const versionsOf = (names: readonly string[]) =>
-  Object.fromEntries(names.map((name) => [name, uses[name]?.version]));
-
-/** Returns a subfolder of the application, because npm would remove its link to the library. */
-async function install(app: TestApp, names: readonly string[]): Promise<string> {
-  const folder = join(app.folder, 'shop');
-  const manifest = { name: 'shop', type: 'module', dependencies: versionsOf(names) };
-  app.write({ 'package.json': JSON.stringify(manifest) }, folder);
-  await run(folder, 'npm', ...npmInstall);
-  return folder;
-}
 
 test('popular packages work as in plain Node, or fail their command', async () => {
   const app = new TestApp();

@@ -1,21 +1,12 @@
 /**
- * Inserts the calls that count steps, and that check keys and assignments, into one of the
- * application's own files. `insertedChecks` in @rsl/machine has the functions. Text is only added,
- * and never a line break, so only the columns of a source map change.
+ * Inserts the calls that poll the time limit of queries, and that check keys and assignments, into
+ * one of the application's own files. `insertedChecks` in @rsl/machine has the functions. Text is
+ * only added, and never a line break, so only the columns of a source map change.
  */
 import type { AnyNode, CallExpression, Comment, MemberExpression, Program } from 'acorn';
 import { loadDependency } from '../dependencies.ts';
 import type { Insertion } from './insert-text.ts';
 import { type Names, resolveNames } from './top-level-variables.ts';
-
-/** The steps of a function call or of an iteration, which stand for about a nanosecond each. */
-const bodySteps = 2;
-/** Is added for each call of other code, and each allocation, whose own work is not counted. */
-const operationSteps = 20;
-/** A body with more operations probably has branches, and does not run them all. */
-const operationsMax = 3;
-/** Creating and throwing an error takes microseconds. */
-const catchSteps = 1_000;
 
 /** Throws a SyntaxError unless `code` is plain JavaScript. */
 export function findChecks(code: string): Insertion[] {
@@ -59,12 +50,12 @@ function ownRegionsOf(comments: readonly Comment[], code: string): (node: AnyNod
 
 /** A node, followed by its ancestors. */
 type Path = [AnyNode, ...AnyNode[]];
-type Counted = Extract<
+type Repeatable = Extract<
   AnyNode,
   { type: `${string}Function${string}` | `${'For' | 'While' | 'DoWhile'}${string}` }
 >;
 
-const isCounted = (node: AnyNode): node is Counted => /Function|^For|While/.test(node.type);
+const isRepeatable = (node: AnyNode): node is Repeatable => /Function|^For|While/.test(node.type);
 const nameOf = (node: AnyNode): string => (node.type === 'Identifier' ? node.name : '');
 
 class CheckInserter {
@@ -72,7 +63,6 @@ class CheckInserter {
   readonly #names: Names;
   /** The text to add at each offset: first what closes a node, and then what opens one. */
   readonly #insertions = new Map<number, { closing: string; opening: string }>();
-  readonly #operations = new Map<AnyNode | undefined, number>();
   /** The assignments to wrap once the walk has reached them, with the names of their variables. */
   readonly #assignments = new Map<AnyNode | undefined, string>();
 
@@ -83,16 +73,11 @@ class CheckInserter {
 
   visit(path: Path): void {
     const [node] = path;
-    if (this.#isOperation(node)) {
-      const owner = path.find(isCounted);
-      this.#operations.set(owner, (this.#operations.get(owner) ?? 0) + 1);
-    }
     if (node.type === 'MemberExpression') this.#checkKey(node, path);
     if (node.type === 'ClassBody') this.#keepName(path);
     this.#checkAssignment(path);
-    if (isCounted(node)) this.#countSteps(node);
+    if (isRepeatable(node)) this.#addPoll(node);
     if (node.type === 'CallExpression') this.#checkSources(node);
-    if (node.type === 'CatchClause') this.#wrap(node.body, `{__rslStep(${catchSteps});`, '}');
     this.#keepEnd(path);
   }
 
@@ -127,24 +112,8 @@ class CheckInserter {
     at(end).closing += closing;
   }
 
-  #isOperation(node: AnyNode): boolean {
-    if (node.type === 'CallExpression') {
-      const { callee } = node;
-      const isMath = callee.type === 'MemberExpression' && nameOf(callee.object) === 'Math';
-      return !isMath && !this.#names.functions.has(callee);
-    }
-    if (node.type === 'AssignmentExpression')
-      return (
-        node.operator === '+=' &&
-        node.right.type === 'Literal' &&
-        typeof node.right.value === 'string'
-      );
-    return /^(New|Object|Array)Expression$|^TemplateLiteral$/.test(node.type);
-  }
-
-  #countSteps(node: Counted): void {
-    const operations = Math.min(this.#operations.get(node) ?? 0, operationsMax);
-    const call = `__rslStep(${bodySteps + operationSteps * operations})`;
+  #addPoll(node: Repeatable): void {
+    const call = '__rslPoll()';
     const { body } = node;
     // The whole copy is strict, so a directive at the start of a function can lose its place.
     if (body.type === 'BlockStatement') this.#wrap({ ...body, start: body.start + 1 }, `${call};`);
@@ -156,7 +125,7 @@ class CheckInserter {
   #keepName([body, ...ancestors]: Path): void {
     const ids = ancestors
       .slice(0, 2)
-      .map((one) => ('id' in one && !isCounted(one) && one.id ? nameOf(one.id) : ''));
+      .map((one) => ('id' in one && !isRepeatable(one) && one.id ? nameOf(one.id) : ''));
     // A compiler turns a class that refers to itself into an expression with such an alias.
     const isAlias = ancestors[0]?.type === 'ClassExpression' && ids[0]?.startsWith('_');
     const name = ids.find(Boolean)?.slice(isAlias ? 1 : 0);

@@ -12,8 +12,6 @@ export interface Names {
   readonly assigned: ReadonlySet<AnyNode>;
   /** The uses of `variableHolders` and of top-level classes inside functions. */
   readonly holders: ReadonlySet<AnyNode>;
-  /** The identifiers that name a function of this file. */
-  readonly functions: ReadonlySet<AnyNode>;
 }
 
 const isFunction = (node: AnyNode | null | undefined): boolean =>
@@ -22,19 +20,13 @@ const isFunction = (node: AnyNode | null | undefined): boolean =>
 export function resolveNames(program: Program): Names {
   const options = { ecmaVersion: 2025, sourceType: 'module', ignoreEval: true } as const;
   const { scopes } = loadDependency('eslint-scope').analyze(program as never, options);
-  const names = {
-    assigned: new Set<AnyNode>(),
-    holders: new Set<AnyNode>(),
-    functions: new Set<AnyNode>(),
-  };
+  const names = { assigned: new Set<AnyNode>(), holders: new Set<AnyNode>() };
   for (const reference of scopes.flatMap(({ references }) => references)) {
     const { from, identifier, resolved } = reference;
     const node = identifier as AnyNode;
     const declaration = resolved?.defs.find(({ type }) => type !== 'Parameter')?.node as
       | AnyNode
       | undefined;
-    if (isFunction(declaration?.type === 'VariableDeclarator' ? declaration.init : declaration))
-      names.functions.add(node);
     if (from.variableScope.type === 'module') continue;
     const isClass =
       declaration?.type === 'ClassDeclaration' && resolved?.scope.variableScope.type === 'module';

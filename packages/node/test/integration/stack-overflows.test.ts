@@ -1,0 +1,48 @@
+/** Tests what a stack overflow in a copy does to a node. */
+import { machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
+import { patiently } from '@rsl/fixtures/node/test-group.ts';
+import { simulateMachine } from '@rsl/simulator';
+import { expect, test } from 'vitest';
+
+const head = 'const recurse = () => recurse() + 1;';
+const failure = (handler: string) => ({
+  code: 'RSL_STATE_MACHINE_FAILED',
+  message: expect.stringMatching(`${handler} reached a limit.*Maximum call stack size exceeded`),
+  cause: expect.objectContaining({
+    cause: expect.objectContaining({ stack: expect.stringMatching(/recurse \(.*index\.js:1:/) }),
+  }),
+});
+
+test('an overflow in a command stops the node, also in the replay', async () => {
+  const app = new TestApp();
+  const source = machineSource('recurse()', head);
+  const node = await app.start(source);
+  await expect(node.commands.run(0, patiently)).rejects.toMatchObject({ outcome: 'unknown' });
+  await node.close();
+  await expect(app.start(source)).rejects.toMatchObject(failure('run'));
+});
+
+test('an overflow in a migration stops the node, and does not fail the switch', async () => {
+  const app = new TestApp();
+  await app.runOnce(machineSource('1'));
+  const source = machineSource('1', head, 'migrate: { 2: () => void recurse() },');
+  await expect(app.start(source)).rejects.toMatchObject(failure('migration 2'));
+});
+
+test.each([
+  ['query', 'queries: { read: () => enter() },'],
+  ['schema', "schemas: { read: { '~standard': { validate: () => enter() } } },"],
+])('a command does not see what an overflow in a %s has left behind', async (_, fields) => {
+  const enter = 'const open = []; const enter = () => [open.push(1), enter(), open.pop()];';
+  const node = await new TestApp().start(machineSource('open.length', enter, fields));
+  await expect(node.queries.read(0, patiently)).rejects.toThrow('Maximum call stack size');
+  expect(await node.commands.run(0, patiently)).toBe(0);
+});
+
+test('the simulator reports that an overflow stops the replicas', async () => {
+  const { machine } = await new TestApp().deploy(machineSource('recurse()', head));
+  const options = { seed: 1, command: () => ({ name: 'run' as const }) };
+  await expect(simulateMachine(machine, options)).rejects.toThrow(
+    /run reached a limit[^]*This stops every replica/,
+  );
+});
