@@ -9,6 +9,9 @@ COPY . .
 RUN npm run build && npm prune --omit=dev --ignore-scripts
 
 FROM node:24-bookworm-slim
+RUN apt-get update \
+  && apt-get install --yes --no-install-recommends tini \
+  && rm -rf /var/lib/apt/lists/*
 WORKDIR /app
 COPY --from=build /app/node_modules node_modules
 COPY --from=build /app/dist dist
@@ -22,5 +25,6 @@ ENV PATH=/app/node_modules/.bin:$PATH
 USER 10001:10001
 VOLUME /var/lib/seats
 EXPOSE 7001 8000
-# Start Node itself, because npm or a shell in between could keep SIGTERM from it.
-ENTRYPOINT ["node", "dist/server.js"]
+# Node must not be process 1, which the watchdog cannot kill if a command hangs. Unlike npm or a
+# shell, tini passes SIGTERM on.
+ENTRYPOINT ["tini", "--", "node", "dist/server.js"]

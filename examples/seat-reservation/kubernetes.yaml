@@ -98,18 +98,8 @@ spec:
           ports:
             - { name: peer, containerPort: 7001 }
             - { name: http, containerPort: 8000 }
-          # The server listens once it has loaded its data, and gets 5 minutes for that.
-          startupProbe:
-            httpGet: { path: /rsl/livez, port: http }
-            periodSeconds: 2
-            timeoutSeconds: 2
-            failureThreshold: 150
-          # /livez needs no majority, because a restart would not bring one back.
-          livenessProbe:
-            httpGet: { path: /rsl/livez, port: http }
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 6
+          # There is no startup or liveness probe, because it would kill a long replay or migration.
+          # The process ends by itself if its node fails, or if a command or a query hangs.
           # /readyz waits out a failover: for 2.4 s, or up to 20 s if links or disks are slow.
           readinessProbe:
             httpGet: { path: /rsl/readyz, port: http }

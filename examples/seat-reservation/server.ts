@@ -10,7 +10,7 @@ import { createEffects } from './effects.ts';
 import { settings } from './settings.ts';
 import { theater } from './theater.ts';
 
-// Listen before the node starts: process 1 of a container loses a signal that has no listener.
+// Listen before the node starts, so that a signal during the start also closes it in order.
 const signalled = Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
 // A DNS lookup that hangs then cannot delay the connections to the other members.
 enableLookupProcess();

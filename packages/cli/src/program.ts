@@ -15,6 +15,7 @@ import { addMembersCommands } from './members/members-command.ts';
 import { ConfigurableProgram } from './settings/configurable-program.ts';
 import { runnableCommandsOf } from './settings/scopes.ts';
 import { addSkipCommand } from './slots/skip-command.ts';
+import { addUnblockCommand } from './slots/unblock-command.ts';
 import { addSnapshotCommands } from './snapshots/snapshot-command.ts';
 import { addCanStopCommand } from './status/can-stop-command.ts';
 import { addDashboardCommand } from './status/dashboard-command.ts';
@@ -50,6 +51,7 @@ export function addOperatorCommands(root: Command, options: OperatorCommandOptio
   addCallCommands(root);
   addWorkCommands(root);
   addSkipCommand(root);
+  addUnblockCommand(root);
   addSnapshotCommands(root);
   addOfflineCommands(root, options.machine);
   addInspectCommands(root);

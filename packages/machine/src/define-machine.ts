@@ -21,7 +21,7 @@ import { RunningMachine } from './execution/running-machine.ts';
 import type { ChangeFeed } from './state/read-sets.ts';
 import type { EffectReplica, EffectRunner, RunEffectsOptions } from './work/effect-runner.ts';
 import type { EffectHandlers, Effects } from './work/effect.ts';
-import type { FailedWorkReplica, FailingEffects, SetAside } from './work/failed-work.ts';
+import type { FailedWorkReplica, FailingEffects, LiftedBlock, SetAside } from './work/failed-work.ts';
 
 /**
  * A machine's definition. `S` is its state, `C` and `Q` are its command and query functions, and
@@ -65,15 +65,20 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
   /** Returns the queries as functions. Throws if `replica` runs a different instance. */
   queries(replica: Pick<Replica, 'barrier'>): Q;
   /**
-   * Runs the pending effects whenever `replica` leads, until it stops, and logs the work that is
-   * set aside. `startNode` calls this method for you. Throws RSL_INVALID_OPTION if a function is
-   * missing, or on a second call.
+   * Runs the pending effects whenever `replica` leads, until it stops, logs the work that is set
+   * aside, and narrows the blocks of skipped slots. `startNode` calls this method for you. Throws
+   * RSL_INVALID_OPTION if a function is missing, or on a second call.
    */
   runEffects(replica: EffectReplica, options: RunEffectsOptions): EffectRunner;
   /** Returns the functions that list, retry and drop the work that is set aside. */
   setAside(replica: FailedWorkReplica): SetAside;
   /** Returns the functions that list and drop the side effects that are failing. */
   failingEffects(replica: FailedWorkReplica): FailingEffects;
+  /**
+   * Lifts the blocks that skipped slots have put on a command or timer, and resolves with them.
+   * Rejects with RSL_INVALID_OPTION if it has none.
+   */
+  unblock(replica: FailedWorkReplica, name: string): Promise<LiftedBlock[]>;
 }
 
 /** The command functions of a machine, as in `Commands<typeof bank>`. */

@@ -58,6 +58,7 @@ export type {
   FailedWorkReplica,
   FailingEffect,
   FailingEffects,
+  LiftedBlock,
   ListWorkOptions,
   SetAside,
   SetAsideWork,

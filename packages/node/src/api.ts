@@ -28,6 +28,7 @@ import type {
   Machine,
   Queries,
   FailingEffects,
+  LiftedBlock,
   SetAside,
   WatchCalls,
 } from '@rsl/machine';
@@ -280,6 +281,12 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
    * or the node was started without `users`.
    */
   reloadUsers(contents: string | Uint8Array): void;
+  /**
+   * Lifts the blocks that skipped slots have put on a command or timer, for the whole group, and
+   * resolves with them. A handler that still has its bug then stops the group again. Timers that
+   * are set aside stay so. Rejects with RSL_INVALID_OPTION if `name` is not blocked.
+   */
+  unblock(name: string): Promise<LiftedBlock[]>;
   /** Opens a session, which lasts until it is closed or this node stops. */
   openSession(options?: SessionOptions): Promise<NodeSession<M>>;
   /** Streams the executed commands in order; see `Replica.executed`. */

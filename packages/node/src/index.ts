@@ -70,6 +70,7 @@ export type {
   Effects,
   FailingEffect,
   FailingEffects,
+  LiftedBlock,
   Given,
   Invocation,
   MachineInstance,

@@ -184,11 +184,12 @@ async function reportStatus({ address, isReady, pod }: PodState, phase: string):
 async function runProbes(state: PodState): Promise<void> {
   const { name } = state.pod.metadata;
   const { livenessProbe, readinessProbe, startupProbe } = state.pod.spec.containers[0];
-  await repeatProbe(state, startupProbe, 'starting', (failure) => {
+  if (startupProbe === undefined) state.phase = 'started';
+  else await repeatProbe(state, startupProbe, 'starting', (failure) => {
     assert(!failure?.isAtThreshold, `The startup probe of ${name} failed: ${failure?.reason}`);
     if (failure === undefined) state.phase = 'started';
   });
-  void repeatProbe(state, livenessProbe, 'started', (failure) => {
+  if (livenessProbe !== undefined) void repeatProbe(state, livenessProbe, 'started', (failure) => {
     assert(!failure?.isAtThreshold, `The liveness probe of ${name} failed: ${failure?.reason}`);
   });
   await repeatProbe(state, readinessProbe, 'started', async (failure) => {

@@ -32,8 +32,8 @@ const container = z.strictObject({
     ]),
   ),
   ports: z.array(z.object({ name: z.string(), containerPort: z.number() })),
-  startupProbe: probe,
-  livenessProbe: probe,
+  startupProbe: probe.optional(),
+  livenessProbe: probe.optional(),
   readinessProbe: probe,
   lifecycle: z.strictObject({
     preStop: z.object({ exec: z.object({ command: z.array(z.string()) }) }),

@@ -67,8 +67,8 @@ function workSamples(): Samples {
   const encodeItem = (fields: Partial<WorkFields>): Uint8Array =>
     encodeRecord(new WorkItem({ ...effect, ...fields }));
   const attempts = { ...initialStatus, started: 3, ended: 2, soloAttempts: 1 };
-  const block = { name: 'add', slot: 7, timeMs: 9, untilMs: 0, digests: [], isNarrowed: false };
-  const failure = { ...initialStatus, error: 'TypeError', message: 'text' };
+  const block = { name: 'add', slot: 7, digests: [], isNarrowed: false, isGuilty: false };
+  const failure = { ...initialStatus, error: 'TypeError', message: 'text', suspectedIn: 7 };
   return {
     ...samplesOf('work update kind', updateKinds),
     ...samplesOf('work record', {
@@ -79,9 +79,7 @@ function workSamples(): Samples {
         memoryBytesMax: 2 ** 30,
         blocks: [
           { ...block, kind: 'call', digests: ['a', 'b'], isNarrowed: true },
-          { ...block, kind: 'timer' },
-          { ...block, kind: 'call-overrun', untilMs: 11, digests: ['c'], isNarrowed: true },
-          { ...block, kind: 'timer-overrun' },
+          { ...block, kind: 'timer', isGuilty: true },
         ],
       }),
       timer: encodeItem({ kind: 'timer', isRelative: true }),

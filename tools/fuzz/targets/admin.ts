@@ -136,6 +136,7 @@ const administer = createAdministration(
     members: { change: changed, list: () => members, configChange: {} },
     snapshots: { list: [] },
     setAside: { list: resolving([]), retry: resolving(0), drop: resolving(0) },
+    unblock: resolving([]),
     failingEffects: { list: resolving([]), drop: resolving(0) },
   } as never,
   [],

@@ -131,17 +131,21 @@ const noSlotError = (): RslError =>
       'that the others have finished, give it as much memory and stack as they have',
   );
 
-function describePlan(
-  slot: number,
-  content: OperationResult<'slot.read'>,
-  handler = 'the handler that was running',
-): string {
+function describePlan(slot: number, content: OperationResult<'slot.read'>, handler?: string): string {
   if (content === null) return `Skipping slot ${slot} drops all of its calls.`;
   const calls = content.calls.map(([name, count]) => `${count} of ${name}`).join(', ') || 'none';
   const timers = content.timers.join(', ') || 'none';
   return (
     `Skipping slot ${slot} drops its calls (${calls}), and sets aside its timers (${timers}). ` +
-    `Their retries are blocked until the group has resumed, and those of ${handler} until a ` +
-    'deploy or `rsl unblock`.'
+    describeBlocks(handler)
   );
+}
+
+function describeBlocks(handler: string | undefined): string {
+  const blocks = 'Their retries are blocked until';
+  if (handler === undefined)
+    return `${blocks} a deploy or \`rsl unblock\`, unless a member knows which handler was running.`;
+  if (handler.startsWith('migration '))
+    return `The release of ${handler} is marked as failed, so the group stays on its old code.`;
+  return `${blocks} the group has resumed, and those of ${handler} until a deploy or \`rsl unblock\`.`;
 }

@@ -394,7 +394,7 @@ const descriptions = {
   RSL_SLOT_SKIPPED: {
     outcome: 'not-executed',
     meaning: 'An operator skipped the slot of this call, or of an earlier call like it.',
-    action: 'Retry the call once the code that stopped the replicas has been fixed.',
+    action: 'Retry the call. If its command stays blocked, deploy a fix or run `rsl unblock`.',
   },
   RSL_STREAM_BEHIND: {
     class: 'StreamBehindError',

@@ -34,8 +34,8 @@ export interface Alarm {
    * - `timer-stuck`: the machine's `wakeAtMs` stays in the past, and slots report no progress.
    * - `slot-stuck`: this replica waits before `slot`, in which its process has ended twice.
    * - `skip-unconfirmed`: this replica does not execute `slot` until `member` confirms its skip.
-   * - `calls-blocked`: calls like those of a skipped slot, or all calls of a command that keeps
-   *   looping, are refused. A deploy ends that.
+   * - `calls-blocked`: commands or timers of a skipped slot do not run, until a deploy or
+   *   `rsl unblock`.
    * - `work-set-aside`: timers, side effects or `sessionEnded` calls have failed, and wait for an
    *   operator to retry or drop them.
    * - `backlog-full`: so many side effects or timers are pending that commands which add more fail.

@@ -71,7 +71,8 @@ export function pushBlocked(
 ): void {
   const message =
     `the command ${name} did not run, because an operator has skipped slot ${slot}, which called ` +
-    `it${isNarrowed ? ' with the same argument' : ''}; retry once the fix is deployed`;
+    `it${isNarrowed ? ' with the same argument' : ''}; deploy a fix, or if the command is ` +
+    `sound and stays blocked, run \`rsl unblock ${name}\``;
   results.recordError('RSL_SLOT_SKIPPED');
   results.push(codec.encodeResult(resultKinds.blocked, message));
 }

@@ -19,7 +19,6 @@ import type { ActiveRelease } from '../releases/active-release.ts';
 import type { MachineParts, MachineReleases } from '../releases/machine-releases.ts';
 import { packTokensIntoScratch } from '../values/tokens.ts';
 import type { Blocklist } from '../work/blocklist.ts';
-import { Overruns } from '../work/overruns.ts';
 import { type PendingWork, sessionHook } from '../work/pending-work.ts';
 import type { Origin } from '../work/staged-work.ts';
 import { TimerRunner } from '../work/timer-runner.ts';
@@ -47,7 +46,6 @@ export class CommandRunner {
   readonly #active: ActiveRelease;
   readonly #blocklist: Blocklist;
   readonly #codec: MachineCodec;
-  readonly #overruns: Overruns;
   readonly #releases: MachineReleases;
   readonly #transactions: TransactionRunner;
   readonly #validated: ValidatedCommands;
@@ -56,8 +54,6 @@ export class CommandRunner {
   /** How many calls have run, and how many sessions have ended, in the current slot. */
   callCount = 0;
   #endedSessionCount = 0;
-  /** The `callCount` at the start of the current command. */
-  #commandOffset = 0;
   /** This is reset for each slot, and keeps the cost of a call low. */
   #lastHandler: Handler | undefined;
 
@@ -65,12 +61,11 @@ export class CommandRunner {
     const active = (this.#active = parts.active);
     this.#blocklist = parts.work.blocklist;
     this.#codec = parts.codec;
-    this.#overruns = new Overruns(parts.work);
     this.#releases = releases;
     this.#transactions = parts.transactions;
     this.#validated = validated;
     this.#work = parts.work;
-    this.timers = new TimerRunner(parts.work, parts.transactions, this.#overruns, {
+    this.timers = new TimerRunner(parts.work, parts.transactions, {
       command: (state, { args, name }, batch) =>
         checkSynchronous(name, this.#runCommand(active.commands.get(name), state, args, batch)),
       sessionEnded: (state, session, slot) => this.#callSessionEnded(state, session, slot),
@@ -96,7 +91,7 @@ export class CommandRunner {
         continue; // The command would have run no handler.
       }
       const known = calls.filter(({ name }) => this.#active.commands.find(name) !== undefined);
-      this.#work.blockCalls(known, slot);
+      this.#work.blockCalls(known, slot.slot);
     }
   }
 
@@ -106,7 +101,6 @@ export class CommandRunner {
   }
 
   #executeCommand(batch: Batch, i: number, results: BatchResults): void {
-    this.#commandOffset = this.callCount;
     let decoded: Invocation | CoalescedCalls | Report;
     try {
       decoded = this.#decodeCommand(batch.bytes, batch.start(i), batch.end(i));
@@ -217,9 +211,6 @@ export class CommandRunner {
       // Encode an ApplicationError first, because its data may be a part of the state.
       const refusal = this.#encodeApplicationError(handler, exception, results.isWanted(i));
       this.#transactions.rollBack(thrown);
-      this.#overruns.onFailed('call-overrun', exception, batch, () =>
-        this.#decodeLastCall(batch, i),
-      );
       const { fullBacklog } = this.#transactions.staged;
       if (fullBacklog !== undefined) pushBacklogFull(fullBacklog, this.#codec, results);
       else if (exception === slotFull) pushResultsFull(batch, this.#codec, results);
@@ -233,18 +224,8 @@ export class CommandRunner {
     }
   }
 
-  /** Decodes the call that has just run, which is in command `i`. */
-  #decodeLastCall(batch: Batch, i: number): Invocation {
-    const decoded = this.#codec.decodeAny(batch.bytes, batch.start(i), batch.end(i));
-    if (!Array.isArray(decoded)) return decoded as Invocation;
-    const calls = decoded.flatMap(({ label, values }) =>
-      values.map((args) => ({ name: label, args })),
-    );
-    return calls[this.callCount - 1 - this.#commandOffset] as Invocation;
-  }
-
   #tryRefuseBlocked({ name }: Handler, args: unknown, results: BatchResults): boolean {
-    const block = this.#blocklist.findForCall('call', { name, args });
+    const block = this.#blocklist.findForCall({ name, args });
     if (block === undefined) return false;
     this.callCount += 1;
     pushBlocked(block, this.#codec, results);
@@ -267,10 +248,6 @@ export class CommandRunner {
   #runCommand(handler: Handler, state: object, args: unknown, batch: Batch, i?: number): unknown {
     const offset = this.callCount;
     this.callCount += 1;
-    if (this.#blocklist.blocks.length > 0) {
-      const kind = i === undefined ? 'timer-overrun' : 'call-overrun';
-      this.#overruns.throwIfBlocked(kind, { name: handler.name, args }, batch);
-    }
     if (handler !== this.#lastHandler) {
       this.#lastHandler = handler;
       handler.lastSlot = batch.slot;
@@ -285,7 +262,6 @@ export class CommandRunner {
   }
 
   #callSessionEnded(state: object, session: SessionId, slot: SlotContext): void {
-    this.#overruns.throwIfBlocked('timer-overrun', { name: sessionHook, args: session }, slot);
     const { definition } = this.#active;
     const context = createHookContext(slot, this.#transactions.staged.servicesOf(definition));
     this.#releases.lastSlots.set('the hook sessionEnded', slot.slot);

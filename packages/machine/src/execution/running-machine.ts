@@ -49,7 +49,9 @@ import {
   createSetAside,
   type FailedWorkReplica,
   type FailingEffects,
+  type LiftedBlock,
   type SetAside,
+  unblock,
 } from '../work/failed-work.ts';
 import { StagedWork } from '../work/staged-work.ts';
 import { WorkAlarms } from '../work/work-alarms.ts';
@@ -249,6 +251,7 @@ export class RunningMachine implements StateMachine {
     if (blocksLater) this.#commands.block(commands, slot);
     this.#slot = slot.slot;
     this.#alarms.update(slot.timeMs);
+    this.work.listener?.onSlotSkipped?.();
   }
 
   timeReset(previousTimeMs: number, { timeMs }: SlotContext): void {
@@ -280,6 +283,10 @@ export class RunningMachine implements StateMachine {
 
   failingEffects(replica: FailedWorkReplica): FailingEffects {
     return createFailingEffects(replica, this.work);
+  }
+
+  unblock(replica: FailedWorkReplica, name: string): Promise<LiftedBlock[]> {
+    return unblock(replica, this.work, name);
   }
 
   backlogs(): Backlogs {

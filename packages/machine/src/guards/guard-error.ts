@@ -18,9 +18,6 @@ const advice = {
   key: 'use a Map for keys that come from callers, or `Reflect.get` if you mean the method',
   variable: 'keep changing data in the state, and make a cached value a top-level constant',
   steps: 'make sure that every loop ends, or spread the work over several calls',
-  blocked:
-    'make sure that every loop ends. Running out of steps blocks a handler for a minute, or ' +
-    'until a deploy: for that argument, and after ten times for all arguments',
 };
 
 export type Mistake = keyof typeof advice;

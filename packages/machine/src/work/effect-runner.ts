@@ -61,7 +61,7 @@ interface RunnerMachine {
   /** The value of `EffectContext.commands`. */
   readonly commands: object;
   readonly effects: Effects<Record<string, unknown>>;
-  readonly release: Pick<ActiveRelease, 'isOutdated'>;
+  readonly release: Pick<ActiveRelease, 'copies' | 'isOutdated'>;
 }
 
 interface Attempt {
@@ -178,6 +178,7 @@ export class LeaderEffectRunner implements EffectRunner {
   #leadership: Leadership | undefined;
   /** The last skipped slot for which this replica has proposed to narrow the blocks. */
   #narrowedThrough = 0;
+  #hasBlamed = false;
   #isUpdateDeferred = false;
   #sliceEndMs = -Infinity;
   #stopTicks: (() => void) | undefined;
@@ -205,9 +206,16 @@ export class LeaderEffectRunner implements EffectRunner {
     this.#work.listener = {
       onEffectAdded: (effect) => this.#enqueue([effect]),
       onFailed: (item, err) => this.#onTimerFailed(item, err),
-      onCallsBlocked: () => this.#deferUpdate(),
-      onLoaded: () => this.#election !== undefined && void this.#takeOver(),
+      onSlotSkipped: () => {
+        this.#blame();
+        this.#deferUpdate();
+      },
+      onLoaded: () => {
+        this.#blame();
+        if (this.#election !== undefined) void this.#takeOver();
+      },
     };
+    this.#blame();
     replica.on('leading', () => this.#election === undefined && void this.#takeOver());
     replica.on('following', () => this.#stopLeading('this node no longer leads'));
     replica.ended.addEventListener('abort', () => this.#onEnded());
@@ -368,6 +376,17 @@ export class LeaderEffectRunner implements EffectRunner {
     if (slot <= this.#narrowedThrough || this.#release.isOutdated) return;
     this.#narrowedThrough = slot;
     this.#reporter.add([updateKinds.narrowed, slot, 0]);
+  }
+
+  /**
+   * Names the handler in which an earlier process has ended, once its slot is skipped. Any replica
+   * does this, because the leader may never have reached the slot.
+   */
+  #blame(): void {
+    const { handler = '', slot = 0 } = this.#release.copies.watchdog?.unfinished ?? {};
+    if (this.#hasBlamed || handler === '' || !this.#work.hasSuspectsIn(slot)) return;
+    this.#hasBlamed = true;
+    this.#reporter.add([updateKinds.blamed, slot, handler]);
   }
 
   /** Does whatever is due, and keeps the timer running for as long as there is work. */

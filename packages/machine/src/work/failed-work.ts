@@ -1,5 +1,5 @@
-/** Lets an operator manage the work that is set aside, and the side effects that are failing. */
-import { type CallOptions, InvalidOptionError, type Replica } from '@rsl/core';
+/** Lets an operator manage the work that is set aside, failing side effects, and blocks. */
+import { type CallOptions, InvalidOptionError, type Replica, type Slot } from '@rsl/core';
 import { checkInteger, checkOptionNames } from '@rsl/core/protocol';
 import { machineCodec } from '../codec/machine-codec.ts';
 import type { PendingWork } from './pending-work.ts';
@@ -90,6 +90,14 @@ export interface FailingEffects {
   drop(items: WorkSelection, options?: DropWorkOptions): Promise<number>;
 }
 
+/** A block that `unblock` has lifted. */
+export interface LiftedBlock {
+  /** Whether it refused calls, or set aside timers or calls of `sessionEnded`. */
+  readonly kind: 'call' | 'timer';
+  /** The skipped slot that caused it. */
+  readonly slot: Slot;
+}
+
 /** The part of a replica that is needed to manage the work that has failed. */
 export type FailedWorkReplica = ReportTarget & Pick<Replica, 'barrier'>;
 
@@ -130,6 +138,23 @@ export function createFailingEffects(
     list: async (options) => (await list(scope, options)).map(describe),
     drop: (items, options) => drop(scope, updateKinds.droppedFailing, items, options),
   };
+}
+
+export async function unblock(
+  replica: FailedWorkReplica,
+  { blocklist }: PendingWork,
+  name: string,
+): Promise<LiftedBlock[]> {
+  await replica.barrier('linearizable');
+  const blocks = blocklist.blocks.filter((block) => block.name === name);
+  if (blocks.length === 0) {
+    const names = [...new Set(blocklist.blocks.map((block) => block.name))].join(', ') || 'none';
+    const problem = 'no command or timer of this name is blocked';
+    throw new InvalidOptionError('name', `${problem}; the blocked ones are: ${names}`);
+  }
+  // Name the slots, so that a report that is delayed lifts no block of a later skip.
+  await proposeReport(replica, blocks.map(({ slot }): Update => [updateKinds.unblocked, slot, name]));
+  return blocks.map(({ kind, slot }) => ({ kind, slot }));
 }
 
 async function list(scope: Scope, options: ListWorkOptions = {}): Promise<WorkItem[]> {

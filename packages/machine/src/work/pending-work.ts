@@ -3,11 +3,11 @@
  * they failed. They are replicated state: every replica changes them in the same way in the same
  * slots, and snapshots contain them. See docs/decisions/0069-pending-work.md.
  */
-import type { Backlogs, SessionId, SlotContext } from '@rsl/core';
+import type { Backlogs, SessionId, Slot } from '@rsl/core';
 import { PriorityQueue } from '@rsl/scheduling';
 import type { AnyDefinition, Invocation } from '../definition/definition.ts';
 import { PrimitivePool } from '../values/primitive-pool.ts';
-import { Blocklist, type OverrunKind } from './blocklist.ts';
+import { Blocklist } from './blocklist.ts';
 import {
   addedTimersMaxOf,
   extraTimersMax,
@@ -71,7 +71,7 @@ export interface WorkListener {
   onEffectAdded(effect: WorkItem): void;
   /** A timer or `sessionEnded` has thrown, in a slot that is not being replayed. */
   onFailed(item: WorkItem, exception: unknown): void;
-  onCallsBlocked?(): void;
+  onSlotSkipped?(): void;
   onLoaded(): void;
 }
 
@@ -80,6 +80,7 @@ export const persistentFailuresMin = 8;
 export const sessionHook = 'sessionEnded';
 /** The key under which a `WorkStore` has the `WorkHeader`. */
 const headerKey = 0;
+const pendingAgain = { error: null, message: null, soloAttempts: 0, suspectedIn: 0 };
 
 const runsBefore = (a: WorkItem, b: WorkItem): boolean =>
   a.dueAtMs < b.dueAtMs || (a.dueAtMs === b.dueAtMs && a.id < b.id);
@@ -243,8 +244,9 @@ export class PendingWork {
   }
 
   /** `error` must be the same on all replicas, but `message` need not be. */
-  setAside(item: WorkFields, error: string, message: string): WorkItem {
-    const changed = this.change(item, { error: toErrorText(error), message: null, waitsFor: null });
+  setAside(item: WorkFields, error: string, message: string, suspectedIn = 0): WorkItem {
+    const status = { error: toErrorText(error), message: null, waitsFor: null, suspectedIn };
+    const changed = this.change(item, status);
     if (this.localMessages.size + this.#messageCount < messagesMax)
       this.localMessages.set(item.id, { text: toErrorText(message), isReported: false });
     return changed;
@@ -259,22 +261,31 @@ export class PendingWork {
   }
 
   /** Blocks the calls of a slot that an operator has skipped. */
-  blockCalls(calls: readonly Invocation[], slot: SlotContext): void {
-    if (calls.length === 0) return;
+  blockCalls(calls: readonly Invocation[], slot: Slot): void {
     for (const call of calls) this.blocklist.addCall(call, slot);
-    this.#keepHeader();
-    this.listener?.onCallsBlocked?.();
+    // Use up an ID, because the header that holds the blocks is saved only once one is used.
+    if (calls.length > 0) this.nextId = Math.max(2, this.nextId);
   }
 
-  /** Blocks a call that has run out of steps. */
-  blockOverrun(kind: OverrunKind, call: Invocation, slot: SlotContext): void {
-    this.blocklist.addOverrun(kind, call, slot);
-    this.#keepHeader();
+  /** True if a skip has blocked or set aside anything, and its guilty handler is not yet known. */
+  hasSuspectsIn(slot: Slot): boolean {
+    if (this.blocklist.blocks.some((block) => block.slot === slot && !block.isGuilty)) return true;
+    for (const { status } of this.#items.values()) if (status.suspectedIn === slot) return true;
+    return false;
   }
 
-  /** Uses up an ID, because the header that holds the blocks is saved only once one is used. */
-  #keepHeader(): void {
-    this.nextId = Math.max(2, this.nextId);
+  /** Lets the other handlers of a skipped slot run again. Leaves no suspects in the slot. */
+  #blame(name: string, slot: Slot, timeMs: number): boolean {
+    if (slot === 0 || !this.hasSuspectsIn(slot)) return false;
+    this.blocklist.blame(name, slot);
+    for (const item of this.#items.values()) {
+      if (item.status.suspectedIn !== slot) continue;
+      const message = this.localMessages.get(item.id);
+      if (item.name !== name) this.change(item, pendingAgain, { timeMs });
+      else this.change(item, { suspectedIn: 0 });
+      if (item.name === name && message !== undefined) this.localMessages.set(item.id, message);
+    }
+    return true;
   }
 
   /** Applies an update from a report. Returns false if it does not apply to its item. */
@@ -283,6 +294,9 @@ export class PendingWork {
       this.blocklist.narrowThrough(id);
       return true;
     }
+    if (kind === updateKinds.blamed) return this.#blame(value as string, id, timeMs);
+    if (kind === updateKinds.unblocked)
+      return this.blocklist.lift(({ name, slot }) => name === value && slot === id);
     const item = this.#items.get(id);
     if (item === undefined) return false;
     const isRemoved =
@@ -306,10 +320,9 @@ export class PendingWork {
     if (kind === updateKinds.retried || isCleared) {
       const times = item.kind === 'effect' ? {} : { timeMs };
       const ended = isCleared ? item.status.started : item.status.ended;
-      const status = { ended, error: null, message: null, soloAttempts: 0 };
-      const retried = this.change(item, status, times);
+      const retried = this.change(item, { ...pendingAgain, ended }, times);
       if (item.kind === 'effect') this.listener?.onEffectAdded(retried);
-      else this.blocklist.unblockTimer(item.name);
+      else this.blocklist.lift((block) => block.kind === 'timer' && block.name === item.name);
       return true;
     }
     const hasRoom = item.status.message === null && this.#messageCount < messagesMax;

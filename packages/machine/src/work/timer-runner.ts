@@ -8,9 +8,8 @@ import { errorCodeOf, isStoreFault, mistakeOf } from '../execution/command-error
 import type { Invocation } from '../definition/definition.ts';
 import { mixPrimitive } from '../state/checksum.ts';
 import type { TransactionRunner } from '../execution/transaction-runner.ts';
-import type { Overruns } from './overruns.ts';
 import { type PendingWork, sessionHook } from './pending-work.ts';
-import { payloadOf, type WorkFields, type WorkItem } from './work-item.ts';
+import { type Block, payloadOf, type WorkFields, type WorkItem } from './work-item.ts';
 
 export interface TimerHandlers {
   command(state: object, call: Invocation, batch: Batch): void;
@@ -32,16 +31,9 @@ const skippedError = (slot: Slot): RslError =>
 export class TimerRunner {
   readonly #work: PendingWork;
   readonly #transactions: TransactionRunner;
-  readonly #overruns: Overruns;
   readonly #handlers: TimerHandlers;
 
-  constructor(
-    work: PendingWork,
-    transactions: TransactionRunner,
-    overruns: Overruns,
-    handlers: TimerHandlers,
-  ) {
-    this.#overruns = overruns;
+  constructor(work: PendingWork, transactions: TransactionRunner, handlers: TimerHandlers) {
     this.#work = work;
     this.#transactions = transactions;
     this.#handlers = handlers;
@@ -60,8 +52,9 @@ export class TimerRunner {
   #run(timer: WorkItem, batch: Batch): void {
     const transactions = this.#transactions;
     transactions.addToChecksum(mixPrimitive(0, timer.id));
+    const block = this.#work.blocklist.findForTimer(timer.name);
+    if (block !== undefined) return this.#onBlocked(timer, block, batch);
     try {
-      this.#checkNotBlocked(timer.name);
       transactions.run({ timer }, batch, (state) => {
         const args = payloadOf(timer);
         if (timer.kind === 'timer')
@@ -80,8 +73,10 @@ export class TimerRunner {
 
   endSession(session: SessionId, slot: SlotContext): void {
     const run = (state: object): void => this.#handlers.sessionEnded(state, session, slot);
+    const block = this.#work.blocklist.findForTimer(sessionHook);
+    if (block !== undefined)
+      return this.#onBlocked(this.#work.createSessionItem(session, slot.timeMs), block, slot);
     try {
-      this.#checkNotBlocked(sessionHook);
       this.#transactions.run('follow-up', slot, run);
     } catch (exception) {
       if (isStoreFault(exception)) throw exception;
@@ -89,20 +84,18 @@ export class TimerRunner {
     }
   }
 
-  #checkNotBlocked(name: string): void {
-    const block = this.#work.blocklist.find('timer', name);
-    if (block !== undefined) throw skippedError(block.slot);
+  #onBlocked(item: WorkFields, block: Block, slot: SlotContext): void {
+    this.#setAside(item, skippedError(block.slot), slot, block.isGuilty ? 0 : block.slot);
   }
 
   #onFailed(item: WorkFields, exception: unknown, slot: SlotContext): void {
     this.#transactions.addToChecksum(mixPrimitive(0, errorCodeOf(exception)));
-    const decodeCall = (): Invocation => ({ name: item.name, args: payloadOf(item) });
-    this.#overruns.onFailed('timer-overrun', exception, slot, decodeCall);
     this.#setAside(item, exception, slot);
   }
 
-  #setAside(item: WorkFields, exception: unknown, { live }: SlotContext): void {
-    const failed = this.#work.setAside(item, errorCodeOf(exception), messageOf(exception));
+  #setAside(item: WorkFields, exception: unknown, { live }: SlotContext, suspectedIn = 0): void {
+    const [code, message] = [errorCodeOf(exception), messageOf(exception)];
+    const failed = this.#work.setAside(item, code, message, suspectedIn);
     if (live) this.#work.listener?.onFailed(failed, exception);
   }
 
@@ -114,8 +107,8 @@ export class TimerRunner {
   ): void {
     const error = skippedError(slot.slot);
     const setAside = (item: WorkFields): void => {
-      this.#setAside(item, error, slot);
-      if (blocksLater) this.#work.blocklist.addTimer(item.name, slot);
+      this.#setAside(item, error, slot, slot.slot);
+      if (blocksLater) this.#work.blocklist.addTimer(item.name, slot.slot);
     };
     if (wouldRunTimers) this.#work.skipDueTimers(slot.timeMs, setAside);
     for (const session of sessions) setAside(this.#work.createSessionItem(session, slot.timeMs));

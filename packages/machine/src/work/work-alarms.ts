@@ -2,7 +2,6 @@
 import type { Alarm } from '@rsl/core';
 import { addedTimersMaxOf, hasReached } from './limits.ts';
 import { dueSinceOf, type PendingWork, persistentFailuresMin } from './pending-work.ts';
-import type { Block } from './work-item.ts';
 
 const lateMs = 10_000;
 /** An effect is late after this time, or after its `timeoutMs` if that is longer. */
@@ -10,8 +9,8 @@ const effectLateMs = 60_000;
 
 const messages = {
   'calls-blocked': (names: string) =>
-    `calls like those that have hung the group are refused (${names}); ` +
-    'deploy the fix to every member',
+    `handlers of a skipped slot are blocked (${names}); deploy a fix to every member, or run ` +
+    '`rsl unblock NAME` for one that is sound',
   'work-set-aside': (names: string) =>
     `work that failed is set aside (${names}); see why with \`rsl set-aside list\`, fix the ` +
     'cause, and then run `rsl set-aside retry --all`',
@@ -30,10 +29,6 @@ const messages = {
 };
 
 type Kind = keyof typeof messages;
-
-/** An overrun matters once it blocks all arguments. Its block is removed only by a later call. */
-const isAlarming = ({ isNarrowed, kind, untilMs }: Block, timeMs: number): boolean =>
-  kind === 'call' || (kind === 'call-overrun' && !isNarrowed && timeMs < (untilMs || Infinity));
 
 export class WorkAlarms {
   readonly #work: PendingWork;
@@ -82,10 +77,8 @@ export class WorkAlarms {
       check('effects-failing', name, () => failingPersistently > 0);
       check('effects-behind', name, (share) => ageMs > share * ageMsMax);
     }
-    for (const block of this.#work.blocklist.blocks)
-      check('calls-blocked', `${block.name} in slot ${block.slot}`, () =>
-        isAlarming(block, timeMs),
-      );
+    for (const { kind, name, slot } of this.#work.blocklist.blocks)
+      check('calls-blocked', `${kind === 'call' ? 'command' : kind} ${name} in slot ${slot}`, () => true);
     const { ofCalls, ofTimers } = timerUsages;
     const hasTooManyTimers = (share: number): boolean =>
       hasReached(ofCalls, limits.timers, share) ||

@@ -28,7 +28,19 @@ export const updateKinds = {
   droppedFailing: 10,
   // From the leader. Ends an attempt that never ran, although its start was reported.
   withdrawn: 11,
+  // The ID is a skipped slot, and the value is the name of a handler. The first is from a member
+  // that has ended in that handler, and the second from an operator.
+  blamed: 12,
+  unblocked: 13,
 } as const;
+
+const kindsWithText: readonly unknown[] = [
+  updateKinds.setAside,
+  updateKinds.described,
+  updateKinds.describedFailing,
+  updateKinds.blamed,
+  updateKinds.unblocked,
+];
 
 export type Update = readonly [kind: number, id: number, value: number | string];
 
@@ -95,10 +107,7 @@ export class Report {
       const kind = tokens[i];
       const id = tokens[i + 1];
       const value = tokens[i + 2];
-      const hasText =
-        kind === updateKinds.setAside ||
-        kind === updateKinds.described ||
-        kind === updateKinds.describedFailing;
+      const hasText = kindsWithText.includes(kind);
       const isValueValid = hasText ? typeof value === 'string' : Number.isSafeInteger(value);
       if (typeof kind !== 'number' || typeof id !== 'number' || !isValueValid)
         throw new Error('the report on pending work is malformed');

@@ -61,6 +61,8 @@ export interface WorkStatus {
   readonly error: string | null;
   /** The message of that error, or of an effect's last failure, as one leader saw it. */
   readonly message: string | null;
+  /** The skipped slot for which the item is set aside until the guilty handler is known, or 0. */
+  readonly suspectedIn: number;
 }
 
 export const initialStatus: WorkStatus = {
@@ -71,6 +73,7 @@ export const initialStatus: WorkStatus = {
   waitsFor: null,
   error: null,
   message: null,
+  suspectedIn: 0,
 };
 
 const statusKeys = Object.keys(initialStatus) as (keyof WorkStatus)[];
@@ -195,47 +198,41 @@ const textLengthMax = 256;
 export const toErrorText = (text: string): string =>
   text.slice(0, textLengthMax).replace(/[\p{Surrogate}\ufeff]/gu, '?');
 
-const blockKinds = ['call', 'timer', 'call-overrun', 'timer-overrun'] as const;
+const blockKinds = ['call', 'timer'] as const;
 
 /** Keeps a handler from running, because it may have stopped the group in `slot`. */
 export interface Block {
-  /**
-   * After a skip, blocked calls are refused, and blocked timers, which include `sessionEnded`, are
-   * set aside. An *overrun*, a call or timer that has run out of steps, blocks others of its kind
-   * for a while. The two kinds are separate, so that looping calls set no timers aside.
-   */
+  /** Blocked calls are refused. Blocked timers, which include `sessionEnded`, are set aside. */
   readonly kind: (typeof blockKinds)[number];
   readonly name: string;
   readonly slot: number;
-  /** The replicated time of `slot`. */
-  readonly timeMs: number;
-  /** When the block of an overrun ends. 0 for the other kinds, and until the group has resumed. */
-  readonly untilMs: number;
   /** The hashes of the suspect arguments. Empty if the block is never narrowed. */
   readonly digests: readonly string[];
   /** True if only the arguments in `digests` are blocked. */
   readonly isNarrowed: boolean;
+  /** True once a member has reported that it has ended in this handler. */
+  readonly isGuilty: boolean;
 }
 
 const malformedError = (): Error => new Error('a stored timer or effect is malformed');
 
-const tokensPerBlock = 7;
+const tokensPerBlock = 6;
 
 function encodeBlock(block: Block): unknown[] {
-  const { digests, isNarrowed, kind, name, slot, timeMs, untilMs } = block;
-  return [blockKinds.indexOf(kind), name, slot, timeMs, untilMs, digests.join(' '), isNarrowed];
+  const { digests, isGuilty, isNarrowed, kind, name, slot } = block;
+  return [blockKinds.indexOf(kind), name, slot, digests.join(' '), isNarrowed, isGuilty];
 }
 
 function decodeBlocks(tokens: readonly unknown[]): Block[] {
   return Array.from({ length: tokens.length / tokensPerBlock }, (_, i) => {
-    const [kindIndex, name, slot, timeMs, untilMs, text, isNarrowed] = tokens.slice(
+    const [kindIndex, name, slot, text, isNarrowed, isGuilty] = tokens.slice(
       i * tokensPerBlock,
       (i + 1) * tokensPerBlock,
     );
     const digests = text === '' ? [] : (text as string).split(' ');
     const kind = blockKinds[kindIndex as number];
     if (kind === undefined) throw malformedError();
-    return { kind, name, slot, timeMs, untilMs, digests, isNarrowed } as Block;
+    return { kind, name, slot, digests, isNarrowed, isGuilty } as Block;
   });
 }
 
@@ -263,16 +260,16 @@ export function encodeRecord(record: WorkRecord): Uint8Array {
   const payload = Buffer.from(record.payload, 'latin1');
   const tokens = [id, kinds.indexOf(kind), name, payload, timeMs, dueAtMs, isRelative, isFromTimer];
   if (status === initialStatus) return packTokens(tokens);
-  const { ended, error, message, soloAttempts, started, waitsFor, withdrawn } = status;
+  const { ended, error, message, soloAttempts, started, suspectedIn, waitsFor, withdrawn } = status;
   const rest = [started, ended, soloAttempts, waitsFor, error, message];
-  return packTokens([...tokens, ...rest, ...(withdrawn > 0 ? [withdrawn] : [])]);
+  return packTokens([...tokens, ...rest, withdrawn, suspectedIn]);
 }
 
 /** The types of a record's tokens. `object` stands for bytes or for null. */
 const recordTypes = new RegExp(
   '^number number( string object number number boolean boolean' +
-    '(( number){3}( string| object){3}( number)?)?' +
-    '| number( number string( number){3} string boolean)*)$',
+    '(( number){3}( string| object){3}( number){2})?' +
+    '| number( number string number string boolean boolean)*)$',
 );
 
 /** Throws if `bytes` is not a record. Records with the same `pool` share names and messages. */
@@ -293,8 +290,8 @@ export function decodeRecord(bytes: Uint8Array, pool?: PrimitivePool): WorkRecor
       extraTimers: name as number,
       blocks: decodeBlocks(tokens.slice(3)),
     };
-  const [started, ended, soloAttempts, waitsFor, error, message, withdrawn = 0] = rest;
-  const stored = { started, ended, withdrawn, soloAttempts, waitsFor, error, message };
+  const [started, ended, soloAttempts, waitsFor, error, message, withdrawn, suspectedIn] = rest;
+  const stored = { started, ended, withdrawn, soloAttempts, waitsFor, error, message, suspectedIn };
   const status = rest.length === 0 ? initialStatus : shareStatus(stored as WorkStatus);
   const payload = toLatin1(packed);
   const fields = { id, kind, name, payload, timeMs, dueAtMs, isRelative, isFromTimer, status };

@@ -23,7 +23,7 @@ import { toTaggedJson } from './tagged-json.ts';
 
 export type AdministeredNode = Pick<
   RslNode,
-  'createGroup' | 'failingEffects' | 'members' | 'setAside' | 'snapshots' | 'tlsStatus'
+  'createGroup' | 'failingEffects' | 'members' | 'setAside' | 'snapshots' | 'tlsStatus' | 'unblock'
 >;
 
 export interface OperationContext {
@@ -212,6 +212,9 @@ export const operations = {
     },
   ),
 
+  'handler.unblock': withArgs<{ name: string }>('admin', { name: true })(({ node }, { name }) =>
+    node.unblock(name),
+  ),
   'set-aside.list': listingWork(async ({ call, node }, { after }) =>
     toPage(await node.setAside.list({ after, ...call })),
   ),

@@ -17,7 +17,7 @@ export interface MonitorTarget {
 
 /** These bounds keep a report within the 16 KiB that a replica carries. */
 const alarmsMax = 6;
-const messageCharactersMax = 300;
+const messageCharactersMax = 1_000;
 
 /**
  * Truncates `message` and replaces everything but printable ASCII with `?`. The result is safe to

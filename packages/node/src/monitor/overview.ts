@@ -123,7 +123,7 @@ export interface MemberReport {
   readonly certificateExpiresAtMs?: number | undefined;
   readonly newestSnapshot?: { readonly slot: number; readonly bytes: number } | undefined;
   readonly snapshotOperations: readonly SnapshotActivity[];
-  /** Up to 6 of the active alarms, with their messages cut to 300 characters. */
+  /** Up to 6 of the active alarms, with their messages cut to 1,000 characters. */
   readonly alarms: readonly { readonly kind: string; readonly message: string }[];
   /** Absent unless the member has made another report in the last ten seconds. */
   readonly measurements?: Measurements | undefined;

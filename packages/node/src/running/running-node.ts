@@ -22,6 +22,7 @@ import type {
   EffectRunner,
   FailingEffects,
   Invocation,
+  LiftedBlock,
   MachineInstance,
   SetAside,
 } from '@rsl/machine';
@@ -145,6 +146,11 @@ export class RunningNode extends NodeEventEmitter {
 
   backup(directory: string, options?: CallOptions): Promise<Backup> {
     return this.#backups.add(directory, options);
+  }
+
+  async unblock(name: string): Promise<LiftedBlock[]> {
+    if (this.#instance !== undefined) return this.#instance.unblock(this.replica, name);
+    throw new InvalidOptionError('name', 'is not blocked; only a machine from defineMachine blocks');
   }
 
   reloadUsers(contents: string | Uint8Array): void {

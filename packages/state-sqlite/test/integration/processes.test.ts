@@ -23,11 +23,12 @@ const machine = `import { defineMachine, onDisk } from '@rsl/node';
 const main = `import { startNode } from '@rsl/node';
   import { SqliteStore } from '@rsl/state-sqlite';
   import { machine } from './machine.js';
-  const [dataDir, command, ...slots] = process.argv.slice(2);
+  const [dataDir, commands, ...slots] = process.argv.slice(2);
   const store = () => new SqliteStore(dataDir + '/state.sqlite');
   const log = { segmentBytes: 256 * 1024 };
   const node = await startNode({ machine, dataDir, store, log, skip: slots.map(Number) });
-  console.log(await node.commands[command](undefined, { timeoutMs: 60_000 }));
+  const call = (name) => node.commands[name](undefined, { timeoutMs: 60_000 });
+  console.log(...(await Promise.all(commands.split(',').map(call))));
   await node.close();`;
 
 async function createAppWithRow(): Promise<TestApp> {
@@ -62,10 +63,10 @@ test('`rsl export --sqlite` turns a backup into a database file, without the cod
   expect(db.pragma('integrity_check', { simple: true })).toBe('ok');
 });
 
-test('the slot of an endless statement is named, and can be skipped', async () => {
+test('the slot of an endless statement is named and skipped, and only it stays blocked', async () => {
   const app = await createAppWithRow();
   const readMarker = () => readFileSync(join(app.dataDir, 'executing-slot'), 'utf8');
-  const stuck = app.exec('main.js', 'data', 'hang');
+  const stuck = app.exec('main.js', 'data', 'add,hang');
   const ended = stuck.catch((error: unknown) => error);
   try {
     await expect.poll(readMarker, { timeout: 60_000 }).toMatch(/^(\d+) \1 1 live\n\["hang"/);
@@ -79,4 +80,5 @@ test('the slot of an endless statement is named, and can be skipped', async () =
   expect(stdout).toBe('2\n');
   // This start does not execute the skipped slot, so the block must come from the database.
   await expect(app.exec('main.js', 'data', 'hang')).rejects.toThrow('RSL_SLOT_SKIPPED');
+  expect(await app.exec('main.js', 'data', 'add')).toMatchObject({ stdout: '3\n' });
 });

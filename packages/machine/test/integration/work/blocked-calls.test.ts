@@ -1,58 +1,172 @@
-/** Tests which calls a machine refuses after an operator has skipped a slot. */
+/** Tests which calls and timers a machine blocks after an operator has skipped a slot. */
 import { errorWith, Solo, withReleases } from '@rsl/fixtures/machine/machines.ts';
-import { defineMachine } from '@rsl/machine';
+import { defineMachine, timer } from '@rsl/machine';
 import { encodeReport, updateKinds } from '@rsl/machine/internal';
 import { expect, test } from 'vitest';
 
 const machine = defineMachine({
-  state: () => ({}),
-  commands: { pack: (_, { size }: { size: number }) => size, ship: () => 'shipped' },
+  state: () => ({ ran: [] as string[] }),
+  timers: { expire: timer(), remind: timer() },
+  commands: {
+    pack: (_, size: number) => size,
+    ship: (_, size: number) => size,
+    schedule(_, _args: undefined, { timers }) {
+      timers.after(0).expire();
+      timers.after(0).remind();
+    },
+    expire: ({ ran }) => void ran.push('expire'),
+    remind: ({ ran }) => void ran.push('remind'),
+  },
+  sessionEnded: ({ ran }) => void ran.push('sessionEnded'),
 });
 const startSolo = () => new Solo(withReleases(machine, machine).create());
 type Started = ReturnType<typeof startSolo>;
 
-function skip(solo: Started, ...sizes: number[]): void {
-  const { codec } = solo.machine;
-  const commands = sizes.map((size) => codec.encodeCommand({ name: 'pack', args: { size } }));
+/** Skips a slot with these arguments for each command, and returns the slot. */
+function skip(solo: Started, calls: Record<string, number[]> = {}, sessions: '1.0'[] = []): number {
+  const commands = Object.entries(calls).flatMap(([name, sizes]) =>
+    sizes.map((args) => solo.machine.codec.encodeCommand({ name, args })),
+  );
   const undecodable = Uint8Array.of(0xc1);
   solo.slot += 1;
-  solo.machine.slotSkipped?.([], solo.context, [undecodable, ...commands]);
+  solo.machine.slotSkipped?.(sessions, solo.context, [undecodable, ...commands]);
+  return solo.slot;
 }
 
 const narrow = (solo: Started) =>
   solo.executeBytes([encodeReport([[updateKinds.narrowed, solo.slot, 0]])]);
-const blocked = errorWith('RSL_SLOT_SKIPPED', 'the command pack did not run');
+const blame = (solo: Started, slot: number, name: string) =>
+  solo.executeBytes([encodeReport([[updateKinds.blamed, slot, name]])]);
+const blocked = errorWith('RSL_SLOT_SKIPPED', 'rsl unblock ');
+const tooMany = Array.from({ length: 257 }, (_, i) => -i);
+const blocksOf = ({ machine }: Started) =>
+  /\((.*)\)/.exec(machine.alarms?.find(({ kind }) => kind === 'calls-blocked')?.message ?? '')?.[1];
+
+/** Manages the work of `solo`, as a replica does. */
+const replicaOf = (solo: Started) =>
+  ({
+    limits: { commandBytesMax: 1_024 },
+    barrier: async () => solo.slot,
+    proposeMany: (commands: Uint8Array[], sink: { result(i: number, bytes: unknown): void }) =>
+      sink.result(0, solo.executeBytes(commands)[0]?.bytes),
+  }) as never;
+const setAsideOf = (solo: Started) => solo.machine.setAside(replicaOf(solo));
 
 test('a block covers all arguments, then the skipped ones, and ends with a switch', async () => {
   const first = startSolo();
-  skip(first, 0, -1);
-  expect(await first.commands.ship()).toBe('shipped');
+  skip(first, { pack: [0, -1] });
+  expect(await first.commands.ship(0)).toBe(0);
 
   const second = await startSolo().restoreFrom(first);
-  await expect(second.commands.pack({ size: 1 })).rejects.toEqual(blocked);
+  await expect(second.commands.pack(1)).rejects.toEqual(blocked);
   narrow(second);
 
   const third = await startSolo().restoreFrom(second);
-  expect(third.machine.alarms).toEqual([
-    { kind: 'calls-blocked', message: expect.stringContaining('pack in slot 1') },
-  ]);
-  expect(await third.commands.pack({ size: 1 })).toBe(1);
-  for (const size of [0, -1]) await expect(third.commands.pack({ size })).rejects.toEqual(blocked);
+  expect(blocksOf(third)).toBe('command pack in slot 1');
+  expect(await third.commands.pack(1)).toBe(1);
+  for (const size of [0, -1]) await expect(third.commands.pack(size)).rejects.toEqual(blocked);
 
   third.switchTo(0);
-  expect(await third.commands.pack({ size: 0 })).toBe(0);
+  expect(await third.commands.pack(0)).toBe(0);
   expect(third.machine.alarms).toEqual([]);
 });
 
 test.each([
   ['a second skip', [[0], [-1]]],
-  ['a skip of too many arguments', [Array.from({ length: 257 }, (_, i) => -i)]],
-])('after %s, a command stays blocked for all arguments', async (_, slots) => {
+  ['a skip of too many arguments', [tooMany]],
+])('after %s, only the guilty command is blocked, for all arguments', async (_, slots) => {
   const solo = startSolo();
   for (const sizes of slots) {
-    skip(solo, ...sizes);
+    const slot = skip(solo, { pack: sizes, ship: sizes });
     narrow(solo);
+    blame(solo, slot, 'pack');
   }
   const restored = await startSolo().restoreFrom(solo);
-  await expect(restored.commands.pack({ size: 1 })).rejects.toEqual(blocked);
+  await expect(restored.commands.pack(1)).rejects.toEqual(blocked);
+  for (const size of [0, -1, 1]) expect(await restored.commands.ship(size)).toBe(size);
+});
+
+test('a command that is innocent in a second slot keeps its block from the first', async () => {
+  const solo = startSolo();
+  blame(solo, skip(solo, { pack: [0] }), 'pack');
+  narrow(solo);
+  const slot = skip(solo, { pack: [0, 1], ship: [1] });
+  blame(solo, slot, 'ship');
+  expect(blocksOf(solo)).toBe(`command pack in slot 1, command ship in slot ${slot}`);
+  expect(await solo.commands.pack(1)).toBe(1);
+  await expect(solo.commands.pack(0)).rejects.toEqual(blocked);
+});
+
+test('a retry that was blocked anyway does not widen the block in a second skip', async () => {
+  const solo = startSolo();
+  for (let i = 0; i < 2; i += 1) {
+    skip(solo, { pack: [0] });
+    narrow(solo);
+  }
+  expect(await solo.commands.pack(1)).toBe(1);
+});
+
+test('the first report for a slot wins, also after a snapshot', async () => {
+  const solo = startSolo();
+  blame(solo, skip(solo, { pack: [0], ship: [0] }), 'pack');
+  const restored = await startSolo().restoreFrom(solo);
+  blame(restored, 1, 'ship');
+  expect(blocksOf(restored)).toBe('command pack in slot 1');
+});
+
+test('a migration that is guilty leaves nothing blocked', () => {
+  const solo = startSolo();
+  blame(solo, skip(solo, { pack: [0] }, ['1.0']), 'migration 2');
+  expect(solo.machine.alarms).toEqual([]);
+});
+
+test.each([
+  ['the same code', false],
+  ['a switch before the report', true],
+])('with %s, innocent timers and hooks run again by themselves', async (_, switches) => {
+  const first = startSolo();
+  await first.commands.schedule();
+  const slot = skip(first, {}, ['1.0']);
+  // The blocks set these aside.
+  await first.commands.schedule();
+  first.execute();
+  first.machine.sessionEnded?.('2.0', first.context);
+  expect(first.machine.state.ran).toEqual([]);
+
+  const solo = await startSolo().restoreFrom(first);
+  if (switches) solo.switchTo(0);
+  for (const name of ['expire', 'remind']) blame(solo, slot, name);
+  solo.execute();
+  const ran = ['remind', 'remind', 'sessionEnded', 'sessionEnded'];
+  expect(solo.machine.state.ran.toSorted()).toEqual(ran);
+  const guilty = { name: 'expire', error: 'RSL_SLOT_SKIPPED' };
+  expect(await setAsideOf(solo).list()).toMatchObject([guilty, guilty]);
+  expect(blocksOf(solo)).toBe(switches ? undefined : `timer expire in slot ${slot}`);
+});
+
+test('a timer that is guilty in one slot stays set aside if it is innocent in another', async () => {
+  const solo = startSolo();
+  await solo.commands.schedule();
+  blame(solo, skip(solo), 'expire');
+  const [guilty] = await setAsideOf(solo).list();
+  expect(guilty?.message).toContain('has skipped slot 2');
+  solo.switchTo(0);
+  await solo.commands.schedule();
+  blame(solo, skip(solo, { pack: [0] }), 'pack');
+  solo.execute();
+  expect(solo.machine.state.ran).toEqual(['remind', 'expire', 'remind']);
+  expect(await setAsideOf(solo).list()).toEqual([guilty]);
+});
+
+test('an operator lifts all blocks of one name, and no others', async () => {
+  const solo = startSolo();
+  await solo.commands.schedule();
+  skip(solo, { pack: [0], expire: [0] });
+  skip(solo, { pack: [1] });
+  const unblock = (name: string) => solo.machine.unblock(replicaOf(solo), name);
+  expect(await unblock('pack')).toEqual([2, 3].map((slot) => ({ kind: 'call', slot })));
+  expect(await unblock('expire')).toEqual(['timer', 'call'].map((kind) => ({ kind, slot: 2 })));
+  expect(await solo.commands.pack(0)).toBe(0);
+  expect(blocksOf(solo)).toBe('timer remind in slot 2');
+  await expect(unblock('pack')).rejects.toEqual(errorWith('RSL_INVALID_OPTION', 'are: remind'));
 });

@@ -1,0 +1,34 @@
+/** What stays blocked after `rsl skip` on three supervised processes. */
+import { SupervisedGroup } from '@rsl/fixtures/node/supervised-group.ts';
+import { expect, test } from 'vitest';
+import { connectTo, machineSource } from '../stuck-slot.ts';
+
+test('an innocent command that shares two skipped slots works again', async () => {
+  const group = await SupervisedGroup.create();
+  const work = 'export function work(n) { while (n > 0); }';
+  group.app.write({ 'machine.js': machineSource, 'work.js': work });
+  await group.start({ slotTimeoutMs: 2_000 });
+  const { commands } = connectTo(group);
+  const call = async (name: string, n: number) => commands[name]?.(n, { timeoutMs: 2_000 });
+  const poll = (read: () => Promise<unknown>) => expect.poll(read, { timeout: 60_000 });
+  const status = () => group.rsl('status').catch((error: { stdout: string }) => error);
+
+  for (const n of [1, 2]) {
+    await poll(() => call('pack', 0)).toBeTypeOf('number');
+    // The calls of one tick share a command in the log.
+    await Promise.allSettled([call('add', 7), call('pack', n)]);
+    await poll(async () => (await status()).stdout).toContain('slot-stuck');
+    expect((await group.rsl('skip')).stdout).toContain('(1 of add, 1 of pack)');
+    await poll(() => call('add', 7)).toBeTypeOf('number');
+  }
+
+  await expect(call('pack', 0)).rejects.toThrow('run `rsl unblock pack`');
+  await poll(async () => (await status()).stdout).toMatch(
+    /\(command pack in slot \d+, command pack in slot \d+\).*rsl unblock NAME/,
+  );
+  await expect(group.rsl('unblock', 'add')).rejects.toThrow('the blocked ones are: pack');
+  const { stdout } = await group.rsl('unblock', 'pack');
+  expect(stdout).toMatch(/^Unblocked pack: its calls since slot \d+, its calls since slot \d+\./);
+  expect(await call('pack', 0)).toBeTypeOf('number');
+  await poll(async () => (await status()).stdout).not.toContain('calls-blocked');
+}, 300_000);
