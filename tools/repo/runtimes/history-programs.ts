@@ -48,33 +48,71 @@ const sqlite = `import { SqliteStore } from '@rsl/state-sqlite';
   export const options = { effects: { welcome() {} } };`;
 
 export const programs: Readonly<Record<string, Program>> = {
-  'the quick start': example('quick-start/stock.mjs', 'stock', callsOf(
-    "[['take', 'tea'], ['add', { item: 'tea', count: n }], ['take', 'tea']]",
-    "queries.count('tea', o)")),
-  'the bank': example('bank/bank.ts', 'bank', callsOf(
-    "[['open', 'a' + n], ['deposit', { id: 'a0', amount: 7n }], ['deposit', { id: 'a2', amount: 1 }]]",
-    "queries.balance('a0', o)")),
-  'the HTTP cluster': example('http-cluster/store.ts', 'store', callsOf(
-    "[['put', { key: 'a', value: 'v' + n }], ['put', { key: 'k' + n, value: '' }]]",
-    "queries.get('a', o)")),
-  'the job queue': example('job-queue/jobs.ts', 'jobQueue', callsOf(
-    "[['put', 'a'], ['put', 'b'], ['claim', 0], ['claim', 1e9], ['acknowledge', { id: n, attempt: 1 }]]",
-    'queries.waitingCount(undefined, o)')),
-  'the lock service': example('lock-service/locks.ts', 'lockService', callsOf(
-    "[['acquire', 'a'], ['acquire', 'b'], ['release', 'b']]",
-    "queries.isHeld('a', o)", 'export const usesSession = true;')),
-  'the theater': example('seat-reservation/theater.ts', 'theater', callsOf(
-    `[['hold', { seat: 99, token: ${token}, holdMs: 1e9 }],
+  'the quick start': example(
+    'quick-start/stock.mjs',
+    'stock',
+    callsOf(
+      "[['take', 'tea'], ['add', { item: 'tea', count: n }], ['take', 'tea']]",
+      "queries.count('tea', o)",
+    ),
+  ),
+  'the bank': example(
+    'bank/bank.ts',
+    'bank',
+    callsOf(
+      "[['open', 'a' + n], ['deposit', { id: 'a0', amount: 7n }], ['deposit', { id: 'a2', amount: 1 }]]",
+      "queries.balance('a0', o)",
+    ),
+  ),
+  'the HTTP cluster': example(
+    'http-cluster/store.ts',
+    'store',
+    callsOf(
+      "[['put', { key: 'a', value: 'v' + n }], ['put', { key: 'k' + n, value: '' }]]",
+      "queries.get('a', o)",
+    ),
+  ),
+  'the job queue': example(
+    'job-queue/jobs.ts',
+    'jobQueue',
+    callsOf(
+      "[['put', 'a'], ['put', 'b'], ['claim', 0], ['claim', 1e9], ['acknowledge', { id: n, attempt: 1 }]]",
+      'queries.waitingCount(undefined, o)',
+    ),
+  ),
+  'the lock service': example(
+    'lock-service/locks.ts',
+    'lockService',
+    callsOf(
+      "[['acquire', 'a'], ['acquire', 'b'], ['release', 'b']]",
+      "queries.isHeld('a', o)",
+      'export const usesSession = true;',
+    ),
+  ),
+  'the theater': example(
+    'seat-reservation/theater.ts',
+    'theater',
+    callsOf(
+      `[['hold', { seat: 99, token: ${token}, holdMs: 1e9 }],
       ['hold', { seat: n + 1, token: ${token}, holdMs: 1e9 }],
       ['book', { seat: n + 1, token: ${token}, email: 'a@example.com' }],
       ['book', { seat: 50, token: ${token}, email: 'a@example.com' }]]`,
-    'queries.seats(undefined, o)', 'export const options = { effects: { sendEmail() {} } };')),
+      'queries.seats(undefined, o)',
+      'export const options = { effects: { sendEmail() {} } };',
+    ),
+  ),
   'the accounts in SQLite': {
     needs: 'sqlite',
-    ...example('sqlite/accounts.ts', 'accounts', callsOf(
-      `[['add', { id: n, name: 'a', balance: 9 }], ['add', { id: 0, name: 'b', balance: 1 }],
+    ...example(
+      'sqlite/accounts.ts',
+      'accounts',
+      callsOf(
+        `[['add', { id: n, name: 'a', balance: 9 }], ['add', { id: 0, name: 'b', balance: 1 }],
         ['transfer', { from: 0, to: n, amount: 4 }]]`,
-      'queries.balances(-1, o)', sqlite)),
+        'queries.balances(-1, o)',
+        sqlite,
+      ),
+    ),
   },
   'popular packages': {
     needs: 'packages',
@@ -115,7 +153,9 @@ export const programs: Readonly<Record<string, Program>> = {
     '[10, 400 * n]',
     ['a small stack'],
   ),
-  'large spreads': inline('', 'Math.max(...Array(argument).keys())', '[10, 40_000 * n]', ['a small stack']),
+  'large spreads': inline('', 'Math.max(...Array(argument).keys())', '[10, 40_000 * n]', [
+    'a small stack',
+  ]),
   'large temporary data': inline(
     '',
     'Array.from({ length: argument }, (_, id) => ({ id })).length',

@@ -2,7 +2,13 @@
  * Executes slots on one instance of a machine, for `testMachine`. It makes the calls that a replica
  * makes, in the same order, but needs no log, clock or peers.
  */
-import { InvalidOptionError, RslError, type SessionId, type Slot, StateMachineFailedError } from '@rsl/core';
+import {
+  InvalidOptionError,
+  RslError,
+  type SessionId,
+  type Slot,
+  StateMachineFailedError,
+} from '@rsl/core';
 import { defaultMemoryBytesMax, withInternalOptions } from '@rsl/core/internal';
 import { messageOf } from '@rsl/core/protocol';
 import type { Machine } from '../define-machine.ts';
@@ -98,7 +104,9 @@ export class SlotExecutor {
     try {
       result = this.#execute(content);
     } catch (thrown) {
-      const error = findLimitError(thrown) ? new StateMachineFailedError(this.slot, thrown) : thrown;
+      const error = findLimitError(thrown)
+        ? new StateMachineFailedError(this.slot, thrown)
+        : thrown;
       this.#failure ??= { error };
       throw error;
     }

@@ -4,7 +4,7 @@
  */
 import { type Batch, RslError, type SessionId, type Slot, type SlotContext } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
-import { errorCodeOf, isStoreFault, mistakeOf } from '../execution/command-errors.ts';
+import { errorCodeOf, isStoreFault } from '../execution/command-errors.ts';
 import type { Invocation } from '../definition/definition.ts';
 import { mixPrimitive } from '../state/checksum.ts';
 import type { TransactionRunner } from '../execution/transaction-runner.ts';
@@ -66,8 +66,7 @@ export class TimerRunner {
       transactions.stopAtLimit(exception, timer.name);
       if (isStoreFault(exception)) throw exception;
       const waitsFor = transactions.staged.fullBacklog;
-      if (typeof waitsFor === 'string' && mistakeOf(exception) !== 'steps')
-        this.#work.change(timer, { waitsFor });
+      if (typeof waitsFor === 'string') this.#work.change(timer, { waitsFor });
       else this.#onFailed(timer, exception, batch);
     }
   }

@@ -3,7 +3,15 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { deserialize } from 'node:v8';
 import { freePort } from '@rsl/fixtures/free-port.ts';
-import { appFiles, install, namesWith, npmInstall, run, uses, versionsOf } from '@rsl/fixtures/node/popular-packages.ts';
+import {
+  appFiles,
+  install,
+  namesWith,
+  npmInstall,
+  run,
+  uses,
+  versionsOf,
+} from '@rsl/fixtures/node/popular-packages.ts';
 import { machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { patiently } from '@rsl/fixtures/node/test-group.ts';
 import { connect, type Machine, type RslClient } from '@rsl/node';

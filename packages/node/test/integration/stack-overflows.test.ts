@@ -1,32 +1,40 @@
 /** Tests what a stack overflow in a copy does to a node. */
-import { machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
+import { log, machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { patiently } from '@rsl/fixtures/node/test-group.ts';
 import { simulateMachine } from '@rsl/simulator';
 import { expect, test } from 'vitest';
 
 const head = 'const recurse = () => recurse() + 1;';
-const failure = (handler: string) => ({
-  code: 'RSL_STATE_MACHINE_FAILED',
-  message: expect.stringMatching(`${handler} reached a limit.*Maximum call stack size exceeded`),
-  cause: expect.objectContaining({
-    cause: expect.objectContaining({ stack: expect.stringMatching(/recurse \(.*index\.js:1:/) }),
-  }),
+const main = `import { startNode } from '@rsl/node';
+  import { machine } from './machine.js';
+  const node = await startNode({ machine, dataDir: 'data', log: ${JSON.stringify(log)} });
+  console.log(await node.commands.run(0, ${JSON.stringify(patiently)}));
+  await node.close();`;
+
+function run(app: TestApp, source: string) {
+  app.write({ 'machine.js': source, 'main.js': main });
+  return app.exec('main.js');
+}
+
+const failureIn = (handler: string) => ({
+  stdout: '',
+  stderr: expect.stringMatching(
+    `${handler} reached a limit.*Maximum call stack size[^]*at recurse \\(.*machine\\.js:1:`,
+  ),
 });
 
-test('an overflow in a command stops the node, also in the replay', async () => {
+test('an overflow in a command stops the node, also after a restart', async () => {
   const app = new TestApp();
   const source = machineSource('recurse()', head);
-  const node = await app.start(source);
-  await expect(node.commands.run(0, patiently)).rejects.toMatchObject({ outcome: 'unknown' });
-  await node.close();
-  await expect(app.start(source)).rejects.toMatchObject(failure('run'));
+  await expect(run(app, source)).rejects.toMatchObject(failureIn('run'));
+  await expect(run(app, machineSource('1'))).rejects.toMatchObject(failureIn('run'));
 });
 
 test('an overflow in a migration stops the node, and does not fail the switch', async () => {
   const app = new TestApp();
-  await app.runOnce(machineSource('1'));
+  await run(app, machineSource('1'));
   const source = machineSource('1', head, 'migrate: { 2: () => void recurse() },');
-  await expect(app.start(source)).rejects.toMatchObject(failure('migration 2'));
+  await expect(run(app, source)).rejects.toMatchObject(failureIn('migration 2'));
 });
 
 test.each([

@@ -57,7 +57,7 @@ const limits: Record<string, Body> = {
   recursion: recurse,
   'a large spread': () => Math.max(...Array(1e6).fill(0)),
   'recursion in another realm': () => runInNewContext('(function f() { f(); })()'),
-  'a deep regular expression': () => RegExp(`${'(?:a'.repeat(1e5)}${')*'.repeat(1e5)}`).test('a'),
+  'a deep regular expression': () => RegExp('a?'.repeat(20_000)).test('a'),
   'the cause of an error': () => {
     throw new Error('failed', { cause: new Error('inner', { cause: errorOf(recurse) }) });
   },
@@ -132,8 +132,9 @@ test('the library passes on an overflow at any depth of its own code', async () 
   const { commands } = await start((state) => {
     const use = (): unknown => {
       state.list[0] = { at: new Date(0), bytes: new ArrayBuffer(1), tags: new Set([{}]) };
-      const text = inspect(state.list);
-      return text.includes('Set') ? copyOf(state) : expect.fail(text);
+      const shown: unknown = Reflect.get(state.list, inspect.custom).call(state.list);
+      if (typeof shown === 'string') throw new Error(shown);
+      return copyOf(state);
     };
     use(); // Compiling a function takes far more stack than running it.
     const others = errorsOnFullStack(use).filter((error) => !(error instanceof RangeError));
