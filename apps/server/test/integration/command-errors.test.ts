@@ -7,17 +7,17 @@ import fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ServerUnderTest } from '../server-under-test.ts';
 
-const exception = new RangeError('Invalid string length');
+const exception = new RangeError('Invalid array length');
 const exceptionReply =
   '-RSL_COMMAND_EXCEPTION the command failed with RangeError, and may have had a partial effect; ' +
   'see the server log\r\n';
 
 /** Makes a command throw in the middle of its reply. */
-function breakCommand(name: string): void {
+function breakCommand(name: string, thrown = exception): void {
   const spy = vi.spyOn(stateCommandNamed(name), 'execute').mockImplementation((_, __, reply) => {
     reply.array(2);
     reply.bulk('x'.repeat(100_000));
-    throw exception;
+    throw thrown;
   });
   onTestFinished(() => spy.mockRestore());
 }
@@ -35,6 +35,15 @@ test('an exception replaces the reply of its command, and undoes its transaction
   expect(String(replica.executeNow(bundle))).toBe(`:1\r\n${exceptionReply}${exceptionReply}:2\r\n`);
   expect(replica.recordedErrors.map((error) => error.exception)).toEqual([exception, exception]);
 });
+
+test.each([[['LPOP l']], [[['INCR a', 'LPOP l']]], [['EVAL redis.pcall("lpop","l") 0']]])(
+  'a stack overflow in a write stops the replica: %j',
+  (commands) => {
+    const overflow = new RangeError('Maximum call stack size exceeded');
+    breakCommand('lpop', overflow);
+    expect(() => new Database().replica.executeNow(bundleOf(...commands))).toThrow(overflow);
+  },
+);
 
 test('every error is recorded, whether or not the result is wanted', () => {
   breakCommand('lpop');
@@ -90,8 +99,8 @@ test('an exception in a command that bypasses the log leaves the connection usab
   breakCommand('echo');
   const client = await (await startServer()).client();
   expect(await client.pipeline(['ECHO', 'a'], ['LRANGE', 'l', 0, 1], ['GET', 'a'])).toEqual([
-    respError('ERR internal error: Invalid string length'),
-    respError('ERR internal error: RangeError: Invalid string length'),
+    respError('ERR internal error: Invalid array length'),
+    respError('ERR internal error: RangeError: Invalid array length'),
     null,
   ]);
 });

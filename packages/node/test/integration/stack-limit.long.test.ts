@@ -4,7 +4,7 @@
  */
 import { SupervisedGroup } from '@rsl/fixtures/node/supervised-group.ts';
 import { patiently } from '@rsl/fixtures/node/test-group.ts';
-import { connect, type Machine } from '@rsl/node';
+import { connect, type Machine, type RslClient } from '@rsl/node';
 import { expect, onTestFinished, test } from 'vitest';
 
 type Calls<Name extends string> = Record<Name, (n: number, options: object) => Promise<number>>;
@@ -24,39 +24,63 @@ const source = (largest: string): string => `import { defineMachine } from '@rsl
     },
   });`;
 
-/** Returns once a member has stopped. `acknowledged` is the list's last confirmed length. */
-async function crossLimit() {
+/** `lengthMax` is the longest list that a query can spread. */
+async function start() {
   const group = await SupervisedGroup.create();
-  for (const id of group.ids) group.flags[id] = ['--stack-size=200'];
+  for (const id of group.ids) group.flags[id] = ['--stack-size=300'];
   group.app.write({ 'machine.js': source('Math.max(0, ...ids)') });
   await group.start();
   const client = connect<Numbers>({ addresses: Object.values(group.members) });
   onTestFinished(() => client.close());
-  let [low, high] = [1, 1_000_000];
-  while (high - low > 1) {
-    const middle = (low + high) >> 1;
-    if (await client.queries.fits(middle, patiently)) low = middle;
-    else high = middle;
+  let [lengthMax, tooLong] = [1, 1_000_000];
+  while (tooLong - lengthMax > 1) {
+    const middle = (lengthMax + tooLong) >> 1;
+    if (await client.queries.fits(middle, patiently)) lengthMax = middle;
+    else tooLong = middle;
   }
-  let acknowledged = low - 150;
-  await client.commands.load(acknowledged, patiently);
+  return { client, group, lengthMax };
+}
+
+const outputOf = (group: SupervisedGroup): string => Object.values(group.output).join('');
+const divergence = /RSL_DIVERGED|RSL_REPLAY_MISMATCH/;
+
+/** Calls `add` until a member stops. Returns the last length that was acknowledged, or else 0. */
+async function addUntilStop(group: SupervisedGroup, { commands }: RslClient<Numbers>) {
   const stopped = new AbortController();
-  const output = () => Object.values(group.output).join('');
   for (const child of group.children.values()) child.once('exit', () => stopped.abort());
-  const options = { ...patiently, signal: stopped.signal };
-  while (!stopped.signal.aborted)
-    acknowledged = await client.commands.add(0, options).catch(() => acknowledged);
-  await expect.poll(output).toMatch(/add reached a limit.*machine\.js:7/);
-  return { acknowledged, client, group, output };
+  let acknowledged = 0;
+  try {
+    for (;;) acknowledged = await commands.add(0, { ...patiently, signal: stopped.signal });
+  } catch (error) {
+    expect(error).not.toMatchObject({ outcome: 'executed' });
+  }
+  await expect.poll(() => outputOf(group)).toMatch(/add reached a limit.*machine\.js:7/);
+  return acknowledged;
 }
 
 test('with more stack, the members go on, and have every acknowledged write', async () => {
-  const { acknowledged, client, group, output } = await crossLimit();
+  const { client, group, lengthMax } = await start();
+  await client.commands.load(lengthMax - 300, patiently);
+  const acknowledged = await addUntilStop(group, client);
+  expect(acknowledged).toBeGreaterThan(0);
+  expect(outputOf(group)).not.toMatch(divergence);
   for (const id of group.ids) group.flags[id] = [];
-  expect(output()).not.toMatch(/RSL_DIVERGED|RSL_REPLAY_MISMATCH/);
   await group.deploy();
   const count = await client.queries.count(0, patiently);
   expect(count).toBeGreaterThanOrEqual(acknowledged);
   expect(await client.commands.add(0, patiently)).toBeGreaterThan(count);
-  expect(output()).not.toMatch(/RSL_DIVERGED|RSL_REPLAY_MISMATCH/);
+  expect(outputOf(group)).not.toMatch(divergence);
+});
+
+test('after a skip and a deploy of the fix, the members have every acknowledged write', async () => {
+  const { client, group, lengthMax } = await start();
+  await client.commands.load(2 * lengthMax, patiently);
+  expect(await addUntilStop(group, client)).toBe(0);
+  await group.rsl('skip');
+  expect(await client.queries.count(0, patiently)).toBe(2 * lengthMax);
+  expect(outputOf(group)).not.toMatch(divergence);
+  group.app.write({ 'machine.js': source('ids.at(-1)') });
+  await group.deploy();
+  const add = () => client.commands.add(0, patiently).catch((error) => error.code);
+  await expect.poll(add, { timeout: patiently.timeoutMs }).toBe(2 * lengthMax + 1);
 });

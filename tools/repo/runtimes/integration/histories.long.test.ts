@@ -73,11 +73,12 @@ class Members {
   }
 
   replay(history: string, command = [process.execPath, largeStack]): Promise<string> {
-    const copy = join(this.#folder, 'replay');
-    fs.rmSync(copy, { recursive: true, force: true });
-    const filter = (path: string): boolean => !/(snapshots|state\.sqlite[-\w]*)$/.test(path);
-    fs.cpSync(join(this.#folder, history), copy, { recursive: true, filter });
-    return this.#run(command, 'replay');
+    const dataDir = join(this.#folder, history);
+    // Keep only the log and the code. The marker would count the stops of different members.
+    for (const name of fs.readdirSync(dataDir))
+      if (/^(snapshots|state\.sqlite|executing-slot)/.test(name))
+        fs.rmSync(join(dataDir, name), { recursive: true });
+    return this.#run(command, history);
   }
 }
 

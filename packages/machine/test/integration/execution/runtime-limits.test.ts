@@ -1,6 +1,5 @@
 /** A limit of the runtime, such as the stack's size, stops a replica and never becomes a result. */
 import { constants } from 'node:buffer';
-import { inspect } from 'node:util';
 import { runInNewContext } from 'node:vm';
 import { deflateSync, inflateSync } from 'node:zlib';
 import { ApplicationError } from '@rsl/core';
@@ -132,8 +131,6 @@ test('the library passes on an overflow at any depth of its own code', async () 
   const { commands } = await start((state) => {
     const use = (): unknown => {
       state.list[0] = { at: new Date(0), bytes: new ArrayBuffer(1), tags: new Set([{}]) };
-      const shown: unknown = Reflect.get(state.list, inspect.custom).call(state.list);
-      if (typeof shown === 'string') throw new Error(shown);
       return copyOf(state);
     };
     use(); // Compiling a function takes far more stack than running it.
