@@ -150,7 +150,7 @@ export const programs: Readonly<Record<string, Program>> = {
   'deep JSON': inline(
     'const nest = (n) => JSON.parse("[".repeat(n) + "]".repeat(n));',
     'structuredClone(nest(argument)).length',
-    '[10, 400 * n]',
+    '[10, 800 * n]',
     ['a small stack'],
   ),
   'large spreads': inline('', 'Math.max(...Array(argument).keys())', '[10, 40_000 * n]', [
