@@ -60,7 +60,8 @@ export const programs: Readonly<Record<string, Program>> = {
     'bank/bank.ts',
     'bank',
     callsOf(
-      "[['open', 'a' + n], ['deposit', { id: 'a0', amount: 7n }], ['deposit', { id: 'a2', amount: 1 }]]",
+      `[['open', 'a' + n], ['deposit', { id: 'a0', amount: 7n }],
+        ['deposit', { id: 'a2', amount: 1 }]]`,
       "queries.balance('a0', o)",
     ),
   ),
@@ -76,7 +77,8 @@ export const programs: Readonly<Record<string, Program>> = {
     'job-queue/jobs.ts',
     'jobQueue',
     callsOf(
-      "[['put', 'a'], ['put', 'b'], ['claim', 0], ['claim', 1e9], ['acknowledge', { id: n, attempt: 1 }]]",
+      `[['put', 'a'], ['put', 'b'], ['claim', 0], ['claim', 1e9],
+        ['acknowledge', { id: n, attempt: 1 }]]`,
       'queries.waitingCount(undefined, o)',
     ),
   ),
@@ -121,7 +123,8 @@ export const programs: Readonly<Record<string, Program>> = {
       ...callsOf(
         `[...${JSON.stringify(namesWith('works'))}.map((name) => ['run', name]),
           ...${JSON.stringify(namesWith('refused'))}.map((name) => ['refuse', name])]`,
-        // The query `allow` fills a pool of random bytes. Versions of Node print values differently.
+        // The query `allow` fills a pool of random bytes. Versions of Node print values
+        // differently, so compare JSON.
         "queries.allow('nanoid', o).then(() => queries.results('', o)).then(JSON.stringify)",
       ),
     }),

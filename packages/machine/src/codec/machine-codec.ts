@@ -206,8 +206,8 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
 
   /**
    * Encodes a result. A value that cannot be encoded becomes an error result, so this throws only
-   * at a limit of the runtime. All codecs share the output buffer, so the bytes are valid only until
-   * the next result is encoded.
+   * at a limit of the runtime. All codecs share the output buffer, so the bytes are valid only
+   * until the next result is encoded.
    */
   encodeResult(kind: number, value: unknown): Uint8Array {
     try {

@@ -44,8 +44,8 @@ export interface TestSession<M> {
  *
  * If a timer or `sessionEnded` throws, it is set aside, as on a node. So that a test cannot miss
  * that, the call in which it ran rejects with RSL_STATE_MACHINE_FAILED, whose `cause` is the
- * exception. The machine remains usable. It does not after a handler has overflowed the stack, which
- * stops a node: that call and all later ones reject with RSL_STATE_MACHINE_FAILED.
+ * exception. The machine remains usable. It does not after a handler has overflowed the stack,
+ * which stops a node: that call and all later ones reject with RSL_STATE_MACHINE_FAILED.
  */
 export interface TestMachine<M> extends AsyncDisposable {
   /**

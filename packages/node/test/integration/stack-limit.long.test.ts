@@ -72,7 +72,7 @@ test('with more stack, the members go on, and have every acknowledged write', as
   expect(outputOf(group)).not.toMatch(divergence);
 });
 
-test('after a skip and a deploy of the fix, the members have every acknowledged write', async () => {
+test('after a skip and a fix, the members have every acknowledged write', async () => {
   const { client, group, lengthMax } = await start();
   await client.commands.load(2 * lengthMax, patiently);
   expect(await addUntilStop(group, client)).toBe(0);
