@@ -82,9 +82,11 @@ class Members {
   }
 }
 
-test.skipIf(describeMissingMicromamba() !== undefined).each(Object.entries(programs))(
+test.for(Object.entries(programs))(
   'members with different histories get the same outcomes, or stop: %s',
-  async (_, program) => {
+  async ([, program], { skip }) => {
+    const reason = describeMissingMicromamba();
+    if (reason !== undefined) skip(reason);
     const members = await Members.create(program);
     for (const history of ['restarting', 'loading']) {
       const result = await members.write(history);
