@@ -21,7 +21,12 @@ import { RunningMachine } from './execution/running-machine.ts';
 import type { ChangeFeed } from './state/read-sets.ts';
 import type { EffectReplica, EffectRunner, RunEffectsOptions } from './work/effect-runner.ts';
 import type { EffectHandlers, Effects } from './work/effect.ts';
-import type { FailedWorkReplica, FailingEffects, LiftedBlock, SetAside } from './work/failed-work.ts';
+import type {
+  FailedWorkReplica,
+  FailingEffects,
+  LiftedBlock,
+  SetAside,
+} from './work/failed-work.ts';
 
 /**
  * A machine's definition. `S` is its state, `C` and `Q` are its command and query functions, and

@@ -185,13 +185,15 @@ async function runProbes(state: PodState): Promise<void> {
   const { name } = state.pod.metadata;
   const { livenessProbe, readinessProbe, startupProbe } = state.pod.spec.containers[0];
   if (startupProbe === undefined) state.phase = 'started';
-  else await repeatProbe(state, startupProbe, 'starting', (failure) => {
-    assert(!failure?.isAtThreshold, `The startup probe of ${name} failed: ${failure?.reason}`);
-    if (failure === undefined) state.phase = 'started';
-  });
-  if (livenessProbe !== undefined) void repeatProbe(state, livenessProbe, 'started', (failure) => {
-    assert(!failure?.isAtThreshold, `The liveness probe of ${name} failed: ${failure?.reason}`);
-  });
+  else
+    await repeatProbe(state, startupProbe, 'starting', (failure) => {
+      assert(!failure?.isAtThreshold, `The startup probe of ${name} failed: ${failure?.reason}`);
+      if (failure === undefined) state.phase = 'started';
+    });
+  if (livenessProbe !== undefined)
+    void repeatProbe(state, livenessProbe, 'started', (failure) => {
+      assert(!failure?.isAtThreshold, `The liveness probe of ${name} failed: ${failure?.reason}`);
+    });
   await repeatProbe(state, readinessProbe, 'started', async (failure) => {
     const wasReady = state.isReady;
     state.probes += 1;

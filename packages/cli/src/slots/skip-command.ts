@@ -131,7 +131,11 @@ const noSlotError = (): RslError =>
       'that the others have finished, give it as much memory and stack as they have',
   );
 
-function describePlan(slot: number, content: OperationResult<'slot.read'>, handler?: string): string {
+function describePlan(
+  slot: number,
+  content: OperationResult<'slot.read'>,
+  handler?: string,
+): string {
   if (content === null) return `Skipping slot ${slot} drops all of its calls.`;
   const calls = content.calls.map(([name, count]) => `${count} of ${name}`).join(', ') || 'none';
   const timers = content.timers.join(', ') || 'none';

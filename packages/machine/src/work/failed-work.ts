@@ -153,7 +153,10 @@ export async function unblock(
     throw new InvalidOptionError('name', `${problem}; the blocked ones are: ${names}`);
   }
   // Name the slots, so that a report that is delayed lifts no block of a later skip.
-  await proposeReport(replica, blocks.map(({ slot }): Update => [updateKinds.unblocked, slot, name]));
+  await proposeReport(
+    replica,
+    blocks.map(({ slot }): Update => [updateKinds.unblocked, slot, name]),
+  );
   return blocks.map(({ kind, slot }) => ({ kind, slot }));
 }
 

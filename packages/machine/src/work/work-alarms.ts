@@ -78,7 +78,11 @@ export class WorkAlarms {
       check('effects-behind', name, (share) => ageMs > share * ageMsMax);
     }
     for (const { kind, name, slot } of this.#work.blocklist.blocks)
-      check('calls-blocked', `${kind === 'call' ? 'command' : kind} ${name} in slot ${slot}`, () => true);
+      check(
+        'calls-blocked',
+        `${kind === 'call' ? 'command' : kind} ${name} in slot ${slot}`,
+        () => true,
+      );
     const { ofCalls, ofTimers } = timerUsages;
     const hasTooManyTimers = (share: number): boolean =>
       hasReached(ofCalls, limits.timers, share) ||

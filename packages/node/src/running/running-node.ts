@@ -150,7 +150,10 @@ export class RunningNode extends NodeEventEmitter {
 
   async unblock(name: string): Promise<LiftedBlock[]> {
     if (this.#instance !== undefined) return this.#instance.unblock(this.replica, name);
-    throw new InvalidOptionError('name', 'is not blocked; only a machine from defineMachine blocks');
+    throw new InvalidOptionError(
+      'name',
+      'is not blocked; only a machine from defineMachine blocks',
+    );
   }
 
   reloadUsers(contents: string | Uint8Array): void {
