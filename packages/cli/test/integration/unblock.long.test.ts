@@ -15,10 +15,11 @@ test('an innocent command that shares two skipped slots works again', async () =
 
   for (const n of [1, 2]) {
     await poll(() => call('pack', 0)).toBeTypeOf('number');
-    // The calls of one tick share a command in the log.
-    await Promise.allSettled([call('add', 7), call('pack', n)]);
+    // All but the first calls of a burst share a command in the log.
+    const addMany = () => Array.from({ length: 20 }, () => call('add', 7));
+    await Promise.allSettled([...addMany(), call('pack', n), ...addMany()]);
     await poll(async () => (await status()).stdout).toContain('slot-stuck');
-    expect((await group.rsl('skip')).stdout).toContain('(1 of add, 1 of pack)');
+    expect((await group.rsl('skip')).stdout).toMatch(/\(\d+ of add, 1 of pack\)/);
     await poll(() => call('add', 7)).toBeTypeOf('number');
   }
 
