@@ -71,7 +71,9 @@ class Skip {
       const slot = given ?? Math.max(0, ...alarms.map((alarm) => alarm.slot ?? 0));
       const handler = alarms.find((alarm) => alarm.slot === slot && alarm.handler)?.handler;
       if (isComplete && slot > 0) return { slot, ...(handler && { handler }) };
-      if (statuses.some(({ health }) => health.kind !== 'unavailable')) throw noSlotError();
+      // Health would prove nothing: restarted members look well until they reach the slot again.
+      const reads = await this.#askAll((node) => node.call('group.barrier').catch(() => null));
+      if (reads.some((read) => read !== null)) throw noSlotError();
       const note = 'no member waits before a slot yet. One does once it has ended there twice';
       await this.#wait([statuses.length === 0 ? 'no member answers' : note]);
     }

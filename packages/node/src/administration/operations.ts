@@ -120,6 +120,7 @@ export const operations = {
   'group.can-stop': withArgs<{ id?: ReplicaId | undefined }>('read-only', { id: true })(
     ({ replica }, { id }) => replica.canStop(id),
   ),
+  'group.barrier': reading(({ call, replica }) => replica.barrier('linearizable', call)),
   'group.create': changing(createGroup),
   'group.reset-time': changing(async ({ call, replica }) => {
     const previousTimeMs = replica.status().timeMs;
