@@ -21,7 +21,7 @@ const source = `import { defineMachine } from '@rsl/node';
   });`;
 
 const mainOf = (file: string, options: object): string => `import { startHost } from '@rsl/node';
-  import { machine } from '${pathToFileURL(file)}';
+  import { machine } from '${pathToFileURL(file).href}';
   const host = await startHost(${JSON.stringify(options)});
   const node = await host.startNode({ group: 'stuck', machine, slotTimeoutMs: 1_000 });
   if (process.argv[2] === 'first') {
