@@ -148,10 +148,10 @@ function describePlan(
 }
 
 function describeBlocks(handler: string | undefined): string {
-  const blocks = 'Their retries are blocked until';
+  const [blocks, lift] = ['Their retries are blocked until', 'a deploy or `rsl unblock`'];
   if (handler === undefined)
-    return `${blocks} a deploy or \`rsl unblock\`, unless a member knows which handler was running.`;
+    return `${blocks} ${lift}, unless a member knows which handler was running.`;
   if (handler.startsWith('migration '))
     return `The release of ${handler} is marked as failed, so the group stays on its old code.`;
-  return `${blocks} the group has resumed, and those of ${handler} until a deploy or \`rsl unblock\`.`;
+  return `${blocks} the group has resumed, and those of ${handler} until ${lift}.`;
 }

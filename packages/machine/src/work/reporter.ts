@@ -1,4 +1,4 @@
-/** Proposes a replica's updates of pending work in order, and repeats each until it has executed. */
+/** Proposes updates of pending work in order, and repeats each until it has executed. */
 import type { Clock, Replica } from '@rsl/core';
 import { firstReportOf, proposeReport, type ReportTarget, type Update } from './work-commands.ts';
 

@@ -63,7 +63,7 @@ test('`rsl export --sqlite` turns a backup into a database file, without the cod
   expect(db.pragma('integrity_check', { simple: true })).toBe('ok');
 });
 
-test('the slot of an endless statement is named and skipped, and only it stays blocked', async () => {
+test('an endless statement is named and skipped, and only it stays blocked', async () => {
   const app = await createAppWithRow();
   const readMarker = () => readFileSync(join(app.dataDir, 'executing-slot'), 'utf8');
   const stuck = app.exec('main.js', 'data', 'add,hang');

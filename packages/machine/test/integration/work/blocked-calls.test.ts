@@ -144,7 +144,7 @@ test.each([
   expect(blocksOf(solo)).toBe(switches ? undefined : `timer expire in slot ${slot}`);
 });
 
-test('a timer that is guilty in one slot stays set aside if it is innocent in another', async () => {
+test('a guilty timer stays set aside if its handler is innocent in another slot', async () => {
   const solo = startSolo();
   await solo.commands.schedule();
   blame(solo, skip(solo), 'expire');
