@@ -77,12 +77,12 @@ export class WorkAlarms {
       check('effects-failing', name, () => failingPersistently > 0);
       check('effects-behind', name, (share) => ageMs > share * ageMsMax);
     }
-    for (const { kind, name, slot } of this.#work.blocklist.blocks)
-      check(
-        'calls-blocked',
-        `${kind === 'call' ? 'command' : kind} ${name} in slot ${slot}`,
-        () => true,
-      );
+    for (const { kind, name, slot } of this.#work.blocklist.blocks) {
+      // Retrying a timer that is set aside also lifts its block, so one alarm is enough.
+      const isCovered = kind === 'timer' && (timers.get(name)?.setAside ?? 0) > 0;
+      const cause = `${kind === 'call' ? 'command' : kind} ${name} in slot ${slot}`;
+      check('calls-blocked', cause, () => !isCovered);
+    }
     const { ofCalls, ofTimers } = timerUsages;
     const hasTooManyTimers = (share: number): boolean =>
       hasReached(ofCalls, limits.timers, share) ||

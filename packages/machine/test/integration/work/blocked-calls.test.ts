@@ -1,8 +1,9 @@
 /** Tests which calls and timers a machine blocks after an operator has skipped a slot. */
+import { silentLogger } from '@rsl/core';
 import { errorWith, Solo, withReleases } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, timer } from '@rsl/machine';
-import { encodeReport, updateKinds } from '@rsl/machine/internal';
-import { expect, test } from 'vitest';
+import { definitionOf, encodeReport, updateKinds, withCopies } from '@rsl/machine/internal';
+import { expect, onTestFinished, test } from 'vitest';
 
 const machine = defineMachine({
   state: () => ({ ran: [] as string[] }),
@@ -141,6 +142,8 @@ test.each([
   expect(solo.machine.state.ran.toSorted()).toEqual(ran);
   const guilty = { name: 'expire', error: 'RSL_SLOT_SKIPPED' };
   expect(await setAsideOf(solo).list()).toMatchObject([guilty, guilty]);
+  expect(solo.machine.alarms).toMatchObject([{ kind: 'work-set-aside' }]);
+  await setAsideOf(solo).drop('all', { force: true });
   expect(blocksOf(solo)).toBe(switches ? undefined : `timer expire in slot ${slot}`);
 });
 
@@ -158,6 +161,40 @@ test('a guilty timer stays set aside if its handler is innocent in another slot'
   expect(await setAsideOf(solo).list()).toEqual([guilty]);
 });
 
+test.each(['before', 'after', 'loaded after'])(
+  'a follower that has ended in a slot reports its handler, if the skip is %s its start',
+  async (when) => {
+    const release = { definition: definitionOf(machine), kind: 'imported' as const };
+    const watchdog = { unfinished: { slot: 1, handler: 'pack' }, onHandler() {} } as never;
+    const copies = { own: '1', ids: ['1'], load: () => release, async store() {}, watchdog };
+    const solo = new Solo(withCopies(machine, copies).create());
+    const { limits, proposeMany } = replicaOf(solo) as Record<string, (...args: unknown[]) => void>;
+    const ended = new AbortController();
+    onTestFinished(() => ended.abort());
+    let proposalCount = 0;
+    const replica = {
+      limits,
+      ended: ended.signal,
+      status: () => ({ group: 'g', self: 1, state: 'follower' }),
+      on() {},
+      proposeMany(commands: unknown, sink: { error(i: number, error: Error): void }) {
+        if ((proposalCount += 1) === 1) sink.error(0, new Error('there is no leader yet'));
+        else proposeMany?.(commands, sink);
+      },
+    };
+    const calls = { pack: [0], ship: [0] };
+    if (when === 'before') skip(solo, calls);
+    solo.machine.runEffects(replica as never, { handlers: {}, logger: silentLogger });
+    if (when === 'after') skip(solo, calls);
+    else if (when !== 'before') {
+      const peer = startSolo();
+      skip(peer, calls);
+      await solo.restoreFrom(peer);
+    }
+    await expect.poll(() => blocksOf(solo), { timeout: 60_000 }).toBe('command pack in slot 1');
+  },
+);
+
 test('an operator lifts all blocks of one name, and no others', async () => {
   const solo = startSolo();
   await solo.commands.schedule();
@@ -167,6 +204,5 @@ test('an operator lifts all blocks of one name, and no others', async () => {
   expect(await unblock('pack')).toEqual([2, 3].map((slot) => ({ kind: 'call', slot })));
   expect(await unblock('expire')).toEqual(['timer', 'call'].map((kind) => ({ kind, slot: 2 })));
   expect(await solo.commands.pack(0)).toBe(0);
-  expect(blocksOf(solo)).toBe('timer remind in slot 2');
   await expect(unblock('pack')).rejects.toEqual(errorWith('RSL_INVALID_OPTION', 'are: remind'));
 });
