@@ -57,4 +57,4 @@ export { callListener } from './system/guarded-logger.ts';
 export { systemRandom } from './system/system-random.ts';
 export { checkWorkerModule } from './system/worker-entry.ts';
 export { resolveNumericOptions } from './options/numeric-options.ts';
-export { describePlace } from './errors/stuck-slot.ts';
+export { describePlace } from './engine/skips/stuck-slot.ts';

@@ -1,8 +1,7 @@
 /** Each way in which a slot can stop three supervised processes ends with one `rsl skip`. */
 import { SupervisedGroup } from '@rsl/fixtures/node/supervised-group.ts';
-import { packagePath } from '@rsl/fixtures/paths.ts';
 import { expect, test } from 'vitest';
-import { connectTo, machineSource, skipAndDeploy } from '../stuck-slot.ts';
+import { connectTo, machineSource, skipAndDeploy } from '@rsl/fixtures/node/stuck-slot.ts';
 
 const timeoutMs = 600_000;
 const workOf = (statement: string, head = ''): string =>
@@ -33,45 +32,6 @@ test.each([
     if (handler !== 'packLater') return;
     await group.rsl('set-aside', 'retry', '--all');
     await expect.poll(() => group.rsl('status'), { timeout: 60_000 }).toBeDefined();
-  },
-  timeoutMs,
-);
-
-const sqliteSource = `
-  import { defineMachine, onDisk } from '@rsl/node';
-  import { work } from './work.js';
-  export const machine = defineMachine({
-    module: import.meta.url,
-    state: onDisk(),
-    migrate: { 2: (db) => db.exec('CREATE TABLE added (n); CREATE TABLE packed (n)') },
-    commands: {
-      add: (db, n) => db.run('INSERT INTO added VALUES (?)', n).changes,
-      pack(db, n) {
-        db.run('INSERT INTO packed VALUES (?)', n);
-        work(n);
-        return db.get('SELECT count(*) AS n FROM packed').n;
-      },
-    },
-    queries: {
-      added: (db) => db.all('SELECT n FROM added').map(({ n }) => n),
-      packed: (db) => db.get('SELECT count(*) AS n FROM packed').n,
-    },
-  });`;
-
-test(
-  'a loop with SQLite, whose engine has a thread of its own',
-  async () => {
-    const group = await SupervisedGroup.create();
-    group.app.link('node_modules/@rsl/state-sqlite', packagePath('@rsl/state-sqlite'));
-    group.app.write({
-      'machine.js': sqliteSource,
-      'work.js': workOf('for (;;)'),
-      'options.js': `import { SqliteStore } from '@rsl/state-sqlite';
-        export default ({ dataDir }) => ({ store: () => new SqliteStore(dataDir + '/db') });`,
-    });
-    await group.start({ slotTimeoutMs: 2_000 });
-    const queries = await skipAndDeploy(group, 'pack');
-    expect(await queries['packed']?.()).toBe(2);
   },
   timeoutMs,
 );

@@ -1,7 +1,7 @@
 /** `rsl skip` on three supervised processes. */
 import { SupervisedGroup } from '@rsl/fixtures/node/supervised-group.ts';
 import { expect, test } from 'vitest';
-import { machineSource, skipAndDeploy } from '../stuck-slot.ts';
+import { machineSource, skipAndDeploy } from '@rsl/fixtures/node/stuck-slot.ts';
 
 test("an endless loop in the user's file is named, skipped and fixed", async () => {
   const group = await SupervisedGroup.create();

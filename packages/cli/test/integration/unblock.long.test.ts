@@ -1,7 +1,7 @@
 /** What stays blocked after `rsl skip` on three supervised processes. */
 import { SupervisedGroup } from '@rsl/fixtures/node/supervised-group.ts';
 import { expect, test } from 'vitest';
-import { connectTo, machineSource } from '../stuck-slot.ts';
+import { connectTo, machineSource } from '@rsl/fixtures/node/stuck-slot.ts';
 
 test('an innocent command that shares two skipped slots works again', async () => {
   const group = await SupervisedGroup.create();

@@ -155,9 +155,8 @@ async function assemble<C, R>(
     };
     const starting = host.connect(applicationOptions, instrumentation);
     const application = (opened.application = starting.application);
-    const { engine } = application;
-    const log = { ...host.log, logger, checksumAt: host.checksumAt };
-    await restoreState(log, application.progress, {
+    const { engine, progress } = application;
+    await restoreState({ ...host.log, logger, checksumAt: host.checksumAt }, progress, {
       startAndLoadSnapshot: async (firstSlot) =>
         snapshots?.start(snapshotsContextOf(starting, membership), firstSlot),
     });
@@ -167,7 +166,7 @@ async function assemble<C, R>(
       submit: (submission) => engine.sendToWrapper({ kind: 'change-submission', submission }),
       fail: (error) => engine.fail(asRslError(error)),
     });
-    checkNotExecuted(skips.requested, application.progress);
+    checkNotExecuted(skips.requested, progress);
     stateMachine.releases?.watchdog?.start();
     await starting.start();
     application.guardHeap();

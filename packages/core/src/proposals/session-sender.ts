@@ -49,7 +49,7 @@ export class SessionSender<C, R> implements ProposalSink {
   /** The commands that await an outcome, by their numbers in the session. */
   readonly pending: PendingCommands;
   readonly window = createClientWindow();
-  /** A burst starts small, because the calls of other clients wait behind these if they are slow. */
+  /** A burst starts small, because other clients wait behind its commands if those are slow. */
   readonly startCalls = 12;
   readonly lateCalls: LateCalls;
   readonly #commandBytesMax: number;

@@ -62,7 +62,8 @@ test('a query that hangs ends the process, and leaves no marker', async () => {
   expect((await run({})).stderr).not.toContain('unfinished-slot');
 });
 
-test.skipIf(process.platform === 'win32')('a pause of the process does not count', async () => {
+test('a pause of the process does not count', async ({ skip }) => {
+  skip(process.platform === 'win32', 'Windows has no SIGSTOP');
   expect(await createApp().run({ how: 'pause' })).toMatchObject({ stdout: 'done\n' });
 });
 

@@ -10,7 +10,6 @@ import { unreachable } from '@rsl/contracts';
 import type { SkipProgress } from '../../api/skips.ts';
 import type { SkipReport, StatusReply } from '../../codec/status-codec.ts';
 import { InvalidOptionError } from '../../errors/errors.ts';
-import { describeStuckSlot } from '../../errors/stuck-slot.ts';
 import { skippedSlotsMax } from '../../options/options.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Slot } from '../../paxos/slot.ts';
@@ -23,6 +22,7 @@ import type { StatusPoller } from '../members/status-poller.ts';
 import type { RollbackDetector } from '../startup/rollback-detector.ts';
 import { checkSkipCount } from './skip-plan.ts';
 import { findFinisher, type GroupReports, type MemberReport, nextSkipStep } from './skip-rules.ts';
+import { describeStuckSlot } from './stuck-slot.ts';
 
 interface SkipAgreementDeps extends EngineContext {
   readonly poller: Pick<StatusPoller, 'contactWith' | 'requestIfDue'>;
@@ -179,7 +179,7 @@ export class SkipAgreement implements Component {
     return [];
   }
 
-  /** Takes the next step that the members' reports allow. Returns the alarms of a skip that waits. */
+  /** Takes the next step that the members' reports allow. Returns the alarms if it waits. */
   #advance(slot: Slot, skip: PendingSkip, group: GroupReports, nowMs: number): Alarm[] {
     const { logger, rollbackDetector } = this.#deps;
     const { phase, untilMs, without } = skip;

@@ -106,7 +106,7 @@ function objectionOf(
   if (state === 'checking') return undefined;
   const override = overrideOf(member, slot);
   const giveUp = without.has(member) ? 'A quorum needs it' : `Only if it is gone, ${override}`;
-  let problem = `has not answered, or has lost its log. Start it, or wait for its restart. ${giveUp}`;
+  let problem = `has not answered, or has lost its log. Start it, or wait for it. ${giveUp}`;
   if (report !== undefined)
     problem = 'has not been asked. Run `rsl skip`, or restart it with the skip option';
   if (state === 'uncertain')

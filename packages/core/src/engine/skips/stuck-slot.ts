@@ -1,6 +1,6 @@
 /** What an operator reads about a slot in which a process hangs or has ended. */
-import type { ReplicaId } from '../paxos/membership.ts';
-import type { UnfinishedSlot } from '../ports/slot-watchdog.ts';
+import type { ReplicaId } from '../../paxos/membership.ts';
+import type { UnfinishedSlot } from '../../ports/slot-watchdog.ts';
 
 /** Returns a text such as `slot 7, in add, at parse (/app/tags.js:12:3)`. */
 export const describePlace = ({
