@@ -71,7 +71,9 @@ class Skip {
       const slot = given ?? Math.max(0, ...alarms.map((alarm) => alarm.slot ?? 0));
       const handler = alarms.find((alarm) => alarm.slot === slot && alarm.handler)?.handler;
       if (isComplete && slot > 0) return { slot, ...(handler && { handler }) };
-      if (statuses.some(({ health }) => health.kind !== 'unavailable')) throw noSlotError();
+      // Health would prove nothing: restarted members look well until they reach the slot again.
+      const reads = await this.#askAll((node) => node.call('group.barrier').catch(() => null));
+      if (reads.some((read) => read !== null)) throw noSlotError();
       const note = 'no member waits before a slot yet. One does once it has ended there twice';
       await this.#wait([statuses.length === 0 ? 'no member answers' : note]);
     }
@@ -134,14 +136,22 @@ const noSlotError = (): RslError =>
 function describePlan(
   slot: number,
   content: OperationResult<'slot.read'>,
-  handler = 'the handler that was running',
+  handler?: string,
 ): string {
   if (content === null) return `Skipping slot ${slot} drops all of its calls.`;
   const calls = content.calls.map(([name, count]) => `${count} of ${name}`).join(', ') || 'none';
   const timers = content.timers.join(', ') || 'none';
   return (
     `Skipping slot ${slot} drops its calls (${calls}), and sets aside its timers (${timers}). ` +
-    `Their retries are blocked until the group has resumed, and those of ${handler} until a ` +
-    'deploy or `rsl unblock`.'
+    describeBlocks(handler)
   );
+}
+
+function describeBlocks(handler: string | undefined): string {
+  const [blocks, lift] = ['Their retries are blocked until', 'a deploy or `rsl unblock`'];
+  if (handler === undefined)
+    return `${blocks} ${lift}, unless a member knows which handler was running.`;
+  if (handler.startsWith('migration '))
+    return `The release of ${handler} is marked as failed, so the group stays on its old code.`;
+  return `${blocks} the group has resumed, and those of ${handler} until ${lift}.`;
 }

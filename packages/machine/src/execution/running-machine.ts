@@ -49,7 +49,9 @@ import {
   createSetAside,
   type FailedWorkReplica,
   type FailingEffects,
+  type LiftedBlock,
   type SetAside,
+  unblock,
 } from '../work/failed-work.ts';
 import { StagedWork } from '../work/staged-work.ts';
 import { WorkAlarms } from '../work/work-alarms.ts';
@@ -205,7 +207,12 @@ export class RunningMachine implements StateMachine {
 
   #changeState(runHandlers: () => void): void {
     this.#storage.isChanging = true;
-    withPatchedGlobals(this.#active.code.kind, runHandlers);
+    try {
+      withPatchedGlobals(this.#active.code.kind, runHandlers);
+    } catch (error) {
+      this.#transactions.abandonSlot();
+      throw error;
+    }
     this.#storage.isChanging = false;
     this.releases.slotChecksum = this.#transactions.checksum;
   }
@@ -251,6 +258,7 @@ export class RunningMachine implements StateMachine {
     if (blocksLater) this.#commands.block(commands, slot);
     this.#slot = slot.slot;
     this.#alarms.update(slot.timeMs);
+    this.work.listener?.onSlotSkipped?.();
   }
 
   timeReset(previousTimeMs: number, { timeMs }: SlotContext): void {
@@ -282,6 +290,10 @@ export class RunningMachine implements StateMachine {
 
   failingEffects(replica: FailedWorkReplica): FailingEffects {
     return createFailingEffects(replica, this.work);
+  }
+
+  unblock(replica: FailedWorkReplica, name: string): Promise<LiftedBlock[]> {
+    return unblock(replica, this.work, name);
   }
 
   backlogs(): Backlogs {

@@ -23,7 +23,7 @@ import { toTaggedJson } from './tagged-json.ts';
 
 export type AdministeredNode = Pick<
   RslNode,
-  'createGroup' | 'failingEffects' | 'members' | 'setAside' | 'snapshots' | 'tlsStatus'
+  'createGroup' | 'failingEffects' | 'members' | 'setAside' | 'snapshots' | 'tlsStatus' | 'unblock'
 >;
 
 export interface OperationContext {
@@ -120,6 +120,7 @@ export const operations = {
   'group.can-stop': withArgs<{ id?: ReplicaId | undefined }>('read-only', { id: true })(
     ({ replica }, { id }) => replica.canStop(id),
   ),
+  'group.barrier': reading(({ call, replica }) => replica.barrier('linearizable', call)),
   'group.create': changing(createGroup),
   'group.reset-time': changing(async ({ call, replica }) => {
     const previousTimeMs = replica.status().timeMs;
@@ -214,6 +215,9 @@ export const operations = {
     },
   ),
 
+  'handler.unblock': withArgs<{ name: string }>('admin', { name: true })(({ node }, { name }) =>
+    node.unblock(name),
+  ),
   'set-aside.list': listingWork(async ({ call, node }, { after }) =>
     toPage(await node.setAside.list({ after, ...call })),
   ),
