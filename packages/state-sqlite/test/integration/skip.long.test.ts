@@ -12,7 +12,7 @@ const sqliteSource = `
     state: onDisk(),
     migrate: { 2: (db) => db.exec('CREATE TABLE added (n); CREATE TABLE packed (n)') },
     commands: {
-      add: (db, n) => db.run('INSERT INTO added VALUES (?)', n).changes,
+      add: (db, n) => (db.run('INSERT INTO added VALUES (?)', n), n),
       pack(db, n) {
         db.run('INSERT INTO packed VALUES (?)', n);
         work(n);
