@@ -1,6 +1,6 @@
 /** `rsl skip`, which gets a group past a slot that stops every member. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { InvalidOptionError, isRslError, type ReplicaStatus, RslError } from '@rsl/core';
+import { InvalidOptionError, isRslError, type ReplicaStatus, type RslError } from '@rsl/core';
 import type { AdminConnection } from '@rsl/node';
 import type { OperationResult } from '@rsl/node/internal';
 import type { Command } from 'commander';
@@ -56,7 +56,7 @@ class Skip {
       const notes = objections.map(({ message }) => message);
       await this.#wait(answers.length === 0 ? ['no member answers'] : notes);
     }
-    printMessage(`The members have agreed to skip slot ${slot}. Deploy a fix next.`);
+    printMessage(`The members have agreed to skip slot ${slot}. Deploy a fix, unless you have.`);
   }
 
   /** If members wait before different slots, some member has finished all but the last. */
@@ -113,7 +113,7 @@ class Skip {
     const distinct = [...new Set(notes)];
     if (performance.now() >= this.#deadlineMs) {
       const problem = `the members have not agreed on a skip within ${this.#flags.timeout} s`;
-      throw new RslError('RSL_UNREACHABLE', [problem, ...distinct].join('; '));
+      throw new InvalidOptionError('skip', [problem, ...distinct].join('; '));
     }
     for (const note of distinct.filter((one) => !this.#notes.includes(one)))
       printToStderr(`${programName}: waiting: ${toPrintable(note)}`);

@@ -24,8 +24,9 @@ export const overrideOf = (slot: Slot): string =>
 
 /** For a replica that refuses a skip, which the others cannot have confirmed without it. */
 export const withdrawSkipAdvice =
-  'Do not skip it, and give the members that fail in it the memory and runtime of this one. But ' +
-  'if they have skipped it without this member, see "Divergence" in docs/guide/operations.md';
+  'Remove the slot from the skip option, if it is there, and give any members that fail in it ' +
+  'the memory and runtime of this one. But if they have skipped it without this member, see ' +
+  '"Divergence" in docs/guide/operations.md';
 
 /** Executing the log again gave other results or writes than it did originally. */
 export class ReplayMismatchError extends RslError {

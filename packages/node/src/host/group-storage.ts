@@ -3,6 +3,7 @@
  * and a directory with everything else:
  *
  *   log/                     the shared log, whose lock covers all of `dataDir`
+ *   executing-slot           exists while any group executes a slow slot
  *   groups/NAME/             a group's snapshots, failure reports and other files
  *   groups/NAME/recovered    `rsl recover` has made a new group from this member
  *   groups/NAME.deleting/    the group is deleted, but may still have files or records

@@ -14,17 +14,21 @@ export async function prepareMachine(
   options: NodeOptions,
   members: readonly PeerAddress[],
   logger: Logger,
-  sharedFiles?: SharedCopyFiles,
+  host?: { readonly copyFiles: SharedCopyFiles; readonly dataDir: string },
 ): Promise<NodeMachine> {
   const { clock, dataDir } = options;
   if (!hasMethod(options.machine, 'create') || hasMethod(options.machine, 'execute'))
     return options.machine;
   const machine = options.machine as Machine;
   checkCanBeDeployed(machine, options, members);
-  const copies = await openCopies(machine, dataDir, logger, sharedFiles);
+  const copies = await openCopies(machine, dataDir, logger, host?.copyFiles);
   if (copies === undefined) return machine;
   if (dataDir === undefined || clock !== undefined) return withCopies(machine, copies);
-  const watchdog = new NodeWatchdog(dataDir, logger, options.slotTimeoutMs);
+  const watchdog = new NodeWatchdog(
+    { dataDir, hostDir: host?.dataDir },
+    logger,
+    options.slotTimeoutMs,
+  );
   return withCopies(machine, { ...copies, watchdog });
 }
 

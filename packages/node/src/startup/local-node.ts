@@ -143,7 +143,7 @@ function checkNotStuck({ handler, kind, slot = 0 }: Alarm, skip: readonly Slot[]
     'RSL_STATE_MACHINE_FAILED',
     `the process has ended twice in slot ${slot}${handler ? `, in ${handler}` : ''}. If the slot ` +
       'needs more memory, stack or time (slotTimeoutMs), start again with more. Otherwise start ' +
-      `with skip: [${slot}], which drops the slot's calls, and with a fix if you have one`,
+      `once with skip: [${slot}], which drops the slot's calls, and with a fix if you have one`,
   );
 }
 

@@ -102,7 +102,7 @@ export async function assembleNode(
   const ownsLog = dataDir !== undefined && shared === undefined;
   const isLocal = isLocalNode(options);
   if (dataDir !== undefined) await checkDataFormats(dataDir);
-  const machine = await prepareMachine(options, members, logger, shared?.copyFiles);
+  const machine = await prepareMachine(options, members, logger, shared);
   const unmark = ownsLog ? await claimDirectory(options, dataDir, log, logger) : undefined;
   // Create the machine last. It may open a database, which only `startReplica` would close.
   const { instance, stateMachine } = resolveMachine({ ...options, machine });

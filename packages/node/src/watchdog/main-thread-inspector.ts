@@ -5,6 +5,7 @@
 import type { Runtime } from 'node:inspector';
 import { basename, dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { inspectorUrlKey } from './watched-work.ts';
 
 export interface Inspection {
   /** Undefined if the main thread has not answered. */
@@ -19,10 +20,10 @@ export interface Inspection {
 const answerMsMax = 1_000;
 const framesMax = 10;
 
-/** `dataDir` has the copies of the machine's code. Without it, the result has no stack. */
-export async function inspectMainThread(dataDir: string | undefined): Promise<Inspection> {
+/** The data directory has the copies of the machine's code. */
+export async function inspectMainThread(readDataDir: () => string): Promise<Inspection> {
   const { frames = [], isDebugged } = await ask().catch(() => ({}) as Partial<Answer>);
-  const found = dataDir === undefined ? [] : await mapFrames(frames, dataDir).catch(() => []);
+  const found = await mapFrames(frames, readDataDir).catch(() => []);
   const place = (found.find(({ isOwn }) => isOwn) ?? found[0])?.text ?? '';
   const stack = found.filter(({ text }, i) => i < framesMax || text === place);
   return { isDebugged, stack: [...new Set(stack.map(({ text }) => text))], place };
@@ -38,16 +39,16 @@ async function ask(): Promise<Partial<Answer>> {
   const { Session } = await import('node:inspector/promises');
   const session = new Session();
   session.connectToMainThread();
-  const evaluate = async (): Promise<Answer> => {
+  const evaluate = async (): Promise<Partial<Answer>> => {
     await session.post('Runtime.enable');
     // An `Error` would run the application's `prepareStackTrace`.
     const { exceptionDetails } = await session.post('Runtime.evaluate', { expression: 'throw 0' });
-    const { result } = await session.post('Runtime.evaluate', {
-      expression: "require('node:inspector').url()",
-      includeCommandLineAPI: true,
-    });
+    const expression = `globalThis[Symbol.for('${inspectorUrlKey}')]()`;
+    const url = await session.post('Runtime.evaluate', { expression });
+    // The function is missing if the nodes run on another thread.
+    if (url.exceptionDetails !== undefined) return {};
     const frames = exceptionDetails?.stackTrace?.callFrames ?? [];
-    return { isDebugged: result.type === 'string', frames };
+    return { isDebugged: url.result.type === 'string', frames };
   };
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<object>((resolve) => (timer = setTimeout(resolve, answerMsMax, {})));
@@ -60,7 +61,7 @@ async function ask(): Promise<Partial<Answer>> {
 }
 
 /** Keeps the frames that are in a copy, and points them to the source files. */
-async function mapFrames(frames: readonly Runtime.CallFrame[], dataDir: string) {
+async function mapFrames(frames: readonly Runtime.CallFrame[], readDataDir: () => string) {
   // These load much of the library, which a healthy process's watchdog never needs.
   const { CopyFiles } = await import('../releases/copy-files.ts');
   const { CopySourceMap, releaseOfScript } = await import('../releases/source-map.ts');
@@ -70,7 +71,7 @@ async function mapFrames(frames: readonly Runtime.CallFrame[], dataDir: string) 
     const id = releaseOfScript(basename(script));
     if (id === undefined) return [];
     if (!maps.has(id)) {
-      const copy = new CopyFiles(dataDir).read(id);
+      const copy = new CopyFiles(readDataDir()).read(id);
       maps.set(id, copy && new CopySourceMap(copy, dirname(script)));
     }
     const position = maps.get(id)?.find(lineNumber + 1, columnNumber + 1);

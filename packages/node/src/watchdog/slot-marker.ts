@@ -8,8 +8,10 @@ import type { UnfinishedSlot } from '@rsl/core';
 import { removeFileSync, retryIfOpenSync, syncDirectorySync } from '@rsl/platform';
 
 export interface Marker extends Omit<UnfinishedSlot, 'isStuck'> {
-  /** The attempts at the slot since the member last waited before it, including a running one. */
+  /** The attempts at the slot, including a running one. */
   readonly attempts: number;
+  /** True if a process has waited before the slot since the last attempt. */
+  readonly hasWaited?: boolean;
 }
 
 const fileOf = (dataDir: string): string => join(dataDir, 'executing-slot');
@@ -18,11 +20,12 @@ const fileOf = (dataDir: string): string => join(dataDir, 'executing-slot');
 export function readMarker(dataDir: string): Marker | undefined {
   try {
     const [header = '', names = ''] = fs.readFileSync(fileOf(dataDir), 'utf8').split('\n');
-    const [, slot, attempts, kind] = /^(\d+) \1 (\d+) (live|replay)$/.exec(header) ?? [];
+    const [, slot, attempts, kind, waited] =
+      /^(\d+) \1 (\d+) (live|replay)( waited)?$/.exec(header) ?? [];
     const [handler, place] = JSON.parse(names) as unknown[];
     if (kind === undefined || typeof handler !== 'string' || typeof place !== 'string') return;
-    const isReplay = kind === 'replay';
-    return { slot: Number(slot), attempts: Number(attempts), isReplay, handler, place };
+    const [isReplay, hasWaited] = [kind === 'replay', waited !== undefined];
+    return { slot: Number(slot), attempts: Number(attempts), isReplay, hasWaited, handler, place };
   } catch {
     return undefined;
   }
@@ -33,8 +36,9 @@ export function readMarker(dataDir: string): Marker | undefined {
  * without a marker can only prove less.
  */
 export function writeMarker(dataDir: string, marker: Marker): void {
-  const { attempts, handler, isReplay, place, slot } = marker;
-  const header = `${slot} ${slot} ${attempts} ${isReplay ? 'replay' : 'live'}`;
+  const { attempts, handler, hasWaited, isReplay, place, slot } = marker;
+  const flags = `${isReplay ? 'replay' : 'live'}${hasWaited ? ' waited' : ''}`;
+  const header = `${slot} ${slot} ${attempts} ${flags}`;
   const file = fileOf(dataDir);
   try {
     const text = `${header}\n${JSON.stringify([handler, place])}\n`;
@@ -50,3 +54,18 @@ export function removeMarker(dataDir: string): void {
   removeFileSync(fileOf(dataDir));
   syncDirectorySync(dataDir);
 }
+
+/**
+ * A host's directory has an empty marker while the slot of any group has one. That marker only
+ * decides who tries again, so it is not synced, and a failure is ignored.
+ */
+export function setHostMarker(hostDir: string, isPresent: boolean): void {
+  try {
+    if (isPresent) fs.writeFileSync(fileOf(hostDir), '', { mode: 0o600 });
+    else removeFileSync(fileOf(hostDir));
+  } catch {
+    // A group then makes one attempt more or less.
+  }
+}
+
+export const hasHostMarker = (hostDir: string): boolean => fs.existsSync(fileOf(hostDir));

@@ -11,7 +11,7 @@ import { NodeWatchdog } from './slot-watchdog.ts';
 function createDataDir() {
   const dataDir = fs.mkdtempSync(join(tmpdir(), 'rsl-watchdog-'));
   onTestFinished(() => fs.rmSync(dataDir, { recursive: true }));
-  const open = (): NodeWatchdog => new NodeWatchdog(dataDir, silentLogger);
+  const open = (): NodeWatchdog => new NodeWatchdog({ dataDir }, silentLogger);
   function start(): NodeWatchdog {
     const watchdog = open();
     watchdog.start();

@@ -13,10 +13,19 @@ import { type Logger, RslError, type Slot, type UnfinishedSlot } from '@rsl/core
 import { describePlace } from '@rsl/core/internal';
 import { jsRuntime, messageOf, resolveWorkerModule } from '@rsl/core/protocol';
 import type { MachineWatchdog } from '@rsl/machine/internal';
-import { type Marker, readMarker, removeMarker, writeMarker } from './slot-marker.ts';
+import {
+  hasHostMarker,
+  type Marker,
+  readMarker,
+  removeMarker,
+  setHostMarker,
+  writeMarker,
+} from './slot-marker.ts';
 import {
   allocateWatchedWork,
   cells,
+  type Directories,
+  inspectorUrlKey,
   phaseMask,
   phases,
   readHandler,
@@ -34,7 +43,7 @@ export class WatchedThread {
   readonly work = allocateWatchedWork();
   readonly #nameOffsets = new Map<string, number>();
   #namesBytes = 1;
-  #dataDir = '';
+  #directories: Directories | undefined;
   /** The cell `state` as this thread last wrote it. */
   #state = 0;
 
@@ -56,11 +65,12 @@ export class WatchedThread {
     return offset;
   }
 
-  begin(dataDir: string, slot: Slot, attempts: number, isReplay: boolean): void {
+  begin(directories: Directories, slot: Slot, attempts: number, isReplay: boolean): void {
     const { work } = this;
-    if (dataDir !== this.#dataDir) {
-      this.#dataDir = dataDir;
-      work.cells[cells.dataDirBytes] = Buffer.from(work.dataDir.buffer).write(dataDir);
+    if (directories !== this.#directories) {
+      this.#directories = directories;
+      const text = JSON.stringify(directories);
+      work.cells[cells.directoriesBytes] = Buffer.from(work.directories.buffer).write(text);
     }
     work.slot[0] = slot;
     work.cells[cells.attempts] = attempts;
@@ -90,7 +100,9 @@ function startWatching(logger: Logger): WatchedThread {
   try {
     const inspector = process.features.inspector && process.getBuiltinModule('node:inspector');
     const wasDebugged = inspector && inspector.url() !== undefined;
-    const workerData = { work: thread.work, watchesMainThread: threads.isMainThread, wasDebugged };
+    if (inspector)
+      Reflect.defineProperty(globalThis, Symbol.for(inspectorUrlKey), { value: inspector.url });
+    const workerData = { work: thread.work, wasDebugged };
     const options = { workerData, name: 'rsl-watchdog' };
     new threads.Worker(jsRuntime.workerEntryOf(threadFile), options).on('error', warn).unref();
   } catch (error) {
@@ -105,8 +117,18 @@ function startWatching(logger: Logger): WatchedThread {
 
 let watchedThread: WatchedThread | undefined;
 
+/** Whether the previous process of each host has ended in a slot. */
+const hostEndings = new Map<string, boolean>();
+
+function hasEndedInSlot(hostDir: string): boolean {
+  const hasEnded = hostEndings.get(hostDir) ?? hasHostMarker(hostDir);
+  hostEndings.set(hostDir, hasEnded);
+  return hasEnded;
+}
+
 export class NodeWatchdog implements MachineWatchdog {
   readonly unfinished: UnfinishedSlot | undefined;
+  readonly #directories: Directories;
   readonly #dataDir: string;
   readonly #timeoutMs: number;
   readonly #logger: Logger;
@@ -120,18 +142,23 @@ export class NodeWatchdog implements MachineWatchdog {
    * `thread` that it watches by itself.
    */
   constructor(
-    dataDir: string,
+    { dataDir, hostDir }: Directories,
     logger: Logger,
     timeoutMs = defaultSlotTimeoutMs,
     thread = (watchedThread ??=
       startWatching(logger)),
   ) {
     this.#dataDir = resolve(dataDir);
+    this.#directories = { dataDir: this.#dataDir, hostDir: hostDir && resolve(hostDir) };
     this.#timeoutMs = timeoutMs;
     this.#logger = logger;
     this.#thread = thread;
     const old = (this.#old = readMarker(this.#dataDir));
-    this.unfinished = old && { ...old, isStuck: old.attempts >= attemptsMax };
+    // After a wait, a restart may have brought more memory. But if another group's slot has caused
+    // the restart, two stuck groups would end the process in turn, forever.
+    const wasEndedByOther = hostDir !== undefined && hasEndedInSlot(resolve(hostDir));
+    const triesAgain = old?.hasWaited === true && !wasEndedByOther;
+    this.unfinished = old && { ...old, isStuck: old.attempts >= attemptsMax && !triesAgain };
   }
 
   start(): void {
@@ -140,16 +167,21 @@ export class NodeWatchdog implements MachineWatchdog {
       const message = `another process has used ${this.#dataDir} during this start; start again`;
       throw new RslError('RSL_STORAGE_LOCKED', message);
     }
+    this.#setHostMarker(/* isPresent */ false);
     if (old === undefined) return;
-    const { attempts, handler, slot } = old;
+    const { handler, slot } = old;
     this.#logger.error(
       { event: 'unfinished-slot', slot, handler },
       `an earlier process has ended in ${describePlace(old)}, which may hang, or need more ` +
         'memory or stack. If another member has finished the slot, give this one as much as that ' +
-        'member has. Otherwise see `rsl status` once this member has failed twice',
+        'member has. A member that has failed twice waits before the slot, and says what to do',
     );
-    // This process waits. The next one may have more memory, and so tries again.
-    if (attempts >= attemptsMax) this.#rewriteOld({ ...old, attempts: attemptsMax - 1 });
+    if (this.unfinished?.isStuck === true) this.#rewriteOld({ ...old, hasWaited: true });
+  }
+
+  #setHostMarker(isPresent: boolean): void {
+    const { hostDir } = this.#directories;
+    if (hostDir !== undefined) setHostMarker(hostDir, isPresent);
   }
 
   #rewriteOld(marker: Marker): void {
@@ -161,11 +193,11 @@ export class NodeWatchdog implements MachineWatchdog {
     const old = this.#old;
     this.#running = isTimed ? 'timed-slot' : 'untimed-slot';
     this.onHandler('', /* isTimed */ true);
-    if (old === undefined) return this.#thread.begin(this.#dataDir, slot, 1, isReplay);
+    if (old === undefined) return this.#thread.begin(this.#directories, slot, 1, isReplay);
     // An earlier slot must not replace the old marker, which is this member's proof.
     const attempts = slot < old.slot ? 0 : old.attempts + 1;
-    if (attempts > 0) writeMarker(this.#dataDir, { ...old, attempts });
-    this.#thread.begin(this.#dataDir, slot, attempts, old.isReplay);
+    if (attempts > 0) writeMarker(this.#dataDir, { ...old, attempts, hasWaited: false });
+    this.#thread.begin(this.#directories, slot, attempts, old.isReplay);
   }
 
   onHandler(name: string, isTimed: boolean): void {
@@ -184,7 +216,9 @@ export class NodeWatchdog implements MachineWatchdog {
     const [[slot = 0], attempts = 0] = [work.slot, work.cells[cells.attempts]];
     const isReplay = work.cells[cells.isReplay] === 1;
     const marker = { slot, attempts, isReplay, handler: readHandler(work), place: '' };
-    if (attempts > 0) writeMarker(this.#dataDir, marker);
+    if (attempts === 0) return;
+    writeMarker(this.#dataDir, marker);
+    this.#setHostMarker(/* isPresent */ true);
   }
 
   abandonSlot(): void {
@@ -213,12 +247,13 @@ export class NodeWatchdog implements MachineWatchdog {
       throw new RslError('RSL_STORAGE_FAILED', message, { cause });
     }
     this.#old = undefined;
+    this.#setHostMarker(/* isPresent */ false);
   }
 
   tryBeginCall(name: string): boolean {
     if (!this.#thread.isIdle) return false;
     this.#thread.setHandler(name, this.#timeoutMs);
-    this.#thread.begin(this.#dataDir, /* slot */ 0, /* attempts */ 0, /* isReplay */ false);
+    this.#thread.begin(this.#directories, /* slot */ 0, /* attempts */ 0, /* isReplay */ false);
     return true;
   }
 

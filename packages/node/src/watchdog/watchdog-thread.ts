@@ -11,7 +11,7 @@ import {
   markRun,
   phaseMask,
   phases,
-  readDataDir,
+  readDirectories,
   readHandler,
   type WatchedWork,
   withPhase,
@@ -20,9 +20,8 @@ import {
 const pollMs = 50;
 const reportAfterMs = 5_000;
 
-const { wasDebugged, watchesMainThread, work } = workerData as {
+const { wasDebugged, work } = workerData as {
   readonly work: WatchedWork;
-  readonly watchesMainThread: boolean;
   /** Whether the inspector was open at the start. */
   readonly wasDebugged: boolean;
 };
@@ -46,37 +45,39 @@ function print(event: string, handler: string, stack: readonly string[], text: s
   }
 }
 
-function describeOutlook(): string {
+function describeOutlook(isDebugged: boolean): string {
   const [timeoutMs, [slot]] = [read(cells.timeoutMs), work.slot];
-  const end =
-    timeoutMs === 0
-      ? 'It is a migration or has finished before, so it has no time limit. Let it finish, and ' +
-        'kill the process only if it takes far longer than it should'
-      : `It may hang, so the process ends after ${timeoutMs} ms (slotTimeoutMs)`;
+  if (timeoutMs === 0)
+    return (
+      'It is a migration or has finished before, so it has no time limit. Let it finish. Only if ' +
+      'it takes far longer than it should, see "A slot stops every member" in the operations guide'
+    );
+  const end = isDebugged
+    ? 'It may hang, but the process goes on while its inspector is open'
+    : `It may hang, so the process ends after ${timeoutMs} ms (slotTimeoutMs)`;
   if (slot === 0) return end;
   return (
     `${end}. A member that has ended twice in the slot waits for \`rsl skip\`. A fix alone does ` +
-    `not help: in development, restart with the fix and skip: [${slot}], or with a new dataDir`
+    `not help: in development, start once with the fix and skip: [${slot}], or use a new dataDir`
   );
 }
 
 async function watch(run: number): Promise<void> {
-  let [handler, place] = [undefined as string | undefined, ''];
+  let handler: string | undefined;
   let isReported = false;
   for (let ranMs = pollMs, timedMs = pollMs; isRunning(run); ranMs += pollMs) {
     const [name, timeoutMs] = [readHandler(work), read(cells.timeoutMs)];
-    if (name !== handler) markRun(work, run, (handler = name), (place = ''));
+    if (name !== handler) markRun(work, run, (handler = name));
     const isOverdue = timeoutMs > 0 && timedMs >= timeoutMs;
     if (isOverdue || (!isReported && ranMs >= reportAfterMs)) {
-      const seen = await inspectMainThread(watchesMainThread ? readDataDir(work) : undefined);
+      const seen = await inspectMainThread(() => readDirectories(work).dataDir);
       if (!isRunning(run)) return;
-      if (seen.isDebugged ?? wasDebugged) timedMs = 0;
-      else {
-        if (name === readHandler(work)) markRun(work, run, name, (place = seen.place || place));
-        const text = `is still running after ${ranMs} ms. ${describeOutlook()}`;
-        if (!isReported) print('stuck-slot', name, seen.stack, text);
-        if (isOverdue) return kill(name, timeoutMs);
-      }
+      const isDebugged = seen.isDebugged ?? wasDebugged;
+      if (name === readHandler(work) && seen.place !== '') markRun(work, run, name, seen.place);
+      const text = `is still running after ${ranMs} ms. ${describeOutlook(isDebugged)}`;
+      if (!isReported) print('stuck-slot', name, seen.stack, text);
+      if (isOverdue && !isDebugged) return kill(name, timeoutMs);
+      if (isDebugged) timedMs = 0;
       isReported = true;
     }
     Atomics.wait(never, 0, 0, pollMs);

@@ -2,7 +2,7 @@
  * The memory through which a thread shows the watchdog's thread what it is running: a slot, a query
  * or a schema. Only the watched thread writes it, except for the phases `writing` and `marked`.
  */
-import { writeMarker } from './slot-marker.ts';
+import { readMarker, setHostMarker, writeMarker } from './slot-marker.ts';
 
 /**
  * The lowest two bits of the cell `state`. The other bits count the runs. While the watchdog is
@@ -23,18 +23,31 @@ export const cells = {
   /** The marker's `attempts`, or 0 if the run leaves no marker. */
   attempts: 4,
   isReplay: 5,
-  dataDirBytes: 6,
+  directoriesBytes: 6,
 } as const;
 
-const pathBytesMax = 32_768;
+/**
+ * Names the global symbol of `inspector.url`, which works only on the main thread. To import it in
+ * the middle of a handler would run the application's hooks, and could change the result.
+ */
+export const inspectorUrlKey = 'rsl.inspectorUrl';
+
+const directoriesBytesMax = 65_536;
 /** Any further handlers stay unnamed. */
 const namesBytesMax = 65_536;
+
+export interface Directories {
+  readonly dataDir: string;
+  /** Defined for a group of a host. */
+  readonly hostDir?: string | undefined;
+}
 
 export interface WatchedWork {
   readonly cells: Int32Array;
   /** Its only element is 0 in a query or a schema. */
   readonly slot: Float64Array;
-  readonly dataDir: Uint8Array;
+  /** The node's `Directories`, as JSON. */
+  readonly directories: Uint8Array;
   /** The first name is empty. */
   readonly names: Uint8Array;
 }
@@ -42,7 +55,7 @@ export interface WatchedWork {
 export const allocateWatchedWork = (): WatchedWork => ({
   cells: new Int32Array(new SharedArrayBuffer(4 * Object.keys(cells).length)),
   slot: new Float64Array(new SharedArrayBuffer(8)),
-  dataDir: new Uint8Array(new SharedArrayBuffer(pathBytesMax)),
+  directories: new Uint8Array(new SharedArrayBuffer(directoriesBytesMax)),
   names: new Uint8Array(new SharedArrayBuffer(namesBytesMax)),
 });
 
@@ -53,11 +66,14 @@ export function readHandler({ cells: values, names }: WatchedWork): string {
   return Buffer.from(names.slice(start, names.indexOf(0, start))).toString();
 }
 
-export const readDataDir = (work: WatchedWork): string =>
-  Buffer.from(work.dataDir.slice(0, Atomics.load(work.cells, cells.dataDirBytes))).toString();
+export const readDirectories = ({ cells: values, directories }: WatchedWork): Directories =>
+  JSON.parse(Buffer.from(directories.slice(0, values[cells.directoriesBytes])).toString());
 
-/** Writes the marker of the run that began with the state `run`, unless that run has ended. */
-export function markRun(work: WatchedWork, run: number, handler: string, place: string): void {
+/**
+ * Writes the marker of the run that began with the state `run`, unless that run has ended. Without
+ * `place`, keeps the one that an earlier attempt has found for the same handler.
+ */
+export function markRun(work: WatchedWork, run: number, handler: string, place?: string): void {
   const read = (cell: number): number => Atomics.load(work.cells, cell);
   const tryLock = (state: number): boolean =>
     Atomics.compareExchange(work.cells, cells.state, state, withPhase(run, phases.writing)) ===
@@ -65,7 +81,11 @@ export function markRun(work: WatchedWork, run: number, handler: string, place: 
   if (read(cells.attempts) === 0 || ![run, withPhase(run, phases.marked)].some(tryLock)) return;
   const [slot = 0] = work.slot;
   const [attempts, isReplay] = [read(cells.attempts), read(cells.isReplay) === 1];
-  writeMarker(readDataDir(work), { slot, attempts, isReplay, handler, place });
+  const { dataDir, hostDir } = readDirectories(work);
+  const old = readMarker(dataDir);
+  const oldPlace = old?.handler === handler ? old.place : '';
+  writeMarker(dataDir, { slot, attempts, isReplay, handler, place: place ?? oldPlace });
+  if (hostDir !== undefined) setHostMarker(hostDir, /* isPresent */ true);
   Atomics.store(work.cells, cells.state, withPhase(run, phases.marked));
   Atomics.notify(work.cells, cells.state);
 }

@@ -84,7 +84,7 @@ test.each([
     await expect(run({ skip: [slot - 1, slot] })).rejects.toThrow(`has executed slot ${slot - 1}`);
   const { stderr, stdout } = await run({ skip: [slot] });
   expect(stderr).toContain(`slot ${slot}, in ${handler}`);
-  if (body === hang) expect(output).toContain(`skip: [${slot}]`);
+  if (body === hang && place !== 'migration') expect(output).toContain(`skip: [${slot}]`);
   // A sound migration of a large state causes the same report.
   expect(/rsl warning: slot .*no time limit/.test(output)).toBe(place === 'migration');
   const setAside = place === 'timer' || place === 'sessionEnded' ? 1 : 0;

@@ -1,6 +1,6 @@
 /** The watchdog ends a process that is stuck, and none that is paused, debugged or migrating. */
 import { log, TestApp } from '@rsl/fixtures/node/test-app.ts';
-import { patiently } from '@rsl/fixtures/node/test-group.ts';
+import { patiently, TestGroup } from '@rsl/fixtures/node/test-group.ts';
 import { expect, test } from 'vitest';
 
 const slotTimeoutMs = 1_000;
@@ -78,4 +78,30 @@ test('a migration has no time limit', async () => {
   await run({});
   app.write({ 'machine.js': sourceOf("migrate: { 2: () => void Reflect.block('long') },") });
   expect(await run({})).toMatchObject({ stdout: 'done\n' });
+});
+
+test('two stuck groups of a host both wait, and try again only after another restart', async () => {
+  const { app } = createApp();
+  const members = (await TestGroup.create(1)).members(1);
+  const host = `
+    import { setTimeout as sleep } from 'node:timers/promises';
+    import { startHost } from '@rsl/node';
+    import { machine } from './machine.js';
+    const { wait } = Atomics;
+    Reflect.block = () => wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+    const host = await startHost(${JSON.stringify({ id: 1, members, dataDir: 'data', log })});
+    for (const group of ['a', 'b']) {
+      const node = await host.startNode({ group, machine, slotTimeoutMs: ${slotTimeoutMs} });
+      if (node.status().members.length === 0) {
+        await node.createGroup();
+        await node.commands.block('forever', ${JSON.stringify(patiently)});
+      }
+      while (!node.status().alarms.some(({ kind }) => kind === 'slot-stuck')) await sleep(10);
+    }
+    console.log('both wait');
+    await host.close();`;
+  app.write({ 'host.js': host });
+  for (let i = 0; i < 4; i += 1) await expect(app.exec('host.js')).rejects.toMatchObject(killed);
+  expect(await app.exec('host.js')).toMatchObject({ stdout: 'both wait\n' });
+  await expect(app.exec('host.js')).rejects.toMatchObject(killed);
 });

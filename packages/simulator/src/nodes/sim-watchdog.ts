@@ -8,7 +8,7 @@ export class SimWatchdog extends NodeWatchdog {
   /** Call this within the simulated process. */
   constructor(directory: string) {
     const thread = new WatchedThread();
-    super(directory, silentLogger, /* timeoutMs */ undefined, thread);
+    super({ dataDir: directory }, silentLogger, /* timeoutMs */ undefined, thread);
     this.#thread = thread;
   }
 

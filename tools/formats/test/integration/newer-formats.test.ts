@@ -229,8 +229,14 @@ describe('newer content in known files', () => {
     const dataDir = copyData();
     const directory = join(dataDir, 'log');
     const store = await fileLog(directory, log).open(context);
-    const slot = (await store.recover(() => {})).lastSlot + 1;
-    const records = [{ kind: 'decided', slot, value } as const];
+    let count = 0;
+    const { lastSlot } = await store.recover((record) => {
+      if (record.kind === 'start') count = record.count;
+    });
+    const slot = lastSlot + 1;
+    // A later version has executed the slot, and was then stopped.
+    const stop = { kind: 'start', count, nonce: 1, limit: { slot, isPaused: true } } as const;
+    const records = [{ kind: 'decided', slot, value } as const, stop];
     store.append([...records, { kind: 'decided-through', slot }], () => {});
     await store.close();
     const before = snapshotsOf(dataDir);

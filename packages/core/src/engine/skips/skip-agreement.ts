@@ -171,6 +171,7 @@ export class SkipAgreement implements Component {
     if (slot === undefined || unfinished === undefined) return [];
     const finisher = findFinisher(group, slot);
     if (finisher === undefined) {
+      if (skipPlan.requested.includes(slot) && this.#pending.has(slot)) return [];
       const message = describeStuckSlot(member, unfinished);
       return [{ kind: 'slot-stuck', member, slot, handler: unfinished.handler, message }];
     }

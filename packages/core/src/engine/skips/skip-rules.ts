@@ -110,7 +110,7 @@ function objectionOf(
   const giveUp = without.has(member) ? 'A quorum needs it' : `Only if it is gone, ${override}`;
   let problem = `has not answered, or has lost its log. Start it, or wait for it. ${giveUp}`;
   if (report !== undefined)
-    problem = 'has not been asked. Run `rsl skip`, or restart it with the skip option';
+    problem = 'has not been asked yet, by `rsl skip` or by a restart with the skip option';
   if (state === 'uncertain')
     problem =
       'cannot tell whether it has finished the slot, as after a kill. If it gets past the slot ' +

@@ -198,10 +198,11 @@ test.each([false, true])('the alarm ends when a quorum agrees (worker: %s)', asy
 test('stops a replica that skips a slot which the others execute', async () => {
   const cluster = await startGroup(counters(() => false));
   await at(cluster, 1).propose(fine);
-  cluster.skip = [at(cluster, 1).executedThrough];
-  cluster.acceptMismatchAt = cluster.skip[0];
-  cluster.skipWithout = [1, 2];
-  await restart(cluster, 3);
+  const slot = at(cluster, 1).executedThrough;
+  await cluster.stop(3);
+  cluster.disks.get(3)?.persist([{ kind: 'skipped-slots', slots: [slot] }]);
+  cluster.acceptMismatchAt = slot;
+  await cluster.start(3);
   await reach(cluster, 'serving', 'serving', diverged);
 });
 
