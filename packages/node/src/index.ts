@@ -60,6 +60,7 @@ export type {
   ReplicaMetrics,
   ReplicaStatus,
   Role,
+  SkipProgress,
   Slot,
   StopVerdict,
 } from '@rsl/core';

@@ -34,7 +34,7 @@ test('servers that disagree without a quorum refuse every read and write', async
 
 test('a command that throws on every server fails, and the group keeps running', async () => {
   vi.spyOn(stateCommandNamed('append'), 'execute').mockImplementation(() => {
-    throw new RangeError('Invalid string length');
+    throw new TypeError('a bug in the command');
   });
   const client = await cluster.client(1);
   const [failure, count] = await client.pipeline(['APPEND', 'a', 'x'], ['INCR', 'n']);

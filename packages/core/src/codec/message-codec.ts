@@ -186,7 +186,9 @@ function readFields(kind: MessageKind, { fields, values }: Frame): Message {
       const firstSlot = fields.slot(); // The oldest slot that the sender can serve.
       const decidedThrough = fields.slot();
       const list = fields.list(fields.u32(), () => values.next(fields));
-      return { kind, fromSlot, firstSlot, decidedThrough, values: list };
+      const reply = { kind, fromSlot, firstSlot, decidedThrough, values: list };
+      if (fields.remaining === 0) return reply;
+      return { ...reply, skips: fields.list(fields.u16(), () => fields.slot()) };
     }
     case 'read-request':
       return { kind, number: fields.u64() };
@@ -279,6 +281,9 @@ function writeLearnReply(message: LearnReply, out: FrameWriter): void {
   fields.u64(message.decidedThrough);
   fields.u32(message.values.length);
   for (const value of message.values) out.value(value);
+  if (message.skips === undefined) return;
+  out.fields.u16(message.skips.length);
+  for (const slot of message.skips) out.fields.u64(slot);
 }
 
 function writeTransfer(message: TransferRequest | TransferReply, fields: ByteWriter): void {

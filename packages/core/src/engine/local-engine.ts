@@ -149,6 +149,8 @@ export class LocalEngine implements Engine, TransportEvents {
     links.onFrame(from, bytes);
     if (!backpressure.tryReserve(kind, bytes))
       return this.#options.counters.increment('framesDroppedLogFull');
+    if (kind === 'learn-reply' && message.skips)
+      this.#components.skipAgreement.learn(message.skips);
     quiescence.onPaxosMessage(from, kind);
     const input = { kind: 'message', from, message } as const;
     if (kind !== 'timeout-now' || !election.tryHoldTakeoverRequest(input)) this.#inbox.push(input);

@@ -14,6 +14,7 @@ import type { Send } from '../paxos/effect.ts';
 import { emptyMembership, type Membership, noGroup, type ReplicaId } from '../paxos/membership.ts';
 import type { LearnReply, Message, MessageKind } from '../paxos/messages.ts';
 import { logReaderClasses } from '../paxos/peer-class.ts';
+import type { Slot } from '../paxos/slot.ts';
 import type { WrapperCodec } from '../ports/optional-parts.ts';
 import type { Lane } from '../ports/transport.ts';
 import type { Application } from '../boundary.ts';
@@ -42,8 +43,8 @@ export class Outbound {
   #last: { readonly message: Message; readonly frame: readonly Uint8Array[] } | undefined;
   /** Each peer's last reply, if it may have none of the values yet; see `#trimToServable`. */
   readonly #waitingReplies = new Map<ReplicaId, LearnReply>();
-  /** If set, only these peers get Paxos messages; see `SkipAgreement`. */
-  recipients: ReadonlySet<ReplicaId> | undefined;
+  /** Set while the log has skipped slots; see `SkipAgreement`. */
+  skips: { readonly slots: readonly Slot[]; readonly knownTo: ReadonlySet<ReplicaId> } | undefined;
   framesSent = 0;
   framesDropped = 0;
 
@@ -75,8 +76,11 @@ export class Outbound {
   sendPaxosMessage(to: ReplicaId, message: Message): void {
     const { kind } = message;
     const classes = this.#deps.peers.classesOf(to);
-    if (!isAllowed(accessOf(kind).to, classes) || this.recipients?.has(to) === false) return;
-    const allowed = kind === 'learn-reply' ? this.#trimToServable(to, message) : message;
+    if (!isAllowed(accessOf(kind).to, classes)) return;
+    const isCatchUp = kind === 'learn-request' || kind === 'learn-reply';
+    if (this.skips?.knownTo.has(to) === false && !isCatchUp) return;
+    const allowed =
+      kind === 'learn-reply' ? this.#addSkips(this.#trimToServable(to, message)) : message;
     if (allowed === undefined) return;
     if (this.#last?.message !== allowed) {
       const code = messageKinds[kind];
@@ -85,6 +89,14 @@ export class Outbound {
       this.#last = { message: allowed, frame: this.#writer.end() };
     }
     this.#send(to, carriesValues(kind) ? 'bulk' : 'votes', this.#last.frame);
+  }
+
+  /** A reply names its skips, because former members exchange values, but no statuses. */
+  #addSkips(reply: LearnReply | undefined): LearnReply | undefined {
+    if (reply === undefined || this.skips === undefined) return reply;
+    const { fromSlot, values } = reply;
+    const skips = this.skips.slots.filter((s) => s >= fromSlot && s < fromSlot + values.length);
+    return skips.length === 0 ? reply : { ...reply, skips };
   }
 
   /**

@@ -218,6 +218,8 @@ export interface LearnReply {
   /** The first slot that the sender can serve. Slot `firstSlot - 1` is truncated or unreadable. */
   readonly firstSlot: Slot;
   readonly decidedThrough: Slot;
+  /** Those of the slots that the group skips, if any. The engines set and read this. */
+  readonly skips?: readonly Slot[];
 }
 
 /**

@@ -39,14 +39,16 @@ async function ask(): Promise<Partial<Answer>> {
   const { Session } = await import('node:inspector/promises');
   const session = new Session();
   session.connectToMainThread();
-  const evaluate = async (): Promise<Partial<Answer>> => {
+  const evaluate = async (): Promise<Answer> => {
     await session.post('Runtime.enable');
     // An `Error` would run the application's `prepareStackTrace`.
     const { exceptionDetails } = await session.post('Runtime.evaluate', { expression: 'throw 0' });
-    const expression = `globalThis[Symbol.for('${inspectorUrlKey}')]()`;
-    const url = await session.post('Runtime.evaluate', { expression });
-    // The function is missing if the nodes run on another thread.
-    if (url.exceptionDetails !== undefined) return {};
+    // The symbol is missing if the nodes run on another thread. No handler is interrupted then.
+    const saved = `globalThis[Symbol.for('${inspectorUrlKey}')]`;
+    const url = await session.post('Runtime.evaluate', {
+      expression: `(${saved} ?? require('node:inspector').url)()`,
+      includeCommandLineAPI: true,
+    });
     const frames = exceptionDetails?.stackTrace?.callFrames ?? [];
     return { isDebugged: url.result.type === 'string', frames };
   };

@@ -83,13 +83,13 @@ export class ExecutionQueue implements Component {
   #tryStart(slot: Slot, stepMs?: number): boolean {
     const { application, clock, executionLimit, inbox, skipAgreement } = this.#deps;
     if (application.isLoading === true || application.isFull === true) return false;
-    if (skipAgreement.holds(slot) || !executionLimit.tryAdmit(slot)) return false;
-    if (this.#sliceStartMs === undefined) {
-      this.#sliceStartMs = stepMs ?? clock.nowMs();
-      return true;
+    if (this.#sliceStartMs !== undefined && clock.nowMs() - this.#sliceStartMs >= sliceMs) {
+      inbox.scheduleTurn();
+      return false;
     }
-    const hasTime = clock.nowMs() - this.#sliceStartMs < sliceMs;
-    if (!hasTime) inbox.scheduleTurn();
-    return hasTime;
+    // A slot that is admitted must start, because the replica can then prove nothing about it.
+    if (skipAgreement.holds(slot) || !executionLimit.tryAdmit(slot)) return false;
+    this.#sliceStartMs ??= stepMs ?? clock.nowMs();
+    return true;
   }
 }

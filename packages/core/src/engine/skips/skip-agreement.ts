@@ -3,8 +3,8 @@
  * them. A slot is *held* while its skip is pending, or while the replica is *stuck* before it,
  * which it is after two of its processes have ended in that slot. `skip-rules.ts` has the rules.
  *
- * Every replica also learns the agreed skips from its peers' status replies. A peer gets no Paxos
- * message until it reports those that it has yet to pass, so it cannot execute one unknowingly.
+ * No replica may execute a skipped slot unknowingly. So the values for a catch-up name their skips,
+ * and a peer gets no other Paxos message until it has learned the skips from a status reply.
  */
 import { unreachable } from '@rsl/contracts';
 import type { SkipProgress } from '../../api/skips.ts';
@@ -55,7 +55,7 @@ export class SkipAgreement implements Component {
 
   constructor(deps: SkipAgreementDeps) {
     this.#deps = deps;
-    const { outbound, recovered, skipPlan } = deps;
+    const { recovered, skipPlan } = deps;
     const request = { without: skipPlan.options.without, untilMs: Infinity };
     for (const slot of recovered.pendingSkips ?? [])
       this.#pending.set(slot, { ...request, phase: 'recorded' });
@@ -63,13 +63,13 @@ export class SkipAgreement implements Component {
       this.#pending.set(slot, { ...request, phase: 'requested' });
     this.#stuckSlot = skipPlan.stuckSlot;
     this.agreedSlots = recovered.skippedSlots;
-    if (this.agreedSlots.length > 0) outbound.recipients = this.#informed;
+    if (this.agreedSlots.length > 0) this.#informPeers();
   }
 
   get isIdle(): boolean {
     if (this.#pending.size > 0 || this.#stuckSlot !== undefined) return false;
     const { outbound, peers } = this.#deps;
-    return outbound.recipients === undefined || this.#informed.size >= peers.authorized.size;
+    return outbound.skips === undefined || this.#informed.size >= peers.authorized.size;
   }
 
   holds(slot: Slot): boolean {
@@ -133,19 +133,25 @@ export class SkipAgreement implements Component {
     this.#informed.delete(id);
   }
 
-  onReply(from: ReplicaId, { executedThrough, skips }: StatusReply): void {
-    const { application, log, outbound, rollbackDetector } = this.#deps;
-    if (skips.length === 0 && outbound.recipients === undefined) return;
-    const { firstSlot } = log.info();
-    const agreed = skips.filter(({ state }) => state === 'agreed').map(({ slot }) => slot);
+  /** Takes note of skips that a peer reports as agreed. */
+  learn(slots: readonly Slot[]): void {
+    const { application, lifecycle, log, rollbackDetector } = this.#deps;
     // An earlier write would advance the log's position, and could hide a rollback.
-    for (const slot of rollbackDetector.isCheckComplete ? agreed : []) {
-      if (this.agreedSlots.includes(slot)) continue;
+    if (lifecycle.protocol === undefined && !rollbackDetector.isCheckComplete) return;
+    for (const slot of slots.filter((one) => !this.agreedSlots.includes(one))) {
       // A replica that has executed the slot has diverged, and must not hide that from its replay.
       const isAhead = slot > application.progress.executedThrough;
-      const fitsAsTruncated = slot < firstSlot && this.reports.length < skippedSlotsMax;
+      const fitsAsTruncated = slot < log.info().firstSlot && this.reports.length < skippedSlotsMax;
       if (isAhead || fitsAsTruncated || this.#pending.has(slot)) this.#commit(slot);
     }
+  }
+
+  onReply(from: ReplicaId, { executedThrough, skips }: StatusReply): void {
+    const { log, outbound } = this.#deps;
+    if (skips.length === 0 && outbound.skips === undefined) return;
+    const agreed = skips.filter(({ state }) => state === 'agreed').map(({ slot }) => slot);
+    this.learn(agreed);
+    const { firstSlot } = log.info();
     const isKnown = (slot: Slot): boolean =>
       slot < firstSlot || slot <= executedThrough || agreed.includes(slot);
     if (this.agreedSlots.every(isKnown)) this.#informed.add(from);
@@ -154,7 +160,7 @@ export class SkipAgreement implements Component {
   onTick(nowMs: number): void {
     const { log, outbound, poller, timings } = this.#deps;
     const lastAgreed = this.agreedSlots.at(-1) ?? 0;
-    if (outbound.recipients && lastAgreed < log.info().firstSlot) outbound.recipients = undefined;
+    if (outbound.skips && lastAgreed < log.info().firstSlot) outbound.skips = undefined;
     if (this.isIdle) return this.#setAlarms([]);
     poller.requestIfDue(nowMs, () => timings.heartbeatMs);
     const group = this.#group;
@@ -218,20 +224,24 @@ export class SkipAgreement implements Component {
 
   /** Holds the slot until its skip is durable, because a restart must skip it too. */
   #commit(slot: Slot): void {
-    const { application, logger, outbound } = this.#deps;
+    const { application, logger } = this.#deps;
     const skip = this.#pending.get(slot) ?? { phase: 'requested', without: new Set(), untilMs: 0 };
     if (skip.phase === 'committing') return;
     skip.phase = 'committing';
     this.#pending.set(slot, skip);
     this.#write(() => {
       this.agreedSlots = this.#listAgreed([slot]);
-      this.#informed.clear();
-      outbound.recipients = this.#informed;
+      this.#informPeers();
       application.onSkipAgreed(slot);
       logger.warn({ slot }, 'the members have agreed to skip the slot');
       if (slot === this.#stuckSlot) this.#stuckSlot = undefined;
       this.#release(slot);
     });
+  }
+
+  #informPeers(): void {
+    this.#informed.clear();
+    this.#deps.outbound.skips = { slots: this.agreedSlots, knownTo: this.#informed };
   }
 
   #release(slot: Slot): void {

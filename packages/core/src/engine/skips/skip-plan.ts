@@ -33,7 +33,8 @@ export function planSkips(
   const { isStuck = false, slot = 0 } = options.unfinished ?? {};
   const stuckSlot = isStuck && !skippedSlots.includes(slot) ? slot : undefined;
   // A replay beyond the limit would finish slots that the next start could prove unexecuted.
-  const beyondLimit = executionLimit?.isPaused === true ? executionLimit.slot + 1 : 0;
+  const beyondLimit =
+    executionLimit?.isPaused === true ? Math.max(executionLimit.slot + 1, restored.firstSlot) : 0;
   const held = [...pendingSkips, ...requested, stuckSlot ?? 0, beyondLimit].filter(isInLog);
   const heldSlot = held.length === 0 ? undefined : Math.min(...held);
   return { options, requested, stuckSlot, heldSlot };
