@@ -18,7 +18,7 @@ afterEach(async () => {
 });
 
 async function createGroupWithSkip(): Promise<number> {
-  const { execute } = DigestMachine.prototype;
+  const execute = Reflect.get(DigestMachine.prototype, 'execute');
   vi.spyOn(DigestMachine.prototype, 'execute').mockImplementation(function (
     this: DigestMachine,
     batch,
@@ -45,12 +45,12 @@ async function createGroupWithSkip(): Promise<number> {
   return slot;
 }
 
-test('new members get the last slots from former ones, although they cannot poll them', async () => {
+test('new members get the last slots from former ones, which they cannot poll', async () => {
   const slot = await createGroupWithSkip();
   for (const id of newIds) await group.start(id);
   // The new members catch up, but then miss the slot that ends the old configuration.
   const lastSlot = group.replica(1).executedThrough;
-  const { sendPaxosMessage } = Outbound.prototype;
+  const sendPaxosMessage = Reflect.get(Outbound.prototype, 'sendPaxosMessage');
   const send = vi.spyOn(Outbound.prototype, 'sendPaxosMessage');
   send.mockImplementation(function (this: Outbound, to, message) {
     const isLate = message.kind === 'learn-reply' && message.fromSlot > lastSlot;

@@ -16,7 +16,6 @@ import {
   type GroupOptions,
   pass,
   reach,
-  restart,
   run,
   startGroup,
   stateless,
