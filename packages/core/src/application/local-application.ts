@@ -162,7 +162,8 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
     });
     this.#overload = new OverloadMonitor(options, () => this.#reportAlarms());
     this.#barriers = new ReadBarriers(limits, (error) => this.onRefused(1, error));
-    const instrumented = new InstrumentedStateMachine(stateMachine, clock, metrics);
+    const timer = new SlotTimer(clock, this.costs, () => this.engine.onSlowExecution?.());
+    const instrumented = new InstrumentedStateMachine(stateMachine, clock, metrics, timer);
     this.#runner = new StateMachineRunner(instrumented, self, this.#proposals, {
       skip,
       limits,
@@ -170,7 +171,7 @@ export class LocalApplication<E extends ApplicationEngine = ApplicationEngine>
       journal: createJournal(options),
       watchdog: stateMachine.watchdog,
       startsWithReplay: true,
-      timer: new SlotTimer(clock, this.costs, () => this.engine.onSlowExecution?.()),
+      timer,
       onException: (...details) => this.#onException(...details),
     });
     this.state = new LocalReplicatedState(this.#runner, stateMachine, heap);

@@ -123,19 +123,22 @@ test('warns on a tick about a stalled log, but not about one that makes progress
   expect(warnings).toEqual([{ slow: 'append', ms: 600, outstanding: true, suppressed: 0 }]);
 });
 
-test('times all slots with two clock reads each, but records only live ones', () => {
+test('times all slots with one clock read each, but records only live ones', () => {
   const { clock, clockReads, metrics, snapshot, wait, warnings } = setUp();
   const machine = { execute: () => void wait(40), endSlot: () => void wait(20) };
-  const instrumented = new InstrumentedStateMachine(machine as never, clock, metrics);
+  const timer = { readAtMs: clock.nowMs() };
+  const instrumented = new InstrumentedStateMachine(machine as never, clock, metrics, timer);
   const results = { isWanted: () => false, push() {}, recordError() {} };
   const executeSlot = (changes: Partial<Batch>): void => {
     const batch = { slot: 5, live: true, count: 3, bytes: new Uint8Array(90), ...changes } as Batch;
+    timer.readAtMs = clock.nowMs();
     instrumented.execute(batch, results);
     instrumented.endSlot(batch);
     wait(100);
   };
   const readsBefore = clockReads();
   executeSlot({ live: false });
+  // The other read is the timer's.
   expect(clockReads() - readsBefore).toBe(2);
   executeSlot({});
   executeSlot({ count: 0, bytes: new Uint8Array(32) });

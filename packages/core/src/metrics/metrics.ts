@@ -233,6 +233,10 @@ class ProposalTimes {
   }
 }
 
+interface SlotStart {
+  readonly readAtMs: number;
+}
+
 /**
  * Wraps the user's state machine and times each slot, from the start of `execute` to the end of
  * `endSlot`. The metrics omit the slots of a log replay.
@@ -241,6 +245,7 @@ export class InstrumentedStateMachine implements Omit<StateMachine, 'load' | 'sa
   readonly #machine: StateMachine;
   readonly #clock: Clock;
   readonly #metrics: Metrics;
+  readonly #timer: SlotStart;
   #startedMs = 0;
   #commands = 0;
   #bytes = 0;
@@ -248,7 +253,9 @@ export class InstrumentedStateMachine implements Omit<StateMachine, 'load' | 'sa
   executionMs = 0;
   readonly releases: StateMachine['releases'];
 
-  constructor(machine: StateMachine, clock: Clock, metrics: Metrics) {
+  /** `timer` has read the clock just before each call of `execute`. */
+  constructor(machine: StateMachine, clock: Clock, metrics: Metrics, timer: SlotStart) {
+    this.#timer = timer;
     this.releases = machine.releases;
     this.#machine = machine;
     this.#clock = clock;
@@ -256,7 +263,7 @@ export class InstrumentedStateMachine implements Omit<StateMachine, 'load' | 'sa
   }
 
   execute(batch: Batch, results: BatchResults): void {
-    this.#startedMs = this.#clock.nowMs();
+    this.#startedMs = this.#timer.readAtMs;
     this.#machine.execute(batch, results);
     // A state machine that packs several operations into one command reports its own count.
     this.#commands = this.#machine.lastBatchCommands ?? batch.count;

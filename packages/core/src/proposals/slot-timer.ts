@@ -37,7 +37,6 @@ export class SlotTimer {
     this.#hasStartedCommands = false;
     this.#stride = 1;
     this.#callsUntilReading = live ? 1 : Infinity;
-    if (!live) return;
     this.#commandsStartMs = this.readAtMs = this.#clock.nowMs();
     this.#warnAtMs = this.readAtMs + warningIntervalMs;
   }
