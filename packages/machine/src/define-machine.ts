@@ -1,7 +1,12 @@
 /** `defineMachine`: checks a definition, from which each replica creates its own state machine. */
 import type { CommandCodec, Releases, Replica, StateMachine } from '@rsl/core';
 import { checkSameCopy } from '@rsl/core/internal';
-import { checkOptionNames, coreModuleUrl, type OptionNames } from '@rsl/core/protocol';
+import {
+  checkInteger,
+  checkOptionNames,
+  coreModuleUrl,
+  type OptionNames,
+} from '@rsl/core/protocol';
 import { checkDefinition } from './definition/check-definition.ts';
 import type {
   AnyDefinition,
@@ -48,6 +53,12 @@ export interface Machine<S = unknown, C = unknown, Q = unknown, E = unknown> {
 export interface CreateMachineOptions<S = unknown> {
   /** Creates this replica's store. Required if the machine's state is `onDisk`. */
   readonly store?: () => S;
+  /**
+   * A query, an evaluation of a watch or a schema fails with RSL_TIME_LIMIT once it has run for
+   * this long. Defaults to 1,500. With a higher value, clients take that much longer to leave a
+   * replica that has fallen silent. See "The time limit" in docs/reference/machines.md.
+   */
+  readonly queryTimeoutMs?: number | undefined;
 }
 
 /** The state machine of one replica. */
@@ -55,8 +66,8 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
   readonly codec: CommandCodec<Invocation, unknown>;
   readonly releases: Releases;
   readonly changes: ChangeFeed;
-  /** The kind of code that the active release can call, and no time limit interrupts. */
-  nativeCode(): 'addon' | 'built-in' | undefined;
+  /** How long a query or a schema may run. Clients wait accordingly before they try elsewhere. */
+  readonly queryTimeoutMs: number;
   /** For tests and debugging: a new deep copy of a state in memory, or a state on disk itself. */
   readonly state: S;
   /**
@@ -163,6 +174,8 @@ const machineModuleUrl = (import.meta.url || 'bundle:/').replace(/\?.*/, '');
 export function machineOf(definition: AnyDefinition, copies?: ReleaseCopies): Machine {
   const create = (options: CreateMachineOptions = {}): MachineInstance => {
     checkOptionNames(options, createOptionNames, '', { comparesWholeSaves: true });
+    if (options.queryTimeoutMs !== undefined)
+      checkInteger('queryTimeoutMs', options.queryTimeoutMs, 1, 1_000_000_000);
     return new RunningMachine(copies ?? withoutCopies(definition), options);
   };
   const { effects = {} } = definition;
@@ -206,4 +219,4 @@ export function collectDefinitions(run: () => void): AnyDefinition[] {
   return definitions;
 }
 
-const createOptionNames: OptionNames<CreateMachineOptions> = { store: true };
+const createOptionNames: OptionNames<CreateMachineOptions> = { queryTimeoutMs: true, store: true };

@@ -7,6 +7,7 @@ export type { CopyGuards } from './guards/copy-guards.ts';
 export type { Source } from './guards/determinism.ts';
 export { GuardError, NondeterminismError } from './guards/guard-error.ts';
 export { findLimitError, throwIfLimit } from './guards/runtime-limits.ts';
+export { defaultQueryTimeoutMs } from './guards/time-limit.ts';
 export { copyScriptPrefix } from './guards/guarded-date.ts';
 export { definitionOfCopy } from './releases/copy-definition.ts';
 export { pushException, pushDecodeError } from './execution/command-errors.ts';

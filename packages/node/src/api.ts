@@ -165,6 +165,12 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    */
   readonly slotTimeoutMs?: number;
   /**
+   * A query, an evaluation of a watch or a schema fails with RSL_TIME_LIMIT once it has run for
+   * this long. Defaults to 1,500. With a higher value, clients take that much longer to leave a
+   * node that has fallen silent. See "The time limit" in docs/reference/machines.md.
+   */
+  readonly queryTimeoutMs?: number;
+  /**
    * By default, commands fail with RSL_HEAP_FULL while live objects take over 40% of a voter's
    * heap, unless the machine lists them in `freesMemory`. Pass `false` on every node if the machine
    * bounds its own size, or pass a `Heap` to simulate one. See docs/guide/large-state.md.

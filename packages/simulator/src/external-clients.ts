@@ -56,7 +56,6 @@ const longTtlsMs = [30_000, 300_000] as const;
 const queryPercent = 15;
 /** The chance that a client with watches closes after a call in a fault phase. */
 const closePercent = 2;
-const remoteWatchErrorCodes = ['RSL_UNREACHABLE', 'RSL_QUERY_ABANDONED'];
 /** A client does not know which replica answered its query. */
 const unknownReplica = 0;
 
@@ -167,7 +166,7 @@ export class ExternalClients {
       place: `in external client ${index}`,
       process,
       open: (query, options) => client.watch(query, options),
-      mayFailWith: (code) => remoteWatchErrorCodes.includes(code),
+      mayFailWith: (code) => code === 'RSL_UNREACHABLE',
       // One may be running, one waiting to be sent and one in transit. The result follows the next.
       lateConfirmationsMax: 4,
       checkers: this.#options.checkers,

@@ -74,6 +74,8 @@ export class SqliteStore implements Store {
   #scanner: DamageScanner | undefined;
   /** True from the end of a migration that has written, until its changes are committed. */
   #hasUncommittedMigration = false;
+  /** The rows that are being read. Until they end, the connection accepts no other statement. */
+  #cursor: Iterator<unknown> | undefined;
   /** The saves that have begun, and have neither ended nor been canceled. */
   readonly #saves = new Set<Generator<unknown>>();
 
@@ -108,7 +110,7 @@ export class SqliteStore implements Store {
       // A write reports some violations only after its last row.
       statement.reader && statement.readonly
         ? statement.get(...values)
-        : readAll(statement, values)[0],
+        : this.#readAll(statement, values)[0],
     );
     return readRow(row) as Row | undefined;
   }
@@ -116,12 +118,20 @@ export class SqliteStore implements Store {
   /** Runs one statement, and returns all of its rows. */
   all<Row = Record<string, SqlValue>>(sql: string, ...parameters: SqlParameter[]): Row[] {
     const values = bindParameters(parameters);
-    return this.#execute(sql, (statement) => readAll(statement, values)).map(readRow) as Row[];
+    return this.#execute(sql, (statement) => this.#readAll(statement, values)).map(
+      readRow,
+    ) as Row[];
   }
 
   /** Runs statements that are separated by semicolons, such as those of a migration. */
   exec(script: string): void {
     for (const sql of splitStatements(script)) this.all(sql);
+  }
+
+  #readAll(statement: Database.Statement, values: unknown[]): unknown[] {
+    if (statement.reader) return readRows((this.#cursor = statement.iterate(...values)));
+    statement.run(...values);
+    return [];
   }
 
   #execute<T>(sql: string, use: (statement: Database.Statement, isData: boolean) => T): T {
@@ -241,6 +251,9 @@ export class SqliteStore implements Store {
 
   /** Discards the changes of a call. */
   rollBack(): void {
+    // The time limit of a query may have ended it without closing its cursor.
+    this.#cursor?.return?.();
+    this.#cursor = undefined;
     this.#guard((runner) => runner.rollBack('handler'));
     this.#endCall();
   }
@@ -384,14 +397,10 @@ function createPrivateFile(file: string): void {
   }
 }
 
-function readAll(statement: Database.Statement, values: unknown[]): unknown[] {
+function readRows(cursor: Iterable<unknown>): unknown[] {
   const rows: unknown[] = [];
-  if (!statement.reader) {
-    statement.run(...values);
-    return rows;
-  }
   let bytes = 0;
-  for (const row of statement.iterate(...values) as Iterable<Record<string, unknown>>) {
+  for (const row of cursor as Iterable<Record<string, unknown>>) {
     bytes += cellBytes;
     for (const name in row) bytes += cellBytes + ((row[name] as string | null)?.length ?? 0);
     if (bytes > resultBytesMax)

@@ -116,10 +116,6 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     return this.#phase === 'open' && this.#queue?.send(parts) === true;
   }
 
-  flush(): void {
-    if (this.#phase === 'open') this.#connection?.flush();
-  }
-
   memberIdsIn(group: string): readonly number[] {
     return this.#connection?.security?.memberIdsIn(group) ?? [];
   }

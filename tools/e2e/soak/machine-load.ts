@@ -31,7 +31,7 @@ export function startMachineLoad(load: Load): () => Promise<void> {
   load.repeat('machine results of a long watch', 4, follow(toAny, first));
   load.repeat('machine results of another long watch', 2, follow(toLeader, second));
   let tag = 0;
-  load.repeat('machine short watches', 4, () => tolerate(peek(toLeader, second, ++tag)));
+  load.repeat('machine short watches', 4, () => peek(toLeader, second, ++tag));
   load.repeat('machine side effects', 2, () => tolerate(runJob(toAny)));
   const orders = new RandomOrders(catalogSize);
   load.repeat('machine bursts of orders', 1, () =>
@@ -74,13 +74,13 @@ function open(load: Load, connectTo: 'leader' | 'any', transport?: ClientConnect
   return connect({ machine, addresses, connectTo, sessionTtlMs, ...(transport && { transport }) });
 }
 
-/** Returns false after the errors that a client must expect on a slow machine with faults. */
+/** Returns false after the errors that a command must expect on a slow machine with faults. */
 async function tolerate(work: Promise<unknown>): Promise<boolean> {
   try {
     await work;
     return true;
   } catch (error) {
-    const codes = ['RSL_SESSION_EXPIRED', 'RSL_OUTCOME_UNKNOWN', 'RSL_QUERY_ABANDONED'];
+    const codes = ['RSL_SESSION_EXPIRED', 'RSL_OUTCOME_UNKNOWN'];
     if (!isRslError(error) || !codes.includes(error.code)) throw error;
     console.error(`tolerated ${error.code}: ${error.message}`);
     return false;
@@ -107,9 +107,8 @@ function follow(client: Client, sequence: Sequence): () => Promise<boolean> {
   };
   return async () => {
     if (last >= sequence.acknowledged) return false;
-    if (await tolerate(readThrough(sequence.acknowledged))) return true;
-    results = undefined;
-    return false;
+    await readThrough(sequence.acknowledged);
+    return true;
   };
 }
 

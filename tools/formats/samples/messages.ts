@@ -68,6 +68,7 @@ const limits = {
   pendingCommandsMax: 3,
 };
 
+const times = { roundTripMs: 2, queryTimeoutMs: 1_500 };
 const auth = { username: 'ann', password: 'secret' };
 const ticket = new Uint8Array(32).fill(7);
 
@@ -80,8 +81,8 @@ export const clientMessages: ClientMessage[] = [
   ...bodies.map(
     (body) => ({ kind: 'request', number: 1, timeoutMs: 5, body, bytes: queries }) as const,
   ),
-  { kind: 'welcome', replica: 1, roundTripMs: 2, leader: 'db1:7001', ...hint, ...limits },
-  { kind: 'welcome', replica: 1, roundTripMs: 2, leader: '', ticket, ...hint, ...limits },
+  { kind: 'welcome', replica: 1, ...times, leader: 'db1:7001', ...hint, ...limits },
+  { kind: 'welcome', replica: 1, ...times, leader: '', ticket, ...hint, ...limits },
   { kind: 'refused', reason: 'another group' },
   { kind: 'leader', address: 'db1:7001', ...hint },
   { kind: 'leader', address: '', ...hint, restoredFrom: 'cd'.repeat(8), members },
@@ -89,11 +90,11 @@ export const clientMessages: ClientMessage[] = [
   { kind: 'failed', slot: 6, offset: 7, sequence: 8, error },
   { kind: 'failed', slot: 6, offset: 7, sequence: 8, call: 9, error },
   { kind: 'piece', bytes: queries },
-  { kind: 'starting', mayCrash: false, what: 'watches', ids: [7] },
-  { kind: 'commands', timeoutMs: 10_000, subBatch: queries, isSuspect: true },
+  { kind: 'commands', timeoutMs: 10_000, subBatch: queries, isResent: true },
   { kind: 'response', number: 1, slot: 2, bytes: queries },
   { kind: 'denied', number: 1, error: { ...error, fields: { limit: 'pendingReadsMax' } } },
   { kind: 'watch', removed: [1], added: [2, 3, 4], bytes: queries },
+  { kind: 'watch', removed: [], added: [5], isResent: true, bytes: queries },
   {
     kind: 'changes',
     slot: 9,

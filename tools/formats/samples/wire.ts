@@ -103,7 +103,7 @@ export const wireSamples = (): Samples => ({
   ...samplesOf('client connection', {
     hello: encodeClientHello({ frameBytesMax: 70_000 }),
     'query results': executeQueryBatch(queries, answerQuery),
-    conditions: [client.noLeaderCondition, client.closingCondition].join('|'),
+    conditions: [client.noLeaderCondition, client.leaderCondition].join('|'),
   }),
   ...samplesOf('envelope type', envelopeTypes),
   ...samplesOf(

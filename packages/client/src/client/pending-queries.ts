@@ -5,15 +5,11 @@
  * the query must see. Like commands, queries pass through a window, and are refused if they wait
  * too long for it.
  *
- * A query can crash or hang the replica that runs it, so a replica announces each request that it
- * starts. If it then falls silent, the request is *stalled*: it is not sent again, and can be
- * answered only by that replica. Any other query that was in flight when a replica went away is a
- * *suspect*, and fails if that happens to another replica, or to the same one after a restart.
- * Suspects are resent a few at a time, so that the others are not in flight together with the one
- * that is at fault.
+ * A query that went unanswered may have hung its replica. It is resent with a mark, so that the
+ * next replica takes care to interrupt it.
  */
 import { ensures } from '@rsl/contracts';
-import { OverloadedError, type ReadLevel, RslError, type Slot } from '@rsl/core';
+import { OverloadedError, type ReadLevel, type RslError, type Slot } from '@rsl/core';
 import {
   AbortListeners,
   createClientWindow,
@@ -22,12 +18,16 @@ import {
   type WaitingCall,
 } from '@rsl/core/internal';
 import { plainViewOf } from '@rsl/bytes';
-import type { ClientRequest, ClientResponse, RequestDenied } from '../protocol/client-messages.ts';
+import {
+  type ClientRequest,
+  type ClientResponse,
+  markOf,
+  type RequestDenied,
+} from '../protocol/client-messages.ts';
 import { encodeQueries, readResponse } from '../protocol/query-batch.ts';
 import { fromWireError } from '../protocol/wire-error.ts';
 import type { PacedCalls } from './call-pacing.ts';
 import type { ClientLimits } from './client-options.ts';
-import type { LateResponse } from './connection/replica-connection.ts';
 import { isLateCall, isRetryableDenial, remainingMs, tooLargeError } from './pending-requests.ts';
 
 /** A consistency level as a Map key: `{ atLeast: 7 }` is represented as `7`. */
@@ -43,6 +43,8 @@ export interface PendingQuery extends WaitingCall {
    * once the query has ended. Only `PendingQueries` writes this field.
    */
   container: Set<PendingQuery> | SentBatch | undefined;
+  /** Set by `PendingQueries` once the query has gone unanswered on a connection. */
+  isResent?: true;
   onResult(bytes: Uint8Array, start: number, end: number): void;
   onError(error: RslError): void;
 }
@@ -53,7 +55,7 @@ export interface SentBatch {
   readonly queries: readonly PendingQuery[];
   pendingCount: number;
   /** Where its pending queries count as sent, if anywhere. */
-  lane: Lane | undefined;
+  readonly lane: Lane | undefined;
 }
 
 interface Lane extends PacedCalls {
@@ -67,27 +69,13 @@ const createLane = (): Lane => ({
   sentCount: 0,
 });
 
-/** The suspects are resent in about this many requests, so up to this many are each sent alone. */
-export const suspectRequestsMax = 64;
-
-/** A replica can restart unnoticed, so a suspect also fails after this many losses of one run. */
-export const lossesMax = 4;
-
-type QueriesByLevel = Map<Consistency, Set<PendingQuery>>;
-
 export class PendingQueries {
   /** Linearizable queries wait for a leader, and must not hold back the others meanwhile. */
   readonly lanes = [createLane(), createLane()] as const;
   readonly #limits: ClientLimits;
   readonly #nextRequestNumber: () => number;
-  readonly #unsent: QueriesByLevel = new Map();
-  readonly #suspects = new Map<PendingQuery, { readonly run: number; losses: number }>();
-  readonly #unsentSuspects: QueriesByLevel = new Map();
-  #suspectsPerRequest = 1;
-  /** The number of the last request with suspects. */
-  #suspectRequest = 0;
+  readonly #unsent = new Map<Consistency, Set<PendingQuery>>();
   readonly #sent = new Map<number, SentBatch>();
-  readonly #stalled = new Map<number, SentBatch>();
   readonly #aborts = new AbortListeners<PendingQuery>((query, error) => this.#fail(query, error));
   /**
    * A replica answers only as much of a request as fits into a short time, and the rest costs
@@ -106,9 +94,8 @@ export class PendingQueries {
     this.#nextRequestNumber = nextRequestNumber;
   }
 
-  /** True if a query is in flight, or is a suspect that waits for the replica to find a leader. */
-  get awaitsReplica(): boolean {
-    return this.#sent.size > 0 || this.#suspects.size > 0;
+  get hasInFlight(): boolean {
+    return this.#sent.size > 0;
   }
 
   /** Throws RSL_OVERLOADED unless `count` more queries with a total size of `bytes` fit. */
@@ -131,9 +118,8 @@ export class PendingQueries {
     this.#enqueue(query);
   }
 
-  /** Sends the unsent queries until `send` returns false. `hasLeader` describes the replica. */
-  sendQueued(nowMs: number, send: (request: ClientRequest) => boolean, hasLeader = true): void {
-    if (this.#unsentSuspects.size > 0) this.#sendSuspects(nowMs, send, hasLeader);
+  /** Sends the unsent queries until `send` returns false. */
+  sendQueued(nowMs: number, send: (request: ClientRequest) => boolean): void {
     for (const [level, unsent] of this.#unsent) {
       while (unsent.size > 0) {
         const countMax = Math.min(this.#pollRoom(level, unsent, nowMs), this.#requestQueriesMax);
@@ -173,25 +159,6 @@ export class PendingQueries {
     return late.length;
   }
 
-  /** Keeps one request with suspects in flight. Levels that may have to wait for a slot go last. */
-  #sendSuspects(
-    nowMs: number,
-    send: (request: ClientRequest) => boolean,
-    hasLeader: boolean,
-  ): void {
-    if (this.#sent.has(this.#suspectRequest)) return;
-    // Without a leader, a linearizable query could not run, but would be blamed for another crash.
-    const level = (['local', 'linearizable', ...this.#unsentSuspects.keys()] as const).find(
-      (one) => this.#unsentSuspects.has(one) && (hasLeader || one !== 'linearizable'),
-    );
-    if (level === undefined) return;
-    const unsent = this.#unsentSuspects.get(level) as Set<PendingQuery>;
-    this.#sendRequest(level, unsent, this.#suspectsPerRequest, nowMs, (request) => {
-      this.#suspectRequest = request.number;
-      return send(request);
-    });
-  }
-
   /** Sends the first queries of `unsent` in one request. Returns false if `send` does. */
   #sendRequest(
     level: Consistency,
@@ -215,57 +182,12 @@ export class PendingQueries {
     return true;
   }
 
-  /** Marks the request `number` as stalled. Returns undefined if its queries have all ended. */
-  markStalled(number: number): LateResponse | undefined {
-    const batch = this.#sent.get(number);
-    if (batch === undefined) return undefined;
-    this.#sent.delete(number);
-    this.#stalled.set(number, batch);
-    if (batch.lane !== undefined) batch.lane.sentCount -= batch.pendingCount;
-    batch.lane = undefined;
-    for (const query of batch.queries) this.#suspects.delete(query);
-    return {
-      isAwaited: () => batch.pendingCount > 0,
-      message: (message) => {
-        if (message.kind === 'response' && message.number === number)
-          this.onResponse(message, /* nowMs */ 0);
-        if (message.kind === 'denied' && message.number === number)
-          this.onDenied(message, /* nowMs */ 0);
-      },
-      closed: () => {
-        const error = stalledError();
-        for (const query of batch.queries) if (query.container === batch) this.#fail(query, error);
-      },
-    };
-  }
-
-  #isStalled({ container }: PendingQuery): boolean {
-    return container !== undefined && 'number' in container && this.#stalled.has(container.number);
-  }
-
-  /** Makes suspects of the queries in flight, or fails them. `run` identifies a replica's run. */
-  onReplicaGone(reason: string, run: number): void {
-    const inFlight = [...this.#sent.values()].flatMap((batch) =>
-      batch.queries.filter(({ container }) => container === batch),
-    );
-    const repeated: PendingQuery[] = [];
-    for (const query of inFlight) {
-      this.#detach(query);
-      const suspect = this.#suspects.get(query) ?? { run, losses: 0 };
-      suspect.losses += 1;
-      if (suspect.run !== run || suspect.losses >= lossesMax) repeated.push(query);
-      this.#suspects.set(query, suspect);
-      this.#enqueue(query);
+  /** Queues the queries that were in flight again. Call this after a reconnect. */
+  resendAll(): void {
+    for (const batch of this.#sent.values()) {
+      for (const query of batch.queries) query.isResent = true;
+      this.#requeue(batch, /* from */ 0);
     }
-    this.#suspectsPerRequest = Math.ceil(this.#suspects.size / suspectRequestsMax);
-    if (repeated.length === 0) return;
-    const error = abandonedError(reason);
-    for (const query of repeated) this.#fail(query, error);
-  }
-
-  /** Marks every query as unsent, so that it is resent after a reconnect. */
-  requeueAll(): void {
-    for (const batch of this.#sent.values()) this.#requeue(batch, /* from */ 0);
   }
 
   /**
@@ -273,7 +195,7 @@ export class PendingQueries {
    * no sent batch. Throws RSL_FRAME_INVALID if the response is malformed.
    */
   onResponse({ bytes, number, slot }: ClientResponse, nowMs: number): void {
-    const batch = this.#sent.get(number) ?? this.#stalled.get(number);
+    const batch = this.#sent.get(number);
     if (batch === undefined) return;
     const { count, failures, offsets } = readResponse(bytes, batch.queries.length);
     this.seenThrough = Math.max(this.seenThrough, slot);
@@ -301,7 +223,7 @@ export class PendingQueries {
    * case the caller should back off.
    */
   onDenied({ error, number }: RequestDenied, nowMs: number): boolean {
-    const batch = this.#sent.get(number) ?? this.#stalled.get(number);
+    const batch = this.#sent.get(number);
     if (batch === undefined) return false;
     if (isRetryableDenial(error)) {
       this.#requeue(batch, /* from */ 0);
@@ -319,8 +241,7 @@ export class PendingQueries {
     if (nowMs < this.#nextDeadlineMs) return;
     this.#nextDeadlineMs = Infinity;
     for (const query of this.#all()) {
-      if (query.deadlineMs <= nowMs)
-        this.#fail(query, this.#isStalled(query) ? stalledError() : errorFor(query.consistency));
+      if (query.deadlineMs <= nowMs) this.#fail(query, errorFor(query.consistency));
       else this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, query.deadlineMs);
     }
   }
@@ -331,26 +252,16 @@ export class PendingQueries {
 
   /** Returns a copy of the pending queries, which is safe to iterate while callbacks run. */
   #all(): PendingQuery[] {
-    const batches = [...this.#sent.values(), ...this.#stalled.values()];
-    const sent = batches.flatMap(({ queries }) => queries);
-    const unsent = [...this.#unsentSuspects.values(), ...this.#unsent.values()].flatMap(
-      (queries) => [...queries],
-    );
+    const sent = [...this.#sent.values()].flatMap(({ queries }) => queries);
+    const unsent = [...this.#unsent.values()].flatMap((queries) => [...queries]);
     return [...sent, ...unsent].filter(({ container }) => container !== undefined);
   }
 
-  #queueOf(query: PendingQuery): QueriesByLevel {
-    return this.#suspects.size > 0 && this.#suspects.has(query)
-      ? this.#unsentSuspects
-      : this.#unsent;
-  }
-
   #enqueue(query: PendingQuery): void {
-    const queue = this.#queueOf(query);
-    let unsent = queue.get(query.consistency);
+    let unsent = this.#unsent.get(query.consistency);
     if (unsent === undefined) {
       unsent = new Set();
-      queue.set(query.consistency, unsent);
+      this.#unsent.set(query.consistency, unsent);
     }
     query.container = unsent.add(query);
   }
@@ -380,13 +291,11 @@ export class PendingQueries {
     query.container = undefined;
     if (container instanceof Set) {
       container.delete(query);
-      if (container.size === 0) this.#queueOf(query).delete(query.consistency);
+      if (container.size === 0) this.#unsent.delete(query.consistency);
     } else if (container !== undefined) {
       container.pendingCount -= 1;
       if (container.lane !== undefined) container.lane.sentCount -= 1;
-      if (container.pendingCount > 0) return;
-      this.#sent.delete(container.number);
-      this.#stalled.delete(container.number);
+      if (container.pendingCount === 0) this.#sent.delete(container.number);
     }
   }
 
@@ -398,12 +307,11 @@ export class PendingQueries {
   #end(query: PendingQuery): boolean {
     if (query.container === undefined) return false;
     this.#detach(query);
-    if (this.#suspects.size > 0) this.#suspects.delete(query);
     this.count -= 1;
     this.#pendingBytes -= query.bytes.length;
     this.#aborts.delete(query, query.signal);
     ensures(
-      () => this.#unsent.size + this.#sent.size + this.#stalled.size + this.#aborts.size === 0,
+      () => this.#unsent.size + this.#sent.size + this.#aborts.size === 0,
       'queries-1: no batch or signal is retained when no query is pending',
       () => this.count === 0,
     );
@@ -436,26 +344,11 @@ function requestFor(
   // Send the furthest deadline to the replica. The client enforces the nearer ones itself.
   const deadlineMs = queries.reduce((latest, query) => Math.max(latest, query.deadlineMs), 0);
   const consistency = typeof level === 'number' ? { atLeast: level } : level;
-  const body = { what: 'queries', consistency } as const;
+  const mark = markOf(queries.some(({ isResent }) => isResent));
+  const body = { what: 'queries', consistency, ...mark } as const;
   const bytes = encodeQueries(queries.map((query) => query.bytes));
   return { kind: 'request', number, timeoutMs: remainingMs(deadlineMs, nowMs), body, bytes };
 }
-
-export const abandonedError = (reason: string): RslError =>
-  new RslError(
-    'RSL_QUERY_ABANDONED',
-    `the connection was lost repeatedly while this query was in flight (last: ${reason}), so the ` +
-      'query is not sent again. The network may be at fault; before you retry, check in the ' +
-      "replicas' logs that the query did not make them crash or hang",
-  );
-
-export const stalledError = (): RslError =>
-  new RslError(
-    'RSL_QUERY_ABANDONED',
-    'a replica stopped answering after it had started this query, or one that was sent together ' +
-      'with it, so the query is not sent to another replica. Before you retry, check that the ' +
-      'query did not make that replica hang or crash',
-  );
 
 const overloadedError = (limit: string, max: number): RslError =>
   new OverloadedError(limit, `too many pending queries (${limit} = ${max}); retry with backoff`);

@@ -175,3 +175,54 @@ test('a new replica confirms the watches only once it has replaced their results
   send(3, [result]);
   expect(confirmedAgesMs).toEqual([1, 3]);
 });
+
+test('marks only the commands that were sent on an earlier connection', async () => {
+  const { propose, replicas, turn, wait } = await createConnectedFixtureAt(['a', 'b']);
+  const takeMarks = () => replicas.last.takeReceived('commands').map(({ isResent }) => isResent);
+  propose('a');
+  await turn();
+  await openSession(replicas.last, turn);
+  expect(takeMarks()).toEqual([undefined]);
+  replicas.last.on.closed(undefined);
+  await wait(100);
+  replicas.last.acceptConnection();
+  await turn();
+  propose('b');
+  await turn();
+  expect(takeMarks()).toEqual([true, undefined]);
+});
+
+test('resends a query with a mark, however many replicas fall silent', async () => {
+  const { dispatcher, outcomes, replicas, turn, wait } = await createConnectedFixtureAt(['a', 'b']);
+  dispatcher.addQuery({
+    bytes: bytes('x'),
+    consistency: 'linearizable',
+    deadlineMs: 600_000,
+    signal: undefined,
+    container: undefined,
+    onResult: () => outcomes.push('result'),
+    onError: ({ code }) => outcomes.push(code),
+  });
+  const marks = [];
+  for (let i = 0; i < 6; i += 1) {
+    await turn();
+    const old = replicas.last;
+    marks.push(...old.takeReceived('request').map(({ body }) => 'isResent' in body));
+    while (replicas.last === old) await wait(100);
+    replicas.last.acceptConnection();
+  }
+  expect(marks).toEqual([false, true, true, true, true, true]);
+  expect(outcomes).toEqual([]);
+});
+
+test('waits longer for a replica that lets its queries run for longer', async () => {
+  const { propose, replicas, turn, wait } = createFixture();
+  await turn();
+  const replica = replicas.last;
+  replica.acceptConnection('', 7, { queryTimeoutMs: 5_000 });
+  propose('x');
+  let waitedMs = 0;
+  for (; !replica.isClosed; waitedMs += 100) await wait(100);
+  expect(waitedMs).toBeGreaterThan(5_000);
+  expect(waitedMs).toBeLessThan(6_000);
+});

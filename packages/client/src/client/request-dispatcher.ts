@@ -31,17 +31,15 @@ import type {
   ClientMessage,
   RequestBody,
   RequestDenied,
-  StartNotice,
   WatchChanges,
   WatchRequest,
   Welcome,
 } from '../protocol/client-messages.ts';
-import { confirmIntervalMs, internalTimeoutMs, parsePong } from '../protocol/client-messages.ts';
+import { internalTimeoutMs, parsePong } from '../protocol/client-messages.ts';
 import { fromWireError } from '../protocol/wire-error.ts';
 import { CallPacing } from './call-pacing.ts';
 import type { ClientOptions, ResolvedClientOptions } from './client-options.ts';
 import { ReplicaConnection } from './connection/replica-connection.ts';
-import { LivenessProbe } from './liveness-probe.ts';
 import { PendingQueries, type PendingQuery } from './pending-queries.ts';
 import { isLateCall, PendingRequests, remainingMs, tooLargeError } from './pending-requests.ts';
 import { ResponseTimeout } from './response-timeout.ts';
@@ -62,12 +60,8 @@ export interface RequestDispatcherOptions<C, R>
 const backoffMsMin = 10;
 const backoffMsMax = 1_000;
 const closeTimeoutMs = 1_000;
-/** If a tick is later than this, the process was blocked. A probe has longer to be answered. */
+/** If a tick is later than this, the process was blocked. */
 const tickDelayMsMax = 250;
-/** Once a confirmation of the watches is overdue, probes show whether the replica hangs. */
-const probedAfterMs = 1.5 * confirmIntervalMs;
-/** JavaScript needs longer to exhaust a heap, so a replica that exits sooner was killed. */
-const blamedAfterMs = 250;
 
 /** A command that fails with one of these codes is resent after a backoff. */
 const retryableCodes: ReadonlySet<string> = new Set([
@@ -92,7 +86,6 @@ export class RequestDispatcher<C, R> {
   readonly #responseTimeout: ResponseTimeout;
   /** Separate, because a replica that has lost its quorum still answers some requests. */
   readonly #confirmationTimeout: ResponseTimeout;
-  readonly #probe = new LivenessProbe();
   readonly #pacing: CallPacing;
   readonly #resultPieces = new ResultPieces();
   /** The size limit for the commands in one frame. Reduced whenever a frame proves too large. */
@@ -102,9 +95,7 @@ export class RequestDispatcher<C, R> {
   #unsentFrame: ClientCommands | undefined;
   /** The last command that was sent at all, and the last that was sent on an earlier connection. */
   #sentThrough = 0;
-  #suspectThrough = 0;
-  /** The work that the replica has announced, if it has sent nothing since. */
-  #started: { readonly notice: StartNotice; readonly atMs: number } | undefined;
+  #resentThrough = 0;
   #sessionUsedAtMs = 0;
   readonly #runningMs: () => number;
   #pausedUntilMs = 0;
@@ -119,7 +110,6 @@ export class RequestDispatcher<C, R> {
     const runningClock = new RunningClock(timings.tickMs + tickDelayMsMax);
     this.#runningMs = () => runningClock.read(clock.nowMs());
     // A keep-alive is sent after a third of the TTL, and must have time to reach another replica.
-    // Below a second, a probe could not show that a replica hangs.
     const allowedMs = Math.max(1_000, options.ttlMs / 2);
     const responseTimeoutMsMin = Math.min(timings.responseTimeoutMsMin, allowedMs);
     this.#responseTimeout = new ResponseTimeout({ ...timings, responseTimeoutMsMin });
@@ -134,10 +124,7 @@ export class RequestDispatcher<C, R> {
     this.#pacing = new CallPacing([this.#sender, ...this.#queries.lanes]);
     const on = {
       up: (welcome: Welcome, roundTripMs: number) => this.#onUp(welcome, roundTripMs),
-      down: (reason: string, lostRun: number | undefined) => this.#onDown(reason, lostRun),
-      // Leaving would hide whether the replica survives the query.
-      mustStay: () =>
-        this.#started !== undefined || this.#queries.awaitsReplica || this.#watches.awaitsReplica,
+      down: (reason: string) => this.#onDown(reason),
       isBusy: () => this.#isAwaitingResponse,
       refused: () => this.#failAll((mayExecute) => this.#connection.refusalError(mayExecute)),
       message: (message: ClientMessage) => this.#onMessage(message),
@@ -244,16 +231,12 @@ export class RequestDispatcher<C, R> {
     );
     const isWatching = this.#connection.isUp && this.#watches.count > 0;
     if (isWatching) this.#confirmationTimeout.onProgress(0, this.#connection.partialFrameBytes);
-    if (this.#connection.partialFrameBytes > 0) this.#started = undefined;
     const runningMs = this.#runningMs();
     const isUnconfirmed = this.#confirmationTimeout.checkExpired(isWatching, runningMs);
-    if (this.#responseTimeout.checkExpired(this.#isAwaitingResponse, runningMs) || isUnconfirmed) {
-      const notice = this.#started?.notice;
-      const late =
-        notice?.what === 'queries' ? this.#queries.markStalled(notice.number) : undefined;
-      this.#connection.disconnect('response timed out', { isReplicaGone: this.#isSilent }, late);
-    }
-    this.#probe.onTick(this.#needsPing, runningMs, this.#sendPing);
+    if (this.#responseTimeout.checkExpired(this.#isAwaitingResponse, runningMs) || isUnconfirmed)
+      this.#connection.disconnect('response timed out');
+    if (this.#connection.isUp)
+      this.#pacing.pingIfDue(this.#isAwaitingResponse, runningMs, this.#sendPing);
     this.#pacing.unreportedCount +=
       this.#sender.refuseLate(nowMs) + this.#queries.refuseLate(nowMs);
     const callCount = this.#sender.pending.count + this.#queries.count + this.#requests.count;
@@ -280,17 +263,8 @@ export class RequestDispatcher<C, R> {
 
   get #isAwaitingResponse(): boolean {
     const { count, queuedCount } = this.#sender.pending;
-    const hasRequests = this.#queries.awaitsReplica || this.#requests.hasInFlight;
+    const hasRequests = this.#queries.hasInFlight || this.#requests.hasInFlight;
     return this.#connection.isUp && (count > queuedCount || hasRequests);
-  }
-
-  get #isSilent(): boolean {
-    return this.#probe.isOverdue(this.#runningMs(), this.#responseTimeout.roundTripMs);
-  }
-
-  get #needsPing(): boolean {
-    if (this.#connection.isUp && this.#pacing.unreportedCount > 0) return true;
-    return this.#isAwaitingResponse || this.#confirmationTimeout.waitedMs > probedAfterMs;
   }
 
   /** Returns the request's number. */
@@ -298,38 +272,22 @@ export class RequestDispatcher<C, R> {
     const number = this.#requests.nextNumber();
     const body = { what: 'ping', refusedCount: this.#pacing.unreportedCount } as const;
     const request = { number, body, timeoutMs: internalTimeoutMs, bytes: new Uint8Array(0) };
-    // If the send queue is full, the probe counts as unanswered, as the replica is not reading.
+    // If the send queue is full, the ping counts as unanswered, as the replica is not reading.
     if (this.#connection.send({ kind: 'request', ...request })) this.#pacing.unreportedCount = 0;
     return number;
   };
 
-  #onDown(reason: string, lostRun: number | undefined): void {
+  #onDown(reason: string): void {
     this.#options.logger.debug({ reason }, 'disconnected from replica');
-    const { atMs = 0, notice } = this.#started ?? {};
-    if (notice && (notice.mayCrash || this.#runningMs() - atMs >= blamedAfterMs))
-      this.#abandon(notice);
-    this.#started = undefined;
-    this.#suspectThrough = this.#sentThrough;
-    this.#probe.reset();
+    this.#resentThrough = this.#sentThrough;
     this.#resultPieces.clear();
     this.#confirmationTimeout.checkExpired(false, this.#runningMs());
-    this.#watches.onDisconnected(reason, lostRun);
-    if (lostRun !== undefined) this.#queries.onReplicaGone(reason, lostRun);
-  }
-
-  #abandon(work: StartNotice): void {
-    if (work.what === 'queries') this.#queries.markStalled(work.number)?.closed();
-    if (work.what === 'watches') this.#watches.abandon(work.ids);
-    if (work.what !== 'schemas') return;
-    const error = stalledSchemaError();
-    const through = Math.min(work.firstSequence + work.count - 1, this.#sentThrough);
-    for (let sequence = work.firstSequence; sequence <= through; sequence += 1)
-      this.#sender.pending.reject(sequence, error);
+    this.#watches.onDisconnected();
   }
 
   #onUp(welcome: Welcome, roundTripMs: number): void {
-    this.#responseTimeout.onConnected(roundTripMs);
-    this.#confirmationTimeout.onConnected(roundTripMs);
+    this.#responseTimeout.onConnected(roundTripMs, welcome.queryTimeoutMs);
+    this.#confirmationTimeout.onConnected(roundTripMs, welcome.queryTimeoutMs);
     this.#pacing.onConnected(roundTripMs, welcome.roundTripMs);
     // The replica refuses commands that do not fit into its queue, so a frame must fit.
     this.#frameBytesMax = Math.min(
@@ -340,17 +298,12 @@ export class RequestDispatcher<C, R> {
     this.#resultPieces.clear();
     this.#sender.onConnected(welcome);
     this.#requests.requeueAll();
-    this.#queries.requeueAll();
+    this.#queries.resendAll();
     this.#scheduleSend();
   }
 
   #onMessage(message: ClientMessage): void {
-    this.#started = undefined;
     switch (message.kind) {
-      case 'starting':
-        if (message.what !== 'nothing')
-          this.#started = { notice: message, atMs: this.#runningMs() };
-        return;
       case 'results':
         return this.#onResults(message);
       case 'piece':
@@ -363,8 +316,7 @@ export class RequestDispatcher<C, R> {
       case 'denied':
         return this.#onDenied(message);
       case 'leader':
-        this.#connection.onLeaderHint(message);
-        return this.#queries.count + this.#watches.count > 0 ? this.#scheduleSend() : undefined;
+        return this.#connection.onLeaderHint(message);
       case 'changes':
         return this.#onChanges(message);
       default:
@@ -373,10 +325,9 @@ export class RequestDispatcher<C, R> {
   }
 
   #onResponse(message: ClientResponse): void {
-    const pingMs = this.#probe.onResponse(message.number, this.#runningMs());
-    if (pingMs !== undefined) {
+    if (message.number === this.#pacing.pingNumber) {
       const pong = parsePong(message.bytes);
-      this.#pacing.onPong(pong, pingMs);
+      this.#pacing.onPong(pong, this.#runningMs());
       // A pong alone is no progress. The client must still leave a replica without a leader.
       if (pong.isAnswering) this.#responseTimeout.restartWait();
       return;
@@ -546,14 +497,14 @@ export class RequestDispatcher<C, R> {
     if (!this.#connection.isUp || this.#connection.isDraining) return;
     const send = (request: ClientRequest | WatchRequest): boolean => this.#connection.send(request);
     // Watches do not back off, because they add nothing to the replica's queue of commands.
-    this.#watches.sendQueued(send, this.#connection.hasLeader);
+    this.#watches.sendQueued(send);
     if (nowMs < this.#pausedUntilMs) return;
     if (this.session === undefined && this.#sender.pending.count > 0) this.#openSession();
     // Commands normally go last. After a backoff they go first. Otherwise keep-alive requests could
     // keep filling the replica's queue, and the retried commands would never get in.
     if (this.session !== undefined && this.#backoffMs > backoffMsMin) this.#sendCommands(nowMs);
     this.#requests.sendQueued(nowMs, send);
-    this.#queries.sendQueued(nowMs, send, this.#connection.hasLeader);
+    this.#queries.sendQueued(nowMs, send);
     if (this.session !== undefined) this.#sendCommands(nowMs);
   }
 
@@ -564,7 +515,7 @@ export class RequestDispatcher<C, R> {
         this.#unsentFrame = undefined;
       }
       const { frameCommandsMax } = this.#options.limits;
-      const isSuspect = this.#sender.pending.firstQueued <= this.#suspectThrough;
+      const isResent = this.#sender.pending.firstQueued <= this.#resentThrough;
       const isClosing = !this.#isAcceptingCalls;
       const subBatch = this.#sender.takeSubBatch(
         frameCommandsMax,
@@ -579,8 +530,7 @@ export class RequestDispatcher<C, R> {
       // The result must travel back too. A round trip that takes most of the time may be outdated.
       const leftMs = remainingMs(this.#sender.takenDeadlineMs, nowMs);
       const timeoutMs = Math.ceil(Math.max(leftMs - this.#pacing.shortestPingMs, leftMs / 2));
-      const frame = { kind: 'commands', timeoutMs, subBatch } as const;
-      this.#unsentFrame = isSuspect ? { ...frame, isSuspect } : frame;
+      this.#unsentFrame = { kind: 'commands', timeoutMs, isResent, subBatch };
     }
   }
 
@@ -622,14 +572,6 @@ function memoizeErrors(createError: ErrorFactory): ErrorFactory {
   const errors: RslError[] = [];
   return (mayExecute) => (errors[Number(mayExecute)] ??= createError(mayExecute));
 }
-
-const stalledSchemaError = (): RslError =>
-  new RslError(
-    'RSL_OUTCOME_UNKNOWN',
-    'a replica stopped answering while it checked this command, or one that was sent together ' +
-      'with it, so the command is not sent to another replica. Before you retry, check that its ' +
-      'schema did not make that replica hang or crash',
-  );
 
 const closedError: ErrorFactory = (mayExecute) =>
   mayExecute

@@ -1,9 +1,10 @@
 /**
  * Decides when a client gives up on an unresponsive replica and tries another. Switching resends
  * all pending commands, so the timeout is extended while large commands may still be in transit on
- * a slow network, and while the round trip is long.
+ * a slow network, while the round trip is long, and if the replica lets queries run for long.
  */
-import type { ClientTimings } from './client-options.ts';
+import { defaultQueryTimeoutMs } from '@rsl/machine/internal';
+import { type ClientTimings, defaultClientTimings } from './client-options.ts';
 
 /** The lowest bandwidth that the timeout allows for: about 0.5 Mbit/s, or 16 s per MiB. */
 const bytesPerMsMin = 64;
@@ -29,26 +30,27 @@ export class ResponseTimeout {
   /** True if no response was awaited at a tick since the last response. */
   #wasIdle = false;
   /** The shortest round trip to the connected replica so far. */
-  roundTripMs = 0;
+  #roundTripMs = 0;
+  /** How long the connected replica may be silent because of one query or schema. */
+  #queryMs = 0;
 
   constructor(timings: ClientTimings) {
     this.#timings = timings;
     this.#timeoutMs = timings.responseTimeoutMsMin;
   }
 
-  get waitedMs(): number {
-    return this.#waitedMs;
-  }
-
-  onConnected(roundTripMs: number): void {
-    this.roundTripMs = roundTripMs;
+  onConnected(roundTripMs: number, queryTimeoutMs = 0): void {
+    // The shortest timeout already allows for the default.
+    const extraMs = queryTimeoutMs - defaultQueryTimeoutMs;
+    this.#queryMs = extraMs > 0 ? defaultClientTimings.responseTimeoutMsMin + extraMs : 0;
+    this.#roundTripMs = roundTripMs;
     this.#wasIdle = false;
   }
 
   /** Sets the timeout to twice the time that this response took, within the configured range. */
   onResponse(): void {
     // Only the first response after an idle time shows a round trip. Later ones overlap with it.
-    if (this.#wasIdle) this.roundTripMs = Math.min(this.roundTripMs, this.#waitedMs);
+    if (this.#wasIdle) this.#roundTripMs = Math.min(this.#roundTripMs, this.#waitedMs);
     this.#wasIdle = false;
     // Several responses may arrive between two ticks. Only the first one ends the wait.
     const wasWaitingAtLastTick = this.#waitedMs !== 0;
@@ -92,8 +94,9 @@ export class ResponseTimeout {
     this.#waitedMs = Math.max(0, nowMs - this.#waitingSinceMs);
     this.#wasIdle ||= !isAwaitingResponse;
     const { responseTimeoutMsMax } = this.#timings;
-    const networkMs = Math.min(responseTimeoutMsMax, roundTripsPerResponseMax * this.roundTripMs);
-    if (this.#waitedMs < Math.max(this.#timeoutMs, this.#transferMs, networkMs)) return false;
+    const networkMs = Math.min(responseTimeoutMsMax, roundTripsPerResponseMax * this.#roundTripMs);
+    const timeoutMs = Math.max(this.#timeoutMs, this.#transferMs, this.#queryMs, networkMs);
+    if (this.#waitedMs < timeoutMs) return false;
     this.#waitingSinceMs = notWaiting;
     this.#waitedMs = 0;
     this.#timeoutMs = Math.min(responseTimeoutMsMax, 2 * this.#timeoutMs);

@@ -6,9 +6,9 @@ import type { MachineInstance } from '@rsl/machine';
 
 /** The optional members exist only in a machine from `defineMachine`. */
 export type QueryMachine = Pick<StateMachine, 'query' | 'queryRole'> &
-  Partial<Pick<MachineInstance, 'nativeCode' | 'changes'>>;
+  Partial<Pick<MachineInstance, 'changes' | 'queryTimeoutMs'>>;
 
-export type Query = (bytes: Uint8Array) => Uint8Array;
+export type Query = NonNullable<StateMachine['query']>;
 
 /**
  * Logs the exceptions of `runQuery`, because a client receives no stack. An RslError is a refusal,
@@ -16,9 +16,9 @@ export type Query = (bytes: Uint8Array) => Uint8Array;
  */
 export function withExceptionLog(runQuery: Query, logger: Logger, clock: Clock): Query {
   const limit = new ExceptionLogLimit();
-  return (bytes) => {
+  return (bytes, isResent) => {
     try {
-      return runQuery(bytes);
+      return runQuery(bytes, isResent);
     } catch (error) {
       const { cause, query } = error instanceof QueryFailedError ? error : {};
       const isException = query !== undefined || !(error instanceof RslError);

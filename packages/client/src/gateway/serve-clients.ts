@@ -142,7 +142,6 @@ class Gateway<C, R> implements ClientServer {
     const query =
       stateMachine?.query && withExceptionLog(stateMachine.query.bind(stateMachine), logger, clock);
     const queryRole = stateMachine?.queryRole?.bind(stateMachine);
-    const nativeCode = stateMachine?.nativeCode?.bind(stateMachine);
     const access = new AccessControl(options.users, logger, clock);
     const leaderHint = (): LeaderHint => {
       // A status takes longer than the rest of a login, and a failover brings thousands of logins.
@@ -159,7 +158,7 @@ class Gateway<C, R> implements ClientServer {
         connection,
         onClosed,
         administer,
-        nativeCode,
+        queryTimeoutMs: stateMachine?.queryTimeoutMs,
         ...sharedOptions,
       });
       this.#connections.add(gatewayConnection);

@@ -48,6 +48,7 @@ const message: Arbitrary<ClientMessage> = fc.oneof(
     kind: kind('welcome'),
     replica: u16,
     roundTripMs: u32,
+    queryTimeoutMs: u32,
     leader: text,
     condition: text,
     commandBytesMax: u32,
@@ -63,19 +64,8 @@ const message: Arbitrary<ClientMessage> = fc.oneof(
     kind: kind('commands'),
     timeoutMs: u32,
     subBatch: bytes,
-    isSuspect: fc.constant(true as const),
+    isResent: fc.constant(true as const),
   }),
-  fc
-    .tuple(
-      fc.record({ kind: kind('starting'), mayCrash: fc.boolean() }),
-      fc.oneof(
-        fc.record({ what: kind('queries'), number: u32 }),
-        fc.record({ what: kind('watches'), ids: fc.array(u32) }),
-        fc.record({ what: kind('schemas'), firstSequence: u32, count: fc.nat(0xffff) }),
-        fc.record({ what: kind('nothing') }),
-      ),
-    )
-    .map(([notice, work]) => ({ ...notice, ...work })),
   fc.record({ kind: kind('piece'), bytes }),
   fc.record(
     { kind: kind('failed'), slot: u53, offset: u32, sequence: u53, error: wireError, call: u32 },

@@ -77,7 +77,6 @@ export interface MemberList {
 /** The values of `LeaderHint.condition` that a client acts on. */
 export const leaderCondition = 'is the leader';
 export const noLeaderCondition = 'knows no leader (is a majority of the members up?)';
-export const closingCondition = 'is closing the connection';
 
 export interface LeaderHint extends GroupIdentity {
   readonly kind: 'leader';
@@ -95,6 +94,8 @@ export interface Welcome extends GroupIdentity {
   /** Spares the next replica the slow check of the password. It is as secret as the password. */
   readonly ticket?: Uint8Array | undefined;
   readonly roundTripMs: number; // As in `Pong`.
+  /** How long one query or schema may keep the replica silent, or 0 if that is unknown. */
+  readonly queryTimeoutMs: number;
   /** This and the next three fields are the replica's limits, which the client must respect. */
   readonly commandBytesMax: number;
   readonly multicallBytesMax: number;
@@ -115,7 +116,7 @@ export interface ClientCommands {
   readonly timeoutMs: number;
   readonly subBatch: Uint8Array;
   /** Some of the commands went unanswered on an earlier connection, and may have hung a replica. */
-  readonly isSuspect?: true;
+  readonly isResent?: boolean;
 }
 
 /** The results of consecutive commands of one session, packed in the same format as commands. */
@@ -171,13 +172,14 @@ export interface ClientRequest {
 /**
  * `open`, `use` (a keep-alive) and `close` manage a session. `acknowledged` is the sequence number
  * up to which the client needs no more results. `ping` asks for a `Pong`, and reports how many
- * calls the client has refused as overloaded since its last ping.
+ * calls the client has refused as overloaded since its last ping. For `isResent`, see
+ * `ClientCommands`.
  */
 export type RequestBody =
   | { readonly what: 'open'; readonly ttlMs: number }
   | { readonly what: 'use'; readonly session: string; readonly acknowledged: number }
   | { readonly what: 'close'; readonly session: string }
-  | { readonly what: 'queries'; readonly consistency: ReadLevel }
+  | { readonly what: 'queries'; readonly consistency: ReadLevel; readonly isResent?: boolean }
   | { readonly what: 'admin'; readonly operation: string }
   | { readonly what: 'status' }
   | { readonly what: 'ping'; readonly refusedCount: number };
@@ -199,22 +201,6 @@ export function parsePong(bytes: Uint8Array): Pong {
   return { roundTripMs, isAnswering: isAnswering === true, wasHeld: wasHeld === true };
 }
 
-/** Work that runs the application's code on one replica, and so may hang or crash that replica. */
-export type AnnouncedWork =
-  | { readonly what: 'queries'; readonly number: number }
-  | { readonly what: 'watches'; readonly ids: readonly number[] }
-  | { readonly what: 'schemas'; readonly firstSequence: number; readonly count: number }
-  /** Ends the previous notice, as any other message does. */
-  | { readonly what: 'nothing' };
-
-/**
- * The replica is about to start this work. If it then falls silent, the client does not take the
- * work to another replica. `mayCrash` means that the work can end the process at once.
- */
-export type StartNotice = AnnouncedWork & { readonly kind: 'starting'; readonly mayCrash: boolean };
-
-const announcedKinds = ['queries', 'watches', 'schemas', 'nothing'] as const;
-
 export interface ClientResponse {
   readonly kind: 'response';
   readonly number: number;
@@ -235,6 +221,8 @@ export interface WatchRequest {
   readonly kind: 'watch';
   readonly removed: readonly number[];
   readonly added: readonly number[];
+  /** Some of the added watches ran on an earlier connection, and may have hung a replica. */
+  readonly isResent?: boolean;
   /** A batch with the query of each added watch, or empty. */
   readonly bytes: Uint8Array;
 }
@@ -268,7 +256,6 @@ export type ClientMessage =
   | ResultPiece
   | CommandFailed
   | ClientRequest
-  | StartNotice
   | ClientResponse
   | RequestDenied
   | WatchRequest
@@ -290,7 +277,6 @@ export const clientMessageKinds = {
   watch: 11,
   changes: 12,
   piece: 13,
-  starting: 14,
 } as const satisfies Record<ClientMessageKind, number>;
 
 const kindOfCode = new Map<number, ClientMessageKind>(
@@ -324,8 +310,8 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
       return writeGroupIdentity(message, out);
     case 'commands':
       fields.u32(message.timeoutMs);
-      out.bytes(message.subBatch);
-      return message.isSuspect && fields.u8(1);
+      fields.u8(Number(message.isResent === true));
+      return out.bytes(message.subBatch);
     case 'results':
       fields.u32(Math.min(2 ** 32 - 1, message.executionUs));
       return out.bytes(message.subBatch);
@@ -342,8 +328,6 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
       fields.u32(message.timeoutMs);
       writeJson(message.body, out);
       return out.bytes(message.bytes);
-    case 'starting':
-      return writeNotice(message, out);
     case 'response':
       fields.u32(message.number);
       fields.u64(message.slot);
@@ -352,6 +336,7 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
       fields.u32(message.number);
       return writeJson(message.error, out);
     case 'watch':
+      fields.u8(Number(message.isResent === true));
       writeIds(message.removed, out);
       writeIds(message.added, out);
       return out.bytes(message.bytes);
@@ -379,6 +364,7 @@ function writeWelcome(message: Welcome, out: FrameWriter): void {
   const { fields } = out;
   fields.u16(message.replica);
   fields.u32(message.roundTripMs);
+  fields.u32(message.queryTimeoutMs);
   fields.u32(message.commandBytesMax);
   fields.u32(message.multicallBytesMax);
   fields.u32(message.pendingBytesMax);
@@ -422,12 +408,13 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
     case 'hello':
       return readHello(fields, next);
     case 'welcome': {
-      const [replica, roundTripMs] = [fields.u16(), fields.u32()];
+      const replica = fields.u16();
+      const times = { roundTripMs: fields.u32(), queryTimeoutMs: fields.u32() };
       const sizes = { commandBytesMax: fields.u32(), multicallBytesMax: fields.u32() };
       const limits = { pendingBytesMax: fields.u32(), pendingCommandsMax: fields.u32() };
       const hint = { leader: textOf(next()), condition: textOf(next()), ...readTicket(next()) };
       const identity = readGroupIdentity(fields, next);
-      return { kind, replica, roundTripMs, ...sizes, ...limits, ...hint, ...identity };
+      return { kind, replica, ...times, ...sizes, ...limits, ...hint, ...identity };
     }
     case 'refused':
       return { kind, reason: textOf(next()) };
@@ -439,7 +426,12 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
         ...readGroupIdentity(fields, next),
       };
     case 'commands':
-      return readCommands(fields, next);
+      return {
+        kind,
+        timeoutMs: fields.u32(),
+        ...markOf(readBoolean(fields.u8())),
+        subBatch: next(),
+      };
     case 'results':
       // Unlike `next`, `nextView` does not copy.
       return { kind, executionUs: fields.u32(), subBatch: values.nextView(fields) };
@@ -455,14 +447,14 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
       const timeoutMs = fields.u32();
       return { kind, number, timeoutMs, body: parseRequestBody(next()), bytes: next() };
     }
-    case 'starting':
-      return { kind, mayCrash: readBoolean(fields.u8()), ...readAnnouncedWork(fields, next) };
     case 'response':
       return { kind, number: fields.u32(), slot: fields.slot(), bytes: next() };
     case 'denied':
       return { kind, number: fields.u32(), error: parseWireError(next()) };
-    case 'watch':
-      return { kind, removed: readIds(next()), added: readIds(next()), bytes: next() };
+    case 'watch': {
+      const mark = markOf(readBoolean(fields.u8()));
+      return { kind, ...mark, removed: readIds(next()), added: readIds(next()), bytes: next() };
+    }
     case 'changes': {
       const header = {
         slot: fields.slot(),
@@ -485,36 +477,12 @@ function readHello(fields: Frame['fields'], next: () => Uint8Array): Hello {
   return { ...hello, auth: { ...credentials, ...(fields.remaining > 0 && { ticket: next() }) } };
 }
 
-function readCommands(fields: Frame['fields'], next: () => Uint8Array): ClientCommands {
-  const commands = { kind: 'commands', timeoutMs: fields.u32(), subBatch: next() } as const;
-  if (fields.remaining === 0) return commands;
-  if (fields.u8() !== 1) throw frameError('expected the mark of suspect commands');
-  return { ...commands, isSuspect: true };
-}
+/** Returns the field that marks a message as resent, if it is. */
+export const markOf = (isResent: boolean): { isResent?: true } => (isResent ? { isResent } : {});
 
 const readTicket = (ticket: Uint8Array) => (ticket.length === 0 ? {} : { ticket });
 
 const idsMax = 4_096;
-
-function writeNotice(notice: StartNotice, out: FrameWriter): void {
-  out.fields.u8(Number(notice.mayCrash));
-  out.fields.u8(announcedKinds.indexOf(notice.what));
-  if (notice.what === 'queries') out.fields.u32(notice.number);
-  if (notice.what === 'watches') writeIds(notice.ids, out);
-  if (notice.what === 'schemas') {
-    out.fields.u64(notice.firstSequence);
-    out.fields.u32(notice.count);
-  }
-}
-
-function readAnnouncedWork(fields: Frame['fields'], next: () => Uint8Array): AnnouncedWork {
-  const what = announcedKinds[fields.u8()];
-  if (what === undefined) throw frameError('a start notice names an unknown kind of work');
-  if (what === 'queries') return { what, number: fields.u32() };
-  if (what === 'watches') return { what, ids: readIds(next()) };
-  if (what === 'schemas') return { what, firstSequence: fields.slot(), count: fields.u32() };
-  return { what };
-}
 
 function writeIds(ids: readonly number[], out: FrameWriter): void {
   const bytes = new Uint8Array(4 * ids.length);
@@ -625,7 +593,8 @@ function parseRequestBody(value: Uint8Array): RequestBody {
     return { what, session, acknowledged };
   }
   if (what === 'close' && hasSession) return { what, session };
-  if (what === 'queries') return { what, consistency: parseConsistency(consistency) };
+  if (what === 'queries')
+    return { what, consistency: parseConsistency(consistency), ...markOf(body.isResent === true) };
   if (what === 'admin' && typeof operation === 'string') return { what, operation };
   if (what === 'status') return { what };
   if (what === 'ping' && isCount(refusedCount)) return { what, refusedCount };

@@ -30,7 +30,12 @@ export interface RelayOptions {
    * The client has sent these commands before, and got no answer. Validating them may have hung a
    * replica, so the codec should limit its time even where that is costly. Default: false.
    */
-  readonly isSuspect?: boolean;
+  readonly isResent?: boolean;
+  /**
+   * Is asked before each call is validated, because that can take long. If it returns true, the
+   * call is refused with RSL_OVERLOADED.
+   */
+  readonly isLate?: () => boolean;
   /**
    * Command `i` is a multicall, and its call number `call`, counted from 0, was refused or has
    * thrown. Called before the command's outcome is reported. That outcome may come from another

@@ -28,6 +28,7 @@ import {
 } from '../sessions/session-key.ts';
 import { type ProposalApi, timeoutOf } from '../proposals/proposal-api.ts';
 import { commandAt, commandCountOf, isPacked } from '../proposals/command-list.ts';
+import { lateCallError } from '../proposals/late-calls.ts';
 import { controlMarker, type ProposalTag, type SessionRef } from '../proposals/proposal-ring.ts';
 
 const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
@@ -63,7 +64,8 @@ interface RelayedCall {
   readonly results: Required<ResultListener>;
   readonly options: { readonly timeoutMs?: number };
   readonly role: Role;
-  readonly isSuspect: boolean;
+  readonly isResent: boolean;
+  readonly isLate: RelayOptions['isLate'];
   readonly onCallFailed: RelayOptions['onCallFailed'];
   /** The commands as the client has sent them, and the role to check them for, if any. */
   readonly commands: CommandList;
@@ -113,7 +115,7 @@ export class LocalSessionRelay implements SessionRelay {
     { acknowledged, firstSequence, isExclusive = false, session }: SessionCommandRange,
     commands: CommandList,
     results: ResultListener,
-    { isSuspect = false, onCallFailed, role = 'admin', timeoutMs }: RelayOptions = {},
+    { isLate, isResent = false, onCallFailed, role = 'admin', timeoutMs }: RelayOptions = {},
   ): void {
     const { slot, offset } = parseKey(session);
     const firstSequenceMax = Number.MAX_SAFE_INTEGER - sessionWindowMax - commandCountOf(commands);
@@ -133,7 +135,8 @@ export class LocalSessionRelay implements SessionRelay {
       results: guarded,
       options,
       role,
-      isSuspect,
+      isResent,
+      isLate,
       onCallFailed,
       commands,
       checkedRole: skipsRoleCheck ? undefined : role,
@@ -155,11 +158,12 @@ export class LocalSessionRelay implements SessionRelay {
 
   /** Like `validate`, but first checks that `checkedRole` allows the command, if it is given. */
   #validateForRole(
-    { checkedRole: role, isSuspect }: RelayedCall,
+    { checkedRole: role, isLate, isResent }: RelayedCall,
     command: Uint8Array,
   ): Uint8Array | RslError {
-    if (role === undefined) return validate(command, this.#codec, isSuspect);
-    const validated = this.#roleErrorOf(role, command) ?? validate(command, this.#codec, isSuspect);
+    if (isLate?.() === true) return this.#refuseLate();
+    if (role === undefined) return validate(command, this.#codec, isResent);
+    const validated = this.#roleErrorOf(role, command) ?? validate(command, this.#codec, isResent);
     if (validated === command || validated instanceof RslError) return validated;
     // The codec rewrote the command. Check the role again for the bytes that will execute.
     return this.#roleErrorOf(role, validated) ?? validated;
@@ -167,7 +171,7 @@ export class LocalSessionRelay implements SessionRelay {
 
   /** Like `validate`, for command `i` of `call`, which claims to hold `weight` calls. */
   #validateMulticall(
-    { firstSequence, isSuspect, onCallFailed, role, session }: RelayedCall,
+    { firstSequence, isLate, isResent, onCallFailed, role, session }: RelayedCall,
     i: number,
     command: Uint8Array,
     weight: number,
@@ -175,8 +179,9 @@ export class LocalSessionRelay implements SessionRelay {
     if (weight > multicallCallsMax || command.length > multicallBytesMax)
       return multicallTooLargeError(weight, command.length);
     const heapRefusal = this.#host.heapRefusalOf(session, firstSequence + i);
-    const validated = validate(command, this.#codec, isSuspect, {
-      refusalOf(required = 'read-write', freesMemory) {
+    const validated = validate(command, this.#codec, isResent, {
+      refusalOf: (required = 'read-write', freesMemory) => {
+        if (isLate?.() === true) return this.#refuseLate();
         if (!hasRole(role, required)) return permissionDeniedError(role, required, 'this command');
         return freesMemory ? undefined : heapRefusal;
       },
@@ -185,6 +190,11 @@ export class LocalSessionRelay implements SessionRelay {
     if (validated instanceof RslError || role === 'admin') return validated;
     // The state machine has the last word, because it may be stricter than its codec.
     return this.#roleErrorOf(role, validated) ?? validated;
+  }
+
+  #refuseLate(): RslError {
+    this.load.onLateCalls(1);
+    return lateCallError();
   }
 
   #roleErrorOf(role: Role, command: Uint8Array): RslError | undefined {
@@ -250,7 +260,9 @@ export class LocalSessionRelay implements SessionRelay {
     const placement = call.isExclusive ? 'exclusive' : undefined;
     const firstSessionSequence = firstSequence + from;
     const recheck = (i: number): Uint8Array => {
-      const validated = this.#validate(call, from + i, commandAt(call.commands, from + i), weight);
+      const command = commandAt(call.commands, from + i);
+      // The wait for a switch of releases does not make a call late.
+      const validated = this.#validate({ ...call, isLate: undefined }, from + i, command, weight);
       if (validated instanceof RslError) throw validated;
       return validated;
     };
@@ -313,11 +325,11 @@ const commandErrorCodes: ReadonlySet<string> = new Set([
 function validate(
   command: Uint8Array,
   codec: Decoder,
-  isSuspect: boolean,
+  isResent: boolean,
   gate?: CallGate,
 ): Uint8Array | RslError {
   try {
-    if (codec.validateCommand !== undefined) return codec.validateCommand(command, gate, isSuspect);
+    if (codec.validateCommand !== undefined) return codec.validateCommand(command, gate, isResent);
     codec.decodeCommand?.(command);
     return command;
   } catch (cause) {

@@ -107,14 +107,12 @@ const descriptions = {
     meaning: 'The state machine does not support queries, or failed to answer this one.',
     action: "See the message. If the query threw, the replica's log has the stack.",
   },
-  RSL_QUERY_ABANDONED: {
-    outcome: 'none',
-    meaning:
-      'This query may have made a replica hang or crash, or the group of a watch was restored ' +
-      'from a backup.',
+  RSL_TIME_LIMIT: {
+    outcome: 'not-executed',
+    meaning: 'A query, a watch or a schema ran for longer than `queryTimeoutMs`.',
     action:
-      "Look in the replicas' logs for the cause. Retry only if it was not the query, which could " +
-      'otherwise stop further replicas.',
+      'Do not retry the same call. Look for an endless loop, or a regular expression that ' +
+      'backtracks. If the call just has much to do, split it, or raise the limit on every node.',
   },
   RSL_SLOT_NOT_REACHED: {
     outcome: 'none',
@@ -125,7 +123,7 @@ const descriptions = {
   },
   RSL_COMMAND_TOO_LARGE: {
     outcome: 'not-executed',
-    meaning: 'A call is larger than `commandBytesMax`, or too expensive for its schema.',
+    meaning: 'A call is larger than `commandBytesMax`.',
     action: 'Split the command, or raise the limit on every replica before you send it again.',
   },
   RSL_COMMAND_UNREADABLE: {

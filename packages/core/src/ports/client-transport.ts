@@ -65,12 +65,6 @@ export interface ClientConnection {
    * either end.
    */
   send(parts: readonly Uint8Array[]): boolean;
-  /**
-   * Starts to write the queued frames now. A frame that was sent while `queuedBytes` was 0 then
-   * arrives even if this thread blocks. Without this method, a replica does not announce the
-   * queries that it runs, so a client resends one that has hung it.
-   */
-  flush?(): void;
   /** The number of bytes waiting to be sent. */
   readonly queuedBytes: number;
   /**

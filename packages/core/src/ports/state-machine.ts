@@ -291,8 +291,10 @@ export interface StateMachine {
    * Answers a client's query from the current state, without modifying the state. The result is
    * copied at once, so its buffer can be reused. If this method throws, the replica keeps running.
    * A thrown RslError is passed on to the client. Any other exception becomes RSL_QUERY_FAILED.
+   * `isResent` means that the query went unanswered on an earlier connection, and so may have hung
+   * another replica.
    */
-  query?(query: Uint8Array): Uint8Array;
+  query?(query: Uint8Array, isResent?: boolean): Uint8Array;
   /**
    * Called when a session is closed or expires, so that state tied to it can be deleted. Runs after
    * the commands of the slot, in the same order on every replica.
@@ -364,9 +366,9 @@ export interface CommandCodec<C, R> {
   /**
    * Validates a remote client's command, in place of `decodeCommand`, and returns the bytes to
    * propose. Throws an RslError to reject the command before it enters the log. `gate` is passed
-   * only for a multicall. For `isSuspect`, see `RelayOptions.isSuspect`.
+   * only for a multicall. For `isResent`, see `RelayOptions.isResent`.
    */
-  validateCommand?(bytes: Uint8Array, gate?: CallGate, isSuspect?: boolean): Uint8Array;
+  validateCommand?(bytes: Uint8Array, gate?: CallGate, isResent?: boolean): Uint8Array;
   /** Receives the replica's `commandBytesMax` at its start, to refuse a larger command early. */
   setCommandBytesMax?(bytes: number): void;
   /**

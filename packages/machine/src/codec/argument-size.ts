@@ -13,11 +13,6 @@ export class ArgumentSize {
   /** Neither of these two is more than the encoded argument has. */
   items = 0;
   bytes = 0;
-  binaryBytes = 0;
-  /** The sum of the strings' squared lengths. A pattern's time can grow faster than a length. */
-  textCost = 0;
-  /** A hash of the lengths and depths of the property names. */
-  shape = 0;
   /** False if the argument has too many items, is nested too deeply, or threw when it was read. */
   isComplete = true;
 
@@ -36,7 +31,6 @@ export class ArgumentSize {
     if (typeof value !== 'string') return;
     const { length } = value;
     this.bytes += length < exactLengthMin ? length : bytesMinOf(value);
-    this.textCost += length * length;
   }
 
   #addObject(object: object, depth: number): void {
@@ -48,13 +42,9 @@ export class ArgumentSize {
       for (const [key, item] of object) this.#addEntry(key, item, depth);
     } else if (ArrayBuffer.isView(object) || object instanceof ArrayBuffer) {
       this.bytes += object.byteLength;
-      this.binaryBytes += object.byteLength;
     } else {
-      for (const key in object) {
-        const item = (object as Record<string, unknown>)[key];
-        if (item !== undefined) this.shape = (31 * this.shape + 8 * key.length + depth) & 0xffffff;
-        this.#addEntry(key, item, depth);
-      }
+      for (const key in object)
+        this.#addEntry(key, (object as Record<string, unknown>)[key], depth);
     }
   }
 

@@ -145,7 +145,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     return Array.isArray(decoded) ? command : this.encodeCommand(decoded as Invocation);
   }
 
-  validateCommand(bytes: Uint8Array, gate?: CallGate, isSuspect = false): Uint8Array {
+  validateCommand(bytes: Uint8Array, gate?: CallGate, isResent = false): Uint8Array {
     const { validator } = this;
     if (validator === undefined) {
       this.decodeCommand(bytes);
@@ -154,8 +154,8 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     // Without a gate, nothing would check the roles of a multicall's calls. It has no name, so
     // `validateCall` refuses it.
     if (gate === undefined || countCalls(bytes, 0, bytes.length) === undefined)
-      return validator.validateCall(bytes, isSuspect);
-    return validator.validateMulticall(bytes, gate, isSuspect);
+      return validator.validateCall(bytes, isResent);
+    return validator.validateMulticall(bytes, gate, isResent);
   }
 
   decodeCommand(bytes: Uint8Array): Invocation {

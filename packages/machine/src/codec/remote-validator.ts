@@ -5,7 +5,7 @@
 import { type CallGate, isRslError, type Role, RslError } from '@rsl/core';
 import { commandUnreadableError } from '@rsl/core/protocol';
 import type { ActiveRelease } from '../releases/active-release.ts';
-import { runManySchemas } from '../releases/copy-definition.ts';
+import { withPatchedGlobals } from '../guards/global-patches.ts';
 import { callNameOf, handlerOfCall, readCall, unpackCall } from './call-format.ts';
 import type { Handler } from '../definition/handler-table.ts';
 import {
@@ -17,7 +17,7 @@ import {
 } from '../multicalls/multicall-format.ts';
 import { ValueListWriter } from '../multicalls/value-lists.ts';
 import { encodeRefusal, isDeferred } from './refusals.ts';
-import { tryAllSchemas, validateArgument } from './schemas.ts';
+import { validateArgument } from './schemas.ts';
 import { ValidatedCommands } from './validated-commands.ts';
 import { argumentTokensMax, tooManyTokensProblem } from '../values/argument-limits.ts';
 import { packTokens } from '../values/tokens.ts';
@@ -36,23 +36,23 @@ export class RemoteValidator {
     this.#active = active;
   }
 
-  /** Returns the bytes to propose for a single call. See `RelayOptions.isSuspect`. */
-  validateCall(bytes: Uint8Array, isSuspect: boolean): Uint8Array {
+  /** Returns the bytes to propose for a single call. See `RelayOptions.isResent`. */
+  validateCall(bytes: Uint8Array, isResent: boolean): Uint8Array {
     try {
-      return this.#validateCall(bytes, isSuspect);
+      return this.#validateCall(bytes, isResent);
     } catch (error) {
       if (isDeferred(error, this.#active)) return encodeRefusal(error);
       throw error;
     }
   }
 
-  #validateCall(bytes: Uint8Array, isSuspect: boolean): Uint8Array {
+  #validateCall(bytes: Uint8Array, isResent: boolean): Uint8Array {
     const [handler, tokens, call] = decodeOrRefuse(() => {
       const found = handlerOfCall(this.#active.commands, bytes);
       const unpacked = unpackCall(bytes, 0, bytes.length);
       return [found, unpacked, readCall(unpacked)] as const;
     });
-    const args = this.#validateArgument(handler, call.args, isSuspect, tokens);
+    const args = this.#validateArgument(handler, call.args, isResent);
     if (handler.schema === undefined) {
       this.validated.add(bytes, tokens.length, returning(call));
       return bytes;
@@ -68,7 +68,7 @@ export class RemoteValidator {
    * Returns the bytes to propose for a multicall, whose number of calls `countCalls` could read.
    * Reports each refused call to `gate`, and throws if no call is left.
    */
-  validateMulticall(bytes: Uint8Array, gate: CallGate, isSuspect: boolean): Uint8Array {
+  validateMulticall(bytes: Uint8Array, gate: CallGate, isResent: boolean): Uint8Array {
     const tokens = decodeOrRefuse(() => unpackCall(bytes, 0, bytes.length));
     const calls = decodeOrRefuse(() => readMulticall(tokens));
     const handlers: Handler[] = [];
@@ -77,10 +77,10 @@ export class RemoteValidator {
       for (const { label } of calls) handlers.push(this.#active.commands.get(label as string));
       this.validated.add(bytes, tokens.length, returning(calls));
     } else {
-      const hasSlowCall = isSuspect && !tryAllSchemas(this.#callsWithSchemas(tokens, gate));
-      const validTokens = runManySchemas(this.#active.definition, () =>
-        this.#rewrite(calls, gate, handlers, hasSlowCall),
-      );
+      const rewrite = (): unknown[] => this.#rewrite(calls, gate, handlers, isResent);
+      // Patch the globals of a copy once for all of the schemas.
+      const isCopy = this.#active.code.kind === 'copy';
+      const validTokens = isCopy ? withPatchedGlobals('copy', rewrite) : rewrite();
       if (!areSameTokens(validTokens, tokens)) result = packTokens(validTokens);
       else this.validated.add(bytes, tokens.length, readMulticall.bind(undefined, validTokens));
     }
@@ -123,30 +123,25 @@ export class RemoteValidator {
     return gate.refusalOf(handler.role, handler.freesMemory) === undefined;
   }
 
-  /** Decodes the permitted calls that have schemas again, as a schema may change its argument. */
-  #callsWithSchemas(tokens: unknown[], gate: CallGate): (readonly [Handler, unknown])[] {
-    return readMulticall(tokens).flatMap(({ isUndecodable, label, values }) => {
-      const handler = label === refusedLabel ? undefined : this.#active.commands.find(label);
-      if (handler?.schema === undefined || handler.isInternal || isUndecodable) return [];
-      if (gate.refusalOf(handler.role, handler.freesMemory) !== undefined) return [];
-      return values.map((args) => [handler, args] as const);
-    });
-  }
-
   /** Validates each call. Returns the tokens to propose, and fills `handlers`. */
   #rewrite(
     calls: CoalescedCalls,
     gate: CallGate,
     handlers: Handler[],
-    isSuspect: boolean,
+    isResent: boolean,
   ): unknown[] {
     const writer = new ValueListWriter(multicallHeader);
     let firstError: RslError | undefined;
     let hasDeferred = false;
+    const outcomes = isResent ? this.#checkResent(calls, gate) : [];
     for (const similar of calls) {
       for (const args of similar.values) {
         try {
-          const handler = this.#addCall(similar, args, gate, writer, isSuspect);
+          const outcome = outcomes[writer.count];
+          const validArgs = outcome ? outcome() : this.#checkCall(similar, args, gate);
+          const handler = this.#active.commands.get(similar.label as string);
+          const { name } = handler;
+          if (!writer.tryAddToRun(name, validArgs)) writer.add(tokensOf(name, validArgs, 'args'));
           if (handler !== handlers.at(-1)) handlers.push(handler);
         } catch (cause) {
           const error = cause instanceof RslError ? cause : commandUnreadableError(cause);
@@ -164,37 +159,35 @@ export class RemoteValidator {
     return writer.end();
   }
 
-  /** Adds one of the `similar` calls to `writer`, or throws its refusal. */
-  #addCall(
-    similar: SimilarCalls,
-    args: unknown,
-    gate: CallGate,
-    writer: ValueListWriter,
-    isSuspect: boolean,
-  ): Handler {
-    const { isUndecodable, label } = similar;
+  /** A timeout for each call would cost more than the calls. */
+  #checkResent(calls: CoalescedCalls, gate: CallGate): (() => unknown)[] {
+    const checks = calls.flatMap((similar) => {
+      const name = `the schema of ${String(similar.label)}`;
+      return similar.values.map((args) => ({
+        name,
+        run: () => this.#checkCall(similar, args, gate),
+      }));
+    });
+    return this.#active.timeLimit.runResent(checks);
+  }
+
+  /** Returns the valid argument of one of the `similar` calls, or throws its refusal. */
+  #checkCall({ isUndecodable, label }: SimilarCalls, args: unknown, gate: CallGate): unknown {
     if (label === refusedLabel) throw new Error('the call has no name');
     const handler = this.#active.commands.get(label);
     const refusal = gate.refusalOf(handler.role, handler.freesMemory);
     if (refusal !== undefined) throw refusal;
     if (isUndecodable) throw commandUnreadableError(args);
-    const validArgs = this.#validateArgument(handler, args, isSuspect);
-    if (!writer.tryAddToRun(label, validArgs)) writer.add(tokensOf(label, validArgs, 'args'));
-    return handler;
+    return this.#validateArgument(handler, args);
   }
 
   /** Returns the schema's output, if any. */
-  #validateArgument(
-    handler: Handler,
-    args: unknown,
-    isSuspect: boolean,
-    tokens?: unknown[],
-  ): unknown {
+  #validateArgument(handler: Handler, args: unknown, isResent = false): unknown {
     if (handler.isInternal) {
       const message = `the command ${handler.name} is internal, so no client may call it`;
       throw new RslError('RSL_PERMISSION_DENIED', message);
     }
-    return validateArgument(handler, args, this.#active, isSuspect, tokens);
+    return validateArgument(handler, args, this.#active, isResent);
   }
 }
 

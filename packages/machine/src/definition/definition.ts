@@ -316,7 +316,8 @@ export type CommandCalls<C, V> = {
  * - RSL_NOT_LEADER or RSL_UNREACHABLE if, for `timeoutMs` plus one second, no quorum has confirmed
  *   that the last result is current. A client tries other nodes during that time.
  * - RSL_DIVERGED, on a node, if that is why the result could not be confirmed.
- * - RSL_QUERY_ABANDONED if the query may have made a node hang or crash, or after a restore.
+ * - RSL_TIME_LIMIT if an evaluation takes longer than `queryTimeoutMs`.
+ * - RSL_QUERY_FAILED if the group is restored from a backup.
  * - RSL_OVERLOADED if the node has no memory left for it, and RSL_CLOSED if its node fails.
  */
 export interface Watch<Result> extends AsyncIterableIterator<Result> {

@@ -1,7 +1,6 @@
 /** Finds the handler of a command or query, either by name or directly from the encoded call. */
 import { InvalidOptionError, type Role, RslError } from '@rsl/core';
 import { suggestName } from '@rsl/core/internal';
-import { CallSampler } from '../codec/call-sampler.ts';
 import { firstTokenAt } from '../values/tokens.ts';
 import { queryOptionNames } from './calls.ts';
 import type { AnyDefinition, CommandContext, Schema } from './definition.ts';
@@ -17,7 +16,9 @@ export interface Handler {
   readonly nameBytes: Uint8Array;
   readonly run: (state: unknown, args: unknown, context: CommandContext) => unknown;
   readonly schema: Schema | undefined;
-  readonly sampler: CallSampler;
+  /** These identify the handler and its schema in errors. */
+  readonly label: string;
+  readonly schemaLabel: string;
   /** The role that a remote client needs, if the definition names one. */
   readonly role: Role | undefined;
   /** True if no remote client may call the handler. */
@@ -87,7 +88,8 @@ export class HandlerTable {
         nameBytes: Buffer.from(name),
         run: run.bind(handlers), // So that one handler can call another through `this`.
         schema: schemas.get(name),
-        sampler: new CallSampler(),
+        label: `the ${kind} ${name}`,
+        schemaLabel: `the schema of ${name}`,
         role: role === 'internal' ? undefined : role,
         isInternal: role === 'internal',
         freesMemory: definition.freesMemory?.includes(name) === true,

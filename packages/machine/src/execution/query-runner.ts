@@ -58,11 +58,12 @@ export class QueryRunner {
     return callsByName(Object.keys(this.#active.own.definition.queries ?? {}), invoke);
   }
 
-  query(bytes: Uint8Array): Uint8Array {
+  query(bytes: Uint8Array, isResent: boolean): Uint8Array {
     handlerOfCall(this.#active.queries, bytes); // Refuses an unknown name before decoding.
     const call = this.#codec.decodeCommand(bytes);
+    const encode = (result: unknown) => this.#codec.encodeResult(resultKinds.value, result);
     try {
-      return this.#runQuery(call, (result) => this.#codec.encodeResult(resultKinds.value, result));
+      return this.#runQuery(call, encode, isResent);
     } catch (error) {
       const fields = applicationErrorOf(error);
       if (fields === undefined) throw error;
@@ -71,25 +72,28 @@ export class QueryRunner {
   }
 
   /** `detach` must turn the result into a value that holds no part of the state. */
-  #runQuery<T>({ name, args: input }: Invocation, detach: (result: unknown) => T): T {
-    const handler = this.#active.queries.get(name);
-    const args = validateArgument(handler, input, this.#active);
+  #runQuery<T>(
+    { name, args: input }: Invocation,
+    detach: (result: unknown) => T,
+    isResent = false,
+  ): T {
+    const { queries, timeLimit } = this.#active;
+    const handler = queries.get(name);
+    const args = validateArgument(handler, input, this.#active, isResent);
     const run = handler.run as (state: unknown, args: unknown) => unknown;
     this.#storage.checkReadable();
     return this.#state.read((state) => {
-      const { watchdog } = this.#active.copies;
-      const isWatched = watchdog?.tryBeginCall(name);
+      const runInTime = (): unknown =>
+        timeLimit.run(handler.label, () => run(state, args), isResent);
       let result: unknown;
       try {
         // Imported code is patched only to tell a watch that its query reads a clock.
         const returned = isNotingClocks()
-          ? withPatchedGlobals(this.#active.code.kind, () => run(state, args))
-          : run(state, args);
+          ? withPatchedGlobals(this.#active.code.kind, runInTime)
+          : runInTime();
         result = checkSynchronous(name, returned);
       } catch (cause) {
         throw this.#queryErrorOf(name, cause);
-      } finally {
-        if (isWatched) watchdog?.endCall();
       }
       try {
         return detach(result);
@@ -100,8 +104,8 @@ export class QueryRunner {
   }
 
   #queryErrorOf(query: string, cause: unknown): Error {
+    if (mistakeOf(cause) === 'timeout') return cause as Error;
     mapStack(this.#active, cause);
-    if (mistakeOf(cause) === 'timeout') this.#active.copies.onEndlessQuery?.(query, cause as Error);
     const fields = applicationErrorOf(cause);
     if (fields === undefined)
       return new QueryFailedError(`the query ${query} threw ${textOf(cause)}`, { cause, query });

@@ -100,9 +100,13 @@ export class RunningMachine implements StateMachine {
 
   constructor(
     copies: ReleaseCopies,
-    options: { comparesWholeSaves?: boolean; store?: () => unknown },
+    options: {
+      comparesWholeSaves?: boolean;
+      queryTimeoutMs?: number | undefined;
+      store?: () => unknown;
+    },
   ) {
-    const active = (this.#active = new ActiveRelease(copies));
+    const active = (this.#active = new ActiveRelease(copies, options.queryTimeoutMs));
     const { state } = active.definition;
     const { comparesWholeSaves = false, store } = options;
     const { work } = this;
@@ -315,8 +319,8 @@ export class RunningMachine implements StateMachine {
     return this.#queries.functionsFor(replica);
   }
 
-  nativeCode(): 'addon' | 'built-in' | undefined {
-    return this.#active.code.nativeCode;
+  get queryTimeoutMs(): number {
+    return this.#active.timeLimit.limitMs;
   }
 
   queryRole(query: Uint8Array): Role | undefined {
@@ -324,8 +328,8 @@ export class RunningMachine implements StateMachine {
     return definition.roles && queries.find(callNameOf(query))?.role;
   }
 
-  query(bytes: Uint8Array): Uint8Array {
-    return this.#queries.query(bytes);
+  query(bytes: Uint8Array, isResent = false): Uint8Array {
+    return this.#queries.query(bytes, isResent);
   }
 
   // ---- snapshots

@@ -17,7 +17,9 @@ const advice = {
   exit: 'throw an error instead of acting on the process',
   key: 'use a Map for keys that come from callers, or `Reflect.get` if you mean the method',
   variable: 'keep changing data in the state, and make a cached value a top-level constant',
-  timeout: 'make sure that every loop ends, or spread the work over several calls',
+  timeout:
+    'make sure that every loop ends, and that no regular expression backtracks. If the call ' +
+    'just has much to do, split it, or raise `queryTimeoutMs` on every node',
   workSize: 'make sure that every loop ends, or add them in several calls',
 };
 
@@ -33,7 +35,10 @@ export class GuardError extends RslError {
   readonly mistake: Mistake;
 
   constructor(mistake: Mistake, problem: string, action = advice[mistake]) {
-    super('RSL_INVALID_MACHINE', `${problem}; ${action}`);
+    super(
+      mistake === 'timeout' ? 'RSL_TIME_LIMIT' : 'RSL_INVALID_MACHINE',
+      `${problem}; ${action}`,
+    );
     this.mistake = mistake;
   }
 }

@@ -2,12 +2,15 @@
 import { defaultLimits, type ReleaseId, RslError } from '@rsl/core';
 import type { AnyDefinition } from '../definition/definition.ts';
 import { type Handler, HandlerTable } from '../definition/handler-table.ts';
+import { defaultQueryTimeoutMs, TimeLimit } from '../guards/time-limit.ts';
+import { runAndRecover } from './copy-definition.ts';
 import type { LoadedRelease, ReleaseCopies } from './release-copies.ts';
 
 export class ActiveRelease {
   readonly copies: ReleaseCopies;
   readonly own: LoadedRelease;
   readonly ownHandlers: Readonly<Record<Handler['kind'], HandlerTable>>;
+  readonly timeLimit: TimeLimit;
   /** The replica's own release while the group has none. */
   code: LoadedRelease;
   commands: HandlerTable;
@@ -19,12 +22,18 @@ export class ActiveRelease {
   /** The replica's `commandBytesMax`. No schema gets a larger argument. */
   argumentBytesMax: number = defaultLimits.commandBytesMax;
 
-  constructor(copies: ReleaseCopies) {
+  constructor(copies: ReleaseCopies, queryTimeoutMs = defaultQueryTimeoutMs) {
     this.copies = copies;
     this.code = this.own = this.load(copies.own);
     this.commands = new HandlerTable(this.definition, 'command');
     this.queries = new HandlerTable(this.definition, 'query');
     this.ownHandlers = { command: this.commands, query: this.queries };
+    this.timeLimit = new TimeLimit({
+      limitMs: queryTimeoutMs,
+      watchdog: copies.watchdog,
+      runAndRecover: (run) => runAndRecover([this.definition, this.own.definition], run),
+      onExceeded: (error) => copies.onTimeLimit?.(error),
+    });
   }
 
   get definition(): AnyDefinition {

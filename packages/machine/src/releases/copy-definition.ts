@@ -14,7 +14,7 @@ import {
 } from '../guards/determinism.ts';
 import { runningCodeKind, withPatchedGlobals } from '../guards/global-patches.ts';
 import { findLimitError } from '../guards/runtime-limits.ts';
-import { startTimeLimit, stopTimeLimit } from '../guards/time-limit.ts';
+import { isTimeUp } from '../guards/time-limit.ts';
 
 interface Evaluation {
   readonly guards: CopyGuards;
@@ -25,8 +25,8 @@ type Method = (first?: unknown, second?: unknown, third?: unknown) => never;
 
 /** The guards of the evaluation in which a query or a schema is running. */
 let localGuards: CopyGuards | undefined;
-/** For each function that runs on one replica, what gives it a usable evaluation. */
-const evaluators = new WeakMap<object, () => Evaluation>();
+/** For each definition of a copy, what gives its queries and schemas a usable evaluation. */
+const evaluators = new WeakMap<AnyDefinition, () => Evaluation>();
 
 /** Calls `evaluate` at once, and returns a definition that stays valid when it is called again. */
 export function definitionOfCopy(
@@ -51,34 +51,32 @@ export function definitionOfCopy(
     }
     return forLocalCalls;
   };
-  return delegateAll(replicated, (name, partOf, key) => {
+  const definition = delegateAll(replicated, (name, partOf, key) => {
     const call = delegate(local, partOf, key);
     const run = (first: unknown, second: unknown): never => {
       const { guards } = local();
       localGuards = guards;
       enterLocalCall(name);
-      startTimeLimit(abortLocalCall);
       const uses = countRealUses();
       try {
         return call(first, second);
       } finally {
         // A package may keep what it has read, as luxon keeps the time of its first use.
         if (countRealUses() !== uses) guards.onLocalInput();
+        if (isTimeUp()) guards.onAborted();
         throwIfRefused(endLocalCall(), mapStack);
       }
     };
     const method: Method = (first, second) => withPatchedGlobals('copy', () => run(first, second));
     wrappedFunctions.set(method, wrappedFunctions.get(call) ?? call);
-    evaluators.set(method, local);
     return method;
   });
+  evaluators.set(definition, local);
+  return definition;
 }
-
-const abortLocalCall = (): void => localGuards?.onAborted();
 
 /** Returns the call's refusal, which replaces whatever it has returned or thrown. */
 function endLocalCall(): Error | undefined {
-  stopTimeLimit();
   restoreBuiltIns();
   const refusal = callRefusal();
   leaveLocalCall();
@@ -92,29 +90,20 @@ function throwIfRefused(refusal: Error | undefined, mapStack?: (error: unknown) 
   throw refusal;
 }
 
-/** Calls `run`. If the schemas are those of a copy, patches the globals once for all of them. */
-export function runManySchemas<T>({ schemas = {} }: AnyDefinition, run: () => T): T {
-  const [first] = Object.values(schemas);
-  const isCopy = first !== undefined && evaluators.has(first['~standard'].validate);
-  return isCopy ? withPatchedGlobals('copy', run) : run();
-}
-
 /**
- * Calls `run`, in which a timeout may end a schema without running its `finally` blocks. Whatever
- * must not be interrupted happens before: a new evaluation of the copy, and patching the globals.
+ * Calls `run`, in which a timeout may end a query or a schema of one of the `definitions` without
+ * running its `finally` blocks. Whatever must not be interrupted happens before: a new evaluation
+ * of a copy, and patching the globals.
  */
-export function runInterruptibly(schema: Schema | undefined, run: () => void): void {
-  const prepare = schema && evaluators.get(schema['~standard'].validate);
-  if (prepare === undefined) return run();
-  prepare();
-  try {
-    withPatchedGlobals('copy', run);
-  } finally {
-    if (localGuards !== undefined) {
-      localGuards.onAborted();
-      endLocalCall();
-    }
-  }
+export function runAndRecover(definitions: readonly AnyDefinition[], run: () => void): void {
+  const evaluations = definitions.flatMap((definition) => evaluators.get(definition)?.() ?? []);
+  if (evaluations.length === 0) return run();
+  withPatchedGlobals('copy', () => {
+    run();
+    if (localGuards === undefined) return;
+    localGuards.onAborted();
+    endLocalCall();
+  });
 }
 
 /** Like `delegate`, for a function that runs on one replica. `name` identifies it in errors. */

@@ -6,12 +6,11 @@ import { createHash } from 'node:crypto';
 import type { ReleaseId, SlotWatchdog } from '@rsl/core';
 import type { AnyDefinition } from '../definition/definition.ts';
 import type { CodeKind } from '../guards/global-patches.ts';
+import type { CallWatchdog } from '../guards/time-limit.ts';
 
 export interface LoadedRelease {
   readonly definition: AnyDefinition;
   readonly kind: CodeKind;
-  /** See `MachineInstance.nativeCode`. */
-  readonly nativeCode?: 'addon' | 'built-in' | undefined;
   /**
    * True if the code is known to have no deep comparison that looks at prototypes. It then gets
    * stored maps and sets as instances of subclasses, which are much faster to create.
@@ -30,23 +29,17 @@ export interface ReleaseCopies {
   readonly ids: readonly ReleaseId[];
   /** Returns undefined without such a copy. Throws RSL_INCOMPATIBLE if the copy cannot load. */
   load(id: ReleaseId): LoadedRelease | undefined;
-  /** Is called with a query that was ended, because it has blocked the node for seconds. */
-  onEndlessQuery?(query: string, error: Error): void;
-  /** Is called for some of the calls from whose argument the schema has stripped a key. */
-  onStrippedKey?(handler: string, path: string): void;
+  /** Is called with the error of a call that has reached its time limit. */
+  onTimeLimit?(error: Error): void;
   /** See `Releases.store`. */
   store(retained?: ReleaseId): Promise<void>;
   readonly watchdog?: MachineWatchdog;
 }
 
 /** The replica reports its slots to the watchdog, and the machine what runs in and between them. */
-export interface MachineWatchdog extends SlotWatchdog {
+export interface MachineWatchdog extends SlotWatchdog, CallWatchdog {
   /** Is called within a slot, with the name of the command, hook or migration that runs next. */
   onHandler(name: string, isTimed: boolean): void;
-  /** Starts to time a query or a schema, unless it is a part of other timed work. */
-  tryBeginCall(name: string): boolean;
-  /** Is called if `tryBeginCall` has returned true. */
-  endCall(): void;
 }
 
 /** For a machine that runs as it was defined. The source text of its functions stands for it. */

@@ -91,7 +91,8 @@ export class Tracker implements Transactions, ViewOwner {
   #startCall(mode: 'read' | 'write', memoryBytesMax: number): void {
     this.#dropViews();
     this.#mode = mode;
-    this.#isReadingDrafts = false;
+    // A timeout of a query skips the `finally` blocks that reset these.
+    this.#isReadingDrafts = this.#isPeeking = false;
     this.meter.begin(mode, memoryBytesMax);
     this.#checksum = this.#leavesChecksum = this.#newCellCount = this.writeCount = 0;
   }

@@ -31,7 +31,10 @@ export interface Store {
   checkMigration?(): NotPromise;
   /** Closes the savepoint, and keeps the changes since then for the next `commit`. */
   release(): NotPromise;
-  /** Closes the savepoint, and discards the changes since then. Every query ends in this way. */
+  /**
+   * Closes the savepoint, and discards the changes since then. Every query ends in this way. The
+   * time limit can end a query without running its `finally` blocks, so close any open cursor here.
+   */
   rollBack(): NotPromise;
   /**
    * True if a handler's exception is a fault of this node's store, such as a full disk. The other

@@ -61,7 +61,7 @@ interface RunnerMachine {
   /** The value of `EffectContext.commands`. */
   readonly commands: object;
   readonly effects: Effects<Record<string, unknown>>;
-  readonly release: Pick<ActiveRelease, 'copies' | 'isOutdated'>;
+  readonly release: Pick<ActiveRelease, 'copies' | 'isOutdated' | 'timeLimit'>;
 }
 
 interface Attempt {
@@ -201,7 +201,12 @@ export class LeaderEffectRunner implements EffectRunner {
     this.#reporter = new Reporter(replica, clock, () => this.#deferUpdate());
     for (const [name, effect] of Object.entries(machine.effects)) {
       const handler = (Reflect.get(handlers, name) as Handler).bind(handlers);
-      this.#kinds.set(name, { ...effect, handler, running: new Set() });
+      const { key } = effect;
+      const timed = key && {
+        key: (payload: unknown) =>
+          this.#release.timeLimit.run(`the key of ${name}`, () => key(payload)),
+      };
+      this.#kinds.set(name, { ...effect, ...timed, handler, running: new Set() });
     }
     this.#work.listener = {
       onEffectAdded: (effect) => this.#enqueue([effect]),

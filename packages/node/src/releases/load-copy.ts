@@ -14,13 +14,7 @@ import {
   type LoadedRelease,
   type Source,
 } from '@rsl/machine/internal';
-import {
-  type Copy,
-  ownProcessRequest,
-  parseRequest,
-  startsNodeProblem,
-  variables,
-} from './copy.ts';
+import { type Copy, ownProcessRequest, startsNodeProblem, variables } from './copy.ts';
 import { createFileLoaders } from './file-loaders.ts';
 import { createGlobalScope } from './global-scope.ts';
 import type { Imports } from './imports.ts';
@@ -57,14 +51,7 @@ export function loadCopy(copy: Copy, options: LoadOptions): LoadedRelease {
   const maySubclass = !strictComparisons.some((pattern) => pattern.test(copy.code));
   const reload = (): LoadedRelease => {
     const definition = definitionOfCopy((guards) => script.evaluate(guards), mapStack);
-    return {
-      kind: 'copy',
-      definition,
-      nativeCode: nativeCodeOf(copy),
-      maySubclass,
-      mapStack,
-      reload,
-    };
+    return { kind: 'copy', definition, maySubclass, mapStack, reload };
   };
   return reload();
 }
@@ -74,22 +61,6 @@ const strictComparisons = [
   /[dD]eepStrictEqual|\.(notD|d)eepEqual\b|\bdeepEqual[,:}]/,
   /getPrototypeOf\([\w$.]+\)\s*[!=]==?\s*(Map\b|Set\b|\w+\.getPrototypeOf)/,
 ];
-
-/** The functions of `crypto` whose arguments decide how long they take. */
-const slowFunctions = /\b(argon2|pbkdf2|scrypt|(check|generate)Prime|generateKeyPair)Sync\b/;
-
-/** An addon's package, or the package of its platform, has the name of an external package. */
-function nativeCodeOf({ code, requests }: Copy): LoadedRelease['nativeCode'] {
-  const addons = Object.keys(createRequire(import.meta.url).cache)
-    .filter((path) => path.endsWith('.node'))
-    .map((path) => path.replaceAll('\\', '/'));
-  const hasAddon = Object.keys(requests).some((request) => {
-    const name = /^(@[^/]+\/)?[^/]+/.exec(parseRequest(request)?.specifier ?? '')?.[0];
-    return name !== undefined && addons.some((path) => path.includes(`/${name}`));
-  });
-  if (hasAddon) return 'addon';
-  return slowFunctions.test(code) ? 'built-in' : undefined;
-}
 
 type Compiled = (fallback: object) => (...parameters: unknown[]) => () => void;
 

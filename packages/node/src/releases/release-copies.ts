@@ -23,7 +23,6 @@ import { type Copy, moduleError } from './copy.ts';
 import { type Imports, importAll } from './imports.ts';
 import { type LoadError, loadCopy } from './load-copy.ts';
 import { makeCopy } from './make-copy.ts';
-import { createStrippedKeyLog } from './stripped-key-log.ts';
 
 interface Release {
   readonly copy: Copy;
@@ -130,9 +129,8 @@ async function copiesAround(
       if (!inUse.has(id)) keep(copy);
       return loaded;
     },
-    onEndlessQuery: (query, err) =>
-      logger.error({ event: 'endless-query', query, err }, 'ended a query that ran too long'),
-    onStrippedKey: createStrippedKeyLog(logger),
+    onTimeLimit: (err) =>
+      logger.error({ event: 'time-limit', err }, 'ended a call that ran too long'),
     async store(retained = own.id) {
       for (const copy of inUse.values()) files?.save(copy);
       // `ids` has promised these copies.

@@ -20,9 +20,9 @@ export function warnOfIgnoredOptions(
     if (Object.keys(options.clients ?? {}).length > 0)
       warn('clients', `${reason}, because it has no client address`);
   }
-  if (options.store !== undefined && isPlainStateMachine(options.machine)) {
-    warn('store', 'it applies only to a definition from defineMachine');
-  }
+  for (const option of ['store', 'queryTimeoutMs'] as const)
+    if (options[option] !== undefined && isPlainStateMachine(options.machine))
+      warn(option, 'it applies only to a definition from defineMachine');
   const hasDefaultListener = network.clients !== undefined && !isCustom(options.clients);
   if (options.allowPlaintext === true && isCustom(options.transport) && !hasDefaultListener)
     warn('allowPlaintext', 'it does not apply to a custom `transport` or `clients`');

@@ -55,6 +55,7 @@ export const nodeOptionNames: OptionNames<NodeOptions> = {
   snapshots: true,
   reports: true,
   slotTimeoutMs: true,
+  queryTimeoutMs: true,
   heap: true,
   ...forwardedOptionNames,
 };
@@ -159,7 +160,7 @@ export interface ResolvedMachine {
   readonly instance: MachineInstance | undefined;
 }
 
-export function resolveMachine({ machine, store }: NodeOptions): ResolvedMachine {
+export function resolveMachine({ machine, queryTimeoutMs, store }: NodeOptions): ResolvedMachine {
   // Do not use `hasMethod` here: it rejects iterables, and a state machine may extend Map.
   if (typeof (machine as Partial<StateMachine> | undefined)?.execute === 'function')
     return { stateMachine: machine as StateMachine, instance: undefined };
@@ -167,6 +168,9 @@ export function resolveMachine({ machine, store }: NodeOptions): ResolvedMachine
     const reason = 'expected the result of defineMachine({ … }), or a byte-level StateMachine';
     throw new InvalidOptionError('machine', reason);
   }
-  const instance = (machine as Machine).create(store === undefined ? {} : { store });
+  const instance = (machine as Machine).create({
+    queryTimeoutMs,
+    ...(store !== undefined && { store }),
+  });
   return { stateMachine: instance, instance };
 }

@@ -250,9 +250,10 @@ export class NodeWatchdog implements MachineWatchdog {
     this.#setHostMarker(/* isPresent */ false);
   }
 
-  tryBeginCall(name: string): boolean {
+  tryBeginCall(name: string, limitMs: number): boolean {
     if (!this.#thread.isIdle) return false;
-    this.#thread.setHandler(name, this.#timeoutMs);
+    // The call's own time limit must get its chance first.
+    this.#thread.setHandler(name, Math.max(this.#timeoutMs, 2 * limitMs));
     this.#thread.begin(this.#directories, /* slot */ 0, /* attempts */ 0, /* isReplay */ false);
     return true;
   }

@@ -34,8 +34,7 @@ const isRunning = (run: number): boolean =>
 
 function print(event: string, handler: string, stack: readonly string[], text: string): void {
   const [slot] = work.slot;
-  const subject =
-    slot === 0 ? `the query or schema ${handler}` : `slot ${slot}${handler && `, in ${handler},`}`;
+  const subject = slot === 0 ? handler : `slot ${slot}${handler && `, in ${handler},`}`;
   const level = read(cells.timeoutMs) === 0 ? 'warning' : 'error';
   const line = `${new Date().toISOString()} rsl ${level}: ${subject} ${text} (event=${event})`;
   try {

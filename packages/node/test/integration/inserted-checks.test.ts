@@ -4,7 +4,7 @@ import inspector from 'node:inspector';
 import { Solo } from '@rsl/fixtures/machine/machines.ts';
 import { machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { patiently } from '@rsl/fixtures/node/test-group.ts';
-import { defineMachine, testMachine, withReleases } from '@rsl/node';
+import { testMachine, withReleases } from '@rsl/node';
 import { simulateMachine } from '@rsl/simulator';
 import { buildSync, transformSync } from 'esbuild';
 import ts from 'typescript';
@@ -142,55 +142,23 @@ test('a command does not see what an endless query has failed to clean up', asyn
   expect(await node.commands.run(0, patiently)).toBe(0);
 });
 
-test('a schema that runs out of time leaves no trace', async () => {
+test.each(['schema', 'query'])('a %s that is interrupted leaves no trace', async (kind) => {
   const head = `const modes = [];
-    function validate(value) {
+    function match(value) {
       modes.push(1);
       try { return { value: /^(a+)+$/.test(value) }; } finally { modes.pop(); }
     }`;
-  const schemas = "schemas: { run: { '~standard': { validate } } },";
-  const node = await new TestApp().start(machineSource('modes.length', head, schemas));
+  const fields = `schemas: { schema: { '~standard': { validate: match } } },
+    queries: { schema: () => 0, query: (_, text) => match(text), modes: () => modes.length },`;
+  const app = new TestApp();
+  const { machine } = await app.deploy(machineSource('modes.length', head, fields));
+  const instance = (await withReleases(machine, app.dataDir)).create({ queryTimeoutMs: 50 });
+  const { commands, queries } = new Solo(instance);
   const before = [Date, Math.random];
-  await expect(node.commands.run(`${'a'.repeat(9_000)}!`)).rejects.toThrow('did not finish');
+  const query = instance.codec.encodeQuery?.({ name: kind, args: `${'a'.repeat(60)}!` });
+  expect(() => instance.query?.(query as Uint8Array, /* isResent */ true)).toThrow('than 50 ms');
   expect([Date, Math.random]).toEqual(before);
-  expect(await node.commands.run('a', patiently)).toBe(0);
-});
-
-test('a schema that breaks a rule only for the sample of an argument accepts it', async () => {
-  // As zod does, it turns to asynchronous code if a refinement throws.
-  const head = `function validate(rows) {
-    try { return { value: rows[999].line }; } catch (error) { return Promise.reject(error); }
-  }`;
-  const schemas = "schemas: { run: { '~standard': { validate } } },";
-  const node = await new TestApp().start(machineSource('argument', head, schemas));
-  const rows = Array.from({ length: 1_000 }, (_, line) => ({ line }));
-  expect(await node.commands.run(rows, patiently)).toBe(999);
-});
-
-test('a repeated schema gets an unchanged argument, and a burst gets less time', async () => {
-  let hangs = 1;
-  const validate = (value: unknown) => {
-    const prices = value as number[];
-    prices.forEach((price, i) => (prices[i] = 100 * price));
-    if ((hangs -= 1) >= 0) for (;;);
-    return { value: prices };
-  };
-  const { commands } = await testMachine(
-    defineMachine({
-      state: () => ({}),
-      schemas: { add: { '~standard': { validate } } },
-      commands: { add: (_, prices) => new Set(prices as number[]) },
-    }),
-  );
-  const add = () => commands.add(Array(2_000).fill(1));
-  expect(await add()).toEqual(new Set([100]));
-  hangs = 100;
-  const burst = await Promise.all(
-    [add(), add()].map((call) => call.then(() => 'accepted', String)),
-  );
-  expect(burst.join()).toMatch(/did not finish.*did not finish within 10 ms/);
-  hangs = 0;
-  expect(await add()).toEqual(new Set([100]));
+  expect([await commands.run(0), await Reflect.get(queries, 'modes')()]).toEqual([0, 0]);
 });
 
 test('a refusal names the right line of TypeScript', async () => {
@@ -233,7 +201,7 @@ function speedUpTime({ usesCpu }: { usesCpu: boolean }): void {
 test('time ends a query, but never a command, however many iterations it takes', async () => {
   const { commands, queries } = await startLooping();
   speedUpTime({ usesCpu: true });
-  await expect(queries.read(1_000)).rejects.toThrow('read ran for more than 4 s');
+  await expect(queries.read(1_000)).rejects.toThrow('read ran for more than 1500 ms');
   expect(await commands.run(1e9)).toBe(1e9);
 });
 

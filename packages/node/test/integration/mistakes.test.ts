@@ -57,7 +57,7 @@ const machineWith = (migration?: Mistake): Files => ({
 
 /** The limit on memory is the transaction's, so its error has no place. */
 function refusalOf(handler: string, mistake: Mistake): RegExp {
-  const place = `mistake${mistakes.indexOf(mistake)}\\.js:\\d+: ${handler} `;
+  const place = `mistake${mistakes.indexOf(mistake)}\\.js:\\d+: (the query )?${handler} `;
   return new RegExp(`${mistake.kind === 'memory' ? '' : place}.*${adviceByKind[mistake.kind]}`);
 }
 
@@ -109,7 +109,7 @@ test('a mistake fails one call with advice, and a deploy fixes it', {
     await expect.poll(setAside, eventually).toMatch(refusalOf('fire', mistake));
     await expectUnharmed();
   }
-  expect(servers[0]?.stderr).toMatch(/ended a query that ran too long.*query=ask/);
+  expect(servers[0]?.stderr).toMatch(/ended a call that ran too long.*the query ask/);
   await restartAll();
   await expectUnharmed();
 

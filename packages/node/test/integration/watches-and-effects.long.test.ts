@@ -85,7 +85,7 @@ test('a restore keeps a pending effect and its ID, and ends the watches of clien
   await restoreBackup({ dataDir, backup });
   await start(group, { dataDir });
   await expect(watch.next()).rejects.toMatchObject({
-    code: 'RSL_QUERY_ABANDONED',
+    code: 'RSL_QUERY_FAILED',
     message: expect.stringContaining('restored from a backup'),
   });
   expect(await firstReceiptOf(client.watch.receipts(undefined, patiently))).toBe(`hello ${id}`);

@@ -76,9 +76,9 @@ export class TopicMachine {
       countCalls,
       callErrorsOf: (result) => codec.callErrorsOf(result),
       forEachCall: (...args) => codec.forEachCall(...args),
-      validateCommand: (bytes, gate, isSuspect) => {
+      validateCommand: (bytes, gate, isResent) => {
         if (!isTypedCall(bytes, 0, bytes.length)) return bytes;
-        const valid = codec.validateCommand(bytes, gate, isSuspect);
+        const valid = codec.validateCommand(bytes, gate, isResent);
         if (gate !== undefined) this.#multicalls?.onReceived(codec.decodeCommands(valid));
         return valid;
       },

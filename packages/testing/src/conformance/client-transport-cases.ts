@@ -66,16 +66,6 @@ const frameCases: readonly ClientCase[] = [
     await fixture.runRoundTrips();
     assert.deepEqual([client.frames.length, replica.frames.length], [sizes.length, sizes.length]);
   }),
-  defineClientCase('flush neither repeats nor reorders frames', async (fixture) => {
-    const [client, replica] = await fixture.connectPair();
-    const count = 100;
-    for (let i = 0; i < count; i++) {
-      assert.equal(replica.connection.send([numberedFrame(i)]), true);
-      replica.connection.flush?.();
-    }
-    await waitUntil(() => client.frames.length >= count, 'all frames arrive');
-    assertInOrder(client, count);
-  }),
   defineClientCase('preserves the order of frames of mixed sizes', async (fixture) => {
     const [client, replica] = await fixture.connectPair();
     const count = 3_000;

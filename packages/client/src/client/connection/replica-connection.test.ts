@@ -79,6 +79,7 @@ function createFixture(addresses: readonly string[] = ['a', 'b', 'c'], auth?: Cr
     receive({
       kind: 'welcome',
       roundTripMs: 0,
+      queryTimeoutMs: 0,
       multicallBytesMax: 0,
       replica: 7,
       leader,

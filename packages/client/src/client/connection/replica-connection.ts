@@ -16,7 +16,6 @@ import {
   encodeClientMessage,
   type ClientMessage,
   clientProtocolVersion,
-  closingCondition,
   leaderCondition,
   noLeaderCondition,
   readClientMessage,
@@ -38,14 +37,8 @@ const ticketBytes = 32;
 export interface ReplicaConnectionEvents {
   /** The handshake completed. The replica's welcome arrived `roundTripMs` after our hello. */
   up(welcome: Welcome, roundTripMs: number): void;
-  /**
-   * The connection was lost. Outstanding requests will get no response. `lostRun` is defined if the
-   * replica may have crashed or may hang. It is the same number as last time, unless this is
-   * another replica, or the replica was unreachable in between and so may have restarted.
-   */
-  down(reason: string, lostRun: number | undefined): void;
-  /** While this returns true, the client does not move to the leader. */
-  mustStay?(): boolean;
+  /** The connection was lost. Outstanding requests will get no response. */
+  down(reason: string): void;
   /** True while a response is outstanding. The client waits briefly for it before it moves. */
   isBusy?(): boolean;
   /** A replica refused the login, or every address belongs to another group or protocol. */
@@ -87,14 +80,6 @@ interface Move {
   readonly drainUntilMs: number;
 }
 
-/** Awaits one more response from a replica that the client has left. */
-export interface LateResponse {
-  /** The connection stays open while this returns true. */
-  isAwaited(): boolean;
-  message(message: ClientMessage): void;
-  closed(): void;
-}
-
 const backoffExponentMax = 16;
 /** Each unfinished dial delays the next one by this much. */
 const dialDelayMs = 500;
@@ -121,7 +106,6 @@ export class ReplicaConnection {
   #current: Dial | undefined;
   /** The other connections. While there is a current one, only a redirect can be among them. */
   readonly #dials = new Set<Dial>();
-  readonly #lateResponses = new Map<Dial, LateResponse>();
   #move: Move | undefined;
   #isClosed = false;
   #nextIndex: number; // The index of the configured address to dial next.
@@ -138,11 +122,6 @@ export class ReplicaConnection {
   #replicaId = 0;
   /** A phrase for error messages that describes the replica, such as "is the leader". */
   #replicaDescription = '';
-  /** True if the replica has announced that it is closing the connection. */
-  #isReplicaClosing = false;
-  /** The replica that was lost last, until a dial of its address fails. */
-  #lostReplica: { readonly id: number; readonly address: string } | undefined;
-  #lostRunCount = 0;
   /** The error with which the last login was refused. Cleared before the next attempt. */
   #loginError: RslError | undefined;
   #hasLoggedLoginError = false;
@@ -176,11 +155,6 @@ export class ReplicaConnection {
   /** While true, send nothing, so that the move to the leader leaves no call to be resent. */
   get isDraining(): boolean {
     return this.#move !== undefined && this.#options.clock.nowMs() < this.#move.drainUntilMs;
-  }
-
-  /** False if the connected replica has reported that it knows no leader. */
-  get hasLeader(): boolean {
-    return this.#replicaDescription !== noLeaderCondition;
   }
 
   get partialFrameBytes(): number {
@@ -238,18 +212,11 @@ export class ReplicaConnection {
       if (dial !== this.#move?.dial && runningMs() >= dial.startedAtMs + timings.connectTimeoutMs)
         this.#fail(dial, `handshake timed out after ${timings.connectTimeoutMs} ms`);
     }
-    for (const [dial, late] of this.#lateResponses) {
-      if (late.isAwaited()) continue;
-      this.#lateResponses.delete(dial);
-      dial.connection.close();
-    }
     if (this.isUp) this.#dialLeader();
     else if (clock.nowMs() >= this.#retryAtMs) this.#dialNext();
   }
 
   onLeaderHint({ address, condition }: Omit<LeaderHint, 'kind'>): void {
-    this.#isReplicaClosing = condition === closingCondition;
-    if (this.#isReplicaClosing) return;
     this.#replicaDescription = condition;
     this.#recordReplicaReached();
     this.#leaderAddress = condition === leaderCondition ? '' : address;
@@ -269,9 +236,9 @@ export class ReplicaConnection {
 
   /** Moves to the leader, if it has welcomed this client and the current connection has drained. */
   moveIfReady(): void {
-    const { on } = this.#options;
-    if (this.#move === undefined || on.mustStay?.() === true) return;
-    if (on.isBusy?.() !== true || !this.isDraining) this.disconnect('moving to the leader');
+    if (this.#move === undefined) return;
+    if (this.#options.on.isBusy?.() !== true || !this.isDraining)
+      this.disconnect('moving to the leader');
   }
 
   /**
@@ -291,8 +258,6 @@ export class ReplicaConnection {
   close(): void {
     this.#isClosed = true;
     this.#closeDials();
-    for (const { connection } of this.#lateResponses.keys()) connection.close();
-    this.#lateResponses.clear();
     this.#current?.connection.close();
     this.#current = undefined;
     this.#leaderAddress = '';
@@ -326,7 +291,6 @@ export class ReplicaConnection {
       frame: (bytes) => {
         if (dial === this.#current) this.#onMessage(readClientMessage(bytes));
         else if (this.#dials.has(dial)) this.#onHandshake(dial, readClientMessage(bytes));
-        else this.#lateResponses.get(dial)?.message(readClientMessage(bytes));
       },
       drain: () => {
         if (dial === this.#current) on.drain();
@@ -373,10 +337,9 @@ export class ReplicaConnection {
     const reason = error.message.replace(`${dial.address}: `, '');
     if (this.#dials.has(dial))
       this.#fail(dial, reason, { error, isRefusal: isOtherProtocol(error) });
-    this.#lateResponses.get(dial)?.closed();
     if (dial !== this.#current) return;
     const wasStable = clock.nowMs() - this.#upSinceMs >= timings.retryMsMin;
-    this.disconnect(reason, { error, isReplicaGone: !this.#isReplicaClosing });
+    this.disconnect(reason, error);
     if (!wasStable || this.isUp) return;
     // A replica that closes a working connection is probably restarting, and the others are up.
     if (addresses[this.#nextIndex] === dial.address)
@@ -494,7 +457,6 @@ export class ReplicaConnection {
     this.#move = undefined;
     dial.connection.close();
     this.#backoff.onDisconnect(address, /* connectedMs */ 0, clock.nowMs());
-    if (address === this.#lostReplica?.address) this.#lostReplica = undefined;
     if (dial.isRedirect) return logger?.debug({ address, reason }, 'not moving to the leader');
     const kind = isRefusal ? 'refusal' : 'no-answer';
     this.#addressLog.record(address, { kind, description: reason, error });
@@ -521,11 +483,7 @@ export class ReplicaConnection {
   }
 
   /** Leaves the current replica. Moves to the leader if possible, and otherwise redials soon. */
-  disconnect(
-    reason: string,
-    { error = new Error(reason), isReplicaGone = false } = {},
-    late?: LateResponse,
-  ): void {
+  disconnect(reason: string, error = new Error(reason)): void {
     const dial = this.#current;
     if (dial === undefined) return;
     const { address, connection } = dial;
@@ -534,17 +492,10 @@ export class ReplicaConnection {
     this.#recordReplicaReached(reason, error);
     this.#leaderAddress = '';
     this.#current = undefined;
-    if (late === undefined) connection.close();
-    else this.#lateResponses.set(dial, late);
+    connection.close();
     this.#retryAtMs = this.#nextRetryAtMs(/* exponent */ 0);
-    this.#options.on.down(reason, isReplicaGone ? this.#recordLostRun(address) : undefined);
+    this.#options.on.down(reason);
     const move = this.#move;
     if (move !== undefined) this.#use(move.dial, move.welcome, move.roundTripMs);
-  }
-
-  #recordLostRun(address: string): number {
-    if (this.#lostReplica?.id !== this.#replicaId) this.#lostRunCount += 1;
-    this.#lostReplica = { id: this.#replicaId, address };
-    return this.#lostRunCount;
   }
 }

@@ -1,8 +1,6 @@
 /** Tests a client's watches against fake replicas that crash, hang or have low frame limits. */
-import { checkSubBatch, iterateCommands } from '@rsl/core/src/codec/sub-batch.ts';
-import { bytes, createConnectedFixtureAt, text } from '@rsl/fixtures/client/request-dispatcher.ts';
+import { bytes, createConnectedFixtureAt } from '@rsl/fixtures/client/request-dispatcher.ts';
 import { expect, test } from 'vitest';
-import { closingCondition } from '../../protocol/client-messages.ts';
 
 const value = { bytes: bytes('x') };
 
@@ -20,17 +18,15 @@ async function createFixture(queries: readonly string[], frameBytesMax = Infinit
   /** Waits until the client leaves its replica, and accepts its next connection. */
   async function lose(fault: string): Promise<void> {
     const old = replicas.last;
-    if (fault === 'close') old.send({ kind: 'leader', address: '', condition: closingCondition });
     if (fault !== 'hang') old.on.closed(undefined);
     while (replicas.last === old) await wait(100);
     replicas.last.acceptConnection('', 7 + replicas.all.length);
     await turn();
   }
-  /** Sends a result for each new watch, until a request has the query `bad`. */
+  /** Sends a result for each new watch. */
   async function answer(): Promise<void> {
-    for (const { added: ids, bytes: batch } of replicas.last.takeReceived('watch')) {
+    for (const { added: ids } of replicas.last.takeReceived('watch')) {
       if (ids.length === 0) continue;
-      if ([...iterateCommands(batch, checkSubBatch(batch))].map(text).includes('bad')) break;
       const changes = ids.map((id) => ({ id, isFailure: false, value }));
       replicas.last.send({ kind: 'changes', slot: 1, isConfirmed: true, ageMs: 0, changes });
     }
@@ -39,46 +35,14 @@ async function createFixture(queries: readonly string[], frameBytesMax = Infinit
   return { ...fixture, answer, lose };
 }
 
-test.each(['crash', 'hang'])('a watch that makes two replicas %s fails', async (fault) => {
-  const { lose, outcomes, replicas } = await createFixture(['bad']);
-  await lose(fault);
-  expect(outcomes).toEqual([]);
-  await lose(fault);
-  expect(outcomes).toEqual(['b: RSL_QUERY_ABANDONED']);
-  expect(replicas.last.takeReceived('watch')).toEqual([]);
-});
-
-test('a watch survives any number of crashes if it gets a result in between', async () => {
-  const { answer, lose, outcomes } = await createFixture(['x']);
+test.each(['crash', 'hang'])('a watch is resent with a mark after each %s', async (fault) => {
+  const { answer, lose, outcomes, replicas } = await createFixture(['x']);
+  expect(replicas.last.takeReceived('watch').map(({ isResent }) => isResent)).toEqual([undefined]);
   for (let i = 0; i < 5; i += 1) {
-    await lose('crash');
-    await answer();
+    await lose(fault);
+    expect(replicas.last.takeReceived('watch')).toMatchObject([{ added: [1], isResent: true }]);
   }
-  expect(outcomes).toEqual(new Array(5).fill('x: ok'));
-});
-
-test('a watch that crashes two replicas does not take the other watches with it', async () => {
-  const { answer, lose, outcomes } = await createFixture(['x', 'bad', 'y']);
-  for (let crashes = 0; crashes < 2; crashes += 1) {
-    await lose('crash');
-    await answer();
-  }
-  await answer();
-  expect(outcomes).toEqual(['x: ok', 'b: RSL_QUERY_ABANDONED', 'x: ok', 'y: ok']);
-});
-
-test('a running watch survives two crashes in quick succession', async () => {
-  const { answer, lose, outcomes } = await createFixture(['x']);
-  await answer();
-  await lose('crash');
-  await lose('crash');
-  await answer();
-  expect(outcomes).toEqual(['x: ok', 'x: ok']);
-});
-
-test('announced closes fail no watch', async () => {
-  const { answer, lose, outcomes } = await createFixture(['x']);
-  for (let i = 0; i < 5; i += 1) await lose('close');
+  await lose(fault);
   await answer();
   expect(outcomes).toEqual(['x: ok']);
 });

@@ -1,19 +1,14 @@
 /**
  * A client's subscriptions to watched queries. They belong to a connection, so all of them are sent
  * again after a reconnect. The new replica starts each with a linearizable result, which cannot be
- * older than any result from another replica.
- *
- * A query can crash or hang the replica that runs it. So a watch fails if a replica announces its
- * evaluation, and then falls silent. As in pending-queries.ts, any other watch that awaited its
- * first result when a replica went away is a *suspect*, and fails if that happens again. Suspects
- * are resent a few at a time, so that the others do not fail with the one at fault.
+ * older than any result from another replica. A watch may have hung the replica that it ran on, so
+ * it is resent with a mark, as in pending-queries.ts.
  */
-import { RslError, type Slot } from '@rsl/core';
+import { QueryFailedError, type RslError, type Slot } from '@rsl/core';
 import type { Subscriber } from '@rsl/machine/internal';
 import type { WatchChanges, WatchRequest } from '../../protocol/client-messages.ts';
 import { decodeFailure, encodeQueries } from '../../protocol/query-batch.ts';
 import type { ClientLimits } from '../client-options.ts';
-import { abandonedError, lossesMax, stalledError, suspectRequestsMax } from '../pending-queries.ts';
 import { tooLargeError } from '../pending-requests.ts';
 
 interface Subscription {
@@ -23,8 +18,7 @@ interface Subscription {
   hasResult: boolean;
   /** The group that the results so far came from. */
   groupId: string | undefined;
-  /** The run of the first replica that went away since the last result, and the losses since. */
-  suspicion: { readonly run: number; losses: number } | undefined;
+  wasSent: boolean;
 }
 
 const emptyBytes = new Uint8Array(0);
@@ -33,13 +27,8 @@ export class RemoteWatches {
   readonly #limits: ClientLimits;
   readonly #subscriptions = new Map<number, Subscription>();
   readonly #unsent = new Set<Subscription>();
-  readonly #unsentSuspects = new Set<Subscription>();
-  /** The watches that were sent on this connection, and have no result from it yet. */
-  readonly #unanswered = new Set<Subscription>();
   /** The watches whose last result came from an earlier connection. */
   readonly #carriedOver = new Set<Subscription>();
-  #unansweredSuspectCount = 0;
-  #suspectsPerRequest = 1;
   /** The IDs of canceled watches that the replica still has. */
   #removed: number[] = [];
   #lastId = 0;
@@ -54,10 +43,6 @@ export class RemoteWatches {
 
   get count(): number {
     return this.#subscriptions.size;
-  }
-
-  get awaitsReplica(): boolean {
-    return this.#unanswered.size > 0;
   }
 
   /** The connected replica knows nothing about the age of such results. */
@@ -76,7 +61,7 @@ export class RemoteWatches {
       subscriber,
       hasResult: false,
       groupId: undefined,
-      suspicion: undefined,
+      wasSent: false,
     };
     this.#subscriptions.set(id, subscription);
     this.#unsent.add(subscription);
@@ -85,19 +70,8 @@ export class RemoteWatches {
 
   #remove(subscription: Subscription): void {
     if (!this.#subscriptions.delete(subscription.id)) return;
-    this.#markAnswered(subscription);
-    if (!this.#queueOf(subscription).delete(subscription)) this.#removed.push(subscription.id);
-  }
-
-  #queueOf({ suspicion }: Subscription): Set<Subscription> {
-    return suspicion === undefined ? this.#unsent : this.#unsentSuspects;
-  }
-
-  #markAnswered(subscription: Subscription): void {
     this.#carriedOver.delete(subscription);
-    if (!this.#unanswered.delete(subscription) || subscription.suspicion === undefined) return;
-    this.#unansweredSuspectCount -= 1;
-    subscription.suspicion = undefined;
+    if (!this.#unsent.delete(subscription)) this.#removed.push(subscription.id);
   }
 
   #fail(subscription: Subscription, error: RslError): void {
@@ -109,51 +83,27 @@ export class RemoteWatches {
     for (const subscription of this.#subscriptions.values()) this.#fail(subscription, error);
   }
 
-  /** Fails the watches whose evaluation may be why the replica has gone away. */
-  abandon(ids: readonly number[]): void {
-    const error = stalledError();
-    for (const id of ids) {
-      const subscription = this.#subscriptions.get(id);
-      if (subscription !== undefined) this.#fail(subscription, error);
-    }
-  }
-
-  /** `lostRun` identifies the run of a replica that may have crashed or may hang. */
-  onDisconnected(reason: string, lostRun: number | undefined): void {
-    const repeated: Subscription[] = [];
-    for (const subscription of lostRun === undefined ? [] : this.#unanswered) {
-      const suspicion = (subscription.suspicion ??= { run: lostRun as number, losses: 0 });
-      suspicion.losses += 1;
-      if (suspicion.run !== lostRun || suspicion.losses >= lossesMax) repeated.push(subscription);
-    }
-    this.#unanswered.clear();
-    this.#unansweredSuspectCount = 0;
+  onDisconnected(): void {
     for (const subscription of this.#subscriptions.values()) {
-      this.#queueOf(subscription).add(subscription);
+      this.#unsent.add(subscription);
       if (subscription.hasResult) this.#carriedOver.add(subscription);
     }
-    this.#suspectsPerRequest = Math.ceil(this.#unsentSuspects.size / suspectRequestsMax);
-    let error: RslError | undefined;
-    for (const subscription of repeated)
-      this.#fail(subscription, (error ??= abandonedError(reason)));
     this.#removed = [];
     this.#mustAcknowledge = false;
   }
 
-  /**
-   * Sends what the replica has yet to learn, until `send` returns false. Without a leader, a query
-   * could not run but would be blamed for a crash, so new watches wait.
-   */
-  sendQueued(send: (request: WatchRequest) => boolean, hasLeader: boolean): void {
+  /** Sends what the replica has yet to learn, until `send` returns false. */
+  sendQueued(send: (request: WatchRequest) => boolean): void {
     let countMax = this.#limits.frameCommandsMax;
-    while (this.#mustAcknowledge || this.#removed.length > 0 || (hasLeader && this.#canAdd)) {
+    while (this.#mustAcknowledge || this.#removed.length > 0 || this.#unsent.size > 0) {
       // Removals go first, because they make room under the replica's limit.
       const removed = this.#removed.slice(0, countMax);
-      const mayAdd = hasLeader && removed.length === 0 && this.#canAdd;
-      const added = mayAdd ? this.#firstUnsent(countMax) : [];
+      const added = removed.length === 0 ? this.#firstUnsent(countMax) : [];
       const bytes = added.length === 0 ? emptyBytes : encodeQueries(added.map((s) => s.query));
+      const isResent = added.some(({ wasSent }) => wasSent);
       try {
-        if (!send({ kind: 'watch', removed, added: added.map(({ id }) => id), bytes })) return;
+        const ids = added.map(({ id }) => id);
+        if (!send({ kind: 'watch', removed, added: ids, isResent, bytes })) return;
       } catch (error) {
         if (!(error instanceof RangeError)) throw error;
         const count = added.length + removed.length;
@@ -165,27 +115,19 @@ export class RemoteWatches {
       this.#mustAcknowledge = false;
       this.#removed.splice(0, removed.length);
       for (const subscription of added) {
-        this.#queueOf(subscription).delete(subscription);
-        this.#unanswered.add(subscription);
-        if (subscription.suspicion !== undefined) this.#unansweredSuspectCount += 1;
+        this.#unsent.delete(subscription);
+        subscription.wasSent = true;
       }
     }
-  }
-
-  get #canAdd(): boolean {
-    if (this.#unsent.size > 0) return true;
-    return this.#unsentSuspects.size > 0 && this.#unansweredSuspectCount === 0;
   }
 
   #firstUnsent(countMax: number): Subscription[] {
     const first: Subscription[] = [];
     let bytes = 0;
-    const areSuspects = this.#unsent.size === 0;
-    const count = areSuspects ? Math.min(countMax, this.#suspectsPerRequest) : countMax;
-    for (const subscription of areSuspects ? this.#unsentSuspects : this.#unsent) {
+    for (const subscription of this.#unsent) {
       bytes += subscription.query.length;
       const isFull = first.length > 0 && bytes > this.#limits.frameCommandBytesMax;
-      if (isFull || first.length === count) break;
+      if (isFull || first.length === countMax) break;
       first.push(subscription);
     }
     return first;
@@ -199,7 +141,7 @@ export class RemoteWatches {
       const failure = isFailure ? decodeFailure(value.bytes) : undefined;
       const subscription = this.#subscriptions.get(id);
       if (subscription === undefined) continue;
-      this.#markAnswered(subscription);
+      this.#carriedOver.delete(subscription);
       subscription.hasResult = true;
       subscription.groupId ??= groupId;
       if (subscription.groupId !== groupId) this.#fail(subscription, restoredError());
@@ -210,8 +152,7 @@ export class RemoteWatches {
 }
 
 const restoredError = (): RslError =>
-  new RslError(
-    'RSL_QUERY_ABANDONED',
+  new QueryFailedError(
     'the group was restored from a backup, so its results may be older than those that this ' +
       'watch has yielded; start a new watch',
   );

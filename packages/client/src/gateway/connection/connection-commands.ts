@@ -1,5 +1,5 @@
 /** The replica's end of one client's commands: proposes them in order, and returns the results. */
-import { isRslError, type RslError, sessionLimits } from '@rsl/core';
+import { isRslError, type RelayOptions, type RslError, sessionLimits } from '@rsl/core';
 import { decodeSubBatch, isLate, lateCallError } from '@rsl/core/internal';
 import { frameError } from '@rsl/core/protocol';
 import { type ClientCommands, internalTimeoutMs } from '../../protocol/client-messages.ts';
@@ -31,7 +31,6 @@ export class ConnectionCommands {
   *propose(message: ClientCommands, receivedAtMs: number): FrameSteps {
     const { context, load, principal } = this.#client;
     const commands = Object.assign(decodeSubBatch(message.subBatch), { pendingPartCount: 0 });
-    const isSuspect = message.isSuspect === true;
     const { header, sessionId: id } = commands;
     const { count, session } = header;
     if (!session || !id || header.bytes !== message.subBatch.length || count === 0) {
@@ -48,21 +47,21 @@ export class ConnectionCommands {
       context.replica.relay.lookUp(id) === 'unknown';
     if (isSessionUnknown) yield* this.#awaitGroup(this.#awaitSlot(session.slot));
     const deadlineMs = receivedAtMs + clampTimeout(message.timeoutMs);
+    const { clock } = context.share.requests;
+    const isLateAt = (nowMs: number): boolean =>
+      isLate(Math.max(receivedAtMs, this.#resumedAtMs), deadlineMs, nowMs);
+    const options = { isResent: message.isResent === true, isLate: () => isLateAt(clock.nowMs()) };
     for (let from = 0; from < count; ) {
       if (from > 0) yield;
       // To pause reading is not enough: one read can hold tens of thousands of calls.
       if (load.pendingCount >= context.commandsMax)
         yield* this.#awaitGroup(load.whenBelowCommandsMax());
       const part = partAt(commands, from, context.replica.relay);
-      const nowMs = context.share.requests.clock.nowMs();
-      if (isLate(Math.max(receivedAtMs, this.#resumedAtMs), deadlineMs, nowMs)) {
-        from = this.#refusePart(session, from, part);
-        continue;
-      }
-      const isAnnounced = context.nativeCode?.() !== undefined;
-      if (isAnnounced) yield* this.#announce(session.firstSequence + from, part.to - from);
-      from = this.#proposePart(commands, from, part, Math.ceil(deadlineMs - nowMs), isSuspect);
-      if (isAnnounced) this.#client.replies.announce({ what: 'nothing' });
+      const nowMs = clock.nowMs();
+      const timeoutMs = clampTimeout(Math.ceil(deadlineMs - nowMs));
+      from = isLateAt(nowMs)
+        ? this.#refusePart(session, from, part)
+        : this.#proposePart(commands, from, part, { ...options, timeoutMs });
     }
   }
 
@@ -81,14 +80,6 @@ export class ConnectionCommands {
     return to;
   }
 
-  /** No time limit can end a schema in native code, so its command must reach no other replica. */
-  *#announce(firstSequence: number, count: number): FrameSteps {
-    const { context, replies } = this.#client;
-    for (let waits = 0; !replies.tryFinishWrites(waits); waits += 1)
-      yield new Promise((resolve) => context.share.requests.clock.defer(resolve));
-    replies.announce({ what: 'schemas', firstSequence, count });
-  }
-
   /** Waits for the slot that opened a session. Until then, its owner cannot be checked. */
   async #awaitSlot(slot: number): Promise<void> {
     const options = { timeoutMs: internalTimeoutMs, signal: this.#client.signal };
@@ -101,8 +92,7 @@ export class ConnectionCommands {
     commands: SubBatch,
     from: number,
     { to, weight }: Part,
-    timeoutMs: number,
-    isSuspect: boolean,
+    options: RelayOptions,
   ): number {
     const { context, load, principal, replies } = this.#client;
     const { bytes, header, offsets, sessionId } = commands;
@@ -141,9 +131,7 @@ export class ConnectionCommands {
     try {
       checkSession(this.#client, range.session);
       load.account.checkAbandoned();
-      const { role } = principal;
-      const options = { timeoutMs: clampTimeout(timeoutMs), role, isSuspect, onCallFailed };
-      relay.propose(range, part, results, options);
+      relay.propose(range, part, results, { ...options, role: principal.role, onCallFailed });
     } catch (error) {
       for (let i = 0; i < to - from; i += 1) results.error(i, error);
     }

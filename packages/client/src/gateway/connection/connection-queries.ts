@@ -1,67 +1,75 @@
-/** The replica's end of one client's queries. Each request is a batch behind one read barrier. */
-import { setMaxListeners } from 'node:events';
-import { defaultLimits, QueryFailedError, type ReadLevel, RslError } from '@rsl/core';
+/**
+ * The replica's end of one client's queries. A *request* is a batch of queries. It waits for its
+ * read barrier, and then for a turn in the time that all queries share. It is answered in that
+ * turn, or refused if it has become late by then.
+ */
+import { defaultLimits, QueryFailedError, RslError } from '@rsl/core';
 import { isLate, lateCallError } from '@rsl/core/internal';
-import type { ClientRequest } from '../../protocol/client-messages.ts';
+import type { ClientRequest, RequestBody } from '../../protocol/client-messages.ts';
 import { countQueries, executeQueryBatch } from '../../protocol/query-batch.ts';
-import { workSliceMs } from '../budgets/work-share.ts';
+import { type WorkLane, workSliceMs } from '../budgets/work-share.ts';
 import type { Query } from '../query-machine.ts';
 import { requestOverheadBytes } from './connection-requests.ts';
 import { slowReaderBytes } from './outbox.ts';
 import { checkQueryRole, clampTimeout, type ServedClient } from './served-client.ts';
 
-interface PendingRequest extends Pick<ClientRequest, 'bytes' | 'number'> {
-  readonly timeoutMs: number;
+type QueriesBody = Extract<RequestBody, { readonly what: 'queries' }>;
+
+/** Why a barrier has failed. */
+type Failure = { readonly error: unknown } | undefined;
+
+/** A request whose barrier has ended. */
+interface ReadyRequest extends Pick<ClientRequest, 'bytes' | 'number' | 'timeoutMs'> {
+  readonly isResent: boolean;
   readonly deadlineMs: number;
-  /** When its barrier ended. */
-  readyAtMs: number;
+  readonly readyAtMs: number;
   readonly reservedBytes: number;
-  writeWaits: number;
-  failure?: { readonly error: unknown };
+  readonly failure: Failure;
 }
-
-/** Aborts some barriers. Adding a listener to a signal takes time for each one that it has. */
-interface AbortGroup {
-  readonly controller: AbortController;
-  barrierCount: number;
-}
-
-const groupBarriersMax = 64;
 
 export class ConnectionQueries {
   /** The requests that are not answered yet. */
   count = 0;
   readonly #client: ServedClient;
-  /** The requests whose barriers have ended. */
-  #ready: PendingRequest[] = [];
-  readonly #abortGroups = new Set<AbortGroup>();
-  #newestGroup: AbortGroup | undefined;
+  readonly #lane: WorkLane;
+  #ready: ReadyRequest[] = [];
   #isServing = false;
 
   constructor(client: ServedClient) {
     this.#client = client;
+    this.#lane = client.context.share.queries;
   }
 
-  add(
-    { bytes, number, timeoutMs }: ClientRequest,
-    consistency: ReadLevel,
-    receivedAtMs: number,
-  ): void {
+  /** Never rejects. */
+  async add(request: ClientRequest, body: QueriesBody, receivedAtMs: number): Promise<void> {
+    const { context, replies, signal } = this.#client;
+    const { bytes, number } = request;
+    const timeoutMs = clampTimeout(request.timeoutMs);
+    let reservedBytes: number;
     try {
-      const request = {
-        bytes,
-        number,
-        reservedBytes: this.#reserve(bytes),
-        timeoutMs: clampTimeout(timeoutMs),
-        deadlineMs: receivedAtMs + clampTimeout(timeoutMs),
-        readyAtMs: receivedAtMs,
-        writeWaits: 0,
-      };
-      this.count += 1;
-      void this.#awaitBarrier(request, consistency);
+      reservedBytes = this.#reserve(bytes);
     } catch (error) {
-      this.#client.replies.deny(number, error);
+      return replies.deny(number, error);
     }
+    this.count += 1;
+    let failure: Failure;
+    try {
+      await context.replica.barrier(body.consistency, { timeoutMs, signal });
+    } catch (error) {
+      failure = { error };
+    }
+    if (signal.aborted) return;
+    this.#ready.push({
+      bytes,
+      number,
+      timeoutMs,
+      isResent: body.isResent === true,
+      deadlineMs: receivedAtMs + timeoutMs,
+      readyAtMs: this.#lane.clock.nowMs(),
+      reservedBytes,
+      failure,
+    });
+    void this.#serve({ isStateReadable: failure === undefined });
   }
 
   /** Returns the reserved bytes. Throws RSL_OVERLOADED, or another code if a retry cannot help. */
@@ -81,31 +89,42 @@ export class ConnectionQueries {
     return reservedBytes;
   }
 
-  /** While this is false, no query runs, because unsent responses would pile up. */
-  get #canSend(): boolean {
-    const { context, load, outbox } = this.#client;
-    if (load.isClosed || outbox.hasMessages) return false;
-    return context.connection.queuedBytes <= slowReaderBytes || !load.account.isOverShare();
-  }
-
-  /** Call this when `#canSend` may have become true. */
-  resume(): void {
-    if (this.#ready.length > 0) void this.#serve({ mayRead: false });
-  }
-
   get isAwaitingTurn(): boolean {
     return this.#ready.length > 0;
+  }
+
+  /** The first ready request, unless its response would pile up behind unsent ones. */
+  get #next(): ReadyRequest | undefined {
+    const { context, load, outbox } = this.#client;
+    if (load.isClosed || outbox.hasMessages) return undefined;
+    const isSlowReader = context.connection.queuedBytes > slowReaderBytes;
+    return isSlowReader && load.account.isOverShare() ? undefined : this.#ready[0];
+  }
+
+  #removeFirst({ reservedBytes }: ReadyRequest): void {
+    this.#ready.shift();
+    this.count -= 1;
+    this.#client.load.account.release(reservedBytes, requestOverheadBytes);
+  }
+
+  /** Call this when the connection may have room for responses again. */
+  resume(): void {
+    if (this.#ready.length > 0) void this.#serve({ isStateReadable: false });
+  }
+
+  close(): void {
+    this.#ready = [];
   }
 
   /** Refuses the first requests, as long as they have waited too long for their turn. */
   refuseLate(): void {
     const { context, load, replies } = this.#client;
-    const nowMs = context.share.queries.clock.nowMs();
+    const nowMs = this.#lane.clock.nowMs();
     let error: RslError | undefined;
     let refusedCount = 0;
-    for (let next = this.#ready[0]; next !== undefined && this.#canSend; next = this.#ready[0]) {
+    for (let next = this.#next; next !== undefined; next = this.#next) {
       if (next.failure !== undefined || !isLate(next.readyAtMs, next.deadlineMs, nowMs)) break;
-      this.#takeNext();
+      this.#removeFirst(next);
       refusedCount += countQueries(next.bytes);
       replies.deny(next.number, (error ??= lateCallError()));
     }
@@ -114,106 +133,57 @@ export class ConnectionQueries {
     load.pauseOrResumeReading();
   }
 
-  #takeNext(): PendingRequest | undefined {
-    const request = this.#ready.shift();
-    if (request === undefined) return undefined;
-    this.count -= 1;
-    this.#client.load.account.release(request.reservedBytes, requestOverheadBytes);
-    return request;
-  }
-
-  /** Aborts the barriers, whose timeouts may be days away. */
-  *close(): Iterable<undefined> {
-    this.#ready = [];
-    for (const { controller } of this.#abortGroups) {
-      controller.abort();
-      yield;
-    }
-  }
-
-  async #awaitBarrier(request: PendingRequest, consistency: ReadLevel): Promise<void> {
-    const group = this.#abortGroupWithRoom();
-    const barrierOptions = { timeoutMs: request.timeoutMs, signal: group.controller.signal };
-    group.barrierCount += 1;
-    try {
-      await this.#client.context.replica.barrier(consistency, barrierOptions);
-    } catch (error) {
-      request.failure = { error };
-    }
-    group.barrierCount -= 1;
-    if (group.barrierCount === 0 && group !== this.#newestGroup) this.#abortGroups.delete(group);
-    if (barrierOptions.signal.aborted) return;
-    request.readyAtMs = this.#client.context.share.queries.clock.nowMs();
-    this.#ready.push(request);
-    void this.#serve({ mayRead: this.#ready.length === 1 });
-  }
-
-  #abortGroupWithRoom(): AbortGroup {
-    const newest = this.#newestGroup;
-    if (newest !== undefined && newest.barrierCount < groupBarriersMax) return newest;
-    const group = (this.#newestGroup = { controller: new AbortController(), barrierCount: 0 });
-    setMaxListeners(groupBarriersMax, group.controller.signal);
-    this.#abortGroups.add(group);
-    return group;
-  }
-
-  /** `mayRead` is true if the barrier of the first request has only just ended. */
-  async #serve(start: { readonly mayRead: boolean }): Promise<void> {
+  /** The state is known to be readable only until the next `await` after a barrier. */
+  async #serve({ isStateReadable }: { readonly isStateReadable: boolean }): Promise<void> {
     if (this.#isServing) return;
     this.#isServing = true;
-    const { replica, share } = this.#client.context;
+    const lane = this.#lane;
     const { user } = this.#client.load;
-    const lane = share.queries;
-    let [hasTurn, mayRead] = [false, start.mayRead];
-    for (let next = this.#ready[0]; next !== undefined && this.#canSend; next = this.#ready[0]) {
-      const request = next;
-      if (!hasTurn && !this.#client.replies.tryFinishWrites(request.writeWaits)) {
-        request.writeWaits += 1;
-        await new Promise<void>((resolve) => lane.clock.defer(resolve));
-        mayRead = false;
-      } else if (!hasTurn && lane.mustWait) {
+    for (let mayRead = isStateReadable; this.#next !== undefined; mayRead = false) {
+      let failure = mayRead ? undefined : await this.#awaitState();
+      if (lane.mustWait) {
         await lane.turn(user);
         this.refuseLate();
-        [hasTurn, mayRead] = [true, false];
-      } else if (!mayRead) {
-        // This waits while a snapshot loads, and fails if the replica has diverged or stopped.
-        const onFailed = (error: unknown): void => {
-          request.failure ??= { error };
-        };
-        await replica.barrier('local', { timeoutMs: request.timeoutMs }).then(undefined, onFailed);
-        mayRead = true;
-      } else {
-        this.#answer(this.#takeNext() as PendingRequest);
-        hasTurn = mayRead = false;
+        failure = await this.#awaitState();
       }
+      const startMs = lane.clock.nowMs();
+      const request = this.#next;
+      if (request !== undefined) this.#answer(request, request.failure ?? failure, startMs);
+      lane.charge(startMs, user);
     }
-    if (hasTurn) lane.charge(lane.clock.nowMs(), user);
     this.#isServing = false;
   }
 
-  #answer({ bytes: queries, failure, number }: PendingRequest): void {
+  /** Waits while a snapshot loads, and fails if the replica has diverged or stopped. */
+  async #awaitState(): Promise<Failure> {
+    const [first] = this.#ready;
+    try {
+      await this.#client.context.replica.barrier('local', { timeoutMs: first?.timeoutMs ?? 1 });
+      return undefined;
+    } catch (error) {
+      return { error };
+    }
+  }
+
+  /** Answers as many of the queries as one slice of time allows. The client resends the others. */
+  #answer(request: ReadyRequest, failure: Failure, startMs: number): void {
     const { context, load, replies } = this.#client;
-    const lane = context.share.queries;
-    const startMs = lane.clock.nowMs();
-    const isTimeUp = (): boolean => lane.clock.nowMs() - startMs >= workSliceMs;
+    const { isResent, number } = request;
+    const isTimeUp = (): boolean => this.#lane.clock.nowMs() - startMs >= workSliceMs;
+    const run = (query: Uint8Array): Uint8Array => {
+      checkQueryRole(this.#client, query);
+      return (context.query as Query)(query, isResent);
+    };
+    this.#removeFirst(request);
     try {
       if (failure !== undefined) throw failure.error;
-      replies.announce({ what: 'queries', number });
-      const bytes = executeQueryBatch(queries, this.#runQuery, isTimeUp);
+      const bytes = executeQueryBatch(request.bytes, run, isTimeUp);
       // Report the current slot, because more slots may have executed since the barrier resolved.
       const slot = context.replica.executedThrough;
       replies.send({ kind: 'response', number, slot, bytes, isQueryBatch: true });
     } catch (error) {
       replies.deny(number, error);
     }
-    // Write the response now, or the client would blame its queries if something else hangs.
-    context.connection.flush?.();
     load.update();
-    lane.charge(startMs, load.user);
   }
-
-  readonly #runQuery: Query = (bytes) => {
-    checkQueryRole(this.#client, bytes);
-    return (this.#client.context.query as Query)(bytes);
-  };
 }

@@ -5,7 +5,6 @@
 import { type ClientConnectionEvents, frameError } from '@rsl/core/protocol';
 import {
   clientProtocolVersion,
-  closingCondition,
   type Hello,
   helloRequestNumber,
   type LeaderHint,
@@ -58,7 +57,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   readonly #outbox: Outbox;
   readonly #load: ConnectionLoad;
   readonly #replies: Replies;
-  /** Aborts the login, or the wait for a session, when the connection closes. */
+  /** Aborts the login, and the waits for a session or a read barrier, when the connection closes. */
   readonly #abort = new AbortController();
   #state: State = { kind: 'awaiting-hello' };
   #loginTicks = 0;
@@ -114,7 +113,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     else if (message.kind !== 'request')
       throw frameError(`unexpected ${message.kind} message from a client`);
     else if (message.body.what === 'queries')
-      state.queries.add(message, message.body.consistency, receivedAtMs);
+      void state.queries.add(message, message.body, receivedAtMs);
     else if (message.body.what === 'ping')
       answerPing(state.client, state.queries, message.number, message.body.refusedCount);
     else void answerRequest(state.client, message, message.body);
@@ -219,6 +218,7 @@ export class GatewayConnection implements ClientConnectionEvents {
       kind: 'welcome',
       replica: replica.id,
       roundTripMs: replica.relay.load.roundTripMs(),
+      queryTimeoutMs: this.#context.queryTimeoutMs ?? 0,
       leader,
       ticket,
       ...hint,
@@ -228,12 +228,8 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   /** Closes the connection from the replica's side. */
   readonly end = (): void => {
-    const { kind } = this.#state;
-    if (kind === 'closed') return;
+    if (this.#state.kind === 'closed') return;
     this.closed();
-    // Announce the close, so that the client does not suspect its queries of crashing the replica.
-    if (kind === 'serving')
-      this.#outbox.sendOrQueue({ kind: 'leader', address: '', condition: closingCondition });
     this.#context.connection.close();
   };
 
@@ -245,13 +241,14 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#abort.abort();
     serving?.client.principal.revoked?.removeEventListener('abort', this.end);
     this.#load.close();
-    const steps = this.#cleanUp(serving?.queries.close(), serving?.watches?.close());
+    serving?.queries.close();
+    const steps = this.#cleanUp(serving?.watches?.close());
     share.background.clock.defer(() => void share.background.run(this.#load.user, steps));
     onClosed();
   }
 
-  *#cleanUp(...removals: (Iterable<undefined> | undefined)[]): Iterator<undefined> {
-    for (const steps of removals) yield* steps ?? [];
+  *#cleanUp(removals: Iterable<undefined> = []): Iterator<undefined> {
+    yield* removals;
     this.#load.onCleanedUp();
   }
 }
@@ -261,7 +258,7 @@ function createWatches(client: ServedClient, close: () => void): ConnectionWatch
   const { connection, hub, replica, share } = context;
   return new ConnectionWatches({
     hub,
-    owner: { account: load.account, user: load.user, announcer: client.replies },
+    owner: { account: load.account, user: load.user },
     share,
     connection,
     checkRole: (query) => checkQueryRole(client, query),

@@ -6,7 +6,7 @@ import type { AccessControl } from '../access/access-control.ts';
 import type { Administer } from '../admin-requests.ts';
 import type { MemoryBudget } from '../budgets/memory-budget.ts';
 import type { WorkShare } from '../budgets/work-share.ts';
-import type { Query, QueryMachine } from '../query-machine.ts';
+import type { Query } from '../query-machine.ts';
 import type { WatchHub } from '../watches/watch-hub.ts';
 
 export interface GatewayContext {
@@ -21,7 +21,8 @@ export interface GatewayContext {
   readonly query: Query | undefined;
   /** Returns the role that a client needs for a query. */
   readonly queryRole?: ((query: Uint8Array) => Role | undefined) | undefined;
-  readonly nativeCode?: QueryMachine['nativeCode'];
+  /** See `Welcome.queryTimeoutMs`. */
+  readonly queryTimeoutMs?: number | undefined;
   readonly hub?: WatchHub | undefined;
   readonly administer?: Administer | undefined;
   readonly access: AccessControl;

@@ -1,6 +1,6 @@
 /** Puts one client's results, failures and responses in its outbox, and decides when to flush. */
 import { RslError } from '@rsl/core';
-import type { SessionKey, AnnouncedWork, WireError } from '../../protocol/client-messages.ts';
+import type { SessionKey, WireError } from '../../protocol/client-messages.ts';
 import { toWireError } from '../../protocol/wire-error.ts';
 import type { ConnectionLoad } from './connection-load.ts';
 import type { GatewayContext } from './gateway-context.ts';
@@ -10,9 +10,6 @@ import { type Outbox, type OutgoingMessage, slowReaderBytes } from './outbox.ts'
 const directFailuresMax = 8;
 /** A larger result is measured at once, because each duplicate in a slot gets a copy of it. */
 const unmeasuredResultBytes = 4 * 1024;
-
-/** A client that does not read must not delay its own work forever. */
-const writeWaitsMax = 3;
 
 export class Replies {
   readonly #context: GatewayContext;
@@ -24,7 +21,6 @@ export class Replies {
   #newFailureCount = 0;
   /** Set until the next flush, because many commands often fail with one error. */
   #lastFailure: { readonly cause: unknown; readonly error: WireError } | undefined;
-  #hasAnnounced = false;
 
   constructor(context: GatewayContext, outbox: Outbox, load: ConnectionLoad) {
     this.#context = context;
@@ -36,40 +32,17 @@ export class Replies {
     if (!this.#load.isClosed && !this.#outbox.sendOrQueue(message)) this.#load.update();
   }
 
-  /** Writes the notice at once, because the work that it announces may never return. */
-  announce(work: AnnouncedWork): void {
-    const { connection, nativeCode } = this.#context;
-    if (connection.flush === undefined) return;
-    // A notice behind other output would come too late, and pile up if the client does not read.
-    const isUseful = work.what === 'nothing' ? this.#hasAnnounced : this.tryFinishWrites(0);
-    this.#hasAnnounced = isUseful;
-    if (!isUseful) return;
-    this.send({ kind: 'starting', mayCrash: nativeCode?.() === 'addon', ...work });
-    connection.flush();
-  }
-
-  /**
-   * With TLS, a write ends only in the event loop, and would hold back the next notice. Returns
-   * false if the caller should try again after one pass of the loop. `waits` counts such passes.
-   */
-  tryFinishWrites(waits: number): boolean {
-    const { connection } = this.#context;
-    if (connection.flush === undefined) return true;
-    if (connection.queuedBytes > 0) connection.flush();
-    return (connection.queuedBytes === 0 && !this.#outbox.hasMessages) || waits >= writeWaitsMax;
-  }
-
   deny(number: number, error: unknown): void {
     this.#logIfDenied(error);
     if (!this.#load.isClosed) this.send({ kind: 'denied', number, error: toWireError(error) });
   }
 
-  /** The command stays pending, with its `weight`, until the next flush. */
   /** Tells the client with its next results, so that it can tell its own load from other load. */
   addExecutionMs(ms: number): void {
     this.#outbox.results.executionMs += ms;
   }
 
+  /** The command stays pending, with its `weight`, until the next flush. */
   sendResult(
     session: SessionKey,
     sequence: number,

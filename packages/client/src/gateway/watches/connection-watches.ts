@@ -88,7 +88,12 @@ export class ConnectionWatches {
   }
 
   /** Yields after each watch. Throws RSL_FRAME_INVALID if the request is malformed. */
-  *onRequest({ added, bytes, removed }: WatchRequest): Generator<undefined, void, void> {
+  *onRequest({
+    added,
+    bytes,
+    isResent = false,
+    removed,
+  }: WatchRequest): Generator<undefined, void, void> {
     for (const id of removed) {
       this.#remove(id);
       yield;
@@ -97,7 +102,7 @@ export class ConnectionWatches {
       const { header, offsets } = decodeSubBatch(bytes);
       if (header.count !== added.length) throw frameError('expected one query for each new watch');
       for (const [i, id] of added.entries()) {
-        this.#add(id, bytes.subarray(offsets[i], offsets[i + 1]));
+        this.#add(id, bytes.subarray(offsets[i], offsets[i + 1]), isResent);
         yield;
       }
     }
@@ -105,13 +110,13 @@ export class ConnectionWatches {
     this.scheduleFlush();
   }
 
-  #add(id: number, query: Uint8Array): void {
+  #add(id: number, query: Uint8Array, isResent: boolean): void {
     if (this.#cancels.has(id) || this.#failures.has(id))
       throw frameError(`the watch ${id} already exists`);
     this.#hasNewWatch = true;
     const { checkRole, hub, owner } = this.#options;
     const subscriber = {
-      id,
+      isResent,
       onResult: this.#onResult.bind(this, id),
       onError: this.#onError.bind(this, id),
     };

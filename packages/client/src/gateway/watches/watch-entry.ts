@@ -6,7 +6,6 @@ import { copyBytes, crc32 } from '@rsl/bytes';
 import type { Slot } from '@rsl/core';
 import type { Value } from '@rsl/core/protocol';
 import type { ReadSet } from '@rsl/machine';
-import type { AnnouncedWork } from '../../protocol/client-messages.ts';
 import type { MemoryAccount } from '../budgets/memory-budget.ts';
 
 /** An encoded result. All subscribers get the same object, and must not change its bytes. */
@@ -17,8 +16,8 @@ export interface SharedResult extends Value {
 
 /** Neither method may throw. */
 export interface HubSubscriber {
-  /** The ID under which a client knows the watch. */
-  readonly id?: number;
+  /** The watch ran on an earlier connection, and may have hung another replica. */
+  readonly isResent?: boolean;
   onResult(result: SharedResult): void;
   /** Ends the subscription. */
   onError(error: unknown): void;
@@ -28,11 +27,6 @@ export interface HubSubscriber {
 export interface WatchOwner {
   readonly account: MemoryAccount;
   readonly user: unknown;
-  /** Announces evaluations to a client, which would otherwise take a hanging watch elsewhere. */
-  readonly announcer?: {
-    announce(work: AnnouncedWork): void;
-    tryFinishWrites(waits: number): boolean;
-  };
 }
 
 export interface Subscription {

@@ -38,7 +38,7 @@ interface WatchHubOptions {
 
 /** Work that yields wherever other work may run. Slots may execute at each of those points. */
 type Steps = Generator<undefined, void, void>;
-type QueueOwner = Pick<WatchOwner, 'announcer' | 'user'>;
+type QueueOwner = Pick<WatchOwner, 'user'>;
 
 /** The subscriptions of one owner, and when the results that they have been passed were current. */
 interface OwnerState {
@@ -51,9 +51,6 @@ interface OwnerState {
 const barrierTimeoutMs = 10_000;
 /** The number of subscribers that are notified in one step. */
 const notificationsPerStep = 256;
-/** The most entries that an owner's turn evaluates, and so announces together. */
-const turnEntriesMax = 128;
-const announcedPerEntryMax = 8;
 const untrackedReads: ReadSet = {
   record: (query) => query(),
   isPolled: true,
@@ -87,10 +84,6 @@ export class WatchHub {
   /** The entries that wait for an evaluation, by owner. Each owner here gets a turn. */
   readonly #due = new Map<QueueOwner, Set<WatchEntry>>();
   readonly #owners = new FairQueue<QueueOwner>();
-  /** How often each owner's turn was put off, because its connection was still writing. */
-  readonly #writeWaits = new WeakMap<QueueOwner, number>();
-  /** Defined during a turn. A turn never outlasts a slice of work. */
-  #turn: Pick<WatchOwner, 'announcer'> | undefined;
   /** Entries that any slot may change, in the order of their last evaluation. */
   readonly #polled = new Set<WatchEntry>();
   /** Subscriptions that wait for a confirmation, so that they start up to date. Oldest first. */
@@ -288,7 +281,6 @@ export class WatchHub {
       let isDone = steps.next().done === true;
       while (!isDone && !lane.shouldYield(startMs)) isDone = steps.next().done === true;
       if (isDone) this.#steps = undefined;
-      this.#endTurn();
       turn = isDone ? undefined : lane.turn(this);
       lane.charge(startMs, this);
       this.#awaitNextSlot();
@@ -305,11 +297,6 @@ export class WatchHub {
       const owner = this.#owners.shift(startMs);
       if (owner === undefined) return;
       const queue = this.#due.get(owner) as Set<WatchEntry>;
-      if (!this.#tryStartTurn(owner, queue)) {
-        yield;
-        continue;
-      }
-      let count = 0;
       for (const entry of queue) {
         queue.delete(entry);
         entry.queue = undefined;
@@ -319,49 +306,11 @@ export class WatchHub {
         this.#refreshing = undefined;
         entry.currentAtMs = confirmedAtMs;
         yield;
-        count += 1;
-        if (!this.#turn || count === turnEntriesMax || clock.nowMs() - startMs >= turnMs) break;
+        if (clock.nowMs() - startMs >= turnMs) break;
       }
-      this.#endTurn();
       if (queue.size > 0) this.#owners.push(owner.user, owner);
       else this.#due.delete(owner);
     }
-  }
-
-  /**
-   * Announces the turn's evaluations, or puts the turn off. Other clients that watch the same
-   * query get no notice, because thousands of them would multiply the writes.
-   */
-  #tryStartTurn(owner: QueueOwner, queue: ReadonlySet<WatchEntry>): boolean {
-    const ids: number[] = [];
-    let count = 0;
-    for (const entry of queue) {
-      const due = this.#isStale(entry) ? entry.subscriptions.slice(0, announcedPerEntryMax) : [];
-      for (const { owner: itsOwner, subscriber } of due)
-        if (itsOwner === owner && subscriber.id !== undefined) ids.push(subscriber.id);
-      count += 1;
-      if (count === turnEntriesMax) break;
-    }
-    const announcer = ids.length > 0 ? owner.announcer : undefined;
-    const waits = this.#writeWaits.get(owner) ?? 0;
-    if (announcer?.tryFinishWrites(waits) === false) {
-      this.#writeWaits.set(owner, waits + 1);
-      this.#options.clock.defer(() => {
-        this.#owners.push(owner.user, owner);
-        this.#scheduleWork();
-      });
-      return false;
-    }
-    this.#writeWaits.delete(owner);
-    this.#turn = announcer ? { announcer } : {};
-    announcer?.announce({ what: 'watches', ids });
-    return true;
-  }
-
-  /** Ends the notice, or the client would blame its watches if something else hangs. */
-  #endTurn(): void {
-    this.#turn?.announcer?.announce({ what: 'nothing' });
-    this.#turn = undefined;
   }
 
   /** If this yields at all, it leaves an owner in the queue, so that it is called again. */
@@ -389,11 +338,15 @@ export class WatchHub {
     const { reads, result: oldResult, starting = [] } = entry;
     const slot = replica.executedThrough;
     entry.starting = undefined;
-    for (const subscription of starting) subscription.isStarted = true;
+    let isResent = false;
+    for (const subscription of starting) {
+      subscription.isStarted = true;
+      isResent ||= subscription.subscriber.isResent === true;
+    }
     if (this.#isStale(entry)) {
       let result: Uint8Array;
       try {
-        result = checkQueryResult(reads.record(() => query(entry.query)));
+        result = checkQueryResult(reads.record(() => query(entry.query, isResent)));
       } catch (thrown) {
         this.#suspend(entry);
         const error = asQueryError(thrown);

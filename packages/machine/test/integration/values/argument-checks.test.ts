@@ -1,5 +1,5 @@
 /** Tests that every kind of call checks its argument alike: the size, and then the schema. */
-import { errorWith, MachineGroup } from '@rsl/fixtures/machine/machines.ts';
+import { errorWith } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, machineCodec, testMachine } from '@rsl/machine';
 import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
@@ -25,16 +25,7 @@ const machine = definition.create();
 const { codec } = machine;
 const encode = (name: string, args: unknown) => machineCodec().encodeCommand({ name, args });
 const backtracking = (length: number): string => `${'a'.repeat(length)}!`;
-const tooSlow = errorWith('RSL_COMMAND_TOO_LARGE', 'did not finish');
-
-/** Makes the next check use all of its CPU time. A stall of the process costs no other attempt. */
-function useUpOneAttempt(): void {
-  const cpuUsage = vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: 0, system: 0 });
-  onCheck.mockImplementationOnce(() => {
-    cpuUsage.mockReturnValueOnce({ user: 1e9, system: 0 });
-    for (;;);
-  });
-}
+const tooSlow = errorWith('RSL_TIME_LIMIT', 'the schema of write ran for more than 1500 ms');
 
 const callers: Record<string, (args: unknown) => Promise<unknown>> = {
   'a local command': async (args) => (await testMachine(definition)).commands.write(args),
@@ -59,71 +50,49 @@ describe.each(Object.entries(callers))('%s', (_, call) => {
     await expect(call(Array.from({ length: 70_000 }, () => 0))).rejects.toThrow('items');
     expect(onCheck).not.toHaveBeenCalled();
   });
-
-  test('is interrupted in a pattern that backtracks', async () => {
-    await expect(call(backtracking(2_000))).rejects.toEqual(tooSlow);
-  });
-
-  test('passes although a garbage collection uses up the first attempt', async () => {
-    useUpOneAttempt();
-    const text = 'a'.repeat(2_000);
-    expect(await call(text)).toBe(text);
-  });
 });
 
-test('a coalesced call is interrupted too, and fails alone', async () => {
-  const group = await new MachineGroup(definition).createGroup();
-  const client = group.connect();
-  for (const { write } of [group.commands(), client.commands]) {
-    await write('a');
-    const others = Array.from({ length: 40 }, () => write('a'));
-    await expect(write(backtracking(1_100))).rejects.toEqual(tooSlow);
-    expect(new Set(await Promise.all(others))).toEqual(new Set(['a']));
+describe('a resent call', () => {
+  const gate = () => ({ refusalOf: () => undefined, onRefused: vi.fn() });
+  function multicallOf(texts: readonly string[]): Uint8Array {
+    const writer = new ValueListWriter(multicallHeader, /* bytesMax */ Infinity);
+    for (const text of texts) writer.add(['write', text]);
+    return packTokens(writer.end());
   }
-});
 
-test('a pause of the process does not count against a schema', () => {
-  const cpuUsage = vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: 0, system: 0 });
-  onCheck.mockImplementationOnce(() =>
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0),
-  );
-  const call = { name: 'write', args: 'a'.repeat(2_000) };
-  expect(codec.decodeCommand?.(codec.encodeCommand(call))).toEqual(call);
-  expect(cpuUsage).toHaveBeenCalled();
-});
-
-test('a second attempt does not add to the bytes that the first has listed', async () => {
-  const validate = (value: unknown) => {
-    Object.keys((value as { icon: Uint8Array }).icon);
-    return { value: onCheck(value) };
-  };
-  const { commands } = await testMachine(
-    defineMachine({
-      state: () => ({}),
-      schemas: { upload: { '~standard': { validate } } },
-      commands: { upload: () => 'stored' },
-    }),
-  );
-  useUpOneAttempt();
-  const [icon, image] = [new Uint8Array(5_000), new Uint8Array(50_000)];
-  expect(await commands.upload({ icon, image, text: 'a'.repeat(2_000) })).toBe('stored');
-});
-
-test('a resent command is interrupted however small it is, and fails alone', () => {
-  // After one timeout, the other calls get 10 ms, which a garbage collection could use up. So
-  // report CPU time only for the attempts that have reached the slow argument.
-  vi.spyOn(process, 'cpuUsage').mockImplementation(() => {
-    const isSlow = onCheck.mock.lastCall?.[0] === backtracking(60);
-    onCheck.mockClear();
-    return { user: isSlow ? 1e9 : 0, system: 0 };
+  test('is interrupted in a pattern that backtracks', () => {
+    const [command, query] = [encode('write', backtracking(60)), encode('read', backtracking(60))];
+    expect(() => codec.validateCommand?.(command, undefined, /* isResent */ true)).toThrow(tooSlow);
+    expect(() => machine.query?.(query, /* isResent */ true)).toThrow('the schema of read ran');
   });
-  const command = encode('write', backtracking(60));
-  expect(() => codec.validateCommand?.(command, undefined, /* isSuspect */ true)).toThrow(tooSlow);
-  const writer = new ValueListWriter(multicallHeader, /* bytesMax */ Infinity);
-  for (const text of ['a', backtracking(60), 'aa']) writer.add(['write', text]);
-  const gate = { refusalOf: () => undefined, onRefused: vi.fn() };
-  codec.validateCommand?.(packTokens(writer.end()), gate, /* isSuspect */ true);
-  expect(gate.onRefused.mock.calls).toEqual([[1, tooSlow]]);
+
+  test('fails alone, and each schema of its multicall runs once', () => {
+    onCheck.mockClear();
+    const [texts, calls] = [['a', backtracking(60), ' aa', 'b'], gate()];
+    const valid = codec.validateCommand?.(multicallOf(texts), calls, /* isResent */ true);
+    const invalid = errorWith('RSL_INVALID_ARGUMENT', 'pattern');
+    expect(calls.onRefused.mock.calls).toEqual([
+      [1, tooSlow],
+      [3, invalid],
+    ]);
+    expect(codec.decodeCommands?.(valid as Uint8Array).map(({ args }) => args)).toEqual([
+      'a',
+      'aa',
+    ]);
+    expect(onCheck.mock.calls.flat()).toEqual(texts);
+  });
+
+  test('has the whole limit, however long the calls before it take', () => {
+    const texts = Array.from({ length: 20 }, () => 'a');
+    for (const _ of texts)
+      onCheck.mockImplementationOnce((value) => {
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+        return value;
+      });
+    const calls = gate();
+    codec.validateCommand?.(multicallOf(texts), calls, /* isResent */ true);
+    expect(calls.onRefused).not.toHaveBeenCalled();
+  });
 });
 
 test('a schema cannot belong to both a command and a query', () => {

@@ -3,38 +3,13 @@ import { errorWith, MachineGroup, Solo } from '@rsl/fixtures/machine/machines.ts
 import { collidingKeys, encodeCall, worstRefused } from '@rsl/fixtures/machine/worst-arguments.ts';
 import { defineMachine } from '@rsl/machine';
 import { describe, expect, test, vi } from 'vitest';
-import { z } from 'zod';
 import { packTokens, tags } from '../../../src/values/tokens.ts';
-
-const row = z.object(Object.fromEntries('abcdefghij'.split('').map((name) => [name, z.string()])));
-const blob = z.object({ data: z.instanceof(Buffer).refine((data) => ArrayBuffer.isView(data)) });
-const endless = {
-  '~standard': {
-    validate(value: unknown) {
-      while ((value as unknown[]).length > 1);
-      return { value };
-    },
-  },
-};
-
-/** Never ends, because a fast machine can check any finite number of rows within the time limit. */
-const rows = z.array(row).refine(
-  () => {
-    for (;;);
-  },
-  { when: () => true },
-);
 
 const definition = defineMachine({
   state: () => ({ calls: 0 }),
-  schemas: { rows, endless, strict: z.strictObject({}), blob },
   roles: { take: 'admin' },
   commands: {
     take: (state, value: unknown) => (state.calls += Number(value !== undefined)),
-    rows: (_, { length }) => length,
-    endless: () => 0,
-    strict: () => 0,
-    blob: () => 0,
   },
   queries: { echo: (_, value: unknown) => value },
 });
@@ -141,129 +116,6 @@ test('the name and the role of a call are known without decoding its argument', 
   const unknown = errorWith('RSL_VERSION_NOT_ACTIVE', 'named other');
   expect(() => validate(withGarbage('other'))).toThrow(unknown);
   expect(() => query(withGarbage('other'))).toThrow(unknown);
-});
-
-test('a schema is interrupted if it takes too long for a large argument', () => {
-  expect(() =>
-    validate(encodeCall('endless', [null, tags.array, 2_000, ...times(2_000, Number)])),
-  ).toThrow(errorWith('RSL_COMMAND_TOO_LARGE', 'the schema of endless did not finish'));
-  const emptyRows = [
-    null,
-    tags.array,
-    20_000,
-    ...times(20_000, () => [null, tags.object, 0]).flat(),
-  ];
-  expect(() => validate(encodeCall('rows', emptyRows))).toThrow(
-    errorWith('RSL_COMMAND_TOO_LARGE', 'the schema of rows did not finish'),
-  );
-});
-
-describe.each<[string, (rows: object[]) => unknown, (row: z.ZodType) => z.ZodType]>([
-  ['an array', (rows) => rows, z.array],
-  ['a nested set', (rows) => ({ rows: new Set(rows) }), (of) => z.object({ rows: z.set(of) })],
-  ['a map', (rows) => new Map(rows.entries()), (of) => z.map(z.number(), of)],
-  [
-    'a record',
-    (rows) => Object.fromEntries(rows.map((item, i) => [`row${i}`, item])),
-    (of) => z.record(z.string(), of),
-  ],
-])('a schema that is slow for %s', (_, collect, collectionOf) => {
-  /** Returns the error of a schema that never ends for the whole argument. */
-  function errorFor(
-    item: z.ZodType,
-    createRow: (i: number) => object,
-    onRun?: () => void,
-  ): unknown {
-    let rowCount = 0;
-    const counted = z.preprocess((value) => {
-      rowCount += 1;
-      return value;
-    }, item);
-    const check = (value: unknown) => {
-      onRun?.();
-      rowCount = 0;
-      const result = collectionOf(counted)['~standard'].validate(value);
-      if (rowCount > 100) for (;;);
-      return result;
-    };
-    const { codec } = defineMachine({
-      state: () => ({}),
-      schemas: { add: { '~standard': { validate: check } } },
-      commands: { add: (_state, _rows) => 0 },
-    }).create();
-    try {
-      return codec.encodeCommand({ name: 'add', args: collect(times(1_000, createRow)) });
-    } catch (error) {
-      return error;
-    }
-  }
-
-  test('gets little time if most fields are missing', () => {
-    const full = Object.fromEntries(Object.keys(row.shape).map((name) => [name, '']));
-    expect(errorFor(row, (i) => (i < 50 ? full : {}))).toEqual(
-      errorWith('RSL_COMMAND_TOO_LARGE', 'listing its problems within 80 ms'),
-    );
-  });
-
-  test('gets little time even if a pause uses up the first attempt on the sample', () => {
-    const pauseOnce = vi.fn<() => void>().mockImplementationOnce(() => {
-      for (;;);
-    });
-    expect(errorFor(row, () => ({}), pauseOnce)).toEqual(
-      errorWith('RSL_COMMAND_TOO_LARGE', 'listing its problems within 80 ms'),
-    );
-  });
-
-  test('gets the full time if the rows of a sample refer to others', () => {
-    const links = z.instanceof(Uint8Array).superRefine((ids, context) => {
-      for (const id of ids) context.addIssue(`there is no row ${id}`);
-    });
-    expect(errorFor(z.object({ links }), () => ({ links: new Uint8Array(8) }))).toEqual(
-      errorWith('RSL_COMMAND_TOO_LARGE', 'did not finish within'),
-    );
-  });
-});
-
-test('the problems of rows that a sample lacks do not shorten the time of a schema', () => {
-  const keys = times(3_000, (i) => `key${i}`);
-  const labels = z.record(z.enum(keys), z.object({})).refine(() => {
-    for (;;);
-  });
-  const { codec } = defineMachine({
-    state: () => ({}),
-    schemas: { add: labels },
-    commands: { add: (_state, _labels) => 0 },
-  }).create();
-  const args = Object.fromEntries(keys.map((key) => [key, {}]));
-  expect(() => codec.encodeCommand({ name: 'add', args })).toThrow('did not finish within');
-});
-
-test('what a schema changes in its sample does not reach the argument', () => {
-  const doubled = z.instanceof(Float64Array).transform((array) => array.fill(2 * (array[0] ?? 0)));
-  const item = z.object({ price: doubled });
-  const stock = z.map(doubled, z.number());
-  const { codec } = defineMachine({
-    state: () => ({}),
-    schemas: { add: item.extend({ items: z.array(item), stock }) },
-    commands: { add: (_state, _order) => 0 },
-  }).create();
-  const orderOf = (price: number) => ({
-    price: Float64Array.of(price),
-    items: times(1_000, () => ({ price: Float64Array.of(price) })),
-    stock: new Map([[Float64Array.of(price), 1]]),
-  });
-  const args = orderOf(1);
-  const command = codec.encodeCommand({ name: 'add', args });
-  expect(codec.decodeCommand?.(command).args).toEqual(orderOf(2));
-  expect(args).toEqual(orderOf(1));
-});
-
-test('a schema may take a large buffer, but not list its bytes as properties', () => {
-  const data = Buffer.alloc(1_000_000, 1);
-  const asObject = encodeCall('strict', [null, tags.binary, 'Buffer', data]);
-  expect(() => validate(asObject)).toThrow(errorWith('RSL_COMMAND_TOO_LARGE', 'each byte'));
-  const command = Buffer.from(encode({ data }, 'blob'));
-  expect(command.equals(validate(command) as Uint8Array)).toBe(true);
 });
 
 test('a refused argument fails only its own call, and stays out of the log', async () => {

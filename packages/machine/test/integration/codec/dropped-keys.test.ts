@@ -1,13 +1,11 @@
-/** Tests what happens to a key that the schema of the group's release strips. */
+/** Tests what happens to a key that the schema of the group's release drops. */
 import { errorWith, Solo, withReleases } from '@rsl/fixtures/machine/machines.ts';
 import { defineMachine, type Schema } from '@rsl/machine';
-import { definitionOf, withCopies } from '@rsl/machine/internal';
 import * as v from 'valibot';
 import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import { multicallHeader } from '../../../src/multicalls/multicall-format.ts';
 import { ValueListWriter } from '../../../src/multicalls/value-lists.ts';
-import { withoutCopies } from '../../../src/releases/release-copies.ts';
 import { packTokens } from '../../../src/values/tokens.ts';
 import { tokensOf } from '../../../src/values/value-codec.ts';
 
@@ -35,7 +33,8 @@ const inPlace: Schema = {
 };
 let stamps = 0;
 const stamp = { stamp: z.number().default(() => (stamps += 1)) };
-const renaming = old.transform(({ id }) => ({ key: id }));
+const rename = ({ id, ...rest }: { id: string }) => ({ key: id, ...rest });
+const renaming = old.transform(rename);
 const many = (count: number, value: unknown) =>
   Object.fromEntries(Array.from({ length: count }, (_, i) => [`k${i}`, structuredClone(value)]));
 
@@ -66,7 +65,6 @@ describe('an upgraded member', () => {
 
   test.each<[string, Schema, Schema | undefined]>([
     ['the old schema deletes in place', inPlace, next],
-    ['the new schema renames', old, next.transform(({ id, n }) => ({ id, count: n }))],
     ['equals its new default', old, old.extend({ n: z.int().default(5) })],
     ['no schema checks any more', old, undefined],
     ['is next to a generated one', old.extend(stamp), next.extend(stamp)],
@@ -74,6 +72,12 @@ describe('an upgraded member', () => {
   ])('refuses a key that %s', async (_, active, own) => {
     const { commands } = startDeploy(active, own);
     await expect(commands.order({ ...order })).rejects.toEqual(dropping('args.n'));
+  });
+
+  test('runs a call that omits a new key whose name occurs elsewhere', async () => {
+    const wrap = (line: z.ZodType) => z.object({ n: z.int(), line });
+    const args = { n: 2, line: { id: 'a' } };
+    expect(await startDeploy(wrap(old), wrap(next)).commands.order(args)).toEqual(args);
   });
 
   test('refuses a key of a class instance, and a value that its own schema rejects', async () => {
@@ -100,8 +104,7 @@ describe('an upgraded member', () => {
     ['omits the new key', old, next, {}],
     ['leaves the new key undefined', old, next, { n: undefined }],
     ['has a key that both releases strip', old.extend(stamp), next.extend(stamp), { other: 1 }],
-    ['has a key that the new release forbids', old, next.strict(), { other: 1 }],
-    ['has a key that the old release renames', renaming, next, {}],
+    ['has a key that both releases rename', renaming, next.transform(rename), {}],
   ])('runs a call that %s', async (_, active, own, fields) => {
     const result = await startDeploy(active, own).commands.order({ id: 'a', ...fields });
     expect(Object.values(result as object)).toContain('a');
@@ -133,33 +136,21 @@ describe('an upgraded member', () => {
   });
 });
 
-describe('a member with only the old code', () => {
-  function start(schema: Schema) {
-    const machine = machineWith(schema);
-    const reported: string[] = [];
-    const onStrippedKey = (name: string, path: string) => void reported.push(`${name} ${path}`);
-    const copies = { ...withoutCopies(definitionOf(machine)), onStrippedKey };
-    const { codec } = withCopies(machine, copies).create();
-    return { reported, send: (args: unknown) => codec.encodeCommand({ name: 'order', args }) };
-  }
-
-  test.each([old, inPlace, renaming])('reports the first call with a new key (%#)', (schema) => {
-    const { reported, send } = start(schema);
-    for (let i = 0; i < 1_000; i += 1) send({ id: 'a' });
-    send({ ...order });
-    expect(reported).toEqual(['order args.n']);
-  });
-
-  test('inspects few calls, even if their shapes all differ', () => {
-    const { reported, send } = start(old);
-    for (let i = 0; i < 10_000; i += 1)
-      send({ id: 'a', ['x'.repeat(i % 100)]: 1, ['y'.repeat(i / 100)]: 1 });
-    expect(reported.length).toBeGreaterThan(0);
-    expect(reported.length).toBeLessThan(300);
-  });
+test('a schema runs once per call, unless a deploy makes it drop a key', async () => {
+  const validate = vi.fn(old['~standard'].validate);
+  const solo = startDeploy({ '~standard': { validate } }, { '~standard': { validate } });
+  await solo.commands.order({ id: 'a' });
+  expect(validate).toHaveBeenCalledTimes(1);
+  await solo.commands.order(order);
+  expect(validate).toHaveBeenCalledTimes(3);
+  solo.switchTo(1);
+  validate.mockClear();
+  for (const args of [order, { id: 'x'.repeat(100_000) }, { ...order, ...many(2_000, {}) }])
+    await solo.commands.order(args);
+  expect(validate).toHaveBeenCalledTimes(3);
 });
 
-test('the runs that look for stripped keys do not change the output again', async () => {
+test('the run that looks for dropped keys does not change the output again', async () => {
   const double = (array: Float64Array) => array.fill(2 * (array[0] ?? 0));
   const doubled = z.instanceof(Float64Array).transform(double);
   const schema = z.object({ price: doubled, stock: z.map(doubled, z.number()) });
