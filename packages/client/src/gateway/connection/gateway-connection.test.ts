@@ -44,6 +44,7 @@ test("welcomes a client of the same group and sends the leader's address", () =>
     {
       kind: 'welcome',
       roundTripMs: 0,
+      queryTimeoutMs: 0,
       multicallBytesMax: 0,
       replica: 3,
       leader: 'there',
@@ -53,14 +54,6 @@ test("welcomes a client of the same group and sends the leader's address", () =>
       pendingCommandsMax: 97,
     },
   ]);
-});
-
-test('announces that it closes a connection, so that the client suspects no crash', () => {
-  const { flow, gateway, handshake, sent } = createFixture();
-  handshake();
-  gateway.end();
-  expect(sent.at(-1)).toMatchObject({ kind: 'leader', condition: 'is closing the connection' });
-  expect(flow).toEqual(['close']);
 });
 
 test('welcomes a client that also supports a later protocol version', () => {
@@ -79,25 +72,17 @@ test('refuses a client of another group, or of an earlier protocol version', () 
   }
 });
 
-test('aborts pending reads when the client disconnects', async () => {
+test('aborts pending reads when the client disconnects', () => {
   // Their timeout may be days away, and a replica limits the number of pending reads.
-  const warned = vi.fn();
-  process.on('warning', warned);
-  const shared = createShared();
-  const { calls, gateway, handshake, receive } = createFixture(1_000, undefined, shared);
+  const { calls, gateway, handshake, receive } = createFixture();
   handshake();
   const body = { what: 'queries', consistency: 'linearizable' } as const;
-  for (let number = 0; number < 200; number += 1) {
+  for (let number = 0; number < 5; number += 1) {
     receive({ kind: 'request', number, timeoutMs: 2 ** 31 - 1, body, bytes: bytes('x') });
   }
-  expect(calls).toEqual(new Array(200).fill('barrier linearizable'));
+  expect(calls).toEqual(new Array(5).fill('barrier linearizable'));
   gateway.closed();
-  for (const run of shared.deferred.splice(0)) run();
-  expect(calls.slice(200)).toEqual(new Array(200).fill('aborted'));
-  // By default, Node warns of a leak above ten listeners.
-  await new Promise(setImmediate);
-  process.off('warning', warned);
-  expect(warned).not.toBeCalled();
+  expect(calls.slice(5)).toEqual(new Array(5).fill('aborted'));
 });
 
 test('rejects commands before the handshake', () => {

@@ -57,7 +57,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   readonly #outbox: Outbox;
   readonly #load: ConnectionLoad;
   readonly #replies: Replies;
-  /** Aborts the login, and the waits for a session or a read barrier, when the connection closes. */
+  /** Aborts the login and any wait for a barrier when the connection closes. */
   readonly #abort = new AbortController();
   #state: State = { kind: 'awaiting-hello' };
   #loginTicks = 0;

@@ -94,8 +94,8 @@ export class Outbox {
    * Sends a message, or returns false if the send queue is full.
    *
    * An oversized message must not cause an exception, because any client can ask for a low frame
-   * limit. An oversized response is shortened or replaced with an error. Any other oversized message
-   * closes the connection.
+   * limit. An oversized response is shortened or replaced with an error. Any other oversized
+   * message closes the connection.
    */
   #send(message: OutgoingMessage): boolean {
     try {

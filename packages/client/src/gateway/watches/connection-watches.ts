@@ -217,7 +217,9 @@ export class ConnectionWatches {
 
   async #flushInTurn(): Promise<void> {
     const { onFlushed, owner, share } = this.#options;
-    const lane = share.background;
+    // The background pauses after a watch that has reached the time limit. If the failure waited
+    // for that, the client would give up on this replica, and take the watch to the next.
+    const lane = this.#failures.size > 0 ? share.requests : share.background;
     this.#isAwaitingTurn = lane.mustWait;
     if (this.#isAwaitingTurn) await lane.turn(owner.user);
     this.#isAwaitingTurn = false;
