@@ -14,7 +14,10 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
     'rsl-server and the library give results far above their capacity',
   ],
   'long-scripts': ['long-scripts.ts', 'the longest Lua scripts finish or are undone in time'],
-  'worst-requests': ['worst-requests/main.ts', 'no single request causes an election or a crash'],
+  'worst-requests': [
+    'worst-requests/main.ts',
+    'the limits of rsl-server bound the costliest requests',
+  ],
   combinations: ['combinations/main.ts', 'all stores, transports and optional parts work together'],
   demo: ['demo/main.ts', '`npm start` serves redis-cli, redis-benchmark, ioredis and node-redis'],
   deploy: ['deploy/main.ts', 'the images build, and run as the Compose and Kubernetes files say'],

@@ -52,8 +52,7 @@ export function* runOnce(target: FuzzTarget, input: Uint8Array, meter?: Meter): 
 }
 
 function measureInto(outcome: Outcome, meter: Meter | undefined): Measure {
-  return <T>(step: () => T, bytes = 0): T => {
-    outcome.bytes = Math.max(outcome.bytes, bytes);
+  return <T>(step: () => T): T => {
     const stop = meter?.();
     const succeed = <R>(result: R): R => {
       const cost = stop?.();
@@ -95,10 +94,10 @@ export class Checker {
   /** The inputs with the highest cost per byte so far. */
   readonly worst: Partial<Record<Resource, CostlyInput>> = {};
 
-  /** Only the costs of `resources` are checked. */
+  /** Only the costs of `resources` are checked, and only if the target `isBeforeLogin`. */
   constructor(target: FuzzTarget, resources: readonly Resource[]) {
     this.#target = target;
-    this.#resources = resources;
+    this.#resources = target.isBeforeLogin === true ? resources : [];
   }
 
   /** Throws a Finding if the input has one. */

@@ -1,4 +1,4 @@
-/** The limit on the cost of decoding, which SECURITY.md states, and a meter for that cost. */
+/** The limit on the cost of decoding before a login, which SECURITY.md states, and its meters. */
 import { GCProfiler, getHeapStatistics } from 'node:v8';
 
 export interface Cost {

@@ -6,10 +6,9 @@ import { deepStrictEqual } from 'node:assert';
 
 /**
  * Runs one decoding step and returns its result, which may be a promise. The costs of all steps of
- * an input are added up, and compared with the limit for the length of the input. If the target
- * expands the input before decoding it, `bytes` gives the length that the decoder sees.
+ * an input are added up. See `FuzzTarget.isBeforeLogin`.
  */
-export type Measure = <T>(step: () => T, bytes?: number) => T;
+export type Measure = <T>(step: () => T) => T;
 
 export interface Decoder {
   /** Returns valid inputs. Build them with the encoders, so that they follow format changes. */
@@ -27,6 +26,8 @@ export interface FuzzTarget extends Decoder {
    * fuzzer and is reported.
    */
   readonly files: readonly string[];
+  /** True if someone who has not logged in can send the input. Only then is its cost limited. */
+  readonly isBeforeLogin?: boolean;
   /** The length of the longest input to generate. Defaults to 4,096, or the longest seed. */
   readonly inputBytesMax?: number;
   /**

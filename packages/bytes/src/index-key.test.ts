@@ -1,4 +1,4 @@
-/** Tests that index keys stay distinct. @rsl/machine's colliding-keys.test.ts tests the hashes. */
+/** Tests that index keys stay distinct, and that those of integers are scrambled. */
 import { expect, test } from 'vitest';
 import { indexKeyOf, SeededMap } from './index-key.ts';
 
@@ -20,6 +20,14 @@ const keys = [...new Set([...primitives, ...primitives.map((key) => indexKeyOf(k
 test('gives different keys different index keys, and 0 and -0 the same', () => {
   expect(new Set(keys.map((key) => indexKeyOf(key))).size).toBe(keys.length);
   expect(indexKeyOf(-0)).toBe(indexKeyOf(0));
+});
+
+test('spreads integers whose low bits are equal, as numbers and as strings', () => {
+  for (const type of [Number, String]) {
+    const lowBitsOf = (i: number) => (indexKeyOf(type(i * 65_536)) as number) & 0xffff;
+    const lowBits = new Set(Array.from({ length: 1_000 }, (_, i) => lowBitsOf(i)));
+    expect(lowBits.size).toBeGreaterThan(900);
+  }
 });
 
 test('a SeededMap has the same entries as a Map, in the same order', () => {

@@ -1,7 +1,7 @@
 /**
- * Sends the costliest requests that the default limits allow to groups of three processes, with the
- * default heap and with a small one. Prints what each request costs, and fails if one causes an
- * election or ends a process. Costs are read from Linux's /proc.
+ * Tests the limits of rsl-server. Sends the costliest requests that they allow to groups of three
+ * processes, with the default heap and with a small one. Prints what each request costs, and fails
+ * if one ends a process or blocks the leader for long. Costs are read from Linux's /proc.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,11 +9,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { exitWithUsageError, parseIntegerOption, printCounts, skipSuite } from '../suite.ts';
-import { machineTarget } from './machine-requests.ts';
-import { serverTarget } from './server-requests.ts';
-import { type Group, type PreparedRequest, settle, type Target } from './target.ts';
-
-const targets: readonly Target[] = [serverTarget, machineTarget];
+import { type PreparedRequest, ServerGroup, settle } from './server-group.ts';
+import { worstRequests } from './server-requests.ts';
 
 const { values, positionals: filters } = parseArgs({
   options: { 'heap-mib': { type: 'string', multiple: true, default: ['0', '128'] } },
@@ -22,31 +19,32 @@ const { values, positionals: filters } = parseArgs({
 /** 0 stands for Node's default. */
 const heapsMiB = values['heap-mib'].map((text) => parseIntegerOption('heap-mib', text, 0));
 const pingIntervalMs = 10;
+/** In CPU time. A longer stall means that the limits on work have missed a cost. */
+const stallMsMax = 1_000;
 
 if (process.platform !== 'linux') skipSuite('worst-requests', 'it needs Linux');
 const counts = { passed: 0, failed: 0 };
 let longestStall = { ms: 0, name: '' };
-for (const heapMiB of heapsMiB) for (const target of targets) await runTarget(target, heapMiB);
-if (counts.passed + counts.failed === 0)
+const requests = worstRequests.filter(
+  ({ name }) => filters.length === 0 || filters.some((filter) => name.includes(filter)),
+);
+if (requests.length === 0)
   exitWithUsageError(`No request has a name that contains "${filters.join('" or "')}".`);
+for (const heapMiB of heapsMiB) await runRequests(heapMiB);
 console.log(`\nThe longest stall was ${longestStall.ms.toFixed(0)} ms: ${longestStall.name}.`);
 printCounts(counts);
 process.exitCode = counts.failed > 0 ? 1 : 0;
 
-async function runTarget(target: Target, heapMiB: number): Promise<void> {
-  const isSelected = ({ name }: { name: string }): boolean =>
-    filters.length === 0 || filters.some((filter) => `${target.name} ${name}`.includes(filter));
-  const requests = target.requests.filter(isSelected);
-  if (requests.length === 0) return;
-  console.log(`\n${target.name}, with ${heapMiB === 0 ? 'the default' : `a ${heapMiB} MiB`} heap`);
+async function runRequests(heapMiB: number): Promise<void> {
+  console.log(`\nWith ${heapMiB === 0 ? 'the default' : `a ${heapMiB} MiB`} heap`);
   printRow('request', ['bytes', 'CPU ms', 'stall ms', 'µs/byte', 'MiB', 'bytes/byte'], 'reply');
   const environment = heapMiB === 0 ? {} : { NODE_OPTIONS: `--max-old-space-size=${heapMiB}` };
   const directory = mkdtempSync(join(tmpdir(), 'rsl-worst-requests-'));
-  let group: Group | undefined;
+  let group: ServerGroup | undefined;
   try {
     for (const request of requests) {
       const isNew = group === undefined;
-      group ??= await target.start(mkdtempSync(join(directory, 'group-')), environment);
+      group ??= await ServerGroup.start(mkdtempSync(join(directory, 'group-')), environment);
       try {
         const leaderIndex = await group.reset();
         if (isNew) await settle();
@@ -65,20 +63,20 @@ async function runTarget(target: Target, heapMiB: number): Promise<void> {
   }
 }
 
-/** Prints the highest cost of the request on any process. Throws if it causes an election. */
+/** Prints the highest cost of the request on any process. Throws if it exceeds `stallMsMax`. */
 async function measure(
   name: string,
   request: PreparedRequest,
-  group: Group,
+  group: ServerGroup,
   leaderIndex: number,
 ): Promise<void> {
-  const ballot = await group.fetchBallot();
   const meters = group.pids.map(startMeter);
   const stopWatching = watchForStalls(group, leaderIndex);
   const reply = await request.send().catch(String);
   const stallMs = await stopWatching();
   if (stallMs > longestStall.ms) longestStall = { ms: stallMs, name };
-  await Promise.all(group.pids.map((_, index) => group.ping(index)));
+  const pingAll = () => Promise.all(group.pids.map((_, index) => group.ping(index)));
+  await pingAll();
   const costs = meters.map((read) => read());
   const cpuMs = Math.max(...costs.map((cost) => cost.cpuMs));
   const memoryBytes = Math.max(...costs.map((cost) => cost.memoryBytes));
@@ -86,8 +84,9 @@ async function measure(
   const times = [cpuMs.toFixed(0), stallMs.toFixed(0), ((1_000 * cpuMs) / bytes).toFixed(2)];
   const memory = [(memoryBytes / 2 ** 20).toFixed(0), (memoryBytes / bytes).toFixed(0)];
   printRow(name, [String(bytes), ...times, ...memory], JSON.stringify(reply.slice(0, 40)));
+  if (stallMs > stallMsMax) throw new Error(`it blocked the leader for over ${stallMsMax} ms`);
   await settle();
-  if ((await group.fetchBallot()) !== ballot) throw new Error('it caused an election');
+  await pingAll(); // A process may also end after its reply.
 }
 
 /** Returns a function that reports the CPU time and the peak growth in resident memory so far. */
@@ -104,7 +103,7 @@ function startMeter(pid: number): () => { cpuMs: number; memoryBytes: number } {
  * Pings a process until the returned function is called. That function returns the most CPU time
  * that the process used between two answers, which depends little on the machine's other load.
  */
-function watchForStalls(group: Group, index: number): () => Promise<number> {
+function watchForStalls(group: ServerGroup, index: number): () => Promise<number> {
   const pid = group.pids[index] as number;
   const state = { isWatching: true, longestMs: 0 };
   const watch = async (): Promise<void> => {

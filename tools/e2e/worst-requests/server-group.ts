@@ -1,19 +1,29 @@
 /** Three rsl-server processes, and the ways to send them raw requests. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connectClient } from '@rsl/client';
 import { tcpConnector } from '@rsl/transport-tcp';
 import pWaitFor from 'p-wait-for';
 import { hangTimeoutMs, waitOptions } from '../../cluster/deadline.ts';
 import type { ServerProcess } from '../../cluster/servers.ts';
 import { TestCluster } from '../../cluster/test-cluster.ts';
-import type { Group, PreparedRequest } from './target.ts';
+
+export interface PreparedRequest {
+  /** The size of the request. */
+  readonly bytes: number;
+  /** Sends the request to the leader, and returns the start of the reply or of the error. */
+  send(): Promise<string>;
+}
+
+/** Waits longer than work budgets take to refill. */
+export const settle = (): Promise<void> => sleep(800);
 
 /** The argument of the PING that follows each request. Its reply marks the end of the replies. */
 const endMarker = 'end-of-replies';
 const replyStartBytes = 64;
 
-export class ServerGroup implements Group {
+export class ServerGroup {
   readonly #cluster: TestCluster;
   /** The connections of `leaveWaiting`. */
   readonly #waiting: Socket[] = [];
@@ -24,8 +34,8 @@ export class ServerGroup implements Group {
     this.#leader = cluster.servers[0] as ServerProcess;
   }
 
+  /** Starts a group in an empty directory. `environment` is added to that of each process. */
   static async start(
-    this: void,
     directory: string,
     environment: Readonly<Record<string, string>>,
   ): Promise<ServerGroup> {
@@ -41,6 +51,7 @@ export class ServerGroup implements Group {
     return this.#cluster.servers.map(({ pid }) => pid);
   }
 
+  /** Removes the data of the previous request, and returns the index of the leader in `pids`. */
   async reset(): Promise<number> {
     this.#closeWaiting();
     this.#leader = (await this.#cluster.findRoles()).leader;
@@ -49,11 +60,7 @@ export class ServerGroup implements Group {
     return this.#leader.id - 1;
   }
 
-  async fetchBallot(): Promise<string> {
-    const statuses = await Promise.all(this.#cluster.servers.map((server) => server.status()));
-    return JSON.stringify(statuses.map(({ ballot }) => ballot));
-  }
-
+  /** Resolves once the process at `index` in `pids` has answered a trivial request. */
   ping(index: number): Promise<unknown> {
     return this.#cluster.clientOf(this.#cluster.servers[index] as ServerProcess).ping();
   }

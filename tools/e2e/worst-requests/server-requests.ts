@@ -9,8 +9,7 @@ import {
   collidingLongKeys,
   keysWithCollidingFnvHashes,
 } from './colliding-keys.ts';
-import { ServerGroup } from './server-group.ts';
-import { type PreparedRequest, settle, type Target } from './target.ts';
+import { type PreparedRequest, type ServerGroup, settle } from './server-group.ts';
 
 type Words = readonly string[];
 /** Returns the writes that store the data for a request. */
@@ -354,15 +353,12 @@ const laterWork: readonly Row[] = [
 
 const rows = [parsing, bundles, numbersAndPatterns, collisions, largeEffects, laterWork].flat();
 
-export const serverTarget: Target<ServerGroup> = {
-  name: 'rsl-server',
-  start: ServerGroup.start,
-  requests: rows.map(([name, encodeFor, data]) => ({
-    name,
-    async prepare(group) {
-      for (const words of data?.() ?? []) await group.store(words);
-      if (data !== undefined) await settle();
-      return await encodeFor(group);
-    },
-  })),
-};
+export const worstRequests = rows.map(([name, encodeFor, data]) => ({
+  name,
+  /** Stores the data that makes the request costly, and encodes the request. Is not measured. */
+  async prepare(group: ServerGroup): Promise<PreparedRequest> {
+    for (const words of data?.() ?? []) await group.store(words);
+    if (data !== undefined) await settle();
+    return await encodeFor(group);
+  },
+}));

@@ -19,7 +19,7 @@ function chooseValue(x: Extremes): unknown {
     () => times(x.count(), () => 1),
     () => times(x.count(4_096), () => new Map()),
     () => times(x.count(4_096), () => ({ a: 1 })),
-    () => new Set(times(x.keyCount(), () => x.newKey())),
+    () => new Set(Array.from({ length: x.keyCount() }, (_, i) => i)),
   ])();
 }
 

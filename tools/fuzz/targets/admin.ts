@@ -178,6 +178,7 @@ const replies: Decoder = {
 };
 
 export const target: FuzzTarget = {
+  isBeforeLogin: true,
   files: [
     ...['actions', 'authentication', 'body', 'forgery', 'router'].map(
       (name) => `packages/admin/src/http/${name}.ts`,

@@ -1,7 +1,7 @@
 /**
  * The commands of rsl-server. A *bundle* is a list of encoded commands, which a session client can
- * send directly. Decoding is measured. Execution has its own limits, so it is only checked: it must
- * not throw, and must leave the same state whether or not a replica needs the replies.
+ * send directly. Executing a bundle must not throw, and must leave the same state whether or not a
+ * replica needs the replies.
  */
 import { deepStrictEqual, ok } from 'node:assert';
 import { crc32 } from 'node:zlib';
@@ -44,7 +44,7 @@ function outcomeOf({ machine, replica }: Database): unknown {
 
 function checkBundle(bundle: Uint8Array, measure: Measure): void {
   const cursor = new Cursor().reset(bundle, 0, bundle.length);
-  const { isReadOnly, version } = measure(() => inspectBundle(cursor), bundle.length);
+  const { isReadOnly, version } = measure(() => inspectBundle(cursor));
   if (version === undefined) return; // The bundle has an unknown command, and is refused.
   const [answering, silent] = [createDatabase(), createDatabase()];
   silent.replica.wantsResults = false;

@@ -63,6 +63,7 @@ const responses: Decoder = {
 };
 
 export const target: FuzzTarget = {
+  isBeforeLogin: true,
   files: ['client-messages', 'query-batch', 'wire-error'].map(
     (name) => `packages/client/src/protocol/${name}.ts`,
   ),

@@ -201,6 +201,7 @@ const refusalNotices: Decoder = {
 };
 
 export const target: FuzzTarget = {
+  isBeforeLogin: true,
   files: [
     'packages/peering/src/connection/framing.ts',
     'packages/peering/src/connection/handshake.ts',

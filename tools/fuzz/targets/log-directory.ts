@@ -78,7 +78,7 @@ function toEndMarker(part: Buffer): Buffer {
 const toIdentity = (part: Buffer): string =>
   `${part.toString().slice(0, -1)},"checksum":${crc32(part)}}`;
 
-function writeDirectory(directory: string, parts: Buffer[], isCutShort: boolean): number {
+function writeDirectory(directory: string, parts: Buffer[], isCutShort: boolean): void {
   const [identity = Buffer.of(), marker = Buffer.of(), ...rest] = parts;
   fs.writeFileSync(layout.identityFile(directory), toIdentity(identity));
   for (const file of markers.endMarkerFiles(directory)) fs.writeFileSync(file, toEndMarker(marker));
@@ -88,8 +88,6 @@ function writeDirectory(directory: string, parts: Buffer[], isCutShort: boolean)
     const length = isCutShort && i === segments.length - 1 ? blockBytes + 512 : bytes.length;
     fs.writeFileSync(layout.segmentFile(directory, first + i), bytes.subarray(0, length));
   }
-  // A log without segments gets a new one, which is not input but takes time all the same.
-  return segmentBytes * Math.max(1, segments.length);
 }
 
 function open(directory: string, flagBits: number): Promise<LogStore> {
@@ -213,9 +211,9 @@ export const target: FuzzTarget = {
     const root = fs.existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
     const directory = fs.mkdtempSync(join(root, 'rsl-fuzz-'));
     try {
-      const bytes = writeDirectory(directory, parts, (flagBits & flags.isCutShort) !== 0);
-      await measure(() => inspectLog(directory), bytes);
-      const values = await measure(() => recover(directory, flagBits), bytes);
+      writeDirectory(directory, parts, (flagBits & flags.isCutShort) !== 0);
+      await measure(() => inspectLog(directory));
+      const values = await measure(() => recover(directory, flagBits));
       for (const { value } of values) strictEqual(crc32(value.bytes), value.checksum);
       // Recovery writes to the log. That must neither damage the log nor change its values.
       deepStrictEqual(await recover(directory, flagBits), values);

@@ -49,6 +49,7 @@ const reports: Decoder = {
 const coreFiles = 'bytes frame message-codec engine-codec status-codec membership-json';
 
 export const target: FuzzTarget = {
+  isBeforeLogin: true,
   files: [
     'packages/node/src/monitor/member-report.ts',
     ...coreFiles.split(' ').map((name) => `packages/core/src/codec/${name}.ts`),

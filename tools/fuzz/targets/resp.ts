@@ -81,6 +81,7 @@ const replies: Decoder = {
 };
 
 export const target: FuzzTarget = {
+  isBeforeLogin: true,
   files: ['args.ts', 'resp/request-parser.ts', 'resp/inline.ts', 'codec/reply-reader.ts'].map(
     (name) => `apps/server/src/${name}`,
   ),

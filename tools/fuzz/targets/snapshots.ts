@@ -86,7 +86,7 @@ const file: Decoder = {
   seeds: () => [encodeFileSample('none'), encodeFileSample('deflate')],
   async run(input, measure) {
     const bytes = toFile(splitParts(input));
-    const info = await measure(() => readMetadata(fileOf(bytes), 'snapshot'), bytes.length);
+    const info = await measure(() => readMetadata(fileOf(bytes), 'snapshot'));
     if (!isReadable(info)) return;
     deepStrictEqual(format.decodeHeader(format.encodeHeader(info.header)), info.header);
     const reader = new FileSnapshotReader('file', info.meta, fileOf(bytes), info.offsets, () => {});

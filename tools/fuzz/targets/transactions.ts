@@ -13,7 +13,6 @@ export const target: FuzzTarget = {
     Array.from({ length: 8 }, (_, seed) =>
       Uint8Array.from({ length: 8 * stepBytes }, (__, i) => crc32(`${seed} ${i}`)),
     ),
-  // No client chooses a handler's code, so its cost is not measured.
   async run(input) {
     const steps: Step[] = [];
     for (let at = 0; at < input.length; at += stepBytes)

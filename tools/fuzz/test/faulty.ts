@@ -40,6 +40,7 @@ const faults: Record<string, (input: Uint8Array, measure: Measure) => unknown> =
 };
 
 export const target: FuzzTarget = {
+  isBeforeLogin: true,
   files: [],
   seeds: () => [Buffer.from('refusal')],
   isRefusal: hasCode('RSL_FRAME_INVALID'),

@@ -1,6 +1,6 @@
 /** The view of a plain object in the state: a proxy, whose handler is the view itself. */
 import { SeededMap } from '@rsl/bytes';
-import { keyLengthMax, longNameProblem } from '../values/argument-limits.ts';
+import { longNameProblem, propertyNameLengthMax } from '../values/argument-limits.ts';
 import { type Contents, viewKey } from '../values/contents.ts';
 import { setProperty } from '../values/value-reader.ts';
 import { Cell, type Fields } from './cell.ts';
@@ -112,7 +112,7 @@ export class ObjectView extends ProxyView {
 
   assign(key: string, value: unknown): void {
     const { owner } = this;
-    if (key.length > keyLengthMax) this.refuse(longNameProblem);
+    if (key.length > propertyNameLengthMax) this.refuse(longNameProblem);
     const item = owner.prepare(this, key, value);
     const data = this.cell.data as Fields;
     owner.beginWrite(this, key);

@@ -10,7 +10,7 @@
  *   its contents if it is still stored. The state thus holds nothing that other code can reach.
  */
 import { RslError } from '@rsl/core';
-import { keyLengthMax, longNameProblem } from '../values/argument-limits.ts';
+import { longNameProblem, propertyNameLengthMax } from '../values/argument-limits.ts';
 import { type Contents, hole, isObject, readContents } from '../values/contents.ts';
 import { binaryTypes, type ObjectType, typeOf } from '../values/object-types.ts';
 import { tags } from '../values/tokens.ts';
@@ -411,7 +411,7 @@ function createData(view: View, { items, name, tag }: Contents): unknown {
   const fields = tag === tags.object ? createStateObject(items.length) : Object.create(null);
   const container = { target: fields as object, indexCount: 0 };
   for (let i = 0; i < items.length; i += 2) {
-    if ((items[i] as string).length > keyLengthMax) view.refuse(longNameProblem);
+    if ((items[i] as string).length > propertyNameLengthMax) view.refuse(longNameProblem);
     const item = items[i + 1];
     addProperty(
       container,

@@ -110,8 +110,25 @@ function readEnumerable(object: object, contents: Contents): undefined {
   }
 }
 
+/** True for every name that is an array index. */
+export function startsWithDigit(name: string): boolean {
+  if (name.length === 0) return false;
+  const code = name.charCodeAt(0);
+  return code >= 0x30 && code <= 0x39;
+}
+
+/**
+ * Like `Object.getOwnPropertyNames`, but overlooks the non-enumerable names of a large object with
+ * integer names. V8 lists those through an unseeded hash table, which chosen integers make slow.
+ */
+export function propertyNamesOf(object: object): string[] {
+  const keys = Object.keys(object);
+  const isLarge = keys.length > 1_000 && startsWithDigit(keys[0] as string);
+  return isLarge ? keys : Object.getOwnPropertyNames(object);
+}
+
 function readProperties(object: object, contents: Contents): string | undefined {
-  const keys = Object.getOwnPropertyNames(object);
+  const keys = propertyNamesOf(object);
   // Allocate the exact size, because `push` would reserve extra memory.
   const items = (contents.items = new Array<unknown>(2 * keys.length));
   for (let i = 0; i < keys.length; i += 1) {

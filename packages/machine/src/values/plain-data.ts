@@ -3,8 +3,7 @@
  * objects, arrays, dates and common primitives. `ValueWriter` and `ValueReader` give the same
  * tokens (see tokens.ts) and values more slowly. They handle the rest, and report all errors.
  */
-import { isOrdinaryName } from './argument-limits.ts';
-import { readContents, viewKey } from './contents.ts';
+import { propertyNamesOf, readContents, startsWithDigit, viewKey } from './contents.ts';
 import { isEncodedLosslessly, isSingleToken, tags } from './tokens.ts';
 import { createStateArray, createStateObject } from './value-reader.ts';
 import { throwIfLimit } from '../guards/runtime-limits.ts';
@@ -92,7 +91,7 @@ class PlainWriter {
   }
 
   #tryWriteProperties(object: object, depth: number): boolean {
-    const names = Object.getOwnPropertyNames(object);
+    const names = propertyNamesOf(object);
     this.#pushTag(tags.object);
     this.push(2 * names.length);
     for (let i = 0; i < names.length; i += 1) {
@@ -193,6 +192,6 @@ export function plainNameOf(token: unknown): string | undefined {
   const recent = recentNames[index];
   if (recent === token) return recent;
   if (length > stringLengthMax || token === '__proto__') return undefined;
-  if (!isOrdinaryName(token) || !isEncodedLosslessly(token)) return undefined;
+  if (startsWithDigit(token) || !isEncodedLosslessly(token)) return undefined;
   return (recentNames[index] = token);
 }

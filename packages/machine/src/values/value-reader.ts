@@ -7,26 +7,17 @@
  */
 import {
   argumentDepthMax,
-  argumentTokensMax,
-  type IndexRecord,
-  isOrdinaryName,
-  keyLengthMax,
-  keysProblemOf,
-  longBigintProblem,
-  NameChecker,
-  startsWithDigit,
-  surchargeOf,
-  surchargeTokens,
+  longNameProblem,
+  propertyNameLengthMax,
   tooDeepProblem,
-  tooManyTokensProblem,
 } from './argument-limits.ts';
-import { hole } from './contents.ts';
+import { hole, startsWithDigit } from './contents.ts';
 import { binaryTypes } from './object-types.ts';
 import type { PrimitivePool } from './primitive-pool.ts';
 import { tags } from './tokens.ts';
 
 /** An object whose items are still being read. A key counts as an item. */
-interface OpenContainer extends IndexRecord {
+interface OpenContainer {
   readonly target: object;
   /** What the builder has put in the place of `target`. */
   readonly object: object;
@@ -36,8 +27,6 @@ interface OpenContainer extends IndexRecord {
   readonly presetLength: number;
   /** The key whose value comes next. */
   key: unknown;
-  /** The items of a `Set` or `Map` in an argument. They are inserted once all have been checked. */
-  readonly heldItems: unknown[] | undefined;
   /** The number of property names that start with a digit. Infinity after `makeSparse`. */
   indexCount: number;
 }
@@ -71,8 +60,6 @@ export class ValueReader {
   readonly #builder: ObjectBuilder;
   readonly #isArgument: boolean;
   readonly #pool: PrimitivePool | undefined;
-  #nameChecker: NameChecker | undefined;
-  #surcharge = 0;
   /**
    * All objects read so far, for resolving references. They are stored in pages, because growing
    * one huge array blocks the event loop.
@@ -87,7 +74,10 @@ export class ValueReader {
   #hasValue = false;
   #value: unknown;
 
-  /** If `isArgument` is true, the limits of argument-limits.ts apply. */
+  /**
+   * If `isArgument` is true, the limits of argument-limits.ts apply. The caller checks the number
+   * of tokens, before it unpacks them.
+   */
   constructor(isArgument = false, builder = plainBuilder, pool?: PrimitivePool) {
     this.#pool = pool;
     this.#builder = builder;
@@ -105,10 +95,7 @@ export class ValueReader {
       // Keys and values alternate, so a property name comes next if `remaining` is even.
       if (parent !== undefined && parent.tag >= tags.object && parent.remaining % 2 === 0) {
         const name = (parent.key = this.#nameOf(this.#readItem()));
-        if (this.#isArgument && !isOrdinaryName(name)) {
-          refuse((this.#nameChecker ??= new NameChecker()).problemOf(name, parent));
-          this.#addSurcharge(surchargeTokens);
-        }
+        if (this.#isArgument && name.length > propertyNameLengthMax) refuse(longNameProblem);
         parent.remaining -= 1;
         continue;
       }
@@ -118,8 +105,10 @@ export class ValueReader {
       else if (this.#hasValue) throw malformed('data after its end');
       else this.#value = item;
       this.#hasValue = true;
-      while (stack.length > 0 && (stack[stack.length - 1] as OpenContainer).remaining === 0)
-        complete(stack.pop() as OpenContainer, this.#builder);
+      while (stack.length > 0 && (stack[stack.length - 1] as OpenContainer).remaining === 0) {
+        const { object } = stack.pop() as OpenContainer;
+        this.#builder.onComplete?.(object);
+      }
     }
   }
 
@@ -169,7 +158,6 @@ export class ValueReader {
         return hole;
       case tags.bigint: {
         const text = this.#nextString();
-        if (this.#isArgument && text.length > keyLengthMax) refuse(longBigintProblem);
         if (!/^-?[\da-f]+$/.test(text)) throw malformed('a bigint that is not hexadecimal');
         return text.startsWith('-') ? -BigInt(`0x${text.slice(1)}`) : BigInt(`0x${text}`);
       }
@@ -200,7 +188,6 @@ export class ValueReader {
     if (!isArgument) this.#assignNumber(object);
     const remaining = tag < tags.array ? 0 : this.#nextInteger();
     if (tag >= tags.map && remaining % 2 !== 0) throw malformed('a key without a value');
-    if (isArgument) this.#addSurcharge(surchargeOf(tag, remaining));
     this.#stack.push({
       target,
       object,
@@ -208,17 +195,9 @@ export class ValueReader {
       remaining,
       key: undefined,
       presetLength: tag === tags.array ? (target as unknown[]).length : 0,
-      heldItems: isArgument && (tag === tags.set || tag === tags.map) ? [] : undefined,
-      largestSmallIndex: 0,
-      arrayLength: 0,
       indexCount: 0,
     });
     return object;
-  }
-
-  #addSurcharge(tokens: number): void {
-    this.#surcharge += tokens;
-    if (this.#tokens.length + this.#surcharge > argumentTokensMax) refuse(tooManyTokensProblem);
   }
 
   #assignNumber(object: object): void {
@@ -281,8 +260,8 @@ export class ValueReader {
 
 const malformed = (what: string): Error => new Error(`the encoded value has ${what}`);
 
-function refuse(problem: string | undefined): void {
-  if (problem !== undefined) throw new Error(`a value in the argument${problem}`);
+function refuse(problem: string): never {
+  throw new Error(`a value in the argument${problem}`);
 }
 
 /**
@@ -315,15 +294,14 @@ export function createStateObject(itemCount: unknown): object {
 }
 
 function addItem(container: OpenContainer, item: unknown, builder: ObjectBuilder): void {
-  const { heldItems, presetLength, tag, target } = container;
+  const { presetLength, tag, target } = container;
   container.remaining -= 1;
   if (presetLength > 0) {
     if (item !== hole) (target as unknown[])[presetLength - container.remaining - 1] = item;
   } else if (tag === tags.array) {
     if (item === hole) (target as unknown[]).length += 1;
     else (target as unknown[]).push(item);
-  } else if (heldItems !== undefined) heldItems.push(item);
-  else if (tag === tags.set) builder.addEntry(target, item, undefined);
+  } else if (tag === tags.set) builder.addEntry(target, item, undefined);
   else if (container.remaining % 2 === 1) container.key = item;
   else if (tag >= tags.object) addProperty(container, container.key as string, item);
   else builder.addEntry(target, container.key, item);
@@ -356,15 +334,4 @@ function makeSparse(container: OpenObject): void {
   object[2 ** 30] = 0;
   delete object[2 ** 30];
   container.indexCount = Infinity;
-}
-
-/** Finishes an object whose items have all been read. */
-function complete({ heldItems, object, tag, target }: OpenContainer, builder: ObjectBuilder): void {
-  if (heldItems === undefined) return builder.onComplete?.(object);
-  refuse(keysProblemOf(heldItems, tag === tags.set ? 1 : 2));
-  if (tag === tags.set) for (const item of heldItems) (target as Set<unknown>).add(item);
-  else {
-    for (let i = 0; i < heldItems.length; i += 2)
-      (target as Map<unknown, unknown>).set(heldItems[i], heldItems[i + 1]);
-  }
 }

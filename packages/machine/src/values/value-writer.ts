@@ -8,14 +8,8 @@ import { RslError } from '@rsl/core';
 import {
   argumentDepthMax,
   argumentTokensMax,
-  type IndexRecord,
-  isOrdinaryName,
-  keyLengthMax,
-  keysProblemOf,
-  longBigintProblem,
-  NameChecker,
-  surchargeOf,
-  surchargeTokens,
+  longNameProblem,
+  propertyNameLengthMax,
   tooDeepProblem,
   tooManyTokensProblem,
 } from './argument-limits.ts';
@@ -34,7 +28,7 @@ export interface ObjectSource {
 }
 
 /** A container that is partly written. */
-interface Frame extends IndexRecord {
+interface Frame {
   readonly contents: Contents;
   /** The position of the next item. */
   next: number;
@@ -67,8 +61,6 @@ export class ValueWriter {
   readonly #isArgument: boolean;
   readonly #stack: Frame[] = [];
   #objectCount = 0;
-  #nameChecker: NameChecker | undefined;
-  #surcharge = 0;
 
   /**
    * `rootName` is what error messages call the top-level value. If `isArgument` is true, the limits
@@ -91,9 +83,7 @@ export class ValueWriter {
       tokens.push(null, tags.hole);
     } else if (typeof value === 'bigint') {
       const digits = tokens[tokens.length - 1];
-      if (typeof digits !== 'string') return;
-      this.weight += digits.length;
-      if (this.#isArgument && digits.length > keyLengthMax) this.#fail(longBigintProblem);
+      if (typeof digits === 'string') this.weight += digits.length;
     }
   }
 
@@ -112,21 +102,18 @@ export class ValueWriter {
         // The items of an object alternate between names and values.
         const isName = hasPropertyNames(contents.tag) && frame.next % 2 === 0;
         frame.next += 1;
-        if (isName) this.#writePropertyName(item as string, frame);
+        if (isName) this.#writePropertyName(item as string);
         else this.write(item);
-        if (this.#isArgument && this.tokens.length + this.#surcharge > argumentTokensMax)
+        if (this.#isArgument && this.tokens.length > argumentTokensMax)
           this.#fail(tooManyTokensProblem, /* depth */ 0);
       } else stack.pop();
     }
     return true;
   }
 
-  #writePropertyName(name: string, frame: Frame): void {
-    if (this.#isArgument && !isOrdinaryName(name)) {
-      const problem = (this.#nameChecker ??= new NameChecker()).problemOf(name, frame);
-      if (problem !== undefined) this.#fail(problem, this.#stack.length - 1);
-      this.#surcharge += surchargeTokens;
-    }
+  #writePropertyName(name: string): void {
+    if (this.#isArgument && name.length > propertyNameLengthMax)
+      this.#fail(longNameProblem, this.#stack.length - 1);
     const { names } = this;
     const number = names?.get(name);
     if (number === undefined) names?.set(name, names.size);
@@ -144,11 +131,8 @@ export class ValueWriter {
     const contents = this.#source.registerAndRead(object, this.#objectCount);
     this.#objectCount += 1;
     this.weight += objectWeight;
-    const { items, name, tag } = contents;
-    const problem =
-      contents.problem ?? (this.#isArgument ? argumentProblemOf(contents) : undefined);
+    const { items, name, problem, tag } = contents;
     if (problem !== undefined) this.#fail(problem);
-    if (this.#isArgument) this.#surcharge += surchargeOf(tag, items.length);
     tokens.push(null, tag);
     if (tag === tags.date) {
       tokens.push(Number.isNaN(items[0]) ? null : items[0]);
@@ -160,8 +144,7 @@ export class ValueWriter {
       return;
     }
     tokens.push(items.length);
-    if (items.length > 0)
-      this.#stack.push({ contents, next: 0, largestSmallIndex: 0, arrayLength: 0 });
+    if (items.length > 0) this.#stack.push({ contents, next: 0 });
   }
 
   /**
@@ -172,11 +155,6 @@ export class ValueWriter {
     const path = formatPath(this.#rootName, this.#stack.slice(0, depth).map(pathStepOf));
     throw new RslError('RSL_UNSUPPORTED_VALUE', path + problem);
   }
-}
-
-function argumentProblemOf({ items, tag }: Contents): string | undefined {
-  if (tag === tags.set) return keysProblemOf(items, 1);
-  return tag === tags.map ? keysProblemOf(items, 2) : undefined;
 }
 
 /** Appends the tokens of a primitive value. Returns false for any other value. */

@@ -1,6 +1,5 @@
-/** Tests that expensive arguments are refused, and that ordinary ones are within the limits. */
+/** Tests that an argument beyond a limit is refused, and that ordinary ones are accepted. */
 import { errorWith, MachineGroup, Solo } from '@rsl/fixtures/machine/machines.ts';
-import { collidingKeys, encodeCall, worstRefused } from '@rsl/fixtures/machine/worst-arguments.ts';
 import { defineMachine } from '@rsl/machine';
 import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
@@ -47,9 +46,19 @@ const roundTrip = (args: unknown): unknown => codec.decodeCommand?.(encode(args)
 const times = <T>(length: number, item: (i: number) => T): T[] =>
   Array.from({ length }, (_, i) => item(i));
 
-describe.each(Object.entries(worstRefused))('%s', (_, [tokens, message]) => {
+const encodeCall = (name: string, argument: unknown[]): Uint8Array =>
+  new Uint8Array(packTokens([name, ...argument]));
+const arrayOf = (length: number): unknown[] => [null, tags.array, length, ...times(length, Number)];
+const longKey = 'x'.repeat(16_384);
+
+describe.each<[string, unknown[], string]>([
+  ['one item too many', arrayOf(62_497), 'more than 62500 items'],
+  ['deep nesting', [...times(257, () => [null, tags.array, 1]).flat(), 0], 'levels deep'],
+  ['a long name', [null, tags.object, 2, longKey, 0], 'property name of more than'],
+  ['a reference', [null, tags.array, 1, null, tags.reference, 0], 'a reference'],
+  ['a missing end', [null, tags.array, 1, null, tags.map], 'incomplete'],
+])('an encoded argument with %s', (_, argument, message) => {
   test('is refused as a command, as a query and in the log', () => {
-    const argument = tokens();
     const command = encodeCall('take', argument);
     expect(() => validate(command)).toThrow(errorWith('RSL_COMMAND_UNREADABLE', message));
     expect(() => query(encodeCall('echo', argument))).toThrow(message);
@@ -70,24 +79,12 @@ function cycle(): object {
   return object;
 }
 
-const longKey = 'x'.repeat(16_384);
-
 test.each<[string, () => unknown]>([
   ['levels deep', () => chain(300, 1).at(-1)],
   ['or is a cycle', cycle],
   ['args has more than 62500 items', () => chain(60, 2)],
-  ['args has more than 62500 items', () => Object.fromEntries(times(10_500, (i) => [`k${i}`, 0]))],
-  ['args has more than 62500 items', () => times(8_000, () => Buffer.of())],
-  ['args has more than 62500 items', () => times(7_000, () => ({ 2000: 0 }))],
-  ['args[1953] is one of too many objects', () => times(2_000, () => ({ 1023: 0 }))],
-  ['args has too many keys', () => new Set(times(65, (i) => BigInt(i) << 64n))],
-  ['args.a has too many keys', () => ({ a: new Set(collidingKeys(65, 6, (i) => i)) })],
-  ['too many keys', () => new Map(collidingKeys(65, 6, (i) => i + 0.5).map((key) => [key, 0]))],
-  ['too many keys', () => new Set(times(300, (i) => `${i * 16_384}`))],
-  ['args has a key of more than', () => ({ [longKey]: 0 })],
-  ['args[0] has a key of more than', () => [new Map([[longKey, 0]])]],
-  ['args is a bigint', () => 1n << 70_000n],
-  ['args.a is a bigint', () => ({ a: 1n << 70_000n })],
+  ['args has more than 62500 items', () => times(62_497, Number)],
+  ['args[0] has a property name of more than', () => [{ [longKey]: 0 }]],
 ])('%#: the caller is told: %s', async (message, args) => {
   const error = errorWith('RSL_UNSUPPORTED_VALUE', message);
   expect(() => encode(args())).toThrow(error);
@@ -102,14 +99,17 @@ test('a large buffer that occurs many times is refused before it has been copied
 
 test.each<[string, () => unknown]>([
   ['5,600 records', () => times(5_600, (id) => ({ id, name: `n${id}`, score: id / 3, ok: true }))],
-  ['consecutive IDs', () => new Set(times(60_000, (i) => i))],
-  ['aligned offsets', () => new Set(times(50_000, (i) => i * 2 ** 20))],
-  ['timestamps', () => new Map(times(20_000, (i) => [1_700_000_000_000 + 60_000 * i, i]))],
-  ['64-bit IDs', () => new Set(times(20_000, (i) => BigInt(i) << 40n))],
-  ['an object keyed by IDs', () => Object.fromEntries(times(6_000, (i) => [7 * i, i]))],
-  ['counts by status', () => times(3_500, (i) => ({ 200: i, 404: 0, total: i }))],
-  ['amounts by year', () => times(4_000, (i) => ({ 2023: i, 2024: 0 }))],
-  ['days in seconds, as text', () => new Set(times(4_096, (i) => `${i * 86_400}`))],
+  ['the most items', () => times(62_496, Number)],
+  ['a record with many fields', () => Object.fromEntries(times(31_000, (i) => [`k${i}`, i]))],
+  ['an object keyed by IDs', () => Object.fromEntries(times(31_000, (i) => [7 * i, i]))],
+  ['counts by status', () => times(12_000, (i) => ({ 404: i }))],
+  ['small buffers', () => times(15_000, () => Buffer.of(1))],
+  ['IPv6 networks', () => new Set(times(1_000, (i) => BigInt(i) << 64n))],
+  ['offsets as keys', () => new Map(times(300, (i) => [`${i * 16_384}`, i]))],
+  ['the longest property name', () => ({ [longKey.slice(1)]: 0 })],
+  ['a long key of a map', () => new Map([[longKey, 0]])],
+  ['a long bigint', () => 1n << 70_000n],
+  ['a property named __proto__', () => JSON.parse('{"__proto__":{"a":1}}')],
   ['the highest indexes', () => ({ [2 ** 30]: 1, [2 ** 32 - 2]: 2, [2 ** 32]: 3, '1e3': 4 })],
   ['the deepest nesting', () => chain(256, 1).at(-1)],
 ])('%s can be an argument', (_, create) => {
