@@ -407,15 +407,8 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
   switch (kind) {
     case 'hello':
       return readHello(fields, next);
-    case 'welcome': {
-      const replica = fields.u16();
-      const times = { roundTripMs: fields.u32(), queryTimeoutMs: fields.u32() };
-      const sizes = { commandBytesMax: fields.u32(), multicallBytesMax: fields.u32() };
-      const limits = { pendingBytesMax: fields.u32(), pendingCommandsMax: fields.u32() };
-      const hint = { leader: textOf(next()), condition: textOf(next()), ...readTicket(next()) };
-      const identity = readGroupIdentity(fields, next);
-      return { kind, replica, ...times, ...sizes, ...limits, ...hint, ...identity };
-    }
+    case 'welcome':
+      return readWelcome(fields, next);
     case 'refused':
       return { kind, reason: textOf(next()) };
     case 'leader':
@@ -475,6 +468,16 @@ function readHello(fields: Frame['fields'], next: () => Uint8Array): Hello {
   if (fields.remaining === 0) return hello;
   const credentials = { username: textOf(next()), password: textOf(next()) };
   return { ...hello, auth: { ...credentials, ...(fields.remaining > 0 && { ticket: next() }) } };
+}
+
+function readWelcome(fields: Frame['fields'], next: () => Uint8Array): Welcome {
+  const replica = fields.u16();
+  const times = { roundTripMs: fields.u32(), queryTimeoutMs: fields.u32() };
+  const sizes = { commandBytesMax: fields.u32(), multicallBytesMax: fields.u32() };
+  const limits = { pendingBytesMax: fields.u32(), pendingCommandsMax: fields.u32() };
+  const hint = { leader: textOf(next()), condition: textOf(next()), ...readTicket(next()) };
+  const identity = readGroupIdentity(fields, next);
+  return { kind: 'welcome', replica, ...times, ...sizes, ...limits, ...hint, ...identity };
 }
 
 /** Returns the field that marks a message as resent, if it is. */

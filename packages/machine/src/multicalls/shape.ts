@@ -3,7 +3,7 @@
  * booleans and times at any depth. Values of one shape have the same property names and array
  * lengths, and the same tokens apart from the leaves; see values/tokens.ts.
  */
-import { isObject, propertyNamesOf, readContents } from '../values/contents.ts';
+import { isObject, readContents } from '../values/contents.ts';
 import { notPlain, PlainReader, plainNameOf } from '../values/plain-data.ts';
 import { isSingleToken, tags } from '../values/tokens.ts';
 
@@ -143,7 +143,7 @@ function collect(node: Node | undefined, value: unknown, leaves: unknown[], star
 
 function collectProperties(node: Node, object: object, leaves: unknown[], start: number): number {
   if (Object.getPrototypeOf(object) !== Object.prototype) return mismatch;
-  const names = propertyNamesOf(object);
+  const names = Object.getOwnPropertyNames(object);
   if (names.length !== node.names.length) return mismatch;
   let end = start;
   for (let i = 0; i < names.length; i += 1) {

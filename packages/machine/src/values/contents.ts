@@ -117,18 +117,8 @@ export function startsWithDigit(name: string): boolean {
   return code >= 0x30 && code <= 0x39;
 }
 
-/**
- * Like `Object.getOwnPropertyNames`, but overlooks the non-enumerable names of a large object with
- * integer names. V8 lists those through an unseeded hash table, which chosen integers make slow.
- */
-export function propertyNamesOf(object: object): string[] {
-  const keys = Object.keys(object);
-  const isLarge = keys.length > 1_000 && startsWithDigit(keys[0] as string);
-  return isLarge ? keys : Object.getOwnPropertyNames(object);
-}
-
 function readProperties(object: object, contents: Contents): string | undefined {
-  const keys = propertyNamesOf(object);
+  const keys = Object.getOwnPropertyNames(object);
   // Allocate the exact size, because `push` would reserve extra memory.
   const items = (contents.items = new Array<unknown>(2 * keys.length));
   for (let i = 0; i < keys.length; i += 1) {

@@ -3,7 +3,7 @@
  * objects, arrays, dates and common primitives. `ValueWriter` and `ValueReader` give the same
  * tokens (see tokens.ts) and values more slowly. They handle the rest, and report all errors.
  */
-import { propertyNamesOf, readContents, startsWithDigit, viewKey } from './contents.ts';
+import { readContents, startsWithDigit, viewKey } from './contents.ts';
 import { isEncodedLosslessly, isSingleToken, tags } from './tokens.ts';
 import { createStateArray, createStateObject } from './value-reader.ts';
 import { throwIfLimit } from '../guards/runtime-limits.ts';
@@ -91,7 +91,7 @@ class PlainWriter {
   }
 
   #tryWriteProperties(object: object, depth: number): boolean {
-    const names = propertyNamesOf(object);
+    const names = Object.getOwnPropertyNames(object);
     this.#pushTag(tags.object);
     this.push(2 * names.length);
     for (let i = 0; i < names.length; i += 1) {

@@ -2,7 +2,7 @@
  * Tests that keys from JSON stay out of the tables that V8 hashes without a seed. Chosen keys would
  * collide there, and every replica would take quadratic time.
  */
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { defineMachine, testMachine } from '../../../src/index.ts';
 import { propertyNameLengthMax } from '../../../src/values/argument-limits.ts';
 
@@ -69,16 +69,6 @@ test.each<[string, unknown[]]>([
 test('a command that reorders property names indexes them by other keys', async () => {
   const { commands } = await testMachine(machine);
   expect(await nativeKeysOf(indexes, () => commands.reorder(indexes))).toEqual([]);
-});
-
-test('many integer names are encoded and stored without `getOwnPropertyNames`', async () => {
-  const { commands } = await testMachine(machine);
-  const object = Object.fromEntries(series((i) => [i * 65_536, i], 1_001));
-  const spy = vi.spyOn(Object, 'getOwnPropertyNames');
-  const [result, listed] = [await commands.keep(object), [...spy.mock.calls]];
-  spy.mockRestore();
-  expect(result).toEqual(object);
-  expect(listed.filter(([one]) => Object.hasOwn(one as object, 100 * 65_536))).toHaveLength(0);
 });
 
 test.each(['assign', 'store'] as const)('cannot %s a very long property name', async (name) => {
