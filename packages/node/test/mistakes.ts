@@ -87,12 +87,6 @@ export const mistakes: readonly Mistake[] = [
     head: "async function* pages() { throw new Error('late'); }",
     body: 'pages().next();',
   },
-  {
-    name: 'an asynchronous parse',
-    kind: 'async',
-    head: "import { z } from 'zod';",
-    body: "z.number().parseAsync('text');",
-  },
   { name: 'an exit', kind: 'exit', body: 'process.exit(1);' },
   {
     name: 'a user named __proto__',

@@ -201,7 +201,9 @@ export class CommandExceptionError extends RslError {
     slot: number,
     thrown: { readonly cause?: unknown; readonly advice?: string | undefined } = {},
   ) {
-    const advice = thrown.advice ? ` for the line, and ${thrown.advice}` : '';
+    const advice = thrown.advice
+      ? ` for the line or the package. In your own code, ${thrown.advice}`
+      : '';
     const hint = `see the replicas' logs${advice}`;
     const detail = 'cause' in thrown ? messageOf(thrown.cause).slice(0, 500) : hint;
     const message = `the command ${command} threw an exception in slot ${slot}: ${detail}`;

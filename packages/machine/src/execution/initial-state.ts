@@ -3,6 +3,7 @@ import { InvalidOptionError, isRslError } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import { runSetUp, type SetUp } from '../guards/determinism.ts';
 import { withPatchedGlobals } from '../guards/global-patches.ts';
+import type { LoadedRelease } from '../releases/release-copies.ts';
 import { mixValue } from '../state/checksum.ts';
 import { checkSynchronous } from '../definition/synchronous.ts';
 import { isObject, readContents } from '../values/contents.ts';
@@ -23,11 +24,24 @@ export function createObject(option: 'state' | 'store', create: () => unknown): 
 /** Differs from time 0 in every unit, and lies after any date that code may compare it with. */
 const otherTimeMs = Date.UTC(2222, 7, 20, 15, 16, 17, 18);
 
+/** If `create` belongs to `release`, its errors name their source files. */
+export function createInitialState(
+  create: () => unknown,
+  release?: Pick<LoadedRelease, 'mapStack'>,
+): object {
+  try {
+    return createTimelessState(create);
+  } catch (error) {
+    release?.mapStack?.(error);
+    throw error;
+  }
+}
+
 /**
  * Throws if the state depends on the time. Reading the clock is no mistake in itself, because some
  * packages do that even to parse a given date.
  */
-export function createInitialState(create: () => unknown): object {
+function createTimelessState(create: () => unknown): object {
   const clockReads: Error[] = [];
   const onRead: SetUp['onRead'] = (source, refusal) => {
     if (source !== 'time') throw refusal;

@@ -114,7 +114,7 @@ export class RunningMachine implements StateMachine {
     this.#alarms = new WorkAlarms(work);
     if (typeof state === 'function') {
       if (store !== undefined) throw new InvalidOptionError('store', 'needs `state: onDisk()`');
-      const initial = createInitialState(state);
+      const initial = createInitialState(state, active.code);
       this.#state = this.#tracker = new Tracker(initial, changes);
       checkRepeatable(initial, state);
     } else {

@@ -3,10 +3,10 @@
  * undone with its command, and an error in it would end every member, again at each replay.
  */
 import { promisify } from 'node:util';
-import { isTopLevel } from './determinism.ts';
+import { type Guard, isTopLevel } from './determinism.ts';
 
 /** Throws in a call. `path` is a name such as `fs.promises.readFile`. */
-type Check = (path: string) => void;
+type Check = (path: string, guard: Guard) => void;
 
 const patternOf = (paths: readonly string[]): RegExp =>
   new RegExp(`^(${paths.join('|').replaceAll('.', '[./]').replaceAll('*', '.*')})$`);
@@ -110,18 +110,18 @@ export class AsyncGuards {
   }
 
   #guardFunction(path: string, original: object, isRefused = (_args: unknown[]) => true): object {
-    return new Proxy(original as (...args: unknown[]) => unknown, {
-      apply: (target, self, args): unknown => {
-        if (isRefused(args)) this.#check(path);
-        // The package may use the methods of the timer that it gets.
-        if (isTopLevel() && schedulers.test(path)) return setTimeout(() => {});
-        return Reflect.apply(target, self, args);
-      },
-      construct: (target, args, newTarget): object => {
-        if (isRefused(args)) this.#check(path);
-        return Reflect.construct(target, args, newTarget);
-      },
-    });
+    type Target = (...args: unknown[]) => unknown;
+    const apply = (target: Target, self: unknown, args: unknown[]): unknown => {
+      if (isRefused(args)) this.#check(path, apply);
+      // The package may use the methods of the timer that it gets.
+      if (isTopLevel() && schedulers.test(path)) return setTimeout(() => {});
+      return Reflect.apply(target, self, args);
+    };
+    const construct = (target: Target, args: unknown[], newTarget: object): object => {
+      if (isRefused(args)) this.#check(path, construct);
+      return Reflect.construct(target, args, newTarget as Target);
+    };
+    return new Proxy(original as Target, { apply, construct });
   }
 
   /** The copy's async functions are compiled to use this class. */
@@ -129,7 +129,7 @@ export class AsyncGuards {
     const check = this.#check;
     class GuardedPromise<T> extends Promise<T> {
       constructor(executor: Executor<T>) {
-        check('Promise');
+        check('Promise', GuardedPromise as unknown as Guard);
         super(isTopLevel() ? withoutRejection(executor) : executor);
       }
 
@@ -139,7 +139,7 @@ export class AsyncGuards {
       }
     }
     function then(this: Promise<unknown>, ...callbacks: []): unknown {
-      check('Promise.then');
+      check('Promise.then', then);
       if (!isTopLevel()) return Promise.prototype.then.apply(this, callbacks);
       return Promise.prototype.then.call(this, neverSettle, neverSettle);
     }

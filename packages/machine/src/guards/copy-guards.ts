@@ -7,9 +7,10 @@ import { noteBuiltIns } from './built-ins.ts';
 import {
   checkUse,
   currentPhase,
+  type Guard,
+  guardRandom,
   isTopLevel,
   noteTopLevelIo,
-  readRandom,
   readTime,
   refuse,
   refuseIfInCall,
@@ -38,7 +39,7 @@ export class CopyGuards {
   /** `process` for the application's own files, in which an empty `env` would hide a mistake. */
   readonly ownProcess: object;
   readonly insertedChecks: Readonly<Record<string, unknown>> = insertedChecks;
-  readonly #async = new AsyncGuards((path) => this.#refuseAsync(path));
+  readonly #async = new AsyncGuards((path, guard) => this.#refuseAsync(path, guard));
 
   constructor() {
     const { webcrypto } = nodeCrypto;
@@ -88,8 +89,8 @@ export class CopyGuards {
     return this.#async.guard(name, value);
   }
 
-  #refuseAsync(path: string): void {
-    if (isTopLevel()) return checkTopLevel(path);
+  #refuseAsync(path: string, guard: Guard): void {
+    if (isTopLevel()) return checkTopLevel(path, guard);
     // A package may remember that it has started to initialize itself.
     this.#onUse();
     if (/^process\.(?!nextTick)/.test(path)) refuseIfInCall('exit', `called ${path}()`);
@@ -148,13 +149,13 @@ export class CopyGuards {
 }
 
 /** A handler may run before or after work that top-level code has started, and must not see it. */
-function checkTopLevel(path: string): void {
+function checkTopLevel(path: string, guard: Guard): void {
   if (path === 'Promise') return;
   const what = path === 'Promise.then' ? 'waited for a promise' : `called ${path}()`;
   const advice = 'move that to the file that starts the node, and pass its result in a command';
   const refusal = new GuardError('async', `its top-level code ${what}`, advice);
   if (/^(fetch|WebAssembly)/.test(path)) throw refusal;
-  noteTopLevelIo(refusal);
+  noteTopLevelIo(refusal, guard);
 }
 
 /** Returns a view of `object` in which `overrides` replace its properties, and take its writes. */
@@ -173,7 +174,7 @@ const overlay = (object: object, overrides: object): object =>
 /** The result is not a proxy, which would slow down all arithmetic. */
 function guardMath(): object {
   const math = Object.defineProperties({}, Object.getOwnPropertyDescriptors(Math)) as Math;
-  math.random = () => readRandom() ?? realRandom();
+  math.random = guardRandom(realRandom);
   return math;
 }
 
@@ -185,7 +186,9 @@ function guardDateTimeFormat(): object {
       Object.defineProperty(formatter, key, { value, writable: true, configurable: true });
     for (const key of ['format', 'formatToParts'] as const) {
       const method = formatter[key].bind(formatter);
-      define(key, (date = readTime(`DateTimeFormat.${key}()`)) => method(date));
+      const format: Guard = (date = readTime(`DateTimeFormat.${key}()`, format)): unknown =>
+        method(date);
+      define(key, format);
     }
     if (formatter.constructor === DateTimeFormat) define('constructor', proxy);
     return formatter;

@@ -8,6 +8,9 @@ import { GuardError, type Mistake, NondeterminismError } from './guard-error.ts'
 
 export type Source = 'time' | 'uptime' | 'random' | 'environment';
 
+/** The function that a machine's code has called in place of a real source. */
+export type Guard = (...args: never[]) => unknown;
+
 export interface SetUp {
   /** Identifies the code in errors. */
   readonly name: string;
@@ -16,7 +19,7 @@ export interface SetUp {
   /** The fixed time, and the seed of the random numbers. */
   readonly timeMs: number;
   /** Is called before the code gets a fixed value, with the error that would refuse it. */
-  onRead(source: Source, refusal: GuardError): void;
+  onRead(source: Source, refusal: GuardError, guard: Guard): void;
 }
 
 /** The name of the handler that is running. */
@@ -107,22 +110,25 @@ export function nextRandom(): number {
 }
 
 /** Returns the time in milliseconds, or undefined if the caller may use the real clock. */
-export function readTime(what: string): number | undefined {
+export function readTime(what: string, guard: Guard): number | undefined {
   if (setUp === undefined && handler !== undefined) return seed.timeMs;
-  noteRead(what, 'time');
+  noteRead(what, 'time', guard);
   return setUp?.timeMs;
 }
 
-/** Returns a random number, or undefined if the caller may use the real source. */
-export function readRandom(): number | undefined {
-  if (setUp === undefined && handler !== undefined) return nextRandom();
-  noteRead('Math.random()', 'random');
-  return setUp?.random();
+/** Returns a replacement for `Math.random`, which gives local code the numbers of `original`. */
+export function guardRandom(original: () => number): () => number {
+  const guard = (): number => {
+    if (setUp === undefined && handler !== undefined) return nextRandom();
+    noteRead('Math.random()', 'random', guard);
+    return setUp?.random() ?? original();
+  };
+  return guard;
 }
 
 /**
- * Like `readRandom`, for code outside a copy that a handler calls. That code has a sequence of its
- * own, because a logger may draw numbers on only some replicas.
+ * Returns a random number for code outside a copy, or undefined unless a handler is running. That
+ * code has a sequence of its own, because a logger may draw numbers on only some replicas.
  */
 export function readExternalRandom(): number | undefined {
   if (currentPhase() === 'handler')
@@ -132,16 +138,16 @@ export function readExternalRandom(): number | undefined {
 }
 
 /** Reports a read for which set-up code gets a fixed value, and local code the real one. */
-export function noteRead(what: string, source: Source): void {
+export function noteRead(what: string, source: Source, guard: Guard): void {
   if (setUp === undefined) noteRealUse();
-  else setUp.onRead(source, errorOf(what, source));
+  else setUp.onRead(source, errorOf(what, source), guard);
 }
 
 export const isTopLevel = (): boolean => setUp?.isTopLevel === true;
 
 /** Like a read of the environment, this is allowed to a package, but not to the application. */
-export function noteTopLevelIo(error: GuardError): void {
-  setUp?.onRead('environment', error);
+export function noteTopLevelIo(error: GuardError, guard: Guard): void {
+  setUp?.onRead('environment', error, guard);
 }
 
 /** Throws unless the running code may use the real source. */

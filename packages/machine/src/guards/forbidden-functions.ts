@@ -50,16 +50,16 @@ export const guardFunction = (
   key: string,
   { fixedResult, label, source }: Forbidden,
   onUse?: (key: string) => void,
-): object =>
-  new Proxy(Reflect.get(object, key) as () => unknown, {
-    apply(target, _self, args): unknown {
-      const what = `${label}.${key}()`;
-      if (fixedResult !== undefined && currentPhase() === 'set-up') {
-        noteRead(what, source);
-        return fixedResult(key);
-      }
-      onUse?.(key);
-      checkUse(what, source);
-      return Reflect.apply(target, object, args);
-    },
-  });
+): object => {
+  const apply = (target: () => unknown, _self: unknown, args: unknown[]): unknown => {
+    const what = `${label}.${key}()`;
+    if (fixedResult !== undefined && currentPhase() === 'set-up') {
+      noteRead(what, source, apply);
+      return fixedResult(key);
+    }
+    onUse?.(key);
+    checkUse(what, source);
+    return Reflect.apply(target, object, args);
+  };
+  return new Proxy(Reflect.get(object, key) as () => unknown, { apply });
+};

@@ -3,10 +3,8 @@
  * guarded globals of its own, and needs few patches. A module that Node has imported has none.
  */
 import nodeCrypto from 'node:crypto';
-import { inspect } from 'node:util';
 import { noteBuiltIns } from './built-ins.ts';
-import { callSitesOf } from './call-sites.ts';
-import { readExternalRandom, readRandom } from './determinism.ts';
+import { guardRandom, readExternalRandom } from './determinism.ts';
 import { type Forbidden, forbidden, guardFunction } from './forbidden-functions.ts';
 import { copyDate, guardDate } from './guarded-date.ts';
 
@@ -75,59 +73,19 @@ function patchForImported(): () => void {
     for (const key of functions.keys)
       patch(object, key, () => guardFunction(object, key, functions));
   };
-  const date = Date;
   patch(globalThis, 'Date', guardDate);
-  const undoConstructor = patchDateConstructor(date, Date);
-  patch(Math, 'random', (original: () => number) => () => readRandom() ?? original());
+  // Packages recognize a date by `date.constructor === Date`.
+  const { prototype } = Date;
+  const { constructor } = prototype;
+  Reflect.set(prototype, 'constructor', Date);
+  patch(Math, 'random', guardRandom);
   patchAll(performance, forbidden.performance);
   patchAll(process.hrtime, forbidden.hrtime);
   patchAll(process, forbidden.process);
   patchAll(nodeCrypto.webcrypto, forbidden.webCrypto);
   patchAll(nodeCrypto, forbidden.nodeCrypto);
   return () => {
-    undoConstructor();
+    Reflect.set(prototype, 'constructor', constructor);
     for (const [owner, key, original] of patched) Reflect.set(owner, key, original);
   };
-}
-
-const dataProperty = (value: unknown) => ({ value, writable: true, configurable: true });
-
-/**
- * An imported package may compare a date's `constructor` with the global `Date`, as dequal does, or
- * with the `Date` that it saved before the patches, as rfdc does. So a function of a package that
- * reads the constructor gets the original class, and from then on also sees that as the global.
- */
-function patchDateConstructor(original: DateConstructor, guard: DateConstructor): () => void {
-  const { prototype } = original;
-  const before = prototype.constructor;
-  const readers = new Set<string>();
-  const getGlobal = (): unknown => (readers.has(callerOf(getGlobal)) ? original : guard);
-  const get = (): unknown => {
-    const caller = callerOf(get);
-    if (!caller.includes('node_modules')) return guard;
-    if (readers.size === 0) Reflect.defineProperty(globalThis, 'Date', { get: getGlobal });
-    readers.add(caller);
-    return original;
-  };
-  Reflect.defineProperty(prototype, 'constructor', { get, set: setOwnConstructor });
-  // `console.log` does not recognize a date whose constructor is a getter.
-  Reflect.defineProperty(prototype, inspect.custom, dataProperty(showDate));
-  return () => {
-    Reflect.deleteProperty(prototype, inspect.custom);
-    Reflect.defineProperty(prototype, 'constructor', dataProperty(before));
-    if (readers.size > 0) Reflect.defineProperty(globalThis, 'Date', dataProperty(guard));
-  };
-}
-
-function callerOf(callee: () => unknown): string {
-  const [site] = callSitesOf(callee);
-  return `${site?.getFileName()} ${site?.getFunctionName()}`;
-}
-
-function setOwnConstructor(this: object, value: unknown): void {
-  Object.defineProperty(this, 'constructor', { ...dataProperty(value), enumerable: true });
-}
-
-function showDate(this: Date): string {
-  return this.toJSON() ?? String(this);
 }

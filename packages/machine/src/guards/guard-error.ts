@@ -15,13 +15,51 @@ const advice = {
     'keep the handler and its helpers synchronous. Use `timers` from the context to run later, ' +
     'and do I/O in an effect or in the caller. List a logger under `external`',
   exit: 'throw an error instead of acting on the process',
-  key: 'use a Map for keys that come from callers, or `Reflect.get` if you mean the method',
+  key:
+    'use a Map for keys that come from callers, or check them first. Use `Reflect.get` if you ' +
+    'mean the method',
   variable: 'keep changing data in the state, and make a cached value a top-level constant',
   timeout: 'make sure that every loop ends, or spread the work over several calls',
   workSize: 'make sure that every loop ends, or add them in several calls',
 };
 
 export type Mistake = keyof typeof advice;
+
+const inCaller = 'use the package in the caller, and pass the result as an argument';
+
+/** What to do instead if the mistake is in a package, whose code the application cannot change. */
+const adviceForPackage: Partial<Record<Mistake, string>> = {
+  time: "pass the package `now` from a command's context",
+  uptime: "turn off the package's option that measures time, and use `timeMs` from the context",
+  random: `unless an option lets you supply the context's \`random\`, ${inCaller}`,
+  environment: `unless an option lets you supply that value, ${inCaller}`,
+  import: inCaller,
+  async:
+    'use a synchronous function of the package, turn off its background work in its options, ' +
+    'or use it in the caller',
+  exit: 'use an option of the package that makes it throw instead, or use it in the caller',
+};
+
+/** An external package is not guarded. Returns a sentence on whether that would help. */
+function adviceOnExternal(mistake: Mistake, name: string): string {
+  if (mistake === 'exit') return '';
+  if (mistake === 'random' || mistake === 'time')
+    return `. Do not list ${name} under \`external\`, which would let the replicas differ`;
+  return (
+    ". If it cannot affect the state or a command's result, as with a logger or a cache of a " +
+    `pure function, list ${name} under \`external\``
+  );
+}
+
+/** Where a mistake was made. This comes from a stack, so it must not reach a command's result. */
+export interface Origin {
+  /** The file and the line, as in `machine.ts:12`. */
+  readonly place: string | undefined;
+  /** For a mistake in a package: that package, and the one that the application has called. */
+  readonly packages: { readonly inner: string; readonly outer: string } | undefined;
+  /** False if the text that follows the message offers `external`. */
+  readonly mentionsExternal: boolean;
+}
 
 /** Returns undefined unless `mistake` is a kind that this version knows. */
 export const adviceFor = (mistake: unknown): string | undefined =>
@@ -31,10 +69,30 @@ export const adviceFor = (mistake: unknown): string | undefined =>
 
 export class GuardError extends RslError {
   readonly mistake: Mistake;
+  readonly #problem: string;
+  readonly #action: string;
 
   constructor(mistake: Mistake, problem: string, action = advice[mistake]) {
     super('RSL_INVALID_MACHINE', `${problem}; ${action}`);
     this.mistake = mistake;
+    this.#problem = problem;
+    this.#action = action;
+  }
+
+  /** Rewrites the message, also in the stack, to name `origin` and to give advice that fits it. */
+  locate({ mentionsExternal, packages, place }: Origin): void {
+    let problem = place === undefined ? this.#problem : `${place}: ${this.#problem}`;
+    let action = this.#action;
+    if (packages !== undefined) {
+      const { inner, outer } = packages;
+      problem += ` (in the package ${inner}${inner === outer ? '' : `, which ${outer} uses`})`;
+      const remedy = adviceForPackage[this.mistake];
+      if (remedy !== undefined)
+        action = remedy + (mentionsExternal ? adviceOnExternal(this.mistake, outer) : '');
+    }
+    const message = `${problem}; ${action}`;
+    if (this.stack !== undefined) this.stack = this.stack.replace(this.message, () => message);
+    this.message = message;
   }
 }
 

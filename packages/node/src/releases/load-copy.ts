@@ -1,6 +1,6 @@
 /** Evaluates a copy of a release (see copy.ts), with guards in place of the clocks. */
 import Module, { createRequire, isBuiltin } from 'node:module';
-import { basename, dirname, relative, resolve } from 'node:path';
+import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import vm from 'node:vm';
 import { messageOf } from '@rsl/core/protocol';
@@ -10,10 +10,11 @@ import {
   collectDefinitions,
   type CopyGuards,
   definitionOfCopy,
+  type Guard,
   GuardError,
   type LoadedRelease,
-  type Source,
 } from '@rsl/machine/internal';
+import { packageNameOf } from './bundle/sources.ts';
 import {
   type Copy,
   ownProcessRequest,
@@ -29,8 +30,6 @@ import { CopySourceMap, type SourcePosition } from './source-map.ts';
 
 /** The file name in `import.meta` of every file but the module. */
 const importedFileName = 'rsl-imported-file.js';
-/** lodash reads the clock whenever it wraps a function, as in `curry`, but only to save work. */
-const lodashFile = /node_modules[\\/]lodash\b/;
 
 /** The message continues a sentence about the module. */
 export class LoadError extends Error {
@@ -50,9 +49,12 @@ export interface LoadOptions {
 export function loadCopy(copy: Copy, options: LoadOptions): LoadedRelease {
   const script = new CopyScript(copy, options);
   const mapStack = (error: unknown): void => {
-    const at = script.map.mapStack(error).find(({ isOwn }) => isOwn);
-    if (at !== undefined && error instanceof GuardError)
-      error.message = `${relative(dirname(options.file), at.file)}:${at.line}: ${error.message}`;
+    const callers = script.map.mapStack(error);
+    // A stack that was mapped before has no positions left.
+    if (callers.length === 0 || !(error instanceof GuardError)) return;
+    const own = callers.find(({ isOwn }) => isOwn);
+    const place = own && placeOf(own, options.file);
+    error.locate({ place, packages: packagesOf(callers), mentionsExternal: true });
   };
   const maySubclass = !strictComparisons.some((pattern) => pattern.test(copy.code));
   const reload = (): LoadedRelease => {
@@ -67,6 +69,21 @@ export function loadCopy(copy: Copy, options: LoadOptions): LoadedRelease {
     };
   };
   return reload();
+}
+
+const placeOf = ({ file, line }: SourcePosition, module: string): string =>
+  `${relative(dirname(module), file)}:${line}`;
+
+/** `callers` starts with the innermost. Returns undefined if that is in the application's code. */
+function packagesOf(callers: readonly SourcePosition[]) {
+  const end = callers.findIndex(({ isOwn }) => isOwn);
+  const names = callers
+    .slice(0, end === -1 ? undefined : end)
+    .map(({ file }) =>
+      packageNameOf(file.replaceAll(sep, '/').split('node_modules/').at(-1) ?? ''),
+    );
+  const [inner, outer] = [names[0], names.at(-1)];
+  return inner === undefined || outer === undefined ? undefined : { inner, outer };
 }
 
 /** The functions of `assert` and `util`, and code such as remeda's, that compare prototypes. */
@@ -131,16 +148,21 @@ class CopyScript {
   #throwIfFailed(): void {
     if (this.#failure === undefined) return;
     const { error: cause } = this.#failure;
-    const [thrownAt] = this.map.mapStack(cause);
-    const at = this.#failure.at ?? thrownAt;
-    const place = at ? `${relative(dirname(this.#options.file), at.file)}:${at.line}: ` : '';
+    const callers = this.map.mapStack(cause);
+    const at = this.#failure.at ?? callers[0];
+    let shown = at;
+    if (cause instanceof GuardError) {
+      cause.locate({ place: undefined, packages: packagesOf(callers), mentionsExternal: false });
+      shown = callers.find(({ isOwn }) => isOwn) ?? at;
+    }
+    const place = shown ? `${placeOf(shown, this.#options.file)}: ` : '';
     const error = new LoadError(`cannot be loaded: ${place}${messageOf(cause)}`, { cause });
     throw Object.assign(error, { file: at?.file });
   }
 
   #run(guards: CopyGuards): void {
     const load = (run: () => void, path?: string): void =>
-      guards.load(run, (source, refusal) => this.#checkRead(source, refusal, path));
+      guards.load(run, (_source, refusal, guard) => this.#checkRead(refusal, guard, path));
     const require = this.#createRequire(guards);
     for (const process of [guards.ownProcess, guards.globals['process']])
       Object.assign(process as object, { getBuiltinModule: getBuiltinWith(require) });
@@ -178,25 +200,22 @@ class CopyScript {
   }
 
   /**
-   * Only a package may take a fixed value, because the application would mistake it for a real one.
-   * For the same reason, the application may not ask a package for the time.
+   * Refuses top-level code that calls `guard` from one of the application's own files, which would
+   * mistake a fixed value for a real one. A package gets the fixed value, whoever has called it.
    */
-  readonly #checkRead = (source: Source, refusal: Error, loadingPath?: string): void => {
+  #checkRead(refusal: Error, guard: Guard, loadingPath?: string): void {
     // This saves decoding the source map at most starts.
     if (loadingPath !== undefined && this.map.isPackageFile(loadingPath)) return;
-    const callers: SourcePosition[] = [];
-    for (const site of callSitesOf(this.#checkRead)) {
-      const isInCopy = site.getFileName() === this.map.script;
-      // The frames beyond this one have only required the file that is loading.
-      if (!isInCopy && callers.length > 0) break;
-      const caller =
-        isInCopy && this.map.find(site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1);
-      if (caller) callers.push(caller);
-    }
-    const asksForTime = source === 'time' && !lodashFile.test(callers[0]?.file ?? '');
-    const own = (asksForTime ? callers : callers.slice(0, 1)).find((caller) => caller.isOwn);
-    if (own !== undefined) this.#refuse(refusal, own);
-  };
+    const sites = callSitesOf(guard);
+    const isInCopy = (site?: NodeJS.CallSite): boolean => site?.getFileName() === this.map.script;
+    if (!isInCopy(sites[0])) return;
+    // A helper of the bundler has no position, and acts for its own caller.
+    const caller = sites
+      .filter(isInCopy)
+      .map((site) => this.map.find(site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1))
+      .find((position) => position !== undefined);
+    if (caller?.isOwn) this.#refuse(refusal, caller);
+  }
 
   #refuse(error: unknown, at?: SourcePosition): never {
     this.#failure ??= { error, at };

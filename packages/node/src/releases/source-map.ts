@@ -5,9 +5,11 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { EncodedSourceMap, TraceMap } from '@jridgewell/trace-mapping';
-import { copyScriptPrefix } from '@rsl/machine/internal';
 import type { Copy } from './copy.ts';
 import { loadDependency } from './dependencies.ts';
+
+/** The start of the file name of each copy's script. */
+const copyScriptPrefix = 'rsl-release-';
 
 export interface SourcePosition {
   readonly file: string;

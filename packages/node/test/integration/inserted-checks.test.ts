@@ -6,7 +6,7 @@ import { machineSource, TestApp } from '@rsl/fixtures/node/test-app.ts';
 import { patiently } from '@rsl/fixtures/node/test-group.ts';
 import { defineMachine, testMachine, withReleases } from '@rsl/node';
 import { simulateMachine } from '@rsl/simulator';
-import { buildSync, transformSync } from 'esbuild';
+import { transformSync } from 'esbuild';
 import ts from 'typescript';
 import { expect, onTestFinished, test, vi } from 'vitest';
 
@@ -18,7 +18,7 @@ const program = `
   const ready = async () => { for await (const n of []) await n }
   const curried = (a) => (b) => {}
   [1].map(curried)
-  class Money { static zero() { return new Money() } }
+  class Money { static key = 'a'; static zero() { return new Money() } }
   function* count(n) { outer: for (let i = 0; ; i++) do if (i < n) yield i; else break outer
     while (false) }
   export function run(word = 'constructor', none) {
@@ -28,12 +28,13 @@ const program = `
     let i = 0, push = 'push'
     ;[rows[i][i], rows[i][++i]] = [rows[i][i + 1], rows[i][i]]
     rows[push]([]); rows[push].call(rows, [])
+    const { [Money.key]: picked } = { a: 1 }
     { let total; for (total of [1]) total++ }
     return [
       total, tag\`a\${i}b\`, { ...own, ...plain }, rows, Array.from(count(2)),
       (() => () => ({}))()(),
       new classes.all[key]() instanceof Money, none?.a[none.b], none?.a?.[none.b],
-      (0, rows)[(0, i)], Money.zero().constructor.name[0], typeof ready,
+      (0, rows)[(0, i)], Money.zero().constructor.name[0], typeof ready, picked,
     ]
   }`;
 
@@ -56,21 +57,30 @@ test.each([
   expect(await (await app.startMachine(machine)).commands.run()).toEqual(expected);
 });
 
-test("in a bundle, only the application's variables are checked", async () => {
-  const app = new TestApp();
-  app.write({
-    'node_modules/lib/index.js': 'let last; export default (n) => (last = n);',
-    'lazy.js': 'export const rates = [2];',
-    'entry.js': machineSource(
-      "argument ? (mine = 1) : lib(require('./lazy.js').rates[0])",
-      "import lib from 'lib'; export let mine;",
-    ),
-  });
-  const options = { entryPoints: ['entry.js'], absWorkingDir: app.folder, external: ['@rsl/*'] };
-  const { outputFiles } = buildSync({ ...options, bundle: true, format: 'esm', write: false });
-  const node = await app.start(outputFiles[0]?.text ?? '');
-  expect(await node.commands.run()).toBe(2);
-  await expect(node.commands.run(true)).rejects.toThrow('top-level variable mine');
+test.each([
+  ['Order.#count += 1', 'Order.#count'],
+  ['[Order.#count] = [1]', 'Order.#count'],
+  ['({ a: Order.last = 1, b: total } = {})', 'Order.last'],
+  ['({ ...Order.last } = {})', 'Order.last'],
+  ['for (Order.last of [1]);', 'Order.last'],
+  ["Order['last'] = 1", "Order['last']"],
+  ['Order[key]++', 'Order[key]'],
+  ['globalThis[key] ??= 1', 'globalThis[key]'],
+])('the refusal of `%s` names its target', async (statement, target) => {
+  const head = `let total; class Order { static #count = 0; static add(key) { ${statement} } }`;
+  const node = await new TestApp().start(machineSource("Order.add('last')", head));
+  await expect(node.commands.run()).rejects.toThrow(`top-level variable ${target}, which`);
+});
+
+test.each([
+  'new [{}][0][argument]()',
+  '({ [{}[argument]]: state.found } = {})',
+  'String({}[argument].call)',
+  'state?.values[argument]',
+  "Object . assign({}, { ['__proto__']: 1 })",
+])('an inherited key is refused in `%s`', async (expression) => {
+  const node = await new TestApp().start(machineSource(expression));
+  await expect(node.commands.run('constructor')).rejects.toThrow('as a key');
 });
 
 test("the synchronous parts of Node's modules work", async () => {

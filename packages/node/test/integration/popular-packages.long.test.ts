@@ -1,5 +1,6 @@
 /** Tests releases with real packages from the registry. */
 import fs from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { deserialize } from 'node:v8';
 import { freePort } from '@rsl/fixtures/free-port.ts';
@@ -64,7 +65,7 @@ test('popular packages work as in plain Node, or fail their command', async () =
   await Promise.all(ids.map(restart));
   await servers.get(1)?.call('createGroup', patiently);
   await on(1, useAll);
-  expect(servers.get(1)?.stderr).toMatch(/refuse called crypto.*pass the value as an argument/);
+  expect(servers.get(1)?.stderr).toMatch(/refuse called crypto.*in the package uuid/);
 
   // Member 2 restarts from the snapshot of a backup, and member 3 from its log.
   await servers.get(2)?.call('backup', 'backups', patiently);
@@ -81,6 +82,52 @@ test('popular packages work as in plain Node, or fail their command', async () =
     await server.stop();
     expect(server.stdout).toMatch(/"price":"10.12".*"msg":"from a handler"/);
   }
+});
+
+test('the advice for a refusal inside a popular package can be followed', async () => {
+  const app = new TestApp();
+  const names = ['yjs', 'minisearch', 'lru-cache', 'lodash'];
+  const folder = await install(app, names);
+  for (const name of names) app.link(`node_modules/${name}`, join(folder, 'node_modules', name));
+  const head = `${names.map((name) => uses[name]?.head).join(';')};
+    const squares = new LRUCache({ max: 9, ttl: 9, memoMethod: (n) => n * n });
+    const calls = {
+      doc: () => new Y.Doc().getText().length,
+      mergeUpdates: (updates) => Y.mergeUpdates(updates),
+      cache: () => squares.memo(3) && squares.memo(3),
+      search(autoVacuum) {
+        const index = new MiniSearch({ fields: ['text'], autoVacuum });
+        for (let id = 0; id < 30; id += 1) index.add({ id, text: 'word' });
+        for (let id = 1; id < 30; id += 1) index.discard(id);
+        return index.search('word').length;
+      },
+      set: (path) => void _.set({ at: new Date(0) }, path, 1),
+      merge: (json) => void _.merge({}, JSON.parse(json)),
+    };
+    const call = ([name, argument]) => calls[name](argument);`;
+  const sourceWith = (line: string): string =>
+    machineSource('call(argument)', head, `${line} queries: { read: (_, one) => call(one) },`);
+  const node = await app.start(sourceWith(''));
+  const { commands, queries } = node;
+
+  await expect(commands.run(['doc'])).rejects.toThrow(/yjs uses.*in the caller.*Do not list/);
+  const Y = createRequire(join(folder, 'index.js'))('yjs');
+  const doc = new Y.Doc();
+  doc.getText().insert(0, 'text');
+  const update = Y.encodeStateAsUpdate(doc);
+  expect(await commands.run(['mergeUpdates', [update, update]])).toEqual(update);
+
+  await expect(commands.run(['search', true])).rejects.toThrow(/package minisearch.*options/);
+  expect(await commands.run(['search', false])).toBe(1);
+
+  await commands.run(['merge', '{"__proto__":{"a":1},"constructor":{"prototype":{"a":1}}}']);
+  expect('a' in {} || 'a' in Reflect.get(Date.prototype, 'getTime')).toBe(false);
+
+  for (const call of [commands.run, queries.read])
+    await expect(call(['cache'])).rejects.toThrow('list lru-cache under `external`');
+  await node.close();
+  const next = await app.start(sourceWith("external: ['lru-cache'],"));
+  for (const call of [next.commands.run, next.queries.read]) expect(await call(['cache'])).toBe(9);
 });
 
 const printId = `import { withReleases } from '@rsl/node';

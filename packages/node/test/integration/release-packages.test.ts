@@ -204,9 +204,9 @@ describe('a package that cannot be copied', () => {
     const head = 'const log = lib();';
     const source = usingLib('[log(), Math.random()]', head, "external: ['lib'],");
     const logger = (work: string): Files =>
-      lib(`export default () => { const at = Date.now(); return () => (${work}, at > 0); };`);
+      lib(`export default () => { const at = Date.now(); return () => (${work}, at); };`);
     const { value } = await app.runOnce(source, logger('Math.random(), performance.now()'));
-    expect(value).toEqual([true, expect.any(Number)]);
+    expect(value).toEqual([0, expect.any(Number)]);
     expect((await app.runOnce(source, logger('0'))).values).toContainEqual(value);
   });
 });
@@ -228,12 +228,21 @@ describe('the guards', () => {
     ['process.env.LIMIT ?? 10', 'read process.env'],
     ['globalThis.process.env.LIMIT', 'read process.env'],
     ['Math.random()', 'called Math.random()'],
-    ['lib()', 'called new Date()'],
+    ['new Date()', 'called new Date()'],
+    ['lib(() => Date.now())', 'called Date.now()'],
+    ['new Intl.DateTimeFormat().format()', 'called DateTimeFormat.format()'],
+    ['performance.now()', 'called performance.now()'],
   ])("refuse %s in the application's top-level code", async (expression, problem) => {
     const source = usingLib('x', `const x = ${expression};`);
-    const start = new TestApp().start(source, lib('(module.exports = () => new Date())();'));
+    const start = new TestApp().start(source, lib('module.exports = (f) => f(new Date());'));
     await expect(start).rejects.toThrow(problem);
     await expect(start).rejects.not.toThrow('external');
+  });
+
+  test("give a package fixed values when the application's top-level code calls it", async () => {
+    const files = lib('export default () => [Date.now(), +new Date(), performance.now()];');
+    const { value } = await new TestApp().runOnce(usingLib('x', 'const x = lib();'), files);
+    expect(value).toEqual([0, 0, 0]);
   });
 
   test.each(['libs/lib', 'node_modules/.pnpm/lib@file+libs+lib/node_modules/lib'])(
@@ -300,7 +309,7 @@ describe('the guards', () => {
     await expect(simulateMachine(machine, options)).rejects.toThrow('called crypto.randomUUID()');
   });
 
-  test('leave the tests of identity true, wherever the code runs', async () => {
+  test('leave the tests of identity true, except of a `Date` saved outside a copy', async () => {
     const files = lib(`const saved = new Set([Date]);
       const tagOf = (value) => Object.prototype.toString.call(value);
       const facts = {
@@ -326,8 +335,11 @@ describe('the guards', () => {
     const app = new TestApp();
     const { machine } = await app.deploy(source, files);
     const before = Object.getOwnPropertyDescriptors(Date.prototype);
-    for (const runner of [await testMachine(machine), await app.startMachine(machine)]) {
-      expect(await runner.commands.run(new Date())).toEqual([0]);
+    for (const [runner, falseFacts] of [
+      [await testMachine(machine), ['saved']],
+      [await app.startMachine(machine), []],
+    ] as const) {
+      expect(await runner.commands.run(new Date())).toEqual([...falseFacts, 0]);
       expect(await runner.queries.read(new Date())).toEqual([]);
       expect(Object.getOwnPropertyDescriptors(Date.prototype)).toEqual(before);
       expect(Date).toBe(Date.prototype.constructor);

@@ -1,36 +1,35 @@
 /**
- * Inserts the calls that poll the time limit of queries, and that check keys and assignments, into
- * one of the application's own files. `insertedChecks` in @rsl/machine has the functions. Text is
- * only added, and never a line break, so only the columns of a source map change.
+ * Inserts checks into one of the application's own files. The file's syntax decides where they go,
+ * and the functions of `insertedChecks` in @rsl/machine decide at run time whether a call fails.
+ *
+ * - Each function and each iteration of a loop polls the time limit of queries.
+ * - Each computed key, and each source of `Object.assign`, is checked for an inherited key.
+ * - Each assignment to a top-level variable or to a static field is reported.
+ * - Each class keeps its name, which the bundler may change.
+ *
+ * Text is only added, and never a line break, so only the columns of a source map change.
  */
-import type { AnyNode, CallExpression, Comment, MemberExpression, Program } from 'acorn';
+import type { AnyNode, CallExpression, Class, MemberExpression, Program } from 'acorn';
 import { loadDependency } from '../dependencies.ts';
 import type { Insertion } from './insert-text.ts';
 import { type Names, resolveNames } from './top-level-variables.ts';
 
+/** A node, followed by its ancestors. */
+type Path = [AnyNode, ...AnyNode[]];
+
 /** Throws a SyntaxError unless `code` is plain JavaScript. */
 export function findChecks(code: string): Insertion[] {
-  const { comments, program } = parse(code);
+  const program = parse(code);
   const inserter = new CheckInserter(code, resolveNames(program));
-  const isOwn = ownRegionsOf(comments, code);
-  // The walk visits a node after its children.
-  const { fullAncestor } = loadDependency('acorn-walk');
-  for (const statement of program.body.filter(isOwn))
-    fullAncestor(statement, (_node, _state, path) => inserter.visit(path.toReversed() as Path));
+  loadDependency('acorn-walk').fullAncestor(program, (_node, _state, ancestors) =>
+    inserter.visit(ancestors.toReversed() as Path),
+  );
   return inserter.insertions;
 }
 
-function parse(code: string): { program: Program; comments: Comment[] } {
-  const parseAs = (sourceType: 'module' | 'commonjs') => {
-    const comments: Comment[] = [];
-    const options = {
-      ecmaVersion: 'latest',
-      sourceType,
-      ranges: true,
-      onComment: comments,
-    } as const;
-    return { program: loadDependency('acorn').parse(code, options), comments };
-  };
+function parse(code: string): Program {
+  const parseAs = (sourceType: 'module' | 'commonjs'): Program =>
+    loadDependency('acorn').parse(code, { ecmaVersion: 'latest', sourceType, ranges: true });
   try {
     return parseAs('module');
   } catch {
@@ -38,168 +37,230 @@ function parse(code: string): { program: Program; comments: Comment[] } {
   }
 }
 
-/** A bundler that has put packages into the file names each source in a line comment. */
-function ownRegionsOf(comments: readonly Comment[], code: string): (node: AnyNode) => boolean {
-  const starts = comments.filter(
-    ({ start, value }) =>
-      (code[start - 1] ?? '\n') === '\n' && /^(#region)? \S+\.[cm]?[jt]sx?$/.test(value),
-  );
-  return (node) =>
-    !starts.findLast(({ end }) => end <= node.start)?.value.includes('node_modules/');
-}
-
-/** A node, followed by its ancestors. */
-type Path = [AnyNode, ...AnyNode[]];
-type Repeatable = Extract<
-  AnyNode,
-  { type: `${string}Function${string}` | `${'For' | 'While' | 'DoWhile'}${string}` }
->;
-
-const isRepeatable = (node: AnyNode): node is Repeatable => /Function|^For|While/.test(node.type);
-const nameOf = (node: AnyNode): string => (node.type === 'Identifier' ? node.name : '');
-
 class CheckInserter {
   readonly #code: string;
   readonly #names: Names;
   /** The text to add at each offset: first what closes a node, and then what opens one. */
-  readonly #insertions = new Map<number, { closing: string; opening: string }>();
-  /** The assignments to wrap once the walk has reached them, with the names of their variables. */
-  readonly #assignments = new Map<AnyNode | undefined, string>();
+  readonly #texts = new Map<number, { closing: string; opening: string }>();
+  /** The assignments to report once the walk has reached them, each with its first such target. */
+  readonly #targets = new Map<AnyNode, AnyNode>();
 
   constructor(code: string, names: Names) {
     this.#code = code;
     this.#names = names;
   }
 
-  visit(path: Path): void {
-    const [node] = path;
-    if (node.type === 'MemberExpression') this.#checkKey(node, path);
-    if (node.type === 'ClassBody') this.#keepName(path);
-    this.#checkAssignment(path);
-    if (isRepeatable(node)) this.#addPoll(node);
-    if (node.type === 'CallExpression') this.#checkSources(node);
-    this.#keepEnd(path);
-  }
-
   get insertions(): Insertion[] {
-    const sorted = [...this.#insertions].sort(([a], [b]) => a - b);
+    const sorted = [...this.#texts].sort(([a], [b]) => a - b);
     return sorted.map(([offset, { closing, opening }]) => ({ offset, text: closing + opening }));
   }
 
-  /** An added parenthesis could join a statement that has no semicolon with the next line. */
-  #keepEnd([node, parent]: Path): void {
-    const insertion = this.#insertions.get(node.end);
-    const isLoopHead = parent?.type.startsWith('For') && 'body' in parent && parent.body !== node;
-    const isStatement = /(Statement|Declaration|PropertyDefinition)$/.test(node.type);
-    if (isStatement && !isLoopHead && insertion?.closing.endsWith(')')) insertion.closing += ';';
-  }
-
-  #checkSources({ arguments: args, callee }: CallExpression): void {
-    if (this.#code.slice(callee.start, callee.end) !== 'Object.assign') return;
-    for (const source of args.slice(1))
-      if (source.type !== 'SpreadElement') this.#wrap(source, '__rslSource((', '))');
-  }
-
-  /** Inner nodes must be wrapped first. */
-  #wrap({ end, start }: { start: number; end: number }, opening: string, closing = ''): void {
-    const at = (offset: number) => {
-      const insertion = this.#insertions.get(offset) ?? { closing: '', opening: '' };
-      this.#insertions.set(offset, insertion);
-      return insertion;
-    };
-    // Minified code may have no space after a keyword.
-    at(start).opening = ` ${opening}${at(start).opening}`;
-    at(end).closing += closing;
-  }
-
-  #addPoll(node: Repeatable): void {
-    const call = '__rslPoll()';
-    const { body } = node;
-    // The whole copy is strict, so a directive at the start of a function can lose its place.
-    if (body.type === 'BlockStatement') this.#wrap({ ...body, start: body.start + 1 }, `${call};`);
-    else if (node.type === 'ArrowFunctionExpression') this.#wrap(body, `(${call},`, ')');
-    else this.#wrap(body, `{${call};`, '}');
-  }
-
-  /** esbuild's own `keepNames` would slow down the creation of every closure. */
-  #keepName([body, ...ancestors]: Path): void {
-    const ids = ancestors
-      .slice(0, 2)
-      .map((one) => ('id' in one && !isRepeatable(one) && one.id ? nameOf(one.id) : ''));
-    // A compiler turns a class that refers to itself into an expression with such an alias.
-    const isAlias = ancestors[0]?.type === 'ClassExpression' && ids[0]?.startsWith('_');
-    const name = ids.find(Boolean)?.slice(isAlias ? 1 : 0);
-    if (name === undefined) return;
-    this.#wrap(
-      { ...body, start: body.start + 1 },
-      `static{__rslName(this,${JSON.stringify(name)})}`,
-    );
-  }
-
-  #checkAssignment(path: Path): void {
-    const [node] = path;
-    const isHeld =
-      node.type === 'MemberExpression' && this.#names.holders.has(withoutExports(node.object));
-    const isAssigned = isHeld ? isTarget(path) : this.#names.assigned.has(node);
-    if (isAssigned && !path.some(isLazyFile)) {
-      const assignment = path.find(({ type }) => /^(AssignmentE|Update|ForIn|ForOf)/.test(type));
-      this.#assignments.set(assignment, nameOf(isHeld ? node.property : node));
+  /** Must be called for a node's children before the node, so that outer text encloses inner. */
+  visit(path: Path): void {
+    const [node, parent] = path;
+    this.#noteTarget(path);
+    switch (node.type) {
+      case 'FunctionDeclaration':
+      case 'FunctionExpression':
+      case 'ForStatement':
+      case 'WhileStatement':
+      case 'DoWhileStatement':
+        return this.#pollIn(node.body);
+      case 'ArrowFunctionExpression':
+        if (node.expression) return this.#wrap(node.body, '(__rslPoll(),', ')');
+        return this.#pollIn(node.body);
+      case 'ForInStatement':
+      case 'ForOfStatement':
+        this.#reportAssignment(node, node.right);
+        return this.#pollIn(node.body);
+      case 'AssignmentExpression':
+      case 'UpdateExpression':
+        return this.#reportAssignment(node, node);
+      case 'MemberExpression':
+        return this.#checkKey(node, path);
+      case 'CallExpression':
+        return this.#checkSources(node);
+      case 'ClassDeclaration':
+      case 'ClassExpression':
+        return this.#keepName(node, parent);
+      case 'ExpressionStatement':
+      case 'ReturnStatement':
+      case 'ThrowStatement':
+      case 'PropertyDefinition':
+      case 'ExportDefaultDeclaration':
+        return this.#endStatement(node);
+      case 'VariableDeclaration':
+        return isLoopHead(node, parent) ? undefined : this.#endStatement(node);
+      default:
+        return;
     }
-    const name = this.#assignments.get(node);
-    if (name === undefined) return;
-    const isLoop = node.type === 'ForInStatement' || node.type === 'ForOfStatement';
-    this.#wrap(isLoop ? node.right : node, `__rslAssign(${JSON.stringify(name)})((`, '))');
+  }
+
+  #pollIn(body: AnyNode): void {
+    // The whole copy is strict, so a directive at the start of a function can lose its place.
+    if (body.type === 'BlockStatement') this.#open(body.start + 1, '__rslPoll();');
+    else this.#wrap(body, '{__rslPoll();', '}');
   }
 
   #checkKey(node: MemberExpression, path: Path): void {
     const { computed, object, property } = node;
-    if (!computed || property.type === 'Literal' || object.type === 'Super' || isMethodUse(path))
-      return;
-    const [, parent] = path;
-    const isUpdate = parent !== undefined && 'operator' in parent && parent.operator !== '=';
-    const check = isTarget(path) && !isUpdate ? '__rslWrite' : '__rslRead';
-    if (object.type === 'Identifier')
-      return this.#wrap(property, `${check}(${object.name},(`, '))');
-    // A call around the object would become the callee of `new`, or end an optional chain early.
-    const isConstructed = path.some(
-      (one) => one.type === 'NewExpression' && node.end <= one.callee.end,
-    );
-    if (isConstructed || (!node.optional && isInOptionalChain(object))) {
-      // A plain path can be evaluated twice. Anything else is left to the check of the built-ins.
-      const text = this.#code.slice(object.start, object.end);
-      if (/^[\w$?.[\]]+$/.test(text)) this.#wrap(property, `${check}(${text},(`, '))');
+    if (!computed || property.type === 'Literal' || object.type === 'Super') return;
+    if (keepsNoReference(path)) return;
+    const check = isOnlyWritten(path) ? '__rslWrite' : '__rslRead';
+    if (object.type === 'Identifier' || (!node.optional && isInOptionalChain(object))) {
+      // A call around the object would end an optional chain early, so the object is read again.
+      // If that would repeat a call, only the check of the built-in objects after the call is left.
+      const again = textOfPlainPath(object);
+      if (again !== undefined) this.#wrap(property, `${check}(${again},(`, '))');
       return;
     }
-    this.#wrap(object, '__rslHold((', '))');
+    // Without parentheses, `new` would take the added function for its class.
+    if (isConstructed(path)) this.#wrap(object, '(__rslHold((', ')))');
+    else this.#wrap(object, '__rslHold((', '))');
     this.#wrap(property, `${check}(__rslHeld(),(`, '))');
+  }
+
+  #checkSources({ arguments: [, ...sources], callee }: CallExpression): void {
+    if (!isProperty(callee, 'assign') || !isIdentifier(callee.object, 'Object')) return;
+    for (const source of sources)
+      if (source.type !== 'SpreadElement') this.#wrap(source, '__rslSource((', '))');
+  }
+
+  #noteTarget(path: Path): void {
+    const [node] = path;
+    const { assigned, holders } = this.#names;
+    const isShared =
+      node.type === 'MemberExpression'
+        ? holders.has(withoutExports(node.object)) && isTarget(path)
+        : assigned.has(node);
+    const assignment = isShared ? path.find(isAssignment) : undefined;
+    if (assignment !== undefined && !this.#targets.has(assignment))
+      this.#targets.set(assignment, node);
+  }
+
+  /** `expression` is the part of `assignment` that is evaluated first. */
+  #reportAssignment(assignment: AnyNode, expression: AnyNode): void {
+    const target = this.#targets.get(assignment);
+    if (target === undefined) return;
+    const name = JSON.stringify(this.#code.slice(target.start, target.end));
+    this.#wrap(expression, `__rslAssign(${name})((`, '))');
+  }
+
+  /** esbuild's own `keepNames` would slow down the creation of every closure. */
+  #keepName({ body, id }: Class, parent: AnyNode | undefined): void {
+    const name = id ?? (parent?.type === 'VariableDeclarator' ? parent.id : undefined);
+    if (name?.type === 'Identifier')
+      this.#open(body.start + 1, `static{__rslName(this,${JSON.stringify(name.name)})}`);
+  }
+
+  /** An added parenthesis could join a statement that has no semicolon with the next line. */
+  #endStatement({ end }: AnyNode): void {
+    const text = this.#texts.get(end);
+    if (text !== undefined && text.closing !== '') text.closing += ';';
+  }
+
+  #wrap({ end, start }: AnyNode, opening: string, closing: string): void {
+    this.#open(start, opening);
+    this.#textAt(end).closing += closing;
+  }
+
+  #open(offset: number, opening: string): void {
+    const text = this.#textAt(offset);
+    // Minified code may have no space after a keyword.
+    text.opening = ` ${opening}${text.opening}`;
+  }
+
+  #textAt(offset: number): { closing: string; opening: string } {
+    const text = this.#texts.get(offset) ?? { closing: '', opening: '' };
+    this.#texts.set(offset, text);
+    return text;
   }
 }
 
+const isIdentifier = (node: AnyNode, name: string): boolean =>
+  node.type === 'Identifier' && node.name === name;
+
+/** True for `object.name`. */
+const isProperty = (node: AnyNode, name: string): node is MemberExpression =>
+  node.type === 'MemberExpression' && !node.computed && isIdentifier(node.property, name);
+
 /** Returns `module` for `module.exports`. */
 const withoutExports = (node: AnyNode): AnyNode =>
-  node.type === 'MemberExpression' && nameOf(node.property) === 'exports' ? node.object : node;
+  isProperty(node, 'exports') ? node.object : node;
 
-/** True for the function in which a bundler runs a file's top-level code on its first use. */
-const isLazyFile = (node: AnyNode): boolean =>
-  node.type === 'CallExpression' && nameOf(node.callee).startsWith('__esm');
+const isAssignment = ({ type }: AnyNode): boolean =>
+  type === 'AssignmentExpression' ||
+  type === 'UpdateExpression' ||
+  type === 'ForInStatement' ||
+  type === 'ForOfStatement';
 
-function isTarget([node, parent, grandparent]: Path): boolean {
-  if (parent === undefined) return false;
-  if (/^(Assignment|ForIn|ForOf)/.test(parent.type))
-    return 'left' in parent && parent.left === node;
-  if (parent.type === 'Property') return grandparent?.type === 'ObjectPattern';
-  return /^(Update|Rest)|Pattern$/.test(parent.type);
+function isLoopHead(node: AnyNode, parent: AnyNode | undefined): boolean {
+  if (parent?.type === 'ForStatement') return parent.init === node;
+  const isForEach = parent?.type === 'ForInStatement' || parent?.type === 'ForOfStatement';
+  return isForEach && parent.left === node;
 }
 
-/** True for `a[b]()`, `a[b].call()`, `typeof a[b]` and `delete a[b]`, which keep no reference. */
-function isMethodUse([node, parent, grandparent]: Path): boolean {
-  if (parent?.type === 'UnaryExpression') return /^(typeof|delete)$/.test(parent.operator);
-  if (parent?.type === 'CallExpression') return parent.callee === node;
-  if (parent?.type !== 'MemberExpression' || grandparent?.type !== 'CallExpression') return false;
-  return !parent.computed && /^(apply|bind|call)$/.test(nameOf(parent.property));
+/** True if the node is assigned to. */
+function isTarget([node, parent]: Path): boolean {
+  switch (parent?.type) {
+    case 'AssignmentExpression':
+    case 'AssignmentPattern':
+    case 'ForInStatement':
+    case 'ForOfStatement':
+      return parent.left === node;
+    case 'UpdateExpression':
+    case 'ArrayPattern':
+    case 'RestElement':
+      return true;
+    case 'ObjectPattern':
+      // The walk skips a pattern's properties, so their computed keys are its children too.
+      return !parent.properties.some((one) => one.type === 'Property' && one.key === node);
+    default:
+      return false;
+  }
+}
+
+/** True if the node is assigned to without being read, which `++` and `??=` do first. */
+function isOnlyWritten(path: Path): boolean {
+  const [, parent] = path;
+  if (!isTarget(path) || parent?.type === 'UpdateExpression') return false;
+  return parent?.type !== 'AssignmentExpression' || parent.operator === '=';
+}
+
+const isCallee = (node: AnyNode, parent: AnyNode | undefined): boolean =>
+  parent?.type === 'CallExpression' && parent.callee === node;
+
+/** True for `a[b]()`, `a[b].call()`, `typeof a[b]` and `delete a[b]`. */
+function keepsNoReference([node, parent, grandparent]: Path): boolean {
+  if (parent === undefined) return false;
+  if (parent.type === 'UnaryExpression')
+    return parent.operator === 'typeof' || parent.operator === 'delete';
+  const isInvoker = ['apply', 'bind', 'call'].some((name) => isProperty(parent, name));
+  return isInvoker ? isCallee(parent, grandparent) : isCallee(node, parent);
+}
+
+/** True if the node starts the class of a `new`, as `a[b]` does in `new a[b].c()`. */
+function isConstructed([node, parent, ...rest]: Path): boolean {
+  if (parent?.type === 'NewExpression') return parent.callee === node;
+  const isStart =
+    (parent?.type === 'MemberExpression' && parent.object === node) ||
+    (parent?.type === 'TaggedTemplateExpression' && parent.tag === node);
+  return isStart && isConstructed([parent, ...rest]);
 }
 
 function isInOptionalChain(node: AnyNode): boolean {
   if (node.type === 'MemberExpression') return node.optional || isInOptionalChain(node.object);
   return node.type === 'CallExpression' && (node.optional || isInOptionalChain(node.callee));
+}
+
+/** Returns undefined unless the node only reads variables and properties, as `a?.b[c]` does. */
+function textOfPlainPath(node: AnyNode): string | undefined {
+  if (node.type === 'Identifier') return node.name;
+  if (node.type === 'PrivateIdentifier') return `#${node.name}`;
+  if (node.type === 'ThisExpression') return 'this';
+  if (node.type === 'Literal') return JSON.stringify(String(node.value));
+  if (node.type !== 'MemberExpression' || node.object.type === 'Literal') return undefined;
+  const [object, key] = [node.object, node.property].map(textOfPlainPath);
+  if (object === undefined || key === undefined) return undefined;
+  return node.computed ? `${object}?.[${key}]` : `${object}?.${key}`;
 }
