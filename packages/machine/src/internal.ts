@@ -4,7 +4,7 @@ export { callsByName, createCallProxy } from './definition/calls.ts';
 export { type Subscriber, Watchers } from './definition/watchers.ts';
 export { callSitesOf } from './guards/call-sites.ts';
 export type { CopyGuards } from './guards/copy-guards.ts';
-export type { Guard } from './guards/determinism.ts';
+export type { Guard, Source } from './guards/determinism.ts';
 export { GuardError, NondeterminismError } from './guards/guard-error.ts';
 export { findLimitError, throwIfLimit } from './guards/runtime-limits.ts';
 export { defaultQueryTimeoutMs } from './guards/time-limit.ts';

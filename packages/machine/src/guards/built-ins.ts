@@ -5,137 +5,102 @@
 import { compileFunction } from 'node:vm';
 import { refuseIfInCall } from './determinism.ts';
 
-const { defineProperty, deleteProperty, getOwnPropertyDescriptor, ownKeys } = Reflect;
-const { getPrototypeOf, setPrototypeOf } = Reflect;
-const { is } = Object;
+/** The prototypes that the values of a state or of an argument lead to. */
+export const builtInPrototypes: ReadonlySet<object> = new Set([
+  ...[Object, Function, Array, String, Number, Boolean, BigInt].map(({ prototype }) => prototype),
+  ...[Map, Set, Date, Buffer, ArrayBuffer, DataView].map(({ prototype }) => prototype),
+  Object.getPrototypeOf(Uint8Array.prototype) as object,
+]);
 
-/** The classes that the values of a state or of an argument lead to. */
-const classes: readonly { readonly name: string; readonly prototype: object }[] = [
+const watched: Readonly<Record<string, object>> = {
   Object,
-  Function,
+  'Object.prototype': Object.prototype,
+  'Array.prototype': Array.prototype,
+  'Function.prototype': Function.prototype,
   Array,
-  String,
-  Number,
-  Boolean,
-  BigInt,
-  Map,
-  Set,
-  Date,
-  Buffer,
-  ArrayBuffer,
-  DataView,
-  Object.getPrototypeOf(Uint8Array),
-];
+};
+const { defineProperty, deleteProperty, getOwnPropertyDescriptor, ownKeys } = Reflect;
 
-export const builtInPrototypes: ReadonlySet<object> = new Set(classes.map((one) => one.prototype));
-
-/** The contents of one built-in object before a call. */
-interface Contents {
-  readonly name: string;
-  readonly object: object;
-  readonly prototype: object | null;
-  readonly keys: readonly (string | symbol)[];
-  readonly descriptors: Readonly<Record<string | symbol, PropertyDescriptor>>;
+interface Baseline {
+  readonly properties: Map<string, Map<string | symbol, PropertyDescriptor>>;
+  readonly isIntact: () => boolean;
 }
 
-let baseline: { readonly all: readonly Contents[]; readonly isIntact: () => boolean } | undefined;
+let baseline: Baseline | undefined;
 
 /** Accepts the current contents, which the application may have changed between two calls. */
 export function noteBuiltIns(): void {
   if (baseline?.isIntact() === true) return;
-  const holders = classes.flatMap((one) => [
-    contentsOf(one.name, one),
-    contentsOf(`${one.name}.prototype`, one.prototype),
-  ]);
-  const methods = holders.flatMap(({ descriptors, keys, name }) =>
-    keys
-      .filter((key) => key !== 'constructor' && typeof descriptors[key]?.value === 'function')
-      .map((key) => contentsOf(`${name}.${String(key)}`, descriptors[key]?.value)),
+  if (baseline === undefined) protectMethods();
+  const properties: Baseline['properties'] = new Map();
+  const values: unknown[] = [];
+  const tests: string[] = [];
+  for (const [name, object] of Object.entries(watched)) {
+    const descriptors = new Map(ownKeys(object).map((key) => [key, descriptorOf(object, key)]));
+    properties.set(name, descriptors);
+    const index = values.push(object) - 1;
+    for (const [key, { value }] of descriptors) {
+      if (typeof key !== 'string' || typeof value !== 'function') continue;
+      tests.push(`v${index}[${JSON.stringify(key)}] === v${values.push(value) - 1}`);
+    }
+  }
+  // V8 optimizes these comparisons away, whereas a loop over the keys would take a microsecond.
+  const create = compileFunction(
+    `return () => ${tests.join(' && ')}`,
+    values.map((_, i) => `v${i}`),
   );
-  const all = [...holders, ...methods];
-  baseline = { all, isIntact: compileCheck(all) };
+  const hasSameMethods = Reflect.apply(create, undefined, values) as () => boolean;
+  const count = countKeys();
+  baseline = { properties, isIntact: () => hasSameMethods() && countKeys() === count };
 }
 
-function contentsOf(name: string, object: object): Contents {
-  const keys = ownKeys(object);
-  const descriptors: Record<string | symbol, PropertyDescriptor> = Object.create(null);
-  for (const key of keys) descriptors[key] = descriptorOf(object, key);
-  return { name, object, prototype: getPrototypeOf(object), keys, descriptors };
+/** Checking the properties of each method would be slow, and no correct program adds any. */
+function protectMethods(): void {
+  for (const prototype of builtInPrototypes) {
+    for (const key of ownKeys(prototype).filter((name) => name !== 'constructor')) {
+      const { value } = descriptorOf(prototype, key);
+      // A test's spy is not native, and needs its properties.
+      const isNative = typeof value === 'function' && String(value).includes('[native code]');
+      if (isNative || prototype === Buffer.prototype) Object.preventExtensions(value);
+    }
+  }
+}
+
+const emptyArray: object = [];
+
+/** An assignment adds an enumerable key, which these loops find on any of the prototypes. */
+function countKeys(): number {
+  let count = 0;
+  for (const _ in Object) count += 1;
+  for (const _ in Array) count += 1;
+  for (const _ in emptyArray) count += 1;
+  return count;
 }
 
 /** The result inherits nothing, because a call may add `get` to `Object.prototype`. */
 const descriptorOf = (object: object, key: string | symbol): PropertyDescriptor =>
   ({ __proto__: null, ...getOwnPropertyDescriptor(object, key) }) as PropertyDescriptor;
 
-const datePrototype = Date.prototype;
-
-/** global-patches.ts replaces this property for each call, and restores it. */
-const isPatched = (object: object, key: string | symbol): boolean =>
-  object === datePrototype && key === 'constructor';
-
-/** The check runs after every call. Loops would take tens of microseconds, so it is generated. */
-function compileCheck(all: readonly Contents[]): () => boolean {
-  const names = new Map<unknown, string>();
-  const nameOf = (value: unknown): string => {
-    if (!names.has(value)) names.set(value, `v${names.size}`);
-    return names.get(value) as string;
-  };
-  const checks = all.flatMap(({ descriptors, keys, object, prototype }) => {
-    const self = nameOf(object);
-    const changes = keys
-      .filter((key) => typeof key === 'string')
-      .filter((key) => descriptors[key]?.writable && !isPatched(object, key))
-      .map((key) => `${self}[${JSON.stringify(key)}] !== ${nameOf(descriptors[key]?.value)}`);
-    // A method whose prototype is replaced with data loses `call`, which is faster to check.
-    changes.push(
-      builtInPrototypes.has(object)
-        ? `${nameOf(getPrototypeOf)}(${self}) !== ${nameOf(prototype)}`
-        : `${self}.call !== ${nameOf(Reflect.get(object, 'call'))}`,
-    );
-    return [`if (${changes.join(' || ')}) return false;`, checkOfKeys(object, self)];
-  });
-  const body = `return () => { ${checks.join('\n')} return true; }`;
-  const create = compileFunction(body, [...names.values()]);
-  return Reflect.apply(create, undefined, [...names.keys()]) as () => boolean;
-}
-
-/** An assignment adds an enumerable key. Listing the many that Buffer has would be slow. */
-function checkOfKeys(object: object, name: string): string {
-  if (object === Buffer || object === Buffer.prototype) return '';
-  const isNew = ['true'];
-  for (const key in object) isNew.push(`key !== ${JSON.stringify(key)}`);
-  return `for (const key in ${name}) if (${isNew.join(' && ')}) return false;`;
-}
-
-/** Undoes any change, and then fails the call. Until then, this can use no built-in method. */
+/** Undoes any change, and then fails the call. Until then, this can use no watched method. */
 export function restoreBuiltIns(): void {
   if (baseline === undefined || baseline.isIntact()) return;
   let changed = 'a built-in object';
-  for (let i = 0; i < baseline.all.length; i += 1)
-    changed = restore(baseline.all[i] as Contents) ?? changed;
+  baseline.properties.forEach((descriptors, name) => {
+    const object = watched[name] as object;
+    const keys = ownKeys(object);
+    for (let i = 0; i < keys.length; i += 1) {
+      const key = keys[i] as string | symbol;
+      if (!descriptors.has(key) && deleteProperty(object, key)) changed = `${name}.${String(key)}`;
+    }
+    descriptors.forEach((descriptor, key) => {
+      if (descriptorOf(object, key).value === descriptor.value) return;
+      defineProperty(object, key, descriptor);
+      changed = `${name}.${String(key)}`;
+    });
+  });
   try {
     refuseIfInCall('key', `changed ${changed.slice(0, 100)}, which all code shares`);
   } catch {
     // The caller takes the error from `callRefusal`.
   }
-}
-
-/** Returns the name of a property that had changed, if any. */
-function restore({ descriptors, keys, name, object, prototype }: Contents): string | undefined {
-  let changed: string | symbol | undefined;
-  if (getPrototypeOf(object) !== prototype && setPrototypeOf(object, prototype))
-    changed = '__proto__';
-  const current = ownKeys(object);
-  for (let i = 0; i < current.length; i += 1) {
-    const key = current[i] as string | symbol;
-    if (!(key in descriptors) && deleteProperty(object, key)) changed = key;
-  }
-  for (let i = 0; i < keys.length; i += 1) {
-    const key = keys[i] as string | symbol;
-    const descriptor = descriptors[key] as PropertyDescriptor;
-    if (isPatched(object, key) || is(descriptorOf(object, key).value, descriptor.value)) continue;
-    defineProperty(object, key, descriptor);
-    changed = key;
-  }
-  return changed === undefined ? undefined : `${name}.${String(changed)}`;
 }

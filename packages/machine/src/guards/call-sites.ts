@@ -1,8 +1,7 @@
 /** Finds the code that has called a guard. That takes microseconds, so it is for rare events. */
 import type { Guard } from './determinism.ts';
 
-/** Enough to get past the built-in functions and the bundler's helpers that may be in between. */
-const framesMax = 16;
+const framesMax = 64;
 
 /** Returns the stack's frames that have a file, starting with the caller of `guard`. */
 export function callSitesOf(guard: Guard): NodeJS.CallSite[] {

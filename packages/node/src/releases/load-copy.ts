@@ -13,6 +13,7 @@ import {
   type Guard,
   GuardError,
   type LoadedRelease,
+  type Source,
 } from '@rsl/machine/internal';
 import { packageNameOf } from './bundle/sources.ts';
 import { type Copy, ownProcessRequest, startsNodeProblem, variables } from './copy.ts';
@@ -24,6 +25,8 @@ import { CopySourceMap, type SourcePosition } from './source-map.ts';
 
 /** The file name in `import.meta` of every file but the module. */
 const importedFileName = 'rsl-imported-file.js';
+/** lodash reads the clock whenever it wraps a function, as in `curry`, but only to save work. */
+const lodashFile = /node_modules[\\/]lodash\b/;
 
 /** The message continues a sentence about the module. */
 export class LoadError extends Error {
@@ -133,7 +136,7 @@ class CopyScript {
 
   #run(guards: CopyGuards): void {
     const load = (run: () => void, path?: string): void =>
-      guards.load(run, (_source, refusal, guard) => this.#checkRead(refusal, guard, path));
+      guards.load(run, (source, refusal, guard) => this.#checkRead(source, refusal, guard, path));
     const require = this.#createRequire(guards);
     for (const process of [guards.ownProcess, guards.globals['process']])
       Object.assign(process as object, { getBuiltinModule: getBuiltinWith(require) });
@@ -171,21 +174,26 @@ class CopyScript {
   }
 
   /**
-   * Refuses top-level code that calls `guard` from one of the application's own files, which would
-   * mistake a fixed value for a real one. A package gets the fixed value, whoever has called it.
+   * Only a package may take a fixed value, because the application would mistake it for a real one.
+   * For the same reason, the application may not ask a package for the time.
    */
-  #checkRead(refusal: Error, guard: Guard, loadingPath?: string): void {
+  #checkRead(source: Source, refusal: Error, guard: Guard, loadingPath?: string): void {
     // This saves decoding the source map at most starts.
     if (loadingPath !== undefined && this.map.isPackageFile(loadingPath)) return;
     const sites = callSitesOf(guard);
-    const isInCopy = (site?: NodeJS.CallSite): boolean => site?.getFileName() === this.map.script;
-    if (!isInCopy(sites[0])) return;
-    // A helper of the bundler has no position, and acts for its own caller.
-    const caller = sites
-      .filter(isInCopy)
-      .map((site) => this.map.find(site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1))
-      .find((position) => position !== undefined);
-    if (caller?.isOwn) this.#refuse(refusal, caller);
+    if (sites[0]?.getFileName() !== this.map.script) return; // An external package.
+    const callers: SourcePosition[] = [];
+    for (const site of sites) {
+      const isInCopy = site.getFileName() === this.map.script;
+      // The frames beyond this one have only required the file that is loading.
+      if (!isInCopy && callers.length > 0) break;
+      const caller =
+        isInCopy && this.map.find(site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1);
+      if (caller) callers.push(caller);
+    }
+    const asksForTime = source === 'time' && !lodashFile.test(callers[0]?.file ?? '');
+    const own = (asksForTime ? callers : callers.slice(0, 1)).find((caller) => caller.isOwn);
+    if (own !== undefined) this.#refuse(refusal, own);
   }
 
   #refuse(error: unknown, at?: SourcePosition): never {

@@ -98,41 +98,29 @@ test("a package's change of a built-in object is undone, and fails the call", as
   const app = new TestApp();
   app.write({
     'node_modules/set/package.json': '{}',
-    'node_modules/set/index.js': `'use strict'; module.exports = (path) => {
-      let object = { list: [], text: '', at: new Date(0), map: new Map() };
-      for (const key of path.slice(0, -1)) object = object[key] ??= {};
-      object[path.at(-1)] = {};
+    'node_modules/set/index.js': `'use strict'; module.exports = (object, [first, second]) => {
+      (object[first] ??= {})[second] = 1;
     };`,
   });
-  const queries = 'queries: { read: (_, path) => set(path) },';
-  const source = machineSource('set(argument)', "import set from 'set';", queries);
+  const queries = 'queries: { read: (_, path) => set({}, path) },';
+  const source = machineSource('set(state, argument)', "import set from 'set';", queries);
   const { machine } = await app.deploy(source);
-  const valuesOf = (object: object): unknown[] =>
-    Object.values(Object.getOwnPropertyDescriptors(object)).map(({ value }) => value);
-  const contents = (): unknown[] =>
-    [Object, Array, String, Date, Map]
-      .flatMap((one) => [one, ...valuesOf(one), ...valuesOf(one.prototype)])
-      .filter((one) => one instanceof Object || one === Object.prototype)
-      .flatMap((one) => [Object.getPrototypeOf(one), ...valuesOf(one as object)]);
+  const { toString } = Object.prototype as { toString: object };
+  const contents = () =>
+    [Object, Object.prototype, toString].map((one) => Object.getOwnPropertyDescriptors(one));
   const before = contents();
   const node = await app.startMachine(machine);
-  const paths = [
-    '__proto__.get __proto__.valueOf constructor.keys constructor.a constructor.prototype.a',
-    'toString.call toString.a toString.__proto__ constructor.keys.a list.map.a list.__proto__.0',
-    'text.trim.a text.__proto__.a at.getTime.a at.constructor.now map.__proto__.forEach',
-  ].flatMap((line) => line.split(' '));
+  const paths = '__proto__.get __proto__.valueOf constructor.keys constructor.a toString.call';
   for (const call of [
     node.commands.run,
     node.queries.read,
     (await testMachine(machine)).commands.run,
   ]) {
-    for (const path of paths) {
-      await expect(call(path.split('.')), path).rejects.toThrow('which all code shares');
-      expect(contents().findIndex((one, i) => !Object.is(one, before[i]))).toBe(-1);
+    for (const path of paths.split(' ')) {
+      await expect(call(path.split('.')), path).rejects.toThrow(/use a Map|not extensible/);
+      expect(contents()).toEqual(before);
     }
-    await expect(call(['a', 'b'])).resolves.toBeUndefined();
   }
-  expect(Object.isExtensible(Reflect.get({}, 'toString'))).toBe(true);
 });
 
 test.each([

@@ -120,8 +120,6 @@ test('the advice for a refusal inside a popular package can be followed', async 
   await expect(commands.run(['search', true])).rejects.toThrow(/package minisearch.*options/);
   expect(await commands.run(['search', false])).toBe(1);
 
-  for (const path of ['toString.call', 'at.getTime.a'])
-    await expect(commands.run(['set', path])).rejects.toThrow('which all code shares');
   await commands.run(['merge', '{"__proto__":{"a":1},"constructor":{"prototype":{"a":1}}}']);
   expect('a' in {} || 'a' in Reflect.get(Date.prototype, 'getTime')).toBe(false);
 

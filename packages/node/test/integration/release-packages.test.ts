@@ -229,20 +229,14 @@ describe('the guards', () => {
     ['globalThis.process.env.LIMIT', 'read process.env'],
     ['Math.random()', 'called Math.random()'],
     ['new Date()', 'called new Date()'],
-    ['lib(() => Date.now())', 'called Date.now()'],
+    ['lib()', 'called new Date()'],
     ['new Intl.DateTimeFormat().format()', 'called DateTimeFormat.format()'],
     ['performance.now()', 'called performance.now()'],
   ])("refuse %s in the application's top-level code", async (expression, problem) => {
     const source = usingLib('x', `const x = ${expression};`);
-    const start = new TestApp().start(source, lib('module.exports = (f) => f(new Date());'));
+    const start = new TestApp().start(source, lib('(module.exports = () => new Date())();'));
     await expect(start).rejects.toThrow(problem);
     await expect(start).rejects.not.toThrow('external');
-  });
-
-  test("give a package fixed values when the application's top-level code calls it", async () => {
-    const files = lib('export default () => [Date.now(), +new Date(), performance.now()];');
-    const { value } = await new TestApp().runOnce(usingLib('x', 'const x = lib();'), files);
-    expect(value).toEqual([0, 0, 0]);
   });
 
   test.each(['libs/lib', 'node_modules/.pnpm/lib@file+libs+lib/node_modules/lib'])(
