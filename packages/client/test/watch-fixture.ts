@@ -31,6 +31,13 @@ export const counters = defineMachine({
     /** Returns the counter whose key is the value of the counter `key`. */
     indirect: (state, key: string) => read(state, 'indirect', String(state.get(key))),
     sum: (state, keys: string[]) => keys.reduce((sum, key) => sum + (state.get(key) ?? 0), 0),
+    /** Adds the counters with `count` numbers as their keys, and takes `ms` of simulated time. */
+    range(state, [from, count, ms = 0]: [number, number, number?]) {
+      let sum = read(state, 'range', String(from));
+      for (let i = 1; i < count; i += 1) sum += state.get(String(from + i)) ?? 0;
+      clock.block(ms);
+      return sum;
+    },
     /** Reads the clock if the counter is positive. */
     timed: (state, key: string) => read(state, 'timed', key) > 0 && Date.now() > 0,
     /** Takes `ms` of simulated time. */

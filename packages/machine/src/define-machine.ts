@@ -68,6 +68,15 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
   readonly changes: ChangeFeed;
   /** How long a query or a schema may run. Clients wait accordingly before they try elsewhere. */
   readonly queryTimeoutMs: number;
+  /** For `@rsl/client`. Returns the name of an encoded query. */
+  queryName(query: Uint8Array): string;
+  /**
+   * For `@rsl/client`. Makes the first of `calls`, and those that then start within 10 ms, so that
+   * the time limit can end them anywhere. Each call runs a query that may have hung another
+   * replica, and changes nothing but a `ReadSet`, with `record`. Returns a function for each call
+   * that was made, which returns its result or throws its error.
+   */
+  runResent<T>(calls: Iterable<() => T>): (() => T)[];
   /** For tests and debugging: a new deep copy of a state in memory, or a state on disk itself. */
   readonly state: S;
   /**

@@ -10,7 +10,7 @@ type Calls<Name extends string> = Record<Name, (arg: string, options?: object) =
 type App = Machine<
   unknown,
   Calls<'check' | 'parse' | 'set'>,
-  Calls<'loop' | 'match' | 'matchText' | 'text' | 'work'>
+  Calls<'loop' | 'match' | 'matchText' | 'prefixed' | 'text' | 'work'>
 >;
 
 const files = {
@@ -23,12 +23,17 @@ const files = {
     export const machine = defineMachine({
       module: import.meta.url,
       state: () => ({ text: '' }),
-      schemas: { check: z.string().regex(/^(a+)+$/), parse: z.string().transform(loop) },
+      schemas: {
+        check: z.string().regex(/^(a+)+$/),
+        parse: z.string().transform(loop),
+        prefixed: z.string(),
+      },
       commands: { check: (_, text) => text, parse: (_, text) => text, set: (s, t) => (s.text = t) },
       queries: {
         loop: (_, text) => loop(text),
         match: (_, text) => isWord(text),
         matchText: ({ text }) => isWord(text),
+        prefixed: ({ text }, prefix) => prefix + text,
         text: ({ text }) => text,
         work(state, ms) {
           console.log('working');

@@ -257,6 +257,10 @@ export class SimMachine implements StateMachine {
         hasReadSlot = this.#slotQueryCount > countBefore;
         return result;
       },
+      commit: (bytesMax) => reads.commit(bytesMax),
+      get isCoarse() {
+        return reads.isCoarse;
+      },
       get isPolled() {
         return hasReadSlot || reads.isPolled;
       },

@@ -3,7 +3,7 @@
  * handshakes and envelopes of peers are in the fixtures of @rsl/peering and @rsl/transport-tcp.
  */
 import * as client from '@rsl/client/src/protocol/client-messages.ts';
-import { executeQueryBatch } from '@rsl/client/src/protocol/query-batch.ts';
+import { decodeQueries, executeQueries } from '@rsl/client/src/protocol/query-batch.ts';
 import { changeCodec } from '@rsl/config-change/src/protocol/change-codec.ts';
 import { mixHash } from '@rsl/core/src/codec/checksum-history.ts';
 import { channels, FrameWriter } from '@rsl/core/src/codec/frame.ts';
@@ -102,7 +102,7 @@ export const wireSamples = (): Samples => ({
   ...samplesOf('client kind', client.clientMessageKinds),
   ...samplesOf('client connection', {
     hello: encodeClientHello({ frameBytesMax: 70_000 }),
-    'query results': executeQueryBatch(queries, answerQuery),
+    'query results': executeQueries(decodeQueries(queries), answerQuery),
     conditions: [client.noLeaderCondition, client.leaderCondition].join('|'),
   }),
   ...samplesOf('envelope type', envelopeTypes),

@@ -1,7 +1,11 @@
 /** Frames between a client and a replica, and the queries, results and errors inside them. */
 import { deepStrictEqual, ok } from 'node:assert';
 import { encodeClientMessage, readClientFrame } from '@rsl/client/src/protocol/client-messages.ts';
-import { executeQueryBatch, readResponse } from '@rsl/client/src/protocol/query-batch.ts';
+import {
+  decodeQueries,
+  executeQueries,
+  readResponse,
+} from '@rsl/client/src/protocol/query-batch.ts';
 import { fromWireError, toWireError } from '@rsl/client/src/protocol/wire-error.ts';
 import { DivergedError, OverloadedError, RslError } from '@rsl/core/src/index.ts';
 import { clientMessages, queries } from '../../formats/samples/messages.ts';
@@ -34,7 +38,7 @@ const queryBatches: Decoder = {
   run(input, measure) {
     const received: Uint8Array[] = [];
     const echo = (query: Uint8Array): Uint8Array => received[received.push(query) - 1] ?? query;
-    const bytes = measure(() => executeQueryBatch(input, echo));
+    const bytes = measure(() => executeQueries(decodeQueries(input), echo));
     const { offsets } = readResponse(bytes, received.length);
     for (const [i, query] of received.entries()) {
       deepStrictEqual(Buffer.compare(bytes.subarray(offsets[i], offsets[i + 1]), query), 0);
@@ -44,7 +48,7 @@ const queryBatches: Decoder = {
 
 const responseOf = (failures: readonly RslError[]): Uint8Array => {
   const remaining = [...failures];
-  return executeQueryBatch(queries, (query) => {
+  return executeQueries(decodeQueries(queries), (query) => {
     const failure = remaining.pop();
     if (failure !== undefined) throw failure;
     return query;

@@ -37,8 +37,8 @@ export const readMutants: readonly Mutant[] = [
   {
     name: 'Q1: runs a query without waiting for its read level',
     file: 'packages/client/src/gateway/connection/connection-queries.ts',
-    find: 'replica.barrier(consistency, barrierOptions);',
-    replace: "replica.barrier('local', barrierOptions);",
+    find: 'replica.barrier(body.consistency, { timeoutMs, signal });',
+    replace: "replica.barrier('local', { timeoutMs, signal });",
     killer: 'packages/client/src/gateway/connection/gateway-connection.test.ts',
   },
   {

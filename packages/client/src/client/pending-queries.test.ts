@@ -5,7 +5,7 @@ import { bytes, text } from '@rsl/fixtures/client/request-dispatcher.ts';
 import { expect, test } from 'vitest';
 import { RslError } from '@rsl/core';
 import type { ClientRequest } from '../protocol/client-messages.ts';
-import { encodeQueries, executeQueryBatch } from '../protocol/query-batch.ts';
+import { executeQueries } from '../protocol/query-batch.ts';
 import { type ClientLimits, defaultClientLimits, fixedClientLimits } from './client-options.ts';
 import { PendingQueries, type PendingQuery } from './pending-queries.ts';
 
@@ -42,7 +42,7 @@ function createFixture(limits: Partial<ClientLimits> = {}) {
     return requests;
   };
   const respond = ({ number }: ClientRequest, ...results: string[]): void => {
-    const response = executeQueryBatch(encodeQueries(results.map(bytes)), (result) => result);
+    const response = executeQueries(results.map(bytes), (result) => result);
     queries.onResponse({ kind: 'response', number, slot: 7, bytes: response }, 0);
   };
   return { add, outcomes, sendQueued, queries, respond };

@@ -3,30 +3,90 @@ import { isNativeError } from 'node:util/types';
 import { type Clock, type Logger, QueryFailedError, RslError, type StateMachine } from '@rsl/core';
 import { ExceptionLogLimit } from '@rsl/core/protocol';
 import type { MachineInstance } from '@rsl/machine';
+import { checkQueryResult } from '../protocol/query-batch.ts';
+import { workSliceMs } from './budgets/work-share.ts';
 
 /** The optional members exist only in a machine from `defineMachine`. */
 export type QueryMachine = Pick<StateMachine, 'query' | 'queryRole'> &
-  Partial<Pick<MachineInstance, 'changes' | 'queryTimeoutMs'>>;
+  Partial<Pick<MachineInstance, 'changes' | 'queryName' | 'queryTimeoutMs' | 'runResent'>>;
 
 export type Query = NonNullable<StateMachine['query']>;
 
-/**
- * Logs the exceptions of `runQuery`, because a client receives no stack. An RslError is a refusal,
- * and is not logged unless a handler caused it.
- */
-export function withExceptionLog(runQuery: Query, logger: Logger, clock: Clock): Query {
-  const limit = new ExceptionLogLimit();
-  return (bytes, isResent) => {
+/** Returns the result of a query that has run, or throws its error. */
+export type QueryOutcome = () => Uint8Array;
+
+/** Runs the queries of a machine, and logs their exceptions, because a client receives no stack. */
+export class Queries {
+  readonly #machine: QueryMachine;
+  readonly #logger: Logger;
+  readonly #clock: Pick<Clock, 'nowMs'>;
+  readonly #logLimit = new ExceptionLogLimit();
+  /** The names of the queries that have been logged as coarse. */
+  readonly #coarseNames = new Set<string | undefined>();
+  readonly #query: Query = (bytes) => checkQueryResult(this.#machine.query?.(bytes) as Uint8Array);
+
+  constructor(machine: QueryMachine, logger: Logger, clock: Pick<Clock, 'nowMs'>) {
+    this.#machine = machine;
+    this.#logger = logger;
+    this.#clock = clock;
+  }
+
+  /** False for a machine without a time limit, which runs a resent query like any other. */
+  get canRunResent(): boolean {
+    return this.#machine.runResent !== undefined;
+  }
+
+  /** The next query may reuse the buffer of the result. */
+  run(bytes: Uint8Array): Uint8Array {
     try {
-      return runQuery(bytes, isResent);
+      return this.#query(bytes);
     } catch (error) {
-      const { cause, query } = error instanceof QueryFailedError ? error : {};
-      const isException = query !== undefined || !(error instanceof RslError);
-      if (isException && limit.tryLog(query, clock.nowMs())) {
-        const err = isNativeError(cause) ? cause : error;
-        logger.warn({ query, err }, 'a query failed with an exception');
-      }
-      throw error;
+      return this.#logAndThrow(error);
     }
-  };
+  }
+
+  /**
+   * Calls `run` for the first of `items`, and for as many more as fit into a slice of work. Returns
+   * their outcomes. See `MachineInstance.runResent`.
+   */
+  runResent<T>(items: Iterable<T>, run: (item: T, query: Query) => Uint8Array): QueryOutcome[] {
+    const [query, clock] = [this.#query, this.#clock];
+    const endMs = clock.nowMs() + workSliceMs;
+    function* listCalls(): Iterable<QueryOutcome> {
+      for (const item of items) {
+        yield () => new Uint8Array(run(item, query));
+        if (clock.nowMs() >= endMs) return;
+      }
+    }
+    const outcomes = this.#machine.runResent?.(listCalls()) ?? [];
+    return outcomes.map((outcome) => () => {
+      try {
+        return outcome();
+      } catch (error) {
+        return this.#logAndThrow(error);
+      }
+    });
+  }
+
+  /** Logs once for each query that a watch of it is coarse; see `ReadSet.isCoarse`. */
+  logCoarseWatch(bytes: Uint8Array): void {
+    const query = this.#machine.queryName?.(bytes);
+    if (this.#coarseNames.has(query)) return;
+    this.#coarseNames.add(query);
+    this.#logger.warn(
+      { query, advice: 'read less, through an index or a stored total; see docs/guide/indexes.md' },
+      'a watch reads too much to be tracked precisely, so unrelated writes evaluate it again',
+    );
+  }
+
+  /** An RslError is a refusal, and is not logged unless a handler caused it. */
+  #logAndThrow(error: unknown): never {
+    const { cause, query } = error instanceof QueryFailedError ? error : {};
+    const isException = query !== undefined || !(error instanceof RslError);
+    if (isException && this.#logLimit.tryLog(query, this.#clock.nowMs())) {
+      const err = isNativeError(cause) ? cause : error;
+      this.#logger.warn({ query, err }, 'a query failed with an exception');
+    }
+    throw error;
+  }
 }

@@ -28,7 +28,7 @@ import type { Administer } from './admin-requests.ts';
 import { budgetOf } from './budgets/memory-budget.ts';
 import { shareOf, type WorkLane } from './budgets/work-share.ts';
 import { GatewayConnection, gatewayTickMs } from './connection/gateway-connection.ts';
-import { type QueryMachine, withExceptionLog } from './query-machine.ts';
+import { Queries, type QueryMachine } from './query-machine.ts';
 import { watchHubOf } from './watches/watch-hub.ts';
 
 /** Options for `serveClients`. */
@@ -139,8 +139,7 @@ class Gateway<C, R> implements ClientServer {
     this.#listener = listener;
     this.#users = options.users;
     const { administer, clock, connectionCommandsMax: commandsMax, logger, stateMachine } = options;
-    const query =
-      stateMachine?.query && withExceptionLog(stateMachine.query.bind(stateMachine), logger, clock);
+    const queries = stateMachine?.query && new Queries(stateMachine, logger, clock);
     const queryRole = stateMachine?.queryRole?.bind(stateMachine);
     const access = new AccessControl(options.users, logger, clock);
     const leaderHint = (): LeaderHint => {
@@ -151,7 +150,16 @@ class Gateway<C, R> implements ClientServer {
     const { group } = replica.status();
     const bounds = { commandsMax, budget: budgetOf(clock), share: shareOf(clock) };
     const hub = watchHubOf(replica, stateMachine, { clock, logger });
-    const sharedOptions = { replica, group, query, queryRole, hub, access, leaderHint, ...bounds };
+    const sharedOptions = {
+      replica,
+      group,
+      queries,
+      queryRole,
+      hub,
+      access,
+      leaderHint,
+      ...bounds,
+    };
     listener.serve((connection: ClientConnection) => {
       const onClosed = (): void => void this.#connections.delete(gatewayConnection);
       const gatewayConnection = new GatewayConnection({

@@ -1,13 +1,19 @@
 /** Tests how a batch of queries is answered, and how the failures of queries are reported. */
 import { expect, test } from 'vitest';
 import { OverloadedError, RslError } from '@rsl/core';
-import { encodeQueries, executeQueryBatch, readResponse, shortenResponse } from './query-batch.ts';
+import {
+  encodeQueries,
+  decodeQueries,
+  executeQueries,
+  readResponse,
+  shortenResponse,
+} from './query-batch.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (buffer: Uint8Array): string => new TextDecoder().decode(buffer);
 
 const run = (queries: readonly string[], query: (bytes: Uint8Array) => Uint8Array): Uint8Array =>
-  executeQueryBatch(encodeQueries(queries.map(bytes)), query);
+  executeQueries(decodeQueries(encodeQueries(queries.map(bytes))), query);
 
 /** Returns the result or error code of each query. */
 function outcomesOf(response: Uint8Array | undefined = new Uint8Array(0)): string[] {

@@ -51,27 +51,34 @@ export function countQueries(queries: Uint8Array): number {
   }
 }
 
-/**
- * Runs the queries in a sub-batch and returns the encoded response. Results are copied, so
- * `runQuery` may reuse its buffer. Leaves the remaining queries unanswered once the response is
- * full or `isTimeUp`. Throws RSL_FRAME_INVALID if the sub-batch is malformed or empty.
- */
-export function executeQueryBatch(
-  queries: Uint8Array,
-  runQuery: (bytes: Uint8Array) => Uint8Array,
-  isTimeUp = (): boolean => false,
-): Uint8Array {
+/** Returns the queries that one response can hold. Throws RSL_FRAME_INVALID if there is none. */
+export function decodeQueries(queries: Uint8Array): Uint8Array[] {
   const { header, offsets } = decodeSubBatch(queries);
   if (header.count === 0) throw frameError('empty query batch');
-  const response = new ResponseBuilder();
   const view = plainViewOf(queries);
-  for (let i = 0; i < header.count && !response.isFull; i += 1) {
+  const list: Uint8Array[] = [];
+  for (let i = 0; i < Math.min(header.count, resultsMax); i += 1)
+    list.push(view.subarray(offsets[i], offsets[i + 1]));
+  return list;
+}
+
+/**
+ * Runs `queries` and returns the encoded response. Results are copied, so `runQuery` may reuse its
+ * buffer. Leaves the remaining queries unanswered once the response is full or `isTimeUp`.
+ */
+export function executeQueries<T>(
+  queries: readonly T[],
+  runQuery: (query: T) => Uint8Array,
+  isTimeUp = (): boolean => false,
+): Uint8Array {
+  const response = new ResponseBuilder();
+  for (const query of queries) {
     try {
-      response.addResult(runQuery(view.subarray(offsets[i], offsets[i + 1])));
+      response.addResult(runQuery(query));
     } catch (error) {
       response.addFailure(asQueryError(error));
     }
-    if (isTimeUp()) break;
+    if (response.isFull || isTimeUp()) break;
   }
   return response.encode();
 }

@@ -11,6 +11,7 @@ import { type ClientMessage, encodeClientMessage } from '../../src/protocol/clie
 import { GatewayConnection } from '../../src/gateway/connection/gateway-connection.ts';
 import { MemoryBudget } from '../../src/gateway/budgets/memory-budget.ts';
 import { encodeQueries } from '../../src/protocol/query-batch.ts';
+import { Queries } from '../../src/gateway/query-machine.ts';
 import { watchHubOf } from '../../src/gateway/watches/watch-hub.ts';
 import { shareOf } from '../../src/gateway/budgets/work-share.ts';
 import { evaluations, WatchedGroup } from '../watch-fixture.ts';
@@ -54,6 +55,8 @@ test.each<[string, (i: number) => ClientMessage]>([
         Array.from('abcdefghij', (c) => c + i),
       ),
   ],
+  ['watches with large read sets', (i) => watchOf(i, 'range', [300 * i, 300])],
+  ['watches that share their reads', (i) => watchOf(i, 'range', [150 * i, 300])],
   [
     'watches with objects as keys',
     (i) => watchOf(i, 'sum', [Array.from({ length: 50 }, () => [i])]),
@@ -84,7 +87,7 @@ test.each<[string, (i: number) => ClientMessage]>([
       resume() {},
       close() {},
     },
-    query: machine?.query?.bind(machine),
+    queries: machine && new Queries(machine, silentLogger, clock),
     hub: watchHubOf(replica, machine, { clock, logger: silentLogger }),
     access: new AccessControl(undefined, silentLogger, clock),
     leaderHint: () => ({ kind: 'leader', address: '', condition: '' }),
@@ -110,6 +113,8 @@ test.each<[string, (i: number) => ClientMessage]>([
   const [usedBefore, chargedBefore] = await measureAfter(0, 300);
   const [used, charged] = await measureAfter(300, 300 + count);
   expect(used - usedBefore).toBeLessThan(charged - chargedBefore);
+  if (name.includes('read'))
+    expect(2 * (used - usedBefore)).toBeGreaterThan(charged - chargedBefore);
   gateway.closed();
   await group.cluster.stop(replica.id);
   await wait(100);

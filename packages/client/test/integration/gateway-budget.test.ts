@@ -44,7 +44,7 @@ function connect(budget: MemoryBudget) {
     group: 'g',
     replica: replica as unknown as Replica,
     connection: { remote: '', queuedBytes: 0, send, pause() {}, resume() {}, close() {} },
-    query: undefined,
+    queries: undefined,
     access: new AccessControl(undefined, silentLogger, { nowMs: () => 0 }),
     leaderHint: () => ({ kind: 'leader', address: '', condition: '' }),
     commandsMax: 2 ** 20,

@@ -1,8 +1,9 @@
 /** Some watches must not be able to stall a replica, exhaust its memory, or end the others. */
-import { clock, until } from '@rsl/fixtures/core/cluster.ts';
-import { expect, test } from 'vitest';
+import { silentLogger } from '@rsl/core';
+import { clock, until, wait } from '@rsl/fixtures/core/cluster.ts';
+import { expect, test, vi } from 'vitest';
 import { shareOf } from '../../src/gateway/budgets/work-share.ts';
-import { Consumer, limitMemory, WatchedGroup } from '../watch-fixture.ts';
+import { Consumer, evaluations, limitMemory, WatchedGroup } from '../watch-fixture.ts';
 
 test('new watches leave room for the results of running ones to grow', async () => {
   limitMemory(1_000_000);
@@ -103,4 +104,40 @@ test.each(['local', 'remote'])('a %s watch fails if its new result is held up', 
   await group.commandsOn(leader).set(['a', 1]);
   await patient.reach(1);
   expect([late.values, late.end, unchanged.end]).toEqual([[0], 'RSL_NOT_LEADER', undefined]);
+});
+
+test('coarse watches are logged once, stay current, and take a tenth of the time', async () => {
+  const warn = vi.fn();
+  const group = await new WatchedGroup({ logger: { ...silentLogger, warn } }).start();
+  const leader = await group.cluster.leader();
+  const [watch, commands] = [group.watchOn(leader), group.commandsOn(leader)];
+  const scans = [0, -1, -2].map((from) => new Consumer(watch.range([from, 20_000, 20])));
+  const small = new Consumer(watch.get('1'));
+  for (const consumer of [...scans, small]) await consumer.reach(0);
+  evaluations.length = 0;
+  const startMs = clock.nowMs();
+  let value = 0;
+  for (; clock.nowMs() < startMs + 2_000; await wait(10)) void commands.set(['1', (value += 1)]);
+  const scanCount = evaluations.filter((one) => one.startsWith('range')).length;
+  expect(scanCount).toBeGreaterThan(5);
+  expect(scanCount * 20).toBeLessThanOrEqual(2_000 / 10 + 20);
+  expect(small.values.length).toBeGreaterThan(0.7 * value);
+  for (const consumer of [...scans, small]) await consumer.reach(value);
+  const logged = warn.mock.calls.filter(([, message]) => message.includes('reads too much'));
+  expect(logged).toMatchObject([[{ query: 'range' }, expect.any(String)]]);
+});
+
+test('watches with many reads leave room for those with few, which stay precise', async () => {
+  limitMemory(32_000_000);
+  const group = await new WatchedGroup().start();
+  const leader = await group.cluster.leader();
+  const watch = group.watchOn(leader);
+  const rangesOf = (count: number, length: number) =>
+    Array.from({ length: count }, (_, i) => new Consumer(watch.range([i * length, length])));
+  for (const consumer of rangesOf(300, 1_000)) await consumer.reach(0);
+  const small = rangesOf(300, 100);
+  for (const consumer of small) await consumer.reach(0);
+  await group.commandsOn(leader).set(['0', 1]);
+  await small[0]?.reach(1);
+  expect(evaluations.filter((one) => one === 'range 29900')).toHaveLength(1);
 });

@@ -291,10 +291,8 @@ export interface StateMachine {
    * Answers a client's query from the current state, without modifying the state. The result is
    * copied at once, so its buffer can be reused. If this method throws, the replica keeps running.
    * A thrown RslError is passed on to the client. Any other exception becomes RSL_QUERY_FAILED.
-   * `isResent` means that the query went unanswered on an earlier connection, and so may have hung
-   * another replica.
    */
-  query?(query: Uint8Array, isResent?: boolean): Uint8Array;
+  query?(query: Uint8Array): Uint8Array;
   /**
    * Called when a session is closed or expires, so that state tied to it can be deleted. Runs after
    * the commands of the slot, in the same order on every replica.

@@ -157,6 +157,16 @@ test('endless urgent commands leave half of the time to the others', () => {
   expect(Math.min(urgentCount, otherCount)).toBeGreaterThan(800);
 });
 
+test('endless urgent commands leave every other batch, if a batch holds one command', () => {
+  const { proposals, propose, repeat, setCommandMs } = createGroup();
+  setCommandMs(0.001);
+  repeat(3, () => propose(10_000))();
+  repeat(3, () => propose(10_000, undefined, { isUrgent: true }))();
+  const ballot = { configuration: 1, round: 1, proposer: 1 };
+  const take = () => checkSubBatch(proposals.takeSubBatch(ballot, 1, 1_024) as Uint8Array);
+  expect(Array.from({ length: 6 }, () => take().firstSequence)).toEqual([4, 1, 5, 2, 6, 3]);
+});
+
 test('an overload that has ended gets no later burst refused', () => {
   const { outcomes, propose, repeat, run, setCommandMs } = createGroup();
   setCommandMs(30);

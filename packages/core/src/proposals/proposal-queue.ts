@@ -171,7 +171,10 @@ export class ProposalQueue {
     const ms = Math.max(executionMs, bytes / bytesPerMs);
     this.#inFlight.add({ ballot, firstSequence: nextToSend, bytes, executionMs, ms });
     this.#sentAtMs = nowMs;
-    if (isOvertaking || this.#overtakenMs > 0) this.#addOvertakenMs(isOvertaking ? ms : -ms);
+    // Where a batch has room for few commands, their places in it are scarcer than the time.
+    const takenMs = Math.max(ms, (batchMsMax * (queuedCount - pending.queuedCount)) / commandsMax);
+    if (isOvertaking || this.#overtakenMs > 0)
+      this.#addOvertakenMs(isOvertaking ? takenMs : -takenMs);
     return subBatch;
   }
 

@@ -52,7 +52,11 @@ export class RemoteValidator {
       const unpacked = unpackCall(bytes, 0, bytes.length);
       return [found, unpacked, readCall(unpacked)] as const;
     });
-    const args = this.#validateArgument(handler, call.args, isResent);
+    const validate = (): unknown => this.#validateArgument(handler, call.args);
+    const args =
+      isResent && handler.schema !== undefined
+        ? this.#active.timeLimit.runResent([validate])[0]?.()
+        : validate();
     if (handler.schema === undefined) {
       this.validated.add(bytes, tokens.length, returning(call));
       return bytes;
@@ -161,14 +165,13 @@ export class RemoteValidator {
 
   /** A timeout for each call would cost more than the calls. */
   #checkResent(calls: CoalescedCalls, gate: CallGate): (() => unknown)[] {
-    const checks = calls.flatMap((similar) => {
-      const name = `the schema of ${String(similar.label)}`;
-      return similar.values.map((args) => ({
-        name,
-        run: () => this.#checkCall(similar, args, gate),
-      }));
-    });
-    return this.#active.timeLimit.runResent(checks);
+    const checks = calls.flatMap((similar) =>
+      similar.values.map((args) => () => this.#checkCall(similar, args, gate)),
+    );
+    let outcomes: (() => unknown)[] = [];
+    while (outcomes.length < checks.length)
+      outcomes = outcomes.concat(this.#active.timeLimit.runResent(checks.slice(outcomes.length)));
+    return outcomes;
   }
 
   /** Returns the valid argument of one of the `similar` calls, or throws its refusal. */
@@ -182,12 +185,12 @@ export class RemoteValidator {
   }
 
   /** Returns the schema's output, if any. */
-  #validateArgument(handler: Handler, args: unknown, isResent = false): unknown {
+  #validateArgument(handler: Handler, args: unknown): unknown {
     if (handler.isInternal) {
       const message = `the command ${handler.name} is internal, so no client may call it`;
       throw new RslError('RSL_PERMISSION_DENIED', message);
     }
-    return validateArgument(handler, args, this.#active, isResent);
+    return validateArgument(handler, args, this.#active);
   }
 }
 

@@ -17,22 +17,14 @@ import { propertyPath } from '../values/contents.ts';
 import { ArgumentSize } from './argument-size.ts';
 import { copyArgument, keysMissingFrom } from './dropped-keys.ts';
 
-/**
- * Returns the argument for the handler: `args` itself, or its schema's output. For `isResent`, see
- * `RelayOptions.isResent`.
- */
-export function validateArgument(
-  handler: Handler,
-  args: unknown,
-  active: ActiveRelease,
-  isResent = false,
-): unknown {
+/** Returns the argument for the handler: `args` itself, or its schema's output. */
+export function validateArgument(handler: Handler, args: unknown, active: ActiveRelease): unknown {
   checkArgument(handler, args);
   if (handler.schema === undefined) return args;
   const size = new ArgumentSize(args);
   checkSize(handler, size, active.argumentBytesMax);
   const run = (one: Handler, input: unknown): unknown =>
-    active.timeLimit.run(one.schemaLabel, () => applySchema(one, input), isResent);
+    active.timeLimit.run(one.schemaLabel, () => applySchema(one, input));
   const own = active.isOutdated ? active.ownHandlers[handler.kind].find(handler.name) : undefined;
   if (own === undefined || !size.isComplete) return run(handler, args);
   // A schema may change its argument in place.

@@ -15,7 +15,6 @@ import { callsByName, consistencyOf } from '../definition/calls.ts';
 import type { QueryCallOptions } from '../definition/definition.ts';
 import { checkArgument } from '../definition/handler-table.ts';
 import { checkSynchronous } from '../definition/synchronous.ts';
-import { isNotingClocks } from '../guards/determinism.ts';
 import { withPatchedGlobals } from '../guards/global-patches.ts';
 import { findLimitError } from '../guards/runtime-limits.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
@@ -27,15 +26,17 @@ import { mapStack, mistakeOf } from './command-errors.ts';
 
 export class QueryRunner {
   readonly #active: ActiveRelease;
+  readonly #changes: MachineParts['changes'];
   readonly #codec: MachineCodec;
   readonly #state: Transactions;
   readonly #storage: StateStorage;
   /** A query runs only here, so its limit is this node's share of its heap, and not the group's. */
   readonly #memoryBytesMax = (processHeap()?.sizeBytes ?? 2 ** 32) / 3;
 
-  constructor({ active, codec }: MachineParts, state: Transactions, storage: StateStorage) {
-    this.#active = active;
-    this.#codec = codec;
+  constructor(parts: MachineParts, state: Transactions, storage: StateStorage) {
+    this.#active = parts.active;
+    this.#changes = parts.changes;
+    this.#codec = parts.codec;
     this.#state = state;
     this.#storage = storage;
   }
@@ -58,12 +59,12 @@ export class QueryRunner {
     return callsByName(Object.keys(this.#active.own.definition.queries ?? {}), invoke);
   }
 
-  query(bytes: Uint8Array, isResent: boolean): Uint8Array {
+  query(bytes: Uint8Array): Uint8Array {
     handlerOfCall(this.#active.queries, bytes); // Refuses an unknown name before decoding.
     const call = this.#codec.decodeCommand(bytes);
     const encode = (result: unknown) => this.#codec.encodeResult(resultKinds.value, result);
     try {
-      return this.#runQuery(call, encode, isResent);
+      return this.#runQuery(call, encode);
     } catch (error) {
       const fields = applicationErrorOf(error);
       if (fields === undefined) throw error;
@@ -71,27 +72,29 @@ export class QueryRunner {
     }
   }
 
+  /** See `MachineInstance.runResent`. */
+  runResent<T>(calls: Iterable<() => T>): (() => T)[] {
+    const { code, timeLimit } = this.#active;
+    try {
+      return withPatchedGlobals(code.kind, () => timeLimit.runResent(calls));
+    } finally {
+      this.#changes.stopRecording();
+      this.#state.endInterruptedRead();
+    }
+  }
+
   /** `detach` must turn the result into a value that holds no part of the state. */
-  #runQuery<T>(
-    { name, args: input }: Invocation,
-    detach: (result: unknown) => T,
-    isResent = false,
-  ): T {
+  #runQuery<T>({ name, args: input }: Invocation, detach: (result: unknown) => T): T {
     const { queries, timeLimit } = this.#active;
     const handler = queries.get(name);
-    const args = validateArgument(handler, input, this.#active, isResent);
+    const args = validateArgument(handler, input, this.#active);
     const run = handler.run as (state: unknown, args: unknown) => unknown;
     this.#storage.checkReadable();
     return this.#state.read((state) => {
-      const runInTime = (): unknown =>
-        timeLimit.run(handler.label, () => run(state, args), isResent);
+      const runInTime = (): unknown => timeLimit.run(handler.label, () => run(state, args));
       let result: unknown;
       try {
-        // Imported code is patched only to tell a watch that its query reads a clock.
-        const returned = isNotingClocks()
-          ? withPatchedGlobals(this.#active.code.kind, runInTime)
-          : runInTime();
-        result = checkSynchronous(name, returned);
+        result = checkSynchronous(name, withPatchedGlobals(this.#active.code.kind, runInTime));
       } catch (cause) {
         throw this.#queryErrorOf(name, cause);
       }

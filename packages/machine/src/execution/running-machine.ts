@@ -328,8 +328,16 @@ export class RunningMachine implements StateMachine {
     return definition.roles && queries.find(callNameOf(query))?.role;
   }
 
-  query(bytes: Uint8Array, isResent = false): Uint8Array {
-    return this.#queries.query(bytes, isResent);
+  queryName(query: Uint8Array): string {
+    return callNameOf(query);
+  }
+
+  query(bytes: Uint8Array): Uint8Array {
+    return this.#queries.query(bytes);
+  }
+
+  runResent<T>(calls: Iterable<() => T>): (() => T)[] {
+    return this.#queries.runResent(calls);
   }
 
   // ---- snapshots

@@ -33,8 +33,6 @@ let externalRandom: (() => number) | undefined;
 let refusal: GuardError | undefined;
 /** Takes precedence over `handler`, because a handler can load a file. */
 let setUp: (SetUp & { readonly random: () => number }) | undefined;
-/** Is called at each use of a real source. */
-let onRealUse: (() => void) | undefined;
 let realUses = 0;
 
 /** `stream` selects the handler's random numbers, and must be unique within the slot. */
@@ -75,25 +73,12 @@ export function runSetUp<T>(options: SetUp, run: () => T): T {
   }
 }
 
-/** Calls `run`, and `listener` before each use of a real clock or random source. */
-export function runNotingClocks<T>(run: () => T, listener: () => void): T {
-  onRealUse = listener;
-  try {
-    return run();
-  } finally {
-    onRealUse = undefined;
-  }
-}
-
 function noteRealUse(): void {
   realUses += 1;
-  onRealUse?.();
 }
 
 /** Changes whenever code uses a real clock or random source. */
 export const countRealUses = (): number => realUses;
-
-export const isNotingClocks = (): boolean => onRealUse !== undefined;
 
 /** Says what kind of code is running. `local` code runs on this replica only. */
 export function currentPhase(): 'set-up' | 'handler' | 'local' {

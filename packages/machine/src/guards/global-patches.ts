@@ -7,6 +7,7 @@ import { noteBuiltIns } from './built-ins.ts';
 import { guardRandom, readExternalRandom } from './determinism.ts';
 import { type Forbidden, forbidden, guardFunction } from './forbidden-functions.ts';
 import { copyDate, guardDate } from './guarded-date.ts';
+import { acceptingViews } from './structured-clone.ts';
 
 export type CodeKind = 'copy' | 'imported';
 
@@ -46,17 +47,25 @@ function patchForCopy(): () => void {
   const date = Date;
   const { constructor } = datePrototype;
   const { random } = Math;
+  const clone = globalThis.structuredClone; // Jest's jsdom lacks it.
   globalThis.Date = datePrototype.constructor = copyDate;
   Math.random = externalRandom;
+  globalThis.structuredClone &&= guardOf(clone, acceptingViews);
   return () => {
     globalThis.Date = date;
     datePrototype.constructor = constructor;
     Math.random = random;
+    globalThis.structuredClone = clone;
   };
 }
 
 /** The guard of each original. A test's fake timers can replace the originals at any time. */
 const guards = new WeakMap<object, object>();
+
+function guardOf<T extends object>(original: T, create: (original: T) => T): T {
+  if (!guards.has(original)) guards.set(original, create(original));
+  return guards.get(original) as T;
+}
 
 /** `process.env` is left alone, because `console.log` and many packages read it. */
 function patchForImported(): () => void {
@@ -64,10 +73,9 @@ function patchForImported(): () => void {
   const patch = <T extends object>(object: object, key: string, guard: (original: T) => T) => {
     const original = Reflect.get(object, key) as T | undefined;
     if (original === undefined) return;
-    if (!guards.has(original)) guards.set(original, guard(original));
     const owner = Object.hasOwn(object, key) ? object : (Object.getPrototypeOf(object) as object);
     patched.push([owner, key, original]);
-    Reflect.set(owner, key, guards.get(original));
+    Reflect.set(owner, key, guardOf(original, guard));
   };
   const patchAll = (object: object, functions: Forbidden): void => {
     for (const key of functions.keys)
@@ -79,6 +87,7 @@ function patchForImported(): () => void {
   const { constructor } = prototype;
   Reflect.set(prototype, 'constructor', Date);
   patch(Math, 'random', guardRandom);
+  patch(globalThis, 'structuredClone', acceptingViews);
   patchAll(performance, forbidden.performance);
   patchAll(process.hrtime, forbidden.hrtime);
   patchAll(process, forbidden.process);

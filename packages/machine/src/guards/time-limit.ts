@@ -2,8 +2,8 @@
  * The time limit of queries and schemas. They run on one replica only, so a clock may end them.
  *
  * A call is ended in the application's own loops and functions, which a copy makes poll the limit.
- * A call that a client has *resent* may have hung another replica, so it runs under a timeout of
- * `vm` instead. That ends packages and regular expressions too, but is too slow for every call.
+ * A call that a client has *resent* may have hung another replica, so it also runs under a timeout
+ * of `vm`. That ends packages and regular expressions too, but is too slow for every call.
  */
 import { type Context, createContext, Script } from 'node:vm';
 import { currentPhase, refuse } from './determinism.ts';
@@ -12,9 +12,14 @@ import { GuardError } from './guard-error.ts';
 /** A replica must answer before its client leaves, which is after 2 s. */
 export const defaultQueryTimeoutMs = 1_500;
 /** The polls between two readings of the clock. */
-const pollsPerCheck = 16;
+const pollsPerCheck = 4;
 /** The resent calls that start within this time share one timeout, which is longer by as much. */
 const sharedMs = 10;
+/** The timeout comes this much later than a poll would, because only a poll lets code clean up. */
+const timeoutFactor = 1.1;
+
+/** The global is patched while imported code runs, and reading that would make a watch polled. */
+const nowMs = performance.now.bind(performance);
 
 export interface TimeLimitOptions {
   readonly limitMs: number;
@@ -36,8 +41,9 @@ interface TimedCall {
   readonly name: string;
   readonly limitMs: number;
   pollsLeft: number;
-  /** The clocks at the first check, which most calls never reach. */
-  start: { readonly atMs: number; readonly cpu: NodeJS.CpuUsage } | undefined;
+  readonly startMs: number;
+  /** The process's CPU time at the first check after a millisecond, which few calls reach. */
+  startCpu: NodeJS.CpuUsage | undefined;
   /** Defined once the time is up. */
   error: GuardError | undefined;
 }
@@ -48,8 +54,8 @@ const running: { call: TimedCall | undefined } = { call: undefined };
 export class TimeLimit {
   readonly limitMs: number;
   readonly #options: TimeLimitOptions;
-  /** Polls are off meanwhile, or the timeout could interrupt the report of a poll's error. */
-  #isUnderTimeout = false;
+  /** The errors of the resent calls that are running. A timeout must not interrupt their report. */
+  #unreported: Error[] | undefined;
 
   constructor(options: TimeLimitOptions) {
     this.limitMs = options.limitMs;
@@ -57,24 +63,24 @@ export class TimeLimit {
   }
 
   /** Calls `call`, which `name` identifies in errors. Throws RSL_TIME_LIMIT, or its own error. */
-  run<T>(name: string, call: () => T, isResent = false): T {
-    if (this.#isUnderTimeout) return call();
-    if (isResent) return (this.runResent([{ name, run: call }])[0] as () => T)();
-    const { limitMs, watchdog } = this.#options;
+  run<T>(name: string, call: () => T): T {
+    const { limitMs, onExceeded, watchdog } = this.#options;
     const timed: TimedCall = {
       name,
       limitMs,
       pollsLeft: pollsPerCheck,
-      start: undefined,
+      startMs: nowMs(),
+      startCpu: undefined,
       error: undefined,
     };
-    const isWatched = watchdog?.tryBeginCall(name, limitMs);
+    const isWatched = !this.#unreported && watchdog?.tryBeginCall(name, limitMs);
     running.call = timed;
     try {
       return call();
     } catch (error) {
       if (timed.error === undefined) throw error;
-      this.#options.onExceeded(timed.error);
+      if (this.#unreported === undefined) onExceeded(timed.error);
+      else this.#unreported.push(timed.error);
       throw timed.error;
     } finally {
       running.call = undefined;
@@ -83,41 +89,44 @@ export class TimeLimit {
   }
 
   /**
-   * Makes resent calls, once each and in order. Returns a function for each, which returns its
-   * result or throws its error. A timeout skips `finally` blocks, so a call must leave nothing half
-   * done that `runAndRecover` does not repair.
+   * Makes the first of some resent calls, and those that then start within `sharedMs`. Returns a
+   * function for each that it has made, which returns its result or throws its error. A timeout
+   * skips `finally` blocks, so a call must leave nothing half done that `runAndRecover` does not
+   * repair.
    */
-  runResent<T>(calls: readonly ResentCall<T>[]): (() => T)[] {
+  runResent<T>(calls: Iterable<() => T>): (() => T)[] {
     const { limitMs, onExceeded, watchdog } = this.#options;
     const outcomes: (() => T)[] = [];
     let startedCount = 0;
     const runSome = (): void => {
-      const endMs = performance.now() + sharedMs;
-      do outcomes.push(outcomeOf((calls[startedCount++] as ResentCall<T>).run));
-      while (startedCount < calls.length && performance.now() < endMs);
-    };
-    while (startedCount < calls.length) {
-      const isWatched = watchdog?.tryBeginCall(calls[startedCount]?.name ?? '', limitMs);
-      this.#isUnderTimeout = true;
-      try {
-        this.#options.runAndRecover(() => runWithTimeout(runSome, limitMs + sharedMs));
-      } finally {
-        this.#isUnderTimeout = false;
-        if (isWatched) watchdog?.endCall();
+      const endMs = nowMs() + sharedMs;
+      for (const call of calls) {
+        startedCount += 1;
+        outcomes.push(outcomeOf(call));
+        if (nowMs() >= endMs) return;
       }
-      if (outcomes.length === startedCount) continue;
-      const error = timeLimitError(calls[outcomes.length]?.name ?? '', limitMs);
-      onExceeded(error);
-      outcomes.push(throwing(error));
+    };
+    const errors: Error[] = (this.#unreported = []);
+    const isWatched = watchdog?.tryBeginCall(resentCallName, limitMs);
+    try {
+      const timeoutMs = Math.ceil(timeoutFactor * limitMs) + sharedMs;
+      this.#options.runAndRecover(() => runWithTimeout(runSome, timeoutMs));
+      if (outcomes.length < startedCount) {
+        const error = timeLimitError(running.call?.name ?? resentCallName, limitMs);
+        errors.push(error);
+        outcomes.push(throwing(error));
+      }
+    } finally {
+      running.call = this.#unreported = undefined;
+      if (isWatched) watchdog?.endCall();
     }
-    return outcomes;
+    for (const error of errors) onExceeded(error);
+    // Only a pause of the process can have ended the run before its first call.
+    return outcomes.length > 0 ? outcomes : [throwing(timeLimitError(resentCallName, limitMs))];
   }
 }
 
-export interface ResentCall<T> {
-  readonly name: string;
-  readonly run: () => T;
-}
+const resentCallName = 'a resent query or schema';
 
 function outcomeOf<T>(call: () => T): () => T {
   try {
@@ -160,7 +169,7 @@ export const isTimeUp = (): boolean => running.call?.error !== undefined;
 /** Once the time is up, every further poll throws, so no `catch` can keep a loop going. */
 export function pollTimeLimit(): void {
   const { call } = running;
-  if (call !== undefined && (call.pollsLeft -= 1) < 0) check(call);
+  if (call !== undefined && (call.pollsLeft -= 1) <= 0) check(call);
 }
 
 function check(call: TimedCall): void {
@@ -172,9 +181,10 @@ function check(call: TimedCall): void {
 
 /** The process must also have used that much CPU time, which it does not while it is paused. */
 function hasUsedItsTime(call: TimedCall): boolean {
-  const start = (call.start ??= { atMs: performance.now(), cpu: process.cpuUsage() });
-  if (performance.now() - start.atMs <= call.limitMs) return false;
-  const { system, user } = process.cpuUsage(start.cpu);
+  const elapsedMs = nowMs() - call.startMs;
+  if (elapsedMs >= 1) call.startCpu ??= process.cpuUsage();
+  if (elapsedMs <= call.limitMs) return false;
+  const { system, user } = process.cpuUsage(call.startCpu);
   return (system + user) / 1_000 > call.limitMs && !isDebugged();
 }
 

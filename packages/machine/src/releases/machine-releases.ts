@@ -73,7 +73,6 @@ export class MachineReleases implements Releases {
     const { active, changes, work } = this.#parts;
     if (id !== undefined) this.check(id);
     active.use(id === undefined ? active.own : active.load(id));
-    this.#prepareViewsFor(active.code);
     this.unusedFields = [];
     active.isChosen = id !== undefined;
     work.setDefinition(active.definition);
@@ -107,10 +106,6 @@ export class MachineReleases implements Releases {
     return undefined;
   }
 
-  #prepareViewsFor({ maySubclass = false }: LoadedRelease): void {
-    if (this.#parts.tracker !== undefined) this.#parts.tracker.maySubclass = maySubclass;
-  }
-
   /** After a failure, nothing has changed, and the result is the reason. */
   #tryMigrate(release: LoadedRelease, slot: SlotContext): string | { unusedFields: string[] } {
     const { active, tracker, transactions } = this.#parts;
@@ -131,7 +126,6 @@ export class MachineReleases implements Releases {
       migrate(release.definition, state, { slot, staged, version, through, onMigration });
     };
     try {
-      this.#prepareViewsFor(release);
       this.#migrateAtomically(versionOf(release.definition), (version, through) =>
         withPatchedGlobals(release.kind, () =>
           transactions.run('migration', slot, (state) => run(state, version, through)),
@@ -140,7 +134,6 @@ export class MachineReleases implements Releases {
     } catch (error) {
       this.#stopAtLimit(error, step, release);
       if (isStoreFault(error)) throw error;
-      this.#prepareViewsFor(active.code);
       release.mapStack?.(error);
       return describeFailure(`${step} failed`, error);
     }

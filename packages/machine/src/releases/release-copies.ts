@@ -11,11 +11,6 @@ import type { CallWatchdog } from '../guards/time-limit.ts';
 export interface LoadedRelease {
   readonly definition: AnyDefinition;
   readonly kind: CodeKind;
-  /**
-   * True if the code is known to have no deep comparison that looks at prototypes. It then gets
-   * stored maps and sets as instances of subclasses, which are much faster to create.
-   */
-  readonly maySubclass?: boolean;
   /** Makes the stack of an error point to the source files. Never throws. */
   mapStack?(error: unknown): void;
   /** Evaluates a copy again, as a restart does. */

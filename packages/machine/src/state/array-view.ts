@@ -1,12 +1,17 @@
 /**
  * The view of an array in the state. Every method of `Array` would work through the traps, one
  * element at a time. The common ones, and those that move elements, work on the cell directly.
+ *
+ * A splice changes all elements from its start on, and cannot afford to wake their watches one by
+ * one. The negative keys therefore stand for blocks of elements, as in a Fenwick tree: key `-n` is
+ * the block of `n & -n` elements that ends before index `n`. A query reads the blocks that make up
+ * all elements through the last one that it reads, and a splice changes those that hold its start.
  */
 import { type Contents, hole, holesMax, viewKey, withHoles } from '../values/contents.ts';
 import { costBytes } from './call-meter.ts';
 import { Cell } from './cell.ts';
 import { createTarget, ProxyView } from './object-view.ts';
-import { allKeys, ViewIterator, viewOf, type ViewOwner } from './view.ts';
+import { allKeys, keyList, ViewIterator, viewOf, type ViewOwner } from './view.ts';
 
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 type Move = { readonly start: number; readonly added: number; removed: number };
@@ -48,16 +53,49 @@ export class ArrayView extends ProxyView {
   #moves: Move[] | undefined;
   /** The memory of the undo steps for this array, or `whole` once one of them restores it all. */
   #undoBytes: number | 'whole' = 0;
+  /** The running query has read the blocks of the elements before this index. */
+  #readBefore = 0;
 
   constructor(owner: ViewOwner, cell: Cell) {
     super(owner, cell, arrayTarget);
     this.value = new Proxy(arrayTarget, this);
   }
 
-  /** Any read counts as a read of the whole array. */
+  /** Counts as a read of the whole array. */
   get data(): unknown[] {
     this.owner.onRead(this, allKeys);
     return this.cell.data as unknown[];
+  }
+
+  /** Returns the array, of which the caller reads only the property `key`. */
+  #dataFor(key: string | symbol): unknown[] {
+    if (this.owner.isRecording && typeof key === 'string') {
+      const index = indexOf(key);
+      if (index >= 0) this.#onReadRange(index, index + 1);
+      else if (key === 'length') this.owner.onRead(this, keyList);
+    }
+    return this.cell.data as unknown[];
+  }
+
+  #onReadRange(start: number, end: number): void {
+    const { owner } = this;
+    const { length } = this.cell.data as unknown[];
+    if (start === 0 && end > length) return owner.onRead(this, allKeys);
+    if (end > length) owner.onRead(this, keyList);
+    const before = Math.min(end, length);
+    if (start >= before) return;
+    for (let i = start; i < before; i += 1) owner.onRead(this, i);
+    for (let n = before; n > this.#readBefore; n -= n & -n) owner.onRead(this, -n);
+    this.#readBefore = Math.max(this.#readBefore, before);
+  }
+
+  /** Call it before a splice that starts at `start`, and leaves `nextLength` elements. */
+  #onSplice(start: number, nextLength: number): void {
+    const { cell, owner } = this;
+    const { length } = cell.data as unknown[];
+    owner.onChange(this, nextLength === length ? allKeys : keyList);
+    if (cell.number === 0) return;
+    for (let n = start + 1; n <= length; n += n & -n) owner.onChange(this, -n);
   }
 
   override originalKeyOf(key: unknown): unknown {
@@ -76,8 +114,12 @@ export class ArrayView extends ProxyView {
   }
 
   /** Returns an ordinary array with what a handler gets for these elements. */
-  slice(start = 0, end?: number): unknown[] {
-    const items = this.data.slice(start, end);
+  slice(from = 0, to = Infinity): unknown[] {
+    const data = from < 0 || to < 0 ? this.#dataFor('length') : (this.cell.data as unknown[]);
+    const start = toStart(from, data.length);
+    const end = to < 0 ? toStart(to, data.length) : to;
+    if (this.owner.isRecording) this.#onReadRange(start, end);
+    const items = data.slice(start, end);
     for (let i = 0; i < items.length; i += 1) {
       const item = items[i];
       if (item instanceof Cell) items[i] = this.owner.reach(this, start + i, item);
@@ -87,13 +129,13 @@ export class ArrayView extends ProxyView {
 
   get(_: object, key: string | symbol): unknown {
     if (key === viewKey) return this;
-    const item: unknown = Reflect.get(this.data, key);
+    const item: unknown = Reflect.get(this.#dataFor(key), key);
     if (typeof item === 'function') return methods.get(item) ?? item;
     return item instanceof Cell ? this.owner.reach(this, Number(key), item) : item;
   }
 
   hasOwn(key: string): boolean {
-    return Object.hasOwn(this.data, key);
+    return Object.hasOwn(this.#dataFor(key), key);
   }
 
   ownKeys(): (string | symbol)[] {
@@ -101,7 +143,7 @@ export class ArrayView extends ProxyView {
   }
 
   override getOwnPropertyDescriptor(target: object, key: string | symbol) {
-    if (key === 'length') return Reflect.getOwnPropertyDescriptor(this.data, key);
+    if (key === 'length') return Reflect.getOwnPropertyDescriptor(this.#dataFor(key), key);
     return super.getOwnPropertyDescriptor(target, key);
   }
 
@@ -119,6 +161,7 @@ export class ArrayView extends ProxyView {
     this.#beginElementWrite(index);
     owner.addToChecksum(item);
     const old = data[index];
+    if (!Object.is(old, item) || !(index in data)) owner.onChange(this, index);
     data[index] = item;
     owner.onRemoved(old);
   }
@@ -129,6 +172,7 @@ export class ArrayView extends ProxyView {
     this.#checkMayHaveHoles(this.data.length);
     this.#beginElementWrite(Number(key));
     this.owner.addToChecksum(hole);
+    this.owner.onChange(this, Number(key));
     return Reflect.deleteProperty(this.data, key);
   }
 
@@ -164,6 +208,7 @@ export class ArrayView extends ProxyView {
     const old = data[index];
     const needsUndo = this.#beginWrite(index < length ? 1 : 0, 1);
     owner.addToChecksum(index);
+    if (index >= length) owner.onChange(this, keyList);
     if (!needsUndo) return;
     if (index >= length)
       owner.undoSteps.push(() => {
@@ -206,6 +251,7 @@ export class ArrayView extends ProxyView {
     owner.addToChecksum(~start);
     owner.addToChecksum(count);
     for (const item of items) owner.addToChecksum(item);
+    this.#onSplice(start, data.length - count + items.length);
     const end = start + count;
     const movesElements = end < data.length && count !== items.length;
     let removed: unknown[];
@@ -249,6 +295,7 @@ export class ArrayView extends ProxyView {
     const items = copy.map((v, i) => (hasWritten ? owner.prepare(this, i, v) : owner.lookUp(v)));
     for (let i = 0; i < items.length; i += 1) owner.addToChecksum(i in items ? items[i] : hole);
     const count = Math.min(items.length, data.length); // The comparison may have removed some.
+    this.#onSplice(0, data.length - count + items.length);
     const removed = replaceRange(data, 0, count, items);
     if (needsUndo) owner.undoSteps.push(() => void replaceRange(data, 0, items.length, removed));
     return this.value;
@@ -296,7 +343,9 @@ define('shift', (view) => view.replace(0, Math.min(1, view.data.length), [])[0])
 define('pop', (view) => view.replace(view.data.length - 1, Math.min(1, view.data.length), [])[0]);
 define('sort reverse', (view, args, native) => view.reorder(native, args));
 
-define('slice', (view, [from, end]) => view.slice(toStart(from, view.data.length), end as number));
+define('slice', (view, [from, to]) =>
+  view.slice(toInteger(from), to === undefined ? Infinity : toInteger(to)),
+);
 
 define('concat flat toReversed toSorted toSpliced with', (view, args, native) =>
   native.apply(view.slice(), args),

@@ -27,11 +27,14 @@ export class Cell {
   viewIndex: number;
   /** Holds the tag, a flag and the generation in one field, because there are many cells. */
   bits: number;
+  /** Identifies the cell in read sets. It is 0 until a watched query reads the cell. */
+  number: number;
 
   constructor(tag: number, data: unknown) {
     this.data = data;
     this.viewIndex = 0;
     this.bits = tag;
+    this.number = 0;
   }
 
   /** One of the `tags` of the encoding. */

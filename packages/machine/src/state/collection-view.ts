@@ -1,18 +1,21 @@
 /**
- * The view of a map or a set in the state. It is a real `Map` or `Set`, so that libraries
- * recognize it, but its methods use the cell's `Table`.
+ * The view of a map or a set in the state. It is a real `Map` or `Set` with the usual prototype, so
+ * that libraries recognize and compare it. Its own methods hide those of the prototype, and use the
+ * cell's `Table`.
  */
-import { type Contents, viewKey } from '../values/contents.ts';
-import { addSubtype } from '../values/object-types.ts';
+import { builtInsVersion } from '../guards/built-ins.ts';
+import { type Contents, isObject, ViewLink } from '../values/contents.ts';
 import { tags } from '../values/tokens.ts';
 import { Cell, createTable } from './cell.ts';
 import { mix } from './checksum.ts';
 import type { Table } from './table.ts';
 import {
   allKeys,
+  clearing,
   EntryKey,
   inspectKey,
   inspectView,
+  keyList,
   View,
   ViewIterator,
   type ViewOwner,
@@ -20,8 +23,8 @@ import {
 
 type Part = 'keys' | 'values' | 'entries';
 
-/** The only native entry of a view. It makes `structuredClone` fail instead of copying nothing. */
-const uncloneable = Symbol('a part of the state; copy it with copyOf');
+/** The only native entry of a view. It makes `v8.serialize` fail instead of copying nothing. */
+const uncloneable = Symbol('a part of the state; copy it with structuredClone in the handler');
 const storedKey = new EntryKey('keys', 0);
 
 export class CollectionView extends View {
@@ -31,14 +34,12 @@ export class CollectionView extends View {
   constructor(owner: ViewOwner, cell: Cell) {
     super(owner, cell, cell);
     const isMap = cell.tag === tags.map;
-    this.value = isMap ? new StoredMap(this) : new StoredSet(this);
-    if (!owner.maySubclass) {
-      // A strict comparison looks at the prototype. Hiding the subclass takes microseconds.
-      Object.setPrototypeOf(this.value, isMap ? Map.prototype : Set.prototype);
-      Object.defineProperties(this.value, isMap ? mapMethods : setMethods);
-    }
+    const value = isMap ? new Map().set(uncloneable, 0) : new Set().add(uncloneable);
+    this.value = new ViewLink(value, this);
+    for (const { descriptor, key } of (isMap ? mapMethods : setMethods).current)
+      Object.defineProperty(value, key, descriptor);
     // A property would be lost. This also makes the view count as frozen, so that Immer skips it.
-    Object.preventExtensions(this.value);
+    Object.preventExtensions(value);
   }
 
   get table(): Table {
@@ -46,13 +47,17 @@ export class CollectionView extends View {
   }
 
   get size(): number {
-    this.owner.onRead(this, allKeys);
+    this.owner.onRead(this, keyList);
     return this.table.size;
   }
 
   find(key: unknown): number {
     const item = this.owner.lookUp(key);
-    this.owner.onRead(this, item);
+    // An object from outside the state, such as an argument, can never become one of its keys.
+    if (this.owner.isRecording && (item instanceof Cell || !isObject(item))) {
+      this.owner.onRead(this, item);
+      this.owner.onRead(this, clearing);
+    }
     return this.table.find(item);
   }
 
@@ -77,6 +82,8 @@ export class CollectionView extends View {
     owner.beginWrite(this, keyItem);
     owner.addToChecksum(item);
     const old = position < 0 ? undefined : table.items[position + 1];
+    if (position < 0 || !Object.is(old, item)) owner.onChange(this, keyItem);
+    if (position < 0) owner.onChange(this, keyList);
     table.put(position < 0 ? table.items.length : position, keyItem, item);
     owner.undoSteps.push(() =>
       position < 0 ? table.deleteLast() : table.put(position, keyItem, old),
@@ -93,6 +100,8 @@ export class CollectionView extends View {
     const old = table.items[position + table.width - 1];
     owner.beginWrite(this, keyItem);
     owner.addToChecksum(uncloneable);
+    owner.onChange(this, keyItem);
+    owner.onChange(this, keyList);
     table.delete(position);
     this.deletionCount += 1;
     owner.undoSteps.push(() => table.put(position, keyItem, old));
@@ -104,6 +113,8 @@ export class CollectionView extends View {
   clear(): void {
     const { cell, owner, table } = this;
     owner.beginWrite(this, allKeys);
+    owner.onChange(this, clearing);
+    owner.onChange(this, keyList);
     cell.data = createTable(cell.tag);
     owner.undoSteps.push(() => {
       cell.data = table;
@@ -131,7 +142,7 @@ class TableIterator extends ViewIterator {
 
   constructor(view: CollectionView, part: Part) {
     super();
-    view.owner.onRead(view, allKeys);
+    view.owner.onRead(view, part === 'keys' ? keyList : allKeys);
     this.#view = view;
     this.#part = part;
     this.#table = view.table;
@@ -195,85 +206,78 @@ const operations: Readonly<Record<string, Operation>> = {
   },
 };
 
-/** These methods of a set only read it, so they can run on a copy. */
-const setAlgebra = /^(union|intersection|difference|symmetricDifference|is[A-Z]\w*)$/;
+/** Runs any other method, such as `union` or one of a polyfill, on a copy of the collection. */
+function callOnCopy(view: CollectionView, name: string, args: unknown[]): unknown {
+  const isMap = view.cell.tag === tags.map;
+  const copy = isMap ? new Map(view.value as Map<unknown, unknown>) : new Set(view.value as []);
+  const before = [...copy.keys(), ...copy.values()];
+  const result: unknown = Reflect.apply(Reflect.get(copy, name), copy, args);
+  const after = [...copy.keys(), ...copy.values()];
+  if (after.length !== before.length || after.some((item, i) => !Object.is(item, before[i])))
+    view.refuse(` cannot be changed with ${name}; use ${isMap ? 'set' : 'add'} and delete`);
+  return result === copy ? view.value : result;
+}
 
-/** Returns a replacement for every method that this runtime has, because none would work. */
-function methodsOf(prototype: object, iteratedPart: Part): PropertyDescriptorMap {
-  const toMethod = (operation: Operation): PropertyDescriptor => ({
+interface Method {
+  readonly key: string | symbol;
+  readonly descriptor: PropertyDescriptor;
+}
+
+/** A replacement for each method of a prototype, because none of those would see the entries. */
+class Methods {
+  readonly #prototype: object;
+  readonly #iteratedPart: Part;
+  #methods: Method[] = [];
+  #keyCount = 0;
+  #version = -1;
+
+  constructor(prototype: object, iteratedPart: Part) {
+    this.#prototype = prototype;
+    this.#iteratedPart = iteratedPart;
+  }
+
+  /** Includes the methods that a polyfill has added. */
+  get current(): readonly Method[] {
+    if (this.#version === builtInsVersion()) return this.#methods;
+    this.#version = builtInsVersion();
+    const names = Object.getOwnPropertyNames(this.#prototype);
+    if (names.length !== this.#keyCount) this.#methods = this.#create(names);
+    this.#keyCount = names.length;
+    return this.#methods;
+  }
+
+  #create(names: readonly string[]): Method[] {
+    const prototype = this.#prototype;
+    // Aliases stay identical, because Immutable.js knows a map by `entries === [Symbol.iterator]`.
+    const iterator = this.#replace(Symbol.iterator, iterate(this.#iteratedPart));
+    const nativeIterator: unknown = Reflect.get(prototype, Symbol.iterator);
+    const methods: Method[] = [
+      { key: Symbol.iterator, descriptor: { value: iterator } },
+      { key: 'size', descriptor: { get: this.#replace('size', (view) => view.size) } },
+      { key: inspectKey, descriptor: { value: inspectView } },
+    ];
+    for (const key of names) {
+      const { value } = Object.getOwnPropertyDescriptor(prototype, key) as PropertyDescriptor;
+      if (typeof value !== 'function' || key === 'constructor') continue;
+      const method = value === nativeIterator ? iterator : this.#replace(key, operations[key]);
+      methods.push({ key, descriptor: { value: method } });
+    }
+    return methods;
+  }
+
+  #replace(key: string | symbol, operation: Operation | undefined): () => unknown {
+    const prototype = this.#prototype;
     // All views share the method, and a caller's key can lead to it.
-    value: Object.freeze(function (
-      this: { [viewKey]: CollectionView },
-      first: unknown,
-      second: unknown,
-    ) {
-      return operation(this[viewKey], first, second);
-    }),
-  });
-  const fallbackFor =
-    (name: string): Operation =>
-    (view, other) =>
-      setAlgebra.test(name)
-        ? Reflect.apply(Reflect.get(prototype, name), new Set(view.value as Set<unknown>), [other])
-        : view.refuse(` is part of the state, which does not support ${name}`);
-  const names = Object.getOwnPropertyNames(prototype).filter(
-    (n) => !/^(size|constructor)$/.test(n),
-  );
-  // Aliases stay identical, because Immutable.js knows a map by `entries === [Symbol.iterator]`.
-  const iterator = toMethod(iterate(iteratedPart));
-  const methodOf = (name: string): PropertyDescriptor =>
-    Reflect.get(prototype, name) === Reflect.get(prototype, Symbol.iterator)
-      ? iterator
-      : toMethod(operations[name] ?? fallbackFor(name));
-  return {
-    ...Object.fromEntries(names.map((name) => [name, methodOf(name)])),
-    [Symbol.iterator]: iterator,
-    size: { get: toMethod((view) => view.size).value as () => number },
-    [inspectKey]: { value: inspectView },
-  };
-}
-
-/** Makes `prototype` stand in for that of `Base`. Returns the properties that a view needs. */
-function completePrototype(prototype: object, Base: MapConstructor | SetConstructor, part: Part) {
-  const methods = {
-    ...methodsOf(Base.prototype, part),
-    [viewKey]: { ...Object.getOwnPropertyDescriptor(prototype, viewKey), configurable: false },
-  };
-  Object.defineProperties(prototype, { ...methods, constructor: { value: Base } });
-  addSubtype(Object.freeze(prototype), Base.prototype);
-  return methods;
-}
-
-const addToMap = Reflect.get(Map.prototype, 'set');
-const addToSet = Reflect.get(Set.prototype, 'add');
-
-class StoredMap extends Map {
-  readonly #view: CollectionView;
-
-  constructor(view: CollectionView) {
-    super();
-    this.#view = view;
-    addToMap.call(this, uncloneable, 0);
-  }
-
-  get [viewKey](): CollectionView {
-    return this.#view;
+    return Object.freeze(function (this: object, ...args: unknown[]) {
+      const view = ViewLink.viewOf(this) as CollectionView | undefined;
+      if (view === undefined) {
+        const native: unknown = Reflect.get(prototype, key, this);
+        return typeof native === 'function' ? Reflect.apply(native, this, args) : native;
+      }
+      return operation ? operation(view, args[0], args[1]) : callOnCopy(view, key as string, args);
+    });
   }
 }
 
-class StoredSet extends Set {
-  readonly #view: CollectionView;
-
-  constructor(view: CollectionView) {
-    super();
-    this.#view = view;
-    addToSet.call(this, uncloneable);
-  }
-
-  get [viewKey](): CollectionView {
-    return this.#view;
-  }
-}
-
-const mapMethods = completePrototype(StoredMap.prototype, Map, 'entries');
-const setMethods = completePrototype(StoredSet.prototype, Set, 'values');
+const mapMethods = new Methods(Map.prototype, 'entries');
+const setMethods = new Methods(Set.prototype, 'values');

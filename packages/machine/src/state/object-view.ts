@@ -4,7 +4,7 @@ import { longNameProblem, propertyNameLengthMax } from '../values/argument-limit
 import { type Contents, viewKey } from '../values/contents.ts';
 import { setProperty } from '../values/value-reader.ts';
 import { Cell, type Fields } from './cell.ts';
-import { allKeys, inspectKey, inspectView, View, type ViewOwner } from './view.ts';
+import { inspectKey, inspectView, keyList, View, type ViewOwner } from './view.ts';
 
 /** Holds the place of a deleted property until the commit, so that an undo restores the order. */
 const deleted = Symbol('deleted');
@@ -61,7 +61,7 @@ export abstract class ProxyView extends View implements ProxyHandler<object> {
 
   preventExtensions(): boolean {
     return this.refuse(
-      ' is part of the state, which cannot be frozen or sealed; freeze a copyOf() instead. ' +
+      ' is part of the state, which cannot be frozen or sealed; freeze a copy instead. ' +
         "With Immer or Redux Toolkit, call setAutoFreeze(false) at the top of the machine's module",
     );
   }
@@ -98,7 +98,7 @@ export class ObjectView extends ProxyView {
   ownKeys(): string[] {
     const data = this.cell.data as Fields;
     const late = this.lateKeys;
-    this.owner.onRead(this, allKeys);
+    this.owner.onRead(this, keyList);
     const keys = Object.keys(data).filter((key) => data[key] !== deleted);
     if (late === undefined) return keys;
     // Let an object order the keys, because those that are integers stay first.
@@ -119,6 +119,8 @@ export class ObjectView extends ProxyView {
     owner.addToChecksum(item);
     const exists = Object.hasOwn(data, key);
     const old = exists ? data[key] : deleted;
+    if (!Object.is(old, item)) owner.onChange(this, key);
+    if (old === deleted) owner.onChange(this, keyList);
     if (exists) {
       data[key] = item;
       owner.undoSteps.push(() => {
@@ -155,6 +157,8 @@ export class ObjectView extends ProxyView {
     this.owner.beginWrite(this, key);
     const old = data[key];
     this.owner.addToChecksum(deleted);
+    this.owner.onChange(this, key);
+    this.owner.onChange(this, keyList);
     data[key] = deleted;
     this.lateKeys?.delete(key);
     this.owner.undoSteps.push(() => {

@@ -1,23 +1,41 @@
-/** Records what each watched query has read, and tells its watch when any of that is written. */
-import { indexKeyOf } from '@rsl/bytes';
-import { runNotingClocks } from '../guards/determinism.ts';
-import { tags } from '../values/tokens.ts';
+/**
+ * Records what each watched query has read, and tells its watch when any of that has changed.
+ *
+ * A read set is a sorted list of IDs (see read-ids.ts). After an evaluation, only the IDs that
+ * differ from the previous list enter or leave the index of readers.
+ */
+import { countRealUses } from '../guards/determinism.ts';
 import { Cell } from './cell.ts';
-import { type IndexEntry, type Reader, ReaderIndex } from './reader-index.ts';
+import {
+  anyFieldId,
+  idOf,
+  idOfRootField,
+  replacementId,
+  rootFieldIdOf,
+  unknownFieldId,
+} from './read-ids.ts';
+import { bytesPerRead, ReaderIndex, type ReadId } from './reader-index.ts';
 import { allKeys, type View } from './view.ts';
 
 /** The parts of the state that one watched query has read. For `@rsl/client`. */
 export interface ReadSet {
-  /** Runs `query`, and replaces the set with what it reads, even if it throws. */
+  /** Runs `query`, and notes what it reads. Call `commit` or `clear` before a slot executes. */
   record<T>(query: () => T): T;
+  /** Replaces the set with the recorded reads, or with coarse ones if they exceed `bytesMax`. */
+  commit(bytesMax: number): void;
   /**
    * True if the state is on disk, or the query has read a clock or a random source. Any slot may
    * then change its result, and `onChange` is not called.
    */
   readonly isPolled: boolean;
-  /** True if something in the set has been written since `record`. */
+  /**
+   * True if the query has read too much for a precise set. Any write under the top-level fields
+   * that it has used then makes the set stale.
+   */
+  readonly isCoarse: boolean;
+  /** True if something in the set has changed since `commit`. */
   readonly isStale: boolean;
-  /** The estimated heap of the set, with the keys that it keeps. */
+  /** The memory that the set takes. */
   readonly bytes: number;
   /** Empties the set, which ends the notifications. */
   clear(): void;
@@ -25,7 +43,7 @@ export interface ReadSet {
 
 /** Says which watched results the executed slots may have changed. For `@rsl/client`. */
 export interface ChangeFeed {
-  /** `onChange` is called by `notifyChanged`, at most once after each `record`. */
+  /** `onChange` is called by `notifyChanged`, at most once after each `commit`. */
   createReadSet(onChange: () => void): ReadSet;
   /**
    * Calls `onChange` of each stale set, in short steps. A write itself visits no set,
@@ -34,29 +52,76 @@ export interface ChangeFeed {
   notifyChanged(): Iterable<undefined>;
 }
 
-/**
- * Which writes make a read set stale. A query starts as `exact`, and moves down this list as it
- * runs, so that the size of its set is bounded.
- *
- * - `exact`: a write to a key that the query has read.
- * - `root-fields`: it has made over `readsMax` reads, so any write under a top-level field that it
- *   has read.
- * - `whole-state`: it has read over `readsMax` top-level fields, so any write.
- * - `polled`: none; see `ReadSet.isPolled`.
- */
-type Precision = 'exact' | 'root-fields' | 'whole-state' | 'polled';
+/** A set with more reads is always coarse. */
+export const readsMax = 16_384;
+/** A set with this many reads is never coarse, and a coarse one has no more. */
+const readsMin = 64;
+/** Cell numbers wrap around here, so that they stay small integers. */
+const cellNumberMax = 2 ** 30 - 1;
+const noIds = new Float64Array(0);
 
-const readsMax = 64;
-const bytesPerRead = 512;
-/** A stand-in for a cell, whose key `field` is written whenever anything under that field is. */
-const underRoot = {};
+/** What one evaluation of a query has read. */
+interface Recorded {
+  /** Sorted and distinct. Undefined if there are more than `readsMax`. */
+  readonly ids: Float64Array | undefined;
+  /** The keys that were read on the root. There are more than `readsMin` if some are missing. */
+  readonly rootKeys: ReadonlySet<unknown>;
+}
+
+/** Collects the reads of the running query. It changes no set, so it may be interrupted. */
+class Recorder {
+  /** Has room for repeated reads, which are removed when it is full. */
+  readonly #ids = new Float64Array(2 * readsMax);
+  #count = 0;
+  #hasTooMany = false;
+  #rootKeys = new Set<unknown>();
+  #lastCellNumber = 0;
+
+  start(): void {
+    this.#ids[0] = replacementId;
+    this.#count = 1;
+    this.#hasTooMany = false;
+    this.#rootKeys = new Set();
+  }
+
+  onRead({ cell, parent }: View, key: unknown): void {
+    if (parent === undefined && this.#rootKeys.size <= readsMin) this.#rootKeys.add(key);
+    if (this.#hasTooMany) return;
+    if (key instanceof Cell) this.#numberOf(key);
+    this.#ids[this.#count] = idOf(this.#numberOf(cell), key);
+    this.#count += 1;
+    if (this.#count === this.#ids.length) this.#removeRepeats();
+  }
+
+  #numberOf(cell: Cell): number {
+    return (cell.number ||= this.#lastCellNumber = (this.#lastCellNumber % cellNumberMax) + 1);
+  }
+
+  #removeRepeats(): void {
+    const ids = this.#ids.subarray(0, this.#count).sort();
+    let count = 1;
+    for (let i = 1; i < ids.length; i += 1)
+      if (ids[i] !== ids[count - 1]) ids[count++] = ids[i] as ReadId;
+    this.#count = count;
+    this.#hasTooMany = count > readsMax;
+  }
+
+  end(): Recorded {
+    if (!this.#hasTooMany) this.#removeRepeats();
+    const ids = this.#hasTooMany ? undefined : this.#ids.slice(0, this.#count);
+    return { ids, rootKeys: this.#rootKeys };
+  }
+}
 
 export class ReadSets implements ChangeFeed {
   /** False for a state on disk, whose reads and writes the library cannot see. */
   readonly isTracked: boolean;
-  readonly index = new ReaderIndex();
-  /** The set of the query that is running, if it is watched. */
-  recording: TrackedReadSet | undefined;
+  readonly index = new ReaderIndex<TrackedReadSet>();
+  /** The stale sets whose watches have not been notified. */
+  readonly unnotified = new Set<TrackedReadSet>();
+  /** Defined while a watched query runs. */
+  recording: Recorder | undefined;
+  #recorder: Recorder | undefined;
 
   constructor({ isTracked }: { readonly isTracked: boolean }) {
     this.isTracked = isTracked;
@@ -66,133 +131,126 @@ export class ReadSets implements ChangeFeed {
     return new TrackedReadSet(this, onChange);
   }
 
-  notifyChanged(): Iterable<undefined> {
-    return this.index.notifyReaders();
+  startRecording(): Recorder {
+    const recorder = (this.recording = this.#recorder ??= new Recorder());
+    recorder.start();
+    return recorder;
   }
 
-  onWrite(view: View, key: unknown): void {
+  stopRecording(): void {
+    this.recording = undefined;
+  }
+
+  /** See `ViewOwner.onChange`. */
+  onChange(view: View, key: unknown): void {
     const { index } = this;
     if (index.isEmpty) return;
-    index.onWrite(view.cell, key);
-    if (index.has(underRoot)) index.onWrite(underRoot, rootFieldOf(view, key));
+    const { number } = view.cell;
+    if (number !== 0) {
+      index.onWrite(idOf(number, key));
+      index.onWrite(idOf(number, allKeys));
+    }
+    if (!index.has(unknownFieldId)) return;
+    index.onWrite(rootFieldIdOf(view, key));
+    index.onWrite(anyFieldId);
   }
 
   onReplaced(): void {
-    this.index.onWriteToAll();
+    if (!this.index.isEmpty) this.index.onWrite(replacementId);
+  }
+
+  /** Marks the sets that the writes so far have made stale. */
+  markStale(): void {
+    this.index.takeWritten((set) => {
+      if (!set.isMarkedStale) this.unnotified.add(set);
+      set.isMarkedStale = true;
+    });
+  }
+
+  *notifyChanged(): Iterable<undefined> {
+    this.markStale();
+    for (const set of this.unnotified) {
+      this.unnotified.delete(set);
+      set.onChange();
+      yield;
+      this.markStale();
+    }
   }
 }
 
-/** Bounds the time of a write at the end of a long linked list. */
-const searchedParentsMax = 32;
-
-/** Returns the field of the root under which a write is, or `allKeys` if there may be several. */
-function rootFieldOf(written: View, key: unknown): unknown {
-  if (written.parent === undefined) return key;
-  let view = written;
-  for (let count = 0; count < searchedParentsMax && !view.cell.isShared; count += 1) {
-    const parent = view.parent as View;
-    if (parent.parent === undefined) return parent.cell.tag >= tags.object ? view.key : allKeys;
-    view = parent;
-  }
-  return allKeys;
-}
-
-class TrackedReadSet implements ReadSet, Reader {
+class TrackedReadSet implements ReadSet {
+  readonly onChange: () => void;
+  isPolled = false;
+  isCoarse = false;
+  /** Lacks the writes since the last `ReadSets.markStale`. */
+  isMarkedStale = false;
   readonly #all: ReadSets;
-  readonly #onChange: () => void;
-  /** A query mostly repeats its reads, so `record` keeps those that match, without allocating. */
-  readonly #reads: IndexEntry[] = [];
-  /** How many of `#reads` the latest query has made. Any others are left from the one before. */
-  #readCount = 0;
-  #precision: Precision = 'exact';
-  /** The top-level fields that the running query has read. Undefined unless it is running. */
-  #rootFields: Set<unknown> | undefined;
-  #isNotified = false;
-  bytes = 0;
+  #ids: Float64Array = noIds;
+  /** Awaits its `commit`. Undefined if the query is polled, or has thrown. */
+  #recorded: Recorded | undefined;
 
   constructor(all: ReadSets, onChange: () => void) {
     this.#all = all;
-    this.#onChange = onChange;
-  }
-
-  get isPolled(): boolean {
-    return this.#precision === 'polled';
+    this.onChange = onChange;
   }
 
   get isStale(): boolean {
-    return this.#reads.some(({ isWritten }) => isWritten);
+    this.#all.markStale();
+    return this.isMarkedStale;
+  }
+
+  get bytes(): number {
+    return this.#ids.length * bytesPerRead;
   }
 
   record<T>(query: () => T): T {
     const all = this.#all;
-    this.#readCount = 0;
-    this.#isNotified = false;
-    this.#precision = all.isTracked ? 'exact' : 'polled';
+    this.#recorded = undefined;
     if (!all.isTracked) return query();
-    this.#rootFields = new Set();
-    all.recording = this;
+    const realUses = countRealUses();
+    const recorder = all.startRecording();
     try {
-      return runNotingClocks(query, () => (this.#precision = 'polled'));
+      const result = query();
+      if (countRealUses() === realUses) this.#recorded = recorder.end();
+      return result;
     } finally {
-      all.recording = undefined;
-      this.#endRecording();
+      all.stopRecording();
     }
   }
 
-  /** Drops the reads that are left from the previous query, or replaces all with coarser ones. */
-  #endRecording(): void {
-    this.#truncate(this.#precision === 'exact' ? this.#readCount : 0);
-    if (this.#precision === 'whole-state') this.#add(underRoot, allKeys);
-    else if (this.#precision === 'root-fields')
-      for (const field of this.#rootFields ?? []) this.#add(underRoot, field);
-    this.#rootFields = undefined;
-    this.bytes = 0;
-    for (const { key } of this.#reads)
-      this.bytes += bytesPerRead + (typeof key === 'string' ? 2 * key.length : 0);
-  }
-
-  onRead({ cell, parent }: View, key: unknown): void {
-    if (this.#precision === 'polled' || this.#precision === 'whole-state') return;
-    // An object from outside the state, such as an argument, can never become one of its keys.
-    if (typeof key === 'object' && key !== null && !(key instanceof Cell)) return;
-    const rootFields = this.#rootFields as Set<unknown>;
-    if (parent === undefined) rootFields.add(key);
-    if (rootFields.size > readsMax) this.#precision = 'whole-state';
-    else if (this.#readCount >= readsMax) this.#precision = 'root-fields';
-    else this.#add(cell, key);
-  }
-
-  #add(cell: object, stateKey: unknown): void {
-    const { index } = this.#all;
-    const key = indexKeyOf(stateKey);
-    const previous = this.#reads[this.#readCount];
-    const isRepeated = previous?.cell === cell && previous.key === key;
-    if (isRepeated && !previous.isWritten) {
-      this.#readCount += 1;
-      return;
-    }
-    // A repeated read of a written key needs a new entry. Any other read ends the common prefix.
-    if (isRepeated) index.remove(previous, this);
-    else this.#truncate(this.#readCount);
-    const entry = index.add(cell, key, this);
-    if (entry === undefined) return;
-    this.#reads[this.#readCount] = entry;
-    this.#readCount += 1;
-  }
-
-  notify(): void {
-    if (this.#isNotified) return;
-    this.#isNotified = true;
-    this.#onChange();
+  commit(bytesMax: number): void {
+    const recorded = this.#recorded;
+    const countMax = Math.max(readsMin, bytesMax / bytesPerRead);
+    this.isPolled = recorded === undefined;
+    this.isCoarse = recorded !== undefined && !((recorded.ids?.length ?? NaN) <= countMax);
+    if (recorded === undefined) this.#replace(noIds);
+    else this.#replace(this.isCoarse ? coarseIdsOf(recorded) : (recorded.ids as Float64Array));
   }
 
   clear(): void {
-    this.#truncate(0);
+    this.#replace(noIds);
   }
 
-  #truncate(count: number): void {
-    while (this.#reads.length > count)
-      this.#all.index.remove(this.#reads.pop() as IndexEntry, this);
-    this.#readCount = count;
+  #replace(ids: Float64Array): void {
+    const { index, unnotified } = this.#all;
+    const old = this.#ids;
+    this.#all.markStale(); // Earlier writes must not make the new set stale.
+    for (let i = 0, j = 0; i < old.length || j < ids.length; ) {
+      const oldId = i < old.length ? (old[i] as ReadId) : Infinity;
+      const id = j < ids.length ? (ids[j] as ReadId) : Infinity;
+      if (oldId < id) index.remove(oldId, this);
+      else if (id < oldId) index.add(id, this);
+      if (oldId <= id) i += 1;
+      if (id <= oldId) j += 1;
+    }
+    this.#ids = ids;
+    this.#recorded = undefined;
+    this.isMarkedStale = false;
+    unnotified.delete(this);
   }
+}
+
+function coarseIdsOf({ rootKeys }: Recorded): Float64Array {
+  const fieldIds = rootKeys.size > readsMin ? [anyFieldId] : Array.from(rootKeys, idOfRootField);
+  return Float64Array.from(new Set([replacementId, unknownFieldId, ...fieldIds])).sort();
 }

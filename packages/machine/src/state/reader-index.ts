@@ -1,97 +1,80 @@
-/** Finds the watched queries that have read a key of the state, when that key is written. */
-import { indexKeyOf } from '@rsl/bytes';
-import { allKeys } from './view.ts';
+/** Finds the watched queries that have read a part of the state, when that part is written. */
 
-export interface Reader {
-  /** May be called once for each written key that this reader has read. */
-  notify(): void;
-}
+/** Stands for one key of one object of the state; see read-ids.ts. */
+export type ReadId = number;
+
+/** Most parts have one reader or a few, which take much less memory without a `Set`. */
+type Readers<R> = R | R[] | Set<R>;
+
+const listedReadersMax = 16;
+/** A `Map` blocks the thread while it grows, and holds only 2^24 keys, so there are several. */
+const mapCount = 64;
 
 /**
- * The readers of one key of one cell (an object of the state). A write takes the entry out of the
- * index, so later readers of that key get a new entry.
+ * The average heap of one read: its ID in a read set, and its entry here. Reads that have three or
+ * more readers take less. See client-memory.test.ts.
  */
-export interface IndexEntry {
-  readonly cell: object;
-  /** A result of `indexKeyOf`, or `allKeys` for a read such as `size`. */
-  readonly key: unknown;
-  readonly readers: Set<Reader>;
-  isWritten: boolean;
-}
+export const bytesPerRead = 72;
 
-export class ReaderIndex {
-  readonly #entries = new Map<object, Map<unknown, IndexEntry>>();
-  /** The written entries whose readers have not all been notified. */
-  readonly #written = new Set<IndexEntry>();
+/** A reader must be neither an array nor a set. */
+export class ReaderIndex<R extends object> {
+  readonly #maps: Map<ReadId, Readers<R>>[] = [];
+  /** The IDs that have readers, and were written since the last `takeWritten`. */
+  readonly #written = new Set<ReadId>();
+  #count = 0;
 
   get isEmpty(): boolean {
-    return this.#entries.size === 0;
+    return this.#count === 0;
   }
 
-  has(cell: object): boolean {
-    return this.#entries.has(cell);
+  #mapOf(id: ReadId): Map<ReadId, Readers<R>> {
+    return (this.#maps[id & (mapCount - 1)] ??= new Map());
   }
 
-  /** Returns the entry that `reader` has joined, or undefined if it was already in it. */
-  add(cell: object, key: unknown, reader: Reader): IndexEntry | undefined {
-    let byKey = this.#entries.get(cell);
-    if (byKey === undefined) {
-      byKey = new Map();
-      this.#entries.set(cell, byKey);
-    }
-    let entry = byKey.get(key);
-    if (entry === undefined || entry.isWritten) {
-      entry = { cell, key: detached(key), readers: new Set(), isWritten: false };
-      byKey.set(entry.key, entry);
-    }
-    if (entry.readers.has(reader)) return undefined;
-    entry.readers.add(reader);
-    return entry;
+  has(id: ReadId): boolean {
+    return this.#mapOf(id).has(id);
   }
 
-  remove(entry: IndexEntry, reader: Reader): void {
-    if (!entry.readers.delete(reader) || entry.readers.size > 0) return;
-    this.#written.delete(entry);
-    this.#unlink(entry);
+  /** `reader` must not be among the readers of `id`. */
+  add(id: ReadId, reader: R): void {
+    const map = this.#mapOf(id);
+    const readers = map.get(id);
+    this.#count += 1;
+    if (readers === undefined) map.set(id, reader);
+    else if (readers instanceof Set) readers.add(reader);
+    else if (!Array.isArray(readers)) map.set(id, [readers, reader]);
+    // Unlike `push`, `toSpliced` reserves no extra memory.
+    else if (readers.length < listedReadersMax) map.set(id, readers.toSpliced(0, 0, reader));
+    else map.set(id, new Set(readers).add(reader));
   }
 
-  /** Marks the entries that the write affects. It visits no reader. `key` may be `allKeys`. */
-  onWrite(cell: object, key: unknown): void {
-    const byKey = this.#entries.get(cell);
-    if (byKey === undefined) return;
-    const affected =
-      key === allKeys ? byKey.values() : [byKey.get(indexKeyOf(key)), byKey.get(allKeys)];
-    for (const entry of affected) {
-      if (entry === undefined) continue;
-      // If the stack overflows in these steps, the readers are at worst notified without need.
-      this.#written.add(entry);
-      entry.isWritten = true;
-      this.#unlink(entry);
+  /** `reader` must be among the readers of `id`. */
+  remove(id: ReadId, reader: R): void {
+    const map = this.#mapOf(id);
+    const readers = map.get(id);
+    this.#count -= 1;
+    if (readers instanceof Set && readers.size > 1) readers.delete(reader);
+    else if (Array.isArray(readers) && readers.length > 1)
+      map.set(id, readers.toSpliced(readers.indexOf(reader), 1));
+    else {
+      map.delete(id);
+      this.#written.delete(id);
     }
   }
 
-  onWriteToAll(): void {
-    for (const cell of this.#entries.keys()) this.onWrite(cell, allKeys);
+  /** Visits no reader, so its time does not depend on their number. */
+  onWrite(id: ReadId): void {
+    if (this.has(id)) this.#written.add(id);
   }
 
-  /** Notifies the readers of the written entries, and yields after each. */
-  *notifyReaders(): Iterable<undefined> {
-    for (const entry of this.#written) {
-      for (const reader of entry.readers) {
-        this.remove(entry, reader);
-        reader.notify();
-        yield;
-      }
+  /** Calls `visit` for each reader of each ID that has been written since the last call. */
+  takeWritten(visit: (reader: R) => void): void {
+    if (this.#written.size === 0) return;
+    for (const id of this.#written) {
+      const readers = this.#mapOf(id).get(id) as Readers<R>;
+      if (readers instanceof Set || Array.isArray(readers)) for (const one of readers) visit(one);
+      else visit(readers);
     }
-  }
-
-  #unlink(entry: IndexEntry): void {
-    const byKey = this.#entries.get(entry.cell);
-    if (byKey?.get(entry.key) !== entry) return;
-    byKey.delete(entry.key);
-    if (byKey.size === 0) this.#entries.delete(entry.cell);
+    this.#written.clear();
   }
 }
-
-/** Copies a string, which may be a slice that keeps a much longer one in memory. */
-const detached = (key: unknown): unknown => (typeof key === 'string' ? ` ${key}`.slice(1) : key);

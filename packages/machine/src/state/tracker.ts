@@ -41,7 +41,6 @@ export class Tracker implements Transactions, ViewOwner {
   readonly commitSteps: (() => void)[] = [];
   readonly meter = new CallMeter();
   writeCount = 0;
-  maySubclass = false;
   readonly #readSets: ReadSets;
   #root: Cell;
   #mode: 'idle' | 'read' | 'write' = 'idle';
@@ -91,8 +90,7 @@ export class Tracker implements Transactions, ViewOwner {
   #startCall(mode: 'read' | 'write', memoryBytesMax: number): void {
     this.#dropViews();
     this.#mode = mode;
-    // A timeout of a query skips the `finally` blocks that reset these.
-    this.#isReadingDrafts = this.#isPeeking = false;
+    this.#isReadingDrafts = false;
     this.meter.begin(mode, memoryBytesMax);
     this.#checksum = this.#leavesChecksum = this.#newCellCount = this.writeCount = 0;
   }
@@ -131,6 +129,12 @@ export class Tracker implements Transactions, ViewOwner {
     }
   }
 
+  endInterruptedRead(): void {
+    this.#mode = 'idle';
+    this.#isPeeking = false;
+    this.#dropViews();
+  }
+
   /** Leaves no trace, so a replica that prints a view commits what the others do. */
   peek<T>(read: () => T): T {
     const wasPeeking = this.#isPeeking;
@@ -159,6 +163,10 @@ export class Tracker implements Transactions, ViewOwner {
   }
 
   // ---- reads
+
+  get isRecording(): boolean {
+    return this.#readSets.recording !== undefined;
+  }
 
   onRead(view: View, key: unknown): void {
     this.#readSets.recording?.onRead(view, key);
@@ -240,16 +248,19 @@ export class Tracker implements Transactions, ViewOwner {
 
   beginWrite(view: View, key: unknown, bytes: number = costBytes.write): void {
     this.#checkMayWrite(view);
-    this.#announceWrite(view, key, bytes);
+    this.#announceWrite(view, bytes);
     this.#checksum = mix(this.#checksum, view.id);
     if (key !== allKeys) this.addToChecksum(key);
   }
 
-  #announceWrite(view: View, key: unknown, bytes: number): void {
+  #announceWrite(view: View, bytes: number): void {
     this.meter.add(bytes);
     this.writeCount += 1;
     this.saves.preserve(view.cell);
-    this.#readSets.onWrite(view, key);
+  }
+
+  onChange(view: View, key: unknown): void {
+    this.#readSets.onChange(view, key);
   }
 
   #checkMayWrite(view: View): void {
@@ -345,7 +356,8 @@ export class Tracker implements Transactions, ViewOwner {
       else this.#checksum = mixLeaf(this.#checksum, name, items[0]);
     } else {
       if (hasItems(contents, [tag === tags.date ? old : bytesOf(old as object)])) return;
-      this.#announceWrite(draft, allKeys, costBytes.write);
+      this.#announceWrite(draft, costBytes.write);
+      this.onChange(draft, allKeys);
       this.undoSteps.push(() => {
         cell.data = old;
       });

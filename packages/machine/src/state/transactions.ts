@@ -15,6 +15,8 @@ export interface Transactions {
   rollBack(exception: unknown): void;
   /** Runs `query`, which cannot change the state. Its result must not hold parts of the state. */
   read<T>(query: (state: object) => T, memoryBytesMax: number): T;
+  /** Ends a `read` whose `finally` blocks a timeout has skipped, if there is one. */
+  endInterruptedRead(): void;
   /** Frees what the transactions of a slot have used, once their results are encoded. */
   endSlot(): void;
 }
@@ -36,6 +38,8 @@ export class StoreTransactions implements Transactions {
   #fault: StoreFaultError | undefined;
   #onFault: ((error: RslError) => void) | undefined;
   #isMigrating = false;
+  /** Where a `read` is. The store must not be interrupted while it begins or rolls back. */
+  #readPhase: 'none' | 'in-store' | 'in-query' = 'none';
 
   constructor(store: Store) {
     this.#store = store;
@@ -85,15 +89,28 @@ export class StoreTransactions implements Transactions {
   }
 
   read<T>(query: (state: object) => T): T {
+    this.#readPhase = 'in-store';
     const state = this.begin();
+    this.#readPhase = 'in-query';
     try {
       return query(state);
     } catch (error) {
       if (error instanceof QueryFailedError) this.#noteIfFault(error.cause);
       throw error;
     } finally {
-      this.#call('rollBack');
+      this.#endRead();
     }
+  }
+
+  #endRead(): void {
+    this.#readPhase = 'in-store';
+    this.#call('rollBack');
+    this.#readPhase = 'none';
+  }
+
+  endInterruptedRead(): void {
+    if (this.#readPhase === 'in-query') this.#endRead();
+    else if (this.#readPhase === 'in-store') this.#fail('the time limit of a query interrupted it');
   }
 
   endSlot(): void {

@@ -1,14 +1,18 @@
 /** The base class of the *views*, through which handlers read and change the cells of a state. */
 import { RslError } from '@rsl/core';
-import { type Contents, propertyPath, type ReadableView, viewKey } from '../values/contents.ts';
+import { type Contents, findView, propertyPath, type ReadableView } from '../values/contents.ts';
 import { tags } from '../values/tokens.ts';
 import { copyValue } from '../values/value-codec.ts';
 import { formatPath, keyStepOf } from '../values/value-writer.ts';
 import type { Cell } from './cell.ts';
 import { throwIfLimit } from '../guards/runtime-limits.ts';
 
-/** In place of a key: all of a cell's contents. */
+/** In place of a key: all of a cell's contents, which every change of the cell affects. */
 export const allKeys = Symbol('all keys');
+/** In place of a key: which keys a cell has, in which order, or the length of an array. */
+export const keyList = Symbol('key list');
+/** In place of a key: the removal of all entries of a map or a set at once. */
+export const clearing = Symbol('clearing');
 
 /** Locates an object that is the key of a map or the element of a set, or the value of that key. */
 export class EntryKey {
@@ -24,8 +28,8 @@ export class EntryKey {
 
 /** What views need from the tracker of their state. */
 export interface ViewOwner {
-  /** See `LoadedRelease.maySubclass`. */
-  readonly maySubclass: boolean;
+  /** True while a watched query runs. Otherwise `onRead` does nothing. */
+  readonly isRecording: boolean;
   /** Counts the calls of `beginWrite`. */
   readonly writeCount: number;
   /** Counts bytes towards the call's limit. */
@@ -40,7 +44,10 @@ export interface ViewOwner {
   onRemoved(item: unknown): void;
   /** Returns the `id` of the cell's view, or 0 if it has none. */
   idOf(cell: Cell): number;
+  /** Notes that the running query depends on `key`, which is a primitive, a cell or a stand-in. */
   onRead(view: View, key: unknown): void;
+  /** Wakes the watches that have read `key` or `allKeys`. Call it for each key that changes. */
+  onChange(view: View, key: unknown): void;
   /** Must precede each change of a cell. `key` is `allKeys` or the changed key. */
   beginWrite(view: View, key: unknown, undoBytes?: number): void;
   /** Adds a primitive or a cell that describes the change to the checksum. */
@@ -128,8 +135,7 @@ function stepOf(tag: number, key: unknown): string {
 /** Returns the view whose value is `object`, unless that view is a draft. */
 export function viewOf(object: object): View | undefined {
   try {
-    const view = (object as { [viewKey]?: View })[viewKey];
-    return view?.value === object ? view : undefined;
+    return findView(object) as View | undefined;
   } catch (error) {
     throwIfLimit(error);
     return undefined; // A proxy of the application has thrown.
@@ -137,9 +143,9 @@ export function viewOf(object: object): View | undefined {
 }
 
 /**
- * Returns a deep copy of `value` that consists of ordinary objects. Use it in place of
- * `structuredClone`, which cannot copy a part of the state. Throws RSL_UNSUPPORTED_VALUE for a
- * value that the state could not hold either.
+ * Returns a deep copy of a part of the state, for a logger that runs on only some replicas. Unlike
+ * `structuredClone`, it leaves no trace in the checksum that replicas compare. Throws
+ * RSL_UNSUPPORTED_VALUE for a value that the state could not hold.
  */
 export function copyOf<T>(value: T): T {
   const copy = () => copyValue(value, 'value') as T;

@@ -73,11 +73,6 @@ export function typeWith(prototype: object | null): ObjectType | string {
   return type ?? findType(prototype as object);
 }
 
-/** Lets the objects with `prototype` count as those with the built-in prototype `base`. */
-export function addSubtype(prototype: object, base: object): void {
-  builtInTypes.set(prototype, builtInTypes.get(base) as ObjectType);
-}
-
 /** True for the subclass that the fake timers of Jest, Vitest and Sinon put in place of `Date`. */
 export const isFakeDate = (prototype: object | null): boolean =>
   Reflect.getPrototypeOf(prototype ?? {}) === datePrototype &&

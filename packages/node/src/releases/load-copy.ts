@@ -53,10 +53,9 @@ export function loadCopy(copy: Copy, options: LoadOptions): LoadedRelease {
     const place = own && placeOf(own, options.file);
     error.locate({ place, packages: packagesOf(callers), mentionsExternal: true });
   };
-  const maySubclass = !strictComparisons.some((pattern) => pattern.test(copy.code));
   const reload = (): LoadedRelease => {
     const definition = definitionOfCopy((guards) => script.evaluate(guards), mapStack);
-    return { kind: 'copy', definition, maySubclass, mapStack, reload };
+    return { kind: 'copy', definition, mapStack, reload };
   };
   return reload();
 }
@@ -75,12 +74,6 @@ function packagesOf(callers: readonly SourcePosition[]) {
   const [inner, outer] = [names[0], names.at(-1)];
   return inner === undefined || outer === undefined ? undefined : { inner, outer };
 }
-
-/** The functions of `assert` and `util`, and code such as remeda's, that compare prototypes. */
-const strictComparisons = [
-  /[dD]eepStrictEqual|\.(notD|d)eepEqual\b|\bdeepEqual[,:}]/,
-  /getPrototypeOf\([\w$.]+\)\s*[!=]==?\s*(Map\b|Set\b|\w+\.getPrototypeOf)/,
-];
 
 type Compiled = (fallback: object) => (...parameters: unknown[]) => () => void;
 

@@ -23,3 +23,16 @@ test('a slow query succeeds once `queryTimeoutMs` allows it', async () => {
   const { client } = await start({ queryTimeoutMs: 8_000 });
   expect(await client.queries.work('4000')).toBe('4000');
 });
+
+test('a failover fails none of 25,000 watches', async () => {
+  const { client, group } = await start();
+  const watches = Array.from({ length: 25_000 }, (_, i) => client.watch.prefixed(`${i} `));
+  await Promise.all(watches.map((watch) => watch.next()));
+  for (const id of group.ids) {
+    await group.stop(id);
+    await client.commands.set(`without ${id}`, patiently);
+    const results = await Promise.all(watches.map((watch) => watch.next()));
+    expect(results.map(({ value }) => value)).toEqual(watches.map((_, i) => `${i} without ${id}`));
+    await group.deploy([id]);
+  }
+});

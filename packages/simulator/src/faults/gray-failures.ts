@@ -154,14 +154,18 @@ export class GrayFailures {
     stopped.isDisabled = true;
     if (this.#random.chance(50)) stopped.losePower();
     else operator.context.spawn(operator.context.stop(stopped));
-    const timeoutMs = 5_000 + 8 * this.#voteMs;
+    let timeoutMs = 5_000 + 8 * this.#voteMs;
     const calling = new Set<SimProcess>();
     let isAcknowledged = false;
     const propose = (process: SimProcess): void => {
       calling.add(process);
       const bytes = Math.min(commandBytes, ...processes.map((p) => p.limits.commandBytesMax));
       clients.takeExtraTurn(process, this.#random, async (turn) => {
-        await turn.proposeOfSize(bytes, timeoutMs).finally(() => calling.delete(process));
+        await turn.proposeOfSize(bytes, timeoutMs).finally(() => {
+          calling.delete(process);
+          // Follow the advice of RSL_OVERLOADED, since commands without an ID may be queued too.
+          timeoutMs += 8 * this.#voteMs;
+        });
         isAcknowledged = true;
       });
     };

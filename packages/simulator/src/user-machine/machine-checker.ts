@@ -424,15 +424,11 @@ export async function openEmptyStore(instance: MachineInstance): Promise<StoredP
 }
 
 function runQuery(instance: MachineInstance, call: Uint8Array): Uint8Array {
-  // Run it like a watched query, whose writes fail with their path instead of with a TypeError.
-  const reads = instance.changes.createReadSet(() => {});
   try {
-    return new Uint8Array(reads.record(() => instance.query?.(call) as Uint8Array));
+    return new Uint8Array(instance.query?.(call) as Uint8Array);
   } catch (error) {
     const cause = error instanceof Error ? (error.cause ?? error) : error;
     const source = `The query ${showEncodedCall(instance, call)}`;
     throw exceptionFinding(source, cause, 'To reject a query, throw an ApplicationError.');
-  } finally {
-    reads.clear();
   }
 }

@@ -31,7 +31,9 @@ test.each([
   solo.switchTo();
   const query = instance.codec.encodeQuery?.({ name: 'repeat', args }) as Uint8Array;
   for (let count = 1; count <= 30; count += 1) {
-    expect(() => instance.query?.(query, /* isResent */ true)).toThrow('ran for more than 1 ms');
+    expect(instance.runResent([() => instance.query?.(query)])[0]).toThrow(
+      'ran for more than 1 ms',
+    );
     expect(await solo.commands.add()).toEqual([1, count]);
   }
 });

@@ -56,6 +56,8 @@ export interface MemoryAccount {
    * for short-lived requests, so that those continue when new reservations are refused.
    */
   reserveMore(bytes: number, heapBytes?: number): void;
+  /** Returns the bytes between what the account holds and its present limit for `reserve`. */
+  roomBytes(): number;
   /** Like `reserve`, but never throws. Use it for memory that is already in use. */
   takeOver(bytes: number, heapBytes?: number): void;
   release(bytes: number, heapBytes?: number): void;
@@ -207,6 +209,7 @@ export class MemoryBudget {
       logIn: (user, connectionBytes) => this.#logIn(account, user, connectionBytes),
       reserve: (bytes, heapBytes) => this.#reserve(account, /* factor */ 1, bytes, heapBytes),
       reserveMore: (bytes, heapBytes) => this.#reserve(account, /* factor */ 2, bytes, heapBytes),
+      roomBytes: () => this.#roomBytesOf(account, this.#freeBytes, /* addedBytes */ 0),
       takeOver: (bytes, heapBytes = bytes) => this.#add(account, bytes, heapBytes),
       release: (bytes, heapBytes = bytes) => this.#add(account, -bytes, -heapBytes),
       abandon: (bytes, heapBytes) => this.#abandon(account, bytes, heapBytes),
@@ -264,15 +267,20 @@ export class MemoryBudget {
 
   #reserve(account: Account, factor: number, bytes: number, heapBytes = bytes): void {
     const freeBytes = factor * (this.#freeBytes - bytes);
-    const accountBytes = account.reservedBytes + bytes;
+    if (bytes > 0 && this.#roomBytesOf(account, freeBytes, bytes) < 0) throw this.#refusalError();
+    this.#add(account, bytes, heapBytes);
+  }
+
+  /** Is negative if the account or its user would exceed its limit with `addedBytes` more. */
+  #roomBytesOf(account: Account, freeBytes: number, addedBytes: number): number {
+    const accountBytes = account.reservedBytes + addedBytes;
     const isSmall = accountBytes <= freeMultiples.smallAccount * freeBytes;
     const namedMultiple = isSmall ? freeMultiples.userOfSmallAccount : freeMultiples.user;
     const userMultiple = account.userName === '' ? freeMultiples.unauthenticated : namedMultiple;
-    const fits =
-      accountBytes <= freeMultiples.account * freeBytes &&
-      account.user.reservedBytes + bytes <= userMultiple * freeBytes;
-    if (bytes > 0 && !fits) throw this.#refusalError();
-    this.#add(account, bytes, heapBytes);
+    return Math.min(
+      freeMultiples.account * freeBytes - accountBytes,
+      userMultiple * freeBytes - account.user.reservedBytes - addedBytes,
+    );
   }
 
   #refusalError(): OverloadedError {

@@ -6,9 +6,9 @@
 import { defaultLimits, QueryFailedError, RslError } from '@rsl/core';
 import { isLate, lateCallError } from '@rsl/core/internal';
 import type { ClientRequest, RequestBody } from '../../protocol/client-messages.ts';
-import { countQueries, executeQueryBatch } from '../../protocol/query-batch.ts';
+import { countQueries, decodeQueries, executeQueries } from '../../protocol/query-batch.ts';
 import { type WorkLane, workSliceMs } from '../budgets/work-share.ts';
-import type { Query } from '../query-machine.ts';
+import type { Queries } from '../query-machine.ts';
 import { requestOverheadBytes } from './connection-requests.ts';
 import { slowReaderBytes } from './outbox.ts';
 import { checkQueryRole, clampTimeout, type ServedClient } from './served-client.ts';
@@ -74,8 +74,8 @@ export class ConnectionQueries {
 
   /** Returns the reserved bytes. Throws RSL_OVERLOADED, or another code if a retry cannot help. */
   #reserve(bytes: Uint8Array): number {
-    const { budget, query } = this.#client.context;
-    if (query === undefined) throw new QueryFailedError('this replica does not support queries');
+    const { budget, queries } = this.#client.context;
+    if (queries === undefined) throw new QueryFailedError('this replica does not support queries');
     if (4 * bytes.length > budget.bytesMax)
       throw new RslError(
         'RSL_COMMAND_TOO_LARGE',
@@ -168,16 +168,11 @@ export class ConnectionQueries {
   /** Answers as many of the queries as one slice of time allows. The client resends the others. */
   #answer(request: ReadyRequest, failure: Failure, startMs: number): void {
     const { context, load, replies } = this.#client;
-    const { isResent, number } = request;
-    const isTimeUp = (): boolean => this.#lane.clock.nowMs() - startMs >= workSliceMs;
-    const run = (query: Uint8Array): Uint8Array => {
-      checkQueryRole(this.#client, query);
-      return (context.query as Query)(query, isResent);
-    };
+    const { number } = request;
     this.#removeFirst(request);
     try {
       if (failure !== undefined) throw failure.error;
-      const bytes = executeQueryBatch(request.bytes, run, isTimeUp);
+      const bytes = this.#execute(request, startMs);
       // Report the current slot, because more slots may have executed since the barrier resolved.
       const slot = context.replica.executedThrough;
       replies.send({ kind: 'response', number, slot, bytes, isQueryBatch: true });
@@ -185,5 +180,23 @@ export class ConnectionQueries {
       replies.deny(number, error);
     }
     load.update();
+  }
+
+  #execute({ bytes, isResent }: ReadyRequest, startMs: number): Uint8Array {
+    const client = this.#client;
+    const queries = client.context.queries as Queries;
+    if (isResent && queries.canRunResent) {
+      const outcomes = queries.runResent(decodeQueries(bytes), (query, run) => {
+        checkQueryRole(client, query);
+        return run(query);
+      });
+      return executeQueries(outcomes, (outcome) => outcome());
+    }
+    const run = (query: Uint8Array): Uint8Array => {
+      checkQueryRole(client, query);
+      return queries.run(query);
+    };
+    const isTimeUp = (): boolean => this.#lane.clock.nowMs() - startMs >= workSliceMs;
+    return executeQueries(decodeQueries(bytes), run, isTimeUp);
   }
 }

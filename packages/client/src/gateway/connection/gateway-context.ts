@@ -6,7 +6,7 @@ import type { AccessControl } from '../access/access-control.ts';
 import type { Administer } from '../admin-requests.ts';
 import type { MemoryBudget } from '../budgets/memory-budget.ts';
 import type { WorkShare } from '../budgets/work-share.ts';
-import type { Query } from '../query-machine.ts';
+import type { Queries } from '../query-machine.ts';
 import type { WatchHub } from '../watches/watch-hub.ts';
 
 export interface GatewayContext {
@@ -18,7 +18,7 @@ export interface GatewayContext {
   readonly group: string;
   readonly connection: ClientConnection;
   /** Runs a query on the state machine. Undefined if the state machine does not support queries. */
-  readonly query: Query | undefined;
+  readonly queries: Queries | undefined;
   /** Returns the role that a client needs for a query. */
   readonly queryRole?: ((query: Uint8Array) => Role | undefined) | undefined;
   /** See `Welcome.queryTimeoutMs`. */

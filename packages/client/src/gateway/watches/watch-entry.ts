@@ -44,6 +44,8 @@ export interface Subscription {
 /** The heap that each takes, with the tables that refer to it. See client-memory.test.ts. */
 const subscriptionBytes = 1_024;
 const entryOverheadBytes = 1_408;
+/** A read set may grow by this share of its account's room, so large ones leave room for small. */
+const readsShare = 1 / 128;
 
 export class WatchEntry {
   readonly query: Uint8Array;
@@ -61,6 +63,8 @@ export class WatchEntry {
   starting: Set<Subscription> | undefined;
   /** True once more than one user has subscribed. */
   isShared = false;
+  /** True from an evaluation until all subscribers have its outcome. */
+  isRefreshing = false;
   /** The queue in which the entry waits for its evaluation, if any. */
   queue: Set<WatchEntry> | undefined;
   #bytes: number;
@@ -81,6 +85,19 @@ export class WatchEntry {
   /** The subscription that pays for the entry. Undefined once the last one has ended. */
   get payer(): Subscription | undefined {
     return this.subscriptions[0];
+  }
+
+  /** True if the query has not run on this replica, and may have hung another. */
+  get isSuspect(): boolean {
+    if (this.slot !== undefined) return false;
+    for (const { subscriber } of this.starting ?? []) if (subscriber.isResent === true) return true;
+    return false;
+  }
+
+  /** Replaces the read set with what the last evaluation has recorded. */
+  commitReads(): void {
+    const roomBytes = Math.max(0, (this.payer as Subscription).owner.account.roomBytes());
+    this.reads.commit(this.reads.bytes + readsShare * roomBytes);
   }
 
   /** Throws RSL_OVERLOADED. */

@@ -4,15 +4,15 @@
  * it read. The hub reads the state only after a read barrier, like any query. See
  * docs/decisions/0068-watches.md.
  */
-import { type Clock, type Logger, type Replica, RslError, type StateMachine } from '@rsl/core';
+import { type Clock, type Logger, type Replica, RslError } from '@rsl/core';
 import { systemClock } from '@rsl/core/protocol';
 import type { ChangeFeed, ReadSet } from '@rsl/machine';
 import { indexKeyOf } from '@rsl/bytes';
 import { confirmIntervalMs } from '../../protocol/client-messages.ts';
-import { asQueryError, checkQueryResult } from '../../protocol/query-batch.ts';
-import { FairQueue, turnMs } from '../budgets/fair-queue.ts';
+import { asQueryError } from '../../protocol/query-batch.ts';
 import { shareOf, type WorkLane } from '../budgets/work-share.ts';
-import { type QueryMachine, withExceptionLog } from '../query-machine.ts';
+import { Queries, type QueryMachine, type QueryOutcome } from '../query-machine.ts';
+import { DueWatches } from './due-watches.ts';
 import {
   type HubSubscriber,
   type SharedResult,
@@ -30,7 +30,7 @@ export interface WatchContext {
 
 interface WatchHubOptions {
   readonly replica: HubReplica;
-  readonly query: NonNullable<StateMachine['query']>;
+  readonly queries: Queries;
   /** Tracks what each query reads. Without it, every slot may change every result. */
   readonly changes: ChangeFeed | undefined;
   readonly clock: Clock;
@@ -38,7 +38,9 @@ interface WatchHubOptions {
 
 /** Work that yields wherever other work may run. Slots may execute at each of those points. */
 type Steps = Generator<undefined, void, void>;
-type QueueOwner = Pick<WatchOwner, 'user'>;
+
+/** What an evaluation has given. It is undefined if the entry's result was still current. */
+type Evaluated = { readonly result: Uint8Array } | { readonly error: RslError } | undefined;
 
 /** The subscriptions of one owner, and when the results that they have been passed were current. */
 interface OwnerState {
@@ -53,13 +55,13 @@ const barrierTimeoutMs = 10_000;
 const notificationsPerStep = 256;
 const untrackedReads: ReadSet = {
   record: (query) => query(),
+  commit() {},
   isPolled: true,
+  isCoarse: false,
   isStale: false,
   bytes: 0,
   clear() {},
 };
-/** Stands for the owner of entries that several users watch, so that none of them delays those. */
-const severalUsers: QueueOwner = { user: Symbol('several users') };
 
 const hubs = new WeakMap<HubReplica, WatchHub>();
 
@@ -70,9 +72,9 @@ export function watchHubOf(
   { clock = systemClock, logger }: WatchContext,
 ): WatchHub | undefined {
   if (machine?.query === undefined) return undefined;
-  const query = withExceptionLog(machine.query.bind(machine), logger, clock);
+  const queries = new Queries(machine, logger, clock);
   const hub =
-    hubs.get(replica) ?? new WatchHub({ replica, query, changes: machine.changes, clock });
+    hubs.get(replica) ?? new WatchHub({ replica, queries, changes: machine.changes, clock });
   hubs.set(replica, hub);
   return hub;
 }
@@ -81,9 +83,7 @@ export class WatchHub {
   readonly #options: WatchHubOptions;
   readonly #lane: WorkLane;
   readonly #entries = new Map<unknown, WatchEntry>();
-  /** The entries that wait for an evaluation, by owner. Each owner here gets a turn. */
-  readonly #due = new Map<QueueOwner, Set<WatchEntry>>();
-  readonly #owners = new FairQueue<QueueOwner>();
+  readonly #due: DueWatches;
   /** Entries that any slot may change, in the order of their last evaluation. */
   readonly #polled = new Set<WatchEntry>();
   /** Subscriptions that wait for a confirmation, so that they start up to date. Oldest first. */
@@ -93,8 +93,6 @@ export class WatchHub {
   readonly #ownerStates = new WeakMap<WatchOwner, OwnerState>();
   /** When the last successful confirmation began. The state has all that was decided by then. */
   #confirmedAtMs = -Infinity;
-  /** The entry whose subscribers may not all have its result yet. */
-  #refreshing: WatchEntry | undefined;
   /** The work in progress. It stays here while the state cannot be read. */
   #steps: Steps | undefined;
   /** Defined while there are entries. */
@@ -115,6 +113,7 @@ export class WatchHub {
   constructor(options: WatchHubOptions) {
     this.#options = options;
     this.#lane = shareOf(options.clock).background;
+    this.#due = new DueWatches(options.clock, () => this.#scheduleWork());
   }
 
   /**
@@ -151,8 +150,7 @@ export class WatchHub {
     let atMs = (state.checkedAtMs = this.#confirmedAtMs);
     for (const { entry, isStarted } of state.subscriptions) {
       if (!isStarted) continue;
-      if (entry !== this.#refreshing && !this.#isStale(entry))
-        entry.currentAtMs = this.#confirmedAtMs;
+      if (!entry.isRefreshing && !this.#isStale(entry)) entry.currentAtMs = this.#confirmedAtMs;
       atMs = Math.min(atMs, entry.currentAtMs);
     }
     return (state.currentAtMs = Math.max(state.currentAtMs, atMs));
@@ -173,7 +171,7 @@ export class WatchHub {
   }
 
   #createEntry(query: Uint8Array, key: unknown): WatchEntry {
-    const reads = this.#options.changes?.createReadSet(() => this.#markDue(entry));
+    const reads = this.#options.changes?.createReadSet(() => this.#due.add(entry));
     const entry: WatchEntry = new WatchEntry(query, key, reads ?? untrackedReads);
     return entry;
   }
@@ -192,6 +190,7 @@ export class WatchHub {
     this.#stopConfirming?.();
     this.#stopConfirming = undefined;
     this.#confirmations.needed = 0;
+    this.#due.endPause();
   }
 
   /** Stops evaluating `entry` until another subscription to it is confirmed. */
@@ -199,18 +198,6 @@ export class WatchHub {
     entry.reads.clear();
     entry.slot = undefined;
     this.#polled.delete(entry);
-  }
-
-  #markDue(entry: WatchEntry): void {
-    const isShared = entry.isShared && entry.subscriptions.length > 1;
-    const owner = isShared ? severalUsers : (entry.payer as Subscription).owner;
-    let queue = this.#due.get(owner);
-    if (queue === undefined) {
-      this.#due.set(owner, (queue = new Set()));
-      this.#owners.push(owner.user, owner);
-    }
-    if (entry.queue !== queue) entry.queue?.delete(entry);
-    entry.queue = queue.add(entry);
   }
 
   /** Runs one linearizable barrier at a time. After a failure, the next tick tries again. */
@@ -288,79 +275,105 @@ export class WatchHub {
     this.#isWorking = false;
   }
 
-  /** Users take turns, and so do the connections of a user. Ends once nothing is due. */
+  /** Ends once nothing is due, or only coarse watches that must pause. */
   *#evaluateAll(): Steps {
-    const { clock } = this.#options;
     for (;;) {
-      yield* this.#markAllDue();
-      const startMs = clock.nowMs();
-      const owner = this.#owners.shift(startMs);
-      if (owner === undefined) return;
-      const queue = this.#due.get(owner) as Set<WatchEntry>;
-      for (const entry of queue) {
-        queue.delete(entry);
-        entry.queue = undefined;
-        const confirmedAtMs = this.#confirmedAtMs;
-        this.#refreshing = entry;
-        yield* this.#refresh(entry);
-        this.#refreshing = undefined;
-        entry.currentAtMs = confirmedAtMs;
-        yield;
-        if (clock.nowMs() - startMs >= turnMs) break;
+      let hasYielded = false;
+      for (const step of this.#markAllDue()) {
+        hasYielded = true;
+        yield step;
       }
-      if (queue.size > 0) this.#owners.push(owner.user, owner);
-      else this.#due.delete(owner);
+      if (this.#due.hasTurn)
+        for (const queue of this.#due.takeTurn()) yield* this.#refreshFirstOf(queue);
+      else if (!hasYielded) return;
     }
   }
 
-  /** If this yields at all, it leaves an owner in the queue, so that it is called again. */
   *#markAllDue(): Steps {
     const { changes, replica } = this.#options;
     for (const subscription of this.#unconfirmed) {
       if (subscription.confirmation > this.#confirmations.succeeded) break;
       this.#unconfirmed.delete(subscription);
       (subscription.entry.starting ??= new Set()).add(subscription);
-      this.#markDue(subscription.entry);
+      this.#due.add(subscription.entry);
       yield;
     }
     for (const entry of this.#polled) {
       if (entry.slot === replica.executedThrough) break;
       this.#polled.delete(entry);
-      this.#markDue(entry);
+      this.#due.add(entry);
       yield;
     }
     if (changes !== undefined) yield* changes.notifyChanged();
   }
 
-  /** Brings an entry up to date, and notifies its subscribers. */
-  *#refresh(entry: WatchEntry): Steps {
-    const { query, replica } = this.#options;
-    const { reads, result: oldResult, starting = [] } = entry;
-    const slot = replica.executedThrough;
-    entry.starting = undefined;
-    let isResent = false;
-    for (const subscription of starting) {
-      subscription.isStarted = true;
-      isResent ||= subscription.subscriber.isResent === true;
+  /** Brings the first entries of `queue` up to date, and notifies their subscribers. */
+  *#refreshFirstOf(queue: Set<WatchEntry>): Steps {
+    const { clock, queries } = this.#options;
+    const confirmedAtMs = this.#confirmedAtMs;
+    const startMs = clock.nowMs();
+    const first = queue.values().next().value as WatchEntry;
+    const outcomes =
+      queries.canRunResent && first.isSuspect
+        ? queries.runResent(suspectsOf(queue), ({ query, reads }, run) =>
+            reads.record(() => run(query)),
+          )
+        : [
+            this.#isStale(first)
+              ? () => first.reads.record(() => queries.run(first.query))
+              : undefined,
+          ];
+    // No slot may execute until all of these entries have their read sets.
+    const refreshed = outcomes.map((outcome) => {
+      const entry = queue.values().next().value as WatchEntry;
+      const starting = this.#start(entry);
+      return { entry, starting, evaluated: outcome && this.#evaluate(entry, outcome) };
+    });
+    if (outcomes[0] !== undefined) this.#due.onEvaluated(first, clock.nowMs() - startMs);
+    for (const { entry, evaluated, starting } of refreshed) {
+      if (entry.payer !== undefined) yield* this.#publish(entry, evaluated, starting);
+      entry.isRefreshing = false;
+      entry.currentAtMs = confirmedAtMs;
+      yield;
     }
-    if (this.#isStale(entry)) {
-      let result: Uint8Array;
-      try {
-        result = checkQueryResult(reads.record(() => query(entry.query, isResent)));
-      } catch (thrown) {
-        this.#suspend(entry);
-        const error = asQueryError(thrown);
-        return yield* this.#notify(entry.subscriptions, (one) => this.#fail(one, error));
-      }
-      entry.slot = slot;
-      this.#polled.delete(entry);
-      if (reads.isPolled) this.#polled.add(entry);
-      if (!this.#trySetResult(entry, result)) {
-        // The query may reuse its buffer during the next step.
-        const copy = new Uint8Array(result);
-        do yield;
-        while (entry.payer !== undefined && !this.#trySetResult(entry, copy));
-      }
+  }
+
+  /** Takes `entry` out of its queue. Returns the subscriptions whose first result is due. */
+  #start(entry: WatchEntry): Iterable<Subscription> {
+    const { starting = [] } = entry;
+    entry.queue?.delete(entry);
+    entry.queue = entry.starting = undefined;
+    entry.isRefreshing = true;
+    for (const subscription of starting) subscription.isStarted = true;
+    return starting;
+  }
+
+  #evaluate(entry: WatchEntry, outcome: QueryOutcome): Evaluated {
+    const { queries, replica } = this.#options;
+    let result: Uint8Array;
+    try {
+      result = outcome();
+    } catch (thrown) {
+      this.#suspend(entry);
+      return { error: asQueryError(thrown) };
+    }
+    entry.commitReads();
+    entry.slot = replica.executedThrough;
+    this.#polled.delete(entry);
+    if (entry.reads.isPolled) this.#polled.add(entry);
+    if (entry.reads.isCoarse) queries.logCoarseWatch(entry.query);
+    return { result };
+  }
+
+  *#publish(entry: WatchEntry, evaluated: Evaluated, starting: Iterable<Subscription>): Steps {
+    if (evaluated !== undefined && 'error' in evaluated)
+      return yield* this.#notify(entry.subscriptions, (one) => this.#fail(one, evaluated.error));
+    const oldResult = entry.result;
+    if (evaluated !== undefined && !this.#trySetResult(entry, evaluated.result)) {
+      // The query may reuse its buffer during the next step.
+      const copy = new Uint8Array(evaluated.result);
+      do yield;
+      while (entry.payer !== undefined && !this.#trySetResult(entry, copy));
     }
     const result = entry.result as SharedResult;
     const notified = result === oldResult ? starting : entry.subscriptions;
@@ -391,5 +404,13 @@ export class WatchHub {
   #fail(subscription: Subscription, error: unknown): void {
     this.#cancel(subscription);
     subscription.subscriber.onError(error);
+  }
+}
+
+/** Yields the entries at the start of `queue` that may have hung another replica. */
+function* suspectsOf(queue: Iterable<WatchEntry>): Iterable<WatchEntry> {
+  for (const entry of queue) {
+    if (!entry.isSuspect) return;
+    yield entry;
   }
 }

@@ -1,6 +1,6 @@
 /** Common ways to use a state behave alike at every size, and stay within the limit of a call. */
 import { errorWith, Solo } from '@rsl/fixtures/machine/machines.ts';
-import { withSubclasses } from '@rsl/fixtures/machine/subclassing.ts';
+import { serialize } from 'node:v8';
 import { copyOf, defineMachine } from '@rsl/machine';
 import { describe, expect, test } from 'vitest';
 
@@ -13,9 +13,7 @@ type State = ReturnType<typeof createState>;
 
 function start(length: number, run: (state: State) => unknown) {
   const state = () => createState(length);
-  const solo = new Solo(
-    withSubclasses(defineMachine({ state, commands: { run }, queries: { run } })).create(),
-  );
+  const solo = new Solo(defineMachine({ state, commands: { run }, queries: { run } }).create());
   solo.switchTo();
   solo.memoryBytesMax = 32 * 1024 * 1024;
   return solo;
@@ -47,7 +45,7 @@ describe.each([1, 1_000])('with %i entries', (length) => {
       for (const key of ['x', '0', '__proto__'])
         expect(() => Object.assign(amounts, { [key]: {} })).toThrow('not extensible');
       expect(Object.isFrozen(amounts)).toBe(true);
-      expect(() => structuredClone(amounts)).toThrow('copyOf');
+      expect(() => serialize(amounts)).toThrow('copy it with structuredClone');
     }).commands.run();
   });
 });

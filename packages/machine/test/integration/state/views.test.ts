@@ -6,7 +6,7 @@ import { runInNewContext } from 'node:vm';
 import { ApplicationError } from '@rsl/core';
 import { errorWith, Solo } from '@rsl/fixtures/machine/machines.ts';
 import { copyOf, defineMachine } from '@rsl/machine';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 
 const createState = () => ({
   rows: new Map([['a', { n: 1 }]]),
@@ -42,13 +42,51 @@ describe.each(['command', 'query'] as const)('in a %s', (kind) => {
       assert.notDeepEqual(state.tags, new Set(['y']));
       assert.deepEqual([[...state.tags], [...state.rows.keys()]], [['x'], ['a']]);
       assert.deepEqual([new Set(state.tags), new Map(state.rows)], [plain.tags, plain.rows]);
-      assert.deepEqual(structuredClone(copyOf(state)), plain);
+      assert.deepEqual([structuredClone(state), copyOf(state)], [plain, plain]);
       assert.equal(JSON.stringify(state), JSON.stringify(plain));
       for (const key of ['rows', 'list', 'tags'] as const) {
         assert.ok(inspect(state[key]).includes(inspect(plain[key])));
-        assert.throws(() => structuredClone(state[key]), { name: 'DataCloneError' });
+        assert.deepEqual(structuredClone(state[key]), plain[key]);
       }
     });
+  });
+
+  test('`structuredClone` keeps sharing and cycles, and treats other values as usual', async () => {
+    await start()[kind]((state) => {
+      const { at, list, rows } = state;
+      const value = { list, set: new Set([list[0]]), at, pattern: /a/g, self: {}, rows };
+      const copy = structuredClone(Object.assign(value, { self: value }));
+      assert.deepEqual(copy, value);
+      assert.ok(copy.self === copy && copy.set.has(copy.list[0]));
+      copy.at.setTime(9);
+      copy.rows.clear();
+      copy.list.pop();
+      assert.deepEqual(state, createState());
+      assert.throws(() => structuredClone({ rows, run() {} }), { name: 'DataCloneError' });
+    });
+  });
+
+  test('a method that a polyfill adds sees the entries, but cannot change them', async () => {
+    const { add, values } = Object.getOwnPropertyDescriptors(Set.prototype);
+    const methods = {
+      list(this: Set<unknown>) {
+        return [...(values.value?.call(this) ?? [])];
+      },
+      addOne(this: Set<unknown>) {
+        return add.value?.call(this, 1);
+      },
+    };
+    const machine = start();
+    await machine[kind](({ tags }) => tags.size);
+    Object.assign(Set.prototype, methods);
+    onTestFinished(() => {
+      for (const key of Object.keys(methods)) Reflect.deleteProperty(Set.prototype, key);
+    });
+    const tagsOf = ({ tags }: State) => tags as typeof tags & typeof methods;
+    expect(await machine[kind]((state) => tagsOf(state).list())).toEqual(['x']);
+    await expect(machine[kind]((state) => tagsOf(state).addOne())).rejects.toThrow(
+      'state.tags cannot be changed with addOne',
+    );
   });
 
   test.each([false, true])('an object is found among the others (loaded: %s)', async (loads) => {
@@ -370,73 +408,4 @@ test('the checksum ignores reads and logging', async () => {
     return checksum();
   });
   expect(new Set(await Promise.all(checksums)).size).toBe(1);
-});
-
-describe('a read set', () => {
-  async function watch(read: (state: State) => unknown, rowCount = 1_000) {
-    const machine = start();
-    await machine.command(({ rows }) => {
-      for (let n = 0; n < rowCount; n += 1) rows.set(`${n}`, { n });
-    });
-    let notifications = 0;
-    const { changes, codec } = machine.solo.machine;
-    const readSet = changes.createReadSet(() => (notifications += 1));
-    const record = async (next: typeof read): Promise<void> => {
-      await machine.query(next);
-      notifications = 0;
-      readSet.record(() =>
-        machine.solo.machine.query?.(codec.encodeQuery?.({ name: 'run' }) as never),
-      );
-    };
-    await record(read);
-    const isWokenBy = async (write: (state: State) => unknown) => {
-      const before = notifications;
-      await machine.command((state) => void write(state));
-      expect(notifications, 'notifications inside the slot').toBe(before);
-      Array.from(changes.notifyChanged());
-      expect(readSet.isStale).toBe(notifications > 0);
-      return notifications > 0;
-    };
-    return { readSet, record, isWokenBy, notifications: () => notifications };
-  }
-
-  test('is woken only by the entries that its query has read', async () => {
-    const { isWokenBy } = await watch(({ rows }) => [rows.get('1'), rows.has('new')]);
-    expect(await isWokenBy(({ rows }) => (rows.delete('2'), rows.set('b', { n: 0 })))).toBe(false);
-    expect(await isWokenBy(({ rows }) => rows.set('new', { n: 0 }))).toBe(true);
-  });
-
-  test.each([0, 1, 3])('follows only its last query, after %i writes', async (writes) => {
-    const has = (keys: string) => (state: State) =>
-      keys.split('').map((key) => state.rows.has(key));
-    const put = (key: string) => (state: State) => state.rows.set(key, { n: 0 });
-    for (const keys of ['abc', 'ab', 'acb', 'aad', 'bcde'])
-      for (const key of 'bcd') {
-        const { isWokenBy, notifications, record } = await watch(has('abc'), 0);
-        for (let i = 0; i < writes; i += 1) await isWokenBy(put('a'));
-        expect(notifications()).toBe(Math.min(writes, 1));
-        await record(has(keys));
-        expect(await isWokenBy(put(key))).toBe(keys.includes(key));
-      }
-  });
-
-  test('of a scan is small, and is woken only under the field that it scanned', async () => {
-    const { isWokenBy, readSet } = await watch(({ rows }) => [...rows.values()].map(({ n }) => n));
-    expect(readSet.bytes).toBeLessThan(1_000);
-    expect(await isWokenBy(({ list, rows }) => list.push(rows.get('999') as never))).toBe(false);
-    // This row is now also under another field.
-    expect(await isWokenBy(({ list }) => ((list[2] as { n: number }).n = 0))).toBe(true);
-  });
-
-  test('counts the keys that it keeps, and keeps no object from outside the state', async () => {
-    const bytesOf = async (key: unknown): Promise<number> =>
-      (await watch(({ rows }) => rows.has(key as string), 0)).readSet.bytes;
-    expect(await bytesOf('k'.repeat(10_000))).toBeGreaterThan(10_000);
-    expect(await bytesOf(['k'])).toBeLessThan(await bytesOf('k'));
-  });
-
-  test('is polled if its query has read the clock', async () => {
-    expect((await watch(({ at }) => at < new Date())).readSet.isPolled).toBe(true);
-    expect((await watch(({ at }) => at < new Date(0))).readSet.isPolled).toBe(false);
-  });
 });

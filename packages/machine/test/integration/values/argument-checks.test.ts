@@ -63,7 +63,7 @@ describe('a resent call', () => {
   test('is interrupted in a pattern that backtracks', () => {
     const [command, query] = [encode('write', backtracking(60)), encode('read', backtracking(60))];
     expect(() => codec.validateCommand?.(command, undefined, /* isResent */ true)).toThrow(tooSlow);
-    expect(() => machine.query?.(query, /* isResent */ true)).toThrow('the schema of read ran');
+    expect(machine.runResent([() => machine.query?.(query)])[0]).toThrow('the schema of read ran');
   });
 
   test('fails alone, and each schema of its multicall runs once', () => {

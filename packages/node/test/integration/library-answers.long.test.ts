@@ -1,0 +1,129 @@
+/** Gives stored and plain values to the comparing, cloning and set functions of real packages. */
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { npmInstall, run, versionsOf } from '@rsl/fixtures/node/popular-packages.ts';
+import { type AppMachine, TestApp } from '@rsl/fixtures/node/test-app.ts';
+import { testMachine } from '@rsl/node';
+import { expect, test } from 'vitest';
+
+const dependencies = {
+  ...versionsOf(['es-toolkit', 'lodash', 'ramda', 'remeda']),
+  'core-js': '3.51.0',
+  'core-js-pure': '3.51.0',
+  'fast-deep-equal': '3.1.3',
+};
+
+const setMethods =
+  'union intersection difference symmetricDifference isSubsetOf isSupersetOf isDisjointFrom';
+
+/** Expressions on `a` and `b`, which are values of the same kind. */
+const expressions = [
+  ...['util.isDeepStrictEqual', 'assert.deepEqual', 'assert.deepStrictEqual'].flatMap(both),
+  ...['_.isEqual', '_.isMatch', 'remeda.isDeepEqual', 'remeda.isShallowEqual'].flatMap(both),
+  ...['toolkit.isEqual', 'R.equals', 'fastEqual', 'fastEqualEs6'].flatMap(both),
+  ...['structuredClone', 'pureClone', '_.clone', '_.cloneDeep', 'remeda.clone'].map(one),
+  ...['toolkit.clone', 'toolkit.cloneDeep', 'R.clone'].map(one),
+  ...['_.size', '_.isEmpty', '_.toArray', '_.toPairs', 'R.isEmpty', 'remeda.isEmptyish'].map(one),
+  ...['new Set', 'Array.from', 'util.inspect'].map(one),
+  ...['_.union', '_.intersection', '_.difference', 'R.union', 'R.intersection'].flatMap(both),
+  ...['remeda.intersection', 'toolkit.intersection', 'toolkit.isSubset'].flatMap(both),
+  ...setMethods.split(' ').flatMap((name) => [`a.${name}(b)`, `b.${name}(a)`]),
+  ...setMethods.split(' ').flatMap((name) => both(`pureSet.${name}`)),
+  'a.filter((value) => value !== 1)',
+  'a.mapValues((value) => [value])',
+  '_.uniqWith([a, b], _.isEqual).length',
+  'R.uniq([a, b]).length',
+];
+
+function one(name: string): string {
+  return `${name}(a)`;
+}
+
+function both(name: string): string[] {
+  return [`${name}(a, b)`, `${name}(b, a)`];
+}
+
+const pureImports = setMethods
+  .split(' ')
+  .map(
+    (name) =>
+      `import ${name} from 'core-js-pure/actual/set/${name.replace(/[A-Z]/g, '-$&').toLowerCase()}.js';`,
+  );
+
+const source = `
+  import assert from 'node:assert';
+  import util from 'node:util';
+  import { defineMachine } from '@rsl/node';
+  import 'core-js/full/map/index.js';
+  import 'core-js/full/set/index.js';
+  import pureClone from 'core-js-pure/actual/structured-clone.js';
+  ${pureImports.join('\n')}
+  import * as toolkit from 'es-toolkit';
+  import fastEqual from 'fast-deep-equal';
+  import fastEqualEs6 from 'fast-deep-equal/es6/index.js';
+  import _ from 'lodash';
+  import * as R from 'ramda';
+  import * as remeda from 'remeda';
+
+  const pureSet = { ${setMethods.replaceAll(' ', ', ')} };
+  const createKinds = () => ({
+    sets: [new Set(), new Set([1]), new Set([2]), new Set([1, 2]), new Set([{ n: 1 }])],
+    maps: [new Map(), new Map([['a', 1]]), new Map([['a', 2]]), new Map([['a', { n: 1 }]])],
+    arrays: [[], [1], [1, 2], [new Set([1])], [new Set([2])]],
+    objects: [{}, { at: new Date(1) }, { rows: new Map([[1, [1]]]) }, { rows: new Map([[1, [2]]]) }],
+  });
+  const functions = [${expressions.map((expression) => `(a, b) => ${expression}`).join(',\n')}];
+
+  function answerOf(use, a, b) {
+    try {
+      return util.inspect(use(a, b), { depth: 9 });
+    } catch (error) {
+      return error.name;
+    }
+  }
+
+  /** Returns how many answers are no errors, and those that differ for stored values. */
+  function compare(state, index) {
+    const [use, differences] = [functions[index], []];
+    let answerCount = 0;
+    for (const [kind, values] of Object.entries(createKinds()))
+      for (const i of values.keys())
+        for (const j of values.keys()) {
+          const [a, b, stored] = [values[i], values[j], state[kind]];
+          const expected = answerOf(use, a, b);
+          if (!expected.endsWith('Error')) answerCount += 1;
+          for (const actual of [answerOf(use, stored[i], b), answerOf(use, stored[i], stored[j])])
+            if (actual !== expected) differences.push({ kind, i, j, actual, expected });
+        }
+    return { answerCount, differences: differences.slice(0, 1) };
+  }
+
+  export const machine = defineMachine({
+    module: import.meta.url,
+    state: createKinds,
+    commands: { run: compare },
+    queries: { read: compare },
+  });`;
+
+test('libraries give the same answers for stored and plain values, wherever they run', async () => {
+  const app = new TestApp();
+  const folder = join(app.folder, 'app');
+  const manifest = JSON.stringify({ type: 'module', dependencies });
+  app.write({ 'package.json': manifest, 'machine.js': source }, folder);
+  await run(folder, 'npm', ...npmInstall);
+  const load = createRequire(join(folder, 'x.js'))('../import.cjs') as (
+    url: string,
+  ) => Promise<never>;
+  const { machine }: { machine: AppMachine } = await load(
+    pathToFileURL(join(folder, 'machine.js')).href,
+  );
+  const places = { node: await app.startMachine(machine), testMachine: await testMachine(machine) };
+  for (const [place, { commands, queries }] of Object.entries(places))
+    for (const [index, expression] of expressions.entries())
+      for (const outcome of [await commands.run(index), await queries.read(index)]) {
+        const { answerCount, differences } = outcome as { answerCount: number; differences: [] };
+        expect.soft(differences, `${expression} in ${place}`).toEqual([]);
+        expect.soft(answerCount, `${expression} in ${place}`).toBeGreaterThan(0);
+      }
+});
