@@ -9,8 +9,8 @@ const machines = {
 };
 const scenarioEntries = {
   ...machines,
-  counters: 'src/scenarios/watches/counters.ts',
   customers: 'src/scenarios/scaling/customers.ts',
+  issues: 'src/scenarios/tracker/issues.ts',
   main: 'src/scenarios/main.ts',
 };
 

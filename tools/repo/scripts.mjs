@@ -122,7 +122,7 @@ function bench(args) {
     return [buildCode, onBuild(program, ...args.slice(1))];
   }
   const scenario = node('apps/bench/dist/production/scenarios/main.js', ...args);
-  if (args[0] !== 'compare') return [buildCode, scenario];
+  if (args[0] !== 'compare' && !args.includes('--postgresql')) return [buildCode, scenario];
   const folder = 'dist/databases';
   const { command } = onSources('tools/repo/runtimes/link-databases.ts', folder);
   const PATH = `${folder}/postgresql/bin:${folder}/etcd/bin:${process.env.PATH}`;

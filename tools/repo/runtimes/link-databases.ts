@@ -1,4 +1,4 @@
-/** Installs the systems of `npm run bench -- compare`, and links them into the given folder. */
+/** Installs the databases that `npm run bench` measures, and links them into the given folder. */
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeMissingMicromamba, installFromCondaForge } from './install.ts';

@@ -14,8 +14,7 @@ const scenarioRoles: Roles = {
     (await import('./instructions/timers.ts')).runCountedTimers(setup),
   'shop-node': async (setup) => (await import('./scaling/processes.ts')).nodeFunctions(setup),
   'shop-client': async (setup) => (await import('./scaling/processes.ts')).clientFunctions(setup),
-  'watched-node': async (setup) => (await import('./watches/processes.ts')).nodeFunctions(setup),
-  watchers: async (setup) => (await import('./watches/processes.ts')).watcherFunctions(setup),
+  'tracker-node': async (setup) => (await import('./tracker/node.ts')).nodeFunctions(setup),
 };
 
 await runCommandLine({ ...roles, ...scenarioRoles }, async (program) =>

@@ -17,8 +17,8 @@ const names = [
   'instructions',
   'pipelining',
   'scaling',
+  'tracker',
   'tracking',
-  'watches',
 ];
 
 test.each(names)('%s is listed in the help and runs without options', async (name) => {
@@ -29,10 +29,10 @@ test.each(names)('%s is listed in the help and runs without options', async (nam
 });
 
 test.each([
-  ['watches --per-second 20001', /an integer from 1 to 20000/],
+  ['tracker --per-second 20001', /an integer from 1 to 20000/],
   ['pipelining --seconds 0', /a number from 0.1 to/],
   ['scaling --state-mb 10,0', /an integer from 1/],
-  ['watches --queries some', /distinct, equal/],
+  ['tracker --load some', /calls, moves/],
   ['allocations --in-flight many', /an integer from 1/],
   ['compare --round-trip-ms 0,0.5', /an integer from 0 to 100/],
 ])('%s is rejected before anything runs', async (line, message) => {

@@ -18,7 +18,7 @@ const loaders = {
   instructions: () => import('./instructions/main.ts'),
   pipelining: () => import('./pipelining.ts'),
   tracking: () => import('./tracking.ts'),
-  watches: () => import('./watches/main.ts'),
+  tracker: () => import('./tracker/main.ts'),
 } satisfies Record<string, () => Promise<Scenario>>;
 
 type AddScenario = (name: keyof typeof loaders, description: string) => Command;
@@ -38,7 +38,7 @@ export function addScenarios(bench: Command, runScenario: RunScenario): void {
   };
   addCompareScenario(add);
   addThroughputScenarios(add);
-  addWatchScenario(add);
+  addTrackerScenario(add);
 }
 
 function addCompareScenario(add: AddScenario): void {
@@ -90,15 +90,14 @@ function addThroughputScenarios(add: AddScenario): void {
   pipelining.option('--seconds <n>', 'duration of each measurement', parseSeconds, 3);
 }
 
-function addWatchScenario(add: AddScenario): void {
-  const queriesHelp = 'whether the ten watches that a write affects have the same query';
-  const connectHelp = 'connect all watchers to the leader, or spread them over the nodes';
-  add('watches', 'Measures how soon 10,000 watches deliver the results of writes.')
-    .option(...smallOption)
-    .addOption(choiceOption('--queries <kind>', queriesHelp, ['distinct', 'equal']))
-    .addOption(choiceOption('--connect-to <node>', connectHelp, ['leader', 'any']))
-    .option('--per-second <n>', 'writes per second (default: 1000)', integerParser(1, 20_000))
-    .option('--warm-up <n>', 'seconds of warm-up (default: 10)', decimalParser(0, 600))
-    .option('--seconds <n>', 'duration of the measurement (default: 20)', decimalParser(0.1, 600))
-    .option('--profile <directory>', 'write a CPU profile of the nodes and of the watchers');
+function addTrackerScenario(add: AddScenario): void {
+  const loads = ['calls', 'moves', 'comments', 'moves-and-aggregate'];
+  add('tracker', 'Measures the queries and the live boards of an issue tracker.')
+    .addOption(new Option('--load <names...>', 'what to measure').choices(loads).default(loads))
+    .option('--postgresql', 'with the load `calls`, also measure the indexed page in PostgreSQL')
+    .option('--boards <n>', 'watched boards (default: 1000)', integerParser(1, 100_000))
+    .option('--per-second <n>', 'writes per second (default: 200)', integerParser(1, 20_000))
+    .option('--seconds <n>', 'duration of each warm-up and measurement (default: 5)', parseSeconds)
+    .option('--profile <directory>', 'write a CPU profile of each node for each load')
+    .option(...smallOption);
 }

@@ -30,12 +30,14 @@ test('scaling measures the longest pause in a save of small entries', async () =
   expect(code).toBe(exitCodeOf(report));
 }, 120_000);
 
-test.each(['--queries=distinct', '--queries=equal --connect-to=any'])(
-  'watches %s accounts for ten deliveries of each write',
-  async (options) => {
-    const { code, stdout } = await runScenario('watches', '--small', ...options.split(' '));
-    const report = parseLastJsonLine(stdout) as Verdict;
-    expect(report).toMatchObject({ writes: 100, deliveries: 1_000, undelivered: 0, errors: 0 });
-    expect(code).toBe(report.isFast ? 0 : 3);
-  },
-);
+test('tracker measures its calls, and delivers each move to two boards', async () => {
+  const { code, stdout } = await runScenario('tracker', '--small');
+  const report = parseLastJsonLine(stdout) as Verdict;
+  const isPositive = expect.toSatisfy((value: number) => value > 0);
+  const moves = { deliveries: 20, undelivered: 0, refusals: 0, evaluationsPerWrite: isPositive };
+  expect(report).toMatchObject({
+    calls: { 'page by label index': { cpuUs: isPositive } },
+    live: { moves, 'moves-and-aggregate': moves, comments: { deliveries: 0, refusals: 0 } },
+  });
+  expect(code).toBe(report.isFast ? 0 : 3);
+});

@@ -77,7 +77,7 @@ export const start: System['start'] = async (testbed, hosts, password) => {
   return { version, findLeader: async () => primary };
 };
 
-async function connectToPrimary({ ip: host, port }: Host, password: string) {
+export async function connectToPrimary({ ip: host, port }: Host, password: string) {
   const open = async () => {
     const options = { host, port, user, password, database: 'postgres', pipeline: true };
     const client = new pg.Client(options);
