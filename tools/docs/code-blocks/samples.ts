@@ -59,6 +59,10 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
     return { hold: { seat: i, token, holdMs: 1_000 }, book, release: i - 2 };
   },
   tickets: () => ({ issue: undefined }),
+  tracker: (i) => ({
+    save: { id: i % 7, updatedAt: i % 5, assignee: `user ${i % 3}`, isOpen: true },
+    remove: i % 11,
+  }),
 };
 
 /** The names of the machines whose state is in SQLite. */

@@ -15,7 +15,7 @@ const sections = {
   'Reference: concepts': `concepts/state-machines concepts/consensus concepts/calls
     concepts/storage concepts/`,
   'Reference: building': `reference/machines guide/slices guide/effects guide/locks guide/queues
-    guide/large-state guide/many-groups guide/testing guide/toolchains
+    guide/indexes guide/large-state guide/many-groups guide/testing guide/toolchains
     guide/redis-clients
     guide/bullmq
     guide/redis-blocking
