@@ -56,7 +56,7 @@ test.each<[string, (i: number) => ClientMessage]>([
       ),
   ],
   ['watches with large read sets', (i) => watchOf(i, 'range', [300 * i, 300])],
-  ['watches that share their reads', (i) => watchOf(i, 'range', [150 * i, 300])],
+  ['watches whose read sets overlap', (i) => watchOf(i, 'range', [150 * i, 300])],
   [
     'watches with objects as keys',
     (i) => watchOf(i, 'sum', [Array.from({ length: 50 }, () => [i])]),
@@ -75,6 +75,7 @@ test.each<[string, (i: number) => ClientMessage]>([
   const machine = group.cluster.machines.get(replica.id);
   const measure = () => ({ oldBytes: 0, youngBytes: 0 });
   const heap = { sizeBytes: 0, clientBytes: 0, measure, collectGarbage: async () => {} };
+  const budget = new MemoryBudget(2 ** 30, heap);
   const gateway = new GatewayConnection({
     replica,
     group: replica.status().group,
@@ -92,12 +93,13 @@ test.each<[string, (i: number) => ClientMessage]>([
     access: new AccessControl(undefined, silentLogger, clock),
     leaderHint: () => ({ kind: 'leader', address: '', condition: '' }),
     commandsMax: 2 ** 20,
-    budget: new MemoryBudget(2 ** 30, heap),
+    budget,
     share: shareOf(clock),
     onClosed() {},
   });
   const receive = (message: ClientMessage): void =>
     gateway.frame(Uint8Array.from(Buffer.concat(encodeClientMessage(message))));
+  const hasManyReads = name.includes('read sets');
   let isStalled = false;
   receive({ kind: 'hello', version: 1, group: 'tested' });
   isStalled = true;
@@ -108,12 +110,15 @@ test.each<[string, (i: number) => ClientMessage]>([
     gateway.onTick();
     evaluations.length = 0;
     collectGarbage();
-    return [process.memoryUsage().heapUsed, heap.clientBytes];
+    if (!hasManyReads) return [process.memoryUsage().heapUsed, heap.clientBytes];
+    collectGarbage(); // The first collection frees typed arrays only in the background.
+    const { arrayBuffers, heapUsed } = process.memoryUsage();
+    return [heapUsed + arrayBuffers, budget.bytes];
   }
   const [usedBefore, chargedBefore] = await measureAfter(0, 300);
   const [used, charged] = await measureAfter(300, 300 + count);
   expect(used - usedBefore).toBeLessThan(charged - chargedBefore);
-  if (name.includes('read'))
+  if (hasManyReads)
     expect(2 * (used - usedBefore)).toBeGreaterThan(charged - chargedBefore);
   gateway.closed();
   await group.cluster.stop(replica.id);

@@ -30,6 +30,7 @@ const storedKey = new EntryKey('keys', 0);
 export class CollectionView extends View {
   /** The deletions of this call, each of which changes what an iteration finds at some step. */
   deletionCount = 0;
+  #isRead = false;
 
   constructor(owner: ViewOwner, cell: Cell) {
     super(owner, cell, cell);
@@ -56,7 +57,8 @@ export class CollectionView extends View {
     // An object from outside the state, such as an argument, can never become one of its keys.
     if (this.owner.isRecording && (item instanceof Cell || !isObject(item))) {
       this.owner.onRead(this, item);
-      this.owner.onRead(this, clearing);
+      if (!this.#isRead) this.owner.onRead(this, clearing);
+      this.#isRead = true;
     }
     return this.table.find(item);
   }

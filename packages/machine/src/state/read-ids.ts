@@ -1,12 +1,12 @@
 /**
  * Names what a watched query reads. A *read* is one key of one cell (an object of the state), and
- * its ID is a hash of both, with 53 bits. An ID keeps neither of them in memory. If two reads have
+ * its ID is a hash of both. An ID keeps neither of them in memory. If two reads have
  * the same ID, a watch is at worst evaluated without need.
  */
 import { tags } from '../values/tokens.ts';
 import { Cell } from './cell.ts';
 import { mix, mixPrimitive } from './checksum.ts';
-import type { ReadId } from './reader-index.ts';
+import { type ReadId, readIdBits } from './reader-index.ts';
 import { allKeys, clearing, keyList, type View } from './view.ts';
 
 /** In place of a cell's number: its key `field` is written when anything under that field is. */
@@ -14,7 +14,7 @@ const underRoot = -1;
 
 export function idOf(cellNumber: number, key: unknown): ReadId {
   const hash = hashOf(key);
-  const high = mix(mix(hash, 0), cellNumber) >>> 11;
+  const high = mix(mix(hash, 0), cellNumber) >>> (64 - readIdBits);
   return high * 2 ** 32 + (mix(mix(0, cellNumber), hash) >>> 0);
 }
 

@@ -35,7 +35,7 @@ export interface ReadSet {
   readonly isCoarse: boolean;
   /** True if something in the set has changed since `commit`. */
   readonly isStale: boolean;
-  /** The memory that the set takes. */
+  /** The memory that the set takes, which is mostly outside the JavaScript heap. */
   readonly bytes: number;
   /** Empties the set, which ends the notifications. */
   clear(): void;
@@ -56,9 +56,10 @@ export interface ChangeFeed {
 export const readsMax = 16_384;
 /** A set with this many reads is never coarse, and a coarse one has no more. */
 const readsMin = 64;
-/** Cell numbers wrap around here, so that they stay small integers. */
-const cellNumberMax = 2 ** 30 - 1;
 const noIds = new Float64Array(0);
+
+/** The numbers of cells and readers wrap around, so that they stay small positive integers. */
+const nextNumberOf = (number: number): number => (number % (2 ** 30 - 1)) + 1;
 
 /** What one evaluation of a query has read. */
 interface Recorded {
@@ -94,7 +95,7 @@ class Recorder {
   }
 
   #numberOf(cell: Cell): number {
-    return (cell.number ||= this.#lastCellNumber = (this.#lastCellNumber % cellNumberMax) + 1);
+    return (cell.number ||= this.#lastCellNumber = nextNumberOf(this.#lastCellNumber));
   }
 
   #removeRepeats(): void {
@@ -116,12 +117,15 @@ class Recorder {
 export class ReadSets implements ChangeFeed {
   /** False for a state on disk, whose reads and writes the library cannot see. */
   readonly isTracked: boolean;
-  readonly index = new ReaderIndex<TrackedReadSet>();
+  readonly index = new ReaderIndex();
+  /** The sets that are not empty, by the number under which they are in the index. */
+  readonly readers = new Map<number, TrackedReadSet>();
   /** The stale sets whose watches have not been notified. */
   readonly unnotified = new Set<TrackedReadSet>();
   /** Defined while a watched query runs. */
   recording: Recorder | undefined;
   #recorder: Recorder | undefined;
+  #lastReader = 0;
 
   constructor({ isTracked }: { readonly isTracked: boolean }) {
     this.isTracked = isTracked;
@@ -161,10 +165,21 @@ export class ReadSets implements ChangeFeed {
 
   /** Marks the sets that the writes so far have made stale. */
   markStale(): void {
-    this.index.takeWritten((set) => {
-      if (!set.isMarkedStale) this.unnotified.add(set);
-      set.isMarkedStale = true;
-    });
+    this.index.takeReadersOfWritten(this.#markReaderStale);
+  }
+
+  readonly #markReaderStale = (reader: number): void => {
+    const set = this.readers.get(reader) as TrackedReadSet;
+    if (!set.isMarkedStale) this.unnotified.add(set);
+    set.isMarkedStale = true;
+  };
+
+  /** Returns the number of `set` in the index. */
+  addReader(set: TrackedReadSet): number {
+    do this.#lastReader = nextNumberOf(this.#lastReader);
+    while (this.readers.has(this.#lastReader));
+    this.readers.set(this.#lastReader, set);
+    return this.#lastReader;
   }
 
   *notifyChanged(): Iterable<undefined> {
@@ -186,6 +201,8 @@ class TrackedReadSet implements ReadSet {
   isMarkedStale = false;
   readonly #all: ReadSets;
   #ids: Float64Array = noIds;
+  /** The set's number in the index, or 0 while it is empty. */
+  #reader = 0;
   /** Awaits its `commit`. Undefined if the query is polled, or has thrown. */
   #recorded: Recorded | undefined;
 
@@ -232,14 +249,15 @@ class TrackedReadSet implements ReadSet {
   }
 
   #replace(ids: Float64Array): void {
-    const { index, unnotified } = this.#all;
+    const { index, readers, unnotified } = this.#all;
     const old = this.#ids;
     this.#all.markStale(); // Earlier writes must not make the new set stale.
+    if (ids.length > 0) this.#reader ||= this.#all.addReader(this);
     for (let i = 0, j = 0; i < old.length || j < ids.length; ) {
       const oldId = i < old.length ? (old[i] as ReadId) : Infinity;
       const id = j < ids.length ? (ids[j] as ReadId) : Infinity;
-      if (oldId < id) index.remove(oldId, this);
-      else if (id < oldId) index.add(id, this);
+      if (oldId < id) index.remove(oldId, this.#reader);
+      else if (id < oldId) index.add(id, this.#reader);
       if (oldId <= id) i += 1;
       if (id <= oldId) j += 1;
     }
@@ -247,6 +265,7 @@ class TrackedReadSet implements ReadSet {
     this.#recorded = undefined;
     this.isMarkedStale = false;
     unnotified.delete(this);
+    if (ids.length === 0 && readers.delete(this.#reader)) this.#reader = 0;
   }
 }
 

@@ -1,25 +1,26 @@
 /** Finds the watched queries that have read a part of the state, when that part is written. */
+import { PairTable } from './pair-table.ts';
 
 /** Stands for one key of one object of the state; see read-ids.ts. */
 export type ReadId = number;
+export const readIdBits = 40;
 
-/** Most parts have one reader or a few, which take much less memory without a `Set`. */
-type Readers<R> = R | R[] | Set<R>;
+/** The memory of one read: 8 bytes for its ID in a read set, and usually 16 to 32 here. */
+export const bytesPerRead = 40;
 
-const listedReadersMax = 16;
-/** A `Map` blocks the thread while it grows, and holds only 2^24 keys, so there are several. */
-const mapCount = 64;
+/** More readers of one ID would make the searches in a table slow. */
+const tableReadersMax = 8;
 
-/**
- * The average heap of one read: its ID in a read set, and its entry here. Reads that have three or
- * more readers take less. See client-memory.test.ts.
- */
-export const bytesPerRead = 72;
-
-/** A reader must be neither an array nor a set. */
-export class ReaderIndex<R extends object> {
-  readonly #maps: Map<ReadId, Readers<R>>[] = [];
-  /** The IDs that have readers, and were written since the last `takeWritten`. */
+/** A reader is a positive 32-bit integer. */
+export class ReaderIndex {
+  /**
+   * The high bits of an ID select a table, and the low 32 bits are its key there. One large table
+   * would block the thread while it grows.
+   */
+  readonly #tables = new Array<PairTable>(2 ** (readIdBits - 32));
+  /** The IDs that have had too many readers for a table. */
+  readonly #crowded = new Map<ReadId, Set<number>>();
+  /** The IDs that have been written since the last `takeReadersOfWritten`, and had readers. */
   readonly #written = new Set<ReadId>();
   #count = 0;
 
@@ -27,39 +28,34 @@ export class ReaderIndex<R extends object> {
     return this.#count === 0;
   }
 
-  #mapOf(id: ReadId): Map<ReadId, Readers<R>> {
-    return (this.#maps[id & (mapCount - 1)] ??= new Map());
+  #tableOf(id: ReadId): PairTable {
+    return (this.#tables[Math.floor(id / 2 ** 32)] ??= new PairTable());
   }
 
   has(id: ReadId): boolean {
-    return this.#mapOf(id).has(id);
+    return this.#crowded.has(id) || this.#tableOf(id).has(id | 0);
   }
 
   /** `reader` must not be among the readers of `id`. */
-  add(id: ReadId, reader: R): void {
-    const map = this.#mapOf(id);
-    const readers = map.get(id);
+  add(id: ReadId, reader: number): void {
     this.#count += 1;
-    if (readers === undefined) map.set(id, reader);
-    else if (readers instanceof Set) readers.add(reader);
-    else if (!Array.isArray(readers)) map.set(id, [readers, reader]);
-    // Unlike `push`, `toSpliced` reserves no extra memory.
-    else if (readers.length < listedReadersMax) map.set(id, readers.toSpliced(0, 0, reader));
-    else map.set(id, new Set(readers).add(reader));
+    if (this.#crowded.get(id)?.add(reader) !== undefined) return;
+    const table = this.#tableOf(id);
+    if (table.add(id | 0, reader) <= tableReadersMax) return;
+    const readers = table.valuesOf(id | 0);
+    for (const one of readers) table.delete(id | 0, one);
+    this.#crowded.set(id, new Set(readers));
   }
 
   /** `reader` must be among the readers of `id`. */
-  remove(id: ReadId, reader: R): void {
-    const map = this.#mapOf(id);
-    const readers = map.get(id);
+  remove(id: ReadId, reader: number): void {
     this.#count -= 1;
-    if (readers instanceof Set && readers.size > 1) readers.delete(reader);
-    else if (Array.isArray(readers) && readers.length > 1)
-      map.set(id, readers.toSpliced(readers.indexOf(reader), 1));
-    else {
-      map.delete(id);
-      this.#written.delete(id);
-    }
+    const readers = this.#crowded.get(id);
+    if (readers === undefined) return this.#tableOf(id).delete(id | 0, reader);
+    readers.delete(reader);
+    if (2 * readers.size > tableReadersMax) return;
+    this.#crowded.delete(id);
+    for (const one of readers) this.#tableOf(id).add(id | 0, one);
   }
 
   /** Visits no reader, so its time does not depend on their number. */
@@ -68,13 +64,11 @@ export class ReaderIndex<R extends object> {
   }
 
   /** Calls `visit` for each reader of each ID that has been written since the last call. */
-  takeWritten(visit: (reader: R) => void): void {
+  takeReadersOfWritten(visit: (reader: number) => void): void {
     if (this.#written.size === 0) return;
-    for (const id of this.#written) {
-      const readers = this.#mapOf(id).get(id) as Readers<R>;
-      if (readers instanceof Set || Array.isArray(readers)) for (const one of readers) visit(one);
-      else visit(readers);
-    }
+    for (const id of this.#written)
+      for (const reader of this.#crowded.get(id) ?? this.#tableOf(id).valuesOf(id | 0))
+        visit(reader);
     this.#written.clear();
   }
 }

@@ -90,11 +90,12 @@ const source = `
     for (const [kind, values] of Object.entries(createKinds()))
       for (const i of values.keys())
         for (const j of values.keys()) {
-          const [a, b, stored] = [values[i], values[j], state[kind]];
-          const expected = answerOf(use, a, b);
-          if (!expected.endsWith('Error')) answerCount += 1;
-          for (const actual of [answerOf(use, stored[i], b), answerOf(use, stored[i], stored[j])])
+          const [stored, other] = [state[kind], createKinds()[kind][j]];
+          for (const [plainB, b] of [[other, other], [values[j], stored[j]]]) {
+            const [expected, actual] = [answerOf(use, values[i], plainB), answerOf(use, stored[i], b)];
+            if (!expected.endsWith('Error')) answerCount += 1;
             if (actual !== expected) differences.push({ kind, i, j, actual, expected });
+          }
         }
     return { answerCount, differences: differences.slice(0, 1) };
   }

@@ -68,17 +68,15 @@ export class WatchEntry {
   /** The queue in which the entry waits for its evaluation, if any. */
   queue: Set<WatchEntry> | undefined;
   #bytes: number;
-  #heapBytes: number;
 
   constructor(query: Uint8Array, key: unknown, reads: ReadSet) {
     this.query = new Uint8Array(query);
     this.key = key;
     this.reads = reads;
-    this.#heapBytes = this.#fixedHeapBytes;
     this.#bytes = this.#heapBytes + query.length;
   }
 
-  get #fixedHeapBytes(): number {
+  get #heapBytes(): number {
     return entryOverheadBytes + (typeof this.key === 'string' ? this.key.length : 0);
   }
 
@@ -131,13 +129,10 @@ export class WatchEntry {
    */
   setResult(result: Uint8Array): void {
     const { account } = (this.payer as Subscription).owner;
-    const heapBytes = this.#fixedHeapBytes + this.reads.bytes;
-    const bytes = heapBytes + this.query.length + result.length;
-    if (this.result === undefined)
-      account.reserve(bytes - this.#bytes, heapBytes - this.#heapBytes);
-    else account.reserveMore(bytes - this.#bytes, heapBytes - this.#heapBytes);
+    const bytes = this.#heapBytes + this.reads.bytes + this.query.length + result.length;
+    if (this.result === undefined) account.reserve(bytes - this.#bytes, /* heapBytes */ 0);
+    else account.reserveMore(bytes - this.#bytes, /* heapBytes */ 0);
     this.#bytes = bytes;
-    this.#heapBytes = heapBytes;
     if (this.result !== undefined && Buffer.compare(result, this.result.bytes) === 0) return;
     const copy = copyBytes(result, 0, result.length);
     this.result = { bytes: copy, checksum: crc32(copy), senderCount: 0 };
