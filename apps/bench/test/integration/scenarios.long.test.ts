@@ -37,7 +37,11 @@ test('tracker measures its calls, and delivers each move to two boards', async (
   const moves = { deliveries: 20, undelivered: 0, refusals: 0, evaluationsPerWrite: isPositive };
   expect(report).toMatchObject({
     calls: { 'page by label index': { cpuUs: isPositive } },
-    live: { moves, 'moves-and-aggregate': moves, comments: { deliveries: 0, refusals: 0 } },
+    live: {
+      moves,
+      'moves-and-aggregate': moves,
+      comments: { deliveries: 0, refusals: 0, evaluationsPerWrite: 0 },
+    },
   });
   expect(code).toBe(report.isFast ? 0 : 3);
 });

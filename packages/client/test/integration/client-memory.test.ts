@@ -118,8 +118,7 @@ test.each<[string, (i: number) => ClientMessage]>([
   const [usedBefore, chargedBefore] = await measureAfter(0, 300);
   const [used, charged] = await measureAfter(300, 300 + count);
   expect(used - usedBefore).toBeLessThan(charged - chargedBefore);
-  if (hasManyReads)
-    expect(2 * (used - usedBefore)).toBeGreaterThan(charged - chargedBefore);
+  if (hasManyReads) expect(2 * (used - usedBefore)).toBeGreaterThan(charged - chargedBefore);
   gateway.closed();
   await group.cluster.stop(replica.id);
   await wait(100);

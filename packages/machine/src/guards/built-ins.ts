@@ -27,14 +27,9 @@ interface Baseline {
 }
 
 let baseline: Baseline | undefined;
-let version = 0;
-
-/** Changes whenever the application may have added to the built-ins, as a polyfill does. */
-export const builtInsVersion = (): number => version;
 
 /** Accepts the current contents, which the application may have changed between two calls. */
 export function noteBuiltIns(): void {
-  version += 1;
   if (baseline?.isIntact() === true) return;
   if (baseline === undefined) protectMethods();
   const properties: Baseline['properties'] = new Map();

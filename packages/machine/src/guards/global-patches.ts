@@ -7,12 +7,13 @@ import { noteBuiltIns } from './built-ins.ts';
 import { guardRandom, readExternalRandom } from './determinism.ts';
 import { type Forbidden, forbidden, guardFunction } from './forbidden-functions.ts';
 import { copyDate, guardDate } from './guarded-date.ts';
-import { acceptingViews } from './structured-clone.ts';
+import { adaptClone, adaptComparisons, adaptGetPrototype } from './view-adapters.ts';
 
 export type CodeKind = 'copy' | 'imported';
 
 let patchedFor: CodeKind | undefined;
 let undoPatches: (() => void) | undefined;
+let undoAdapters = (): void => {};
 
 export const runningCodeKind = (): CodeKind | undefined => patchedFor;
 
@@ -30,9 +31,27 @@ export function withPatchedGlobals<T>(kind: CodeKind | undefined, run: () => T):
 function patchFor(kind: CodeKind | undefined): void {
   if (kind === patchedFor) return;
   undoPatches?.();
-  if (patchedFor === undefined) noteBuiltIns();
   undoPatches = kind && (kind === 'copy' ? patchForCopy() : patchForImported());
+  if (patchedFor === undefined) undoAdapters = adaptToViews();
+  else if (kind === undefined) undoAdapters();
+  if (patchedFor === undefined) noteBuiltIns();
   patchedFor = kind;
+}
+
+const isMachineRunning = (): boolean => patchedFor !== undefined;
+
+function adaptToViews(): () => void {
+  adaptComparisons(isMachineRunning);
+  const { structuredClone } = globalThis; // Jest's jsdom lacks it.
+  const [ofObject, ofReflect] = [Object.getPrototypeOf, Reflect.getPrototypeOf];
+  globalThis.structuredClone &&= guardOf(structuredClone, adaptClone);
+  Object.getPrototypeOf = guardOf(ofObject, adaptGetPrototype);
+  Reflect.getPrototypeOf = guardOf(ofReflect, adaptGetPrototype);
+  return () => {
+    globalThis.structuredClone &&= structuredClone;
+    Object.getPrototypeOf = ofObject;
+    Reflect.getPrototypeOf = ofReflect;
+  };
 }
 
 const realRandom = Math.random;
@@ -47,15 +66,12 @@ function patchForCopy(): () => void {
   const date = Date;
   const { constructor } = datePrototype;
   const { random } = Math;
-  const clone = globalThis.structuredClone; // Jest's jsdom lacks it.
   globalThis.Date = datePrototype.constructor = copyDate;
   Math.random = externalRandom;
-  globalThis.structuredClone &&= guardOf(clone, acceptingViews);
   return () => {
     globalThis.Date = date;
     datePrototype.constructor = constructor;
     Math.random = random;
-    globalThis.structuredClone = clone;
   };
 }
 
@@ -87,7 +103,6 @@ function patchForImported(): () => void {
   const { constructor } = prototype;
   Reflect.set(prototype, 'constructor', Date);
   patch(Math, 'random', guardRandom);
-  patch(globalThis, 'structuredClone', acceptingViews);
   patchAll(performance, forbidden.performance);
   patchAll(process.hrtime, forbidden.hrtime);
   patchAll(process, forbidden.process);

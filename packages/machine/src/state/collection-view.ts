@@ -1,10 +1,10 @@
 /**
- * The view of a map or a set in the state. It is a real `Map` or `Set` with the usual prototype, so
- * that libraries recognize and compare it. Its own methods hide those of the prototype, and use the
- * cell's `Table`.
+ * The view of a map or a set in the state. It is a real `Map` or `Set`, so that libraries
+ * recognize it, but the methods of its subclass use the cell's `Table`. view-adapters.ts hides that
+ * subclass from comparisons.
  */
-import { builtInsVersion } from '../guards/built-ins.ts';
-import { type Contents, isObject, ViewLink } from '../values/contents.ts';
+import { type Contents, isObject, viewKey } from '../values/contents.ts';
+import { addSubtype } from '../values/object-types.ts';
 import { tags } from '../values/tokens.ts';
 import { Cell, createTable } from './cell.ts';
 import { mix } from './checksum.ts';
@@ -34,13 +34,9 @@ export class CollectionView extends View {
 
   constructor(owner: ViewOwner, cell: Cell) {
     super(owner, cell, cell);
-    const isMap = cell.tag === tags.map;
-    const value = isMap ? new Map().set(uncloneable, 0) : new Set().add(uncloneable);
-    this.value = new ViewLink(value, this);
-    for (const { descriptor, key } of (isMap ? mapMethods : setMethods).current)
-      Object.defineProperty(value, key, descriptor);
+    this.value = cell.tag === tags.map ? new StoredMap(this) : new StoredSet(this);
     // A property would be lost. This also makes the view count as frozen, so that Immer skips it.
-    Object.preventExtensions(value);
+    Object.preventExtensions(this.value);
   }
 
   get table(): Table {
@@ -209,77 +205,89 @@ const operations: Readonly<Record<string, Operation>> = {
 };
 
 /** Runs any other method, such as `union` or one of a polyfill, on a copy of the collection. */
-function callOnCopy(view: CollectionView, name: string, args: unknown[]): unknown {
+function callOnCopy(view: CollectionView, name: string | symbol, args: unknown[]): unknown {
   const isMap = view.cell.tag === tags.map;
   const copy = isMap ? new Map(view.value as Map<unknown, unknown>) : new Set(view.value as []);
   const before = [...copy.keys(), ...copy.values()];
   const result: unknown = Reflect.apply(Reflect.get(copy, name), copy, args);
   const after = [...copy.keys(), ...copy.values()];
   if (after.length !== before.length || after.some((item, i) => !Object.is(item, before[i])))
-    view.refuse(` cannot be changed with ${name}; use ${isMap ? 'set' : 'add'} and delete`);
+    view.refuse(` cannot be changed with ${String(name)}; use ${isMap ? 'set' : 'add'} and delete`);
   return result === copy ? view.value : result;
 }
 
-interface Method {
-  readonly key: string | symbol;
-  readonly descriptor: PropertyDescriptor;
+type Stored = { readonly [viewKey]: CollectionView };
+
+/** The result is frozen, because all views share it, and a caller's key can lead to it. */
+const methodOf = (operation: Operation) =>
+  Object.freeze(function (this: Stored, first?: unknown, second?: unknown) {
+    return operation(this[viewKey], first, second);
+  });
+
+/** Returns a prototype that replaces each method of `base`, even one that is added later. */
+function createFallback(base: object): object {
+  return new Proxy(Object.freeze(Object.create(base) as object), {
+    get(_, key, receiver): unknown {
+      const value: unknown = Reflect.get(base, key, receiver);
+      if (typeof value !== 'function' || !Object.hasOwn(base, key)) return value;
+      if (Object.hasOwn(operations, key)) return methodOf(operations[key as string] as Operation);
+      return function (this: Stored, ...args: unknown[]) {
+        return callOnCopy(this[viewKey], key, args);
+      };
+    },
+  });
 }
 
-/** A replacement for each method of a prototype, because none of those would see the entries. */
-class Methods {
-  readonly #prototype: object;
-  readonly #iteratedPart: Part;
-  #methods: Method[] = [];
-  #keyCount = 0;
-  #version = -1;
+/** Makes `prototype` stand in for that of `Base`, none of whose methods would see the entries. */
+function completePrototype(prototype: object, Base: MapConstructor | SetConstructor, part: Part) {
+  const base: object = Base.prototype;
+  const define = (key: string | symbol, value: unknown): unknown =>
+    Object.defineProperty(prototype, key, { value });
+  // Aliases stay identical, because Immutable.js knows a map by `entries === [Symbol.iterator]`.
+  const iterator = methodOf(iterate(part));
+  for (const [key, operation] of Object.entries(operations)) {
+    const isIterator = Reflect.get(base, key) === Reflect.get(base, Symbol.iterator);
+    if (key in base) define(key, isIterator ? iterator : methodOf(operation));
+  }
+  define(Symbol.iterator, iterator);
+  define(inspectKey, inspectView);
+  define('constructor', Base);
+  define('__proto__', base);
+  Object.defineProperty(prototype, 'size', { get: methodOf((view) => view.size) });
+  Object.setPrototypeOf(prototype, createFallback(base));
+  addSubtype(Object.freeze(prototype), base);
+}
 
-  constructor(prototype: object, iteratedPart: Part) {
-    this.#prototype = prototype;
-    this.#iteratedPart = iteratedPart;
+const addToMap = Reflect.get(Map.prototype, 'set');
+const addToSet = Reflect.get(Set.prototype, 'add');
+
+class StoredMap extends Map {
+  readonly #view: CollectionView;
+
+  constructor(view: CollectionView) {
+    super();
+    this.#view = view;
+    addToMap.call(this, uncloneable, 0);
   }
 
-  /** Includes the methods that a polyfill has added. */
-  get current(): readonly Method[] {
-    if (this.#version === builtInsVersion()) return this.#methods;
-    this.#version = builtInsVersion();
-    const names = Object.getOwnPropertyNames(this.#prototype);
-    if (names.length !== this.#keyCount) this.#methods = this.#create(names);
-    this.#keyCount = names.length;
-    return this.#methods;
-  }
-
-  #create(names: readonly string[]): Method[] {
-    const prototype = this.#prototype;
-    // Aliases stay identical, because Immutable.js knows a map by `entries === [Symbol.iterator]`.
-    const iterator = this.#replace(Symbol.iterator, iterate(this.#iteratedPart));
-    const nativeIterator: unknown = Reflect.get(prototype, Symbol.iterator);
-    const methods: Method[] = [
-      { key: Symbol.iterator, descriptor: { value: iterator } },
-      { key: 'size', descriptor: { get: this.#replace('size', (view) => view.size) } },
-      { key: inspectKey, descriptor: { value: inspectView } },
-    ];
-    for (const key of names) {
-      const { value } = Object.getOwnPropertyDescriptor(prototype, key) as PropertyDescriptor;
-      if (typeof value !== 'function' || key === 'constructor') continue;
-      const method = value === nativeIterator ? iterator : this.#replace(key, operations[key]);
-      methods.push({ key, descriptor: { value: method } });
-    }
-    return methods;
-  }
-
-  #replace(key: string | symbol, operation: Operation | undefined): () => unknown {
-    const prototype = this.#prototype;
-    // All views share the method, and a caller's key can lead to it.
-    return Object.freeze(function (this: object, ...args: unknown[]) {
-      const view = ViewLink.viewOf(this) as CollectionView | undefined;
-      if (view === undefined) {
-        const native: unknown = Reflect.get(prototype, key, this);
-        return typeof native === 'function' ? Reflect.apply(native, this, args) : native;
-      }
-      return operation ? operation(view, args[0], args[1]) : callOnCopy(view, key as string, args);
-    });
+  get [viewKey](): CollectionView {
+    return this.#view;
   }
 }
 
-const mapMethods = new Methods(Map.prototype, 'entries');
-const setMethods = new Methods(Set.prototype, 'values');
+class StoredSet extends Set {
+  readonly #view: CollectionView;
+
+  constructor(view: CollectionView) {
+    super();
+    this.#view = view;
+    addToSet.call(this, uncloneable);
+  }
+
+  get [viewKey](): CollectionView {
+    return this.#view;
+  }
+}
+
+completePrototype(StoredMap.prototype, Map, 'entries');
+completePrototype(StoredSet.prototype, Set, 'values');

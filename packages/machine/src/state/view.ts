@@ -1,6 +1,6 @@
 /** The base class of the *views*, through which handlers read and change the cells of a state. */
 import { RslError } from '@rsl/core';
-import { type Contents, findView, propertyPath, type ReadableView } from '../values/contents.ts';
+import { type Contents, propertyPath, type ReadableView, viewKey } from '../values/contents.ts';
 import { tags } from '../values/tokens.ts';
 import { copyValue } from '../values/value-codec.ts';
 import { formatPath, keyStepOf } from '../values/value-writer.ts';
@@ -135,7 +135,8 @@ function stepOf(tag: number, key: unknown): string {
 /** Returns the view whose value is `object`, unless that view is a draft. */
 export function viewOf(object: object): View | undefined {
   try {
-    return findView(object) as View | undefined;
+    const view = (object as { [viewKey]?: View })[viewKey];
+    return view?.value === object ? view : undefined;
   } catch (error) {
     throwIfLimit(error);
     return undefined; // A proxy of the application has thrown.

@@ -26,39 +26,12 @@ export class Contents {
   problem: string | undefined;
 }
 
-/** The property under which the proxy of an object or an array has its `ReadableView`. */
+/** The property under which a handler's view of a part of the state has its `ReadableView`. */
 export const viewKey: unique symbol = Symbol('view');
 
 export interface ReadableView {
   readonly value: object;
   readInto(contents: Contents): void;
-}
-
-/** Its subclasses add their private fields to an existing object. */
-const Existing = function (object: object) {
-  return object;
-} as unknown as new (
-  object: object,
-) => object;
-
-/** Links a map or a set to its view. A property would lead libraries into the tracker. */
-export class ViewLink extends Existing {
-  readonly #view: ReadableView;
-
-  constructor(object: object, view: ReadableView) {
-    super(object);
-    this.#view = view;
-  }
-
-  static viewOf(object: object): ReadableView | undefined {
-    return #view in object ? object.#view : undefined;
-  }
-}
-
-/** Returns the view through which handlers see `object`, if any. May throw. */
-export function findView(object: object): ReadableView | undefined {
-  const view = (object as { [viewKey]?: ReadableView })[viewKey] ?? ViewLink.viewOf(object);
-  return view?.value === object ? view : undefined;
 }
 
 export const isObject = (value: unknown): value is object =>
@@ -94,8 +67,8 @@ function read(object: object, contents: Contents, care: Care): string | undefine
   const { name, tag } = type;
   contents.tag = tag;
   contents.name = name;
-  const view = findView(object);
-  if (view !== undefined) {
+  const view = (object as { [viewKey]?: ReadableView })[viewKey];
+  if (view?.value === object) {
     view.readInto(contents);
     return undefined;
   }

@@ -73,6 +73,18 @@ export function typeWith(prototype: object | null): ObjectType | string {
   return type ?? findType(prototype as object);
 }
 
+const basesOfSubtypes = new Map<object | null, object>();
+
+/** Returns the built-in prototype for which `prototype` stands, or else `prototype`. */
+export const withoutSubtype = (prototype: object | null): object | null =>
+  prototype === Object.prototype ? prototype : (basesOfSubtypes.get(prototype) ?? prototype);
+
+/** Lets the objects with `prototype` count as those with the built-in prototype `base`. */
+export function addSubtype(prototype: object, base: object): void {
+  builtInTypes.set(prototype, builtInTypes.get(base) as ObjectType);
+  basesOfSubtypes.set(prototype, base);
+}
+
 /** True for the subclass that the fake timers of Jest, Vitest and Sinon put in place of `Date`. */
 export const isFakeDate = (prototype: object | null): boolean =>
   Reflect.getPrototypeOf(prototype ?? {}) === datePrototype &&

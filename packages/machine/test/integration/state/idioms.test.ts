@@ -43,7 +43,7 @@ describe.each([1, 1_000])('with %i entries', (length) => {
       expect([copyOf(amounts), new Map(amounts)]).toStrictEqual([plain, plain]);
       expect([amounts instanceof Map, amounts.constructor]).toEqual([true, Map]);
       for (const key of ['x', '0', '__proto__'])
-        expect(() => Object.assign(amounts, { [key]: {} })).toThrow('not extensible');
+        expect(() => Object.assign(amounts, { [key]: {} })).toThrow(/not extensible|read only/);
       expect(Object.isFrozen(amounts)).toBe(true);
       expect(() => serialize(amounts)).toThrow('copy it with structuredClone');
     }).commands.run();
