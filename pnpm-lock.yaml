@@ -608,6 +608,9 @@ importers:
       '@rsl/node':
         specifier: workspace:^
         version: link:../node
+      '@rsl/releases':
+        specifier: workspace:^
+        version: link:../releases
       '@rsl/snapshot':
         specifier: workspace:^
         version: link:../snapshot
@@ -769,9 +772,6 @@ importers:
 
   packages/node:
     dependencies:
-      '@jridgewell/trace-mapping':
-        specifier: 'catalog:'
-        version: 0.3.31
       '@rsl/client':
         specifier: workspace:^
         version: link:../client
@@ -787,27 +787,15 @@ importers:
       '@rsl/machine':
         specifier: workspace:^
         version: link:../machine
+      '@rsl/releases':
+        specifier: workspace:^
+        version: link:../releases
       '@rsl/snapshot':
         specifier: workspace:^
         version: link:../snapshot
       '@rsl/transport-tcp':
         specifier: workspace:^
         version: link:../transport-tcp
-      acorn:
-        specifier: 'catalog:'
-        version: 8.19.0
-      acorn-walk:
-        specifier: 'catalog:'
-        version: 8.3.5
-      esbuild:
-        specifier: 'catalog:'
-        version: 0.27.7
-      eslint-scope:
-        specifier: 'catalog:'
-        version: 9.1.3
-      globals:
-        specifier: 'catalog:'
-        version: 17.15.1
       valibot:
         specifier: 'catalog:'
         version: 1.6.0(typescript@6.0.3)
@@ -818,6 +806,12 @@ importers:
       '@rsl/platform':
         specifier: workspace:*
         version: link:../platform
+      '@rsl/storage':
+        specifier: workspace:*
+        version: link:../storage
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.27.7
       tsx:
         specifier: 'catalog:'
         version: 4.23.16
@@ -840,6 +834,40 @@ importers:
 
   packages/platform: {}
 
+  packages/releases:
+    dependencies:
+      '@jridgewell/trace-mapping':
+        specifier: 'catalog:'
+        version: 0.3.31
+      '@rsl/core':
+        specifier: workspace:^
+        version: link:../core
+      '@rsl/machine':
+        specifier: workspace:^
+        version: link:../machine
+      acorn:
+        specifier: 'catalog:'
+        version: 8.19.0
+      acorn-walk:
+        specifier: 'catalog:'
+        version: 8.3.5
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.27.7
+      eslint-scope:
+        specifier: 'catalog:'
+        version: 9.1.3
+      globals:
+        specifier: 'catalog:'
+        version: 17.15.1
+    devDependencies:
+      '@rsl/platform':
+        specifier: workspace:*
+        version: link:../platform
+      '@rsl/storage':
+        specifier: workspace:*
+        version: link:../storage
+
   packages/scheduling: {}
 
   packages/simulator:
@@ -859,6 +887,9 @@ importers:
       '@rsl/node':
         specifier: workspace:^
         version: link:../node
+      '@rsl/releases':
+        specifier: workspace:^
+        version: link:../releases
       '@rsl/snapshot':
         specifier: workspace:^
         version: link:../snapshot
@@ -1046,6 +1077,9 @@ importers:
       '@rsl/peering':
         specifier: workspace:*
         version: link:../packages/peering
+      '@rsl/releases':
+        specifier: workspace:*
+        version: link:../packages/releases
       '@rsl/server':
         specifier: workspace:*
         version: link:../apps/server
@@ -1169,6 +1203,9 @@ importers:
       '@rsl/node':
         specifier: workspace:*
         version: link:../../packages/node
+      '@rsl/releases':
+        specifier: workspace:*
+        version: link:../../packages/releases
       '@rsl/server':
         specifier: workspace:*
         version: link:../../apps/server

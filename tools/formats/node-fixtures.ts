@@ -14,7 +14,7 @@ import {
   startHost,
   startNode,
 } from '@rsl/node';
-import { writeMarker } from '@rsl/node/src/watchdog/slot-marker.ts';
+import { writeMarker } from '@rsl/releases/src/watchdog/slot-marker.ts';
 import getPort, { portNumbers } from 'get-port';
 import pWaitFor from 'p-wait-for';
 import { firstRelease } from './first-release.ts';

@@ -39,7 +39,7 @@ export { type AdminConnection, connectAdmin } from './administration/connect-adm
 export type { NodeOptions, RslNode } from './api.ts';
 export type { HostOptions, RslHost } from './host/api.ts';
 export { startHost } from './host/start-host.ts';
-export { withReleases } from './releases/release-copies.ts';
+export { withReleases } from '@rsl/releases';
 export { startNode } from './startup/start-node.ts';
 export { createSnapshot, restoreBackup, rewriteSnapshot } from './storage/initial-state.ts';
 

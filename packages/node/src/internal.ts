@@ -14,7 +14,6 @@ export { groupDirectoryOf, markRecovered, writeGroupDirectory } from './host/gro
 export { openHost } from './host/start-host.ts';
 export { assembleNode } from './startup/start-node.ts';
 export { readLocation } from './storage/log-location.ts';
-export { loadStoredMachine, withReadOnlyCopies } from './releases/release-copies.ts';
 export type {
   AddOptions,
   Members,
@@ -24,5 +23,3 @@ export type {
 export { type GroupMonitor, groupMonitorOf } from './monitor/group-monitor.ts';
 export { replicaStates } from './monitor/member-report.ts';
 export type { GroupOverview, MemberOverview, MemberReport } from './monitor/overview.ts';
-export { NodeWatchdog, WatchedThread } from './watchdog/slot-watchdog.ts';
-export { cells as watchedCells, markRun } from './watchdog/watched-work.ts';

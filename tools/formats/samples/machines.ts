@@ -20,8 +20,8 @@ import {
   WorkItem,
 } from '@rsl/machine/src/work/work-item.ts';
 import { markRecovered } from '@rsl/node/src/host/group-storage.ts';
-import { CopyFiles } from '@rsl/node/src/releases/copy-files.ts';
-import { ownProcessRequest, requestOf, variables } from '@rsl/node/src/releases/copy.ts';
+import { CopyFiles } from '@rsl/releases/src/copies/copy-files.ts';
+import { ownProcessRequest, requestOf, variables } from '@rsl/releases/src/copies/copy.ts';
 import { addWaiterHeader, headerFlags } from '@rsl/server/src/bundle/waiter-header.ts';
 import { stateCommandById } from '@rsl/server/src/state-commands/state-commands.ts';
 import { snapshotEntryKinds } from '@rsl/server/src/state/save.ts';

@@ -17,6 +17,7 @@ export const packages = [
   'log-nvm',
   'machine',
   'node',
+  'releases',
   'simulator',
   'snapshot',
   'state-sqlite',

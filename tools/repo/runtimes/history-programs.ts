@@ -23,7 +23,7 @@ const callsOf = (stage: string, read: string, more = ''): Files => ({
 /** Node 20 cannot import TypeScript, so this compiles the example to one file. */
 function example(path: string, name: string, calls: Files): Program {
   const files = (): Files => {
-    const { buildSync } = createRequire(packagePath('@rsl/node', 'package.json'))('esbuild');
+    const { buildSync } = createRequire(packagePath('@rsl/releases', 'package.json'))('esbuild');
     const contents = `export { ${name} as machine } from './${path}';`;
     const stdin = { contents, resolveDir: join(root, 'examples') };
     const options = { bundle: true, format: 'esm', packages: 'external', write: false };

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { InvalidOptionError, type StateMachine } from '@rsl/core';
 import { type Machine, withReleases } from '@rsl/node';
-import { loadStoredMachine } from '@rsl/node/internal';
+import { loadStoredMachine } from '@rsl/releases/internal';
 import {
   type ReplayOptions as LibraryOptions,
   type ReplayResult,

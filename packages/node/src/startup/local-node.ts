@@ -18,7 +18,7 @@ import { realTimers, type Transport } from '@rsl/core/protocol';
 import { removeFileSync, replaceFile } from '@rsl/platform';
 import type { LocalNodeOptions, NodeOptions } from '../api.ts';
 import { readLocation } from '../storage/log-location.ts';
-import { createDirectory, withStorageErrors } from '../storage/data-files.ts';
+import { createDirectory, withStorageErrors } from '@rsl/storage/data-files';
 import type { RunningNode } from '../running/running-node.ts';
 
 const address = 'local';

@@ -29,8 +29,8 @@ import {
   ownEngineOptions,
 } from './options.ts';
 import { OwnAddressUpdater } from '../membership/own-address.ts';
-import type { SharedCopyFiles } from '../releases/copy-files.ts';
-import { prepareMachine } from '../releases/node-machine.ts';
+import type { SharedCopyFiles } from '@rsl/releases/internal';
+import { prepareMachine } from './node-machine.ts';
 import { type NodeReplica, RunningNode } from '../running/running-node.ts';
 import { checkDataFormats, resolveStorage, type Storage } from '../storage/storage.ts';
 import { logWhileWaiting } from './waiting-log.ts';

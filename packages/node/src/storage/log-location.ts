@@ -7,7 +7,7 @@ import { isAbsolute, join, resolve, sep } from 'node:path';
 import { type Factory, RslError } from '@rsl/core';
 import { createOpenContext, type LogStore, type OpenContext } from '@rsl/core/protocol';
 import { replaceFile } from '@rsl/platform';
-import { withStorageErrors } from './data-files.ts';
+import { withStorageErrors } from '@rsl/storage/data-files';
 
 const defaultLocation = 'log'; // Relative to `dataDir`.
 const unknownLocation = 'a custom store';

@@ -10,7 +10,7 @@ import { openDecidedLog } from '@rsl/log-file/inspect';
 import { defineMachine, restoreBackup, startHost, withReleases } from '@rsl/node';
 import { replay } from '@rsl/snapshot/offline';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { CopyFiles } from '../../src/releases/copy-files.ts';
+import { CopyFiles } from '@rsl/releases/src/copies/copy-files.ts';
 
 const fee = (amount: number) => ({ 'fee.js': `export const fee = ${amount};` });
 const charging = machineSource('fee', "import { fee } from './fee.js';");

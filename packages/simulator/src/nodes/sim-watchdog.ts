@@ -1,6 +1,6 @@
 /** A node's watchdog, with its real marker file. The faults take the place of its thread. */
 import { silentLogger } from '@rsl/core';
-import { markRun, NodeWatchdog, watchedCells, WatchedThread } from '@rsl/node/internal';
+import { markRun, NodeWatchdog, watchedCells, WatchedThread } from '@rsl/releases/internal';
 
 export class SimWatchdog extends NodeWatchdog {
   readonly #thread: WatchedThread;

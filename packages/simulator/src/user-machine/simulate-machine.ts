@@ -2,7 +2,7 @@
 import { defaultLimits, RslError } from '@rsl/core';
 import type { Machine, MachineInstance } from '@rsl/machine';
 import { encodeReport, updateKinds, workOf } from '@rsl/machine/internal';
-import { withReadOnlyCopies } from '@rsl/node/internal';
+import { withReadOnlyCopies } from '@rsl/releases/internal';
 import { SeededRandom } from '@rsl/testing';
 import type { ClientTurn, Workload } from '../client-turn.ts';
 import type { InternalSimulationOptions } from '../simulation-plan.ts';

@@ -5,7 +5,7 @@ import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { Logger } from '@rsl/core';
 import { encodeCheckedJson, parseCheckedJson } from '@rsl/core/protocol';
 import { removeFileSync, replaceFile, syncDirectorySync } from '@rsl/platform';
-import { createDirectory, withStorageErrors } from '../storage/data-files.ts';
+import { createDirectory, withStorageErrors } from '@rsl/storage/data-files';
 import type { Copy } from './copy.ts';
 
 const formatVersion = 1;

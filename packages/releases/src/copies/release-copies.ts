@@ -5,7 +5,6 @@
 import fs from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { hasMethod } from '@rsl/client/internal';
 import { InvalidOptionError, type Logger, RslError, silentLogger } from '@rsl/core';
 import { messageOf } from '@rsl/core/protocol';
 import type { Machine } from '@rsl/machine';
@@ -158,7 +157,7 @@ function loadEarlier(copy: Copy, file: string, imports: Imports): LoadedRelease 
  * RSL_INVALID_MACHINE if the machine's module cannot be copied.
  */
 export async function withReleases<M extends Machine>(machine: M, dataDir: string): Promise<M> {
-  if (!hasMethod(machine, 'create'))
+  if (typeof machine?.create !== 'function')
     throw new InvalidOptionError('machine', 'expected the result of defineMachine');
   if (typeof dataDir !== 'string')
     throw new InvalidOptionError('dataDir', `expected a path, got ${typeof dataDir}`);

@@ -1,4 +1,4 @@
-/** Helpers for the small files in which a node records its settings. */
+/** Helpers for the small files in a data directory, such as settings and copies of releases. */
 import fs from 'node:fs';
 import { dirname } from 'node:path';
 import { RslError } from '@rsl/core';

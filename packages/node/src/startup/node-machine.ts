@@ -5,9 +5,7 @@ import type { Machine } from '@rsl/machine';
 import { moduleOf, withCopies } from '@rsl/machine/internal';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
 import type { NodeMachine, NodeOptions } from '../api.ts';
-import { NodeWatchdog } from '../watchdog/slot-watchdog.ts';
-import type { SharedCopyFiles } from './copy-files.ts';
-import { openCopies } from './release-copies.ts';
+import { NodeWatchdog, openCopies, type SharedCopyFiles } from '@rsl/releases/internal';
 
 /** Returns the machine to run. Creates no files. */
 export async function prepareMachine(

@@ -65,8 +65,8 @@ async function ask(): Promise<Partial<Answer>> {
 /** Keeps the frames that are in a copy, and points them to the source files. */
 async function mapFrames(frames: readonly Runtime.CallFrame[], readDataDir: () => string) {
   // These load much of the library, which a healthy process's watchdog never needs.
-  const { CopyFiles } = await import('../releases/copy-files.ts');
-  const { CopySourceMap, releaseOfScript } = await import('../releases/source-map.ts');
+  const { CopyFiles } = await import('../copies/copy-files.ts');
+  const { CopySourceMap, releaseOfScript } = await import('../copies/source-map.ts');
   const maps = new Map<string, InstanceType<typeof CopySourceMap> | undefined>();
   return frames.flatMap(({ columnNumber, functionName, lineNumber, url }) => {
     const script = url.startsWith('file:') ? fileURLToPath(url) : url;
