@@ -20,6 +20,7 @@ import {
   WorkItem,
 } from '@rsl/machine/src/work/work-item.ts';
 import { markRecovered } from '@rsl/node/src/host/group-storage.ts';
+import { checkSupport } from '@rsl/machine/src/guards/check-support.ts';
 import { CopyFiles } from '@rsl/releases/src/copies/copy-files.ts';
 import { ownProcessRequest, requestOf, variables } from '@rsl/releases/src/copies/copy.ts';
 import { addWaiterHeader, headerFlags } from '@rsl/server/src/bundle/waiter-header.ts';
@@ -110,13 +111,23 @@ function filesOf(write: (directory: string) => void): string {
 
 /** The fixtures of nodes have real copies of releases, whose code depends on the bundler. */
 function fileSamples(): Samples {
-  const copy = { id: '0123456789abcdef', code: 'code', index: 1, requests: { a: 'b' }, map: '' };
+  const copy = {
+    id: '0123456789abcdef',
+    code: 'code',
+    index: 1,
+    requests: { a: 'b' },
+    map: '',
+    checks: 'checks',
+    needs: ['a need'],
+    nodeMajor: 20,
+  };
   return {
     ...samplesOf('release copy', {
       file: filesOf((dataDir) => new CopyFiles(dataDir).save(copy)),
       'package import': requestOf({ kind: 'import', importer: '@a/b', specifier: '@c/d' }),
       ownProcessRequest,
       ...variables,
+      ...Object.fromEntries(Object.keys(checkSupport).map((name) => [name, name])),
     }),
     ...samplesOf('marker', { recovered: filesOf((dataDir) => markRecovered(dataDir, 'there')) }),
   };

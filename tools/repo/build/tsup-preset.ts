@@ -21,6 +21,8 @@ export type PackageBuildOptions = {
   readonly entry: Readonly<Record<string, string>>;
   /** Dependencies to bundle. Their licences are copied to dist/licenses. */
   readonly bundle?: readonly string[];
+  /** Source files that the package reads at run time. They are copied next to the entry points. */
+  readonly assets?: readonly string[];
   readonly esbuildPlugins?: Options['esbuildPlugins'];
 };
 
@@ -120,6 +122,8 @@ function configureJavaScript(
       options.legalComments = 'inline';
     },
     async onSuccess() {
+      for (const file of buildOptions.assets ?? [])
+        copyFileSync(file, join('dist', name, basename(file)));
       for (const dependency of bundle) {
         mkdirSync('dist/licenses', { recursive: true });
         const directory = `node_modules/${dependency}`;

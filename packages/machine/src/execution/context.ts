@@ -1,11 +1,24 @@
 /** Creates the context argument that `defineMachine` passes to a command handler or hook. */
 import type { SessionId, SlotContext } from '@rsl/core';
-import type { CommandContext, MachineContext } from '../definition/definition.ts';
+import type { CommandContext, MachineContext, MigrationContext } from '../definition/definition.ts';
 import { nextRandom as random } from '../guards/determinism.ts';
 
 type HookContext = MachineContext<Record<string, unknown>, Record<string, unknown>>;
 /** The parts of a context that belong to the machine instead of the slot. */
 export type ContextServices = Pick<HookContext, 'effects' | 'timers'>;
+
+type Member<T> = T extends unknown ? keyof T : never;
+type Contexts =
+  | CommandContext
+  | MigrationContext
+  | HookContext['timers']
+  | MigrationContext['pendingWork'];
+
+/** A stored copy of a release notes which of these it may use. The type keeps the list complete. */
+export const contextMembers: readonly string[] = Object.keys({
+  ...{ now: 0, timeMs: 0, random: 0, slot: 0, offset: 0, session: 0, requestSnapshot: 0 },
+  ...{ effects: 0, timers: 0, after: 0, at: 0, cancel: 0, pendingWork: 0, rewrite: 0 },
+} satisfies Record<Member<Contexts>, 0>);
 
 /** While handlers run, the global `Date` is a proxy, which is slow to construct. */
 const UnguardedDate = Date;

@@ -1,6 +1,6 @@
 /**
  * Finds and undoes a call's changes to the built-in objects that a caller's key can lead to. The
- * application's own files cannot get that far in a copy (see inserted-checks.ts), but packages can.
+ * application's own files cannot get that far in a copy, which checks their keys, but packages can.
  */
 import { compileFunction } from 'node:vm';
 import { refuseIfInCall } from './determinism.ts';

@@ -22,7 +22,6 @@ import { type Forbidden, forbidden, guardFunction } from './forbidden-functions.
 import { runningCodeKind } from './global-patches.ts';
 import { GuardError } from './guard-error.ts';
 import { copyDate } from './guarded-date.ts';
-import { insertedChecks } from './inserted-checks.ts';
 
 const realRandom = Math.random;
 
@@ -38,7 +37,6 @@ export class CopyGuards {
   readonly modules: Record<string, object>;
   /** `process` for the application's own files, in which an empty `env` would hide a mistake. */
   readonly ownProcess: object;
-  readonly insertedChecks: Readonly<Record<string, unknown>> = insertedChecks;
   readonly #async = new AsyncGuards((path, guard) => this.#refuseAsync(path, guard));
 
   constructor() {

@@ -27,6 +27,9 @@ const advice = {
 
 export type Mistake = keyof typeof advice;
 
+/** For a mistake that a check has found in a copy from a later version of RSL. */
+const laterAdvice = 'see the reference of the version of RSL that has deployed this release';
+
 const inCaller = 'use the package in the caller, and pass the result as an argument';
 
 /** What to do instead if the mistake is in a package, whose code the application cannot change. */
@@ -74,7 +77,7 @@ export class GuardError extends RslError {
   readonly #problem: string;
   readonly #action: string;
 
-  constructor(mistake: Mistake, problem: string, action = advice[mistake]) {
+  constructor(mistake: Mistake, problem: string, action = adviceFor(mistake) ?? laterAdvice) {
     super(
       mistake === 'timeout' ? 'RSL_TIME_LIMIT' : 'RSL_INVALID_MACHINE',
       `${problem}; ${action}`,

@@ -173,7 +173,16 @@ describe('a copy', () => {
     const files = new CopyFiles(app.dataDir);
     const ids = Array.from({ length: 18 }, (_, index) => {
       const id = String(index).padStart(16, '0');
-      files.save({ id, code: '', index, requests: {}, map: '' });
+      files.save({
+        id,
+        code: '',
+        index,
+        requests: {},
+        map: '',
+        checks: '',
+        needs: [],
+        nodeMajor: 20,
+      });
       fs.utimesSync(join(app.dataDir, 'releases', `${id}.json`), index, index);
       return id;
     });

@@ -12,11 +12,20 @@ const formatVersion = 1;
 /** A file's modification time says when its copy was last used. */
 const copiesMax = 16;
 
+/** What a start needs to know of each stored copy. */
+type CopySummary = Pick<Copy, 'needs' | 'nodeMajor' | 'requests'>;
+
+const summaryOf = ({ needs, nodeMajor, requests }: Copy): CopySummary => ({
+  needs,
+  nodeMajor,
+  requests,
+});
+
 /**
  * An intact file of each release, which the groups of a host share through hard links. A copy can
  * take a megabyte, which a thousand groups should neither store nor read a thousand times.
  */
-export type SharedCopyFiles = Map<string, { file: string; requests: Copy['requests'] }>;
+export type SharedCopyFiles = Map<string, { file: string; summary: CopySummary }>;
 
 export class CopyFiles {
   readonly #directory: string;
@@ -27,18 +36,18 @@ export class CopyFiles {
     this.#shared = shared;
   }
 
-  /** Returns the `requests` of each intact copy. Throws RSL_INCOMPATIBLE for a newer format. */
-  list(logger: Logger): Map<string, Copy['requests']> {
-    const intact = new Map<string, Copy['requests']>();
+  /** Lists the intact copies. Throws RSL_INCOMPATIBLE for a newer format. */
+  list(logger: Logger): Map<string, CopySummary> {
+    const intact = new Map<string, CopySummary>();
     for (const id of this.#withStorageErrors(() => this.#listIds())) {
       const file = this.#fileOf(id);
-      const { requests } = (this.#isShared(id) ? this.#shared.get(id) : this.#readPacked(id)) ?? {};
-      if (requests === undefined) {
+      const summary = this.#isShared(id) ? this.#shared.get(id)?.summary : this.#readSummary(id);
+      if (summary === undefined) {
         logger.warn({ event: 'corrupt-release', file }, 'ignoring a corrupt copy of a release');
         continue;
       }
-      intact.set(id, requests);
-      this.#shared.set(id, { file, requests });
+      intact.set(id, summary);
+      this.#shared.set(id, { file, summary });
     }
     return intact;
   }
@@ -47,6 +56,11 @@ export class CopyFiles {
   read(id: string): Copy | undefined {
     const packed = this.#readPacked(id);
     return packed && convert(packed, unpack);
+  }
+
+  #readSummary(id: string): CopySummary | undefined {
+    const packed = this.#readPacked(id);
+    return packed && summaryOf(packed);
   }
 
   #readPacked(id: string): Copy | undefined {
@@ -59,7 +73,7 @@ export class CopyFiles {
 
   /** Makes `copy` durable, and marks it as the most recently used. */
   save(copy: Copy): void {
-    const { id, requests } = copy;
+    const { id } = copy;
     const file = this.#fileOf(id);
     this.#withStorageErrors(() => {
       createDirectory(this.#directory);
@@ -71,7 +85,7 @@ export class CopyFiles {
       const now = new Date();
       fs.utimesSync(file, now, now);
     });
-    this.#shared.set(id, { file, requests });
+    this.#shared.set(id, { file, summary: this.#shared.get(id)?.summary ?? summaryOf(copy) });
   }
 
   /** Deletes and returns the least recently used copies beyond the limit, except for `inUse`. */
@@ -132,21 +146,25 @@ export class CopyFiles {
 const pack = (text: string): string => deflateRawSync(text, { level: 1 }).toString('base64');
 const unpack = (text: string): string => String(inflateRawSync(Buffer.from(text, 'base64')));
 
-const convert = (
-  { code, id, index, map, requests }: Copy,
-  change: (text: string) => string,
-): Copy => ({
-  id,
-  index,
-  requests,
-  code: change(code),
-  map: change(map),
+const convert = (copy: Copy, change: (text: string) => string): Copy => ({
+  ...summaryOf(copy),
+  id: copy.id,
+  index: copy.index,
+  code: change(copy.code),
+  checks: change(copy.checks),
+  map: change(copy.map),
 });
 
 function isCopy(fields: object | undefined): fields is Copy {
-  const { code, index, map, requests } = (fields ?? {}) as Record<string, unknown>;
-  const hasRequests = typeof requests === 'object' && requests !== null;
+  const { checks, code, index, map, needs, nodeMajor, requests } = (fields ?? {}) as Record<
+    string,
+    unknown
+  >;
   return (
-    typeof code === 'string' && typeof index === 'number' && typeof map === 'string' && hasRequests
+    [checks, code, map].every((text) => typeof text === 'string') &&
+    [index, nodeMajor].every((number) => typeof number === 'number') &&
+    Array.isArray(needs) &&
+    typeof requests === 'object' &&
+    requests !== null
   );
 }

@@ -5,9 +5,15 @@
 import { RslError } from '@rsl/core';
 
 export interface Copy {
-  /** The release's ID: a hash of `index`, and of `code` without the names of files and folders. */
+  /** The release's ID: a hash of `index`, `checks`, and `code` without the names of its files. */
   readonly id: string;
   readonly code: string;
+  /** inserted-checks.ts, as a CommonJS script. */
+  readonly checks: string;
+  /** What the copy takes from the library that runs it; see library-needs.ts. */
+  readonly needs: readonly string[];
+  /** The major version of Node under which the copy was first stored. */
+  readonly nodeMajor: number;
   /** Which of the module's calls of `defineMachine` defines the machine, counted from 0. */
   readonly index: number;
   /**
@@ -31,6 +37,8 @@ export const variables = {
   /** Stands for `Array.fromAsync`, because a copy shares `Array` with the application. */
   fromAsync: '__rslFromAsync',
 };
+
+export const nodeMajor = Number.parseInt(process.versions.node, 10);
 
 /** The name under which the application's own files require `node:process`. */
 export const ownProcessRequest = 'own:process';

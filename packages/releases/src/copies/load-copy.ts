@@ -7,6 +7,7 @@ import { messageOf } from '@rsl/core/protocol';
 import {
   type AnyDefinition,
   callSitesOf,
+  checkSupport,
   collectDefinitions,
   type CopyGuards,
   definitionOfCopy,
@@ -20,6 +21,7 @@ import { type Copy, ownProcessRequest, startsNodeProblem, variables } from './co
 import { createFileLoaders } from './file-loaders.ts';
 import { createGlobalScope } from './global-scope.ts';
 import type { Imports } from './imports.ts';
+import type { createChecks } from './inserted-checks.ts';
 import { findOwnContext } from './own-context.ts';
 import { CopySourceMap, type SourcePosition } from './source-map.ts';
 
@@ -137,7 +139,7 @@ class CopyScript {
     const scope: Record<string, unknown> = {
       ...parameters,
       ...createFileLoaders(load),
-      ...guards.insertedChecks,
+      ...this.#loadChecks(),
       require,
       [variables.meta]: metaOf(importedFileName),
       [variables.moduleMeta]: metaOf(basename(this.#options.file)),
@@ -147,6 +149,13 @@ class CopyScript {
     };
     const { names, run } = (this.#compiled ??= this.#compile(Object.keys(scope)));
     load(run(fallback)(...names.map((name) => scope[name])));
+  }
+
+  #loadChecks(): Record<string, unknown> {
+    const module = { exports: {} as { createChecks: typeof createChecks } };
+    const options = { filename: 'rsl-checks.js', parsingContext: findOwnContext() };
+    vm.compileFunction(this.#copy.checks, ['module'], options)(module);
+    return module.exports.createChecks(checkSupport);
   }
 
   #compile(names: readonly string[]) {

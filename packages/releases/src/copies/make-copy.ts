@@ -11,15 +11,18 @@ import type { ImportGraph } from './bundle/import-graph.ts';
 import { countMachines, startFunctions, startsNode } from './bundle/module-syntax.ts';
 import { releaseIdOf } from './bundle/release-id.ts';
 import { Sources } from './bundle/sources.ts';
-import { bundlerAdvice, type Copy, moduleError, startsNodeProblem } from './copy.ts';
+import { bundlerAdvice, type Copy, moduleError, nodeMajor, startsNodeProblem } from './copy.ts';
 import { startEsbuild } from './dependencies.ts';
 import { replaceFileLoaders } from './file-loaders.ts';
 import { completeSourceMap } from './source-map.ts';
 
 export interface MadeCopy {
-  readonly copy: Copy;
+  readonly copy: Omit<Copy, 'needs'>;
   readonly graph: ImportGraph;
 }
+
+/** Bundlers would follow a literal name in `new URL`. */
+const checksFile = './inserted-checks.ts';
 
 let lastCopy: Promise<unknown> = Promise.resolve();
 
@@ -58,11 +61,13 @@ async function runEsbuild(
 }
 
 class CopyMaker {
+  readonly #esbuild: typeof Esbuild;
   readonly #sources: Sources;
   readonly #bundler: Bundler;
   readonly #external: readonly string[];
 
   constructor(esbuild: typeof Esbuild, file: string, external: readonly string[]) {
+    this.#esbuild = esbuild;
     this.#sources = new Sources(file);
     this.#bundler = new Bundler(esbuild, this.#sources, external);
     this.#external = external;
@@ -74,14 +79,29 @@ class CopyMaker {
     await this.#checkModule();
     this.#checkComplete(bundle);
     const index = await this.#findIndex(machine);
+    const checks = await this.#compileChecks();
     const copy = {
-      id: releaseIdOf(bundle, index, sources),
+      id: releaseIdOf(bundle, { checks, index }, sources),
       code: replaceFileLoaders(bundle.code),
+      checks,
+      nodeMajor,
       index,
       requests: bundle.requests,
       map: completeSourceMap(bundle.map, sources.folder, (file) => sources.isOwn(file)),
     };
     return { copy, graph: bundle.graph };
+  }
+
+  /** Starts from the source, because a built file would give each build another release ID. */
+  async #compileChecks(): Promise<string> {
+    const source = fs.readFileSync(new URL(checksFile, import.meta.url), 'utf8');
+    const options = {
+      loader: 'ts',
+      format: 'cjs',
+      target: 'node20',
+      minifyWhitespace: true,
+    } as const;
+    return (await this.#esbuild.transform(source, options)).code;
   }
 
   /** Evaluation would find a start too, but only after it has run the rest of a server's code. */

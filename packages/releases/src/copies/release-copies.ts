@@ -18,8 +18,9 @@ import {
   withCopies,
 } from '@rsl/machine/internal';
 import { CopyFiles, type SharedCopyFiles } from './copy-files.ts';
-import { type Copy, moduleError } from './copy.ts';
+import { type Copy, moduleError, nodeMajor } from './copy.ts';
 import { type Imports, importAll } from './imports.ts';
+import { findUnmetNeeds, listNeeds } from './library-needs.ts';
 import { type LoadError, loadCopy } from './load-copy.ts';
 import { makeCopy } from './make-copy.ts';
 
@@ -57,8 +58,9 @@ async function createOwnRelease(
     const advice = 'Set `module: import.meta.url`, and deploy that file with the application';
     throw moduleError(module, `cannot be copied: ${messageOf(cause)}. ${advice}`, cause);
   }
-  const { copy, graph } = await makeCopy(file, source, external);
-  const imports = await importAll(copy.requests, file);
+  const { copy: made, graph } = await makeCopy(file, source, external);
+  const imports = await importAll(made.requests, file);
+  const copy = { ...made, needs: listNeeds(made, imports) };
   try {
     const loaded = loadCopy(copy, { file, imports, matchesSources: true });
     return { file, copy, all: new Map([[copy.id, { copy, loaded }]]) };
@@ -101,9 +103,17 @@ async function copiesAround(
   logger: Logger,
 ): Promise<ReleaseCopies> {
   const stored = new Map<string, Imports>();
-  // The own release knows best where a package is installed now.
-  for (const [id, requests] of files?.list(logger) ?? [])
-    stored.set(id, await importAll({ ...requests, ...own.requests }, file));
+  const unmetNeeds = new Map<string, string[]>();
+  /** The releases that were first stored under a newer Node, until that has been logged. */
+  const newerNodes = new Map<string, number>();
+  for (const [id, summary] of files?.list(logger) ?? []) {
+    // The own release knows best where a package is installed now.
+    const imports = await importAll({ ...summary.requests, ...own.requests }, file);
+    const unmet = id === own.id ? [] : findUnmetNeeds(summary.needs, imports);
+    if (unmet.length > 0) unmetNeeds.set(id, unmet);
+    else stored.set(id, imports);
+    if (summary.nodeMajor > nodeMajor) newerNodes.set(id, summary.nodeMajor);
+  }
   const inUse = new Map([[own.id, own]]);
   let isStored = false;
   const keep = (copy: Copy): void => {
@@ -119,6 +129,9 @@ async function copiesAround(
     own: own.id,
     ids: [...new Set([own.id, ...stored.keys()])],
     load(id) {
+      if (unmetNeeds.has(id)) throw unmetNeedsError(id, unmetNeeds.get(id) ?? []);
+      if (newerNodes.has(id)) warnOfNewerNode(logger, id, newerNodes.get(id) as number);
+      newerNodes.delete(id);
       const imports = stored.get(id);
       if (imports === undefined) return id === own.id ? all.get(id)?.loaded : undefined;
       const copy = all.get(id)?.copy ?? files?.read(id);
@@ -138,6 +151,25 @@ async function copiesAround(
       isStored = true;
     },
   };
+}
+
+function unmetNeedsError(id: string, needs: readonly string[]): RslError {
+  return new RslError(
+    'RSL_INCOMPATIBLE',
+    `this member still needs the release ${id}, which uses ${needs.join(' and ')}, but the ` +
+      'installed version of RSL lacks that; start the member with the later version again. To ' +
+      'roll RSL back, first deploy the earlier code with the later version, and run `rsl ' +
+      'snapshot save` on each member',
+  );
+}
+
+function warnOfNewerNode(logger: Logger, release: string, storedUnder: number): void {
+  logger.warn(
+    { event: 'older-node', release, storedUnder, node: process.version },
+    `this release first ran under Node ${storedUnder}. If it uses a feature that this version ` +
+      `lacks, its commands fail here, and writes can be lost; go back to Node ${storedUnder}, ` +
+      'and change Node and the code in separate deploys',
+  );
 }
 
 function loadEarlier(copy: Copy, file: string, imports: Imports): LoadedRelease {

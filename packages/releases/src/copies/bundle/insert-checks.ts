@@ -1,6 +1,6 @@
 /**
  * Inserts checks into one of the application's own files. The file's syntax decides where they go,
- * and the functions of `insertedChecks` in @rsl/machine decide at run time whether a call fails.
+ * and the functions of ../inserted-checks.ts decide at run time whether a call fails.
  *
  * - Each function and each iteration of a loop polls the time limit of queries.
  * - Each computed key, and each source of `Object.assign`, is checked for an inherited key.

@@ -1,5 +1,6 @@
 /** Computes a release's ID, which must not depend on how or where its packages are installed. */
 import { createHash } from 'node:crypto';
+import type { Copy } from '../copy.ts';
 import type { Bundle } from './bundler.ts';
 import type { Sources } from './sources.ts';
 
@@ -10,7 +11,11 @@ const derivedName = /\b(?<!\\)(?:(?:require|init)_\w+|\w+_(?:exports|default)\d*
 /** Is much faster to search for. */
 const derivedPart = /require_|init_|_exports|_default/;
 
-export function releaseIdOf({ code, inputs }: Bundle, index: number, sources: Sources): string {
+export function releaseIdOf(
+  { code, inputs }: Bundle,
+  { checks, index }: Pick<Copy, 'checks' | 'index'>,
+  sources: Sources,
+): string {
   const paths = new Set(inputs.map((path) => JSON.stringify(path)));
   const withoutPaths = code.replace(wrapperStart, (text, path: string, rest: string) =>
     paths.has(path) ? `({""${rest}` : text,
@@ -27,5 +32,8 @@ export function releaseIdOf({ code, inputs }: Bundle, index: number, sources: So
     if (!numbers.has(name)) numbers.set(name, numbers.size);
     return `\0${numbers.get(name)}`;
   });
-  return createHash('sha256').update(`${index}\n${withoutNames}`).digest('hex').slice(0, 16);
+  return createHash('sha256')
+    .update(`${index}\n${checks}\n${withoutNames}`)
+    .digest('hex')
+    .slice(0, 16);
 }

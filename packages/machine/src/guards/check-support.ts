@@ -1,0 +1,16 @@
+/**
+ * What the checks that are inserted into a copy of a release take from the running library; see
+ * inserted-checks.ts in `@rsl/releases`. Stored copies use these names, so none may change its
+ * meaning.
+ */
+import { builtInPrototypes } from './built-ins.ts';
+import { refuseIfInCall } from './determinism.ts';
+import { pollTimeLimit } from './time-limit.ts';
+
+export const checkSupport = {
+  pollTimeLimit,
+  refuseIfInCall,
+  builtInPrototypes,
+  /** Is listed before any copy can have added a polyfill. */
+  builtInNames: new Set([...builtInPrototypes].flatMap((one) => Reflect.ownKeys(one))),
+};
