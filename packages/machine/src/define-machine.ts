@@ -8,6 +8,9 @@ import {
   type OptionNames,
 } from '@rsl/core/protocol';
 import { checkDefinition } from './definition/check-definition.ts';
+import type { ResentQuery } from './execution/query-runner.ts';
+import { runningCodeKind } from './guards/global-patches.ts';
+import { adaptComparisons } from './guards/view-adapters.ts';
 import type {
   AnyDefinition,
   CommandCalls,
@@ -71,12 +74,11 @@ export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends 
   /** For `@rsl/client`. Returns the name of an encoded query. */
   queryName(query: Uint8Array): string;
   /**
-   * For `@rsl/client`. Makes the first of `calls`, and those that then start within 10 ms, so that
-   * the time limit can end them anywhere. Each call runs a query that may have hung another
-   * replica, and changes nothing but a `ReadSet`, with `record`. Returns a function for each call
-   * that was made, which returns its result or throws its error.
+   * For `@rsl/client`. Runs the first query, and those that then start within 10 ms, so that the
+   * time limit can end them anywhere. Returns a function for each, which returns its result or
+   * throws its error. Call those before a slot executes. `queryAt` must have no side effects.
    */
-  runResent<T>(calls: Iterable<() => T>): (() => T)[];
+  runResent(queryAt: (index: number) => ResentQuery | undefined): (() => Uint8Array)[];
   /** For tests and debugging: a new deep copy of a state in memory, or a state on disk itself. */
   readonly state: S;
   /**
@@ -147,6 +149,7 @@ export function defineMachine<
 >;
 export function defineMachine(given: object): Machine {
   const definition = checkDefinition(given);
+  adaptComparisons(() => runningCodeKind() !== undefined);
   collected?.push(definition);
   const { module } = definition;
   if (module === undefined || collected !== undefined) return machineOf(definition);

@@ -39,6 +39,7 @@ export type {
   TestTimer,
 } from './testing/api.ts';
 export { testMachine } from './testing/test-machine.ts';
+export type { ResentQuery } from './execution/query-runner.ts';
 export type { ChangeFeed, ReadSet } from './state/read-sets.ts';
 export { copyOf } from './state/view.ts';
 export { machineCodec } from './codec/machine-codec.ts';

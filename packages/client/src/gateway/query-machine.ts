@@ -2,15 +2,13 @@
 import { isNativeError } from 'node:util/types';
 import { type Clock, type Logger, QueryFailedError, RslError, type StateMachine } from '@rsl/core';
 import { ExceptionLogLimit } from '@rsl/core/protocol';
-import type { MachineInstance } from '@rsl/machine';
+import type { MachineInstance, ResentQuery } from '@rsl/machine';
 import { checkQueryResult } from '../protocol/query-batch.ts';
 import { workSliceMs } from './budgets/work-share.ts';
 
 /** The optional members exist only in a machine from `defineMachine`. */
 export type QueryMachine = Pick<StateMachine, 'query' | 'queryRole'> &
   Partial<Pick<MachineInstance, 'changes' | 'queryName' | 'queryTimeoutMs' | 'runResent'>>;
-
-export type Query = NonNullable<StateMachine['query']>;
 
 /** Returns the result of a query that has run, or throws its error. */
 export type QueryOutcome = () => Uint8Array;
@@ -21,9 +19,8 @@ export class Queries {
   readonly #logger: Logger;
   readonly #clock: Pick<Clock, 'nowMs'>;
   readonly #logLimit = new ExceptionLogLimit();
-  /** The names of the queries that have been logged as coarse. */
-  readonly #coarseNames = new Set<string | undefined>();
-  readonly #query: Query = (bytes) => checkQueryResult(this.#machine.query?.(bytes) as Uint8Array);
+  /** The names of the queries that have been logged as scans. */
+  readonly #scanNames = new Set<string | undefined>();
 
   constructor(machine: QueryMachine, logger: Logger, clock: Pick<Clock, 'nowMs'>) {
     this.#machine = machine;
@@ -39,26 +36,18 @@ export class Queries {
   /** The next query may reuse the buffer of the result. */
   run(bytes: Uint8Array): Uint8Array {
     try {
-      return this.#query(bytes);
+      return checkQueryResult(this.#machine.query?.(bytes) as Uint8Array);
     } catch (error) {
       return this.#logAndThrow(error);
     }
   }
 
-  /**
-   * Calls `run` for the first of `items`, and for as many more as fit into a slice of work. Returns
-   * their outcomes. See `MachineInstance.runResent`.
-   */
-  runResent<T>(items: Iterable<T>, run: (item: T, query: Query) => Uint8Array): QueryOutcome[] {
-    const [query, clock] = [this.#query, this.#clock];
-    const endMs = clock.nowMs() + workSliceMs;
-    function* listCalls(): Iterable<QueryOutcome> {
-      for (const item of items) {
-        yield () => new Uint8Array(run(item, query));
-        if (clock.nowMs() >= endMs) return;
-      }
-    }
-    const outcomes = this.#machine.runResent?.(listCalls()) ?? [];
+  /** Runs as many of `queries` as fit into a slice of work; see `MachineInstance.runResent`. */
+  runResent(queries: readonly ResentQuery[]): QueryOutcome[] {
+    const endMs = this.#clock.nowMs() + workSliceMs;
+    const queryAt = (i: number) =>
+      i === 0 || this.#clock.nowMs() < endMs ? queries[i] : undefined;
+    const outcomes = this.#machine.runResent?.(queryAt) ?? [];
     return outcomes.map((outcome) => () => {
       try {
         return outcome();
@@ -68,14 +57,14 @@ export class Queries {
     });
   }
 
-  /** Logs once for each query that a watch of it is coarse; see `ReadSet.isCoarse`. */
-  logCoarseWatch(bytes: Uint8Array): void {
+  /** Logs once for each query that a watch of it scans the state; see `WatchEntry.isScan`. */
+  logScan(bytes: Uint8Array): void {
     const query = this.#machine.queryName?.(bytes);
-    if (this.#coarseNames.has(query)) return;
-    this.#coarseNames.add(query);
+    if (this.#scanNames.has(query)) return;
+    this.#scanNames.add(query);
     this.#logger.warn(
       { query, advice: 'read less, through an index or a stored total; see docs/guide/indexes.md' },
-      'a watch reads too much to be tracked precisely, so unrelated writes evaluate it again',
+      'a watch reads too much, so its results are delayed to leave time for the other watches',
     );
   }
 

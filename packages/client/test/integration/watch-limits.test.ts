@@ -23,7 +23,7 @@ test('the reads of a watch count toward the limit on memory, until it ends', asy
   const watch = group.watchOn(await group.cluster.leader());
   const countAccepted = async (keyOf: (i: number) => string): Promise<number> => {
     const keys = Array.from({ length: 50 }, (_, i) => keyOf(i));
-    const watches = Array.from({ length: 40 }, (_, i) => watch.sum([`own ${i}`, ...keys]));
+    const watches = Array.from({ length: 100 }, (_, i) => watch.sum([`own ${i}`, ...keys]));
     const results = await Promise.allSettled(watches.map((one) => one.next()));
     await Promise.all(watches.map((one) => one.return()));
     for (const result of results)
@@ -106,14 +106,16 @@ test.each(['local', 'remote'])('a %s watch fails if its new result is held up', 
   expect([late.values, late.end, unchanged.end]).toEqual([[0], 'RSL_NOT_LEADER', undefined]);
 });
 
-test('coarse watches are logged once, stay current, and take a tenth of the time', async () => {
+test.each([20_000, 5])('slow watches of %i reads are logged, and leave time', async (readCount) => {
   const warn = vi.fn();
   const group = await new WatchedGroup({ logger: { ...silentLogger, warn } }).start();
   const leader = await group.cluster.leader();
   const [watch, commands] = [group.watchOn(leader), group.commandsOn(leader)];
-  const scans = [0, -1, -2].map((from) => new Consumer(watch.range([from, 20_000, 20])));
+  const scans = [0, -1, -2].map((from) => new Consumer(watch.range([from, readCount, 20])));
   const small = new Consumer(watch.get('1'));
   for (const consumer of [...scans, small]) await consumer.reach(0);
+  await commands.set(['1', -1]);
+  for (const consumer of [...scans, small]) await consumer.reach(-1);
   evaluations.length = 0;
   const startMs = clock.nowMs();
   let value = 0;

@@ -210,15 +210,19 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
    * until the next result is encoded.
    */
   encodeResult(kind: number, value: unknown): Uint8Array {
+    return packTokensIntoScratch(this.tokensOfResult(kind, value));
+  }
+
+  tokensOfResult(kind: number, value: unknown): unknown[] {
     try {
       const name = kind === resultKinds.value ? 'result' : 'error';
-      return packTokensIntoScratch(tokensOf(kind, value, name, resultWeightMax));
+      return tokensOf(kind, value, name, resultWeightMax);
     } catch (error) {
       throwIfLimit(error);
       const reason = reasonOf(error);
       if (kind === resultKinds.applicationError && (value as ErrorFields).data !== undefined)
-        return this.encodeResult(kind, withoutErrorData(value as ErrorFields, reason));
-      return this.encodeResult(resultKinds.unsupportedResult, reason);
+        return this.tokensOfResult(kind, withoutErrorData(value as ErrorFields, reason));
+      return this.tokensOfResult(resultKinds.unsupportedResult, reason);
     }
   }
 

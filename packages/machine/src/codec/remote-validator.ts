@@ -55,7 +55,7 @@ export class RemoteValidator {
     const validate = (): unknown => this.#validateArgument(handler, call.args);
     const args =
       isResent && handler.schema !== undefined
-        ? this.#active.timeLimit.runResent([validate])[0]?.()
+        ? this.#active.timeLimit.runResent((i) => [validate][i])[0]?.()
         : validate();
     if (handler.schema === undefined) {
       this.validated.add(bytes, tokens.length, returning(call));
@@ -168,9 +168,10 @@ export class RemoteValidator {
     const checks = calls.flatMap((similar) =>
       similar.values.map((args) => () => this.#checkCall(similar, args, gate)),
     );
-    let outcomes: (() => unknown)[] = [];
+    const outcomes: (() => unknown)[] = [];
     while (outcomes.length < checks.length)
-      outcomes = outcomes.concat(this.#active.timeLimit.runResent(checks.slice(outcomes.length)));
+      for (const outcome of this.#active.timeLimit.runResent((i) => checks[outcomes.length + i]))
+        outcomes.push(outcome);
     return outcomes;
   }
 

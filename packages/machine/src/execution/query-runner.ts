@@ -19,10 +19,19 @@ import { withPatchedGlobals } from '../guards/global-patches.ts';
 import { findLimitError } from '../guards/runtime-limits.ts';
 import type { ActiveRelease } from '../releases/active-release.ts';
 import type { MachineParts } from '../releases/machine-releases.ts';
+import type { ReadSet } from '../state/read-sets.ts';
 import type { Transactions } from '../state/transactions.ts';
 import type { StateStorage } from '../storage/state-storage.ts';
+import { packTokens, packTokensIntoScratch } from '../values/tokens.ts';
 import { copyValue } from '../values/value-codec.ts';
 import { mapStack, mistakeOf } from './command-errors.ts';
+
+/** An encoded query that may have hung another replica. For `@rsl/client`. */
+export interface ResentQuery {
+  readonly query: Uint8Array;
+  /** Records the reads of a watch. */
+  readonly reads?: ReadSet;
+}
 
 export class QueryRunner {
   readonly #active: ActiveRelease;
@@ -60,27 +69,45 @@ export class QueryRunner {
   }
 
   query(bytes: Uint8Array): Uint8Array {
+    return packTokensIntoScratch(this.#tokensOfResult(bytes));
+  }
+
+  #tokensOfResult(bytes: Uint8Array): unknown[] {
     handlerOfCall(this.#active.queries, bytes); // Refuses an unknown name before decoding.
     const call = this.#codec.decodeCommand(bytes);
-    const encode = (result: unknown) => this.#codec.encodeResult(resultKinds.value, result);
+    const encode = (result: unknown) => this.#codec.tokensOfResult(resultKinds.value, result);
     try {
       return this.#runQuery(call, encode);
     } catch (error) {
       const fields = applicationErrorOf(error);
       if (fields === undefined) throw error;
-      return this.#codec.encodeResult(resultKinds.applicationError, fields);
+      return this.#codec.tokensOfResult(resultKinds.applicationError, fields);
     }
   }
 
   /** See `MachineInstance.runResent`. */
-  runResent<T>(calls: Iterable<() => T>): (() => T)[] {
-    const { code, timeLimit } = this.#active;
+  runResent(queryAt: (index: number) => ResentQuery | undefined): (() => Uint8Array)[] {
+    const callAt = (index: number) => {
+      const { query, reads } = queryAt(index) ?? {};
+      if (query === undefined) return undefined;
+      const run = (): unknown[] => this.#tokensOfResult(query);
+      return reads === undefined ? run : () => reads.record(run);
+    };
     try {
-      return withPatchedGlobals(code.kind, () => timeLimit.runResent(calls));
+      const outcomes = this.#withPatches(() => this.#active.timeLimit.runResent(callAt));
+      // Pack afterwards, because msgpackr would not recover from an interruption.
+      return outcomes.map((outcome) => () => packTokens(outcome()));
     } finally {
       this.#changes.stopRecording();
       this.#state.endInterruptedRead();
     }
+  }
+
+  /** Imported code is guarded only to tell a watch that its query reads a clock. */
+  #withPatches<T>(run: () => T): T {
+    const { kind } = this.#active.code;
+    const isGuarded = kind === 'copy' || this.#changes.recording !== undefined;
+    return withPatchedGlobals(isGuarded ? kind : 'unguarded', run);
   }
 
   /** `detach` must turn the result into a value that holds no part of the state. */
@@ -94,7 +121,7 @@ export class QueryRunner {
       const runInTime = (): unknown => timeLimit.run(handler.label, () => run(state, args));
       let result: unknown;
       try {
-        result = checkSynchronous(name, withPatchedGlobals(this.#active.code.kind, runInTime));
+        result = checkSynchronous(name, this.#withPatches(runInTime));
       } catch (cause) {
         throw this.#queryErrorOf(name, cause);
       }

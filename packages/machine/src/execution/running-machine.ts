@@ -60,7 +60,7 @@ import { WorkItem } from '../work/work-item.ts';
 import { mapStack } from './command-errors.ts';
 import { CommandRunner } from './command-runner.ts';
 import { checkRepeatable, createInitialState, createObject, editState } from './initial-state.ts';
-import { QueryRunner } from './query-runner.ts';
+import { QueryRunner, type ResentQuery } from './query-runner.ts';
 import { TransactionRunner } from './transaction-runner.ts';
 
 /** Decoding a larger slot can take longer than a heartbeat interval. */
@@ -336,8 +336,8 @@ export class RunningMachine implements StateMachine {
     return this.#queries.query(bytes);
   }
 
-  runResent<T>(calls: Iterable<() => T>): (() => T)[] {
-    return this.#queries.runResent(calls);
+  runResent(queryAt: (index: number) => ResentQuery | undefined): (() => Uint8Array)[] {
+    return this.#queries.runResent(queryAt);
   }
 
   // ---- snapshots

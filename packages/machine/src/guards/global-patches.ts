@@ -7,18 +7,21 @@ import { noteBuiltIns } from './built-ins.ts';
 import { guardRandom, readExternalRandom } from './determinism.ts';
 import { type Forbidden, forbidden, guardFunction } from './forbidden-functions.ts';
 import { copyDate, guardDate } from './guarded-date.ts';
-import { adaptClone, adaptComparisons, adaptGetPrototype } from './view-adapters.ts';
+import { adaptClone, adaptGetPrototype } from './view-adapters.ts';
 
 export type CodeKind = 'copy' | 'imported';
 
-let patchedFor: CodeKind | undefined;
+/** `unguarded` code gets the real clocks and random sources, and only the adapters to views. */
+type Patches = CodeKind | 'unguarded';
+
+let patchedFor: Patches | undefined;
 let undoPatches: (() => void) | undefined;
 let undoAdapters = (): void => {};
 
-export const runningCodeKind = (): CodeKind | undefined => patchedFor;
+export const runningCodeKind = (): Patches | undefined => patchedFor;
 
 /** Calls `run` with the patches for `kind`, or with none if `kind` is undefined. */
-export function withPatchedGlobals<T>(kind: CodeKind | undefined, run: () => T): T {
+export function withPatchedGlobals<T>(kind: Patches | undefined, run: () => T): T {
   const outer = patchedFor;
   patchFor(kind);
   try {
@@ -28,20 +31,19 @@ export function withPatchedGlobals<T>(kind: CodeKind | undefined, run: () => T):
   }
 }
 
-function patchFor(kind: CodeKind | undefined): void {
+function patchFor(kind: Patches | undefined): void {
   if (kind === patchedFor) return;
   undoPatches?.();
-  undoPatches = kind && (kind === 'copy' ? patchForCopy() : patchForImported());
+  undoPatches = undefined;
+  if (kind === 'copy') undoPatches = patchForCopy();
+  else if (kind === 'imported') undoPatches = patchForImported();
   if (patchedFor === undefined) undoAdapters = adaptToViews();
   else if (kind === undefined) undoAdapters();
   if (patchedFor === undefined) noteBuiltIns();
   patchedFor = kind;
 }
 
-const isMachineRunning = (): boolean => patchedFor !== undefined;
-
 function adaptToViews(): () => void {
-  adaptComparisons(isMachineRunning);
   const { structuredClone } = globalThis; // Jest's jsdom lacks it.
   const [ofObject, ofReflect] = [Object.getPrototypeOf, Reflect.getPrototypeOf];
   globalThis.structuredClone &&= guardOf(structuredClone, adaptClone);

@@ -7,6 +7,7 @@
  */
 import { type Context, createContext, Script } from 'node:vm';
 import { currentPhase, refuse } from './determinism.ts';
+import { runningCodeKind } from './global-patches.ts';
 import { GuardError } from './guard-error.ts';
 
 /** A replica must answer before its client leaves, which is after 2 s. */
@@ -17,9 +18,6 @@ const pollsPerCheck = 4;
 const sharedMs = 10;
 /** The timeout comes this much later than a poll would, because only a poll lets code clean up. */
 const timeoutFactor = 1.1;
-
-/** The global is patched while imported code runs, and reading that would make a watch polled. */
-const nowMs = performance.now.bind(performance);
 
 export interface TimeLimitOptions {
   readonly limitMs: number;
@@ -69,7 +67,8 @@ export class TimeLimit {
       name,
       limitMs,
       pollsLeft: pollsPerCheck,
-      startMs: nowMs(),
+      // Only a copy polls. In imported code, reading the patched clock would make a watch polled.
+      startMs: runningCodeKind() === 'imported' ? 0 : performance.now(),
       startCpu: undefined,
       error: undefined,
     };
@@ -94,39 +93,39 @@ export class TimeLimit {
    * skips `finally` blocks, so a call must leave nothing half done that `runAndRecover` does not
    * repair.
    */
-  runResent<T>(calls: Iterable<() => T>): (() => T)[] {
+  runResent<T>(callAt: (index: number) => (() => T) | undefined): (() => T)[] {
     const { limitMs, onExceeded, watchdog } = this.#options;
     const outcomes: (() => T)[] = [];
-    let startedCount = 0;
     const runSome = (): void => {
-      const endMs = nowMs() + sharedMs;
-      for (const call of calls) {
-        startedCount += 1;
+      const endMs = performance.now() + sharedMs;
+      for (let call; (call = callAt(outcomes.length)) !== undefined; ) {
         outcomes.push(outcomeOf(call));
-        if (nowMs() >= endMs) return;
+        if (performance.now() >= endMs) return;
       }
     };
     const errors: Error[] = (this.#unreported = []);
-    const isWatched = watchdog?.tryBeginCall(resentCallName, limitMs);
+    const isWatched = watchdog?.tryBeginCall('a resent query or schema', limitMs);
+    let hasFinished = false;
     try {
       const timeoutMs = Math.ceil(timeoutFactor * limitMs) + sharedMs;
-      this.#options.runAndRecover(() => runWithTimeout(runSome, timeoutMs));
-      if (outcomes.length < startedCount) {
-        const error = timeLimitError(running.call?.name ?? resentCallName, limitMs);
+      this.#options.runAndRecover(() => (hasFinished = runWithTimeout(runSome, timeoutMs)));
+      if (running.call !== undefined) {
+        const error = timeLimitError(running.call.name, limitMs);
         errors.push(error);
         outcomes.push(throwing(error));
+      } else if (!hasFinished) {
+        // The library was running, as to encode a large result, and has no limit. Run it again.
+        const call = callAt(outcomes.length);
+        if (call !== undefined) outcomes.push(call);
       }
     } finally {
       running.call = this.#unreported = undefined;
       if (isWatched) watchdog?.endCall();
     }
     for (const error of errors) onExceeded(error);
-    // Only a pause of the process can have ended the run before its first call.
-    return outcomes.length > 0 ? outcomes : [throwing(timeLimitError(resentCallName, limitMs))];
+    return outcomes;
   }
 }
-
-const resentCallName = 'a resent query or schema';
 
 function outcomeOf<T>(call: () => T): () => T {
   try {
@@ -143,9 +142,12 @@ const throwing = (error: unknown) => (): never => {
 
 let caller: { readonly script: Script; readonly context: Context } | undefined;
 
-/** Returns once `run` has, or has been ended. */
-function runWithTimeout(run: () => void, timeout: number): void {
-  if (isDebugged()) return run();
+/** Returns false if `run` has been ended. */
+function runWithTimeout(run: () => void, timeout: number): boolean {
+  if (isDebugged()) {
+    run();
+    return true;
+  }
   const { context, script } = (caller ??= {
     script: new Script('run()'),
     context: createContext(),
@@ -153,8 +155,10 @@ function runWithTimeout(run: () => void, timeout: number): void {
   context['run'] = run;
   try {
     script.runInContext(context, { timeout, displayErrors: false });
+    return true;
   } catch (error) {
     if ((error as { code?: unknown }).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
+    return false;
   } finally {
     context['run'] = undefined;
   }
@@ -181,7 +185,7 @@ function check(call: TimedCall): void {
 
 /** The process must also have used that much CPU time, which it does not while it is paused. */
 function hasUsedItsTime(call: TimedCall): boolean {
-  const elapsedMs = nowMs() - call.startMs;
+  const elapsedMs = performance.now() - call.startMs;
   if (elapsedMs >= 1) call.startCpu ??= process.cpuUsage();
   if (elapsedMs <= call.limitMs) return false;
   const { system, user } = process.cpuUsage(call.startCpu);

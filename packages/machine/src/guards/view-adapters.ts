@@ -7,7 +7,7 @@ import assert from 'node:assert';
 import { syncBuiltinESMExports } from 'node:module';
 import util, { types } from 'node:util';
 import { isObject } from '../values/contents.ts';
-import { withoutSubtype } from '../values/object-types.ts';
+import { typeOf, withoutSubtype } from '../values/object-types.ts';
 import { setProperty } from '../values/value-reader.ts';
 
 type GetPrototype = (object: object) => object | null;
@@ -28,6 +28,7 @@ let hasAdaptedComparisons = false;
 /**
  * Gives copies to Node's strict comparisons whenever `isMachineRunning`, because they compare the
  * real prototypes. This lasts, since a module that imports one by name sees no temporary patch.
+ * Call it while modules load: it also publishes any mock of a built-in module to such importers.
  */
 export function adaptComparisons(isMachineRunning: () => boolean): void {
   if (hasAdaptedComparisons) return;
@@ -73,7 +74,8 @@ function copyContainers<T>(root: T): T {
 /** Returns undefined for an object of another built-in class, such as a date. */
 function createEmptyCopy(object: object): object | undefined {
   if (Array.isArray(object)) return new Array<unknown>(object.length);
-  if (types.isMap(object)) return new Map();
-  if (types.isSet(object)) return new Set();
+  // The methods of another subclass may need its private fields.
+  if (types.isMap(object)) return typeof typeOf(object) === 'string' ? undefined : new Map();
+  if (types.isSet(object)) return typeof typeOf(object) === 'string' ? undefined : new Set();
   return Object.prototype.toString.call(object) === '[object Object]' ? {} : undefined;
 }

@@ -3,6 +3,7 @@
  * recognize it, but the methods of its subclass use the cell's `Table`. view-adapters.ts hides that
  * subclass from comparisons.
  */
+import { RslError } from '@rsl/core';
 import { type Contents, isObject, viewKey } from '../values/contents.ts';
 import { addSubtype } from '../values/object-types.ts';
 import { tags } from '../values/tokens.ts';
@@ -23,8 +24,7 @@ import {
 
 type Part = 'keys' | 'values' | 'entries';
 
-/** The only native entry of a view. It makes `v8.serialize` fail instead of copying nothing. */
-const uncloneable = Symbol('a part of the state; copy it with structuredClone in the handler');
+const deletion = Symbol('deletion');
 const storedKey = new EntryKey('keys', 0);
 
 export class CollectionView extends View {
@@ -97,7 +97,7 @@ export class CollectionView extends View {
     const keyItem = table.items[position];
     const old = table.items[position + table.width - 1];
     owner.beginWrite(this, keyItem);
-    owner.addToChecksum(uncloneable);
+    owner.addToChecksum(deletion);
     owner.onChange(this, keyItem);
     owner.onChange(this, keyList);
     table.delete(position);
@@ -258,6 +258,21 @@ function completePrototype(prototype: object, Base: MapConstructor | SetConstruc
   addSubtype(Object.freeze(prototype), base);
 }
 
+function refuseNativeUse(): never {
+  throw new RslError(
+    'RSL_INVALID_MACHINE',
+    'the entries of a stored Map or Set were read without its own methods, as with ' +
+      '`Set.prototype.values.call(set)`; pass a `structuredClone` of the value to that function',
+  );
+}
+
+const refusingTraps = Object.fromEntries(
+  Object.getOwnPropertyNames(Reflect).map((trap) => [trap, refuseNativeUse]),
+);
+
+/** Returns the only native entry of a view, which fails the code that bypasses its methods. */
+const createNativeEntry = (): object => new Proxy(refusingTraps, refusingTraps);
+
 const addToMap = Reflect.get(Map.prototype, 'set');
 const addToSet = Reflect.get(Set.prototype, 'add');
 
@@ -267,7 +282,7 @@ class StoredMap extends Map {
   constructor(view: CollectionView) {
     super();
     this.#view = view;
-    addToMap.call(this, uncloneable, 0);
+    addToMap.call(this, createNativeEntry(), 0);
   }
 
   get [viewKey](): CollectionView {
@@ -281,7 +296,7 @@ class StoredSet extends Set {
   constructor(view: CollectionView) {
     super();
     this.#view = view;
-    addToSet.call(this, uncloneable);
+    addToSet.call(this, createNativeEntry());
   }
 
   get [viewKey](): CollectionView {

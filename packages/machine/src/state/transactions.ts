@@ -110,7 +110,10 @@ export class StoreTransactions implements Transactions {
 
   endInterruptedRead(): void {
     if (this.#readPhase === 'in-query') this.#endRead();
-    else if (this.#readPhase === 'in-store') this.#fail('the time limit of a query interrupted it');
+    else if (this.#readPhase === 'in-store') {
+      const message = 'the time limit of a query interrupted it during a pause; restart this node';
+      this.#fail(new RslError('RSL_STORAGE_FAILED', message));
+    }
   }
 
   endSlot(): void {

@@ -166,7 +166,7 @@ test.each(['schema', 'query'])('a %s that is interrupted leaves no trace', async
   const { commands, queries } = new Solo(instance);
   const before = [Date, Math.random];
   const query = instance.codec.encodeQuery?.({ name: kind, args: `${'a'.repeat(60)}!` });
-  const [outcome] = instance.runResent([() => instance.query?.(query as Uint8Array)]);
+  const [outcome] = instance.runResent((i) => [{ query: query as Uint8Array }][i]);
   expect(outcome).toThrow('than 50 ms');
   expect([Date, Math.random]).toEqual(before);
   expect([await commands.run(0), await Reflect.get(queries, 'modes')()]).toEqual([0, 0]);

@@ -24,16 +24,14 @@ test.each([
   'CREATE TABLE u (n); DROP TABLE u',
 ])('an interrupted query leaves no trace: %s', async (args) => {
   const store = () => new SqliteStore(join(createFolder(), 'state.sqlite'));
-  const instance = machine.create({ store, queryTimeoutMs: 1 });
+  const instance = machine.create({ store, queryTimeoutMs: 30 });
   await instance.open?.();
   onTestFinished(() => instance.close?.());
   const solo = new Solo(instance);
   solo.switchTo();
   const query = instance.codec.encodeQuery?.({ name: 'repeat', args }) as Uint8Array;
   for (let count = 1; count <= 30; count += 1) {
-    expect(instance.runResent([() => instance.query?.(query)])[0]).toThrow(
-      'ran for more than 1 ms',
-    );
+    expect(instance.runResent((i) => [{ query }][i])[0]).toThrow('ran for more than 30 ms');
     expect(await solo.commands.add()).toEqual([1, count]);
   }
 });

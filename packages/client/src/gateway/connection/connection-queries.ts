@@ -185,18 +185,26 @@ export class ConnectionQueries {
   #execute({ bytes, isResent }: ReadyRequest, startMs: number): Uint8Array {
     const client = this.#client;
     const queries = client.context.queries as Queries;
-    if (isResent && queries.canRunResent) {
-      const outcomes = queries.runResent(decodeQueries(bytes), (query, run) => {
-        checkQueryRole(client, query);
-        return run(query);
-      });
-      return executeQueries(outcomes, (outcome) => outcome());
-    }
+    const all = decodeQueries(bytes);
     const run = (query: Uint8Array): Uint8Array => {
       checkQueryRole(client, query);
       return queries.run(query);
     };
-    const isTimeUp = (): boolean => this.#lane.clock.nowMs() - startMs >= workSliceMs;
-    return executeQueries(decodeQueries(bytes), run, isTimeUp);
+    if (!isResent || !queries.canRunResent)
+      return executeQueries(all, run, () => this.#lane.clock.nowMs() - startMs >= workSliceMs);
+    // Stop at the first query that the client may not run. It gets its error in the next request.
+    const deniedAt = all.findIndex((query) => !hasQueryRole(client, query));
+    if (deniedAt === 0) return executeQueries(all.slice(0, 1), run);
+    const allowed = all.slice(0, deniedAt < 0 ? undefined : deniedAt).map((query) => ({ query }));
+    return executeQueries(queries.runResent(allowed), (outcome) => outcome());
+  }
+}
+
+function hasQueryRole(client: ServedClient, query: Uint8Array): boolean {
+  try {
+    checkQueryRole(client, query);
+    return true;
+  } catch {
+    return false;
   }
 }

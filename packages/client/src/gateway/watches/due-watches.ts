@@ -1,7 +1,7 @@
 /**
  * Orders the watches that wait for an evaluation. Users take turns, and so do the connections of a
- * user. A *coarse* watch has read too much to be tracked precisely, so it is both slow and often
- * due. Coarse watches have a queue of their own, which pauses after each turn.
+ * user. Watches that scan much of the state would still delay all others, so those have a queue of
+ * their own, which pauses after each turn; see `WatchEntry.isScan`.
  */
 import type { Clock } from '@rsl/core';
 import { FairQueue, turnMs } from '../budgets/fair-queue.ts';
@@ -11,9 +11,9 @@ type QueueOwner = Pick<WatchOwner, 'user'>;
 
 /** Stands for the owner of entries that several users watch, so that none of them delays those. */
 const severalUsers: QueueOwner = { user: Symbol('several users') };
-/** The pause of the coarse watches is this many times as long as their turn. */
+/** The pause of the scans is this many times as long as their turn. */
 const pauseFactor = 9;
-/** The most that a coarse watch waits for pauses. A result that is late fails its client's watches. */
+/** The most that a scan waits for pauses. A result that is late fails its client's watches. */
 const pausesMsMax = 2_000;
 
 class WatchQueue {
@@ -59,9 +59,9 @@ class WatchQueue {
 export class DueWatches {
   readonly #clock: Clock;
   readonly #onResume: () => void;
-  readonly #precise = new WatchQueue();
-  readonly #coarse = new WatchQueue();
-  /** Defined while the coarse watches pause. */
+  readonly #others = new WatchQueue();
+  readonly #scans = new WatchQueue();
+  /** Defined while the scans pause. */
   #cancelPause: (() => void) | undefined;
   /** The time that the other watches may take first, even if the pause is over. */
   #owedMs = 0;
@@ -74,17 +74,17 @@ export class DueWatches {
 
   /** True if `takeTurn` may be called. */
   get hasTurn(): boolean {
-    return !this.#precise.isEmpty || this.#isCoarseTurn;
+    return !this.#others.isEmpty || this.#isScansTurn;
   }
 
-  get #isCoarseTurn(): boolean {
-    if (this.#coarse.isEmpty || this.#cancelPause !== undefined) return false;
-    return this.#precise.isEmpty || this.#owedMs <= 0;
+  get #isScansTurn(): boolean {
+    if (this.#scans.isEmpty || this.#cancelPause !== undefined) return false;
+    return this.#others.isEmpty || this.#owedMs <= 0;
   }
 
   add(entry: WatchEntry): void {
-    const { reads } = entry;
-    (reads.isCoarse && reads.isStale ? this.#coarse : this.#precise).add(entry);
+    const isCurrent = !entry.reads.isStale && !entry.reads.isPolled;
+    (entry.isScan && !isCurrent ? this.#scans : this.#others).add(entry);
   }
 
   /**
@@ -92,13 +92,13 @@ export class DueWatches {
    * remove the first ones. Report the time of their evaluations to `onEvaluated`.
    */
   takeTurn(): Iterable<Set<WatchEntry>> {
-    return (this.#isCoarseTurn ? this.#coarse : this.#precise).takeTurn(this.#clock);
+    return (this.#isScansTurn ? this.#scans : this.#others).takeTurn(this.#clock);
   }
 
-  onEvaluated({ reads }: WatchEntry, elapsedMs: number): void {
-    this.#owedMs = reads.isCoarse ? elapsedMs : this.#owedMs - elapsedMs;
-    if (!reads.isCoarse || this.#cancelPause !== undefined) return;
-    const pauseMs = Math.floor(Math.min(pauseFactor * elapsedMs, pausesMsMax / this.#coarse.size));
+  onEvaluated({ isScan }: WatchEntry, elapsedMs: number): void {
+    this.#owedMs = isScan ? elapsedMs : this.#owedMs - elapsedMs;
+    if (!isScan || this.#cancelPause !== undefined) return;
+    const pauseMs = Math.floor(Math.min(pauseFactor * elapsedMs, pausesMsMax / this.#scans.size));
     if (pauseMs === 0) return;
     this.#cancelPause = this.#clock.everyMs(Math.min(pauseMs, pausesMsMax), () => {
       this.endPause();

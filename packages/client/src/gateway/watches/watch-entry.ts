@@ -46,6 +46,7 @@ const subscriptionBytes = 1_024;
 const entryOverheadBytes = 1_408;
 /** A read set may grow by this share of its account's room, so large ones leave room for small. */
 const readsShare = 1 / 128;
+const slowEvaluationMs = 5;
 
 export class WatchEntry {
   readonly query: Uint8Array;
@@ -68,6 +69,8 @@ export class WatchEntry {
   /** The queue in which the entry waits for its evaluation, if any. */
   queue: Set<WatchEntry> | undefined;
   #bytes: number;
+  /** How many evaluations in a row have been slow. */
+  #slowCount = 0;
 
   constructor(query: Uint8Array, key: unknown, reads: ReadSet) {
     this.query = new Uint8Array(query);
@@ -90,6 +93,15 @@ export class WatchEntry {
     if (this.slot !== undefined) return false;
     for (const { subscriber } of this.starting ?? []) if (subscriber.isResent === true) return true;
     return false;
+  }
+
+  /** True if the read set is coarse, or the last two evaluations were slow. One may be a pause. */
+  get isScan(): boolean {
+    return this.reads.isCoarse || this.#slowCount >= 2;
+  }
+
+  onEvaluated(elapsedMs: number): void {
+    this.#slowCount = elapsedMs > slowEvaluationMs ? this.#slowCount + 1 : 0;
   }
 
   /** Replaces the read set with what the last evaluation has recorded. */

@@ -53,6 +53,8 @@ interface OwnerState {
 const barrierTimeoutMs = 10_000;
 /** The number of subscribers that are notified in one step. */
 const notificationsPerStep = 256;
+/** The most watches that share the timeout for resent calls, which costs as much as ten of them. */
+const suspectsPerStepMax = 256;
 const untrackedReads: ReadSet = {
   record: (query) => query(),
   commit() {},
@@ -275,7 +277,7 @@ export class WatchHub {
     this.#isWorking = false;
   }
 
-  /** Ends once nothing is due, or only coarse watches that must pause. */
+  /** Ends once nothing is due, or only scans that must pause. */
   *#evaluateAll(): Steps {
     for (;;) {
       let hasYielded = false;
@@ -315,9 +317,7 @@ export class WatchHub {
     const first = queue.values().next().value as WatchEntry;
     const outcomes =
       queries.canRunResent && first.isSuspect
-        ? queries.runResent(suspectsOf(queue), ({ query, reads }, run) =>
-            reads.record(() => run(query)),
-          )
+        ? queries.runResent(suspectsOf(queue))
         : [
             this.#isStale(first)
               ? () => first.reads.record(() => queries.run(first.query))
@@ -329,13 +329,19 @@ export class WatchHub {
       const starting = this.#start(entry);
       return { entry, starting, evaluated: outcome && this.#evaluate(entry, outcome) };
     });
-    if (outcomes[0] !== undefined) this.#due.onEvaluated(first, clock.nowMs() - startMs);
+    if (outcomes[0] !== undefined) this.#onEvaluated(first, clock.nowMs() - startMs);
     for (const { entry, evaluated, starting } of refreshed) {
       if (entry.payer !== undefined) yield* this.#publish(entry, evaluated, starting);
       entry.isRefreshing = false;
       entry.currentAtMs = confirmedAtMs;
       yield;
     }
+  }
+
+  #onEvaluated(entry: WatchEntry, elapsedMs: number): void {
+    entry.onEvaluated(elapsedMs);
+    this.#due.onEvaluated(entry, elapsedMs);
+    if (entry.isScan) this.#options.queries.logScan(entry.query);
   }
 
   /** Takes `entry` out of its queue. Returns the subscriptions whose first result is due. */
@@ -361,7 +367,7 @@ export class WatchHub {
     entry.slot = replica.executedThrough;
     this.#polled.delete(entry);
     if (entry.reads.isPolled) this.#polled.add(entry);
-    if (entry.reads.isCoarse) queries.logCoarseWatch(entry.query);
+    if (entry.reads.isCoarse) queries.logScan(entry.query);
     return { result };
   }
 
@@ -407,10 +413,12 @@ export class WatchHub {
   }
 }
 
-/** Yields the entries at the start of `queue` that may have hung another replica. */
-function* suspectsOf(queue: Iterable<WatchEntry>): Iterable<WatchEntry> {
+/** Returns the entries at the start of `queue` that may have hung another replica. */
+function suspectsOf(queue: Iterable<WatchEntry>): WatchEntry[] {
+  const suspects: WatchEntry[] = [];
   for (const entry of queue) {
-    if (!entry.isSuspect) return;
-    yield entry;
+    if (!entry.isSuspect || suspects.length === suspectsPerStepMax) break;
+    suspects.push(entry);
   }
+  return suspects;
 }

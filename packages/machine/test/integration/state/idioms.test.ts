@@ -45,7 +45,8 @@ describe.each([1, 1_000])('with %i entries', (length) => {
       for (const key of ['x', '0', '__proto__'])
         expect(() => Object.assign(amounts, { [key]: {} })).toThrow(/not extensible|read only/);
       expect(Object.isFrozen(amounts)).toBe(true);
-      expect(() => serialize(amounts)).toThrow('copy it with structuredClone');
+      expect(() => serialize(amounts)).toThrow('could not be cloned');
+      expect(() => [...Map.prototype.keys.call(amounts)].join()).toThrow('without its own methods');
     }).commands.run();
   });
 });

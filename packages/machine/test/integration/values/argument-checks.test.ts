@@ -63,7 +63,18 @@ describe('a resent call', () => {
   test('is interrupted in a pattern that backtracks', () => {
     const [command, query] = [encode('write', backtracking(60)), encode('read', backtracking(60))];
     expect(() => codec.validateCommand?.(command, undefined, /* isResent */ true)).toThrow(tooSlow);
-    expect(machine.runResent([() => machine.query?.(query)])[0]).toThrow('the schema of read ran');
+    expect(machine.runResent((i) => [{ query }][i])[0]).toThrow('the schema of read ran');
+  });
+
+  test('has no limit on the encoding of its result, like any other', () => {
+    const rows = defineMachine({
+      state: () => ({ rows: Array.from({ length: 200_000 }, (_, n) => ({ n })) }),
+      commands: {},
+      queries: { all: (state) => state.rows },
+    }).create({ queryTimeoutMs: 50 });
+    const query = rows.codec.encodeQuery?.({ name: 'all' }) as Uint8Array;
+    const [outcome] = rows.runResent((i) => [{ query }][i]);
+    expect(rows.codec.decodeResult(outcome?.() as Uint8Array)).toHaveLength(200_000);
   });
 
   test('fails alone, and each schema of its multicall runs once', () => {
