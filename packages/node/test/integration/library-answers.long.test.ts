@@ -44,12 +44,10 @@ function both(name: string): string[] {
   return [`${name}(a, b)`, `${name}(b, a)`];
 }
 
+const fileOf = (name: string): string => `${name.replace(/[A-Z]/g, '-$&').toLowerCase()}.js`;
 const pureImports = setMethods
   .split(' ')
-  .map(
-    (name) =>
-      `import ${name} from 'core-js-pure/actual/set/${name.replace(/[A-Z]/g, '-$&').toLowerCase()}.js';`,
-  );
+  .map((name) => `import ${name} from 'core-js-pure/actual/set/${fileOf(name)}';`);
 
 const source = `
   import assert from 'node:assert';
@@ -71,7 +69,7 @@ const source = `
     sets: [new Set(), new Set([1]), new Set([2]), new Set([1, 2]), new Set([{ n: 1 }])],
     maps: [new Map(), new Map([['a', 1]]), new Map([['a', 2]]), new Map([['a', { n: 1 }]])],
     arrays: [[], [1], [1, 2], [new Set([1])], [new Set([2])]],
-    objects: [{}, { at: new Date(1) }, { rows: new Map([[1, [1]]]) }, { rows: new Map([[1, [2]]]) }],
+    objects: [{}, { at: new Date(1) }, ...[1, 2].map((n) => ({ rows: new Map([[1, [n]]]) }))],
   });
   const functions = [${expressions.map((expression) => `(a, b) => ${expression}`).join(',\n')}];
 
@@ -92,7 +90,8 @@ const source = `
         for (const j of values.keys()) {
           const [stored, other] = [state[kind], createKinds()[kind][j]];
           for (const [plainB, b] of [[other, other], [values[j], stored[j]]]) {
-            const [expected, actual] = [answerOf(use, values[i], plainB), answerOf(use, stored[i], b)];
+            const expected = answerOf(use, values[i], plainB);
+            const actual = answerOf(use, stored[i], b);
             if (!expected.endsWith('Error')) answerCount += 1;
             if (actual !== expected) differences.push({ kind, i, j, actual, expected });
           }
