@@ -13,6 +13,7 @@ import {
 } from './format.ts';
 import { currentReport } from './membership.ts';
 import { describeRelease } from './releases.ts';
+import { describeVersions } from './versions.ts';
 
 const expiryWarningMs = 30 * dayMs;
 
@@ -176,11 +177,15 @@ function Lag({ member: { lagSlots, catchUp } }: CellProps) {
 }
 
 function Version({ member, overview }: CellProps) {
-  const { applicationVersion, report } = member;
+  const { applicationVersion } = member;
+  const [first = unknown, ...rest] = describeVersions(member, overview.members);
   const release = describeRelease(member, overview);
   return (
     <>
-      {report?.version ?? unknown}
+      {first}
+      {rest.map((text) => (
+        <small key={text}>{text}</small>
+      ))}
       {release !== undefined && <small>{release}</small>}
       {applicationVersion !== undefined && <small>application {applicationVersion}</small>}
     </>

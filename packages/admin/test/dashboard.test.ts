@@ -1,10 +1,11 @@
 /** Tests the dashboard's files and calculations. tools/cluster/integration runs it in a browser. */
 import { expect, test } from 'vitest';
-import type { DashboardData, DashboardResponse } from '../dashboard/data.ts';
+import type { DashboardData, DashboardResponse, MemberOverview } from '../dashboard/data.ts';
 import { addToHistory } from '../dashboard/history.ts';
 import { predictQuorum } from '../dashboard/membership.ts';
 import { describeRelease, listDeploys } from '../dashboard/releases.ts';
 import { markGaps } from '../dashboard/samples.ts';
+import { describeVersions } from '../dashboard/versions.ts';
 import { assetPaths, loadAsset } from '../src/http/assets.ts';
 
 const samplesAt = (...seconds: number[]) => seconds.map((s) => ({ atMs: s * 1_000, members: {} }));
@@ -85,4 +86,22 @@ test('a deploy says what it is waiting for', () => {
     { detail: 'Waiting for the leader to switch' },
   ]);
   expect(listDeploys({ release: { active: 'a', waitsFor: [] } })).toEqual([]);
+});
+
+test('a member shows RSL, its runtime, and the packages in which current reports differ', () => {
+  const memberOf = (log: string, node: string, isReachable: boolean) => {
+    const packages = { '@rsl/core': '1.4.0', '@rsl/log-file': log, '@rsl/node': node };
+    const report = { version: '7', versions: { runtime: 'Node 22.11.0', packages } };
+    return { isReachable, isStale: false, report } as unknown as MemberOverview;
+  };
+  const members = [
+    memberOf('1.0.1', '1.2.0', true),
+    memberOf('1.0.0', '1.2.0', true),
+    memberOf('1.0.0', '1.1.0', false),
+  ];
+  expect(members.map((member) => describeVersions(member, members))).toEqual([
+    ['7', 'RSL 1.4.0', '@rsl/log-file 1.0.1', 'Node 22.11.0'],
+    ['7', 'RSL 1.4.0', '@rsl/log-file 1.0.0', 'Node 22.11.0'],
+    [],
+  ]);
 });

@@ -60,6 +60,7 @@ test('shows alarms and progress, but does not present a stale report as current'
   const report: MemberReport = {
     state: 'follower',
     version: '1.2.3',
+    versions: { runtime: 'Bun 1.2.0', packages: { '@rsl/core': '1.4.0' } },
     startedAtMs: 0,
     slots: { first: 1, executedThrough: 4, decidedThrough: 4, proposedThrough: 4, inFlightMax: 1 },
     disk: { usedBytes: 2 ** 20, freeBytes: 2 ** 30 },
@@ -94,16 +95,38 @@ test('shows alarms and progress, but does not present a stale report as current'
     'leader 1, configuration 1, election timeout 300 ms, vote timeout 400 ms',
     '',
     'id  role   state        voting  address  executed  lag ' +
-      ' release  version  log    free   certificate',
+      ' release  version  rsl    runtime    log    free   certificate',
     '1   voter  follower     yes     h:1      4         5   ' +
-      ' abc      1.2.3    1 MiB  1 GiB  3 days',
+      ' abc      1.2.3    1.4.0  Bun 1.2.0  1 MiB  1 GiB  3 days',
     '2   voter  unreachable  no      h:1      4         5   ' +
-      ' abc      1.2.3    -      -      3 days',
+      ' abc      -        -      -          -      -      3 days',
     '',
     'member 1: alarm log-full: no room',
     'member 1: copying the snapshot of slot 8, 1 KiB of 2 KiB',
     'member 1: catching up, at slot 4 of 9',
     'member 2: timed out',
+  ]);
+});
+
+test('names the packages in which the reachable members differ', () => {
+  const memberOf = (id: number, core: string, log: string) => {
+    const packages = { '@rsl/core': core, '@rsl/log-file': log };
+    const versions: MemberReport['versions'] = { runtime: 'Node 22.11.0', packages };
+    const report = { versions, disk: { usedBytes: 0, freeBytes: 0 } } as MemberReport;
+    const isReachable = id !== 4;
+    return { id, role: 'voter', isVoting: true, isReachable, isStale: false, report } as const;
+  };
+  const members = [
+    memberOf(1, '1.4.0', '1.0.1'),
+    memberOf(2, '1.4.0', '1.0.0'),
+    memberOf(3, '1.4.0', '1.0.0'),
+    memberOf(4, '1.3.0', '1.0.0'),
+  ];
+  const answer = answerOf(1, { members });
+  const lines = formatStatus(answer.overview, compareAnswers([answer])).split('\n');
+  expect(lines.slice(3, 5)).toEqual([
+    '@rsl/log-file is 1.0.1 on member 1, and 1.0.0 on members 2, 3',
+    '',
   ]);
 });
 

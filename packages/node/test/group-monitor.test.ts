@@ -109,6 +109,18 @@ test('the last report of a silent or lost member remains, and is stale', async (
   ]);
 });
 
+test('a member shows its versions only if it has answered the latest request', async () => {
+  const packages = expect.objectContaining({ '@rsl/core': expect.stringMatching(/^\d+\./) });
+  const versions = { runtime: `Node ${process.versions.node}`, packages };
+  const ask = async () => (await overviewAfter(0)).members.map(({ report }) => report?.versions);
+  expect(await ask()).toEqual([versions, versions, versions]);
+  // The report of member 2 is not stale yet, but a restart can be faster than that.
+  second.sendReport.mockImplementation(() => {});
+  // Member 3 answers, and is then cut off.
+  first.once('report', () => (first.cutFrom = [3]));
+  expect(await ask()).toEqual([versions, undefined, undefined]);
+});
+
 test('a member is catching up only if the verdict finds a problem with it', async () => {
   first.executedThrough = second.executedThrough = 1_000;
   expect((await overviewAfter(0)).members[2]).toMatchObject({ lagSlots: 990, catchUp: undefined });

@@ -17,6 +17,15 @@ const asAdmin: AdminOptions = {
 const statuses = async (...responses: Promise<{ status: number | undefined }>[]) =>
   (await Promise.all(responses)).map(({ status }) => status);
 
+test('a replica without a node reports its versions', async () => {
+  const { replica } = await startSingleNode();
+  const { get } = await serve(adminHandler({ replica }));
+  expect(JSON.parse((await get('/status')).body).members[0].report.versions).toMatchObject({
+    runtime: `Node ${process.versions.node}`,
+    packages: { '@rsl/core': expect.any(String) },
+  });
+});
+
 test('without options, anyone may read and nobody may act', async () => {
   const node = await startSingleNode();
   const { get, post } = await serve(adminHandler(node));

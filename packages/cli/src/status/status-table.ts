@@ -19,6 +19,8 @@ const headings = [
   'lag',
   'release',
   'version',
+  'rsl',
+  'runtime',
   'log',
   'free',
   'certificate',
@@ -37,6 +39,7 @@ export function formatStatus(overview: GroupOverview, report: GroupReport): stri
       health.message,
       ...(configuration === 0 ? [] : [summary]),
       ...describeReleases(overview),
+      ...describeMixedPackages(overview),
     ],
     formatTable([headings, ...members.map((member) => toMemberRow(member, overview))]),
     formatWork(overview),
@@ -55,9 +58,28 @@ function* describeReleases({ release }: GroupOverview): Generator<string> {
   if (active !== undefined) yield `the group runs release ${active}`;
   if (failed !== undefined) yield `the switch to release ${failed} has failed`;
   if (next === undefined || waitsFor.length === 0) return;
-  const members = `${waitsFor.length === 1 ? 'member' : 'members'} ${waitsFor.join(', ')}`;
-  yield `a deploy is unfinished: release ${next} is not on ${members}`;
+  yield `a deploy is unfinished: release ${next} is not on ${formatMembers(waitsFor)}`;
 }
+
+/** Lists the packages whose versions differ between members, as during an upgrade of RSL. */
+function* describeMixedPackages({ members }: GroupOverview): Generator<string> {
+  const idsByPackage = new Map<string, Map<string, number[]>>();
+  for (const member of members) {
+    const { packages = {} } = currentReportOf(member)?.versions ?? {};
+    for (const [name, version] of Object.entries(packages)) {
+      const idsByVersion = idsByPackage.get(name) ?? new Map<string, number[]>();
+      idsByVersion.set(version, [...(idsByVersion.get(version) ?? []), member.id]);
+      idsByPackage.set(name, idsByVersion);
+    }
+  }
+  for (const [name, idsByVersion] of idsByPackage) {
+    const parts = [...idsByVersion].map(([version, ids]) => `${version} on ${formatMembers(ids)}`);
+    if (parts.length > 1) yield `${name} is ${parts.join(', and ')}`;
+  }
+}
+
+const formatMembers = (ids: readonly number[]): string =>
+  `${ids.length === 1 ? 'member' : 'members'} ${ids.join(', ')}`;
 
 function formatWork({ atMs, effects, timers }: GroupOverview): readonly string[] {
   const hasItems = (backlog: { pending: number; setAside: number }): boolean =>
@@ -83,7 +105,9 @@ function toMemberRow(member: MemberOverview, { atMs }: GroupOverview): readonly 
     member.executedThrough,
     member.lagSlots,
     member.release,
-    member.report?.version,
+    report?.version,
+    report?.versions?.packages['@rsl/core'],
+    report?.versions?.runtime,
     report && formatBytes(report.disk.usedBytes),
     report && formatBytes(report.disk.freeBytes),
     expiresAtMs && formatTimeLeft(expiresAtMs - atMs),

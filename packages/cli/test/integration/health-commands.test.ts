@@ -1,5 +1,6 @@
 /** Runs `status`, `can-stop` and `dashboard` against nodes that have no code for them. */
 import { writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { createAuthority, issueMemberCertificate } from '@rsl/certificates';
 import { rsl, rslJson } from '@rsl/fixtures/cli/run.ts';
@@ -11,6 +12,7 @@ import { parseAddress } from '@rsl/transport-tcp';
 import { afterEach, expect, onTestFinished, test } from 'vitest';
 import { serveDashboard } from '../../src/status/dashboard-command.ts';
 
+const coreVersion: string = createRequire(import.meta.url)('@rsl/core/package.json').version;
 const longWait = { timeout: 120_000 };
 afterEach(() => void (process.exitCode = undefined));
 
@@ -20,7 +22,9 @@ test('status and can-stop show a group on hosts, and leave its metadata alone', 
   hosts.node(2, 'shop').replica.setMetadata('mine');
   const at = ['--group', 'shop', '--address', hosts.places.address(1)];
   expect(await rslJson('can-stop', '3', '--wait', '120', ...at)).toMatchObject({ canStop: true });
-  const reported = { report: { disk: { usedBytes: expect.any(Number) } } };
+  const runtime = `Node ${process.versions.node}`;
+  const versions = { runtime, packages: { '@rsl/core': coreVersion } };
+  const reported = { report: { disk: { usedBytes: expect.any(Number) }, versions } };
   const overview = { health: { kind: 'healthy' }, members: [reported, reported, reported] };
   await expect.poll(() => rslJson('status', ...at), longWait).toMatchObject({ overview });
   expect(process.exitCode).toBe(0);
@@ -30,6 +34,10 @@ test('status and can-stop show a group on hosts, and leave its metadata alone', 
 
   await hosts.host(3).close();
   await expect.poll(() => rsl('status', ...at), longWait).toContain('sees it: degraded');
+  const rows = (await rsl('status', ...at)).split('\n');
+  const rowOf = (id: number) => rows.find((row) => row.startsWith(`${id} `));
+  expect(rowOf(1)).toContain(`${coreVersion}  ${runtime}`);
+  expect(rowOf(3)).not.toContain(runtime);
   expect(process.exitCode).toBe(3);
   expect(await rsl('can-stop', ...at)).toContain('Member 1 must not be stopped');
   expect(process.exitCode).toBe(3);

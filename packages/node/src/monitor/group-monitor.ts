@@ -22,6 +22,12 @@ interface ReplicaRecord extends Pick<PeerReport, 'executedThrough' | 'unanswered
   catchUp?: MemberOverview['catchUp'];
 }
 
+/** A member that was silent or unreachable may have restarted with other versions. */
+const withoutVersions = (report: MemberReport): MemberReport => ({
+  ...report,
+  versions: undefined,
+});
+
 const monitors = new WeakMap<object, GroupMonitor>();
 
 /** Returns the replica's monitor. From the first call on, the replica reports to its peers. */
@@ -99,6 +105,7 @@ export class GroupMonitor {
     const listed = [{ id: self, executedThrough, unansweredMs: 0 }, ...peers];
     const previous = this.#records;
     this.#records = new Map(listed.map((peer) => [peer.id, { ...previous.get(peer.id), ...peer }]));
+    for (const record of this.#records.values()) record.report &&= withoutVersions(record.report);
     this.#store(self, this.#report());
     const awaited = new Set(peers.map(({ id }) => id));
     for (const { connected, id } of members) if (!connected) awaited.delete(id);
@@ -157,7 +164,7 @@ export class GroupMonitor {
       executedThrough,
       lagSlots: executedThrough === undefined ? undefined : lagSlots,
       catchUp: record.catchUp,
-      report,
+      report: connected ? report : report && withoutVersions(report),
       reportAgeMs,
       isStale: !connected || Math.max(reportAgeMs ?? 0, unansweredMs) > staleAfterMs,
     };

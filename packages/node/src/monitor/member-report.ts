@@ -3,9 +3,11 @@
  * versions, so unknown fields are ignored, and a report that fails validation is dropped.
  */
 import type { Replica } from '@rsl/core';
+import { jsRuntime } from '@rsl/core/protocol';
 import type { Snapshots } from '@rsl/snapshot';
 import type { TlsStatus } from '@rsl/transport-tcp';
 import * as v from 'valibot';
+import { packageVersions } from './installed-packages.ts';
 import type { MemberReport } from './overview.ts';
 
 /** The parts of a node that its report describes. */
@@ -57,6 +59,7 @@ const snapshotOperation = v.object({
 const report = v.object({
   state: v.picklist(replicaStates),
   version: v.optional(text),
+  versions: v.optional(v.object({ runtime: text, packages: v.record(text, text) })),
   startedAtMs: time,
   slots: v.object({
     first: amount,
@@ -94,8 +97,11 @@ export function createReport(target: MonitorTarget): Omit<MemberReport, 'started
   const tls = target.tlsStatus?.();
   const expiries = [tls?.expiresAt, tls?.caExpiresAt].flatMap((date) => date?.getTime() ?? []);
   const newest = snapshots?.list[0];
+  // The description starts with the runtime's name and version.
+  const runtime = jsRuntime.describe().split(' ', 2).join(' ');
   return {
     state: status.state,
+    versions: { runtime, packages: packageVersions },
     slots: {
       first: status.firstSlot,
       executedThrough: status.executedThrough,

@@ -115,6 +115,11 @@ export interface MemberReport {
   readonly state: ReplicaState;
   /** The version of the program that the member runs. */
   readonly version?: string | undefined;
+  /**
+   * Absent unless the member is reachable and has answered the latest request for a report, because
+   * it may have restarted with other versions since an earlier one.
+   */
+  readonly versions?: MemberVersions | undefined;
   readonly startedAtMs: number;
   readonly slots: SlotWindow;
   /** The space that the member's log uses, and the space that is left for the log. */
@@ -127,6 +132,21 @@ export interface MemberReport {
   readonly alarms: readonly { readonly kind: string; readonly message: string }[];
   /** Absent unless the member has made another report in the last ten seconds. */
   readonly measurements?: Measurements | undefined;
+}
+
+/** The software that a member's process has loaded. */
+export interface MemberVersions {
+  /** The JavaScript runtime, such as `Node 22.11.0`, `Bun 1.2.0` or `Deno 2.1.4`. */
+  readonly runtime: string;
+  /**
+   * The versions of `@rsl/node` and of the RSL packages that it requires, such as
+   * `{ '@rsl/core': '1.2.0', '@rsl/log-file': '1.0.3', … }`. Empty if RSL is part of a bundle.
+   *
+   * Each package has its own version. The one that is shown as "the version of RSL" is that of
+   * `@rsl/core`, which holds the protocol between members. An upgrade may leave `@rsl/core` as it
+   * is, so any other package is shown too while the members differ in its version.
+   */
+  readonly packages: Readonly<Record<string, string>>;
 }
 
 /** The positions in one member's log. `executedThrough <= decidedThrough <= proposedThrough`. */
