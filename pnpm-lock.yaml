@@ -965,6 +965,9 @@ importers:
       '@rsl/addon':
         specifier: workspace:*
         version: link:../addon
+      '@rsl/contracts':
+        specifier: workspace:*
+        version: link:../contracts
       '@rsl/core':
         specifier: workspace:*
         version: link:../core
@@ -1256,6 +1259,9 @@ importers:
 
   tools/fixtures:
     devDependencies:
+      '@rsl/addon':
+        specifier: workspace:*
+        version: link:../../packages/addon
       '@rsl/bench':
         specifier: workspace:*
         version: link:../../apps/bench

@@ -7,7 +7,7 @@ import { checkIsLinux } from './index.ts';
 import { type NativePackage, resolveNativePackage } from './native-package.ts';
 
 export { type CompileOptions, compile } from './compile.ts';
-export { type NativePackage, readNativePackage } from './native-package.ts';
+export { checkedFileOf, type NativePackage, readNativePackage } from './native-package.ts';
 
 /**
  * Implements the build command of package `name`: compiles its addon and prints the outcome.

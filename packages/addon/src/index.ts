@@ -7,7 +7,12 @@
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { RslError } from '@rsl/core';
-import { buildTarget, type NativePackage, resolveNativePackage } from './native-package.ts';
+import {
+  buildTarget,
+  checkedFileOf,
+  type NativePackage,
+  resolveNativePackage,
+} from './native-package.ts';
 
 /**
  * Loads the addon of the package `name`, and casts its exports to `Exports` without a check.
@@ -22,8 +27,12 @@ export function loadAddon<Exports>(name: string, moduleUrl: string): Exports {
     const problem = `${name} has no native addon for ${buildTarget}`;
     throw new RslError('RSL_DEVICE_UNAVAILABLE', `${problem}; ${formatAdvice(nativePackage)}`);
   }
+  let { file } = nativePackage;
+  if (CONTRACTS) {
+    if (existsSync(checkedFileOf(nativePackage))) file = checkedFileOf(nativePackage);
+  }
   try {
-    return createRequire(moduleUrl)(nativePackage.file) as Exports;
+    return createRequire(moduleUrl)(file) as Exports;
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     const problem = `${name}: failed to load the native addon (${reason})`;

@@ -62,6 +62,11 @@ export function readNativePackage(folder: string): NativePackage {
   };
 }
 
+/** The path of the addon with contracts, which only the tests of this repository build. */
+export function checkedFileOf({ folder }: Pick<NativePackage, 'folder'>): string {
+  return path.join(folder, 'prebuilds', 'contracts', `${buildTarget}.node`);
+}
+
 /** Returns the name of a package's build command: `rsl-log-nvm-build` for `@rsl/log-nvm`. */
 export function buildCommandNameOf(name: string): string {
   return `${name.replace('@', '').replace('/', '-')}-build`;

@@ -4,14 +4,19 @@
 //
 // Data that recovery reads is never overwritten. A commit writes after the tail and into the
 // inactive header, makes those writes durable, and then stores the commit word for the new header.
+// checked-device.h states these rules as contracts.
 //
 // Based on the multilog in "PoWER Never Corrupts" (OSDI '25). See docs/reference/nvm-format.md.
 #pragma once
 #include <algorithm>
 #include <cstdint>
 
+#include "contracts.h"
 #include "crc.h"
 #include "format.h"
+#ifdef RSL_CONTRACTS
+#include "checked-device.h"
+#endif
 
 namespace rsl {
 
@@ -77,19 +82,21 @@ class Log {
     writeCommitWords(current_);
     if (!device_.fence()) return fail();
     for (const auto at : superblocksAt) write(at, &superblock_, sizeof superblock_);
-    return device_.fence() ? Status::ok : fail();
+    RSL_IF_CONTRACTS(device_.protect(superblock_, current_, active_));
+    return device_.fence() ? succeed() : fail();
   }
 
   Status open() {
     const Status status = readSuperblock();
     if (status != Status::ok) return status;
     if (!readHeader()) return Status::corrupt;
+    RSL_IF_CONTRACTS(device_.protect(superblock_, current_, active_));
     // Rewrite the commit words to make them durable, before the caller relies on the header that
     // they select. A killed process may have stored the words without flushing them. The header
     // itself is already durable.
     writeCommitWords(current_);
     for (const auto at : superblocksAt) write(at, &superblock_, sizeof superblock_);
-    return device_.fence() ? Status::ok : fail();
+    return device_.fence() ? succeed() : fail();
   }
 
   /** Applies `change` atomically and durably. Uses two fences, regardless of the size. */
@@ -117,7 +124,7 @@ class Log {
     current_ = next;
     sequence_ = next.sequence;
     active_ = 1 - active_;
-    return Status::ok;
+    return succeed();
   }
 
   /** Reads the record header at `position`. Returns false if it is corrupt. */
@@ -149,6 +156,11 @@ class Log {
   static std::uint64_t headerAt(int i) { return i == 0 ? layout::header0At : layout::header1At; }
   std::uint64_t retainedAt(std::uint64_t area) const {
     return layout::retainedAt + area * superblock_.retainedBytes;
+  }
+
+  Status succeed() const {
+    RSL_IF_CONTRACTS(device_.checkCommitted(current_));
+    return Status::ok;
   }
 
   Status fail() {
@@ -273,7 +285,11 @@ class Log {
     return forEachPart(position, length, load);
   }
 
+#ifdef RSL_CONTRACTS
+  CheckedDevice<Device> device_;
+#else
   Device& device_;
+#endif
   Superblock superblock_{};
   Header current_{};
   /** The highest sequence number in any header, committed or not. */

@@ -3,6 +3,7 @@
  * persistent memory, a commit is synchronous. On a disk, it runs on the thread pool. Records are
  * added at the ring's tail, and advancing the head frees space.
  */
+import { requires } from '@rsl/contracts';
 import type { Clock, RslError } from '@rsl/core';
 import { type ByteView, byteViewOf, roundUp } from '@rsl/storage';
 import {
@@ -210,7 +211,7 @@ export class Committer {
   /** Encodes the first `count` pending appends into `#buffer`. Returns the padded size. */
   #encodeAppends(count: number): number {
     const batch = this.#pending.slice(0, count);
-    const usedBytes = batch.reduce((sum, { packed }) => sum + packed.bytes, 0);
+    const usedBytes = bytesOf(batch);
     const bytes = this.#padToBlock(usedBytes);
     if (bytes > this.#buffer.bytes.length)
       this.#buffer = byteViewOf(new Uint8Array(capacityFor(bytes)));
@@ -243,12 +244,24 @@ export class Committer {
    * `newHead`. Returns false, without committing, if the metadata is too large.
    */
   #commit(count: number, newHead?: RingHead, bytes = 0, identity = this.#state.identity): boolean {
+    requires(() => !this.#isCommitting, 'nvm-commit-1: one commit runs at a time');
+    requires(
+      () => (this.#state.tail + bytes) % layout.blockBytes === 0,
+      'nvm-commit-2: on a disk, the records of a commit end with a block',
+      () => bytes > 0 && this.#native.flushInstruction === '',
+    );
     const area = newHead && encodeMetadataArea(identity, newHead.metadata);
     if (area !== undefined && area.length > metadataBytesMax) return false;
     const head = newHead?.position ?? this.#state.head;
     const { firstSlot } = this.#state;
     const onCommitted = (status: NativeStatus) => {
       if (status === 'ok') {
+        requires(
+          () =>
+            this.#native.readState().tail >=
+            this.#state.tail + bytesOf(this.#pending.slice(0, count)),
+          'nvm-commit-3: an append succeeds only once the durable tail has passed its records',
+        );
         this.#durableFirstSlot = firstSlot;
         this.#applyCommit(head, bytes);
         if (identity.store === this.#state.identity.store) this.#state.identity = identity;
@@ -293,6 +306,9 @@ export class Committer {
     if (this.#pending.length > 0 || isTruncationPending) this.#schedule();
   }
 }
+
+const bytesOf = (appends: readonly PendingAppend[]): number =>
+  appends.reduce((sum, { packed }) => sum + packed.bytes, 0);
 
 /** Rounds up to a power of two, so that the buffer is rarely reallocated. */
 const capacityFor = (bytes: number): number =>

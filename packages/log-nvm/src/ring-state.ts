@@ -4,6 +4,7 @@
  * The log has a random *store ID*, which identifies the replica as an acceptor. Changing the ID
  * discards the promise and the undecided votes.
  */
+import { requires } from '@rsl/contracts';
 import type { Slot, StoreId } from '@rsl/core';
 import type { LogRecord } from '@rsl/core/protocol';
 import type { ByteView, SlotIndexEntry } from '@rsl/storage';
@@ -126,6 +127,17 @@ export class RingState {
   }
 
   advanceHead(head: number): void {
+    requires(
+      () => this.#spans.every((span) => span.position >= head || span.maxSlot < this.firstSlot),
+      'nvm-ring-1: the head passes only records of truncated slots',
+      () => head > this.head,
+    );
+    // The metadata that replaces the freed records is known only at these positions.
+    requires(
+      () => head === this.tail || this.#spans.some(({ position }) => position === head),
+      'nvm-ring-2: the head moves only to the start of a span, or to the tail',
+      () => head !== this.head,
+    );
     this.head = head;
     this.#spans = this.#spans.filter(({ position }) => position >= head);
   }

@@ -36,6 +36,8 @@ Endpoint::~Endpoint() {
     if (lane.id != nullptr && !lane.closed) close(lane);
   }
   reap();
+  RSL_CONTRACT(std::none_of(lanes_.begin(), lanes_.end(), [](Lane &lane) { return lane.id; }),
+               "rdma-endpoint-2: the slab is deregistered only after every lane is freed");
 }
 
 void Endpoint::fail(const char *message) const {

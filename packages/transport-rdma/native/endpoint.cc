@@ -345,6 +345,8 @@ void Endpoint::reap() {
   for (Lane &lane : lanes_) {
     if (!lane.closed) continue;
     if (lane.id->qp != nullptr) verbs_.rdma_destroy_qp(lane.id);
+    RSL_CONTRACT(lane.id->qp == nullptr,
+                 "rdma-endpoint-1: a lane's slots are reused only after its queue pair is gone");
     verbs_.rdma_destroy_id(lane.id);
     lane.reset();
   }

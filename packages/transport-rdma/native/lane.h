@@ -8,6 +8,7 @@
 #include <cstring>
 #include <vector>
 
+#include "contracts.h"
 #include "verbs.h"
 
 namespace rsl {
@@ -105,12 +106,14 @@ class Lane {
 
   /** Makes the lane available for a new connection. */
   void reset() {
+    RSL_IF_CONTRACTS(const uint32_t old_token = token);
     id = nullptr;
     closed = is_outbound = false;
     private_data.clear();
     // Skip generation 0, because token 0 identifies the listener.
     token += generation_step;
     if (token < generation_step) token += generation_step;
+    RSL_CONTRACT(token != old_token, "rdma-lane-1: a reused lane has a new token");
   }
 
   /** Creates the queue pair and posts all receives, before the peer can send. */
@@ -130,6 +133,7 @@ class Lane {
     credits_ = credits_max_ = payload_max_ = owed_ = held_ = 0;
     head_ = tail_ = 0;
     send_blocked_ = remote_ended_ = local_ended_ = false;
+    RSL_IF_CONTRACTS(owners_.assign(layout_.receives(), Owner::lane));
     for (uint32_t slot = 0; slot < layout_.receives(); slot++) {
       if (!post_receive(slot)) return false;
     }
@@ -138,6 +142,8 @@ class Lane {
 
   /** Enables sending, given the number and size of the peer's receive slots. */
   void start(uint32_t credits, uint32_t slot_bytes) {
+    RSL_CONTRACT(id->qp != nullptr && credits_max_ == 0,
+                 "rdma-lane-2: an open lane gets its initial credits once");
     credits_ = credits_max_ = credits;
     payload_max_ = std::min(slot_bytes, layout_.slot_bytes) - Header::bytes;
   }
@@ -159,8 +165,9 @@ class Lane {
 
   bool end() {
     end_number_ = head_ & number_mask;
+    const bool is_posted = post(Kind::end, 0);
     local_ended_ = true;
-    return post(Kind::end, 0);
+    return is_posted;
   }
 
   /** Returns true if a partial `send` can now continue. Reports this only once per stall. */
@@ -171,6 +178,7 @@ class Lane {
   }
 
   ReceiveResult on_receive(uint32_t slot, uint32_t length) {
+    RSL_IF_CONTRACTS(owners_[slot] = Owner::lane);
     Header header;
     if (length > layout_.slot_bytes || !Header::read(receive_slot(slot), length, header))
       return ReceiveResult::violation;
@@ -189,11 +197,15 @@ class Lane {
     // Reject a data message for which the peer had no credit.
     if (held_ + owed_ >= layout_.credits) return ReceiveResult::violation;
     held_ += 1;
+    RSL_IF_CONTRACTS(owners_[slot] = Owner::reader);
     return ReceiveResult::data;
   }
 
   /** Reposts a message's slot. Its credit is returned with a later message. */
   bool release(uint32_t slot) {
+    RSL_CONTRACT(slot < owners_.size() && owners_[slot] == Owner::reader,
+                 "rdma-lane-3: only the slot of a delivered message is released, and only once");
+    RSL_IF_CONTRACTS(owners_[slot] = Owner::lane);
     held_ -= 1;
     owed_ += 1;
     return post_receive(slot);
@@ -204,7 +216,8 @@ class Lane {
    * returned in the headers of other messages. Returns false if sending fails.
    */
   bool return_credits() {
-    if (owed_ * 2 < layout_.credits || free_sends() == 0) return true;
+    // Leave the last send slot for the end message, which cannot wait for a completion.
+    if (owed_ * 2 < layout_.credits || free_sends() <= 1) return true;
     counts_->credit_messages += 1;
     return post(Kind::credit, 0);
   }
@@ -236,6 +249,18 @@ class Lane {
   }
 
   bool post(Kind kind, uint32_t payload) {
+    RSL_CONTRACT(kind != Kind::data || credits_ > 0,
+                 "rdma-lane-4: a data message is sent only with a credit");
+    RSL_CONTRACT(kind == Kind::credit || !local_ended_,
+                 "rdma-lane-5: only credit messages follow the end message");
+    RSL_CONTRACT(head_ - tail_ < layout_.sends(),
+                 "rdma-lane-6: a send slot is reused only after its send has completed");
+    RSL_CONTRACT(count_slots(Owner::device) + held_ == layout_.receives(),
+                 "rdma-lane-7: a credit is returned only after its slot is posted again");
+    RSL_CONTRACT(Header::bytes + payload <= layout_.slot_bytes &&
+                     next_send_slot() >= receive_slot(layout_.receives()) &&
+                     next_send_slot() < memory_ + layout_.lane_bytes(),
+                 "rdma-lane-8: a message lies in one of the lane's registered send slots");
     Header{kind, static_cast<uint16_t>(owed_)}.write(next_send_slot());
     ibv_sge sge = {reinterpret_cast<uintptr_t>(next_send_slot()), Header::bytes + payload, lkey_};
     ibv_send_wr work = {};
@@ -255,6 +280,9 @@ class Lane {
   }
 
   bool post_receive(uint32_t slot) {
+    RSL_CONTRACT(slot < owners_.size() && owners_[slot] == Owner::lane,
+                 "rdma-lane-9: a slot is not posted while the device or the reader has it");
+    RSL_IF_CONTRACTS(owners_[slot] = Owner::device);
     ibv_sge sge = {reinterpret_cast<uintptr_t>(receive_slot(slot)), layout_.slot_bytes, lkey_};
     ibv_recv_wr work = {};
     work.wr_id = uint64_t{token} << 32 | receive_flag | slot;
@@ -284,6 +312,15 @@ class Lane {
   bool local_ended_ = false;
   /** The sequence number of the send that carried our end message. */
   uint64_t end_number_ = 0;
+
+#ifdef RSL_CONTRACTS
+  /** Who may access a receive slot. The reader has it from a data message until `release`. */
+  enum class Owner { lane, device, reader };
+  std::vector<Owner> owners_;
+  size_t count_slots(Owner owner) const {
+    return std::count(owners_.begin(), owners_.end(), owner);
+  }
+#endif
 };
 
 }  // namespace rsl

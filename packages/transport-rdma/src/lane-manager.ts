@@ -1,4 +1,5 @@
 /** Opens one RDMA device, and routes the events of each lane (RDMA connection) to its socket. */
+import { requires } from '@rsl/contracts';
 import { RslError } from '@rsl/core';
 import { listenError, realTimers } from '@rsl/core/protocol';
 import { formatAddress, type HostPort } from '@rsl/peering';
@@ -54,6 +55,10 @@ export class LaneManager {
 
   /** Routes the lane's events to the socket until the socket closes. */
   register(socket: RdmaSocket, lane: number): void {
+    requires(
+      () => socket.lane === undefined && !this.#sockets.has(lane),
+      'rdma-manager-1: a lane has one socket, and a socket has one lane',
+    );
     socket.lane = lane;
     this.#sockets.set(lane, socket);
     socket.once('close', () => {

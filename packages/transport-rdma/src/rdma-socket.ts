@@ -3,6 +3,7 @@
  * at the peer. A paused socket does not release its receive buffers, which applies backpressure.
  */
 import { EventEmitter } from 'node:events';
+import { ensures, requires } from '@rsl/contracts';
 import { isRslError, type RslError } from '@rsl/core';
 import { realTimers } from '@rsl/core/protocol';
 import type { SocketLike } from '@rsl/peering';
@@ -137,6 +138,14 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
    */
   onMessage(bytes: Uint8Array): 'retained' | 'done' {
     if (this.#closed) return 'done';
+    requires(
+      () => !this.#endedSides.has('remote') && !this.#retained.includes(undefined),
+      'rdma-socket-1: no message follows the end of the stream',
+    );
+    requires(
+      () => this.#retained.every((other) => other?.byteOffset !== bytes.byteOffset),
+      'rdma-socket-2: the buffer of a retained message is not reused',
+    );
     if (this.#paused || this.#retained.length > 0) {
       this.#retained.push(bytes);
       return 'retained';
@@ -152,6 +161,10 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
 
   /** Called when the peer has received everything up to our end of stream. */
   onFinish(): void {
+    requires(
+      () => this.#ending && this.#writes.length === 0,
+      'rdma-socket-3: our stream finishes only after its end, and after all writes',
+    );
     this.#markEnded('local');
   }
 
@@ -246,7 +259,13 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
       message: encryption.sealer.seal(part),
       plaintextBytes: part.length,
     };
-    const isSent = this.#network.send(lane, sealed.message, /* offset */ 0) > 0;
+    const sentBytes = this.#network.send(lane, sealed.message, /* offset */ 0);
+    const isSent = sentBytes > 0;
+    ensures(
+      () => sentBytes === sealed.message.length,
+      'rdma-socket-4: an encrypted message is sent whole or not at all',
+      () => isSent,
+    );
     this.#unsentEncrypted = isSent ? undefined : sealed;
     return isSent ? sealed.plaintextBytes : 0;
   }

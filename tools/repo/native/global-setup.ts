@@ -27,6 +27,7 @@ async function build(folder: string): Promise<string> {
     '--import',
     loader,
     join(import.meta.dirname, 'main.ts'),
+    '--contracts',
   ];
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: join(root, folder) });
   return stdout.trim();

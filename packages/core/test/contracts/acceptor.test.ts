@@ -3,7 +3,7 @@ import { Executor } from '../../src/paxos/executor.ts';
 import { Learner } from '../../src/paxos/learner.ts';
 import type { Slot } from '../../src/paxos/slot.ts';
 import { ballot, batch, group, phase1a, phase2a } from '../paxos/fixture.ts';
-import { testViolation } from './test-violation.ts';
+import { testViolation } from '@rsl/fixtures/test-violation.ts';
 import { createAcceptorFixture } from './fixture.ts';
 
 const value = batch('x');

@@ -20,7 +20,7 @@ import { noOp } from '../../src/paxos/value.ts';
 import type { LogStore } from '../../src/ports/log-store.ts';
 import { SessionTable } from '../../src/sessions/session-table.ts';
 import { ballot, group } from '../paxos/fixture.ts';
-import { testViolation } from './test-violation.ts';
+import { testViolation } from '@rsl/fixtures/test-violation.ts';
 import { trustedThrough } from '../stored-state-fixture.ts';
 
 type AppendCallback = Parameters<LogStore['append']>[1];

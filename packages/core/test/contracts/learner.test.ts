@@ -7,7 +7,7 @@ import { Quorum } from '../../src/paxos/quorum.ts';
 import { createRoles } from '../../src/paxos/roles.ts';
 import { ValueCache } from '../../src/paxos/learning/value-cache.ts';
 import { batch, group, settingsOf, stop } from '../paxos/fixture.ts';
-import { testViolation } from './test-violation.ts';
+import { testViolation } from '@rsl/fixtures/test-violation.ts';
 import { createAcceptorFixture } from './fixture.ts';
 
 const value = batch('x');

@@ -9,7 +9,7 @@ import type { Proposer } from '../../src/paxos/proposer.ts';
 import { Quorum } from '../../src/paxos/quorum.ts';
 import { ReadIndex } from '../../src/paxos/reads/read-index.ts';
 import { ballot, batch, group, phase1b, settingsOf, stop } from '../paxos/fixture.ts';
-import { testViolation } from './test-violation.ts';
+import { testViolation } from '@rsl/fixtures/test-violation.ts';
 import {
   createAlwaysReachedQuorum,
   createLeaderFixture,

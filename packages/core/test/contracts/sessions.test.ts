@@ -6,7 +6,7 @@ import { systemClock } from '../../src/system/system-clock.ts';
 import { SessionState } from '../../src/sessions/session-state.ts';
 import { SessionTable } from '../../src/sessions/session-table.ts';
 import { chunkOf, execute, openSession } from '../session-table-fixture.ts';
-import { testViolation } from './test-violation.ts';
+import { testViolation } from '@rsl/fixtures/test-violation.ts';
 
 const key = { slot: 4, offset: 2 };
 const createSession = (): SessionState => new SessionState(key, 1_000, 0);

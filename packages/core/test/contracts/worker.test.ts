@@ -13,7 +13,7 @@ import { progressRecordKind } from '../../src/worker/messages.ts';
 import { zeroBallot } from '../../src/paxos/ballot.ts';
 import { noOp } from '../../src/paxos/value.ts';
 import { systemClock } from '../../src/system/system-clock.ts';
-import { testViolation } from './test-violation.ts';
+import { testViolation } from '@rsl/fixtures/test-violation.ts';
 
 const noop = (): void => undefined;
 

@@ -60,7 +60,9 @@ else {
 async function checkCore(folder: string): Promise<keyof typeof counts> {
   const rounds = options.rounds ?? (options.small ? '25' : '300');
   if (!/^[1-9]\d*$/.test(rounds)) throw new Error(`--rounds must be at least 1, got ${rounds}`);
-  const { isViolated, output } = await runChecker(join(folder, 'core'), [], rounds);
+  // The bugs are inserted without contracts, so that the checker itself must find them.
+  const flags = ['-DRSL_CONTRACTS'];
+  const { isViolated, output } = await runChecker(join(folder, 'core'), [], rounds, flags);
   console.log(output);
   return isViolated ? 'failed' : 'passed';
 }

@@ -21,7 +21,7 @@ function runNativeTest(name: string, ...args: readonly string[]): string {
   compile({
     sources: sources.map((source) => join(nativeFolder, source)),
     output: program,
-    flags: [...sanitizerFlags, '-ldl', '-pthread'],
+    flags: [...sanitizerFlags, '-DRSL_CONTRACTS', '-ldl', '-pthread'],
   });
   return execFileSync(program, [buildFakeVerbs(sanitizerFlags), ...args], { encoding: 'utf8' });
 }

@@ -1,6 +1,6 @@
 /** Tests that waiting slots come out in order, from the log if they do not fit in memory. */
 import { expect, test } from 'vitest';
-import { testViolation } from '../../../test/contracts/test-violation.ts';
+import { testViolation } from '@rsl/fixtures/test-violation.ts';
 import { sealValue } from '../../codec/checksum.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { Value } from '../../paxos/value.ts';
