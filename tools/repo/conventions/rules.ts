@@ -109,7 +109,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'packages/storage': ['@rsl/contracts', '@rsl/core', '@rsl/platform'],
   'packages/snapshot': ['@rsl/contracts', '@rsl/core', '@rsl/platform', '@rsl/storage'],
   'packages/peering': ['@rsl/contracts', '@rsl/core', '@rsl/scheduling'],
-  'packages/transport-rdma': ['@rsl/addon', '@rsl/core', '@rsl/peering'],
+  'packages/transport-rdma': ['@rsl/addon', '@rsl/contracts', '@rsl/core', '@rsl/peering'],
   'packages/transport-tcp': ['@rsl/core', '@rsl/peering', 'birpc'],
   'apps/bench': [
     '@rsl/client',

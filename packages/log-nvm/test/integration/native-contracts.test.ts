@@ -97,7 +97,9 @@ const bugs: readonly NativeBug[] = [
     edit: [
       'log.h',
       'change.recordsBytes);\n    write(',
-      'change.recordsBytes);\nif (BUG) device_.store(headerAt(1 - active_), &next, sizeof next); else write(',
+      'change.recordsBytes);\n' +
+        'if (BUG) device_.store(headerAt(1 - active_), &next, sizeof next);\n' +
+        'else write(',
     ],
   },
   {
@@ -106,7 +108,10 @@ const bugs: readonly NativeBug[] = [
     edit: [
       'log.h',
       'device_.store(at, from, length);\n    device_.flush(at, length);',
-      'const bool isEarly = BUG && length == 192;\nif (isEarly) device_.flush(at, length);\ndevice_.store(at, from, length);\nif (!isEarly) device_.flush(at, length);',
+      'const bool isEarly = BUG && length == 192;\n' +
+        'if (isEarly) device_.flush(at, length);\n' +
+        'device_.store(at, from, length);\n' +
+        'if (!isEarly) device_.flush(at, length);',
     ],
   },
   {
@@ -115,7 +120,8 @@ const bugs: readonly NativeBug[] = [
     edit: [
       'log.h',
       'write(at, records + done, n);',
-      'if (BUG && done > 0) device_.store(at, records + done, n); else write(at, records + done, n);',
+      'if (BUG && done > 0) device_.store(at, records + done, n);\n' +
+        'else write(at, records + done, n);',
     ],
   },
   {

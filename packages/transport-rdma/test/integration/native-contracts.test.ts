@@ -24,7 +24,8 @@ const bugs: readonly NativeBug[] = [
     edit: [
       'endpoint.cc',
       'if (lane != nullptr && !lane->release(',
-      'if (BUG && lane) lane->release(slot_at(event.arg1));\nif (lane != nullptr && !lane->release(',
+      'if (BUG && lane) lane->release(slot_at(event.arg1));\n' +
+        'if (lane != nullptr && !lane->release(',
     ],
   },
   {
