@@ -6,6 +6,7 @@ import { startReplica } from '@rsl/core';
 import { connectClient, machineCalls, serveClients } from '@rsl/client';
 import { machineCodec } from '@rsl/machine';
 import { fileLog } from '@rsl/log-file';
+import { keepReleases } from '@rsl/releases';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
 import { tcpConnector, tcpEndpoint } from '@rsl/transport-tcp';
 import { stock } from './stock.mjs';
@@ -14,7 +15,7 @@ const folder = mkdtempSync('data-files-');
 const group = 'stock';
 const address = '127.0.0.1:7101';
 const { transport, clients } = tcpEndpoint({ listen: address });
-const stateMachine = stock.create();
+const stateMachine = (await keepReleases(stock, { dataDir: folder })).create();
 
 const replica = await startReplica({
   group,

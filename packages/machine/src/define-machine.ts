@@ -39,10 +39,10 @@ import type {
  */
 export interface Machine<S = unknown, C = unknown, Q = unknown, E = unknown> {
   /**
-   * Creates the state machine of one replica, to pass to `startReplica`. `startNode` calls this
-   * method for you, and only then does the instance run copies of its releases. Throws
-   * RSL_UNSUPPORTED_VALUE if the initial state is not serializable, and RSL_INVALID_OPTION if
-   * `state()` throws or varies between calls.
+   * Creates the state machine of one replica, to pass to `startReplica`. With a durable log, first
+   * pass the machine through `keepReleases` from `@rsl/releases`. `startNode` does both for you.
+   * Throws RSL_UNSUPPORTED_VALUE if the initial state is not serializable, and RSL_INVALID_OPTION
+   * if `state()` throws or varies between calls.
    */
   create(options?: CreateMachineOptions<S>): MachineInstance<S, C, Q>;
   /** The definition's `effects`. */

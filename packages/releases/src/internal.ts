@@ -1,5 +1,4 @@
 /** Helpers for the other `@rsl` packages. Applications must not import them. */
-export type { SharedCopyFiles } from './copies/copy-files.ts';
-export { loadStoredMachine, openCopies, withReadOnlyCopies } from './copies/release-copies.ts';
+export { loadStoredMachine, withReadOnlyCopies } from './copies/release-copies.ts';
 export { NodeWatchdog, WatchedThread } from './watchdog/slot-watchdog.ts';
 export { cells as watchedCells, markRun } from './watchdog/watched-work.ts';

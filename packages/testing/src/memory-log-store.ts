@@ -34,6 +34,7 @@ export function memoryLog(options: MemoryLogOptions = {}): Factory<LogStore> {
   const disk = options.disk ?? new MemoryDisk();
   return {
     coreModuleUrl,
+    isInMemory: true,
     open: async (context) => {
       if (disk.isOpen) throw new RslError('RSL_STORAGE_LOCKED', 'the disk is already open');
       const owner = `replica ${context.self} of group ${JSON.stringify(context.group)}`;

@@ -21,6 +21,7 @@ import { memoryLog, MemoryNetwork, memorySnapshots, memoryTransport } from '@rsl
 import { fileLog, sharedFileLog } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
 import { startNode } from '@rsl/node';
+import { keepReleases } from '@rsl/releases';
 import { fileSnapshots, type Snapshots, snapshots } from '@rsl/snapshot';
 import { rdma } from '@rsl/transport-rdma';
 import { type TlsOptions, tcp, tcpEndpoint, type TcpOptions } from '@rsl/transport-tcp';
@@ -118,7 +119,8 @@ export class Group {
   }
 
   async #startReplica(id: number, storage: Storage): Promise<Member> {
-    const stateMachine = journal.create();
+    const dataDir = join(this.#folder, `${id}-data`);
+    const stateMachine = (await keepReleases(journal, { dataDir, logger: silentLogger })).create();
     const available = { snapshots: storage.snapshots, configChange: configChange() };
     const { parts } = this.combination;
     const peers = firstMembers.filter((other) => other !== id).map((other) => this.peerOf(other));

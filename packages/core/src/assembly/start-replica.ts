@@ -48,7 +48,8 @@ import { checkOptionNames } from '../options/suggest.ts';
  * its group. A replica that is not yet in a group waits until `createGroup` is called on any
  * member. With `sharedTransport`, the replica uses one transport with replicas of other groups.
  * Rejects with RSL_INVALID_OPTION or the error from opening a component, leaving nothing open:
- * a state machine with `close` is closed too.
+ * a state machine with `close` is closed too. With a durable log, a machine that has a `module`
+ * must come from `keepReleases` in `@rsl/releases`.
  */
 export async function startReplica<C = Uint8Array, R = Uint8Array>(
   options: ReplicaOptions<C, R> | SharedTransportReplicaOptions<C, R>,
@@ -95,6 +96,7 @@ async function startReplicaOn<C, R>(
   const clock = options.clock ?? systemClock;
   const random = options.random ?? systemRandom;
   const logger = resolveLogger(options.logger, group, self);
+  if (options.log.isInMemory !== true) stateMachine.releases?.checkDurableLog?.(logger);
   const findSnapshotSlot = async (id: GroupId): Promise<Slot> =>
     (await options.snapshots?.findSnapshotSlot(context, id)) ?? 0;
   const context: OpenContext = { group, self, limits, clock, random, logger, findSnapshotSlot };

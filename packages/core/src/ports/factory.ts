@@ -41,6 +41,11 @@ export interface Factory<T, Context extends ProcessContext = OpenContext> {
    */
   readonly location?: string;
   /**
+   * True for a log store whose data ends with the process. Any other log counts as durable, and may
+   * later be opened by other code; see `Releases.checkDurableLog`.
+   */
+  readonly isInMemory?: boolean;
+  /**
    * Set this to the `coreModuleUrl` export of `@rsl/core/protocol`. If `@rsl/core` is installed
    * twice, and the factory and the replica use different copies, opening fails with
    * RSL_DUPLICATE_CORE.

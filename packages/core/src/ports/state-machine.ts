@@ -6,6 +6,7 @@ import type { Slot } from '../paxos/slot.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { Role } from './client-transport.ts';
 import type { Heap } from './heap.ts';
+import type { Logger } from './logger.ts';
 import type { SlotWatchdog } from './slot-watchdog.ts';
 
 /** Describes the slot that is being executed. Only `live` differs between replicas. */
@@ -174,8 +175,8 @@ export interface StateMachine {
    */
   readonly releases?: Releases | undefined;
   /**
-   * Lets the replica recover from a slot that hangs or ends the process. A node gives one to a
-   * machine from `defineMachine`.
+   * Lets the replica recover from a slot that hangs or ends the process. `keepReleases` from
+   * `@rsl/releases` gives one to a machine from `defineMachine`.
    */
   readonly watchdog?: SlotWatchdog | undefined;
   /**
@@ -407,6 +408,11 @@ export interface Releases {
   readonly own: ReleaseId;
   /** The releases that it can run, including `own`. Fixed until the replica restarts. */
   readonly available: readonly ReleaseId[];
+  /**
+   * Called before the replica opens a durable log. If `store` keeps nothing, later code could not
+   * replay that log, so this method warns, or throws an RslError to refuse the start.
+   */
+  checkDurableLog?(logger: Logger): void;
   /**
    * Called after the replay, before the replica announces `own`. Makes that release durable. It may
    * delete old releases, except for `retained`, which is needed to undo the latest migration.

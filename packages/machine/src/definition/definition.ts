@@ -175,8 +175,8 @@ export interface MachineDefinition<
   /**
    * `import.meta.url`, or the path of the file that calls `defineMachine`. Each node keeps a copy
    * of that module and of everything that it imports, so that you can edit it and deploy; see
-   * docs/guide/upgrades.md. The module must not start a node. Without `module`, the machine is only
-   * for tests.
+   * docs/guide/upgrades.md. The module must not start a node or a replica. Without `module`, the
+   * machine is only for tests.
    */
   readonly module?: string;
   /**

@@ -25,7 +25,7 @@ const refused = patternOf([
   'events.(on|once)|util.callbackify',
   'stream.(pipeline|finished|compose|(Readable|Duplex).from|(promises|consumers|web).*)',
   'zlib.create*|assert(.strict)?.(rejects|doesNotReject)|Response.*',
-  '@rsl.node.(connect*|testMachine|hashPassword|restoreBackup|*Snapshot|withReleases)',
+  '@rsl.(node|releases).(connect*|testMachine|hashPassword|restoreBackup|*Snapshot|withReleases)',
 ]);
 /** The exceptions to `refused`. */
 const harmless = patternOf(['net.(isIP*|BlockList|SocketAddress)|http.validate*|timers.clear*']);
@@ -35,7 +35,7 @@ const refusedWithCallback = patternOf(['(crypto|zlib).[a-z]\\w+']);
 const holders = patternOf([
   `${ioModules}(.promises(.scheduler)?)?`,
   'AbortSignal|Atomics|WebAssembly|process|events|util|zlib|crypto(.webcrypto)?(.subtle)?',
-  'stream(.(promises|consumers|web))?|assert(.strict)?|@rsl.node',
+  'stream(.(promises|consumers|web))?|assert(.strict)?|@rsl.(node|releases)',
 ]);
 /** The `asyncMethods` of these classes return promises, or report errors in a later tick. */
 const asyncClasses = patternOf([

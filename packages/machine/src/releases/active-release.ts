@@ -54,14 +54,27 @@ export class ActiveRelease {
   load(id: ReleaseId): LoadedRelease {
     const release = this.copies.load(id);
     if (release !== undefined) return release;
-    const remedy =
-      this.own.kind === 'copy'
-        ? 'start it once with that release, or replace the member if a majority of the voters ' +
-          'serves without it. If that release has no `module`, start with it'
-        : 'a machine without `module` cannot change once its group has data. Undo the change';
-    const advice = `${remedy}, take a backup, and restore that for the new code`;
+    const advice = this.#adviseOnMissingCopy();
     const problem = `the data needs release ${id}, of which this member has no copy`;
     throw new RslError('RSL_RELEASE_MISSING', `${problem}; ${advice}; see docs/guide/upgrades.md`);
+  }
+
+  #adviseOnMissingCopy(): string {
+    const restore = 'take a backup, and restore that for the new code';
+    if (this.own.kind === 'copy')
+      return (
+        'start it once with that release, or replace the member if a majority of the voters ' +
+        `serves without it. If that release has no \`module\`, start with it, ${restore}`
+      );
+    if (this.own.definition.module === undefined)
+      return (
+        'a machine without `module` cannot change once its group has data. Undo the change, ' +
+        restore
+      );
+    return (
+      'the machine was created without its earlier releases. Pass it through `keepReleases` from ' +
+      '@rsl/releases at every start, or through `withReleases` in an offline tool'
+    );
   }
 
   use(code: LoadedRelease): void {

@@ -1,5 +1,13 @@
 /** Switches one instance of a machine between releases of its code; see `Releases`. */
-import { type ReleaseId, type Releases, RslError, type Slot, type SlotContext } from '@rsl/core';
+import {
+  InvalidOptionError,
+  type Logger,
+  type ReleaseId,
+  type Releases,
+  RslError,
+  type Slot,
+  type SlotContext,
+} from '@rsl/core';
 import type { ActiveRelease } from './active-release.ts';
 import { isStoreFault } from '../execution/command-errors.ts';
 import { withPatchedGlobals } from '../guards/global-patches.ts';
@@ -38,6 +46,17 @@ export interface MachineParts {
 export const noState = 0;
 const shownSuspectsMax = 12;
 
+const unkeptModuleProblem =
+  "the log is durable, but nothing keeps the code of the machine's module, so no member would " +
+  'start after a change to that code. Run `npm install @rsl/releases`, add ' +
+  "`import { keepReleases } from '@rsl/releases';`, and create the state machine with " +
+  '`(await keepReleases(machine, { dataDir })).create()`, where dataDir is a directory of this ' +
+  "replica's own. With startNode, pass the result of defineMachine unchanged instead";
+
+const noModuleWarning =
+  'the machine has no `module`, so its code can never change once this log has data; outside ' +
+  'tests, add `module: import.meta.url` to defineMachine before you create the group';
+
 export class MachineReleases implements Releases {
   readonly #parts: MachineParts;
   readonly #storage: StateStorage;
@@ -55,6 +74,15 @@ export class MachineReleases implements Releases {
     this.#parts = parts;
     this.own = parts.active.copies.own;
     this.available = parts.active.copies.ids;
+  }
+
+  checkDurableLog(logger: Logger): void {
+    const { copies, own } = this.#parts.active;
+    if (copies.storesNothing !== true) return;
+    if (own.definition.module !== undefined)
+      throw new InvalidOptionError('stateMachine', unkeptModuleProblem);
+    // Only warn, because tests use such machines with real logs.
+    logger.warn({ event: 'no-module' }, noModuleWarning);
   }
 
   store(retained?: ReleaseId): Promise<void> {

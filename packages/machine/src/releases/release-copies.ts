@@ -28,6 +28,8 @@ export interface ReleaseCopies {
   onTimeLimit?(error: Error): void;
   /** See `Releases.store`. */
   store(retained?: ReleaseId): Promise<void>;
+  /** True if `store` does nothing, so that a later release could not load this one. */
+  readonly storesNothing?: boolean;
   readonly watchdog?: MachineWatchdog;
 }
 
@@ -46,7 +48,8 @@ export function withoutCopies(definition: AnyDefinition): ReleaseCopies {
   );
   const own = createHash('sha256').update(text).digest('hex').slice(0, 16);
   const release: LoadedRelease = { definition, kind: 'imported' };
-  return { own, ids: [own], load: (id) => (id === own ? release : undefined), async store() {} };
+  const load = (id: ReleaseId) => (id === own ? release : undefined);
+  return { own, ids: [own], load, async store() {}, storesNothing: true };
 }
 
 /** A release's data has the version of its last migration. */

@@ -81,7 +81,6 @@ export async function openHost(
       transport: sharedTransport,
       clock,
       dataDir,
-      copyFiles: new Map(),
       network: { ...network, clients: router?.listen },
     };
     const parts = { settings, shared, log: log.group(), openLog, storage, close };

@@ -1,33 +1,29 @@
 /** Connects the machine of a node to the copies of its releases, where it can have any. */
 import { hasMethod } from '@rsl/client/internal';
-import { InvalidOptionError, type Logger, type PeerAddress } from '@rsl/core';
+import { type Factory, InvalidOptionError, type Logger, type PeerAddress } from '@rsl/core';
 import type { Machine } from '@rsl/machine';
-import { moduleOf, withCopies } from '@rsl/machine/internal';
+import { moduleOf } from '@rsl/machine/internal';
+import { keepReleases } from '@rsl/releases';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
 import type { NodeMachine, NodeOptions } from '../api.ts';
-import { NodeWatchdog, openCopies, type SharedCopyFiles } from '@rsl/releases/internal';
 
 /** Returns the machine to run. Creates no files. */
 export async function prepareMachine(
   options: NodeOptions,
   members: readonly PeerAddress[],
   logger: Logger,
-  host?: { readonly copyFiles: SharedCopyFiles; readonly dataDir: string },
+  host?: { readonly dataDir: string },
 ): Promise<NodeMachine> {
-  const { clock, dataDir } = options;
+  const { clock, dataDir, slotTimeoutMs } = options;
   if (!hasMethod(options.machine, 'create') || hasMethod(options.machine, 'execute'))
     return options.machine;
   const machine = options.machine as Machine;
   checkCanBeDeployed(machine, options, members);
-  const copies = await openCopies(machine, dataDir, logger, host?.copyFiles);
-  if (copies === undefined) return machine;
-  if (dataDir === undefined || clock !== undefined) return withCopies(machine, copies);
-  const watchdog = new NodeWatchdog(
-    { dataDir, hostDir: host?.dataDir },
-    logger,
-    options.slotTimeoutMs,
-  );
-  return withCopies(machine, { ...copies, watchdog });
+  if (moduleOf(machine) === undefined) return machine;
+  const log = options.log as Partial<Factory<unknown>> | undefined;
+  if (dataDir === undefined && log?.isInMemory !== true) throw dataDirError('with a durable log');
+  const hasWatchdog = clock === undefined;
+  return keepReleases(machine, { dataDir, hasWatchdog, host, logger, slotTimeoutMs });
 }
 
 /** Without stored copies, a group's code can never change, which is acceptable only in tests. */
@@ -50,7 +46,10 @@ function checkCanBeDeployed(
     const advice = 'add `module: import.meta.url` to defineMachine';
     throw new InvalidOptionError('machine', `${problem}; ${advice}`);
   }
-  if (dataDir !== undefined) return;
+  if (dataDir === undefined) throw dataDirError(because);
+}
+
+function dataDirError(because: string): InvalidOptionError {
   const problem = `is required ${because}, to keep the code of the machine's earlier releases`;
-  throw new InvalidOptionError('dataDir', `${problem}; give each node its own directory`);
+  return new InvalidOptionError('dataDir', `${problem}; give each node its own directory`);
 }

@@ -29,7 +29,6 @@ import {
   ownEngineOptions,
 } from './options.ts';
 import { OwnAddressUpdater } from '../membership/own-address.ts';
-import type { SharedCopyFiles } from '@rsl/releases/internal';
 import { prepareMachine } from './node-machine.ts';
 import { type NodeReplica, RunningNode } from '../running/running-node.ts';
 import { checkDataFormats, resolveStorage, type Storage } from '../storage/storage.ts';
@@ -75,7 +74,6 @@ export interface SharedParts {
   /** The transport's clock. Nodes with the same clock share the budgets for their clients. */
   readonly clock: Clock;
   readonly network: Network;
-  readonly copyFiles: SharedCopyFiles;
   /** The directory that holds the shared log and the directories of all groups. */
   readonly dataDir: string;
 }

@@ -66,6 +66,14 @@ export const bundlerAdvice =
   '--packages=external --outdir=dist --format=esm --splitting. For tsup and for CommonJS, see ' +
   'docs/guide/toolchains.md';
 
+/** The functions that start a node or a replica, by package. A copy must not call them. */
+export const startFunctions: ReadonlyMap<string, readonly string[]> = new Map([
+  ['@rsl/core', ['startReplica']],
+  ['@rsl/node', ['startNode', 'startHost']],
+  ['@rsl/releases', ['keepReleases']],
+]);
+
 export const startsNodeProblem =
-  'also starts a node, which would happen again whenever its code is loaded. Move defineMachine ' +
-  `to a file of its own, and import that file where you start the node. ${bundlerAdvice}`;
+  'also starts a node or a replica, which would happen again whenever its code is loaded. Move ' +
+  'defineMachine to a file of its own, and import that file where you start the replica. ' +
+  bundlerAdvice;

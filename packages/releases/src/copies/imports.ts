@@ -15,6 +15,7 @@ export async function importAll(requests: Copy['requests'], file: string): Promi
     const external = parseRequest(request);
     if (external !== undefined)
       imports.set(request, await settle(importExternal(external, folder, file)));
+    else if (request === '@rsl/node') imports.set(request, await settle(importNodePackage(file)));
     else if (request.startsWith('@rsl/'))
       imports.set(request, await settle(importLibrary(request, file)));
   }
@@ -64,6 +65,19 @@ async function importLibrary(specifier: string, file: string): Promise<object> {
   const load = async (): Promise<object> =>
     (await isConverted()) ? createRequire(import.meta.url)(specifier) : import(specifier);
   return load().catch(() => importFrom(file, specifier));
+}
+
+/**
+ * What a machine uses from `@rsl/node` is re-exported from this package's dependencies. Take it from
+ * those, because they are the running instances. A stored copy then also loads where `@rsl/node` is
+ * not installed, as in `rsl replay`, or after an application has moved to `startReplica`.
+ */
+async function importNodePackage(file: string): Promise<object> {
+  return {
+    ...(await importLibrary('@rsl/node', file).catch(() => ({}))),
+    ...(await importLibrary('@rsl/core', file)),
+    ...(await importLibrary(machinePackage, file)),
+  };
 }
 
 /**

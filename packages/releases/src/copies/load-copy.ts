@@ -16,7 +16,13 @@ import {
   type Source,
 } from '@rsl/machine/internal';
 import { packageNameOf } from './bundle/sources.ts';
-import { type Copy, ownProcessRequest, startsNodeProblem, variables } from './copy.ts';
+import {
+  type Copy,
+  ownProcessRequest,
+  startFunctions,
+  startsNodeProblem,
+  variables,
+} from './copy.ts';
 import { createFileLoaders } from './file-loaders.ts';
 import { createGlobalScope } from './global-scope.ts';
 import type { Imports } from './imports.ts';
@@ -203,12 +209,10 @@ class CopyScript {
         return guards.guardAsync(name, modules[name] ?? createRequire(import.meta.url)(request));
       const getExports = this.#options.imports.get(request);
       if (getExports === undefined) return this.#failRequest(request, guards);
-      if (request !== '@rsl/node') return getExports();
-      return guards.guardAsync(request, {
-        ...(getExports() as object),
-        startNode: start,
-        startHost: start,
-      });
+      const starts = startFunctions.get(request);
+      if (starts === undefined) return getExports();
+      const refusals = Object.fromEntries(starts.map((startName) => [startName, start]));
+      return guards.guardAsync(request, { ...(getExports() as object), ...refusals });
     };
     // The real `createRequire` would lead to unguarded modules, and to files outside the copy.
     const module = Object.assign({}, Module, { createRequire: () => require });

@@ -8,7 +8,7 @@ import type { MachineSource } from '@rsl/machine/internal';
 import type * as Esbuild from 'esbuild';
 import { type Bundle, Bundler } from './bundle/bundler.ts';
 import type { ImportGraph } from './bundle/import-graph.ts';
-import { countMachines, startFunctions, startsNode } from './bundle/module-syntax.ts';
+import { countMachines, mayStartNode, startsNode } from './bundle/module-syntax.ts';
 import { releaseIdOf } from './bundle/release-id.ts';
 import { Sources } from './bundle/sources.ts';
 import { bundlerAdvice, type Copy, moduleError, startsNodeProblem } from './copy.ts';
@@ -88,7 +88,7 @@ class CopyMaker {
   async #checkModule(): Promise<void> {
     const { module, texts } = this.#sources;
     checkExcludesLibrary(module, [...texts.keys()]);
-    const mayStart = startFunctions.some((name) => texts.get(module)?.includes(name));
+    const mayStart = mayStartNode(texts.get(module) ?? '');
     if (mayStart && (await this.#ask(startsNode))) throw moduleError(module, startsNodeProblem);
   }
 

@@ -153,8 +153,8 @@ function loadEarlier(copy: Copy, file: string, imports: Imports): LoadedRelease 
 /**
  * Returns `machine` with the code of the earlier releases in a node's `dataDir`, or in a host's
  * `directoryOf(group)`. Offline tools need it to execute that node's log: pass the result of its
- * `create()` to `replay` from @rsl/snapshot/offline. Changes no files. Rejects with
- * RSL_INVALID_MACHINE if the machine's module cannot be copied.
+ * `create()` to `replay` from @rsl/snapshot/offline. Changes no files, so a replica needs
+ * `keepReleases` instead. Rejects with RSL_INVALID_MACHINE if the module cannot be copied.
  */
 export async function withReleases<M extends Machine>(machine: M, dataDir: string): Promise<M> {
   if (typeof machine?.create !== 'function')
@@ -170,7 +170,7 @@ export async function withReadOnlyCopies<M extends Machine>(
   dataDir?: string,
 ): Promise<M> {
   const copies = await openCopies(machine, dataDir, silentLogger);
-  return copies ? (withCopies(machine, { ...copies, store: async () => {} }) as M) : machine;
+  return copies ? withCopies(machine, readOnly(copies)) : machine;
 }
 
 /**
@@ -187,5 +187,11 @@ export async function loadStoredMachine(dataDir: string): Promise<Machine | unde
   const loaded = loadEarlier(copy, file, await importAll(copy.requests, file));
   const own = { file, copy, all: new Map([[copy.id, { copy, loaded }]]) };
   const copies = await copiesAround(own, files, silentLogger);
-  return machineOf(loaded.definition, { ...copies, store: async () => {} });
+  return machineOf(loaded.definition, readOnly(copies));
 }
+
+const readOnly = (copies: ReleaseCopies): ReleaseCopies => ({
+  ...copies,
+  store: async () => {},
+  storesNothing: true,
+});

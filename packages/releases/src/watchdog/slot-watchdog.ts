@@ -9,7 +9,13 @@
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import threads from 'node:worker_threads';
-import { type Logger, RslError, type Slot, type UnfinishedSlot } from '@rsl/core';
+import {
+  InvalidOptionError,
+  type Logger,
+  RslError,
+  type Slot,
+  type UnfinishedSlot,
+} from '@rsl/core';
 import { describePlace } from '@rsl/core/internal';
 import { jsRuntime, messageOf, resolveWorkerModule } from '@rsl/core/protocol';
 import type { MachineWatchdog } from '@rsl/machine/internal';
@@ -135,6 +141,7 @@ export class NodeWatchdog implements MachineWatchdog {
   readonly #thread: WatchedThread;
   /** The marker that an earlier process has left, until this one has got past its slot. */
   #old: Marker | undefined;
+  #hasStarted = false;
   #running: 'nothing' | 'timed-slot' | 'untimed-slot' = 'nothing';
 
   /**
@@ -162,6 +169,13 @@ export class NodeWatchdog implements MachineWatchdog {
   }
 
   start(): void {
+    // `unfinished` and the list of copies describe the directory as it was before the first start.
+    if (this.#hasStarted) {
+      const problem = `another replica has used its releases in ${this.#dataDir}`;
+      const advice = 'call keepReleases again for each start of each replica';
+      throw new InvalidOptionError('stateMachine', `${problem}; ${advice}`);
+    }
+    this.#hasStarted = true;
     const old = this.#old;
     if (!isDeepStrictEqual(readMarker(this.#dataDir), old)) {
       const message = `another process has used ${this.#dataDir} during this start; start again`;

@@ -11,6 +11,7 @@ import type { GroupSettings } from '@rsl/core/src/codec/group-settings.ts';
 import { encodeSubBatch } from '@rsl/core/src/codec/sub-batch.ts';
 import { encodeControl } from '@rsl/core/src/sessions/control.ts';
 import { ServerProcess } from '@rsl/fixtures/server/server-process.ts';
+import { keepReleases } from '@rsl/releases';
 import { fileLog, lockLog } from '@rsl/log-file';
 import { inspectLog, openDecidedLog, openSurvivorLog } from '@rsl/log-file/inspect';
 import * as node from '@rsl/node';
@@ -122,7 +123,7 @@ describe.each([
       startReplica({
         group: 'default',
         self: 1,
-        stateMachine: machine.create(),
+        stateMachine: (await keepReleases(machine, { dataDir })).create(),
         logger: node.silentLogger,
         log: fileLog(join(dataDir, 'log'), log),
         transport: tcp({ listen: await freeAddress() }),

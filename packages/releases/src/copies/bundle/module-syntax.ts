@@ -1,9 +1,9 @@
 /** Answers two questions about a machine's module. `code` is the result of `Bundler.transform`. */
 import type { AnyNode, Program } from 'acorn';
-import { variables } from '../copy.ts';
+import { startFunctions, variables } from '../copy.ts';
 import { loadDependency } from '../dependencies.ts';
 
-export const startFunctions: readonly string[] = ['startNode', 'startHost'];
+const startNames = [...startFunctions.values()].flat();
 
 const parse = (code: string): Program =>
   loadDependency('acorn').parse(code, {
@@ -19,10 +19,14 @@ function loadsLibrary(node: AnyNode | null | undefined): boolean {
   if (node?.type === 'AwaitExpression') return loadsLibrary(node.argument);
   if (node?.type === 'ImportExpression') return loadsLibrary(node.source);
   if (node?.type === 'CallExpression') return loadsLibrary(node.arguments[0]);
-  return node?.type === 'Literal' && node.value === '@rsl/node';
+  return node?.type === 'Literal' && startFunctions.has(String(node.value));
 }
 
-/** True if the module takes a function that starts a node from `@rsl/node`. */
+/** False if `startsNode` is certain to be false. Unlike that function, it needs no parser. */
+export const mayStartNode = (source: string): boolean =>
+  startNames.some((name) => source.includes(name));
+
+/** True if the module takes one of the `startFunctions` from the library. */
 export function startsNode(code: string): boolean {
   const { simple: walk } = loadDependency('acorn-walk');
   const program = parse(code);
@@ -47,7 +51,7 @@ export function startsNode(code: string): boolean {
       if (namespaces.has(nameOf(object)) || loadsLibrary(object)) taken.add(nameOf(property));
     },
   });
-  return startFunctions.some((name) => taken.has(name));
+  return startNames.some((name) => taken.has(name));
 }
 
 /** The nodes around `module: import.meta.url` in a call that runs once per evaluation. */
