@@ -26,6 +26,7 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
   'power-loss': ['power-loss/main.ts', 'acknowledged writes survive power cuts (VM)'],
   nvm: ['nvm/main.ts', 'logs on an emulated NVDIMM survive a machine crash (VM; --smoke)'],
   rdma: ['rdma/main.ts', 'the RDMA transport works over Soft-RoCE (VM; --smoke, --all)'],
+  composed: ['composed/main.ts', 'examples/composed works with the NVM log and RDMA (VM)'],
 };
 
 const usage = [

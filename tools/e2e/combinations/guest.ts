@@ -7,7 +7,6 @@ import { portsPerGroup } from './group.ts';
 import { type Combination, combinations, coverPairs, isSupported, needsRdma } from './list.ts';
 import { checkCombination } from './scenario.ts';
 
-/** The smoke test runs from a bundle, which has neither an engine thread nor the NVM addon. */
 const isSmokeTest = ({ isolation, parts, store }: Combination): boolean =>
   store === 'file' && parts.length === 2 && isolation === 'inline';
 

@@ -42,7 +42,6 @@ const programs = {
 };
 const packageFolder = fileURLToPath(new URL('../../../packages/transport-rdma', import.meta.url));
 const guestProgram = join(packageFolder, 'prebuilds/guest.js');
-const smokeProgram = join(packageFolder, 'prebuilds/combinations.js');
 const serversProgram = join(packageFolder, 'prebuilds/servers.js');
 const combinationsProgram = fileURLToPath(new URL('../combinations/launch.mjs', import.meta.url));
 const nvmFolder = join(packageFolder, '../log-nvm');
@@ -57,7 +56,7 @@ const counts = { passed: 0, failed: 0 };
 const missedTargets: string[] = [];
 // Everything is built on the host, because compiling under emulation takes minutes.
 execFileSync('tsup', ['--config', 'test/guest/tsup.config.ts'], { cwd: packageFolder });
-if (values.smoke) await runInVm('', [smokeProgram, '--smoke']);
+if (values.smoke) await runCombinations(['--smoke']);
 else {
   compileTestPrograms();
   await runTests(positionals);
@@ -98,9 +97,7 @@ async function runTests(testNames: readonly string[]): Promise<void> {
     await runInVm('', [guestProgram, ...singleMachineTests]);
   }
   if (testNames.length === 0 || testNames.includes('combinations')) {
-    const sample = testNames.length === 0 ? ['--pairs'] : [];
-    // Under emulation, the loader needs --liftoff-only; see virtual-machine.ts.
-    await runInVm('', ['--liftoff-only', combinationsProgram, 'guest.ts', ...sample]);
+    await runCombinations(testNames.length === 0 ? ['--pairs'] : []);
   }
   if (testNames.includes('servers')) await runInVm('', [serversProgram]);
   if (!testNames.includes('partition')) return;
@@ -112,6 +109,11 @@ async function runTests(testNames: readonly string[]): Promise<void> {
     }),
   );
   await Promise.all(machines);
+}
+
+function runCombinations(sample: readonly string[]): Promise<void> {
+  // Under emulation, the loader needs --liftoff-only; see virtual-machine.ts.
+  return runInVm('', ['--liftoff-only', combinationsProgram, 'guest.ts', ...sample]);
 }
 
 /** Runs a program in a new virtual machine and counts its passed and failed tests. */

@@ -37,6 +37,14 @@ test('the custom log store fits in 150 lines, excluding its table', () => {
   expect(lines.length).toBeLessThanOrEqual(150);
 });
 
+test('the composed example fits in 150 lines with its test, and does without @rsl/node', () => {
+  const files = source.allFiles('examples').filter((path) => /\/composed\/.*\.mjs$/.test(path));
+  const text = files.map((path) => source.read(path)).join('');
+  expect(text).toContain('startReplica');
+  expect(text).not.toContain('@rsl/node');
+  expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(150);
+});
+
 test('the machine, effects and API of the seat reservation service fit in 120 lines', () => {
   const names = ['state', 'holding', 'booking', 'theater', 'effects', 'api'];
   const files = names.map((name) => `examples/seat-reservation/${name}.ts`);

@@ -105,3 +105,17 @@ test('each package follows its dependencies', () => {
 test.each(listPackages(root))('$directory refuses npm publish', (one) => {
   expect(one.manifest.scripts?.['prepublishOnly']).toContain('refuse-publish.mjs');
 });
+
+test('the parts of a replica install without the bundler and the parser of @rsl/releases', () => {
+  const manifests = new Map(listPackages(root).map(({ manifest: one }) => [one.name, one]));
+  const installedWith = (name: string): string[] => {
+    const dependent = manifests.get(name);
+    const names = dependent === undefined ? [] : Object.keys(dependenciesOf(dependent));
+    return [name, ...names.flatMap(installedWith)];
+  };
+  const toolsOf = (name: string): string[] =>
+    installedWith(`@rsl/${name}`).filter((one) => one === 'esbuild' || one === 'acorn');
+  const parts = ['core', 'machine', 'snapshot', 'config-change', 'log-file', 'log-nvm'];
+  expect([...parts, 'transport-tcp', 'transport-rdma'].flatMap(toolsOf)).toEqual([]);
+  expect(toolsOf('releases')).toEqual(['acorn', 'esbuild']);
+});

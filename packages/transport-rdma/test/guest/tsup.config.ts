@@ -30,7 +30,6 @@ const embedServerManifest: typeof embedLua = {
 export default defineConfig({
   entry: {
     guest: 'test/guest/main.ts',
-    combinations: '../../tools/e2e/combinations/guest.ts',
     servers: '../../tools/e2e/rdma/servers.ts',
     'rsl-server': '../../apps/server/src/main.ts',
     // The file log loads this from the directory of its own bundle.

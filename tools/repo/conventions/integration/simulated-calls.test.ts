@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import * as source from '../source-files.ts';
 
 const simulatedCode = [
-  /^packages\/(node|peering|platform|storage|log-file|snapshot|config-change)\/src\//,
+  /^packages\/(node|releases|peering|platform|storage|log-file|snapshot|config-change)\/src\//,
   /^packages\/transport-tcp\/src\/(?!tls\/)/,
 ];
 

@@ -44,6 +44,7 @@ afterAll(() => fs.rmSync(copy, { recursive: true }));
 
 test.each([
   ['@rsl/transport-rdma', 'patch', '1.0.1'],
+  ['@rsl/releases', 'patch', '1.0.1'],
   ['@rsl/log-file', 'minor', '1.1.0'],
   ['@rsl/core', 'minor', '1.1.0'],
 ])('a compatible version of %s bumps nothing else', (name, bump, version) => {
