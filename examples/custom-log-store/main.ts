@@ -8,13 +8,14 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { startReplica } from '@rsl/core';
 import { createOpenContext } from '@rsl/core/protocol';
+import { keepReleases } from '@rsl/releases';
 import { logStoreCases, MemoryNetwork, memoryTransport } from '@rsl/testing';
 import { notebook } from './notebook.ts';
 import { sqliteLog } from './sqlite-log.ts';
 
 /** Starts the only member of a group. `append` returns the number of notes. */
 async function start(directory: string) {
-  const stateMachine = notebook.create();
+  const stateMachine = (await keepReleases(notebook, { dataDir: directory })).create();
   const transport = memoryTransport(new MemoryNetwork(), 'replica-1');
   const log = sqliteLog(directory);
   const replica = await startReplica({ group: 'notes', self: 1, stateMachine, log, transport });

@@ -38,10 +38,9 @@ const mainOf = ({
   async function run(stateMachine) {
     const parts = { log: ${logFactory}, transport: memoryTransport(new MemoryNetwork(), 'a') };
     const replica = await startReplica({ group: 'default', self: 1, stateMachine, ...parts });
-    await replica.createGroup([{ id: 1, addresses: { memory: 'a' } }], patiently);
-    await stateMachine.queries(replica).read(undefined, patiently);
-    while (![undefined, replica.status().release.own].includes(replica.status().release.active))
-      await sleep(10);
+    if (replica.status().members.length === 0)
+      await replica.createGroup([{ id: 1, addresses: { memory: 'a' } }], patiently);
+    while (replica.status().release.active !== stateMachine.releases.own) await sleep(10);
     await stateMachine.commands(replica).run(undefined, patiently);
     console.log(JSON.stringify(await stateMachine.queries(replica).read(undefined, patiently)));
     await replica.close();
