@@ -839,12 +839,6 @@ importers:
       '@jridgewell/trace-mapping':
         specifier: 'catalog:'
         version: 0.3.31
-      '@rsl/core':
-        specifier: workspace:^
-        version: link:../core
-      '@rsl/machine':
-        specifier: workspace:^
-        version: link:../machine
       acorn:
         specifier: 'catalog:'
         version: 8.19.0
@@ -861,6 +855,12 @@ importers:
         specifier: 'catalog:'
         version: 17.15.1
     devDependencies:
+      '@rsl/core':
+        specifier: workspace:*
+        version: link:../core
+      '@rsl/machine':
+        specifier: workspace:*
+        version: link:../machine
       '@rsl/platform':
         specifier: workspace:*
         version: link:../platform

@@ -16,7 +16,7 @@ import { counter } from './counter.mjs';
 const text = (value) => ({ type: 'string', default: value });
 const options = { id: text('1'), data: text('data'), log: text('file'), transport: text('tcp') };
 const { values: flags, positionals } = parseArgs({ options, allowPositionals: true });
-const [self, dataDir] = [Number(flags.id), `${flags.data}/${flags.id}`];
+const [self, dataDir] = [Number(flags.id), [flags.data, flags.id].join('/')];
 const parseMember = (word) => {
   const [id, address] = word.split('=');
   return { id: Number(id), addresses: { [flags.transport]: address } };

@@ -68,9 +68,9 @@ async function importLibrary(specifier: string, file: string): Promise<object> {
 }
 
 /**
- * What a machine uses from `@rsl/node` is re-exported from this package's dependencies. Take it from
- * those, because they are the running instances. A stored copy then also loads where `@rsl/node` is
- * not installed, as in `rsl replay`, or after an application has moved to `startReplica`.
+ * What a machine uses from `@rsl/node` is re-exported from this package's dependencies. Take it
+ * from those, because they are the running instances. A stored copy then also loads where
+ * `@rsl/node` is not installed, as after an application has moved to `startReplica`.
  */
 async function importNodePackage(file: string): Promise<object> {
   return {
