@@ -9,7 +9,7 @@ import { patiently } from '@rsl/fixtures/node/test-group.ts';
 import { TestHosts } from '@rsl/fixtures/node/test-hosts.ts';
 import { expect, test, vi } from 'vitest';
 import type { HostedNodeOptions } from '../../src/host/api.ts';
-import { hashPassword, startHost, startNode } from '../../src/index.ts';
+import { defineMachine, hashPassword, startHost, startNode } from '../../src/index.ts';
 
 const eventually = { timeout: patiently.timeoutMs };
 
@@ -150,14 +150,15 @@ test('closing a host rejects a start in progress, and releases everything', asyn
   const hosts = await TestHosts.start(1);
   const host = hosts.host(1);
   let closing: Promise<void> | undefined;
+  const plain = defineMachine({ state: () => ({}), commands: { noop() {} } });
   const machine = {
-    ...bank,
-    create(...args: Parameters<typeof bank.create>) {
+    ...plain,
+    create() {
       closing = host.close();
-      return bank.create(...args);
+      return plain.create();
     },
   };
-  const calls = [hosts.startNode(1, 'bank', { machine }), host.deleteGroup('bank')];
+  const calls = [host.startNode({ group: 'bank', machine }), host.deleteGroup('bank')];
   const closed = { reason: { code: 'RSL_CLOSED' } };
   expect(await Promise.allSettled(calls)).toMatchObject([closed, closed]);
   await closing;
