@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { createAuthority, issueClientCertificate, issueMemberCertificate } from '@rsl/certificates';
 import type { StateMachine } from '@rsl/core';
-import { bank } from '@rsl/fixtures/node/bank.ts';
+import type { bank } from '@rsl/fixtures/node/bank.ts';
 import { patiently } from '@rsl/fixtures/node/test-group.ts';
 import { TestHosts } from '@rsl/fixtures/node/test-hosts.ts';
 import { expect, test, vi } from 'vitest';
